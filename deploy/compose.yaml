@@ -1,6 +1,6 @@
 # Three nodes, Prometheus and Grafana on one machine (docs/guides/deploy.md):
 #   docker compose -f deploy/compose.yaml up --build --wait
-# Nothing here asks for a password, so all ports are published on 127.0.0.1 only.
+# Prometheus and Grafana ask for no password, so all ports are published on 127.0.0.1 only.
 name: apexkv
 
 x-node: &node
@@ -11,6 +11,11 @@ x-node: &node
     APEX_NODE_PEERS: node1:7001:1,node2:7001:2,node3:7001:3
     APEX_NODE_MEMORY: 512m
     APEX_NODE_CLUSTER_KEY: /key/cluster-key
+    APEX_NODE_SECURE: "true"
+    APEX_NODE_TLS_CERT: /key/node.pem
+    APEX_NODE_TLS_KEY: /key/node-key.pem
+    APEX_NODE_TLS_CLIENT_CA: /key/ca.pem
+    APEX_CLUSTER_KEY: /key/cluster-key
   depends_on:
     key:
       condition: service_completed_successfully
@@ -22,7 +27,7 @@ x-node: &node
   security_opt: ["no-new-privileges:true"]
 
 services:
-  # Builds the image, and makes the key for gossip once.
+  # Builds the image, and makes the cluster key and the certificates once.
   key:
     image: apexkv
     pull_policy: build
@@ -30,7 +35,7 @@ services:
       context: ..
       dockerfile: deploy/Dockerfile
     entrypoint: [sh, -c]
-    command: ["umask 077; test -s cluster-key || xxd -p -c 32 -l 32 /dev/urandom > cluster-key"]
+    command: ["test -s ca.pem || apex certs /data --hosts node1,node2,node3,localhost,127.0.0.1"]
     volumes: ["key:/data"]
     healthcheck:
       disable: true
@@ -53,8 +58,13 @@ services:
 
   prometheus:
     image: docker.io/prom/prometheus:v3.5.0
+    user: "10001:65534" # the owner of the keys, and the group of its own data
+    depends_on:
+      key:
+        condition: service_completed_successfully
     ports: ["127.0.0.1:9090:9090"]
     volumes:
+      - key:/key:ro
       - ./compose/prometheus.yml:/etc/prometheus/prometheus.yml:ro
       - ./alerts.yml:/etc/prometheus/alerts.yml:ro
 

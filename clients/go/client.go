@@ -27,6 +27,7 @@ type settings struct {
 	timeout        time.Duration
 	attemptTimeout time.Duration
 	tls            *tls.Config // nil for plain text
+	login          fields      // what each connection begins with; may be empty
 }
 
 // An Option changes a setting of New.

@@ -44,7 +44,7 @@ func newConnection(address string) *connection {
 }
 
 // run connects, and sends and receives until the connection fails.
-func (n *connection) run(name *hostName, config *tls.Config) {
+func (n *connection) run(name *hostName, config *tls.Config, login fields) {
 	socket, err := name.dial(n.life, new(net.Dialer), n.address)
 	if err != nil {
 		n.fail(err)
@@ -52,12 +52,15 @@ func (n *connection) run(name *hostName, config *tls.Config) {
 	}
 	stream := secured(socket, n.address, config)
 	go func() { n.fail(n.read(stream)) }()
-	go func() { n.fail(n.write(stream)) }()
+	go func() { n.fail(n.write(stream, login)) }()
 	<-n.life.Done()
 	socket.Close()
 }
 
-func (n *connection) write(socket net.Conn) error {
+func (n *connection) write(socket net.Conn, login fields) error {
+	if _, err := socket.Write(login); err != nil {
+		return err
+	}
 	for {
 		select {
 		case <-n.filled:

@@ -40,6 +40,7 @@ const (
 	cmdWatchMore    command = 0x43
 	cmdUnwatch      command = 0x44
 	cmdInKeyspace   command = 0x45
+	cmdAuth         command = 0x49
 )
 
 const (

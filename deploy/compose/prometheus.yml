@@ -6,5 +6,7 @@ rule_files: [alerts.yml]
 
 scrape_configs:
   - job_name: apexkv
+    scheme: https
+    tls_config: {ca_file: /key/ca.pem, cert_file: /key/client.pem, key_file: /key/client-key.pem}
     static_configs:
       - targets: ["node1:9001", "node2:9001", "node3:9001"]

@@ -18,6 +18,9 @@ final class SecureClient {
     } else if (words.length == 4) {
       builder.tls(ClientTls.fromPem(Path.of(words[1]), Path.of(words[2]), Path.of(words[3])));
     }
+    if (System.getenv("TOKEN") != null) {
+      builder.token(System.getenv("TOKEN"));
+    }
     String value = "0123456789".repeat(100_000);
     try (ApexClient client = builder.build()) {
       client.put("tls:java", value);

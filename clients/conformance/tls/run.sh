@@ -2,6 +2,7 @@
 # run.sh JAVA_LIBRARY LANGUAGE...
 # Tests the TLS of clients on a real cluster. The languages are java, python, js, go and rust.
 # Each has a program that takes ADDRESS [AUTHORITY [CERTIFICATE KEY]], and writes and reads a value of many TLS records.
+# It logs in if the variable TOKEN is set.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
 here=clients/conformance/tls
@@ -56,10 +57,17 @@ own=("$tls/client.pem" "$tls/client-key.pem")
 ./apex cli 127.0.0.1:$port --cacert "$tls/ca.pem" --cert "${own[0]}" --key "${own[1]}" PUT greeting hello >/dev/null
 for tool in redis-cli curl; do
   if command -v $tool >/dev/null; then
-    [[ $(sh -c "$(grep -o "$tool .*" "$place/lines")" 2>/dev/null) == hello ]]
-    echo "$tool works with a certificate"
+    [[ $(sh -c "$(grep -Eo "(REDISCLI_AUTH=.*)?$tool .*" "$place/lines")" 2>/dev/null) == hello ]]
+    echo "$tool works with a token"
   fi
 done
+
+if command -v redis-cli >/dev/null; then
+  redis-cli --tls --cacert "$tls/ca.pem" -p $port GET greeting | grep -q NOAUTH
+fi
+curl -s --cacert "$tls/ca.pem" https://127.0.0.1:$((port + 2000))/v1/kv/greeting | grep -q 'requires a login'
+./apex role grant tester write tls: --dir "$place/cluster" >/dev/null
+token=$(./apex user add tester --role tester --dir "$place/cluster" 2>/dev/null)
 
 for language in "$@"; do
   case $language in
@@ -69,11 +77,14 @@ for language in "$@"; do
   esac
   # Node 1 is no leader, so the client must follow it to another node.
   "$language" 127.0.0.1:$port "$tls/ca.pem" "${own[@]}"
+  TOKEN=$token "$language" 127.0.0.1:$port "$tls/ca.pem"
   # A client tries until its time is over, so these run at once.
   runs=()
   refused 'requires TLS' "$language" 127.0.0.1:$port &
   runs+=($!)
-  refused 'requires a client certificate' "$language" 127.0.0.1:$port "$tls/ca.pem" &
+  refused 'requires a login' "$language" 127.0.0.1:$port "$tls/ca.pem" &
+  runs+=($!)
+  TOKEN=apx_0 refused 'are wrong' "$language" 127.0.0.1:$port "$tls/ca.pem" &
   runs+=($!)
   refused 'localhost|hostname mismatch' "$language" localhost:$port "$tls/ca.pem" "${own[@]}" &
   runs+=($!)
@@ -82,7 +93,7 @@ for language in "$@"; do
   refused 'certificate' "$language" 127.0.0.1:$port "$tls/ca.pem" "$place"/other/client{,-key}.pem &
   runs+=($!)
   for run in "${runs[@]}"; do wait "$run"; done
-  echo "$language works with a certificate, and is refused in five ways"
+  echo "$language works with a token and with a certificate, and is refused in six ways"
 done
 # A node that still starts ends connections in these ways. A record that can't be read has other words.
 of_a_start='it closed the connection|Connection (refused|reset)|Broken pipe|did not greet in time'

@@ -1,5 +1,6 @@
 """The Python program of run.sh."""
 
+import os
 import ssl
 import sys
 
@@ -12,7 +13,7 @@ def main(address: str, *files: str) -> None:
         context.load_cert_chain(files[1], files[2])
     value = "0123456789" * 100_000
     try:
-        with ApexClient(address, timeout=4, tls=context) as client:
+        with ApexClient(address, timeout=4, tls=context, token=os.environ.get("TOKEN")) as client:
             client.put("tls:python", value)
             if client.get("tls:python") != value:
                 sys.exit("another value came back")

@@ -1,6 +1,7 @@
 'use strict';
 
 const { createSecureContext } = require('node:tls');
+const { loginOf } = require('./login');
 const check = require('./checks');
 const { Core } = require('./core/core');
 const { groupsOfPrefix } = require('./core/placement');
@@ -263,14 +264,14 @@ function seedsOf(addresses, port) {
 }
 
 function settingsOf(options) {
-  const given = check.options(options, ...Object.keys(DEFAULT_SETTINGS), 'tls');
+  const given = check.options(options, ...Object.keys(DEFAULT_SETTINGS), 'tls', 'token', 'user', 'password');
   const times = Object.fromEntries(
     Object.entries(DEFAULT_SETTINGS).map(([name, millis]) => [
       name,
       check.number(given[name] ?? millis, name, 'more than 0 and finite', (n) => n > 0 && n < Infinity),
     ]),
   );
-  return { ...times, tls: tlsOf(given.tls) };
+  return { ...times, tls: tlsOf(given.tls), login: loginOf(given) };
 }
 
 /** The options of tls.connect, or null for plain text. */

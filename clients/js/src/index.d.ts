@@ -30,6 +30,11 @@ export interface ClientOptions {
    * for the host that was dialled, or for `servername`. Default: plain text.
    */
   tls?: boolean | ConnectionOptions;
+  /** Logs in with it. Nodes take a secret only with TLS, or on loopback. */
+  token?: string;
+  /** Logs in with `password` instead. A node needs about a second to check that for the first time. */
+  user?: string;
+  password?: string;
 }
 
 /**

@@ -8,7 +8,7 @@ const { ApexClient } = require('../src');
 
 async function main(address, ...files) {
   const [ca, cert, key] = files.map((file) => fs.readFileSync(file));
-  const client = new ApexClient(address, { timeoutMillis: 4000, tls: ca && { ca, cert, key } });
+  const client = new ApexClient(address, { timeoutMillis: 4000, tls: ca && { ca, cert, key }, token: process.env.TOKEN });
   try {
     const value = '0123456789'.repeat(100_000);
     await client.put('tls:js', value);

@@ -9,6 +9,7 @@ pub use short_forms::FOREVER;
 use crate::core::Event;
 use crate::era::Eras;
 use crate::handle::Handle;
+use crate::login::{Access, Login};
 use crate::monitor::after;
 use crate::pending::pending;
 use crate::request::{check_address, Request, Target};
@@ -43,19 +44,24 @@ pub struct ApexClient {
 impl ApexClient {
     /// A client that knows one or more addresses, "host:port,host:port". It connects with the first request.
     pub fn connect(addresses: &str) -> Result<ApexClient> {
-        ApexClient::start(addresses, None)
+        ApexClient::start(addresses, Access::default())
     }
 
     /// The same with TLS, and never plain text.
     pub fn connect_tls(addresses: &str, tls: Tls) -> Result<ApexClient> {
-        ApexClient::start(addresses, Some(tls))
+        ApexClient::connect_as(addresses, Some(tls), Login::default())
     }
 
-    fn start(addresses: &str, tls: Option<Tls>) -> Result<ApexClient> {
+    /// The same as a user, with or without TLS.
+    pub fn connect_as(addresses: &str, tls: Option<Tls>, login: Login) -> Result<ApexClient> {
+        ApexClient::start(addresses, Access { tls, login })
+    }
+
+    fn start(addresses: &str, access: Access) -> Result<ApexClient> {
         let seeds: Vec<String> = addresses.split(',').map(|seed| seed.trim().to_owned()).collect();
         seeds.iter().try_for_each(|seed| check_address(seed))?;
         let eras = Arc::new(Eras::new());
-        let (core, wakers) = (Arc::new(Handle::start(seeds, tls, Arc::clone(&eras))), Arc::default());
+        let (core, wakers) = (Arc::new(Handle::start(seeds, access, Arc::clone(&eras))), Arc::default());
         Ok(ApexClient {
             core,
             wakers,

@@ -1,6 +1,7 @@
 //! Connections: one thread reads answers, another writes frames, so the core never waits for a socket.
 
 use crate::core::{Event, ATTEMPT_TIMEOUT};
+use crate::login::Access;
 use crate::wire::{self, Answer};
 use crate::Tls;
 use std::io::{self, BufReader, Read, Write};
@@ -63,10 +64,10 @@ impl HostName {
 }
 
 /// Begins to connect; what becomes of it is sent as events.
-pub fn open(connection: u64, address: &str, name: &HostName, tls: Option<Tls>, events: &Sender<Event>) {
+pub fn open(connection: u64, address: &str, name: &HostName, access: Access, events: &Sender<Event>) {
     let (address, name, events) = (address.to_owned(), name.clone(), events.clone());
     thread::spawn(move || {
-        let why = match serve(connection, &address, &name, tls, &events) {
+        let why = match serve(connection, &address, &name, access, &events) {
             Err(e) if e.kind() == io::ErrorKind::UnexpectedEof => "it closed the connection".into(),
             Err(e) => e.to_string(),
             Ok(()) => return,
@@ -75,11 +76,12 @@ pub fn open(connection: u64, address: &str, name: &HostName, tls: Option<Tls>, e
     });
 }
 
-fn serve(connection: u64, address: &str, name: &HostName, tls: Option<Tls>, events: &Sender<Event>) -> io::Result<()> {
+fn serve(connection: u64, address: &str, name: &HostName, access: Access, events: &Sender<Event>) -> io::Result<()> {
     let socket = connect(&name.find(|| Ok(address.to_socket_addrs()?.collect()))?)?;
     socket.set_nodelay(true)?;
     socket.set_write_timeout(Some(ATTEMPT_TIMEOUT))?;
-    let (input, output) = halves(&socket, address, tls)?;
+    let (input, mut output) = halves(&socket, address, access.tls)?;
+    output.write_all(access.login.frame())?;
     let (frames, unsent) = channel();
     let writer = thread::spawn(move || {
         write(output, &unsent);

@@ -33,7 +33,8 @@ use crate::pending::Reply;
 use crate::request::Request;
 use crate::watch::Inbox;
 use crate::wire::Answer;
-use crate::{Error, Tls};
+use crate::login::Access;
+use crate::Error;
 use calls::Call;
 use roll_call::RollCall;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
@@ -65,7 +66,7 @@ pub enum Event {
 
 pub struct Core {
     events: Sender<Event>,
-    tls: Option<Tls>,
+    access: Access,
     topology: Topology,
     roll_call: RollCall,
     eras: Arc<Eras>,
@@ -92,10 +93,10 @@ pub struct Core {
 
 impl Core {
     /// Serves events until the client is closed. Connections report to `events`, which leads to `inbox`.
-    pub fn run(seeds: &[String], tls: Option<Tls>, eras: Arc<Eras>, events: Sender<Event>, inbox: &Receiver<Event>) {
+    pub fn run(seeds: &[String], access: Access, eras: Arc<Eras>, events: Sender<Event>, inbox: &Receiver<Event>) {
         let mut core = Core {
             events,
-            tls,
+            access,
             topology: Topology::new(seeds),
             roll_call: RollCall::default(),
             eras,

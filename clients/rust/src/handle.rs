@@ -2,7 +2,7 @@
 
 use crate::core::{Core, Event};
 use crate::era::Eras;
-use crate::Tls;
+use crate::login::Access;
 use std::sync::mpsc::{channel, Sender};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::thread::{self, JoinHandle};
@@ -12,10 +12,10 @@ use std::thread::{self, JoinHandle};
 pub struct Handle(Mutex<Option<(Sender<Event>, JoinHandle<()>)>>);
 
 impl Handle {
-    pub fn start(seeds: Vec<String>, tls: Option<Tls>, eras: Arc<Eras>) -> Handle {
+    pub fn start(seeds: Vec<String>, access: Access, eras: Arc<Eras>) -> Handle {
         let (events, inbox) = channel();
         let own = events.clone();
-        Handle(Mutex::new(Some((events, thread::spawn(move || Core::run(&seeds, tls, eras, own, &inbox))))))
+        Handle(Mutex::new(Some((events, thread::spawn(move || Core::run(&seeds, access, eras, own, &inbox))))))
     }
 
     /// Returns false, and drops the event, if the core has ended.

@@ -36,6 +36,7 @@ pub enum Command {
     WatchMore = 0x43,
     Unwatch = 0x44,
     InKeyspace = 0x45,
+    Auth = 0x49,
 }
 
 pub const OK: u8 = 0x10;

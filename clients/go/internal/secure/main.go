@@ -29,6 +29,9 @@ func run(address string, files []string) error {
 		}
 		options = append(options, apexkv.WithTLS(config))
 	}
+	if token, isSet := os.LookupEnv("TOKEN"); isSet {
+		options = append(options, apexkv.WithToken(token))
+	}
 	client, err := apexkv.New(address, options...)
 	if err != nil {
 		return err

@@ -146,6 +146,7 @@ class Link {
     socket.on('error', (error) => this.#socket === socket && this.fail(error.message || error.code));
     socket.on('close', () => this.#socket === socket && this.fail('it closed the connection'));
     this.#socket = socket;
+    if (this.#settings.login) this.#write(this.#settings.login);
     this.#transmit({
       patienceMillis: this.#settings.connectTimeoutMillis,
       frame: (sequence) => frame(Command.DESCRIBE, Flag.DIRECT, sequence),

@@ -26,6 +26,7 @@ const Command = {
   WATCH_MORE: 0x43,
   UNWATCH: 0x44,
   IN_KEYSPACE: 0x45,
+  AUTH: 0x49,
 };
 
 const Answer = {

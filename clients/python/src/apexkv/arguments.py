@@ -22,6 +22,16 @@ def address(text: str, port: Optional[int] = None) -> str:
     return whole
 
 
+def login(token: Optional[str], user: str, password: Optional[str]) -> bytes:
+    """The frame that logs in; empty without a secret."""
+    if (password is not None) != bool(user) or (token is not None and password is not None):
+        raise ValueError("a login has either a token, or a user and a password")
+    secret = password if token is None else token.strip()
+    if secret is not None and not isinstance(secret, str):
+        raise TypeError("a token or a password is a str, not %s" % type(secret).__name__)
+    return b"" if secret is None else wire.login(user, secret)
+
+
 def key(text: Text, most_bytes: int = wire.MAX_KEY_BYTES) -> bytes:
     return _not_empty(text, "key", most_bytes)
 

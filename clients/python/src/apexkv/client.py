@@ -76,6 +76,8 @@ class ApexClient:
         tries again. Raise it, and ``timeout``, if a large value needs longer on a slow link.
     :param tls: connects with TLS only, for example ``ssl.create_default_context(cafile="ca.pem")``. A node's
         certificate must be for the host that was dialled.
+    :param token: logs in with it. Nodes take a secret only with TLS, or on loopback.
+    :param password: logs in as ``user`` instead. A node needs about a second to check it for the first time.
     """
 
     def __init__(
@@ -86,6 +88,9 @@ class ApexClient:
         timeout: float = 5.0,
         attempt_timeout: float = 1.5,
         tls: Optional[ssl.SSLContext] = None,
+        token: Optional[str] = None,
+        user: str = "",
+        password: Optional[str] = None,
     ) -> None:
         if tls is not None and not isinstance(tls, ssl.SSLContext):
             raise TypeError("tls is a context like ssl.create_default_context(), not %r" % (tls,))
@@ -94,7 +99,8 @@ class ApexClient:
                 raise ValueError("a timeout is a positive number of seconds, not %r" % seconds)
         seeds = [arguments.address(each, port) for each in addresses.split(",")]
         self._timeout = timeout
-        self._runner = Runner(seeds, Settings(timeout, min(attempt_timeout, timeout), tls=tls))
+        login = arguments.login(token, user, password)
+        self._runner = Runner(seeds, Settings(timeout, min(attempt_timeout, timeout), tls=tls, login=lambda: login))
         self._read_from = ReadFrom.LEADER
         self._fences: List[Transaction] = []
 

@@ -30,6 +30,7 @@ class Loop:
         self._core = Core(seeds, settings, self)
         self._connect_timeout = min(settings.attempt_timeout, 3600)  # a socket takes no infinite one
         self._tls = settings.tls
+        self._login = settings.login()
         self._selector = selectors.DefaultSelector()
         self._tasks: Deque[Callable[[], None]] = deque()
         self._wakes, self._woken = socket.socketpair()
@@ -149,6 +150,7 @@ class Loop:
         opened.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         self._connections[connection] = _Connection(connection, opened)
         self._selector.register(opened, selectors.EVENT_READ, self._connections[connection])
+        self.send(connection, self._login)
         if not self._now().links.connected(connection):
             self.close_connection(connection)  # it took too long: nobody waits for it any more
 

@@ -24,6 +24,7 @@ class Settings(NamedTuple):
     pending: int = 16_384  # requests submitted and not ended; beyond it they fail with BUSY
     pending_bytes: int = 64 << 20  # of their payloads; likewise
     tls: Optional[ssl.SSLContext] = None
+    login: Callable[[], bytes] = bytes  # what each connection begins with; no repr shows its secret
 
 
 class Transport(Protocol):

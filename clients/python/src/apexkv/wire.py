@@ -18,7 +18,7 @@ COMMAND_HEAD = struct.Struct(">QQQQB")  # group, session, number, lowest unanswe
 GET, PUT, DEL, PING, METRICS = 0x01, 0x02, 0x03, 0x04, 0x05
 DESCRIBE, OPEN_SESSION, COMMAND, CLOSE_SESSION, CAS = 0x20, 0x21, 0x22, 0x23, 0x24
 GET_ITEM, READ_INDEX, TXN, SCAN, WATCH, WATCH_MORE, UNWATCH = 0x25, 0x26, 0x40, 0x41, 0x42, 0x43, 0x44
-IN_KEYSPACE = 0x45
+IN_KEYSPACE, AUTH = 0x45, 0x49
 
 # Answers.
 OK, VALUE, NOT_FOUND, ERROR, REDIRECT = 0x10, 0x11, 0x12, 0x13, 0x14
@@ -105,6 +105,11 @@ def frame(command: int, payload: bytes, sequence: int, flags: int = 0) -> bytes:
 
 def string(value: bytes) -> bytes:
     return struct.pack(">I", len(value)) + value
+
+
+def login(user: str, secret: str) -> bytes:
+    """An AUTH with sequence 0, which gets no answer if it succeeds."""
+    return frame(AUTH, string(user.encode()) + string(secret.encode()), 0, FLAG_DIRECT)
 
 
 def take_frame(buffer: bytearray) -> Optional[Answer]:

@@ -115,7 +115,7 @@ impl Core {
         let to = &mut self.topology.links[link];
         if to.connection.is_none() && to.is_usable(self.now) {
             to.connection = Some(connection);
-            connection::open(connection, &to.address, &to.name, self.tls.clone(), &self.events);
+            connection::open(connection, &to.address, &to.name, self.access.clone(), &self.events);
             self.timers.set(Timer::Silence(link), self.now + ATTEMPT_TIMEOUT);
         }
     }

@@ -54,6 +54,12 @@ public interface Inputs {
   /** A client connected; {@code connection} is never reused while this kernel lives. */
   void connectionOpened(long nowNanos, long connection);
 
+  /**
+   * The host has found out who the client of a connection is, or the client has logged in anew.
+   * Until then it is {@link Principal#UNKNOWN}.
+   */
+  default void identified(long nowNanos, long connection, Principal who) {}
+
   /** A client connection is gone. */
   void connectionClosed(long nowNanos, long connection);
 

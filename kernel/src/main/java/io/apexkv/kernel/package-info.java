@@ -20,6 +20,7 @@
  * <pre>
  *   base, wire, this package     shared words and frames
  *   peer, swim, map, ring        frames between servers, gossip, and who has what
+ *   users                        who may do what
  *   store, session, watch        keys, the log, snapshots, sessions, histories of changes
  *   raft, transfer, quorum       consensus, snapshots between servers, quorum keyspaces
  *   state                        what an entry does

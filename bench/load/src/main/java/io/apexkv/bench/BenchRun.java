@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -91,12 +92,24 @@ final class BenchRun implements AutoCloseable {
   static BenchRun onNewCluster(
       Path directory, int nodes, long memoryBytes, LoadProtocol protocol, Consumer<String> progress)
       throws IOException {
+    return onNewCluster(
+        directory, nodes, Map.of("memory", Long.toString(memoryBytes)), protocol, progress);
+  }
+
+  /** The same with options of the nodes. */
+  static BenchRun onNewCluster(
+      Path directory,
+      int nodes,
+      Map<String, String> given,
+      LoadProtocol protocol,
+      Consumer<String> progress)
+      throws IOException {
     Files.createDirectories(directory);
     long share = Files.getFileStore(directory).getUsableSpace() / (2L * nodes);
     long budget = Math.clamp(share, LEAST_LOG_BUDGET, MOST_LOG_BUDGET);
     progress.accept("starting " + Amounts.count(nodes, "node"));
-    Map<String, String> options =
-        Map.of("log-budget", Long.toString(budget), "memory", Long.toString(memoryBytes));
+    Map<String, String> options = new HashMap<>(given);
+    options.put("log-budget", Long.toString(budget));
     ScratchCluster cluster = ScratchCluster.start(directory, nodes, options);
     return new BenchRun(cluster, cluster.addresses(), cluster.directory(), protocol, progress);
   }

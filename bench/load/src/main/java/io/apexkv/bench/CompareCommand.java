@@ -69,6 +69,13 @@ final class CompareCommand extends ApexCommand {
       description = "Nodes of ApexKV, 1 or 3. Default: ${DEFAULT-VALUE}.")
   private int nodes;
 
+  @Option(
+      names = "--secure",
+      description =
+          "Uses TLS everywhere and a user with a token. The others are then etcd with TLS, and"
+              + " plain, which is ApexKV without either.")
+  private boolean isSecure;
+
   @Mixin private Opponents others;
   @Mixin private LoadOptions options;
   @Mixin private ReportOptions report;
@@ -83,8 +90,13 @@ final class CompareCommand extends ApexCommand {
           "--nodes is " + nodes + ", expected 1 or 3.",
           "Other systems run on one node or on three.");
     }
-    List<Rival.Kind> known = new ArrayList<>(Rival.all());
-    if (memoryBytes > 0) {
+    long memory = memoryBytes > 0 ? memoryBytes : BenchRun.memory(loads.values());
+    List<Rival.Kind> known =
+        new ArrayList<>(
+            isSecure
+                ? List.of(new PlainApex.Kind(nodes, memory), Rival.etcdWithTls())
+                : Rival.all());
+    if (memoryBytes > 0 && !isSecure) {
       known.add(new Rocks.Kind(memoryBytes));
     }
     others.choose(screen, known, loads.values());
@@ -92,18 +104,20 @@ final class CompareCommand extends ApexCommand {
     Machine machine = Machine.now();
     List<BenchResult> results;
     try (ProgressLine progress = new ProgressLine(screen)) {
-      results = measure(progress, directory, loads);
+      results = measure(progress, directory, loads, memory);
     }
     report.printComparison(screen, machine, "APEXKV", results, others.absent());
     return results.stream().allMatch(BenchResult::isClean) ? ExitCodes.OK : ExitCodes.FAILED;
   }
 
-  private List<BenchResult> measure(ProgressLine progress, Path directory, Map<String, Load> loads)
+  private List<BenchResult> measure(
+      ProgressLine progress, Path directory, Map<String, Load> loads, long memory)
       throws IOException {
     Consumer<String> said = new BenchCommand.Said(progress);
-    long memory = memoryBytes > 0 ? memoryBytes : BenchRun.memory(loads.values());
     try (BenchRun apex =
-        BenchRun.onNewCluster(directory, nodes, memory, LoadProtocol.BINARY, said)) {
+        isSecure
+            ? SecureBench.start(directory, nodes, memory, said)
+            : BenchRun.onNewCluster(directory, nodes, memory, LoadProtocol.BINARY, said)) {
       return others.run(
           progress,
           directory,

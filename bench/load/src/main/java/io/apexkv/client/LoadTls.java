@@ -5,6 +5,9 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.ByteChannel;
 import java.nio.channels.SocketChannel;
+import java.util.function.Consumer;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
 
 /**
  * The Java client's TLS for the load generator. It is in this package because that is not public.
@@ -15,10 +18,15 @@ public final class LoadTls implements ByteChannel {
   private final TlsChannel tls;
 
   /** Makes the handshake, on a socket that blocks. */
-  public LoadTls(ClientTls how, InetSocketAddress address, SocketChannel socket)
+  public LoadTls(
+      ClientTls how, InetSocketAddress address, SocketChannel socket, Consumer<SSLParameters> offer)
       throws IOException {
     this.socket = socket;
-    tls = new TlsChannel(how.engine(address.getHostString(), address.getPort()), socket);
+    SSLEngine engine = how.engine(address.getHostString(), address.getPort());
+    SSLParameters parameters = engine.getSSLParameters();
+    offer.accept(parameters);
+    engine.setSSLParameters(parameters);
+    tls = new TlsChannel(engine, socket);
     if (!tls.handshake()) {
       throw new IOException("the socket does not block");
     }

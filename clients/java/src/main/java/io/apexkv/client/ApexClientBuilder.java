@@ -2,6 +2,7 @@ package io.apexkv.client;
 
 import io.apexkv.client.core.ClientSettings;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.ClientFrame;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,6 +14,7 @@ public final class ApexClientBuilder {
 
   private ClientSettings settings;
   private @Nullable ClientTls tls;
+  private byte[] login = {};
 
   ApexClientBuilder(String seeds) {
     settings = ClientSettings.of(split(seeds), ThreadLocalRandom.current().nextLong());
@@ -83,8 +85,24 @@ public final class ApexClientBuilder {
     return this;
   }
 
+  /**
+   * Logs in with a token. Spaces around it are ignored. Nodes take it only with TLS, or on
+   * loopback.
+   */
+  public ApexClientBuilder token(String token) {
+    return password("", token.strip());
+  }
+
+  /**
+   * Logs in with a password, likewise. A node needs about a second to check it for the first time.
+   */
+  public ApexClientBuilder password(String user, String password) {
+    login = ClientFrame.login(user, password);
+    return this;
+  }
+
   /** Starts a client. It connects when it has something to ask. */
   public ApexClient build() {
-    return new SocketClient(settings, tls);
+    return new SocketClient(settings, tls, login);
   }
 }

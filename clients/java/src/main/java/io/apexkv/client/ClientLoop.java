@@ -39,6 +39,7 @@ final class ClientLoop implements SocketTransport.Events {
   private static final int ACTIONS_A_TURN = 1024;
 
   private final ClientSettings settings;
+  private final ByteBuffer login;
   private final Selector selector;
   private final SocketTransport transport;
   private final ClientCore core;
@@ -61,7 +62,11 @@ final class ClientLoop implements SocketTransport.Events {
   private long nowNanos;
   private long refreshAtNanos = REFRESH_NANOS;
 
-  ClientLoop(ClientSettings settings, @Nullable ClientTls tls) {
+  /**
+   * @param login what each connection begins with; may be empty
+   */
+  ClientLoop(ClientSettings settings, @Nullable ClientTls tls, byte[] login) {
+    this.login = ByteBuffer.wrap(login);
     this.settings = settings;
     try {
       selector = Selector.open();
@@ -247,6 +252,7 @@ final class ClientLoop implements SocketTransport.Events {
 
   @Override
   public void connected(long connection) {
+    transport.send(connection, login, 0, login.capacity());
     core.onConnected(nowNanos, connection);
   }
 

@@ -15,8 +15,8 @@ final class SocketClient extends AbstractApexClient {
   private final ClientSettings settings;
   private final ClientLoop loop;
 
-  SocketClient(ClientSettings settings, @Nullable ClientTls tls) {
-    this(settings, new ClientLoop(settings, tls), ReadFrom.LEADER);
+  SocketClient(ClientSettings settings, @Nullable ClientTls tls, byte[] login) {
+    this(settings, new ClientLoop(settings, tls, login), ReadFrom.LEADER);
     loop.start();
   }
 

@@ -4,8 +4,11 @@ import io.apexkv.kernel.Config;
 import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.MemoryPools;
+import io.apexkv.kernel.Principal;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
+import java.util.Objects;
+import java.util.function.Consumer;
 
 /**
  * Bounds what is pending: bytes of requests admitted and not answered, on the node and on each
@@ -81,6 +84,26 @@ public final class Admission {
       connections.put(origin, connection);
     }
     return connection;
+  }
+
+  /** Visits the connections of this node's own clients. */
+  public void forEachClient(Consumer<Connection> visitor) {
+    for (int i = connections.first(); i >= 0; i = connections.next(i)) {
+      if (connections.valueAt(i).id > 0) {
+        visitor.accept(connections.valueAt(i));
+      }
+    }
+  }
+
+  /** Whether nobody waits for the requests of an origin any more. */
+  public boolean hasLeft(long origin) {
+    Connection connection = connection(origin);
+    return connection == null || connection.isRevoked;
+  }
+
+  /** The {@link Principal#share} for which a request of a client counts. */
+  public int shareOf(Request request) {
+    return Objects.requireNonNull(connection(request.origin)).who.share();
   }
 
   /** Whether the node has room for a request. Its own clients and its peers each have a bound. */

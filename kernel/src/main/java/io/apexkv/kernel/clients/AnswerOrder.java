@@ -110,7 +110,7 @@ public final class AnswerOrder {
   }
 
   /** Closes a connection that has to miss an answer: none may be skipped silently. */
-  void close(long id) {
+  public void close(long id) {
     replies.close(id);
     Connection connection = admission.connection(id);
     if (connection != null) {

@@ -1,15 +1,25 @@
 package io.apexkv.kernel.clients;
 
 import io.apexkv.kernel.KeptFrames;
+import io.apexkv.kernel.Principal;
 import io.apexkv.kernel.base.LongLongMap;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.users.Rights;
 
 /** A client's connection to this node. */
 public final class Connection {
 
   static final int MOST_WINDOW = 1 << 16;
 
-  final long id;
+  public final long id;
+
+  /** Who its client is, and what that one may do. */
+  public Principal who = Principal.UNKNOWN;
+
+  public Rights rights = Rights.NONE;
+
+  /** It has lost rights, and the host was told to close it. */
+  public boolean isRevoked;
 
   /** Bytes of requests admitted and not yet answered. */
   int pendingBytes;

@@ -2,6 +2,8 @@ package io.apexkv.kernel.commands;
 
 import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Lifecycle;
+import io.apexkv.kernel.Principal;
+import io.apexkv.kernel.clients.Admission;
 import io.apexkv.kernel.clients.Answers;
 import io.apexkv.kernel.clients.Request;
 import io.apexkv.kernel.replica.GroupService;
@@ -18,6 +20,8 @@ import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.Fetch;
 import io.apexkv.kernel.wire.SnapshotOffer;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Collections;
 
 /**
  * Gives this node's snapshots to clients, whether it leads or not: a snapshot holds committed
@@ -36,10 +40,15 @@ public final class BackupRequests implements CommandHandler {
   private final Transfers transfers;
   private final TableExchange tables;
   private final FlatBackups flat;
+  private final Admission admission;
+
+  /** For each fetch that waits, the oldest first: its {@link Principal#share}. */
+  private final ArrayDeque<Integer> waitingShares = new ArrayDeque<>();
 
   public BackupRequests(
       KernelClock clock,
       Lifecycle life,
+      Admission admission,
       Answers answers,
       Routes routes,
       Snapshots snapshots,
@@ -50,6 +59,7 @@ public final class BackupRequests implements CommandHandler {
     this.flat = flat;
     this.clock = clock;
     this.life = life;
+    this.admission = admission;
     this.answers = answers;
     this.routes = routes;
     this.snapshots = snapshots;
@@ -113,7 +123,7 @@ public final class BackupRequests implements CommandHandler {
         && !service.raft().view().isLoading()
         && (tables.hasRows(group) || service.state().engine().cold() != null)) {
       flat.save(request, service, version);
-    } else if (snapshots.request(group)) {
+    } else if (snapshots.request(clock.nowNanos(), group)) {
       answers.empty(request, ClientAnswer.NOT_FOUND);
     } else {
       answers.error(request, "BUSY: this node loads a snapshot, or has no disk space for one");
@@ -121,7 +131,7 @@ public final class BackupRequests implements CommandHandler {
   }
 
   private void offer(Request request, long group) {
-    snapshots.keep(clock.nowNanos(), group);
+    snapshots.keep(clock.nowNanos(), group, 0);
     tables.hold(group);
     answers.encoded(
         request,
@@ -141,12 +151,20 @@ public final class BackupRequests implements CommandHandler {
     }
     Request waiting = new Request();
     request.copyTo(waiting);
-    if (!transfers.fetchForClient(frame, body, (sectors, bytes) -> send(waiting, sectors, bytes))) {
+    int share = admission.shareOf(request);
+    int free = Transfers.MOST_CLIENTS_WAITING - waitingShares.size();
+    if (Principal.hasEnough(share, Collections.frequency(waitingShares, share), free)) {
+      answers.error(request, "BUSY: too many fetches of this caller wait for pieces of snapshots");
+    } else if (transfers.fetchForClient(
+        frame, body, (sectors, bytes) -> send(waiting, sectors, bytes))) {
+      waitingShares.addLast(share);
+    } else {
       answers.error(request, "BUSY: too many clients wait for pieces of snapshots");
     }
   }
 
   private boolean send(Request to, ByteBuffer sectors, int bytes) {
+    waitingShares.removeFirst();
     int answer = bytes == 0 ? ClientAnswer.NOT_FOUND : ClientAnswer.PIECE;
     answers.encoded(to, answer, bytes, (buffer, at) -> Sectors.gather(sectors, bytes, buffer, at));
     return true;

@@ -33,7 +33,7 @@ public final class KeyRequests implements CommandHandler {
   private static final int PAYLOAD = ClientFrame.HEADER_BYTES;
 
   /** Bytes before the operation in a COMMAND: group, session, number, lowest unanswered. */
-  private static final int COMMAND_HEAD = 32;
+  static final int COMMAND_HEAD = 32;
 
   private final TraceQueue traces;
   private final Answers answers;
@@ -118,7 +118,7 @@ public final class KeyRequests implements CommandHandler {
       proposal.set(EntryCodec.COMMAND, head, frame, offset + PAYLOAD, length - PAYLOAD);
       group.writes().add(request, proposal, growthOfOperation());
     } else if (!answers.refuses(request, transaction.bound(group.state().engine(), false))) {
-      transaction.propose(head, 0, proposal);
+      propose(head, 0, ClientFrame.flags(frame, offset));
       group.writes().add(request, proposal, transaction.growth(growth));
     }
   }
@@ -146,10 +146,20 @@ public final class KeyRequests implements CommandHandler {
     if (code != ClientCommand.TXN) {
       proposal.set(EntryCodec.COMMAND, frame, entry, offset + length - entry);
       group.writes().add(request, proposal, growthOfOperation().andSession(sessionBytes));
-    } else if (!answers.refuses(request, transaction.bound(group.state().engine(), true))) {
-      transaction.propose(frame, entry, proposal);
+    } else if (!answers.refuses(request, transaction.bound(group.state().engine(), true))
+        && !answers.refuses(
+            request,
+            group
+                .newSessions()
+                .obstacleToResults(session, number, lowest, transaction.resultsBound()))) {
+      propose(frame, entry, ClientFrame.flags(frame, offset));
       group.writes().add(request, proposal, transaction.growth(growth).andSession(sessionBytes));
     }
+  }
+
+  private void propose(ByteBuffer commandHead, int offset, int frameFlags) {
+    transaction.propose(commandHead, offset, proposal);
+    proposal.flags((frameFlags & ClientFrame.FLAG_NAMES_LEASES) == 0 ? 0 : EntryCodec.NAMES_LEASES);
   }
 
   /** Whether the session has applied this command already. Then it gives its answer again. */
@@ -218,6 +228,15 @@ public final class KeyRequests implements CommandHandler {
   }
 
   private @Nullable String parseInSession(ByteBuffer frame, int payload, int length) {
+    String problem = problemOfCommand(frame, payload, length);
+    int parts = payload + COMMAND_HEAD + 1;
+    return problem != null
+        ? problem
+        : parse(frame.get(parts - 1) & 0xFF, frame, parts, payload + length - parts);
+  }
+
+  /** The error for a COMMAND, up to the code of its operation; null if there is none. */
+  static @Nullable String problemOfCommand(ByteBuffer frame, int payload, int length) {
     if (length <= COMMAND_HEAD) {
       return "MALFORMED: a COMMAND has group, session, number, lowestUnanswered, operation";
     }
@@ -229,7 +248,7 @@ public final class KeyRequests implements CommandHandler {
     }
     int code = frame.get(payload + COMMAND_HEAD) & 0xFF;
     return Operation.isWrite(code) || code == ClientCommand.TXN
-        ? parse(code, frame, payload + COMMAND_HEAD + 1, length - COMMAND_HEAD - 1)
+        ? null
         : "MALFORMED: a COMMAND's operation is PUT (2), DEL (3), CAS (0x24) or TXN (0x40), not "
             + code;
   }

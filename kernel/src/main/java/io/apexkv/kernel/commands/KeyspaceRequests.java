@@ -28,13 +28,12 @@ import io.apexkv.kernel.wire.Operation;
 import io.apexkv.kernel.wire.ScanRange;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.List;
 
 /**
  * Understands IN_KEYSPACE, gives it to the {@link QuorumNode}, and answers it. Also GET_KEYSPACES.
  */
 public final class KeyspaceRequests implements CommandHandler, CallListener, PageListener {
-  private static final String OTHER_OPERATION =
+  static final String OTHER_OPERATION =
       "UNSUPPORTED: a quorum keyspace has only GET, PUT, DEL and SCAN, because its copies agree on"
           + " no order of writes. Use the default keyspace for CAS, transactions, sessions and"
           + " watches";
@@ -101,7 +100,8 @@ public final class KeyspaceRequests implements CommandHandler, CallListener, Pag
     QuorumNode node = keyspaces.node();
     String refusal = problem(request, frame, payload, length);
     if (refusal == null) {
-      Keyspace keyspace = named(frame, payload + Integer.BYTES, frame.getInt(payload));
+      Keyspace keyspace =
+          maps.map().keyspaces().named(frame, payload + Integer.BYTES, frame.getInt(payload));
       refusal =
           keyspace == null || node == null
               ? noSuchKeyspace(frame, payload)
@@ -110,12 +110,20 @@ public final class KeyspaceRequests implements CommandHandler, CallListener, Pag
     answers.refuses(request, refusal);
   }
 
-  private @Nullable String problem(Request request, ByteBuffer frame, int payload, int length) {
+  /** The error for an IN_KEYSPACE, up to the code of its operation; null if there is none. */
+  static @Nullable String problemOfName(ByteBuffer frame, int payload, int length) {
     int nameLength = length < Integer.BYTES ? -1 : frame.getInt(payload);
-    if (nameLength < 1 || nameLength > Math.min(KeyspaceSettings.MAX_NAME_LENGTH, length - 5)) {
-      return "MALFORMED: IN_KEYSPACE has a name of 1 to 32 bytes, and then an operation";
+    return nameLength < 1 || nameLength > Math.min(KeyspaceSettings.MAX_NAME_LENGTH, length - 5)
+        ? "MALFORMED: IN_KEYSPACE has a name of 1 to 32 bytes, and then an operation"
+        : null;
+  }
+
+  private @Nullable String problem(Request request, ByteBuffer frame, int payload, int length) {
+    String problem = problemOfName(frame, payload, length);
+    if (problem != null) {
+      return problem;
     }
-    int parts = payload + Integer.BYTES + nameLength + 1;
+    int parts = payload + Integer.BYTES + frame.getInt(payload) + 1;
     code = frame.get(parts - 1) & 0xFF;
     String refusal =
         code == ClientCommand.SCAN
@@ -150,23 +158,6 @@ public final class KeyspaceRequests implements CommandHandler, CallListener, Pag
       return READS_MAP;
     }
     return admission.hasRoom(request.bytes) ? null : admission.refusal();
-  }
-
-  private @Nullable Keyspace named(ByteBuffer frame, int name, int length) {
-    List<Keyspace> rows = maps.map().keyspaces().rows();
-    for (int row = 0; row < rows.size(); row++) {
-      String known = rows.get(row).name();
-      int same = 0;
-      while (known.length() == length
-          && same < length
-          && known.charAt(same) == frame.get(name + same)) {
-        same++;
-      }
-      if (same == length) {
-        return rows.get(row);
-      }
-    }
-    return null;
   }
 
   private String noSuchKeyspace(ByteBuffer frame, int payload) {

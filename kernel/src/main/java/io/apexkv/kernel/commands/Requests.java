@@ -12,6 +12,7 @@ import io.apexkv.kernel.peer.PeerReceiver;
 import io.apexkv.kernel.route.Forwards;
 import io.apexkv.kernel.route.ReplicaReads;
 import io.apexkv.kernel.route.Retry;
+import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.Forward;
 import io.apexkv.kernel.wire.FrameError;
@@ -20,8 +21,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Takes the frames of clients, directly or forwarded by a peer. It notes who waits, and gives each
- * to the {@link CommandHandler} that understands it.
+ * Takes the frames of clients, directly or forwarded by a peer. It notes who waits, asks the {@link
+ * Guard}, and gives each to the {@link CommandHandler} that understands it.
  */
 public final class Requests implements PeerReceiver, Retry {
 
@@ -31,6 +32,7 @@ public final class Requests implements PeerReceiver, Retry {
   private final Answers answers;
   private final Forwards forwards;
   private final ReplicaReads replicaReads;
+  private final Guard guard;
   private final KeyRequests keys;
   private final List<CommandHandler> others;
   private final Request request = new Request();
@@ -48,6 +50,7 @@ public final class Requests implements PeerReceiver, Retry {
       Answers answers,
       Forwards forwards,
       ReplicaReads replicaReads,
+      Guard guard,
       KeyRequests keys,
       List<CommandHandler> others) {
     this.clock = clock;
@@ -56,6 +59,7 @@ public final class Requests implements PeerReceiver, Retry {
     this.answers = answers;
     this.forwards = forwards;
     this.replicaReads = replicaReads;
+    this.guard = guard;
     this.keys = keys;
     this.others = others;
   }
@@ -69,6 +73,25 @@ public final class Requests implements PeerReceiver, Retry {
     boolean anyOrder = (ClientFrame.flags(frame, offset) & ClientFrame.FLAG_REDIRECT) != 0;
     connection.isOfLibrary = anyOrder;
     begin(origin, anyOrder ? 0 : ++connection.orderedRequests, 0, frame, offset, length);
+    if (answers.refuses(request, ClientFrame.flagsProblem(frame, offset))) {
+      return;
+    }
+    if (connection.rights.isUnlimited()) {
+      handle(frame, offset, length);
+    } else if (!answers.refuses(request, guard.refusal(connection, frame, offset, length))) {
+      handleLimited(frame, offset, length);
+    }
+  }
+
+  /** The flag has to be in the frame, because that may be forwarded or held. */
+  private void handleLimited(ByteBuffer frame, int offset, int length) {
+    if (guard.reachesLease()) {
+      ByteBuffer copy = KeySpan.copyOf(frame, offset, length);
+      ClientFrame.addFlag(copy, 0, ClientFrame.FLAG_NAMES_LEASES);
+      handle(copy, 0, length);
+    } else {
+      handle(frame, offset, length);
+    }
   }
 
   /** A client's frame that a peer forwarded to this node, or the answer to one of this node's. */
@@ -90,6 +113,7 @@ public final class Requests implements PeerReceiver, Retry {
       } else if (isNew(peer, forward, Forward.receiverBoot(buffer, body))
           && admission.connection(-peer) != null) {
         begin(-peer, forward, PeerFrame.term(buffer, offset), buffer, frame, frameBytes);
+        handle(buffer, frame, frameBytes);
       }
     }
     return null;
@@ -106,7 +130,7 @@ public final class Requests implements PeerReceiver, Retry {
 
   @Override
   public void again(Request waited, ByteBuffer frame, int length) {
-    if (admission.connection(waited.origin) != null) {
+    if (!admission.hasLeft(waited.origin)) {
       waited.copyTo(request);
       request.hasWaited = true;
       handle(frame, 0, length);
@@ -124,13 +148,11 @@ public final class Requests implements PeerReceiver, Retry {
     request.startedNanos = clock.nowNanos();
     request.keyHash = 0;
     request.hasWaited = false;
-    handle(frame, offset, length);
   }
 
   private void handle(ByteBuffer frame, int offset, int length) {
     request.arrival = ++arrivals;
-    if (answers.refuses(request, ClientFrame.flagsProblem(frame, offset))
-        || keys.handle(request, frame, offset, length)) {
+    if (keys.handle(request, frame, offset, length)) {
       return;
     }
     for (int i = 0; i < others.size(); i++) {

@@ -1,12 +1,17 @@
 package io.apexkv.kernel.commands;
 
+import io.apexkv.kernel.Lifecycle;
 import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.Principal;
+import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.base.Streams;
 import io.apexkv.kernel.clients.Admission;
 import io.apexkv.kernel.clients.Answers;
 import io.apexkv.kernel.clients.Connection;
 import io.apexkv.kernel.clients.Request;
 import io.apexkv.kernel.raft.Proposal;
 import io.apexkv.kernel.replica.GroupService;
+import io.apexkv.kernel.replica.UserService;
 import io.apexkv.kernel.route.Routes;
 import io.apexkv.kernel.state.LogEntry;
 import io.apexkv.kernel.store.Growth;
@@ -21,14 +26,33 @@ public final class SessionRequests implements CommandHandler {
 
   private static final int PAYLOAD = ClientFrame.HEADER_BYTES;
 
+  /** Where the payload of OPEN_SESSION may have the session's id. */
+  static final int CHOSEN_ID = 16;
+
+  private static final int PURPOSE_ID = 0x0A7E;
+
   private final Limits limits;
+  private final Lifecycle life;
+  private final UserService users;
   private final Admission admission;
   private final Answers answers;
   private final Routes routes;
   private final ByteBuffer head = ByteBuffer.allocate(LogEntry.OPEN_BYTES);
   private final Proposal proposal = new Proposal();
+  private final ByteBuffer owned = ByteBuffer.allocate(PAYLOAD + CHOSEN_ID + Long.BYTES);
+  private final long seed;
 
-  public SessionRequests(Limits limits, Admission admission, Answers answers, Routes routes) {
+  public SessionRequests(
+      Limits limits,
+      long seed,
+      Lifecycle life,
+      Admission admission,
+      Answers answers,
+      Routes routes,
+      UserService users) {
+    this.seed = seed;
+    this.life = life;
+    this.users = users;
     this.limits = limits;
     this.admission = admission;
     this.answers = answers;
@@ -38,7 +62,7 @@ public final class SessionRequests implements CommandHandler {
   @Override
   public boolean handle(Request request, ByteBuffer frame, int offset, int length) {
     switch (request.command) {
-      case ClientCommand.OPEN_SESSION -> openSession(request, frame, offset, length);
+      case ClientCommand.OPEN_SESSION -> openForOwner(request, frame, offset, length);
       case ClientCommand.CLOSE_SESSION -> closeSession(request, frame, offset, length);
       default -> {
         return false;
@@ -47,8 +71,26 @@ public final class SessionRequests implements CommandHandler {
     return true;
   }
 
+  /** The node that knows the client chooses the id, so that it ends with the client's share. */
+  private void openForOwner(Request request, ByteBuffer frame, int offset, int length) {
+    Principal who = Objects.requireNonNull(admission.connection(request.origin)).who;
+    if (request.forwarded() || length != PAYLOAD + CHOSEN_ID || !users.namesOwners(who)) {
+      openSession(request, frame, offset, length);
+      return;
+    }
+    long bits =
+        Streams.draw(seed, PURPOSE_ID, life.bootId(), request.arrival, request.startedNanos);
+    int flags = ClientFrame.flags(frame, offset);
+    ClientFrame.header(
+        owned, 0, request.command, flags, 0, owned.capacity() - PAYLOAD, request.sequence);
+    Bytes.copy(frame, offset + PAYLOAD, owned, PAYLOAD, CHOSEN_ID);
+    owned.putLong(
+        PAYLOAD + CHOSEN_ID, ((bits >>> 1) & -(1L << Principal.SHARE_BITS)) | who.share());
+    openSession(request, owned, 0, owned.capacity());
+  }
+
   private void openSession(Request request, ByteBuffer frame, int offset, int length) {
-    long id = length == PAYLOAD + 24 ? frame.getLong(offset + PAYLOAD + 16) : 0;
+    long id = length == PAYLOAD + 24 ? frame.getLong(offset + PAYLOAD + CHOSEN_ID) : 0;
     if (length != PAYLOAD + 16 && id < 1) {
       answers.error(
           request, "MALFORMED: OPEN_SESSION has a payload of 16 bytes: group, window, zero");
@@ -64,8 +106,8 @@ public final class SessionRequests implements CommandHandler {
       return;
     }
     GroupService group = routes.lead(request, named.number(), false, frame, offset, length);
-    int atMost = group == null ? 0 : group.newSessions().atMost();
-    if (group != null && !answers.refuses(request, group.newSessions().obstacle(atMost))) {
+    int atMost = group == null ? 0 : group.newSessions().atMost(id);
+    if (group != null && !answers.refuses(request, group.newSessions().obstacle(atMost, id))) {
       int granted = window <= 0 ? limits.sessionWindow() : Math.min(window, limits.sessionWindow());
       long salt = id == 0 ? group.newSessions().salt() : group.newSessions().saltOf(id);
       LogEntry.putOpen(head, 0, granted, atMost, limits.sessionMillis(), salt);

@@ -3,8 +3,11 @@ package io.apexkv.kernel.commands;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Lifecycle;
+import io.apexkv.kernel.Principal;
+import io.apexkv.kernel.base.LongLongMap;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.clients.Admission;
 import io.apexkv.kernel.clients.Answers;
 import io.apexkv.kernel.clients.ReplyQueue;
 import io.apexkv.kernel.clients.Request;
@@ -23,6 +26,7 @@ import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.Placement;
 import io.apexkv.kernel.wire.WatchFrames;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
 
@@ -56,8 +60,16 @@ public final class WatchService implements CommandHandler {
     final TreeMap<Integer, WatchCursor> watches = new TreeMap<>();
 
     int count;
+
+    /** For whom they count: the client of the first one. */
+    final int share;
+
+    Owner(int share) {
+      this.share = share;
+    }
   }
 
+  private final Admission admission;
   private final Config config;
   private final KernelClock clock;
   private final Lifecycle life;
@@ -73,10 +85,14 @@ public final class WatchService implements CommandHandler {
 
   private int count;
 
+  /** The part of that count of each {@link Principal#share}. */
+  private final LongLongMap countsOfShares = new LongLongMap(0);
+
   public WatchService(
       Config config,
       KernelClock clock,
       Lifecycle life,
+      Admission admission,
       Answers answers,
       ReplyQueue replies,
       Routes routes,
@@ -84,6 +100,7 @@ public final class WatchService implements CommandHandler {
     this.config = config;
     this.clock = clock;
     this.life = life;
+    this.admission = admission;
     this.answers = answers;
     this.replies = replies;
     this.routes = routes;
@@ -180,7 +197,7 @@ public final class WatchService implements CommandHandler {
         new WatchCursor.Reader(
             request.origin, request.sequence, (options & WatchFrames.PREVIOUS) != 0);
     WatchCursor watch = history.watch(reader, key, isPrefix, after);
-    add(watch);
+    add(watch, admission.shareOf(request));
     grant(request, watch, frame.getInt(payload + WatchFrames.CREDIT));
     return null;
   }
@@ -225,6 +242,10 @@ public final class WatchService implements CommandHandler {
     }
     if (owner != null && owner.count + weight > MOST_OF_CONNECTION) {
       return "BUSY: a connection has at most " + MOST_OF_CONNECTION + " watches; end some";
+    }
+    int share = admission.shareOf(request);
+    if (Principal.hasEnough(share, countsOfShares.get(share), MOST_OF_NODE - count)) {
+      return "BUSY: this caller has its share of the node's watches; end some, or ask another node";
     }
     return count + weight > MOST_OF_NODE
         ? "BUSY: a node has at most " + MOST_OF_NODE + " watches; ask another one"
@@ -284,35 +305,44 @@ public final class WatchService implements CommandHandler {
     return 1 + keyLength / 128;
   }
 
-  private void add(WatchCursor watch) {
+  private void add(WatchCursor watch, int share) {
     Owner owner = owners.get(watch.reader().connection());
     if (owner == null) {
-      owner = new Owner();
+      owner = new Owner(share);
       owners.put(watch.reader().connection(), owner);
     }
     owner.watches.put(watch.reader().sequence(), watch);
-    owner.count += weight(watch.keyLength());
-    count += weight(watch.keyLength());
+    count(owner, weight(watch.keyLength()));
+  }
+
+  private void count(Owner owner, int weight) {
+    owner.count += weight;
+    count += weight;
+    long ofShare = countsOfShares.remove(owner.share) + weight;
+    if (ofShare > 0) {
+      countsOfShares.put(owner.share, ofShare);
+    }
   }
 
   private void remove(WatchCursor watch) {
-    Owner owner = owners.get(watch.reader().connection());
-    if (owner != null) {
-      owner.watches.remove(watch.reader().sequence());
-      owner.count -= weight(watch.keyLength());
-      if (owner.count == 0) {
-        owners.remove(watch.reader().connection());
-      }
+    Owner owner = Objects.requireNonNull(owners.get(watch.reader().connection()));
+    owner.watches.remove(watch.reader().sequence());
+    count(owner, -weight(watch.keyLength()));
+    if (owner.count == 0) {
+      owners.remove(watch.reader().connection());
     }
-    count -= weight(watch.keyLength());
     watch.history().remove(watch);
+  }
+
+  boolean hasAny(long connection) {
+    return owners.get(connection) != null;
   }
 
   /** Frees the watches of a connection that is gone. */
   public void closed(long connection) {
-    Owner owner = owners.remove(connection);
+    Owner owner = owners.get(connection);
     if (owner != null) {
-      owner.watches.values().forEach(this::remove);
+      List.copyOf(owner.watches.values()).forEach(this::remove);
     }
   }
 

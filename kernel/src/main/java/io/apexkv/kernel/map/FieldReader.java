@@ -1,13 +1,14 @@
 package io.apexkv.kernel.map;
 
 import java.nio.ByteBuffer;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 
 /** Reads what a {@link FieldWriter} wrote. Each method throws {@link Malformed} at other bytes. */
-final class FieldReader {
+public final class FieldReader {
 
-  /** The bytes are not what the format says. It never leaves {@link MapCodec}. */
-  static final class Malformed extends RuntimeException {
+  /** The bytes are not what the format says. It never leaves a codec. */
+  public static final class Malformed extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     Malformed() {
@@ -19,25 +20,25 @@ final class FieldReader {
   private final int end;
   private int at;
 
-  FieldReader(ByteBuffer buffer, int offset, int length) {
+  public FieldReader(ByteBuffer buffer, int offset, int length) {
     require(offset >= 0 && length >= 0 && length <= buffer.limit() - offset);
     this.buffer = buffer;
     this.at = offset;
     this.end = offset + length;
   }
 
-  static void require(boolean isWellFormed) {
+  public static void require(boolean isWellFormed) {
     if (!isWellFormed) {
       throw new Malformed();
     }
   }
 
-  boolean hasMore() {
+  public boolean hasMore() {
     return at < end;
   }
 
   /** Reads a number that may use all 64 bits. */
-  long bits() {
+  public long bits() {
     long value = 0;
     for (int shift = 0; ; shift += 7) {
       require(hasMore());
@@ -56,7 +57,7 @@ final class FieldReader {
     return value;
   }
 
-  int intUpTo(int most) {
+  public int intUpTo(int most) {
     return (int) longUpTo(most);
   }
 
@@ -65,15 +66,24 @@ final class FieldReader {
     return hasMore() ? intUpTo(Integer.MAX_VALUE) : 0;
   }
 
-  String text() {
+  public String text() {
+    return text(StandardCharsets.UTF_8);
+  }
+
+  /** Reads any bytes, each as one character. */
+  public String bytes() {
+    return text(StandardCharsets.ISO_8859_1);
+  }
+
+  private String text(Charset charset) {
     FieldReader field = row();
     byte[] bytes = new byte[field.end - field.at];
     buffer.get(field.at, bytes);
-    return new String(bytes, StandardCharsets.UTF_8);
+    return new String(bytes, charset);
   }
 
   /** A reader of the next row. This reader goes on behind it, however much of it is read. */
-  FieldReader row() {
+  public FieldReader row() {
     int length = intUpTo(Integer.MAX_VALUE);
     require(length <= end - at);
     at += length;

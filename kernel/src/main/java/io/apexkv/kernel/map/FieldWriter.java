@@ -5,13 +5,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /** Writes the numbers, texts and rows of {@code docs/reference/map-format.md}. */
-final class FieldWriter {
+public final class FieldWriter {
 
   private byte[] bytes = new byte[32];
   private int length;
 
   /** Writes 64 bits without a sign: seven in each byte, the lowest first. */
-  FieldWriter number(long value) {
+  public FieldWriter number(long value) {
     makeRoom(10);
     long rest = value;
     while ((rest & ~0x7FL) != 0) {
@@ -27,17 +27,22 @@ final class FieldWriter {
     return value == 0 ? this : number(value);
   }
 
-  FieldWriter text(String text) {
+  public FieldWriter text(String text) {
     byte[] encoded = text.getBytes(StandardCharsets.UTF_8);
     return withLength(encoded, encoded.length);
   }
 
+  /** Writes each character as one byte. */
+  public FieldWriter bytes(String characters) {
+    return withLength(characters.getBytes(StandardCharsets.ISO_8859_1), characters.length());
+  }
+
   /** Writes the fields of another writer as one field. */
-  FieldWriter row(FieldWriter fields) {
+  public FieldWriter row(FieldWriter fields) {
     return withLength(fields.bytes, fields.length);
   }
 
-  ByteBuffer toBuffer() {
+  public ByteBuffer toBuffer() {
     return ByteBuffer.wrap(Arrays.copyOf(bytes, length));
   }
 

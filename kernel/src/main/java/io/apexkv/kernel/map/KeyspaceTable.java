@@ -1,6 +1,7 @@
 package io.apexkv.kernel.map;
 
 import io.apexkv.kernel.base.Nullable;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -118,5 +119,22 @@ public record KeyspaceTable(
     List<Keyspace> left = new ArrayList<>(rows);
     left.removeIf(row -> row.id() == id);
     return new KeyspaceTable(highest, left, droppedNames, left.isEmpty() ? 0 : clocksMeetMillis);
+  }
+
+  /** The keyspace whose name is in a range, or null. It allocates nothing. */
+  public @Nullable Keyspace named(ByteBuffer buffer, int offset, int length) {
+    for (int row = 0; row < rows.size(); row++) {
+      String known = rows.get(row).name();
+      int same = 0;
+      while (known.length() == length
+          && same < length
+          && known.charAt(same) == buffer.get(offset + same)) {
+        same++;
+      }
+      if (same == length) {
+        return rows.get(row);
+      }
+    }
+    return null;
   }
 }

@@ -17,6 +17,7 @@ import io.apexkv.kernel.Lifecycle;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.MemoryPools;
 import io.apexkv.kernel.NodeState;
+import io.apexkv.kernel.Principal;
 import io.apexkv.kernel.Repairs;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
@@ -32,13 +33,16 @@ import io.apexkv.kernel.commands.BackupRequests;
 import io.apexkv.kernel.commands.ClusterRequests;
 import io.apexkv.kernel.commands.CommandHandler;
 import io.apexkv.kernel.commands.Descriptions;
+import io.apexkv.kernel.commands.Entitlements;
 import io.apexkv.kernel.commands.FlatBackups;
+import io.apexkv.kernel.commands.Guard;
 import io.apexkv.kernel.commands.KeyRequests;
 import io.apexkv.kernel.commands.KeyspaceRequests;
 import io.apexkv.kernel.commands.RepairRequests;
 import io.apexkv.kernel.commands.Requests;
 import io.apexkv.kernel.commands.RescueRequests;
 import io.apexkv.kernel.commands.SessionRequests;
+import io.apexkv.kernel.commands.UserRequests;
 import io.apexkv.kernel.commands.WatchService;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.KeyspaceReport;
@@ -58,6 +62,7 @@ import io.apexkv.kernel.replica.Histories;
 import io.apexkv.kernel.replica.KeyspaceService;
 import io.apexkv.kernel.replica.LogPace;
 import io.apexkv.kernel.replica.MapService;
+import io.apexkv.kernel.replica.UserService;
 import io.apexkv.kernel.route.Forwards;
 import io.apexkv.kernel.route.HeldRequests;
 import io.apexkv.kernel.route.Intake;
@@ -142,12 +147,14 @@ public final class Kernel implements Inputs {
   private final Appliers appliers;
   private final GroupServices services;
   private final MapService maps;
+  private final UserService users;
   private final KeyspaceService keyspaces;
   private final Forwards forwards;
   private final HeldRequests held;
   private final ReplicaReads replicaReads;
   private final Intake intake;
   private final WatchService watches;
+  private final Entitlements entitlements;
   private final Requests requests;
 
   // The node's own affairs.
@@ -225,7 +232,7 @@ public final class Kernel implements Inputs {
     Limits limits = config.limits();
     ByteBuffer scratch =
         ByteBuffer.allocate(2 * limits.maxValueBytes() + Limits.MAX_KEY_BYTES + 128);
-    forwards = new Forwards(config, clock, groups, link, kept, scratch, admission, answers);
+    forwards = new Forwards(config, clock, life, groups, link, kept, scratch, admission, answers);
 
     // Replicas.
     Budgets budgets = new Budgets(limits, pools, traces, log, snapshots, lags);
@@ -237,6 +244,7 @@ public final class Kernel implements Inputs {
         new GroupServices(
             config, clock, traces, slabs, gates, appliers, histories, admission, answers, forwards);
     maps = new MapService(config, clock, life, traces, outbox, services);
+    users = new UserService(services, maps, life);
     keyspaces =
         new KeyspaceService(config, clock, life, traces, outbox, kept, scratch, services, maps);
     maker = new GroupMaker(limits, seed, clock, slabs, engines, tiers, groups, services, keyspaces);
@@ -271,12 +279,14 @@ public final class Kernel implements Inputs {
     Runnable beginMap = () -> maker.group(ClusterMap.GROUP);
     Metrics metrics = admission.metrics();
     int offered = levels.offered();
-    watches = new WatchService(config, clock, life, answers, replies, routes, histories);
+    watches = new WatchService(config, clock, life, admission, answers, replies, routes, histories);
+    entitlements = new Entitlements(users, admission, order, watches);
     KeyRequests keys = new KeyRequests(config, traces, answers, maps, routes, replicaReads);
     List<CommandHandler> others =
         List.of(
             new KeyspaceRequests(config, life, admission, answers, maps, keyspaces),
-            new SessionRequests(limits, admission, answers, routes),
+            new SessionRequests(limits, seed, life, admission, answers, routes, users),
+            new UserRequests(limits, life, answers, routes, maps, users),
             watches,
             new RepairRequests(
                 life, answers, lags, diskWatch, repairs, tiers::report, scrubs::demand),
@@ -284,6 +294,7 @@ public final class Kernel implements Inputs {
             new BackupRequests(
                 clock,
                 life,
+                admission,
                 answers,
                 routes,
                 snapshots,
@@ -303,7 +314,9 @@ public final class Kernel implements Inputs {
                 this::claim),
             new RescueRequests(
                 config, clock, life, traces, answers, services, maps, log, beginMap));
-    requests = new Requests(clock, life, admission, answers, forwards, replicaReads, keys, others);
+    Guard guard = new Guard(limits, maps, users);
+    requests =
+        new Requests(clock, life, admission, answers, forwards, replicaReads, guard, keys, others);
 
     // The node in its cluster.
     rollbackGuard =
@@ -314,7 +327,8 @@ public final class Kernel implements Inputs {
     MapKeeper keeper =
         new MapKeeper(config, clock, groups, maker, outbox, maps, keyspaces, liveness);
     membership =
-        new Membership(config, groups, wal, maps, gossip, rollbackGuard, levels, hosting, keeper);
+        new Membership(
+            config, groups, wal, maps, users, gossip, rollbackGuard, levels, hosting, keeper);
     logDoubt = new LogDoubt(config, groups, wal, repairs, healing::refill);
     parking =
         new Parking(config, clock, traces, groups, wal, snapshots, healing, repairs, diskKeeper);
@@ -416,6 +430,12 @@ public final class Kernel implements Inputs {
   @Override
   public void connectionOpened(long nowNanos, long connection) {
     admission.opened(connection);
+    entitlements.identified(connection, Principal.UNKNOWN);
+  }
+
+  @Override
+  public void identified(long nowNanos, long connection, Principal who) {
+    entitlements.identified(connection, who);
   }
 
   @Override
@@ -516,7 +536,7 @@ public final class Kernel implements Inputs {
     }
     ending.flush();
     snapshots.flush(nowNanos);
-    maps.refresh(); // group 0 may have been loaded
+    refreshGroupZero(); // it may have been loaded
     groups.send(nowNanos);
     if (!ending.hasBegun() && wal.notes().isInDoubt() && !groups.isAny(GroupView::isInDoubt)) {
       wal.notes().endDoubt();
@@ -546,8 +566,8 @@ public final class Kernel implements Inputs {
       usedBytes += appliers.run(Appliers.FLUSH_BUDGET_BYTES - usedBytes);
     }
     diskKeeper.applied(usedBytes);
+    refreshGroupZero();
     watches.flush();
-    maps.refresh();
     serveIfReady();
     if (keyspaces.wantsGroup()) {
       maker.group(Config.LOCAL_GROUP);
@@ -556,6 +576,12 @@ public final class Kernel implements Inputs {
     boolean isClearing = appliers.endFlush();
     boolean madeRoom = usedBytes > 0 && !held.isEmpty();
     return usedBytes >= Appliers.FLUSH_BUDGET_BYTES || madeRoom || isClearing;
+  }
+
+  private void refreshGroupZero() {
+    maps.refresh();
+    users.refresh();
+    entitlements.refresh();
   }
 
   /** A server that has joined needs a map that knows it. */
@@ -643,6 +669,11 @@ public final class Kernel implements Inputs {
   /** The index of the entry of group 0 that wrote that map; 0 if none did. */
   public long mapVersion() {
     return maps.version();
+  }
+
+  /** The users that this node has, and how sure it is of them. */
+  public UserService users() {
+    return users;
   }
 
   /** What can be seen of a group: 1 to the number of groups, or 0 if {@link #hasMapGroup}. */
@@ -769,6 +800,12 @@ public final class Kernel implements Inputs {
     @Override
     public void stateBlocked(long group) {
       healing.lose(DamagedPart.TABLE, group, 0);
+    }
+
+    @Override
+    public void superblockRead(boolean hasUsers) {
+      users.booted(hasUsers);
+      entitlements.refresh();
     }
 
     @Override

@@ -27,6 +27,9 @@ final class LogRecovery implements RecoverySink {
 
   /** Hears how recovery ends. */
   interface Owner extends Halt {
+    /** See {@link RecoverySink#superblockRead}. */
+    void superblockRead(boolean hasUsers);
+
     void tornTailCut(long file, long offset);
 
     /** The groups have all that the log and the snapshots hold. */
@@ -83,6 +86,11 @@ final class LogRecovery implements RecoverySink {
           }
           then.run();
         });
+  }
+
+  @Override
+  public void superblockRead(boolean hasUsers) {
+    owner.superblockRead(hasUsers);
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.raft.Groups;
 import io.apexkv.kernel.replica.MapService;
+import io.apexkv.kernel.replica.UserService;
 import io.apexkv.kernel.store.wal.Wal;
 import io.apexkv.kernel.swim.Gossip;
 import io.apexkv.kernel.wire.ClusterLevel;
@@ -25,6 +26,7 @@ final class Membership {
   private final Config config;
   private final Groups groups;
   private final MapService maps;
+  private final UserService users;
   private final Gossip gossip;
   private final Wal wal;
   private final RollbackGuard guard;
@@ -45,6 +47,7 @@ final class Membership {
       Groups groups,
       Wal wal,
       MapService maps,
+      UserService users,
       Gossip gossip,
       RollbackGuard guard,
       Levels levels,
@@ -54,6 +57,7 @@ final class Membership {
     this.groups = groups;
     this.wal = wal;
     this.maps = maps;
+    this.users = users;
     this.gossip = gossip;
     this.guard = guard;
     this.levels = levels;
@@ -94,6 +98,10 @@ final class Membership {
       tickAtNanos = nowNanos;
     }
     saveIdentity();
+    if (users.version() > 0) {
+      wal.notes().hasUsers();
+      noteCommitted(users.version());
+    }
     if (nowNanos >= tickAtNanos) {
       Timing timing = config.timing();
       tickAtNanos =
@@ -142,10 +150,17 @@ final class Membership {
     tellGossip();
   }
 
-  private void tick(long nowNanos) {
+  /** So this node has that entry of group 0 after a restart, even if it finds no leader. */
+  private void noteCommitted(long index) {
     GroupView ofMap = groups.group(ClusterMap.GROUP).view();
-    long committed = Math.min(version, ofMap.durableIndex());
-    wal.notes().mapCommitted(committed, ofMap.termAt(committed));
+    long committed = Math.min(index, ofMap.durableIndex());
+    if (committed > wal.notes().mapCommitIndex()) {
+      wal.notes().mapCommitted(committed, ofMap.termAt(committed));
+    }
+  }
+
+  private void tick(long nowNanos) {
+    noteCommitted(version);
     if (isAsFounded) {
       return;
     }

@@ -63,8 +63,8 @@ final class SnapshotExchange implements TransferOwner {
   }
 
   @Override
-  public void servesClient(long group) {
-    snapshots.keep(clock.nowNanos(), group);
+  public void servesClient(long group, long bytes) {
+    snapshots.keep(clock.nowNanos(), group, bytes);
     tables.hold(group);
   }
 

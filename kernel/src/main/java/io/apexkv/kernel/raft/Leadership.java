@@ -73,7 +73,7 @@ final class Leadership {
     }
     boolean keepsLeaseTime = time.isOn() && proposal.kind() == EntryCodec.COMMAND;
     int flags = keepsLeaseTime ? EntryCodec.KEEPS_LEASE_TIME : 0;
-    return log.append(hardState.term(), nowMillis, proposal, flags);
+    return log.append(hardState.term(), nowMillis, proposal, flags | proposal.flags());
   }
 
   /** Appends what must stand before any other entry of this moment; false if memory has no room. */

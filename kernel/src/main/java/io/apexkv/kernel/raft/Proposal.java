@@ -16,6 +16,7 @@ public final class Proposal {
   private static final ByteBuffer NO_HEAD = ByteBuffer.allocate(0);
 
   private int kind;
+  private int flags;
   private ByteBuffer head;
   private ByteBuffer rest;
   private int offset;
@@ -56,6 +57,7 @@ public final class Proposal {
   public Proposal set(
       int newKind, ByteBuffer newHead, ByteBuffer newRest, int restOffset, int restBytes) {
     kind = newKind;
+    flags = 0;
     head = newHead;
     rest = newRest;
     offset = restOffset;
@@ -70,6 +72,16 @@ public final class Proposal {
     paddingAt = behindBytes;
     paddingBytes = zeros;
     return this;
+  }
+
+  /** Gives the entry {@linkplain EntryCodec#flags flags}, until it is set again. */
+  public Proposal flags(int newFlags) {
+    flags = newFlags;
+    return this;
+  }
+
+  int flags() {
+    return flags;
   }
 
   /** One of {@link EntryCodec}. */

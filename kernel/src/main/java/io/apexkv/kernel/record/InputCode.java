@@ -18,6 +18,7 @@ final class InputCode {
   static final int MISSED = 14;
   static final int GREETED = 15;
   static final int DISK_ROOM = 16;
+  static final int IDENTIFIED = 17;
 
   private InputCode() {}
 }

@@ -4,6 +4,7 @@ import io.apexkv.kernel.AdminOrder;
 import io.apexkv.kernel.Claim;
 import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.Inputs;
+import io.apexkv.kernel.Principal;
 import java.nio.ByteBuffer;
 
 /** Reads inputs in their binary form and delivers each to a kernel. */
@@ -60,6 +61,11 @@ public final class InputDecoder {
         target.datagram(now, peer, source.bytes(length), 0, length);
       }
       case InputCode.CONNECTION_OPENED -> target.connectionOpened(now, source.u64());
+      case InputCode.IDENTIFIED ->
+          target.identified(
+              now,
+              source.u64(),
+              new Principal(source.u32(), source.u64(), source.u32(), source.u8() != 0));
       case InputCode.CONNECTION_CLOSED -> target.connectionClosed(now, source.u64());
       case InputCode.REQUEST -> {
         long connection = source.u64();

@@ -4,6 +4,7 @@ import io.apexkv.kernel.AdminOrder;
 import io.apexkv.kernel.Claim;
 import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.Inputs;
+import io.apexkv.kernel.Principal;
 import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
 
@@ -92,6 +93,13 @@ public final class InputEncoder implements Inputs {
   public void connectionOpened(long nowNanos, long connection) {
     begin(InputCode.CONNECTION_OPENED, nowNanos).u64(connection).end();
     target.connectionOpened(nowNanos, connection);
+  }
+
+  @Override
+  public void identified(long nowNanos, long connection, Principal who) {
+    begin(InputCode.IDENTIFIED, nowNanos).u64(connection).u32(who.user()).u64(who.secret());
+    u32(who.place()).u8(who.isTranslated() ? 1 : 0).end();
+    target.identified(nowNanos, connection, who);
   }
 
   @Override

@@ -12,6 +12,7 @@ import io.apexkv.kernel.clients.PendingReads;
 import io.apexkv.kernel.quorum.LocalLog;
 import io.apexkv.kernel.quorum.QuorumNode;
 import io.apexkv.kernel.raft.Group;
+import io.apexkv.kernel.session.ResultShares;
 import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.state.Drafts;
 import io.apexkv.kernel.state.PageDigest;
@@ -29,6 +30,7 @@ public final class GroupServices {
   private final KernelClock clock;
   private final TraceQueue traces;
   private final Slabs slabs;
+  private final ResultShares resultShares = new ResultShares();
   private final Gate.Maker gates;
   private final Appliers appliers;
   private final Histories histories;
@@ -79,6 +81,7 @@ public final class GroupServices {
     SessionTable sessions =
         new SessionTable(
             slabs,
+            resultShares,
             (session, evicted) ->
                 traces.add(Trace.SESSION_EXPIRED, number, session, evicted ? 1 : 0));
     StateMachine machine = new StateMachine(number, engine, sessions, drafts);

@@ -18,6 +18,10 @@ import java.nio.ByteBuffer;
 /** The writes of a group's leader: each waits from the {@link Gate} until its entry is applied. */
 public final class GroupWrites implements Applier.Writes {
 
+  /** The error for a session that a group does not have. */
+  public static final String NO_SESSION =
+      "SESSION_EXPIRED: the group knows no such session; what was in flight is unknown";
+
   private final Group raft;
   private final StateMachine machine;
   private final Gate gate;
@@ -129,10 +133,7 @@ public final class GroupWrites implements Applier.Writes {
               LogEntry.window(buffer, payload),
               LogEntry.timeToLiveMillis(buffer, payload));
       case TOO_MANY_SESSIONS -> answers.error(request, newSessions.tooMany());
-      case SESSION_EXPIRED ->
-          answers.error(
-              request,
-              "SESSION_EXPIRED: the group knows no such session; what was in flight is unknown");
+      case SESSION_EXPIRED -> answers.error(request, NO_SESSION);
       case ALREADY_ANSWERED ->
           answers.error(request, "ALREADY_ANSWERED: the number is below the lowest unanswered one");
       case BEYOND_WINDOW ->

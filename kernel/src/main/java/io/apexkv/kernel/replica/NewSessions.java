@@ -4,6 +4,7 @@ import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.Principal;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.base.Nullable;
@@ -37,6 +38,11 @@ public final class NewSessions {
   private static final int PURPOSE_SALT = 0x5A17;
 
   private static final int LEAST_SHARE = 8;
+
+  /** The unconfirmed results of one share take at most one part in so many of the memory. */
+  private static final int RESULTS_PARTS = 8;
+
+  private static final int SHORT_RESULTS_BYTES = 2048;
 
   private final Group raft;
   private final SessionTable sessions;
@@ -72,11 +78,48 @@ public final class NewSessions {
   }
 
   /**
-   * The sessions that the group may have now: as many as there are if memory has no room for more.
-   * Then a new one replaces one that is idle.
+   * The sessions that the group may have now: as many as there are if memory has no room for more,
+   * or if the owner has its share. Then a new one replaces one that is idle; in the second case
+   * only one of that owner.
+   *
+   * @param id of the new one; 0 if it names no owner
    */
-  public int atMost() {
-    return hasMemory() ? config.limits().sessions() : sessions.size();
+  public int atMost(long id) {
+    return hasMemory() && !hasItsShare(id) ? config.limits().sessions() : sessions.size();
+  }
+
+  /** Entries that are not applied yet may all open sessions of this owner. */
+  private boolean hasItsShare(long id) {
+    int share = Principal.shareOf(id);
+    long coming =
+        raft.leadsUpToDate() ? opening : raft.view().lastIndex() - raft.view().appliedIndex();
+    long free = config.limits().sessions() - sessions.size() - coming;
+    return id != 0
+        && Principal.hasEnough(share, sessions.size() + coming, free)
+        && areScarce()
+        && Principal.hasEnough(share, sessions.sessionsOf(share) + coming, free);
+  }
+
+  /**
+   * Why the results of a transaction can't be kept; null if they can. Even beyond its share, a
+   * client may have one short result in each session. So it can always confirm what it has.
+   */
+  public @Nullable String obstacleToResults(
+      long session, long number, long lowestUnanswered, int resultsBytes) {
+    int share = Principal.shareOf(session);
+    long mostBytes =
+        Math.max(slabs.mostBytes() / RESULTS_PARTS, 2L * config.limits().maxValueBytes());
+    long excessBytes = sessions.keptResults().bytesOf(share) - mostBytes;
+    boolean mayKeep =
+        excessBytes < 0
+            || !Principal.isBounded(share)
+            || (number == lowestUnanswered && resultsBytes <= SHORT_RESULTS_BYTES)
+            || sessions.keptBytesBelow(session, lowestUnanswered) > excessBytes;
+    return mayKeep
+        ? null
+        : "BUSY: the sessions of this caller keep over "
+            + mostBytes
+            + " bytes of results; confirm them, or read without a session";
   }
 
   private boolean hasMemory() {
@@ -103,14 +146,24 @@ public final class NewSessions {
   }
 
   /** Why no session can be opened now, as far as is known before; null if one can. */
-  public @Nullable String obstacle(int atMost) {
+  public @Nullable String obstacle(int atMost, long id) {
     Limits limits = config.limits();
     long logTimeMillis = raft.time().stamp(clock.nowNanos(), clock.wallMillis());
     boolean hasMemory = hasMemory();
-    if (sessions.hasPlace(atMost, limits.sessionMillis(), logTimeMillis)) {
+    boolean hasItsShare = hasItsShare(id);
+    boolean hasPlace =
+        hasItsShare
+            ? opening == 0
+                && sessions.isIdlestOf(Principal.shareOf(id), limits.sessionMillis(), logTimeMillis)
+            : sessions.hasPlace(atMost, limits.sessionMillis(), logTimeMillis);
+    if (hasPlace) {
       return null;
     }
     traces.add(Trace.SESSION_REFUSED, raft.view().group(), sessions.size(), 0);
+    if (hasItsShare) {
+      return "BUSY: this caller has its share of the group's sessions, and they are in use; close"
+          + " some";
+    }
     return hasMemory ? tooMany() : NO_MEMORY;
   }
 

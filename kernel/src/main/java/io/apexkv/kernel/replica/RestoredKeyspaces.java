@@ -32,9 +32,13 @@ public record RestoredKeyspaces(KeyspaceTable table, long version) {
     for (KeyspaceSettings settings : keyspaces) {
       table = table.with(Keyspace.unplaced(table.highest() + 1, settings));
     }
-    ByteBuffer value = KeyspaceCodec.encode(table);
-    ByteBuffer item = ByteBuffer.allocate(Items.bytes(KEY.length(), value.capacity()));
-    Items.begin(item, 0, key(), 0, KEY.length(), value.capacity());
+    return item(key(), KeyspaceCodec.encode(table), index);
+  }
+
+  /** Any item of that snapshot. Key and value fill their buffers. */
+  static ByteBuffer item(ByteBuffer key, ByteBuffer value, long index) {
+    ByteBuffer item = ByteBuffer.allocate(Items.bytes(key.capacity(), value.capacity()));
+    Items.begin(item, 0, key, 0, key.capacity(), value.capacity());
     Items.setHistory(item, 0, index, index);
     return item.put(Items.valueOffset(item, 0), value, 0, value.capacity());
   }

@@ -3,6 +3,8 @@ package io.apexkv.kernel.route;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.KeptFrames;
 import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.Lifecycle;
+import io.apexkv.kernel.NodeState;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.clients.Admission;
@@ -30,6 +32,7 @@ public final class Forwards implements Heirs {
   private static final long RETRY_NANOS = 1_000_000;
 
   private final KernelClock clock;
+  private final Lifecycle life;
   private final Admission admission;
   private final Answers answers;
   private final Groups groups;
@@ -65,6 +68,7 @@ public final class Forwards implements Heirs {
   public Forwards(
       Config config,
       KernelClock clock,
+      Lifecycle life,
       Groups groups,
       ForwardLink link,
       KeptFrames kept,
@@ -72,6 +76,7 @@ public final class Forwards implements Heirs {
       Admission admission,
       Answers answers) {
     this.clock = clock;
+    this.life = life;
     this.groups = groups;
     this.link = link;
     this.kept = kept;
@@ -273,7 +278,7 @@ public final class Forwards implements Heirs {
     ForwardedRequest first = line.firstWaiting();
     while (first != null && isReachable(line)) {
       int length = kept.length(first.frame);
-      if (admission.connection(first.request.origin) == null) {
+      if (admission.hasLeft(first.request.origin)) {
         admission.finish(first.request); // its client has left
         line.removeFirstWaiting();
         recycle(first);
@@ -293,9 +298,13 @@ public final class Forwards implements Heirs {
     lacksLeader |= first != null && !isReachable(line);
   }
 
-  /** Whether the leader is known, has not refused to be it, and is connected. */
+  /**
+   * Whether the leader is known, has not refused to be it, and is connected. A node that does not
+   * serve yet may not know the users either.
+   */
   private boolean isReachable(ForwardLine line) {
     return !line.refuses
+        && life.state() != NodeState.RECOVERING
         && !line.awaitsOldLeader
         && groups.group(line.group).leaderNode() == line.leader
         && link.isConnected(line.leader);

@@ -32,6 +32,7 @@ public final class KeptResults {
   private static final long DIGEST_SEED = 0x4170_6578_4B56_0002L;
 
   private final Slabs slabs;
+  private final ResultShares shares;
   private final ByteBuffer shortResults = ByteBuffer.allocate(Long.BYTES);
   private long slots;
   private long resultBytes;
@@ -40,7 +41,8 @@ public final class KeptResults {
   private int offset;
   private int length;
 
-  KeptResults(Slabs slabs) {
+  KeptResults(Slabs slabs, ResultShares shares) {
+    this.shares = shares;
     this.slabs = slabs;
   }
 
@@ -97,6 +99,7 @@ public final class KeptResults {
     row.setAnswer(number, IN_SLOT, slot);
     slots++;
     resultBytes += bytes;
+    shares.add(row.id(), bytes);
   }
 
   /** Frees the slots of a session's numbers below this one, before it forgets them. */
@@ -104,6 +107,15 @@ public final class KeptResults {
     if (slots > 0) {
       free(row, Math.min(number - row.lowest(), 1L << row.answerBits()));
     }
+  }
+
+  /** What {@link #freeBelow} would free. */
+  long bytesBelow(SessionRow row, long number) {
+    long bytes = 0;
+    for (long i = Math.min(number - row.lowest(), 1L << row.answerBits()) - 1; i >= 0; i--) {
+      bytes += row.answer(row.lowest() + i) == IN_SLOT ? lengthIn(row.result(row.lowest() + i)) : 0;
+    }
+    return bytes;
   }
 
   /** Frees the slots of a session that ends. */
@@ -119,6 +131,7 @@ public final class KeptResults {
         long slot = row.result(row.lowest() + i);
         slots--;
         resultBytes -= lengthIn(slot);
+        shares.add(row.id(), -lengthIn(slot));
         slabs.free(slot);
       }
     }

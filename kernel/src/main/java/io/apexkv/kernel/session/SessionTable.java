@@ -1,5 +1,6 @@
 package io.apexkv.kernel.session;
 
+import io.apexkv.kernel.Principal;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Streams;
 import io.apexkv.kernel.store.Records;
@@ -46,6 +47,7 @@ public final class SessionTable {
 
   private final Records records;
   private final KeptResults results;
+  private final ResultShares shares;
   private final Departures departures;
 
   /** Sessions under which no command was applied. */
@@ -70,8 +72,14 @@ public final class SessionTable {
 
   /** An empty table. */
   public SessionTable(Slabs slabs, Departures departures) {
+    this(slabs, new ResultShares(), departures);
+  }
+
+  /** The same, whose results count together with those of other groups. */
+  public SessionTable(Slabs slabs, ResultShares shares, Departures departures) {
+    this.shares = shares;
     this.records = new Records(slabs);
-    this.results = new KeptResults(slabs);
+    this.results = new KeptResults(slabs, shares);
     this.departures = departures;
     this.fresh = new UseOrder(records);
     this.worked = new UseOrder(records);
@@ -85,6 +93,26 @@ public final class SessionTable {
   /** Open sessions. */
   public int size() {
     return records.size();
+  }
+
+  /** Those of one {@link Principal#share}. It looks at all. */
+  public int sessionsOf(int share) {
+    int count = 0;
+    for (long next = firstToSave(); next != Records.NONE; next = nextToSave(row)) {
+      row.pointAt(records, next);
+      rowId = row.id();
+      count += Principal.shareOf(rowId) == share ? 1 : 0;
+    }
+    return count;
+  }
+
+  public ResultShares keptResults() {
+    return shares;
+  }
+
+  /** The bytes of a session's results that a command with this lowest number would confirm. */
+  public long keptBytesBelow(long id, long lowestUnanswered) {
+    return find(id) ? results.bytesBelow(row, lowestUnanswered) : 0;
   }
 
   /** Lets log time pass: ends the sessions whose time to live is over. */
@@ -132,8 +160,16 @@ public final class SessionTable {
    * @param atMost sessions in a full table
    */
   public boolean hasPlace(int atMost, long timeToLiveMillis, long atMillis) {
-    return size() < atMost
-        || isIdle(fresh, freshMillis(timeToLiveMillis), atMillis)
+    return size() < atMost || findIdlest(timeToLiveMillis, atMillis);
+  }
+
+  /** Whether a new session would replace one of a {@link Principal#share}, in a full table. */
+  public boolean isIdlestOf(int share, long timeToLiveMillis, long atMillis) {
+    return findIdlest(timeToLiveMillis, atMillis) && Principal.shareOf(rowId) == share;
+  }
+
+  private boolean findIdlest(long timeToLiveMillis, long atMillis) {
+    return isIdle(fresh, freshMillis(timeToLiveMillis), atMillis)
         || isIdle(worked, timeToLiveMillis / WORKED_PARTS, atMillis);
   }
 

@@ -166,7 +166,7 @@ final class Draft {
     if (clauses.kind(clause) == ClauseKind.FENCE) {
       return (readQueue(isPresent) && queue.holder() == named) || abort(ResultCodes.FENCED, clause);
     }
-    boolean lives = leases.guard(named, keptLease(isPresent), keptExpiry(isPresent));
+    boolean lives = leases.guard(named, reachedLease(isPresent), keptExpiry(isPresent));
     return lives || abort(ResultCodes.LEASE_ENDED, clause);
   }
 
@@ -251,6 +251,10 @@ final class Draft {
     return isPresent ? current.lease() : Items.NO_LEASE;
   }
 
+  private long reachedLease(boolean isPresent) {
+    return isPresent ? leases.reachedBy(current) : Items.NO_LEASE;
+  }
+
   private boolean putLeased(Engine engine, int clause, boolean isPresent) {
     if (keptLease(isPresent) != leases.guarded() && !leases.join(engine)) {
       return abort(ResultCodes.LEASE_FULL, clause);
@@ -259,7 +263,7 @@ final class Draft {
   }
 
   private boolean changeLease(boolean isPresent, long endMillis) {
-    leases.change(keptLease(isPresent), keptExpiry(isPresent), endMillis);
+    leases.change(reachedLease(isPresent), keptExpiry(isPresent), endMillis);
     return results.addFound(leases.changed() != Items.NO_LEASE);
   }
 

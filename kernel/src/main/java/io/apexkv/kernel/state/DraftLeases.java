@@ -3,6 +3,7 @@ package io.apexkv.kernel.state;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.LeaseEnd;
+import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.EntryCodec;
 import io.apexkv.kernel.wire.ResultCodes;
 
@@ -13,6 +14,7 @@ final class DraftLeases {
   static final long REVOKED = -1;
 
   private boolean keepsTime;
+  private boolean needsName;
   private long guarded;
   private long guardedEndMillis;
 
@@ -31,7 +33,8 @@ final class DraftLeases {
   /** Takes up the flags of an entry, and the keys of its lease if they were counted for it. */
   void prepare(int flags, int keys) {
     knownKeys = keys;
-    keepsTime = flags == EntryCodec.KEEPS_LEASE_TIME;
+    keepsTime = (flags & EntryCodec.KEEPS_LEASE_TIME) != 0;
+    needsName = (flags & EntryCodec.NAMES_LEASES) != 0;
   }
 
   void begin() {
@@ -41,6 +44,11 @@ final class DraftLeases {
   /** The {@link LeaseEnd} of a lease that is granted or renewed. */
   long newEnd(long expiresAtMillis, long timeToLiveMillis) {
     return LeaseEnd.of(expiresAtMillis, keepsTime ? timeToLiveMillis : 0);
+  }
+
+  /** The lease to which a key leads, if any. */
+  long reachedBy(ValueRef item) {
+    return needsName && item.lease() != item.changed() ? Items.NO_LEASE : item.lease();
   }
 
   /** Takes the lease that a guard finds; false unless it lives, and is the named one (0: any). */

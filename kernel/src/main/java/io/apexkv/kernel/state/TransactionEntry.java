@@ -118,6 +118,11 @@ public final class TransactionEntry {
     return placement.partitions() == 1 ? null : groupsProblem(placement);
   }
 
+  /** The most bytes that the results of the transaction may have, after {@link #bound}. */
+  public int resultsBound() {
+    return resultsBound;
+  }
+
   /** The clauses that were parsed last. */
   public Clauses clauses() {
     return clauses;

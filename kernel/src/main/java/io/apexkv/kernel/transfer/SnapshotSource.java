@@ -28,8 +28,6 @@ final class SnapshotSource {
   /** Whoever finds no place in the queue asks again. */
   private static final int MOST_WAITING = 64;
 
-  private static final int MOST_CLIENTS_WAITING = 16;
-
   /** So small that a write of the log hardly waits for the read. */
   private static final int MOST_READ_BYTES = 256 << 10;
 
@@ -130,9 +128,11 @@ final class SnapshotSource {
     if (SortedTable.isSequence(request.sequence())) {
       owner.tables().servesClient(request.group(), request.sequence());
     } else if (leftBytes(request) > 0) {
-      owner.servesClient(request.group());
+      owner.servesClient(
+          request.group(),
+          Math.min(leftBytes(request), Math.min(request.bytes(), MOST_READ_BYTES)));
     }
-    return waitingClients.size() < MOST_CLIENTS_WAITING && waitingClients.add(request);
+    return waitingClients.size() < Transfers.MOST_CLIENTS_WAITING && waitingClients.add(request);
   }
 
   /** Answers what was read, and reads for the next request. */

@@ -11,7 +11,7 @@ public interface TransferOwner {
   boolean has(long group);
 
   /** A client asks for a piece of a group's newest snapshot, so that should stay for a while. */
-  void servesClient(long group);
+  void servesClient(long group, long bytes);
 
   /** The same for a peer, which asks for the last piece or for an earlier one. */
   void servesPeer(long group, boolean isLast);

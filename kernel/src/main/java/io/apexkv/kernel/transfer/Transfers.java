@@ -28,6 +28,9 @@ import java.nio.ByteBuffer;
  */
 public final class Transfers implements PeerReceiver, SnapshotTransfer {
 
+  /** Fetches of clients that may wait. */
+  public static final int MOST_CLIENTS_WAITING = 16;
+
   private final TransferOwner owner;
   private final SnapshotFiles files;
   private final SnapshotSource source;

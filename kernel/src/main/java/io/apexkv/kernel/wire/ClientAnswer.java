@@ -57,5 +57,8 @@ public final class ClientAnswer {
   /** What a node tells of its damage, repairs and scrubs. */
   public static final int REPAIRS = 0x39;
 
+  /** The table of users. */
+  public static final int USERS = 0x3A;
+
   private ClientAnswer() {}
 }

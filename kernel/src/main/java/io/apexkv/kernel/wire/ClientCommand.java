@@ -79,5 +79,14 @@ public final class ClientCommand {
   /** Asks a node to read and check all of its files now. */
   public static final int SCRUB = 0x48;
 
+  /** A login. The host answers it, so no secret reaches the kernel. */
+  public static final int AUTH = 0x49;
+
+  /** Asks a node for the newest table of users that it has. */
+  public static final int GET_USERS = 0x4A;
+
+  /** Asks the leader of group 0 to replace that table, if it still has a version. */
+  public static final int SET_USERS = 0x4B;
+
   private ClientCommand() {}
 }

@@ -3,6 +3,7 @@ package io.apexkv.kernel.wire;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 
 /**
  * The header of a client frame, of either direction: see {@code docs/reference/wire-protocol.md}.
@@ -35,6 +36,12 @@ public final class ClientFrame {
 
   /** Flag of GET and GET_ITEM: a voter may serve it at once from its replica, however old. */
   public static final int FLAG_STALE = 8;
+
+  /**
+   * Flag that only a node sets, before it forwards a transaction: see {@link
+   * EntryCodec#NAMES_LEASES}.
+   */
+  public static final int FLAG_NAMES_LEASES = 16;
 
   /** The flags that only reads of a key may have, and only one of them. */
   public static final int READ_FLAGS = FLAG_REPLICA | FLAG_STALE;
@@ -94,6 +101,11 @@ public final class ClientFrame {
     return buffer.get(offset + FLAGS) & 0xFF;
   }
 
+  /** Adds a flag. */
+  public static void addFlag(ByteBuffer buffer, int offset, int flag) {
+    buffer.put(offset + FLAGS, (byte) (flags(buffer, offset) | flag));
+  }
+
   /** The error for a request whose flags are unknown or do not fit its command; else null. */
   public static @Nullable String flagsProblem(ByteBuffer buffer, int offset) {
     int flags = flags(buffer, offset);
@@ -142,6 +154,21 @@ public final class ClientFrame {
     buffer.putShort(offset + SENDER, (short) sender);
     buffer.putInt(offset + LENGTH, payloadBytes);
     buffer.putInt(offset + SEQUENCE, sequence);
+  }
+
+  /**
+   * An AUTH with sequence 0, which gets no answer if it succeeds.
+   *
+   * @param user may be empty if the secret is a token
+   */
+  public static byte[] login(String user, String secret) {
+    byte[] name = user.getBytes(StandardCharsets.UTF_8);
+    byte[] proof = secret.getBytes(StandardCharsets.UTF_8);
+    ByteBuffer frame =
+        ByteBuffer.allocate(HEADER_BYTES + 2 * Integer.BYTES + name.length + proof.length);
+    header(frame, 0, ClientCommand.AUTH, FLAG_REDIRECT, 0, frame.capacity() - HEADER_BYTES, 0);
+    frame.position(HEADER_BYTES);
+    return frame.putInt(name.length).put(name).putInt(proof.length).put(proof).array();
   }
 
   /**

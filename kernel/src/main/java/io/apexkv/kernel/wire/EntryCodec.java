@@ -57,6 +57,12 @@ public final class EntryCodec {
   /** A flag of a command: a lease that it grants or renews keeps its time to live for that. */
   public static final int KEEPS_LEASE_TIME = 2;
 
+  /**
+   * A flag of a transaction: only the key that is a lease's name leads to that lease. So whoever
+   * may write one of its keys can't reach the others.
+   */
+  public static final int NAMES_LEASES = 4;
+
   private EntryCodec() {}
 
   /** Writes the header of an entry. */
@@ -73,7 +79,7 @@ public final class EntryCodec {
     buffer.put(offset + 5, (byte) flags);
   }
 
-  /** {@link #ENDS_OUTAGE}, {@link #KEEPS_LEASE_TIME} or 0. */
+  /** The sum of the flags above. */
   public static int flags(ByteBuffer buffer, int offset) {
     return buffer.get(offset + 5) & 0xFF;
   }
@@ -110,7 +116,9 @@ public final class EntryCodec {
   }
 
   private static int allowedFlags(int kind) {
-    return kind == COMMAND ? KEEPS_LEASE_TIME : kind == NOOP || kind == JUMP ? ENDS_OUTAGE : 0;
+    return kind == COMMAND
+        ? KEEPS_LEASE_TIME | NAMES_LEASES
+        : kind == NOOP || kind == JUMP ? ENDS_OUTAGE : 0;
   }
 
   /**

@@ -82,6 +82,15 @@ public final class ScanRange {
     return null;
   }
 
+  /** The range of these strings, which are not too long. */
+  public static ScanRange of(byte[] prefix, byte[] from, byte[] to) {
+    ScanRange range = new ScanRange();
+    range.beginWith(ByteBuffer.wrap(prefix), 0, prefix.length);
+    range.raiseLower(ByteBuffer.wrap(from), 0, from.length);
+    range.reduceUpper(ByteBuffer.wrap(to), 0, to.length);
+    return range;
+  }
+
   private static @Nullable String problem(String name, ByteBuffer buffer, int string, int end) {
     int room = end - string - Integer.BYTES;
     int length = room < 0 ? -1 : buffer.getInt(string);

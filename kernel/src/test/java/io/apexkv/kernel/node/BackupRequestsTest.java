@@ -129,15 +129,16 @@ final class BackupRequestsTest {
   }
 
   @Test
-  void aSecondBackupWaitsForTheFirst() {
+  void aSecondBackupWaitsForTheFirstButNotForEver() {
     write(client, 10);
     Offer first = save(client);
     write(client, 11);
     long index = readIndex(client);
-    for (int i = 0; i < 500; i++) {
-      assertEquals("NOT_FOUND", MiniClient.text(askToSave(client, index)));
-      assertTrue(isStillThere(first));
+    int fetches = 0;
+    while (MiniClient.text(askToSave(client, index)).equals("NOT_FOUND") && isStillThere(first)) {
+      assertTrue(++fetches < 500, "the first one fetches the same again and again");
     }
+    assertTrue(fetches > 20, "only " + fetches);
     assertEquals(11, save(client).header().items());
     assertFalse(isStillThere(first));
   }

@@ -8,6 +8,7 @@ import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Spilling;
 import io.apexkv.kernel.kit.Configs;
 import io.apexkv.kernel.node.MiniClient.Payload;
+import io.apexkv.kernel.store.EngineFactory;
 import io.apexkv.kernel.store.wal.Sectors;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
@@ -126,7 +127,9 @@ final class ColdKeysTest {
 
   @Test
   void aPageWithoutValuesHasManyKeysButEndsAfterSomeBlocks() {
-    start(1, Configs.SMALL, new Spilling(Spilling.Mode.ALWAYS, 4 << 20));
+    cluster = new MiniCluster(1, 1, Configs.SMALL, EngineFactory.MEMORY, 1 << 20, 64);
+    cluster.spill(new Spilling(Spilling.Mode.ALWAYS, 4 << 20));
+    connect();
     for (int i = 0; i < 1600; i++) {
       write("k" + (1000 + i), "v".repeat(3000));
     }
@@ -138,7 +141,7 @@ final class ColdKeysTest {
     int keys = client.frame().getInt(ClientFrame.HEADER_BYTES + 9);
     assertTrue(keys > 200 && keys < ScanRange.MOST_KEYS, keys + " keys");
     long diskRounds = (cluster.now - beganNanos) / MiniCluster.MILLI;
-    assertTrue(diskRounds < keys / 4, "its blocks are read together, but took " + diskRounds);
+    assertTrue(diskRounds < keys / 4, keys + " keys took " + diskRounds + " rounds");
     assertEquals(List.copyOf(model.keySet()), scan(0));
     assertEquals(List.copyOf(model.keySet()).reversed(), scan(ScanRange.BACKWARDS));
   }

@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.MemoryPools;
+import io.apexkv.kernel.Principal;
 import io.apexkv.kernel.kit.Configs;
 import io.apexkv.kernel.store.EngineFactory;
+import io.apexkv.kernel.wire.ClusterLevel;
 import org.junit.jupiter.api.Test;
 
 /** No transaction stops a node: not with full memory, and not while a snapshot is taken. */
@@ -53,7 +55,13 @@ final class TransactionMemoryTest {
   @Test
   void keptResultsCountAsMemoryUntilTheyAreAcknowledgedOrTheirSessionEnds() {
     MiniCluster cluster = small(3);
+    cluster.raiseLevel(ClusterLevel.TWO);
     MiniClient client = new MiniClient(cluster, cluster.elect(1), 1);
+    // Any other caller would reach its share first.
+    cluster
+        .elect(1)
+        .kernel
+        .identified(cluster.now, 1, new Principal(Principal.SERVER, 0, 1, false));
     MiniTransaction.run(client, "PUT a " + VALUE + "; PUT b 1");
     long session = client.newSession();
     int kept = hoardResults(client, session);

@@ -242,7 +242,7 @@ final class TransferNode implements TransferOwner {
   }
 
   @Override
-  public void servesClient(long group) {}
+  public void servesClient(long group, long bytes) {}
 
   @Override
   public void servesPeer(long group, boolean isLast) {}

@@ -3,16 +3,18 @@ package io.apexkv.cli;
 import io.apexkv.cli.process.DirOption;
 import io.apexkv.cli.process.LocalTls;
 import io.apexkv.cli.tls.AccessOptions;
+import io.apexkv.cli.tls.LoginOptions;
 import io.apexkv.cli.tls.NodeAccess;
 import io.apexkv.http.NodeDialer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
-/** Gives every command that can name nodes the options for TLS, and applies them. */
+/** Gives every command that can name nodes the options for TLS and logins, and applies them. */
 final class CommandAccess {
 
   private static final List<String> NAMES_OF_NODES = List.of("--servers", "--join");
@@ -26,6 +28,7 @@ final class CommandAccess {
       boolean namesNodes = NAMES_OF_NODES.stream().anyMatch(spec.optionsMap()::containsKey);
       if (namesNodes && spec.findOption("--cacert") == null) { // an alias comes again
         command.addMixin("access", new AccessOptions());
+        command.addMixin("login", new LoginOptions());
       }
       offer(command);
     }
@@ -40,9 +43,18 @@ final class CommandAccess {
     Optional<AccessOptions> options = mixin(command, AccessOptions.class).filter(_ -> !hasOwnNodes);
     boolean areGiven = options.filter(AccessOptions::areGiven).isPresent();
     NodeDialer chosen = options.flatMap(some -> some.dialer(environment)).orElse(NodeDialer.PLAIN);
-    LocalTls local = new LocalTls(dir.orElseGet(DirOption::new));
+    LocalTls local = new LocalTls(dir.orElseGet(DirOption::new)::files);
+    Optional<LoginOptions> logins = mixin(command, LoginOptions.class).filter(_ -> !hasOwnNodes);
+    UnaryOperator<NodeDialer> login =
+        logins.map(some -> some.login(environment)).orElse(UnaryOperator.identity());
+    UnaryOperator<NodeDialer> localLogin =
+        logins.filter(LoginOptions::areGiven).isPresent() ? login : UnaryOperator.identity();
+    NodeDialer remote = login.apply(chosen);
     NodeAccess.choose(
-        address -> areGiven || hasOwnNodes ? chosen : local.dialer(address).orElse(chosen));
+        address ->
+            areGiven || hasOwnNodes
+                ? remote
+                : local.dialer(address).map(localLogin).orElse(remote));
   }
 
   private static <T> Optional<T> mixin(CommandSpec command, Class<T> type) {

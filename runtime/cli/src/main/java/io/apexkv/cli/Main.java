@@ -37,6 +37,8 @@ import io.apexkv.cli.text.ControlFilter;
 import io.apexkv.cli.text.Paragraph;
 import io.apexkv.cli.text.TerminalWidth;
 import io.apexkv.cli.tls.CertsCommand;
+import io.apexkv.cli.users.RoleCommand;
+import io.apexkv.cli.users.UserCommand;
 import io.apexkv.sim.cli.CheckCommand;
 import io.apexkv.sim.cli.MutantsCommand;
 import io.apexkv.sim.cli.ReplayCommand;
@@ -139,6 +141,8 @@ public final class Main {
   private static final List<Class<?>> LAST =
       List.of(
           KeyspaceCommand.class,
+          UserCommand.class,
+          RoleCommand.class,
           ServerCommand.class,
           RingCommand.class,
           ExplainCommand.class,

@@ -98,7 +98,7 @@ final class Training {
     Thread thread = new Thread(node::run, "node");
     thread.start();
     load("127.0.0.1:" + port);
-    serveHttp(new ServedNode(settings, cluster, node.meters(), Logs::recent));
+    serveHttp(new ServedNode(settings, cluster, node.meters(), node.logins(), Logs::recent));
     node.stop();
     try {
       thread.join();

@@ -12,6 +12,7 @@ import java.net.URLDecoder;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import org.apache.hc.core5.http.MalformedChunkCodingException;
 import org.apache.hc.core5.http.MessageConstraintException;
 import org.apache.hc.core5.http.impl.EnglishReasonPhraseCatalog;
@@ -41,6 +42,9 @@ final class HttpCall {
   private final Map<String, String> answerHeaders = new LinkedHashMap<>();
   private boolean staysOpen;
 
+  /** Null for a path that is for everybody. */
+  private @Nullable HttpRights rights;
+
   /** 0 until the answer has begun. */
   private int status;
 
@@ -52,6 +56,16 @@ final class HttpCall {
 
   HttpConnection connection() {
     return connection;
+  }
+
+  /** Finds out who sends it. */
+  void logIn() throws HttpRefusal {
+    rights = HttpRights.of(this);
+  }
+
+  /** After {@link #logIn}. */
+  HttpRights rights() {
+    return Objects.requireNonNull(rights);
   }
 
   int status() {

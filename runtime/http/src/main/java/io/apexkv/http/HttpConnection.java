@@ -1,6 +1,8 @@
 package io.apexkv.http;
 
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.access.AuditEvent;
+import io.apexkv.server.access.Badge;
 import io.apexkv.server.access.RemoteCaller;
 import io.apexkv.server.tls.ServerTls;
 import java.io.IOException;
@@ -37,7 +39,9 @@ final class HttpConnection {
   /** It has no name until its handshake has ended. */
   private volatile RemoteCaller caller;
 
-  private boolean hasLoggedIn;
+  /** Null until its first request that is not for everybody. */
+  private @Nullable Badge badge;
+
   private volatile boolean isIdle = true;
   private volatile long answerDeadlineNanos = NO_DEADLINE;
 
@@ -108,19 +112,25 @@ final class HttpConnection {
     return plain;
   }
 
-  /** Refuses a caller that lacks TLS or a certificate. */
-  void requireAdmission() throws HttpRefusal {
+  /** Refuses a caller that lacks TLS or a certificate, and could not log in. */
+  Badge requireAdmission() throws HttpRefusal {
     SSLSession session = socket instanceof SSLSocket secured ? secured.getSession() : null;
-    Optional<String> lack = listener.tls.refusalOfClient(session);
+    if (badge == null) {
+      badge =
+          new Badge(listener.logins, listener.tls.arrival(caller, AuditEvent.Door.HTTP, session));
+    }
+    Optional<String> lack = listener.tls.refusalOfClient(session).or(badge::refusal);
     if (lack.isPresent()) {
       auditRefusal(lack.get());
       throw new HttpRefusal(403, "REFUSED", "You are not let in: " + lack.get() + ".");
     }
     listener.tls.admitted(session);
-    if (!hasLoggedIn) {
-      hasLoggedIn = true;
-      listener.audit.login(caller, AuditEvent.Door.HTTP);
-    }
+    return badge;
+  }
+
+  /** Its places count for this user from now on. */
+  void identify(RemoteCaller user) {
+    caller = user;
   }
 
   void auditRefusal(String reason) {

@@ -74,6 +74,7 @@ public final class HttpFront implements AutoCloseable {
             address,
             node.settings().tls(),
             node.settings().audit(),
+            node.logins(),
             connections,
             forAnswer,
             call -> routes.get().handle(call)),

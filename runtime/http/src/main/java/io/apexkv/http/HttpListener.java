@@ -3,6 +3,7 @@ package io.apexkv.http;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.access.Audit;
 import io.apexkv.server.access.CallerShares;
+import io.apexkv.server.access.Logins;
 import io.apexkv.server.tls.ServerTls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -38,6 +39,7 @@ final class HttpListener implements AutoCloseable {
   final Duration forAnswer;
   final ServerTls tls;
   final Audit audit;
+  final Logins logins;
   final Quota largeHeads = new Quota(128, "requests with large headers");
 
   private final ServerSocket socket = new ServerSocket();
@@ -59,6 +61,7 @@ final class HttpListener implements AutoCloseable {
       InetSocketAddress address,
       ServerTls tls,
       Audit audit,
+      Logins logins,
       int mostConnections,
       Duration forAnswer,
       Handler handler)
@@ -67,6 +70,7 @@ final class HttpListener implements AutoCloseable {
     this.forAnswer = forAnswer;
     this.tls = tls;
     this.audit = audit;
+    this.logins = logins;
     this.handler = handler;
     places = new Semaphore(mostConnections);
     try {

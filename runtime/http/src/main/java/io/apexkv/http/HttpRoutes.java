@@ -62,7 +62,7 @@ final class HttpRoutes {
     try {
       guard(call);
       if (!FOR_EVERYBODY.contains(call.path())) {
-        call.connection().requireAdmission();
+        call.logIn();
       }
       if (forKey) {
         kept(keys::answer).answer(call);
@@ -111,14 +111,21 @@ final class HttpRoutes {
     return switch (path) {
       case "/health/live" -> call -> call.send(200, health.live());
       case "/health/ready" -> call -> call.send(200, health.ready(call));
-      case "/metrics" -> call -> metrics.get().answer(call);
-      default -> kept(otherPage(path));
+      case ListEndpoint.PATH -> kept(lists::answer);
+      case "/metrics" -> forMonitors(call -> metrics.get().answer(call));
+      default -> forMonitors(kept(otherPage(path)));
+    };
+  }
+
+  private static Page forMonitors(Page page) {
+    return call -> {
+      call.rights().requireMonitor();
+      page.answer(call);
     };
   }
 
   private Page otherPage(String path) throws HttpRefusal {
     return switch (path) {
-      case ListEndpoint.PATH -> lists::answer;
       case "/v1/cluster" -> within(reports, call -> call.send(200, survey.cluster()));
       case KeyspacesEndpoint.PATH -> within(reports, keyspaces::answer);
       case "/dashboard/state" -> within(polls, call -> call.send(200, dashboard.ofCluster()));

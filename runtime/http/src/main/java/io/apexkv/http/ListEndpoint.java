@@ -44,6 +44,7 @@ final class ListEndpoint {
     boolean isBackwards = query.flag("reverse");
     boolean keysOnly = query.flag("keys");
     int limit = limit(query);
+    call.rights().requireRange(query.key("prefix"), query.key("from"), query.key("to"));
     Scan scan = Scan.prefix(query.key("prefix")).from(query.key("from")).to(query.key("to"));
     scan = isBackwards ? scan.backwards() : scan;
     scan = keysOnly ? scan.keysOnly() : scan;

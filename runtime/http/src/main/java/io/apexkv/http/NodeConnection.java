@@ -8,6 +8,8 @@ import io.apexkv.kernel.map.KeyspaceCodec;
 import io.apexkv.kernel.map.KeyspaceReport;
 import io.apexkv.kernel.map.MapCodec;
 import io.apexkv.kernel.map.MapReport;
+import io.apexkv.kernel.users.UserCodec;
+import io.apexkv.kernel.users.UserReport;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
@@ -40,12 +42,16 @@ public final class NodeConnection implements AutoCloseable {
   private final Socket socket;
   private int sequence;
 
+  /** It goes before the first request. */
+  private final byte[] login;
+
   /** Connects in plain text. It waits {@code limit} at most, now and for each answer. */
   public NodeConnection(String address, Duration limit) throws IOException {
-    this(NodeDialer.PLAIN.socket(address, limit));
+    this(NodeDialer.PLAIN.socket(address, limit), new byte[0]);
   }
 
-  NodeConnection(Socket socket) {
+  NodeConnection(Socket socket, byte[] login) {
+    this.login = login;
     this.socket = socket;
   }
 
@@ -63,6 +69,9 @@ public final class NodeConnection implements AutoCloseable {
     int flags = command == ClientCommand.DESCRIBE ? ClientFrame.FLAG_REDIRECT : 0;
     ClientFrame.header(request, 0, command, flags, 0, payload.remaining(), ++sequence);
     request.position(ClientFrame.HEADER_BYTES).put(payload.duplicate());
+    if (sequence == 1) {
+      socket.getOutputStream().write(login);
+    }
     socket.getOutputStream().write(request.array());
 
     ByteBuffer header = read(ClientFrame.HEADER_BYTES);
@@ -118,6 +127,19 @@ public final class NodeConnection implements AutoCloseable {
     KeyspaceReport report =
         answer.code() == ClientAnswer.KEYSPACES
             ? KeyspaceCodec.decodeReport(answer.payload(), 0, answer.payload().limit())
+            : null;
+    if (report == null) {
+      throw new ProtocolException(answer.message());
+    }
+    return report;
+  }
+
+  /** Asks for the newest users that the node has. A release does not know this. */
+  public UserReport users() throws IOException {
+    AnswerFrame answer = ask(ClientCommand.GET_USERS);
+    UserReport report =
+        answer.code() == ClientAnswer.USERS
+            ? UserCodec.decodeReport(answer.payload(), 0, answer.payload().limit())
             : null;
     if (report == null) {
       throw new ProtocolException(answer.message());

@@ -5,13 +5,16 @@ import io.apexkv.client.ApexClientBuilder;
 import io.apexkv.client.ClientTls;
 import io.apexkv.client.core.Address;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.server.tls.ClusterIdentity;
 import io.apexkv.server.tls.ServerTls;
 import io.apexkv.server.tls.TlsContexts;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
@@ -26,7 +29,19 @@ public final class NodeDialer {
   /** What the certificate of each node must be for; null for the host that is dialled. */
   private final @Nullable String serverName;
 
+  /** Of its login. Both are empty without one, and the user also with a token. */
+  private final String user;
+
+  private final String secret;
+
   private NodeDialer(@Nullable SSLContext context, @Nullable String serverName) {
+    this(context, serverName, "", "");
+  }
+
+  private NodeDialer(
+      @Nullable SSLContext context, @Nullable String serverName, String user, String secret) {
+    this.user = user;
+    this.secret = secret;
     this.context = context;
     this.serverName = serverName;
   }
@@ -46,6 +61,29 @@ public final class NodeDialer {
     return node.ofOwnCalls().map(NodeDialer::of).orElse(PLAIN);
   }
 
+  /**
+   * The same with a login.
+   *
+   * @param itsUser may be empty if the secret is a token
+   */
+  public NodeDialer as(String itsUser, String itsSecret) {
+    return new NodeDialer(context, serverName, itsUser, itsSecret);
+  }
+
+  /** What a connection in the binary protocol begins with. It gets no answer, and may be empty. */
+  public byte[] login() {
+    return secret.isEmpty() ? new byte[0] : ClientFrame.login(user, secret);
+  }
+
+  /** The same for Redis' protocol, where it gets the answer OK. */
+  public byte[] redisLogin() {
+    StringBuilder command = new StringBuilder("*3\r\n");
+    for (String word : List.of("AUTH", user, secret)) {
+      command.append("$" + word.getBytes(StandardCharsets.UTF_8).length + "\r\n" + word + "\r\n");
+    }
+    return secret.isEmpty() ? new byte[0] : command.toString().getBytes(StandardCharsets.UTF_8);
+  }
+
   /** Null for plain text. */
   public @Nullable ClientTls tls() {
     if (context == null) {
@@ -58,12 +96,14 @@ public final class NodeDialer {
   /** Begins a client of these nodes, "host:port,host:port". */
   public ApexClientBuilder client(String seeds) {
     ClientTls tls = tls();
-    return tls == null ? ApexClient.builder(seeds) : ApexClient.builder(seeds).tls(tls);
+    ApexClientBuilder builder =
+        tls == null ? ApexClient.builder(seeds) : ApexClient.builder(seeds).tls(tls);
+    return secret.isEmpty() ? builder : builder.password(user, secret);
   }
 
   /** Connects. It waits {@code limit} at most, now and for each answer. */
   public NodeConnection connection(String address, Duration limit) throws IOException {
-    return new NodeConnection(socket(address, limit));
+    return new NodeConnection(socket(address, limit), login());
   }
 
   /** The same for any protocol. */

@@ -7,6 +7,7 @@ import io.apexkv.client.core.ClusterDescription.GroupStatus;
 import io.apexkv.client.core.ClusterDescription.Role;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Trace;
+import io.apexkv.server.access.Logins;
 import io.apexkv.server.meter.AnswerKind;
 import io.apexkv.server.meter.DiskTimes;
 import io.apexkv.server.meter.DurationCounts;
@@ -60,6 +61,7 @@ final class NodeScrape {
     scrape.events(node.meters());
     scrape.resources(node);
     scrape.tls(node.settings().tls());
+    scrape.logins(node.logins());
     description.ifPresent(scrape::state);
     description.map(ClusterDescription::groups).ifPresent(scrape::groups);
     description
@@ -113,6 +115,21 @@ final class NodeScrape {
         "tls_plain_clients",
         "Connections and HTTP requests that were let in without TLS, or a needed certificate.",
         tls.plainClients());
+  }
+
+  private void logins(Logins logins) {
+    var counts =
+        CounterSnapshot.builder()
+            .name(PREFIX + "logins")
+            .help("Clients that came in as the default user or as another one, and wrong logins.");
+    for (Logins.Way way : Logins.Way.values()) {
+      counts.dataPoint(
+          CounterSnapshot.CounterDataPointSnapshot.builder()
+              .labels(Labels.of("way", HttpCall.label(way)))
+              .value((double) logins.count(way))
+              .build());
+    }
+    metrics.add(counts.build());
   }
 
   private void disk(DiskTimes disk) {

@@ -1,6 +1,7 @@
 package io.apexkv.http;
 
 import io.apexkv.kernel.ClusterId;
+import io.apexkv.server.access.Logins;
 import io.apexkv.server.meter.NodeMeters;
 import io.apexkv.server.node.NodeSettings;
 import java.util.List;
@@ -13,7 +14,11 @@ import tools.jackson.databind.node.ObjectNode;
  * @param messages gives the newest messages of its log, the oldest of them first
  */
 public record ServedNode(
-    NodeSettings settings, ClusterId cluster, NodeMeters meters, Supplier<List<Said>> messages) {
+    NodeSettings settings,
+    ClusterId cluster,
+    NodeMeters meters,
+    Logins logins,
+    Supplier<List<Said>> messages) {
 
   /** One message of the log. */
   public record Said(long epochMillis, String level, String text) {}

@@ -77,6 +77,9 @@ final class WatchEndpoint {
 
   private void serve(HttpCall call) throws IOException, HttpRefusal {
     WatchRequest request = request(call);
+    byte[] watched =
+        call.path().equals(PATH) ? query(call).key("prefix") : call.keyAfter(PATH + "/");
+    call.rights().requirePrefix(watched);
     int groups = groups(call);
     int places = Math.ceilDiv(groups, GROUPS_A_NARROW_PLACE);
     try (Quota.Claim widePlace = wide.claim(call.connection());
@@ -99,7 +102,7 @@ final class WatchEndpoint {
         StreamedAnswer answer = call.stream(TYPE);
         if (!call.isHead()) {
           noticeEnd(call.connection());
-          follow(watch, call, answer);
+          follow(watch, watched, call, answer);
         }
         answer.end();
       } finally {
@@ -186,7 +189,8 @@ final class WatchEndpoint {
   }
 
   /** Returns when the watch has ended, and throws when the reader has left. */
-  private static void follow(Watch watch, HttpCall call, StreamedAnswer answer) throws IOException {
+  private static void follow(Watch watch, byte[] watched, HttpCall call, StreamedAnswer answer)
+      throws IOException {
     answer.text(withoutChange("watching", watch));
     try {
       while (true) {
@@ -196,6 +200,7 @@ final class WatchEndpoint {
           event = watch.next(KEEP_ALIVE);
         }
         call.connection().sending();
+        call.rights().requirePrefix(watched);
         if (event.isPresent()) {
           WatchEvent change = event.get();
           answer.text("id: " + watch.position() + "\ndata: ");
@@ -208,6 +213,8 @@ final class WatchEndpoint {
       }
     } catch (ApexException ended) {
       answer.text("event: failure\ndata: " + HttpRefusal.of(ended).json() + "\n\n");
+    } catch (HttpRefusal revoked) {
+      answer.text("event: failure\ndata: " + revoked.json() + "\n\n");
     }
   }
 

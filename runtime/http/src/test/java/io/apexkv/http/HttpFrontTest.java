@@ -10,6 +10,7 @@ import io.apexkv.client.ApexClient;
 import io.apexkv.client.core.Outcome;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.server.access.Audit;
+import io.apexkv.server.access.Logins;
 import io.apexkv.server.meter.NodeMeters;
 import io.apexkv.server.node.RunningNode;
 import io.apexkv.server.tls.ServerTls;
@@ -335,6 +336,7 @@ class HttpFrontTest {
             address,
             ServerTls.NONE,
             Audit.NONE,
+            new Logins(Audit.NONE),
             1,
             Duration.ofMinutes(1),
             HttpRefusal.of(outcome)::answer)) {
@@ -347,7 +349,11 @@ class HttpFrontTest {
     AtomicLong clock = new AtomicLong();
     ServedNode stuck =
         new ServedNode(
-            node.served().settings(), RunningNode.CLUSTER, new NodeMeters(clock::get), List::of);
+            node.served().settings(),
+            RunningNode.CLUSTER,
+            new NodeMeters(clock::get),
+            node.served().logins(),
+            List::of);
     clock.set(TimeUnit.SECONDS.toNanos(10));
     ClusterSurvey survey = new ClusterSurvey(stuck);
     Readiness readiness = new Readiness(survey, new KeyspacesEndpoint(stuck, survey));

@@ -34,7 +34,8 @@ record NodeWithHttp(RunningNode running, ServedNode served, HttpFront front)
 
   static NodeWithHttp around(RunningNode running, NodeSettings settings) throws IOException {
     ServedNode served =
-        new ServedNode(settings, RunningNode.CLUSTER, running.node.meters(), List::of);
+        new ServedNode(
+            settings, RunningNode.CLUSTER, running.node.meters(), running.node.logins(), List::of);
     return new NodeWithHttp(running, served, HttpFront.open(SETTINGS, served));
   }
 

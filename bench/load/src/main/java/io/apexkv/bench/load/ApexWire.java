@@ -1,7 +1,9 @@
 package io.apexkv.bench.load;
 
+import io.apexkv.http.NodeDialer;
 import io.apexkv.kernel.base.LongQueue;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.clients.Answers;
 import io.apexkv.kernel.wire.ClauseKind;
 import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientAnswer;
@@ -103,6 +105,11 @@ public final class ApexWire implements Wire {
     int valueAt = keyspace == null ? 4 : KeyspaceFrames.VALUE_AT;
     return Math.max(
         ClientFrame.HEADER_BYTES + valueAt + Load.KEY_BYTES + filler.length, ERROR_BYTES);
+  }
+
+  @Override
+  public void logIn(ByteChannel channel, NodeDialer dialer) throws IOException {
+    channel.write(ByteBuffer.wrap(dialer.login()));
   }
 
   @Override

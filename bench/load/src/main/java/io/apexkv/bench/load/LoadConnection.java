@@ -1,8 +1,8 @@
 package io.apexkv.bench.load;
 
-import io.apexkv.cli.tls.NodeAccess;
 import io.apexkv.client.ClientTls;
 import io.apexkv.client.LoadTls;
+import io.apexkv.http.NodeDialer;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -76,11 +76,13 @@ final class LoadConnection implements Wire.Answers, AutoCloseable {
     in = ByteBuffer.allocateDirect(Math.max(readBytes, 2 * wire.answerBytes()));
     out = ByteBuffer.allocateDirect(depth * wire.requestBytes() + PROTOCOL_BYTES);
     InetSocketAddress address = target.address(index);
-    ClientTls tls = NodeAccess.tls(address.getHostString() + ":" + address.getPort());
+    NodeDialer dialer = target.dialer(address.getHostString() + ":" + address.getPort());
+    ClientTls tls = dialer.tls();
     channel = SocketChannel.open(address);
     channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
     try {
-      stream = tls == null ? channel : new LoadTls(tls, address, channel);
+      stream = tls == null ? channel : new LoadTls(tls, address, channel, wire::offer);
+      wire.logIn(stream, dialer);
       wire.open(stream);
     } catch (IOException refused) {
       channel.close();

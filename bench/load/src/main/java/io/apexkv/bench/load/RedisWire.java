@@ -1,5 +1,7 @@
 package io.apexkv.bench.load;
 
+import io.apexkv.http.NodeDialer;
+import io.apexkv.kernel.clients.Answers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ByteChannel;
@@ -39,6 +41,21 @@ public final class RedisWire implements Wire {
   @Override
   public int answerBytes() {
     return filler.length + 64 + 512;
+  }
+
+  @Override
+  public void logIn(ByteChannel channel, NodeDialer dialer) throws IOException {
+    if (channel.write(ByteBuffer.wrap(dialer.redisLogin())) == 0) {
+      return;
+    }
+    ByteBuffer answer = ByteBuffer.allocate(answerBytes());
+    String line = "";
+    while (!line.endsWith("\n") && channel.read(answer) > 0) {
+      line = new String(answer.array(), 0, answer.position(), StandardCharsets.UTF_8);
+    }
+    if (!line.startsWith("+")) {
+      throw new IOException("the server refused the login: " + line.strip());
+    }
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.apexkv.bench.load;
 
+import io.apexkv.cli.tls.NodeAccess;
+import io.apexkv.http.NodeDialer;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -45,4 +47,9 @@ public interface Target {
 
   /** Its processes on this machine; empty if it runs elsewhere. */
   List<Server> servers();
+
+  /** How connections to this address begin. */
+  default NodeDialer dialer(String address) {
+    return NodeAccess.dialer(address);
+  }
 }

@@ -1,8 +1,10 @@
 package io.apexkv.bench.load;
 
+import io.apexkv.http.NodeDialer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ByteChannel;
+import javax.net.ssl.SSLParameters;
 
 /**
  * A protocol on one connection. A <i>slot</i>, 0 to depth - 1, stands for an open request. The wire
@@ -41,6 +43,12 @@ public interface Wire {
    * @throws IOException with what went wrong, as a sentence
    */
   void open(ByteChannel channel) throws IOException;
+
+  /** Changes what a handshake of TLS offers. */
+  default void offer(SSLParameters tls) {}
+
+  /** Sends the dialer's login, if it has one. It comes before {@link #open}. */
+  default void logIn(ByteChannel channel, NodeDialer dialer) throws IOException {}
 
   /** Whether the protocol allows one more request now. */
   boolean mayAsk();

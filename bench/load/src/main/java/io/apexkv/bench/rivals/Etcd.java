@@ -2,8 +2,11 @@ package io.apexkv.bench.rivals;
 
 import io.apexkv.bench.load.Load;
 import io.apexkv.bench.load.Wire;
+import io.apexkv.cli.tls.CertFolder;
+import io.apexkv.http.NodeDialer;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -18,8 +21,21 @@ final class Etcd extends ReplicatedRival {
   private static final String PROGRAM = "etcd";
   private static final long ELECTION_NANOS = TimeUnit.SECONDS.toNanos(20);
 
-  private Etcd(Path parent) throws IOException {
+  /** Null without TLS. */
+  private final @Nullable CertFolder certificates;
+
+  private Etcd(Path parent, boolean hasTls) throws IOException {
     super(parent, PROGRAM);
+
+    certificates = hasTls ? new CertFolder(programs.directory().resolve("tls")) : null;
+    if (certificates != null) {
+      certificates.makeNode(List.of("127.0.0.1", "localhost"), 1);
+    }
+  }
+
+  @Override
+  public NodeDialer dialer(String address) {
+    return certificates == null ? NodeDialer.PLAIN : certificates.dialer();
   }
 
   @Override
@@ -28,23 +44,32 @@ final class Etcd extends ReplicatedRival {
     for (int other = 0; other < NODES; other++) {
       cluster.add("n" + other + "=" + url(peerPorts.get(other)));
     }
-    return List.of(
-        Objects.requireNonNull(Programs.find(PROGRAM)).toString(),
-        "--name=n" + node,
-        "--data-dir=" + programs.directory().resolve("n" + node),
-        "--listen-client-urls=" + url(clientPorts.get(node)),
-        "--advertise-client-urls=" + url(clientPorts.get(node)),
-        "--listen-peer-urls=" + url(peerPorts.get(node)),
-        "--initial-advertise-peer-urls=" + url(peerPorts.get(node)),
-        "--initial-cluster=" + String.join(",", cluster),
-        "--initial-cluster-state=new",
-        "--quota-backend-bytes=" + (8L << 30),
-        "--logger=zap",
-        "--log-level=error");
+    List<String> words =
+        new ArrayList<>(
+            List.of(
+                Objects.requireNonNull(Programs.find(PROGRAM)).toString(),
+                "--name=n" + node,
+                "--data-dir=" + programs.directory().resolve("n" + node),
+                "--listen-client-urls=" + url(clientPorts.get(node)),
+                "--advertise-client-urls=" + url(clientPorts.get(node)),
+                "--listen-peer-urls=" + url(peerPorts.get(node)),
+                "--initial-advertise-peer-urls=" + url(peerPorts.get(node)),
+                "--initial-cluster=" + String.join(",", cluster),
+                "--initial-cluster-state=new",
+                "--quota-backend-bytes=" + (8L << 30),
+                "--logger=zap",
+                "--listen-metrics-urls=http://127.0.0.1:" + sparePorts.get(node),
+                "--log-level=error"));
+    if (certificates != null) {
+      words.add("--cert-file=" + certificates.certificate(CertFolder.NODE));
+      words.add("--key-file=" + certificates.key(CertFolder.NODE));
+      words.add("--peer-auto-tls");
+    }
+    return words;
   }
 
-  private static String url(int port) {
-    return "http://127.0.0.1:" + port;
+  private String url(int port) {
+    return (certificates == null ? "http" : "https") + "://127.0.0.1:" + port;
   }
 
   @Override
@@ -52,7 +77,7 @@ final class Etcd extends ReplicatedRival {
     long end = System.nanoTime() + ELECTION_NANOS;
     while (System.nanoTime() - end < 0) {
       for (int node = 0; node < NODES; node++) {
-        if (isLeader(clientPorts.get(node))) {
+        if (isLeader(sparePorts.get(node))) {
           return node;
         }
       }
@@ -63,9 +88,11 @@ final class Etcd extends ReplicatedRival {
   }
 
   private static boolean isLeader(int port) throws IOException {
-    try (var body = URI.create(url(port) + "/metrics").toURL().openStream()) {
+    try (var body = URI.create("http://127.0.0.1:" + port + "/metrics").toURL().openStream()) {
       String metrics = new String(body.readAllBytes(), StandardCharsets.UTF_8);
       return metrics.contains("\netcd_server_is_leader 1");
+    } catch (ConnectException notYet) {
+      return false;
     }
   }
 
@@ -75,7 +102,7 @@ final class Etcd extends ReplicatedRival {
   }
 
   /** Whether it is installed. */
-  static final class Kind implements Rival.Kind {
+  record Kind(boolean hasTls) implements Rival.Kind {
 
     @Override
     public String name() {
@@ -84,7 +111,8 @@ final class Etcd extends ReplicatedRival {
 
     @Override
     public String setting() {
-      return "three nodes, synced, linearizable reads, gRPC to the leader";
+      return "three nodes, synced, linearizable reads, gRPC to the leader"
+          + (hasTls ? ", TLS" : "");
     }
 
     @Override
@@ -103,7 +131,7 @@ final class Etcd extends ReplicatedRival {
 
     @Override
     public Rival start(Path directory) throws IOException {
-      return new Etcd(directory).started();
+      return new Etcd(directory, hasTls).started();
     }
   }
 }

@@ -2,17 +2,19 @@ package io.apexkv.bench.rivals;
 
 import io.apexkv.bench.load.Load;
 import io.apexkv.bench.load.Wire;
+import io.apexkv.kernel.clients.Answers;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ByteChannel;
 import java.nio.charset.StandardCharsets;
+import javax.net.ssl.SSLParameters;
 
 /**
- * etcd's Put and Range by gRPC: HTTP/2 without TLS (RFC 9113), a stream for each call, headers
- * without Huffman and without a dynamic table (RFC 7541), messages as protocol buffers. Only as
- * much of them as these two calls need: an answer is good if it has a message and ends with
- * trailers; gRPC's errors come as trailers alone.
+ * etcd's Put and Range by gRPC: HTTP/2 (RFC 9113), a stream for each call, headers without Huffman
+ * and without a dynamic table (RFC 7541), messages as protocol buffers. Only as much of them as
+ * these two calls need: an answer is good if it has a message and ends with trailers; gRPC's errors
+ * come as trailers alone.
  */
 final class EtcdWire implements Wire {
 
@@ -119,6 +121,13 @@ final class EtcdWire implements Wire {
   @Override
   public int answerBytes() {
     return valueBytes + 16_384 + 1024;
+  }
+
+  /** etcd 3.4 has no TLS 1.3. */
+  @Override
+  public void offer(SSLParameters tls) {
+    tls.setProtocols(new String[] {"TLSv1.3", "TLSv1.2"});
+    tls.setApplicationProtocols(new String[] {"h2"});
   }
 
   @Override

@@ -14,15 +14,20 @@ abstract class ReplicatedRival extends ProgramRival {
 
   final List<Integer> clientPorts;
   final List<Integer> peerPorts;
+
+  /** One more for each node, which it may use for metrics. */
+  final List<Integer> sparePorts;
+
   private final List<Long> pids = new ArrayList<>();
   private int leader;
 
   /** Nothing runs yet. */
   ReplicatedRival(Path parent, String name) throws IOException {
     super(parent, name);
-    List<Integer> ports = Programs.freePorts(2 * NODES);
+    List<Integer> ports = Programs.freePorts(3 * NODES);
     clientPorts = ports.subList(0, NODES);
     peerPorts = ports.subList(NODES, 2 * NODES);
+    sparePorts = ports.subList(2 * NODES, 3 * NODES);
   }
 
   abstract List<String> command(int node);

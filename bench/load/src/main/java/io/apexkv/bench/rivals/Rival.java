@@ -51,10 +51,15 @@ public interface Rival extends Target, AutoCloseable {
     Rival start(Path directory) throws IOException;
   }
 
+  /** For clients, and between its nodes. */
+  static Kind etcdWithTls() {
+    return new Etcd.Kind(true);
+  }
+
   /** Every system that is known here. */
   static List<Kind> all() {
     return List.of(
-        new Etcd.Kind(),
+        new Etcd.Kind(false),
         new Redis.Kind(),
         new LibraryRival.Kind(
             "sofajraft",

@@ -3,6 +3,7 @@ package io.apexkv.kernel.store.snapshot;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.LongLongMap;
+import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.wal.Wal;
 import java.util.List;
@@ -35,6 +36,8 @@ final class SnapshotDemand {
   /** By group: until when its newest snapshot should stay the newest. */
   private final LongLongMap keptUntilNanos = new LongLongMap(Long.MIN_VALUE);
 
+  private final LongMap<ClientKeep> clientKeeps = new LongMap<>();
+
   /** By group: an applied entry that a repair wants to be in a snapshot. */
   private final LongLongMap wantedIndexes = new LongLongMap(0);
 
@@ -63,6 +66,16 @@ final class SnapshotDemand {
       before++;
     }
     place = before;
+  }
+
+  /** Of a group for which some client has asked. */
+  ClientKeep ofClients(long group) {
+    ClientKeep known = clientKeeps.get(group);
+    if (known == null) {
+      known = new ClientKeep(keptNanos);
+      clientKeeps.put(group, known);
+    }
+    return known;
   }
 
   /** The newest snapshot of a group should stay the newest for a while. */

@@ -20,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * The snapshots of a node's groups. After a boot the newest one of each group is loaded, while the
@@ -272,7 +273,8 @@ public final class Snapshots {
       retryAtNanos = TimerQueue.NONE;
     }
     if (savedOnRequest != NONE && save == null) {
-      keep(nowNanos, savedOnRequest); // or a client could replace each one before others fetch it
+      demand.keep(
+          nowNanos, savedOnRequest); // or a client could replace each one before others fetch it
       savedOnRequest = NONE;
     }
     hasMore = false;
@@ -359,9 +361,14 @@ public final class Snapshots {
     hasMore = true;
   }
 
-  /** A client fetches a group's newest snapshot: for a while none takes its place. */
-  public void keep(long nowNanos, long group) {
-    demand.keep(nowNanos, group);
+  /** A client fetches bytes of a group's newest snapshot: for a while none takes its place. */
+  public void keep(long nowNanos, long group, long bytes) {
+    long payloadBytes = Objects.requireNonNull(files.newest(group)).payloadBytes();
+    if (demand
+        .ofClients(group)
+        .fetches(nowNanos, files.newestSequence(group), bytes, payloadBytes)) {
+      demand.keep(nowNanos, group);
+    }
   }
 
   /** The same for a peer, which asks for the last piece or for an earlier one. */
@@ -520,7 +527,8 @@ public final class Snapshots {
    *
    * @return false if the client should not wait for this node: it loads, or has no room
    */
-  public boolean request(long group) {
+  public boolean request(long nowNanos, long group) {
+    demand.ofClients(group).isTooOld(nowNanos, files.newestSequence(group));
     requestedGroup = group;
     return unloaded.isEmpty() && !waitsForRoom() && !files.isLost(group);
   }

@@ -118,6 +118,7 @@ final class Recovery {
   }
 
   private void readLog(Superblock found) {
+    replay.sink().superblockRead(found.has(Superblock.HAS_USERS));
     sectors = found.has(Superblock.HAS_BLANKS) ? sectors.withoutZeros() : sectors;
     LogFiles log = found.log();
     int notedBytes = found.logNotes().segmentBytes();

@@ -20,6 +20,9 @@ public interface RecoverySink {
    */
   void files(ByteBuffer rows, int length, Runnable then);
 
+  /** The superblock is read. It says whether this node has ever applied a table of users. */
+  default void superblockRead(boolean hasUsers) {}
+
   /**
    * The last entry of a group whose effect a durable snapshot holds, 0 if there is none. Recovery
    * may leave out entries up to there.

@@ -130,6 +130,12 @@ public record Superblock(
   /** A flag: the same holds for group 0 and the local group. */
   private static final int RESTORED_KEYSPACES = 2048;
 
+  /** A flag: group 0 has a table of users. No client is served before that is read. */
+  static final int HAS_USERS = 8192;
+
+  /** A flag: a restore has written a snapshot of group 0 with that table. */
+  private static final int RESTORED_USERS = 16_384;
+
   /** A flag: no file of the log has a sector of zeros, but by damage. A release clears it. */
   static final int HAS_BLANKS = 4096;
 
@@ -211,9 +217,15 @@ public record Superblock(
         .with(AT_LEVEL_2 | RESTORED | (hasKeyspaces ? RESTORED_KEYSPACES : 0));
   }
 
+  /** The same if that restore brings users. */
+  public Superblock withRestoredUsers() {
+    return with(HAS_USERS | RESTORED_USERS);
+  }
+
   /** Whether this server's first replica of a group began with a snapshot. */
   boolean wasRestored(long group) {
-    return has(Config.isPartition(group) ? RESTORED : RESTORED_KEYSPACES);
+    return has(Config.isPartition(group) ? RESTORED : RESTORED_KEYSPACES)
+        || (group == ClusterMap.GROUP && has(RESTORED_USERS));
   }
 
   /** The lowest version of the format that has all of this content. */
@@ -307,8 +319,8 @@ public record Superblock(
   Superblock booted(long newBootCounter, DurabilityMode durability) {
     int doubt = has(RUNS_UNSAFE) || has(IN_DOUBT) ? IN_DOUBT : 0;
     int unsafe = durability == DurabilityMode.UNSAFE ? RUNS_UNSAFE : 0;
-    int kept =
-        HAS_BLANKS | LOST_COPIES | JOINED | DAMAGED | AT_LEVEL_2 | RESTORED | RESTORED_KEYSPACES;
+    int restored = RESTORED | RESTORED_KEYSPACES | RESTORED_USERS;
+    int kept = HAS_BLANKS | LOST_COPIES | JOINED | DAMAGED | AT_LEVEL_2 | HAS_USERS | restored;
     Superblock known = has(RUNS_UNSAFE) ? with(endedDoubts().withoutCrash()) : this;
     return known.with(newBootCounter, doubt | unsafe | (flags & kept));
   }

@@ -124,7 +124,15 @@ public final class SuperblockNotes {
     }
   }
 
-  /** Whether {@link #mapCommitIndex} is on disk. */
+  /** Saves that group 0 has users. */
+  public void hasUsers() {
+    if (!store.current().has(Superblock.HAS_USERS)) {
+      riseToLevel2();
+      mapCommitVersion = store.write(store.current().with(Superblock.HAS_USERS));
+    }
+  }
+
+  /** Whether {@link #mapCommitIndex} and {@link #hasUsers} are on disk. */
   public boolean isMapCommitDurable() {
     return store.durableVersion() >= mapCommitVersion;
   }

@@ -19,6 +19,7 @@ import io.apexkv.server.backup.BackupFile;
 import io.apexkv.server.backup.BackupWriter;
 import io.apexkv.server.node.StartRefused;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -32,7 +33,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "backup",
     description = {
-      "Saves a running cluster in one file, with its quorum keyspaces.",
+      "Saves a running cluster in one file, with its keyspaces and users.",
       "The file has every write that was acknowledged before the command began. Clients can go on"
           + " writing; each group is saved at its own moment. 'apex restore' makes a new cluster"
           + " from the file."
@@ -96,6 +97,7 @@ public final class BackupCommand extends ApexCommand {
       } else {
         screen.say("saved " + BackupFacts.summary(backup) + " to " + file + " in " + took);
         BackupFacts.keyspaceLines(backup.keyspaces()).forEach(screen::say);
+        BackupFacts.userLine(backup).ifPresent(screen::say);
       }
     } catch (StartRefused refused) {
       throw new UserMistake(ExitCodes.FAILED, refused.problem(), "Check its disk, and try again.");
@@ -124,8 +126,13 @@ public final class BackupCommand extends ApexCommand {
               ? ClusterMap.UNKNOWN
               : sources.retry("reach a leader of group 0", sources::map);
       KeyspaceBackup keyspaces = new KeyspaceBackup(nodes, map, timeout, progress);
-      new BackupRun(sources, writer, progress).run(began, keyspaces.keyspaces().size());
+      ByteBuffer users = SavedUsers.of(nodes, keyspaces.keyspaces());
+      new BackupRun(sources, writer, progress)
+          .run(began, keyspaces.keyspaces().size(), users.capacity());
       keyspaces.run(writer, began);
+      if (users.hasRemaining()) {
+        writer.addUsers(users);
+      }
       writer.commit();
       return keyspaces;
     }

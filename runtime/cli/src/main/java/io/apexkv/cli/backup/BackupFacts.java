@@ -8,6 +8,7 @@ import io.apexkv.server.backup.BackupFile;
 import io.apexkv.server.backup.SavedKeyspace;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /** What {@code backup}, {@code restore} and {@code inspect} say about a backup. */
 public final class BackupFacts {
@@ -25,7 +26,18 @@ public final class BackupFacts {
         .add("bytes", backup.bytes())
         .add("checksum", backup.checksum())
         .add("groups", backup.snapshots().stream().map(BackupFacts::group).toList())
-        .add("keyspaces", keyspaces(backup.keyspaces()));
+        .add("keyspaces", keyspaces(backup.keyspaces()))
+        .add("users", users(backup));
+  }
+
+  /** Without the default user. */
+  private static int users(BackupFile backup) {
+    return backup.users().map(table -> table.users().size() - 1).orElse(0);
+  }
+
+  /** Such as {@code with 2 users}. */
+  static Optional<String> userLine(BackupFile backup) {
+    return backup.users().map(_ -> "with " + Amounts.count(users(backup), "user"));
   }
 
   static List<Facts> keyspaces(List<SavedKeyspace> keyspaces) {

@@ -51,8 +51,8 @@ final class BackupRun {
     this.progress = progress;
   }
 
-  /** Writes the header and all groups. So many quorum keyspaces must follow. */
-  void run(Instant began, int keyspaces) throws IOException {
+  /** Writes the header and all groups. So many quorum keyspaces and bytes of users must follow. */
+  void run(Instant began, int keyspaces, int usersBytes) throws IOException {
     this.began = began;
     ClusterDescription cluster = sources.retry("reach the cluster", sources::describe);
     groups = cluster.placement().partitions();
@@ -63,7 +63,11 @@ final class BackupRun {
     }
     writer.begin(
         new BackupHeader(
-            new ClusterId(cluster.clusterHigh(), cluster.clusterLow()), began, groups, keyspaces));
+            new ClusterId(cluster.clusterHigh(), cluster.clusterLow()),
+            began,
+            groups,
+            keyspaces,
+            usersBytes));
     long[] indexes = new long[groups];
     for (int i = 0; i < groups; i++) {
       int group = i + 1;

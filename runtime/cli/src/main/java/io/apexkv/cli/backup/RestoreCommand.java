@@ -17,6 +17,7 @@ import io.apexkv.cli.text.ProgressLine;
 import io.apexkv.cli.text.Screen;
 import io.apexkv.cli.text.TerminalWidth;
 import io.apexkv.kernel.ClusterId;
+import io.apexkv.kernel.Principal;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.KeyspaceSettings;
@@ -132,6 +133,12 @@ public final class RestoreCommand extends ApexCommand {
     if (Migration.wrote(backup)) {
       local = local.withOldClients();
     }
+    if (backup
+        .users()
+        .filter(users -> !users.rightsOf(Principal.UNKNOWN).isUnlimited())
+        .isPresent()) {
+      local = local.secured(); // its commands need the cluster key
+    }
     requireNodes(backup, local.nodes());
     NewCluster.make(files, local, restore(backup, local.nodes(), progress)::into);
     return json
@@ -218,6 +225,7 @@ public final class RestoreCommand extends ApexCommand {
     List<String> lines = new ArrayList<>();
     lines.add("restored " + BackupFacts.summary(backup) + " to " + ClusterFiles.shown(directory));
     lines.addAll(BackupFacts.keyspaceLines(keyspaces(backup)));
+    BackupFacts.userLine(backup).ifPresent(lines::add);
     lines.addAll(List.of(lastLines));
     if (data != null && leastNodes(backup) > 1) {
       lines.add("Its keyspaces need at least " + leastNodes(backup) + " nodes in --peers.");

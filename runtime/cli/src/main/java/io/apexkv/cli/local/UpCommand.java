@@ -140,6 +140,7 @@ public final class UpCommand extends ApexCommand {
         new LeaderMoves(List.of(1L), 2, Duration.ofSeconds(timeoutSeconds)).run(view.answering());
         view = await(files, cluster, started, (result, available) -> "");
       }
+      FirstAdmin.addIfMissing(files, cluster, view.answering());
       boolean allStarted = started.size() == cluster.nodes();
       cluster = cluster.retain(view::expects);
       stopThoseOut(files);

@@ -66,13 +66,19 @@ final class Welcome {
   }
 
   private void pasteForOtherClients(LocalCluster cluster, List<String> http) {
-    String tls = LocalTls.clientOptions(files);
+    LocalTls.Pasted access = LocalTls.pasted(files);
     int port = cluster.port(cluster.ids().getFirst());
-    paste("Redis", "redis-cli -p " + port + " --tls " + tls + " GET greeting");
+    paste(
+        "as a client",
+        ShellLine.apex("cli", LocalCluster.HOST + ":" + port)
+            + " "
+            + access.apex()
+            + " GET greeting");
+    paste("Redis", access.redis() + " -p " + port + " GET greeting");
     http.stream()
         .filter(line -> line.startsWith("https:"))
         .findFirst()
-        .ifPresent(url -> paste("HTTP", "curl " + tls + " " + url + "v1/kv/greeting"));
+        .ifPresent(url -> paste("HTTP", access.curl() + " " + url + "v1/kv/greeting"));
   }
 
   private String verdict(ClusterView view) {

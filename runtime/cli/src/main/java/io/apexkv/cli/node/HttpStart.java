@@ -44,7 +44,8 @@ final class HttpStart {
     try {
       HttpFront front =
           HttpFront.open(
-              http, new ServedNode(settings, node.cluster(), node.meters(), Logs::recent));
+              http,
+              new ServedNode(settings, node.cluster(), node.meters(), node.logins(), Logs::recent));
       LOG.atInfo()
           .addKeyValue("port", front.port())
           .addKeyValue("admin", http.admin())

@@ -19,7 +19,8 @@ import java.util.List;
  *                      exists, every data directory was formatted
  *   .apex/cluster-key  the nodes' secret; the first start of a node makes it
  *   .apex/local-tls    the certificates of a secure cluster ({@link LocalTls})
- *   .apex/lock         held by the one command that starts or stops nodes
+ *   .apex/admin-token  the token of its first user; admin-header has it for curl
+ *   .apex/lock          held by the one command that starts or stops nodes
  *   .apex/node-1/data  the node's data directory
  *   .apex/node-1/log   messages, one JSON object per line; older ones are in log.1 to log.4
  *   .apex/node-1/stderr  other output of the node's Java
@@ -56,8 +57,18 @@ public record ClusterFiles(Path root) {
     return new CertFolder(root);
   }
 
-  CertFolder certificates() {
+  public CertFolder certificates() {
     return new CertFolder(root.resolve("local-tls"));
+  }
+
+  /** Of the first user of a secure cluster. */
+  public Path adminToken() {
+    return root.resolve("admin-token");
+  }
+
+  /** The same as a header, so that no command line of curl has it. */
+  Path adminHeader() {
+    return root.resolve("admin-header");
   }
 
   public Path lock() {

@@ -136,6 +136,17 @@ public record LocalCluster(
     return new LocalCluster(id, ports, groups, all, joined, out);
   }
 
+  /** The same with TLS and certificates. */
+  public LocalCluster secured() {
+    return withNodeOptions(Map.of("secure", "true"));
+  }
+
+  /** Whether its nodes were told to hold the cluster's level below this one. */
+  public boolean holdsLevelBelow(int level) {
+    String held = nodeOptions.get("hold-level");
+    return held != null && held.matches("[0-9]{1,9}") && Integer.parseInt(held) < level;
+  }
+
   /** The same for the clients of the release that wrote disk format 1. */
   public LocalCluster withOldClients() {
     return withNodeOptions(Map.of("old-clients", "true"));

@@ -19,6 +19,7 @@ public final class NodeInfo {
   /** The reply; empty if the node does not answer. */
   public static String ask(String address, Duration patience) {
     try (Socket socket = NodeAccess.dialer(address).socket(address, patience)) {
+      socket.getOutputStream().write(NodeAccess.dialer(address).redisLogin());
       socket.getOutputStream().write("INFO server\r\nQUIT\r\n".getBytes(US_ASCII));
       return new String(socket.getInputStream().readNBytes(MOST_BYTES), US_ASCII);
     } catch (IOException silent) {

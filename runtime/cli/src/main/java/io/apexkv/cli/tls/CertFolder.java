@@ -3,7 +3,9 @@ package io.apexkv.cli.tls;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.apexkv.cli.command.UserMistake;
+import io.apexkv.http.NodeDialer;
 import io.apexkv.server.net.ClusterKeys;
+import io.apexkv.server.tls.TlsContexts;
 import io.apexkv.server.tls.TlsIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -57,6 +59,14 @@ public record CertFolder(Path folder) {
     return save(name, Certificates.ofClient(authority, name, until(authority, days)));
   }
 
+  /** Trusts this authority, and shows no certificate. */
+  public NodeDialer dialer() {
+    return NodeDialer.of(
+        TlsContexts.ofClient(
+            PemFiles.certificates(new PemFiles.Named("the authority", certificate(AUTHORITY))),
+            null));
+  }
+
   public Path clusterKey() {
     return folder.resolve("cluster-key");
   }
@@ -68,6 +78,11 @@ public record CertFolder(Path folder) {
     }
     write(clusterKey(), ClusterKeys.generate(), true);
     return true;
+  }
+
+  /** Makes or replaces a file that only its owner may read. */
+  public void writeSecret(Path file, String text) throws IOException {
+    write(file, text, true);
   }
 
   /** No certificate is of use after its authority. */

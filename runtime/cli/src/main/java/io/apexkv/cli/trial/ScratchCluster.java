@@ -1,6 +1,10 @@
 package io.apexkv.cli.trial;
 
+import io.apexkv.cli.process.ClusterFiles;
+import io.apexkv.cli.process.LocalTls;
 import io.apexkv.cli.process.Wipe;
+import io.apexkv.cli.tls.NodeAccess;
+import io.apexkv.http.NodeDialer;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -44,6 +48,10 @@ public final class ScratchCluster implements AutoCloseable {
     ScratchCluster scratch = new ScratchCluster(root);
     Runtime.getRuntime().addShutdownHook(scratch.onExit); // first: from now on there are files
     TrialCluster cluster = scratch.make(nodes, nodeOptions);
+    if (nodeOptions.containsKey("secure")) {
+      LocalTls local = new LocalTls(() -> new ClusterFiles(root));
+      NodeAccess.choose(address -> local.dialer(address).orElse(NodeDialer.PLAIN));
+    }
     if (!cluster.heal(START_LIMIT)) {
       scratch.forgetHook();
       try (cluster) {
@@ -78,6 +86,15 @@ public final class ScratchCluster implements AutoCloseable {
   /** Kills a node as kill -9 does. */
   public void kill(int node) {
     cluster().kill(node);
+  }
+
+  /** Throws if a node has ended that nobody killed. */
+  public void requireRunning() throws IOException {
+    TrialCluster.Fall fall = cluster().fallen();
+    if (fall != null) {
+      throw new IOException(
+          "node " + fall.node() + " ended: " + String.join(" / ", fall.lastWords()));
+    }
   }
 
   /** Starts a node that was killed. */

@@ -23,7 +23,7 @@ public record Keys(CertFolder folder, ClusterKeys cluster) {
     return new Keys(folder, ClusterKeys.parse(ClusterKeys.generate()));
   }
 
-  static NodeTlsOptions options(List<String> arguments) {
+  public static NodeTlsOptions options(List<String> arguments) {
     return CommandLine.populateCommand(new NodeTlsOptions(), arguments.toArray(String[]::new));
   }
 

@@ -86,7 +86,8 @@ class SecureNodeTest {
     http =
         HttpFront.open(
             new HttpSettings(new HttpPort(HttpPort.Rule.FIXED, 0), List.of(), false),
-            new ServedNode(settings, RunningNode.CLUSTER, node.node.meters(), List::of));
+            new ServedNode(
+                settings, RunningNode.CLUSTER, node.node.meters(), node.node.logins(), List::of));
     try (var client = NodeDialer.of(keys.ofClient()).client(address).timeout(PATIENCE).build()) {
       client.put("secret", "marked");
     }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.cli.ApexRun;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.http.NodeDialer;
@@ -13,6 +14,7 @@ import io.apexkv.server.node.RunningNode;
 import io.apexkv.server.tls.NodeCertificate;
 import io.apexkv.server.tls.ServerTls;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -28,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The steps of docs/guides/tls.md on a cluster that serves. No request may fail. */
+/** The steps of docs/guides/tls.md and users.md on a cluster that serves. No request may fail. */
 @Tag("full")
 class TlsRolloutTest {
 
@@ -71,10 +73,13 @@ class TlsRolloutTest {
         });
     assertTrue(rules.values().stream().anyMatch(tls -> tls.plainClients() > 0));
 
-    NodeDialer secure = NodeDialer.of(keys.ofClient());
+    run("role grant counter write count");
+    NodeDialer secure = keys.folder().dialer().as("", run("user add app --role counter"));
+    Path admin = Files.writeString(temporary.resolve("token"), run("user add root --role admin"));
     whileWriting(
         secure,
         () -> {
+          run("user revoke default admin --token-file " + admin);
           restartInTurn(oldKey + newKey, keys.arguments());
           keys.folder().makeNode(List.of("127.0.0.1"), 60);
           var renewed = new NodeCertificate(keys.identity("node"), keys.identity("ca").chain());
@@ -90,7 +95,15 @@ class TlsRolloutTest {
     for (Member member : members) {
       assertThrows(IOException.class, () -> describe(NodeDialer.PLAIN, member));
       assertThrows(IOException.class, () -> describe(former, member));
+      assertThrows(IOException.class, () -> describe(NodeDialer.of(keys.ofClient()), member));
     }
+  }
+
+  private String run(String words) {
+    return ApexRun.apex((words + " --servers " + members.getFirst().address()).split(" ", -1))
+        .ended(0)
+        .out()
+        .strip();
   }
 
   private Path data(int id) {

@@ -54,14 +54,14 @@ public final class CallerShares<T> {
   }
 
   public int placesOf(RemoteCaller caller) {
-    Share<T> share = byCaller.get(caller);
+    Share<T> share = byCaller.get(caller.party());
     return share == null ? 0 : share.places;
   }
 
   /** Makes a holder the newest one of a caller. What it held before counts no more. */
   public void add(RemoteCaller caller, T holder, int places) {
     remove(holder);
-    Share<T> share = byCaller.computeIfAbsent(caller, Share::new);
+    Share<T> share = byCaller.computeIfAbsent(caller.party(), Share::new);
     if (!share.holders.isEmpty()) {
       largestFirst.remove(share);
     }

@@ -8,6 +8,8 @@ import io.apexkv.kernel.store.ItemSink;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.wal.Sectors;
+import io.apexkv.kernel.users.UserCodec;
+import io.apexkv.kernel.users.UserTable;
 import io.apexkv.server.node.StartRefused;
 import java.io.Closeable;
 import java.io.DataInputStream;
@@ -23,6 +25,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -53,6 +56,8 @@ public final class BackupFile implements Closeable {
   /** The snapshot with the keys of all quorum keyspaces; null if there is no keyspace. */
   private final @Nullable SnapshotHeader copies;
 
+  private final @Nullable UserTable users;
+
   private final Map<Long, Long> payloadOffsets = new TreeMap<>();
   private final Map<Long, Integer> savedAfterMillis = new TreeMap<>();
 
@@ -72,6 +77,7 @@ public final class BackupFile implements Closeable {
     while (keyspaces.size() < header.keyspaces()) {
       keyspaces.add(readKeyspace());
     }
+    users = header.usersBytes() == 0 ? null : readUsers();
     if (channel.size() > end) {
       throw damaged("it has " + channel.size() + " bytes, expected " + end);
     }
@@ -112,7 +118,7 @@ public final class BackupFile implements Closeable {
   private BackupHeader readBeginning() throws IOException, StartRefused {
     requireBytes(2L * Integer.BYTES, "the version");
     int version = read(Integer.BYTES, Integer.BYTES).getInt();
-    if (version != BackupHeader.VERSION && version != BackupHeader.VERSION_WITH_KEYSPACES) {
+    if (version < BackupHeader.VERSION || version > BackupHeader.VERSION_WITH_USERS) {
       throw new StartRefused(
           "'"
               + path
@@ -120,8 +126,8 @@ public final class BackupFile implements Closeable {
               + version
               + ", but this program reads versions "
               + BackupHeader.VERSION
-              + " and "
-              + BackupHeader.VERSION_WITH_KEYSPACES
+              + " to "
+              + BackupHeader.VERSION_WITH_USERS
               + ".",
           "Run the version of ApexKV that wrote it.");
     }
@@ -169,6 +175,15 @@ public final class BackupFile implements Closeable {
     return found;
   }
 
+  private UserTable readUsers() throws IOException, StartRefused {
+    UserTable found =
+        UserCodec.decode(readHeader(header.usersBytes(), "the users"), 0, header.usersBytes());
+    if (found == null) {
+      throw damaged("the users are invalid");
+    }
+    return found;
+  }
+
   private ByteBuffer readHeader(int length, String what) throws IOException, StartRefused {
     requireBytes((long) length + Integer.BYTES, what);
     ByteBuffer bytes = read(end, length);
@@ -196,6 +211,11 @@ public final class BackupFile implements Closeable {
   /** The quorum keyspaces. Their ids in the file, and in a restored cluster, count from 1. */
   public List<SavedKeyspace> keyspaces() {
     return List.copyOf(keyspaces);
+  }
+
+  /** Empty if the cluster never had any. Grants name keyspaces by their ids in the file. */
+  public Optional<UserTable> users() {
+    return Optional.ofNullable(users);
   }
 
   /** The size of the file. */

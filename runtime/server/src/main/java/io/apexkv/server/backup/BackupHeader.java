@@ -5,6 +5,7 @@ import io.apexkv.kernel.Config;
 import io.apexkv.kernel.base.Crc;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.KeyspaceTable;
+import io.apexkv.kernel.wire.ClientFrame;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 
@@ -15,14 +16,19 @@ import java.time.Instant;
  * @param began the backup has every write that was acknowledged before this moment
  * @param groups the snapshots of groups 1 to this number follow
  * @param keyspaces so many quorum keyspaces follow the groups
+ * @param usersBytes of the table of users that ends the file; 0 if there is none
  */
-public record BackupHeader(ClusterId cluster, Instant began, int groups, int keyspaces) {
+public record BackupHeader(
+    ClusterId cluster, Instant began, int groups, int keyspaces, int usersBytes) {
 
   /** The version of the format of a file without quorum keyspaces. */
   static final int VERSION = 1;
 
-  /** That of a file with some. This program writes and reads both. */
+  /** That of a file with some. */
   static final int VERSION_WITH_KEYSPACES = 2;
+
+  /** That of a file with users. This program writes and reads all three. */
+  static final int VERSION_WITH_USERS = 3;
 
   static final int MAGIC = 0x4150584B; // "APXK"
 
@@ -31,21 +37,29 @@ public record BackupHeader(ClusterId cluster, Instant began, int groups, int key
     this(cluster, began, groups, 0);
   }
 
+  /** Of a backup without users. */
+  public BackupHeader(ClusterId cluster, Instant began, int groups, int keyspaces) {
+    this(cluster, began, groups, keyspaces, 0);
+  }
+
   /** The lowest version of the format that has all of this content. */
   public int version() {
-    return keyspaces == 0 ? VERSION : VERSION_WITH_KEYSPACES;
+    return usersBytes > 0 ? VERSION_WITH_USERS : keyspaces > 0 ? VERSION_WITH_KEYSPACES : VERSION;
   }
 
   /** Without the checksum that follows. */
   static int bytes(int version) {
-    return version == VERSION ? 36 : 40;
+    return 32 + version * Integer.BYTES;
   }
 
   ByteBuffer encode() {
     ByteBuffer bytes = ByteBuffer.allocate(bytes(version())).putInt(MAGIC).putInt(version());
     bytes.putLong(cluster.high()).putLong(cluster.low());
     bytes.putLong(began.toEpochMilli()).putInt(groups);
-    return (keyspaces == 0 ? bytes : bytes.putInt(keyspaces)).flip();
+    if (bytes.hasRemaining()) {
+      bytes.putInt(keyspaces);
+    }
+    return (bytes.hasRemaining() ? bytes.putInt(usersBytes) : bytes).flip();
   }
 
   /** Reads a header of these versions; null if no cluster can have it. */
@@ -54,13 +68,21 @@ public record BackupHeader(ClusterId cluster, Instant began, int groups, int key
     long low = bytes.getLong(16);
     int groups = bytes.getInt(32);
     int keyspaces = bytes.getInt(4) == VERSION ? 0 : bytes.getInt(36);
-    if (keyspaces < 0 || keyspaces > KeyspaceTable.MAX_ROWS) {
+    int usersBytes = bytes.getInt(4) == VERSION_WITH_USERS ? bytes.getInt(40) : 0;
+    if (keyspaces < 0
+        || keyspaces > KeyspaceTable.MAX_ROWS
+        || usersBytes < 0
+        || usersBytes > ClientFrame.MAX_PAYLOAD_BYTES) {
       return null;
     }
     return (high | low) == 0 || groups < 1 || groups > Config.MAX_GROUPS
         ? null
         : new BackupHeader(
-            new ClusterId(high, low), Instant.ofEpochMilli(bytes.getLong(24)), groups, keyspaces);
+            new ClusterId(high, low),
+            Instant.ofEpochMilli(bytes.getLong(24)),
+            groups,
+            keyspaces,
+            usersBytes);
   }
 
   /** The checksum behind each header of a file. It includes the one before, or 0. */

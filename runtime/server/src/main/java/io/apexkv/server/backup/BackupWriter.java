@@ -81,6 +81,11 @@ public final class BackupWriter implements Closeable {
     writeHeader(keyspace.encode(), 0);
   }
 
+  /** Ends a file whose header names the length of this table of users. */
+  public void addUsers(ByteBuffer table) throws IOException {
+    writeHeader(table, 0);
+  }
+
   private void writeHeader(ByteBuffer header, long payloadBytes) throws IOException {
     checksum = BackupHeader.checksum(checksum, header);
     FileWrites.write(channel.position(wholeBytes), header);

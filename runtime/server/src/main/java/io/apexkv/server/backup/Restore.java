@@ -6,6 +6,7 @@ import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.replica.RestoredKeyspaces;
+import io.apexkv.kernel.replica.UserService;
 import io.apexkv.kernel.store.snapshot.SnapshotFiles;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.wal.Sectors;
@@ -38,8 +39,8 @@ public final class Restore {
   private final BackupFile backup;
   private final LongConsumer progress;
 
-  /** The one item of group 0, which has the settings of the quorum keyspaces. */
-  private final ByteBuffer keyspaces;
+  /** Those of group 0: the settings of the quorum keyspaces, and the users, if there are any. */
+  private final List<ByteBuffer> items = new ArrayList<>();
 
   /**
    * @param progress hears the size of each piece that was copied
@@ -52,16 +53,19 @@ public final class Restore {
   public Restore(BackupFile backup, List<KeyspaceSettings> settings, LongConsumer progress) {
     this.backup = backup;
     this.progress = progress;
-    keyspaces = RestoredKeyspaces.item(settings, ItemSums.FIRST);
+    if (!settings.isEmpty()) {
+      items.add(RestoredKeyspaces.item(settings, ItemSums.FIRST));
+    }
+    backup.users().ifPresent(users -> items.add(UserService.item(users, ItemSums.FIRST)));
   }
 
   /** Those of the new directories, ascending. */
   private List<SnapshotHeader> snapshots() {
     List<SnapshotHeader> snapshots = new ArrayList<>(backup.allSnapshots());
     snapshots.replaceAll(saved -> Config.isPartition(saved.group()) ? saved.restored() : saved);
-    if (!backup.keyspaces().isEmpty()) {
+    if (!items.isEmpty()) {
       ItemSums sums = new ItemSums();
-      sums.add(keyspaces);
+      items.forEach(sums::add);
       snapshots.addFirst(sums.header(ClusterMap.GROUP, backup.header().began()));
     }
     return snapshots;
@@ -84,7 +88,10 @@ public final class Restore {
     // Terms never go down in a log, so elections go on from the term of the snapshot.
     List<Superblock.HardState> terms = snapshots().stream().map(this::hardState).toList();
     Superblock first = Superblock.restored(cluster, node, backup.header().groups(), terms);
-    DataDirectory.format(directory, first, () -> writeAll(directory, Sectors.ofLog(cluster, node)));
+    DataDirectory.format(
+        directory,
+        backup.users().isPresent() ? first.withRestoredUsers() : first,
+        () -> writeAll(directory, Sectors.ofLog(cluster, node)));
   }
 
   /** A partition's clock makes the time since the backup its downtime. */
@@ -120,7 +127,9 @@ public final class Restore {
     snapshot.fetched().encodeSector(header, 0);
     file.append(header);
     if (snapshot.group() == ClusterMap.GROUP) {
-      file.append(keyspaces);
+      ByteBuffer all = ByteBuffer.allocate((int) snapshot.payloadBytes());
+      items.forEach(item -> all.put(item.duplicate()));
+      file.append(all.flip());
     } else {
       backup.readPayload(
           snapshot,

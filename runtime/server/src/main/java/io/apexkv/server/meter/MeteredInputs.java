@@ -4,6 +4,7 @@ import io.apexkv.kernel.AdminOrder;
 import io.apexkv.kernel.Claim;
 import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.Inputs;
+import io.apexkv.kernel.Principal;
 import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
 import java.util.function.LongSupplier;
@@ -78,6 +79,11 @@ public final class MeteredInputs implements Inputs {
   public void connectionOpened(long nowNanos, long connection) {
     meters.addClients(1);
     kernel.connectionOpened(nowNanos, connection);
+  }
+
+  @Override
+  public void identified(long nowNanos, long connection, Principal who) {
+    kernel.identified(nowNanos, connection, who);
   }
 
   @Override

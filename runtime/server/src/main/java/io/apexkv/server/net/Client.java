@@ -3,8 +3,10 @@ package io.apexkv.server.net;
 import io.apexkv.kernel.Inputs;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ErrorWord;
+import io.apexkv.server.access.Badge;
 import io.apexkv.server.protocol.Codec;
 import java.nio.ByteBuffer;
 
@@ -27,6 +29,9 @@ final class Client implements ConnectionRole, Codec.RequestSink {
   /** What a request needs in the kernel, to wait for room in the log and be answered. */
   private static final long KERNEL_NANOS = 2_000_000_000L;
 
+  /** Of a command of a client that has not logged in, and has to. */
+  private static final int MOST_STRANGER_BYTES = 4 << 10;
+
   private static final long NAP_NANOS = 5_000_000;
 
   private static final long NEVER = Long.MAX_VALUE;
@@ -34,6 +39,7 @@ final class Client implements ConnectionRole, Codec.RequestSink {
   final long id;
   private final Link link;
   private final Codec codec;
+  private final Badge badge;
   private final Clients clients;
   private final NetBounds bounds;
 
@@ -78,10 +84,15 @@ final class Client implements ConnectionRole, Codec.RequestSink {
   private String farewellSentence = "";
   private long finishingNanos;
 
+  /** When it was last seen to be no stranger, or came. */
+  private long welcomeNanos;
+
   /** Null until its first command for the audit log. */
   private @Nullable CommandAudit audit;
 
-  Client(long id, Link link, Codec codec, Clients clients, NetBounds bounds) {
+  Client(long id, Link link, Codec codec, Badge badge, Clients clients, NetBounds bounds) {
+    this.badge = badge;
+    welcomeNanos = clients.nowNanos();
     this.id = id;
     this.link = link;
     this.codec = codec;
@@ -107,7 +118,7 @@ final class Client implements ConnectionRole, Codec.RequestSink {
     }
     boolean anew = frameBytes == 0;
     boolean postponed = false;
-    while (!finishing && !isHeld() && hasWork()) {
+    while (!finishing && !isHeld() && hasWork() && followBadge(kernel, nowNanos)) {
       if (!clients.mayDeliver()) {
         postponed = true;
         clients.deliverLater(link);
@@ -119,6 +130,9 @@ final class Client implements ConnectionRole, Codec.RequestSink {
       }
       int owedBefore = owed;
       if (!codec.next(link.in, this)) {
+        if (!finishing && link.in.size() > MOST_STRANGER_BYTES && badge.isStranger()) {
+          refuse(ErrorWord.REFUSED, Badge.NEEDS_LOGIN);
+        }
         break;
       }
       if (owed == owedBefore) {
@@ -126,6 +140,7 @@ final class Client implements ConnectionRole, Codec.RequestSink {
       }
       anew = true;
     }
+    followBadge(kernel, nowNanos);
     if (anew) {
       frameNanos = nowNanos;
     }
@@ -136,6 +151,29 @@ final class Client implements ConnectionRole, Codec.RequestSink {
     if (finishing && owed <= 0) {
       close(kernel, nowNanos);
     }
+  }
+
+  /** Tells the kernel who the client has become; false if there is no place for that one. */
+  private boolean followBadge(Inputs kernel, long nowNanos) {
+    if (finishing || !badge.takeChange()) {
+      return true;
+    }
+    kernel.identified(nowNanos, id, badge.principal(codec.translates()));
+    link.identify(badge.caller());
+    if (!badge.isStranger() && !clients.seat(link)) {
+      refuse(ErrorWord.BUSY, clients.noPlace());
+    }
+    return !finishing;
+  }
+
+  @Override
+  public Badge badge() {
+    return badge;
+  }
+
+  @Override
+  public boolean isOwed() {
+    return owed > 0;
   }
 
   private void waitForTurn(long nowNanos) {
@@ -186,7 +224,7 @@ final class Client implements ConnectionRole, Codec.RequestSink {
 
   private CommandAudit audit() {
     if (audit == null) {
-      audit = new CommandAudit(clients.audit(), link.caller());
+      audit = new CommandAudit(clients.audit(), badge);
     }
     return audit;
   }
@@ -280,6 +318,9 @@ final class Client implements ConnectionRole, Codec.RequestSink {
     if (audit != null) {
       audit.answer(frame, offset, length);
     }
+    if (ClientFrame.command(frame, offset) == ClientAnswer.ERROR) {
+      CommandAudit.noteLackOfRights(badge, frame, offset, length);
+    }
     if (owed > 0 && lateAtNanos != NEVER && clients.nowNanos() - lateAtNanos >= 0) {
       closeWhenWritten();
       return;
@@ -317,7 +358,8 @@ final class Client implements ConnectionRole, Codec.RequestSink {
 
   /** Effect: close when what is queued is written, since it has to miss an answer. */
   void closeWhenWritten() {
-    clients.logFailure(link, "an answer came too late, or there was no memory to keep it");
+    clients.logFailure(
+        link, "an answer came too late or found no memory, or its user has lost a right");
     owed = 0;
     finish();
     clients.deliverLater(link);
@@ -375,7 +417,10 @@ final class Client implements ConnectionRole, Codec.RequestSink {
   @Override
   public void sweep(long nowNanos) {
     long patience = bounds.patienceNanos();
-    if (link.isStalled(nowNanos, patience, LEAST_TAKEN_BYTES)) {
+    welcomeNanos = badge.isStranger() ? welcomeNanos : nowNanos;
+    if (nowNanos - welcomeNanos > (wakeAtNanos == NEVER ? bounds.handshakeNanos() : patience)) {
+      link.fail("it did not log in");
+    } else if (link.isStalled(nowNanos, patience, LEAST_TAKEN_BYTES)) {
       link.fail(
           backlogged && (link.in.isFull() || !clients.hasSpareBuffers())
               ? "it reads no answers, and there is no room for more of its requests than "

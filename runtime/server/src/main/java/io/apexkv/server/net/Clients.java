@@ -6,6 +6,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.server.access.Audit;
 import io.apexkv.server.access.AuditEvent;
+import io.apexkv.server.access.Badge;
 import io.apexkv.server.protocol.Codec;
 import io.apexkv.server.protocol.Protocols;
 import java.nio.ByteBuffer;
@@ -142,28 +143,44 @@ final class Clients {
       refuse(link, protocols.refuse(firstByte, link), nowNanos);
       return;
     }
-    Optional<String> lack = transport.tls().refusalOfClient(link.session());
+    Badge badge = badgeOf(link);
+    Optional<String> lack = transport.tls().refusalOfClient(link.session()).or(badge::refusal);
     if (lack.isPresent()) {
       codec.refuse(ErrorWord.REFUSED, lack.get(), link);
       refuse(link, lack.get(), nowNanos);
       return;
     }
-    if (!transport.places().seat(link, nowNanos)) {
-      String sentence =
-          "this node is at its limit of "
-              + bounds.connections()
-              + " client connections; try another node";
-      codec.refuse(ErrorWord.BUSY, sentence, link);
-      refuse(link, sentence, nowNanos);
+    if (!badge.isStranger() && !seat(link)) { // a stranger displaces nobody
+      codec.refuse(ErrorWord.BUSY, noPlace(), link);
+      refuse(link, noPlace(), nowNanos);
       return;
     }
+    link.leaveHandshakes();
     transport.tls().admitted(link.session());
-    audit().login(link.caller(), AuditEvent.Door.CLIENT);
-    Client client = new Client(++lastId, link, codec, this, bounds);
+
+    Client client = new Client(++lastId, link, codec, badge, this, bounds);
     byId.put(client.id, client);
     link.become(client);
     kernel.connectionOpened(nowNanos, client.id);
     client.deliver(kernel, nowNanos);
+  }
+
+  /** Of a connection whose handshake has ended, or that has none. */
+  Badge badgeOf(Link link) {
+    return new Badge(
+        transport.logins(),
+        transport.tls().arrival(link.caller(), AuditEvent.Door.CLIENT, link.session()));
+  }
+
+  /** Finds a client a place for its present caller; false if there is none. */
+  boolean seat(Link link) {
+    return transport.places().seat(link, nowNanos());
+  }
+
+  String noPlace() {
+    return "this node is at its limit of "
+        + bounds.connections()
+        + " client connections; try another node";
   }
 
   /** Closes a connection that is no client and was told why. */

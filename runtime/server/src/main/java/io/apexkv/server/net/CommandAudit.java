@@ -3,12 +3,16 @@ package io.apexkv.server.net;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.map.MapCodec;
+import io.apexkv.kernel.users.Rights;
+import io.apexkv.kernel.users.UserCodec;
+import io.apexkv.kernel.users.UserTable;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.server.access.Audit;
 import io.apexkv.server.access.AuditEvent;
-import io.apexkv.server.access.RemoteCaller;
+import io.apexkv.server.access.Badge;
+import io.apexkv.server.access.UserWords;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -17,14 +21,14 @@ import java.util.Map;
 /** Reports the commands of one connection that administer the cluster, and their answers. */
 final class CommandAudit {
   private final Audit audit;
-  private final RemoteCaller caller;
+  private final Badge badge;
 
   /** By sequence: commands that have no answer yet. */
   private final Map<Integer, String> open = new HashMap<>();
 
-  CommandAudit(Audit audit, RemoteCaller caller) {
+  CommandAudit(Audit audit, Badge badge) {
     this.audit = audit;
-    this.caller = caller;
+    this.badge = badge;
   }
 
   /** Whether {@link #request} has anything to say of a command. */
@@ -34,6 +38,8 @@ final class CommandAudit {
           ClientCommand.TRANSFER_LEADER,
           ClientCommand.REFOUND,
           ClientCommand.SCRUB,
+          ClientCommand.SET_USERS,
+          ClientCommand.GET_USERS,
           ClientCommand.SAVE_SNAPSHOT,
           ClientCommand.FETCH_SNAPSHOT ->
           true;
@@ -46,10 +52,6 @@ final class CommandAudit {
     int payload = offset + ClientFrame.HEADER_BYTES;
     int bytes = length - ClientFrame.HEADER_BYTES;
     int command = ClientFrame.command(frame, offset);
-    if (command == ClientCommand.SAVE_SNAPSHOT || command == ClientCommand.FETCH_SNAPSHOT) {
-      add(AuditEvent.Kind.BACKUP, "", "");
-      return;
-    }
     String words =
         switch (command) {
           case ClientCommand.CHANGE_MAP ->
@@ -57,10 +59,37 @@ final class CommandAudit {
           case ClientCommand.TRANSFER_LEADER ->
               "TRANSFER_LEADER" + numbers(frame, payload, bytes, "group", "node");
           case ClientCommand.REFOUND -> "REFOUND" + numbers(frame, payload, bytes, "group", "term");
-          default -> "SCRUB";
+          case ClientCommand.SCRUB -> "SCRUB";
+          case ClientCommand.SET_USERS -> "SET_USERS" + words(frame, payload, bytes);
+          default -> null;
         };
-    open.put(ClientFrame.sequence(frame, offset), words);
-    asked(words);
+    if (words == null) {
+      add(AuditEvent.Kind.BACKUP, command == ClientCommand.GET_USERS ? "GET_USERS" : "", "");
+    } else {
+      open.put(ClientFrame.sequence(frame, offset), words);
+      asked(words);
+    }
+  }
+
+  /** What a table changes. That of a caller who is no admin is not worth reading. */
+  private String words(ByteBuffer frame, int payload, int bytes) {
+    Rights rights = badge.rights();
+    UserTable last = badge.known().table();
+    if (last == null || rights == null || !rights.isUnlimited()) {
+      return "";
+    }
+    UserTable next =
+        UserCodec.decode(frame, payload + UserCodec.VERSION_BYTES, bytes - UserCodec.VERSION_BYTES);
+    return next == null ? " malformed" : " " + UserWords.changes(last, next);
+  }
+
+  /** Tells the audit log if an ERROR says that a right is missing. */
+  static void noteLackOfRights(Badge badge, ByteBuffer frame, int offset, int length) {
+    Rights rights = badge.rights();
+    String message = rights == null || rights.isUnlimited() ? "" : outcome(frame, offset, length);
+    if (message.startsWith(Rights.NOT_ALLOWED)) {
+      badge.refused(message.substring(Rights.NOT_ALLOWED.length()));
+    }
   }
 
   /** The client has asked for this. */
@@ -77,7 +106,7 @@ final class CommandAudit {
   }
 
   private void add(AuditEvent.Kind kind, String what, String outcome) {
-    audit.add(new AuditEvent(kind, caller, AuditEvent.Door.CLIENT, what, outcome));
+    audit.add(new AuditEvent(kind, badge.caller(), AuditEvent.Door.CLIENT, what, outcome));
   }
 
   private static String words(@Nullable MapChange change) {
@@ -106,7 +135,9 @@ final class CommandAudit {
   private static String outcome(ByteBuffer frame, int offset, int length) {
     int code = ClientFrame.command(frame, offset);
     if (code != ClientAnswer.ERROR) {
-      return code == ClientAnswer.REDIRECT ? "redirected" : "ok";
+      return code == ClientAnswer.REDIRECT
+          ? "redirected"
+          : code == ClientAnswer.CAS_FAILED ? "outdated" : "ok";
     }
     int before = ClientFrame.HEADER_BYTES + Integer.BYTES;
     return StandardCharsets.UTF_8.decode(frame.slice(offset + before, length - before)).toString();

@@ -102,6 +102,11 @@ final class Link implements Codec.ByteSink {
     caller = transport.tls().caller(caller.address(), session());
   }
 
+  /** Takes the name of the user who has logged in. */
+  void identify(RemoteCaller user) {
+    caller = user;
+  }
+
   /** It is another server's, or is closed. */
   void leavePlace() {
     transport.places().leave(this);

@@ -38,7 +38,7 @@ final class Newcomer implements ConnectionRole {
     }
     if (link.session() != null) {
       link.identify();
-      if (tls.refusalOfClient(link.session()).isEmpty()) {
+      if (isWelcome()) {
         link.leaveHandshakes();
       }
     }
@@ -54,6 +54,10 @@ final class Newcomer implements ConnectionRole {
     } else {
       clients.admit(link, firstByte(), kernel, nowNanos);
     }
+  }
+
+  private boolean isWelcome() {
+    return tls.refusalOfClient(link.session()).isEmpty() && !clients.badgeOf(link).isStranger();
   }
 
   private int firstByte() {
@@ -80,9 +84,7 @@ final class Newcomer implements ConnectionRole {
   @Override
   public void sweep(long nowNanos) {
     if (nowNanos - sinceNanos > bounds.handshakeNanos()
-        && (!link.hasPlace()
-            || isInHandshake()
-            || tls.refusalOfClient(link.session()).isPresent())) {
+        && (!link.hasPlace() || isInHandshake() || !isWelcome())) {
       link.close();
     }
   }

@@ -50,7 +50,12 @@ final class Places {
     return mostSeated - seated.size() + mostStanding - standing.size();
   }
 
-  private static void closeStanding(Link link) {
+  private void closeStanding(Link link) {
+    if (link.role() instanceof Client) { // the kernel has to hear of it
+      leave(link);
+      link.fail("it has not logged in, and all places are taken");
+      return;
+    }
     if (link.role() instanceof Newcomer) {
       LOG.atInfo()
           .addKeyValue("remote", link.remote())

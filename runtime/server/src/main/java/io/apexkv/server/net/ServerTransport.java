@@ -9,6 +9,7 @@ import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.wire.Layout;
 import io.apexkv.server.access.Audit;
+import io.apexkv.server.access.Logins;
 import io.apexkv.server.protocol.Protocols;
 import io.apexkv.server.tls.ServerTls;
 import java.io.IOException;
@@ -76,6 +77,8 @@ public final class ServerTransport implements AutoCloseable {
   private ServerTls tls = ServerTls.NONE;
 
   private Audit audit = Audit.NONE;
+  private Logins logins = new Logins(Audit.NONE);
+  private Runnable afterFlush = () -> {};
 
   /** Null without TLS. */
   private @Nullable Handshakes handshakes;
@@ -138,6 +141,16 @@ public final class ServerTransport implements AutoCloseable {
   /** Reports callers and their commands there. Call it before the loop runs. */
   public void useAudit(Audit log) {
     audit = log;
+  }
+
+  /**
+   * Lets clients log in. Call it before the loop runs.
+   *
+   * @param follow tells them what the kernel knows of users, after each flush
+   */
+  public void useLogins(Logins users, Runnable follow) {
+    logins = users;
+    afterFlush = follow;
   }
 
   /** Serves a UDP port too, and closes it at the end. Call it before the loop runs. */
@@ -220,6 +233,7 @@ public final class ServerTransport implements AutoCloseable {
 
   /** Writes what the flush has queued, then sees to peers and patience. */
   public void transmit(Inputs kernel) {
+    afterFlush.run();
     if (pulse != null) {
       pulse.flushed(nowNanos);
     }
@@ -342,6 +356,10 @@ public final class ServerTransport implements AutoCloseable {
 
   Audit audit() {
     return audit;
+  }
+
+  Logins logins() {
+    return logins;
   }
 
   Handshakes handshakes() {

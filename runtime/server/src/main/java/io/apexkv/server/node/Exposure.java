@@ -12,15 +12,16 @@ final class Exposure {
   private Exposure() {}
 
   /** A warning that names the next step; empty if they could not. */
-  static Optional<String> of(NodeSettings settings) {
+  static Optional<String> of(NodeSettings settings, boolean isDefaultOff) {
     ServerTls tls = settings.tls();
     InetAddress address = new InetSocketAddress(settings.bind(), 0).getAddress();
-    if (tls.isClosed() || (address != null && address.isLoopbackAddress())) {
+    boolean needsLogin = isDefaultOff && tls.clients() == TlsMode.REQUIRE;
+    if (tls.isClosed() || needsLogin || (address != null && address.isLoopbackAddress())) {
       return Optional.empty();
     }
     String lack =
         tls.clients() == TlsMode.REQUIRE
-            ? "asks clients for no certificate (--tls-client-ca)"
+            ? "asks clients for no certificate (--tls-client-ca) and no login"
             : "does not require TLS (--tls-cert)";
     return Optional.of(
         "this node listens on "

@@ -16,6 +16,7 @@ import io.apexkv.kernel.record.Recording;
 import io.apexkv.kernel.store.EngineFactory;
 import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.kernel.wire.Layout;
+import io.apexkv.server.access.Logins;
 import io.apexkv.server.disk.AsyncDisk;
 import io.apexkv.server.disk.DirectMemory;
 import io.apexkv.server.disk.DiskCounters;
@@ -63,6 +64,7 @@ public final class Node {
   private final DataDirectory directory;
   private final DiskCounters counters;
   private final NodeMeters meters;
+  private final Logins logins;
   private final AsyncDisk disk;
   private final EventLoop loop;
   private final @Nullable RecordingFile recordingFile;
@@ -74,6 +76,7 @@ public final class Node {
       DataDirectory directory,
       DiskCounters counters,
       NodeMeters meters,
+      Logins logins,
       AsyncDisk disk,
       EventLoop loop,
       @Nullable RecordingFile recordingFile,
@@ -84,6 +87,7 @@ public final class Node {
     this.directory = directory;
     this.counters = counters;
     this.meters = meters;
+    this.logins = logins;
     this.disk = disk;
     this.loop = loop;
     this.recordingFile = recordingFile;
@@ -214,15 +218,18 @@ public final class Node {
       kernel = new InputEncoder(core, effects, recorder);
     }
     host.follow(core::map);
+    Logins logins = new Logins(settings.audit());
+    transport.useLogins(logins, new UserNews(settings, core, logins));
     protocols.serveRedis(
-        settings.redisAtomicity(), new RedisFacts(settings, bounds, core, meters, clock));
+        settings.redisAtomicity(), new RedisFacts(settings, bounds, core, meters, logins, clock));
     long drainNanos = TimeUnit.MILLISECONDS.toNanos(settings.drainMillis());
     Inputs metered = new MeteredInputs(kernel, meters, setup.memory()::takenBytes);
     transport.startPulse(config.timing(), clock::nowNanos, "pulse-" + config.node());
     EventLoop loop =
         new EventLoop(metered, host, transport, disk, clock, config.timing(), drainNanos);
     loop.tell(new FreeSpaceWatch(directory.path(), threadName + "-room"));
-    return new Node(gossip, bounds, directory, counters, meters, disk, loop, file, recorder);
+    return new Node(
+        gossip, bounds, directory, counters, meters, logins, disk, loop, file, recorder);
   }
 
   private static Layout layout(Config config) {
@@ -382,7 +389,7 @@ public final class Node {
     if (settings.durability() == DurabilityMode.UNSAFE) {
       LOG.warn("durability is unsafe: crashes can lose acknowledged writes");
     }
-    Exposure.of(settings).ifPresent(LOG::warn);
+
     if (!gossip.problem().isEmpty()) {
       LOG.warn("this node does not gossip: {}", gossip.problem());
     }
@@ -419,6 +426,11 @@ public final class Node {
   /** What this node has counted; for any thread. */
   public NodeMeters meters() {
     return meters;
+  }
+
+  /** Who may come in; for any thread. */
+  public Logins logins() {
+    return logins;
   }
 
   /** How many files this process may open. */

@@ -6,10 +6,15 @@ import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.node.Kernel;
 import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.server.access.Logins;
 import io.apexkv.server.loop.Clock;
 import io.apexkv.server.meter.NodeMeters;
 import io.apexkv.server.net.NetBounds;
 import io.apexkv.server.protocol.NodeFacts;
+import io.apexkv.server.tls.TlsMode;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -25,17 +30,28 @@ final class RedisFacts implements Supplier<NodeFacts> {
   private final NodeMeters meters;
   private final Clock clock;
   private final long startedNanos;
-  private final boolean isExposed;
+  private final Logins logins;
+
+  /** By whether the default user is off. */
+  private final Map<Boolean, Boolean> isExposed = new HashMap<>();
 
   RedisFacts(
-      NodeSettings settings, NetBounds bounds, Kernel kernel, NodeMeters meters, Clock clock) {
+      NodeSettings settings,
+      NetBounds bounds,
+      Kernel kernel,
+      NodeMeters meters,
+      Logins logins,
+      Clock clock) {
     this.settings = settings;
     this.bounds = bounds;
     this.kernel = kernel;
     this.meters = meters;
     this.clock = clock;
     startedNanos = clock.nowNanos();
-    isExposed = Exposure.of(settings).isPresent();
+    this.logins = logins;
+    for (boolean isDefaultOff : List.of(false, true)) {
+      isExposed.put(isDefaultOff, Exposure.of(settings, isDefaultOff).isPresent());
+    }
   }
 
   @Override
@@ -51,7 +67,8 @@ final class RedisFacts implements Supplier<NodeFacts> {
         kernel.state() == NodeState.RECOVERING,
         settings.durability() != DurabilityMode.UNSAFE,
         settings.keys().isSecret(),
-        isExposed,
+        isExposed.getOrDefault(logins.known().isDefaultOff(), true),
+        settings.tls().peers() == TlsMode.REQUIRE,
         upSeconds,
         meters.clients(),
         bounds.connections(),

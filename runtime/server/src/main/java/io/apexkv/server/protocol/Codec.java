@@ -1,6 +1,7 @@
 package io.apexkv.server.protocol;
 
 import io.apexkv.kernel.wire.ErrorWord;
+import io.apexkv.server.access.Badge;
 import java.nio.ByteBuffer;
 
 /**
@@ -36,6 +37,11 @@ public interface Codec {
    * read from the client.
    */
   default boolean isWaiting() {
+    return false;
+  }
+
+  /** See {@link io.apexkv.kernel.Principal#isTranslated}. */
+  default boolean translates() {
     return false;
   }
 
@@ -92,6 +98,12 @@ public interface Codec {
      * to all earlier requests, the connection closes with {@link Codec#refuse}.
      */
     void refuse(ErrorWord word, String sentence);
+
+    /** Who the client is. A codec gives the kernel no request of a stranger but PING. */
+    Badge badge();
+
+    /** Whether a request of this connection waits for its answer. */
+    boolean isOwed();
 
     /** The client wants to leave. The connection closes after all answers. */
     void end();

@@ -124,7 +124,7 @@ final class KeyListing implements Errand {
     }
   }
 
-  private static RedisError unknownCursor() {
+  static RedisError unknownCursor() {
     return RedisError.failed(
         "invalid cursor: it is too old, or only the node that gave it knows it; begin again at 0");
   }

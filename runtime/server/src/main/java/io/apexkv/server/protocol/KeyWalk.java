@@ -33,14 +33,26 @@ final class KeyWalk {
     this(talk, KeyPattern.beginningWith(new byte[0]));
   }
 
+  /**
+   * Goes on at a cursor.
+   *
+   * @throws RedisError if it is another user's
+   */
   void goOnAt(ScanCursors.Cursor cursor) {
+    if (cursor.user() != user()) {
+      throw KeyListing.unknownCursor();
+    }
     partition = cursor.partition();
     from = cursor.from();
   }
 
   /** A new cursor for the rest of the walk, which has not ended. */
   ScanCursors.Cursor pause(long previous) {
-    return talk.port.cursors.add(previous, partition, from);
+    return talk.port.cursors.add(previous, user(), partition, from);
+  }
+
+  private int user() {
+    return talk.sink().badge().principal(true).user();
   }
 
   boolean hasEnded() {

@@ -53,37 +53,13 @@ final class LocalCommands {
     out.bulk(Integer.toString(1000 * Math.floorMod(millis, 1000)));
   }
 
-  /** {@code HELLO [2 | 3 [SETNAME name]]}. */
+  /** Only the HELLO of a transaction comes here. */
   private static void hello(RedisWords words, Conversation talk) {
-    boolean isResp3 = words.count() == 1 ? talk.isResp3 : wantsResp3(words);
-    String name = talk.name;
-    for (int i = 2; i < words.count(); i += 2) {
-      if (words.is(i, "AUTH") && i + 2 < words.count()) {
-        throw RedisError.failed("ApexKV has no users and no passwords; connect without them");
-      }
-      if (!words.is(i, "SETNAME") || i + 1 == words.count()) {
-        String option = words.text(i, RedisCommand.QUOTED_BYTES);
-        throw RedisError.failed("Syntax error in HELLO option '" + option + "'");
-      }
-      name = name(words, i + 1);
+    RedisHello hello = RedisHello.of(words, talk);
+    if (hello.user() != 0) {
+      throw RedisError.failed("AUTH inside MULTI is not allowed");
     }
-    talk.name = name;
-    talk.isResp3 = isResp3;
-    talk.port.out.useResp3(isResp3);
-    ServerFacts.hello(isResp3 ? 3 : 2, talk.id, talk.port.out);
-  }
-
-  private static boolean wantsResp3(RedisWords words) {
-    long version;
-    try {
-      version = words.number(1);
-    } catch (RedisError noNumber) {
-      throw RedisError.failed("Protocol version is not an integer or out of range");
-    }
-    if (version != 2 && version != 3) {
-      throw new RedisError("NOPROTO unsupported protocol version");
-    }
-    return version == 3;
+    hello.answer(talk);
   }
 
   private static void client(RedisWords words, Conversation talk) {
@@ -102,7 +78,7 @@ final class LocalCommands {
     }
   }
 
-  private static String name(RedisWords words, int word) {
+  static String name(RedisWords words, int word) {
     if (words.length(word) > MOST_NAME_BYTES) {
       throw RedisError.failed("a client's name has at most " + MOST_NAME_BYTES + " bytes");
     }

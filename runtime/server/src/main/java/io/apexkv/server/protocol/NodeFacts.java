@@ -22,6 +22,7 @@ public record NodeFacts(
     boolean syncs,
     boolean hasClusterKey,
     boolean isExposed,
+    boolean requiresPeerTls,
     long upSeconds,
     long clients,
     int mostClients,
@@ -31,6 +32,7 @@ public record NodeFacts(
 
   /** Of a port without a node behind it, at this level. */
   static NodeFacts atLevel(int level) {
-    return new NodeFacts(0, 0, level, false, false, true, false, false, 0, 0, 0, 0, 0, List.of());
+    return new NodeFacts(
+        0, 0, level, false, false, true, false, false, false, 0, 0, 0, 0, 0, List.of());
   }
 }

@@ -58,7 +58,8 @@ public final class Protocols {
   public @Nullable Codec codec(int firstByte) {
     if (firstByte == BinaryCodec.FIRST_BYTE) {
       BinaryCodec binary = new BinaryCodec(node);
-      return wideSessions == null ? binary : new OldClientCodec(binary, wideSessions);
+      return new LoginCodec(
+          wideSessions == null ? binary : new OldClientCodec(binary, wideSessions), node);
     }
     if (!RedisCodec.beginsWith(firstByte)) {
       return null;

@@ -157,13 +157,25 @@ final class RedisCodec implements Codec {
     if (talk.multi.isOpen()) {
       return false;
     }
-    return isText ? TextCommands.request(words, talk) : RedisCommands.request(words, talk);
+    return isText ? requestText(words) : RedisCommands.request(words, talk);
+  }
+
+  private boolean requestText(RedisWords words) {
+    try {
+      RedisRights.requireText(words, talk);
+    } catch (RedisError refused) {
+      return false; // it gets the error in its turn
+    }
+    return TextCommands.request(words, talk);
   }
 
   private void begin(RedisWords words) {
     try {
       errand = isText ? beginText(words) : RedisCommands.begin(words, talk);
     } catch (RedisError refused) {
+      if (refused.isOfRights()) {
+        talk.sink().badge().refused(refused.sentence());
+      }
       write(refused, isText);
     }
     if (errand == null) {
@@ -175,6 +187,10 @@ final class RedisCodec implements Codec {
     if (talk.multi.isOpen()) {
       talk.multi.spoil();
       throw RedisError.failed("after MULTI, a line must end with CR LF");
+    }
+    RedisRights.requireText(words, talk);
+    if (words.is(0, "AUTH")) {
+      return LoginErrand.auth(words, talk, () -> port.out.textLine("OK"));
     }
     if (TextCommands.isPing(words)) {
       port.out.textLine("PONG");
@@ -224,6 +240,11 @@ final class RedisCodec implements Codec {
   @Override
   public boolean isWaiting() {
     return isWaiting || isDropped;
+  }
+
+  @Override
+  public boolean translates() {
+    return true;
   }
 
   /** redis-py and Jedis do. */

@@ -55,6 +55,7 @@ enum RedisCommand {
   WATCH(-2, Family.CONTROL, 1),
   QUIT(-1, Family.CONTROL),
   RESET(1, Family.CONTROL),
+  AUTH(-2, Family.CONTROL),
   UNWATCH(1, Family.LOCAL),
   PING(-1, Family.LOCAL),
   ECHO(2, Family.LOCAL),

@@ -39,9 +39,10 @@ final class RedisCommands {
     }
   }
 
-  /** The command of these words, if the connection's keyspace has it. */
+  /** The command of these words, if the connection's user and keyspace have it. */
   private static RedisCommand allowed(RedisWords words, Conversation talk) {
     RedisCommand command = RedisCommand.of(words);
+    RedisRights.require(command, words, talk);
     KeyspaceCommands.require(command, words, talk);
     return command;
   }
@@ -59,6 +60,9 @@ final class RedisCommands {
     }
     if (command == RedisCommand.SELECT) {
       return SelectErrand.begin(words, talk, /* isText= */ false);
+    }
+    if (command == RedisCommand.HELLO) {
+      return LoginErrand.hello(words, talk);
     }
     return switch (command.family) {
       case READ, WRITE -> aboutKeys(command, words, talk);
@@ -110,6 +114,10 @@ final class RedisCommands {
         require(!multi.isOpen(), "WATCH inside MULTI is not allowed");
         return new WatchErrand(talk, words);
       }
+      case AUTH -> {
+        require(!multi.isOpen(), "AUTH inside MULTI is not allowed");
+        return LoginErrand.auth(words, talk, talk.port.out::ok);
+      }
       case EXEC -> {
         require(multi.isOpen(), "EXEC without MULTI");
         return exec(talk);
@@ -124,6 +132,7 @@ final class RedisCommands {
       }
       case RESET -> {
         talk.reset();
+        talk.sink().badge().logOut();
         talk.port.out.status("RESET");
         return null;
       }

@@ -1,5 +1,6 @@
 package io.apexkv.server.protocol;
 
+import io.apexkv.kernel.users.Rights;
 import io.apexkv.kernel.wire.ErrorWord;
 
 /** Ends a command with an error reply. It has no stack trace: clients can cause many. */
@@ -10,6 +11,7 @@ final class RedisError extends RuntimeException {
 
   private static final String FAILED = "ERR ";
   private static final String UNKNOWN = "UNKNOWN ";
+  private static final String NOPERM = "NOPERM ";
 
   private final String line;
 
@@ -44,6 +46,9 @@ final class RedisError extends RuntimeException {
    * again": some clients then repeat a whole pipeline, with its commands that have succeeded.
    */
   static RedisError ofKernel(String message) {
+    if (message.startsWith(Rights.NOT_ALLOWED)) {
+      return new RedisError(NOPERM + message.substring(Rights.NOT_ALLOWED.length()));
+    }
     ErrorWord word = ErrorWord.of(message);
     if (word == ErrorWord.UNKNOWN) {
       return unknown(message.substring(message.indexOf(':') + 1).strip());
@@ -59,6 +64,11 @@ final class RedisError extends RuntimeException {
   /** The same for a request that can't have changed anything that clients see. */
   RedisError withoutEffect() {
     return line.startsWith(UNKNOWN) ? failed("NO_LEADER: " + sentence()) : this;
+  }
+
+  /** Whether a right or a login is missing. */
+  boolean isOfRights() {
+    return line.startsWith(NOPERM) || line.startsWith("NOAUTH ");
   }
 
   /** As RESP has it, without the minus sign. */

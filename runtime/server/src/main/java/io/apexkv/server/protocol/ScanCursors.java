@@ -25,9 +25,10 @@ final class ScanCursors {
   private static final int CHECK_BITS = 20;
 
   /**
+   * @param user for whom alone it works, because it stands for a key
    * @param from the lowest key of the partition that was not looked at; empty for its first key
    */
-  record Cursor(long number, int partition, byte[] from) {}
+  record Cursor(long number, int user, int partition, byte[] from) {}
 
   /** The one that is dropped next comes first. */
   private final LinkedHashMap<Long, Cursor> cursors = new LinkedHashMap<>();
@@ -56,14 +57,14 @@ final class ScanCursors {
    *
    * @param previous the number with which the client has asked, or 0
    */
-  Cursor add(long previous, int partition, byte[] from) {
+  Cursor add(long previous, int user, int partition, byte[] from) {
     long place = previous == 0 ? (long) STEPS * random.nextInt(1, SCANS) : placeOf(previous);
     place += (place + 1) % STEPS - place % STEPS;
     long number;
     do {
       number = place << CHECK_BITS | random.nextInt(1 << CHECK_BITS);
     } while (cursors.containsKey(number));
-    Cursor cursor = new Cursor(number, partition, from);
+    Cursor cursor = new Cursor(number, user, partition, from);
     cursors.put(number, cursor);
     usedBytes += OBJECT_BYTES + from.length;
     while (usedBytes > mostBytes) {

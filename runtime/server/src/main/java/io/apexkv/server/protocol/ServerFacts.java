@@ -53,6 +53,7 @@ final class ServerFacts {
                 fact("apexkv_level", node.level()),
                 fact("apexkv_cluster_key", node.hasClusterKey() ? "yes" : "no"),
                 fact("apexkv_exposed", node.isExposed() ? "yes" : "no"),
+                fact("apexkv_peer_tls", node.requiresPeerTls() ? "required" : "no"),
                 fact("apexkv_partitions", port.placement.partitions()),
                 fact("apexkv_redis_atomic", port.atomicity.name().toLowerCase(Locale.ROOT)))),
         new Section(

@@ -13,7 +13,7 @@ import java.util.Arrays;
  * restart. A scan uses the same few keys again and again. Each value is
  *
  * <pre>
- *   number u64 · partition u32 · the bytes of the key at which the scan goes on
+ *   number u64 · user u32 · partition u32 · the bytes of the key at which the scan goes on
  * </pre>
  */
 final class SharedCursors {
@@ -23,7 +23,8 @@ final class SharedCursors {
   /** After a cursor could not be stored, no SCAN waits for that for so long. */
   private static final long PAUSE_MILLIS = 10_000;
 
-  private static final int FROM = Long.BYTES + Integer.BYTES;
+  private static final int PARTITION = Long.BYTES + Integer.BYTES;
+  private static final int FROM = PARTITION + Integer.BYTES;
 
   private final RedisPort port;
   private boolean hasFailed;
@@ -45,7 +46,11 @@ final class SharedCursors {
       return false;
     }
     ByteBuffer value = ByteBuffer.allocate(FROM + cursor.from().length);
-    value.putLong(cursor.number()).putInt(cursor.partition()).put(cursor.from());
+    value
+        .putLong(cursor.number())
+        .putInt(cursor.user())
+        .putInt(cursor.partition())
+        .put(cursor.from());
     port.plan.beginAlone();
     RedisWords key = keyOf(cursor.number());
     port.plan.then(ClauseKind.PUT, key, 0, LIFE_MILLIS, value.array());
@@ -75,9 +80,12 @@ final class SharedCursors {
     if (value.length < FROM || value.length > FROM + RequestFrame.MOST_KEY_BYTES) {
       return null;
     }
-    return fields.getLong(0) == number && fields.getInt(Long.BYTES) >= 0
+    return fields.getLong(0) == number && fields.getInt(PARTITION) >= 0
         ? new Cursor(
-            number, fields.getInt(Long.BYTES), Arrays.copyOfRange(value, FROM, value.length))
+            number,
+            fields.getInt(Long.BYTES),
+            fields.getInt(PARTITION),
+            Arrays.copyOfRange(value, FROM, value.length))
         : null;
   }
 }

@@ -1,5 +1,6 @@
 package io.apexkv.server.protocol;
 
+import io.apexkv.kernel.Principal;
 import io.apexkv.kernel.base.LongLongMap;
 import io.apexkv.kernel.wire.ClauseKind;
 import io.apexkv.kernel.wire.Clauses;
@@ -60,7 +61,7 @@ final class WideSessions {
 
   /** The id of a new session, which needs no renewal yet. */
   long newId() {
-    long id = ids.nextLong(1, Long.MAX_VALUE);
+    long id = ids.nextLong(1, Long.MAX_VALUE) | Principal.ANONYMOUS; // an old client has no login
     takeRenewal(id);
     return id;
   }

@@ -1,6 +1,8 @@
 package io.apexkv.server.tls;
 
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.server.access.AuditEvent;
+import io.apexkv.server.access.Badge;
 import io.apexkv.server.access.RemoteCaller;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -112,7 +114,7 @@ public final class ServerTls {
     return clients;
   }
 
-  /** Whether every caller must prove the cluster key, or a client's certificate. */
+  /** Whether every caller must prove the cluster key or a client's certificate, or log in. */
   public boolean isClosed() {
     return clients == TlsMode.REQUIRE && checksClients;
   }
@@ -189,7 +191,7 @@ public final class ServerTls {
     }
     X509Certificate shown = certificateOf(session);
     if (shown == null) {
-      return Optional.of("this node requires a client certificate");
+      return Optional.empty();
     }
     try {
       shown.checkValidity(); // a resumed session has skipped the checks of a handshake
@@ -197,6 +199,13 @@ public final class ServerTls {
     } catch (CertificateException expired) {
       return Optional.of("the client certificate has expired");
     }
+  }
+
+  /** What a caller that is not refused has shown. */
+  public Badge.Arrival arrival(
+      RemoteCaller caller, AuditEvent.Door door, @Nullable SSLSession session) {
+    boolean isPrivate = session != null || caller.address().isLoopbackAddress();
+    return new Badge.Arrival(caller, door, isPrivate, isClosed() && caller.name().isEmpty());
   }
 
   /** Who has called from an address. A certificate that nobody has checked gives no name. */

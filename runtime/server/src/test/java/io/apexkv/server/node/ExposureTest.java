@@ -13,6 +13,6 @@ class ExposureTest {
   @CsvSource({"127.0.0.1,false", "127.0.0.9,false", "::1,false", "0.0.0.0,true", "10.0.0.1,true"})
   void aNodeWithoutTlsIsExposedBeyondLoopback(String bind, boolean isExposed) {
     NodeSettings settings = NodeSettings.of(1, bind, 7001, List.of(), Path.of("unused"));
-    assertEquals(isExposed, Exposure.of(settings).isPresent());
+    assertEquals(isExposed, Exposure.of(settings, false).isPresent());
   }
 }

@@ -2,6 +2,8 @@ package io.apexkv.server.node;
 
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.map.MapCodec;
+import io.apexkv.kernel.users.UserCodec;
+import io.apexkv.kernel.users.UserTable;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
@@ -66,17 +68,25 @@ public final class KeyValueClient implements AutoCloseable {
   }
 
   public void change(MapChange change) throws IOException, InterruptedException {
-    ByteBuffer encoded = MapCodec.encode(change);
+    order(ClientCommand.CHANGE_MAP, MapCodec.encode(change));
+  }
+
+  /** Gives the cluster its first users. */
+  public void setUsers(UserTable first) throws IOException, InterruptedException {
+    order(ClientCommand.SET_USERS, UserCodec.encodeChange(0, first));
+  }
+
+  private void order(int command, ByteBuffer encoded) throws IOException, InterruptedException {
     byte[] payload = new byte[encoded.remaining()];
     encoded.get(payload);
-    RawSocketClient.Answer answer = call(ClientCommand.CHANGE_MAP, payload);
+    RawSocketClient.Answer answer = call(command, payload);
     long until = System.nanoTime() + PATIENCE_NANOS;
     while (isWorthRepeating(answer) && System.nanoTime() < until) {
       TimeUnit.MILLISECONDS.sleep(20);
-      answer = call(ClientCommand.CHANGE_MAP, payload);
+      answer = call(command, payload);
     }
     if (answer.code() != ClientAnswer.OK) {
-      throw new IOException("CHANGE_MAP was answered " + answer.text());
+      throw new IOException("the change was answered " + answer.text());
     }
   }
 

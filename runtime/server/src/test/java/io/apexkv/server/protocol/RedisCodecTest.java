@@ -311,7 +311,7 @@ class RedisCodecTest {
         ClientAnswer.PAGE, page.putInt(1).put((byte) 'a').putInt(1).put((byte) 'b').array());
     String cursor = client.replies().split("\r\n")[2];
     for (int i = 0; i < ScanCursors.BYTES / 4096; i++) {
-      port.cursors.add(0, 0, new byte[4096]);
+      port.cursors.add(0, 0, 0, new byte[4096]);
     }
     ScriptedConnection other = new ScriptedConnection(port);
     other.receive("SCAN " + cursor + "\r\n");
@@ -324,11 +324,11 @@ class RedisCodecTest {
   @Test
   void aLongScanDoesNotPushOutTheCursorsOfOthers() {
     ScanCursors cursors = new ScanCursors(new Random(7), 1_000);
-    ScanCursors.Cursor slow = cursors.add(0, 0, new byte[1]);
-    ScanCursors.Cursor fast = cursors.add(0, 0, new byte[1]);
+    ScanCursors.Cursor slow = cursors.add(0, 0, 0, new byte[1]);
+    ScanCursors.Cursor fast = cursors.add(0, 0, 0, new byte[1]);
     for (int i = 0; i < 100; i++) {
       assertEquals(fast, cursors.use(fast.number()));
-      fast = cursors.add(fast.number(), 0, new byte[1]);
+      fast = cursors.add(fast.number(), 0, 0, new byte[1]);
     }
     assertEquals(slow, cursors.use(slow.number()));
   }

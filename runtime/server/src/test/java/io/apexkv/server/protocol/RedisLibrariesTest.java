@@ -2,8 +2,12 @@ package io.apexkv.server.protocol;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.kernel.users.UserTable;
+import io.apexkv.server.access.Secrets;
+import io.apexkv.server.node.KeyValueClient;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.ScanIterator;
 import io.lettuce.core.SetArgs;
@@ -25,6 +29,7 @@ import redis.clients.jedis.Jedis;
 import redis.clients.jedis.JedisClientConfig;
 import redis.clients.jedis.RedisProtocol;
 import redis.clients.jedis.Transaction;
+import redis.clients.jedis.exceptions.JedisAccessControlException;
 import redis.clients.jedis.params.SetParams;
 
 /** Jedis and Lettuce, as they come from Maven Central. */
@@ -74,6 +79,42 @@ class RedisLibrariesTest {
       assertTrue(redis.exec().wasDiscarded());
       nodes.fill("k", 50);
       assertEquals(51, ScanIterator.scan(redis).stream().count());
+    }
+  }
+
+  @Test
+  void bothLogInWithAToken(@TempDir Path folder) throws Exception {
+    String token = Secrets.newToken();
+    UserTable open = UserTable.OPEN;
+    UserTable users =
+        open.with(
+                open.newUser("shop")
+                    .withRoles(List.of("admin"))
+                    .withSecrets(List.of(Secrets.ofToken(token))))
+            .with(open.users().getFirst().withRoles(List.of()));
+    try (RedisNodes closed = new RedisNodes(folder, 1, 1);
+        KeyValueClient admin = new KeyValueClient(closed.port(1))) {
+      admin.setUsers(users);
+      HostAndPort node = new HostAndPort("127.0.0.1", closed.port(1));
+      for (RedisProtocol protocol : List.of(RedisProtocol.RESP2, RedisProtocol.RESP3)) {
+        try (Jedis redis =
+            new Jedis(
+                node,
+                DefaultJedisClientConfig.builder()
+                    .protocol(protocol)
+                    .password(token)
+                    .timeoutMillis(30_000)
+                    .build())) {
+          assertEquals("OK", redis.set("a", "1"));
+        }
+      }
+      try (Jedis stranger = new Jedis(node)) {
+        assertThrows(JedisAccessControlException.class, () -> stranger.get("a"));
+      }
+      try (RedisClient client = RedisClient.create("redis://shop:" + token + "@" + node);
+          StatefulRedisConnection<String, String> connection = client.connect()) {
+        assertEquals("1", connection.sync().get("a"));
+      }
     }
   }
 }

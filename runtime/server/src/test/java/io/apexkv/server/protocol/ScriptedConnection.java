@@ -6,11 +6,27 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ErrorWord;
+import io.apexkv.server.access.Audit;
+import io.apexkv.server.access.AuditEvent;
+import io.apexkv.server.access.Badge;
+import io.apexkv.server.access.Logins;
+import io.apexkv.server.access.RemoteCaller;
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 
 /** A codec between a test that is its client and the same test that is its kernel. */
 final class ScriptedConnection implements Codec.Received, Codec.RequestSink {
+
+  final Logins logins = new Logins(Audit.NONE);
+  private final Badge badge =
+      new Badge(
+          logins,
+          new Badge.Arrival(
+              RemoteCaller.at(InetAddress.getLoopbackAddress()),
+              AuditEvent.Door.CLIENT,
+              true,
+              false));
 
   /** Whole frames that wait for their answers. */
   final ArrayDeque<ByteBuffer> requests = new ArrayDeque<>();
@@ -120,6 +136,16 @@ final class ScriptedConnection implements Codec.Received, Codec.RequestSink {
   @Override
   public void refuse(ErrorWord word, String sentence) {
     ending = sentence;
+  }
+
+  @Override
+  public Badge badge() {
+    return badge;
+  }
+
+  @Override
+  public boolean isOwed() {
+    return false;
   }
 
   @Override

@@ -44,6 +44,10 @@ public enum Checker {
   TABLES("tables", false, Set.of(), Set.of()),
   LOG_MOVES("log-moves", false, Set.of(), Set.of()),
   NEW_NUMBERS("new-numbers", true, Set.of(), Set.of()),
+  AUTHORIZED("authorized", true, Set.of(), Set.of()),
+  REVOKED("revoked", true, Set.of(), Set.of()),
+  NO_LEAK("no-leak", true, Set.of(), Set.of()),
+  QUOTAS("quotas", true, Set.of(), Set.of()),
   /** No kernel halts without a cause. This check is never off. */
   KERNEL_HALT("kernel-halt", false, Set.of(), Set.of()),
   NEWEST("newest", true),

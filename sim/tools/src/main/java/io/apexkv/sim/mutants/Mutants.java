@@ -29,6 +29,7 @@ public final class Mutants {
               ScrubMutants.ALL,
               RoomMutants.ALL,
               TableMutants.ALL,
+              UserMutants.ALL,
               MembershipMutants.ALL,
               GossipMutants.ALL,
               PrototypeMutants.ALL,

@@ -73,7 +73,9 @@ public enum Purpose {
   /** How soon after its cue a fault strikes. */
   CUE,
   /** Which sector damage hits. */
-  DAMAGE;
+  DAMAGE,
+  /** What users with few rights do, and their admin. */
+  USERS;
 
   /** A number that is this purpose's alone; which one does not matter. */
   @SuppressWarnings("EnumOrdinal")

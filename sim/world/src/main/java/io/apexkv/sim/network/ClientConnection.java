@@ -1,5 +1,7 @@
 package io.apexkv.sim.network;
 
+import io.apexkv.kernel.Principal;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.event.Event;
 
 /** One TCP connection from a client to a node, from the attempt to its end. */
@@ -9,6 +11,7 @@ public final class ClientConnection {
   final int client;
   final int node;
   final ClientPort port;
+  private final @Nullable Principal principal;
 
   /** Identifies the connection's luck: it counts the connections of a client. */
   final long number;
@@ -32,6 +35,12 @@ public final class ClientConnection {
     this.node = node;
     this.number = number;
     this.port = port;
+    principal = port.principal();
+  }
+
+  /** See {@link ClientPort#principal}. */
+  public @Nullable Principal principal() {
+    return principal;
   }
 
   /** The node at the other end. */

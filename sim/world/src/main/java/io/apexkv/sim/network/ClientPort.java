@@ -1,7 +1,15 @@
 package io.apexkv.sim.network;
 
+import io.apexkv.kernel.Principal;
+import io.apexkv.kernel.base.Nullable;
+
 /** What the network tells a client. */
 public interface ClientPort {
+
+  /** Whom the host finds at the end of its next connection; null for a client without a login. */
+  default @Nullable Principal principal() {
+    return null;
+  }
 
   /** The connection can be used. */
   void connected(ClientConnection connection);

@@ -5,6 +5,7 @@ import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Streams;
 import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.sim.disk.DiskSectors;
 import io.apexkv.sim.disk.DurableImage;
@@ -199,11 +200,19 @@ final class SnapshotImage extends Oracle {
       ByteBuffer all = withTables(node, new TableImage(group, items), snapshot);
       digest = 31 * items(all, 0, all.limit()) + sessions(payload, sessionBytes);
     }
-    long mapVersion = itemBytes == 0 ? 0 : payload.getLong(sessionBytes + ITEM_CHANGED_AT);
-    long state = group == ClusterMap.GROUP ? StateDigests.ofMap(mapVersion) : digest;
+    long state = group == ClusterMap.GROUP ? StateDigests.ofMap(newestVersion(items)) : digest;
     if (known != StateDigests.UNKNOWN && !digests.isSame(node, group, state, known)) {
       throw violation(snapshot + " is not the state that replicas had there");
     }
+  }
+
+  /** Of the map and the users. */
+  private static long newestVersion(ByteBuffer items) {
+    long version = 0;
+    for (int at = 0; at < items.limit(); at += Items.bytes(items, at)) {
+      version = Math.max(version, items.getLong(at + ITEM_CHANGED_AT));
+    }
+    return version;
   }
 
   private ByteBuffer withTables(int node, TableImage image, String snapshot) {

@@ -19,7 +19,9 @@ public enum ExtraWork {
   /** Half of the plain reads ask to be served by any replica. */
   REPLICA_READS,
   /** They ask nodes about themselves, and close sessions. */
-  INSPECTIONS;
+  INSPECTIONS,
+  /** Some have few rights, which an admin changes. Only level 2 has users. */
+  USERS;
 
   /** Those of a scenario that names none. */
   public static final List<ExtraWork> USUAL = List.of(LOCKS, SCANS, WATCHES, HIDDEN_KEYS);

@@ -1,6 +1,7 @@
 package io.apexkv.sim.plan;
 
 import io.apexkv.kernel.Spilling;
+import io.apexkv.kernel.wire.ClusterLevel;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -304,5 +305,10 @@ public record Plan(
       }
     }
     return text.append('}').toString();
+  }
+
+  /** Whether the cluster gets users. */
+  public boolean hasUsers() {
+    return workload.has(ExtraWork.USERS) && level() >= ClusterLevel.TWO;
   }
 }

@@ -18,6 +18,7 @@ import io.apexkv.sim.feature.room.RoomFeature;
 import io.apexkv.sim.feature.scans.ScanFeature;
 import io.apexkv.sim.feature.tables.TableFeature;
 import io.apexkv.sim.feature.transactions.TransactionFeature;
+import io.apexkv.sim.feature.users.UserFeature;
 import io.apexkv.sim.feature.watches.WatchFeature;
 import io.apexkv.sim.marks.Mark;
 import io.apexkv.sim.marks.RarePath;
@@ -48,6 +49,7 @@ public final class Features {
           KeyspaceFeature.KIND,
           TableFeature.KIND,
           InspectionFeature.KIND,
+          UserFeature.KIND,
           ParkingFeature.KIND,
           HealingFeature.KIND,
           RaftFeature.KIND,

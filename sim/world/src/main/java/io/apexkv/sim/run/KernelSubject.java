@@ -267,7 +267,7 @@ public final class KernelSubject implements Subject {
     @Override
     public long stateDigest() {
       if (view.group() == ClusterMap.GROUP) {
-        return StateDigests.ofMap(kernel.mapVersion());
+        return StateDigests.ofMap(Math.max(kernel.mapVersion(), kernel.users().version()));
       }
       return 31 * engines.digest(view.group()) + kernel.sessionDigest(view.group());
     }

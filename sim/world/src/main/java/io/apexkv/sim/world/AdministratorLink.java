@@ -1,5 +1,6 @@
 package io.apexkv.sim.world;
 
+import io.apexkv.kernel.Principal;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.MapChange;
@@ -36,8 +37,21 @@ public final class AdministratorLink implements ClientPort {
   /** The only node that the present request is for; 0 for any. */
   private int onlyNode;
 
+  private final @Nullable Principal principal;
+
   public AdministratorLink(World world) {
+    this(world, null);
+  }
+
+  /** That of a user. */
+  public AdministratorLink(World world, @Nullable Principal principal) {
     this.world = world;
+    this.principal = principal;
+  }
+
+  @Override
+  public @Nullable Principal principal() {
+    return principal;
   }
 
   /**

@@ -5,6 +5,7 @@ import io.apexkv.kernel.Claim;
 import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Inputs;
+import io.apexkv.kernel.Principal;
 import io.apexkv.kernel.base.InvariantViolation;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
@@ -20,6 +21,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * The host of one kernel, from boot to death.
@@ -44,6 +46,8 @@ final class Process implements DiskListener, Lateness {
   private static final BatchShape[] MOODS = {
     BatchShape.SINGLE, BatchShape.ALL, BatchShape.DRAWN, BatchShape.DRAWN
   };
+
+  private static final Principal WITH_CLUSTER_KEY = new Principal(Principal.SERVER, 0, 0, false);
 
   private final World world;
   private final SimNode node;
@@ -377,7 +381,7 @@ final class Process implements DiskListener, Lateness {
       }
       case Input.MESSAGE -> kernel.message(now, (int) input.number(), frame, 0, bytes.length);
       case Input.DATAGRAM -> kernel.datagram(now, (int) input.number(), frame, 0, bytes.length);
-      case Input.CONNECTION_OPENED -> kernel.connectionOpened(now, input.number());
+      case Input.CONNECTION_OPENED -> open(now, input.number());
       case Input.CONNECTION_CLOSED -> {
         if (connections.remove(input.number()) != null) {
           kernel.connectionClosed(now, input.number());
@@ -388,6 +392,16 @@ final class Process implements DiskListener, Lateness {
               now, input.number(), input.status(), input.buffer(), (int) input.argument());
       case Input.ADMIN -> kernel.admin(now, AdminOrder.values()[(int) input.number()]);
       default -> throw new IllegalStateException("no input has code " + input.code());
+    }
+  }
+
+  /** Where users come and go, all other clients have the cluster key. */
+  private void open(long now, long id) {
+    kernel.connectionOpened(now, id);
+    ServerConnection opened = connections.get(id);
+    if (opened != null && world.plan().hasUsers()) {
+      kernel.identified(
+          now, id, Objects.requireNonNullElse(opened.connection.principal(), WITH_CLUSTER_KEY));
     }
   }
 

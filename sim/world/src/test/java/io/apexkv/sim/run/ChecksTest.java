@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
 
 class ChecksTest {
 
-  private static final Pattern NAME = Pattern.compile("(?:String NAME = |super\\()\"([a-z-]+)\"");
+  private static final Pattern NAME =
+      Pattern.compile("(?:String (?:NAME|AUTHORIZED|REVOKED|NO_LEAK) = |super\\()\"([a-z-]+)\"");
   private static final Pattern QUOTED = Pattern.compile("`([^`]+)`");
 
   @Test

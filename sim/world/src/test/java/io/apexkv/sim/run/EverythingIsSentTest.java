@@ -54,6 +54,7 @@ class EverythingIsSentTest {
     for (Field field : ClientCommand.class.getFields()) {
       commands.put(field.getInt(null), "command " + field.getName());
     }
+    commands.remove(ClientCommand.AUTH); // it ends in the host
     unused.addAll(commands.values());
     Stream.of(ClauseKind.values()).forEach(kind -> unused.add("clause " + kind));
     Stream.of(Inputs.class.getMethods())

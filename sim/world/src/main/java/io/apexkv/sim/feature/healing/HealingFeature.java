@@ -1,5 +1,6 @@
 package io.apexkv.sim.feature.healing;
 
+import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DamagePlace;
 import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.Trace;
@@ -13,11 +14,13 @@ import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.Ingredient;
 import io.apexkv.sim.plan.PlannedDamage;
+import io.apexkv.sim.plan.PlannedKeyspace;
 import io.apexkv.sim.world.SimNode;
 import io.apexkv.sim.world.Subject;
 import io.apexkv.sim.world.Violation;
 import io.apexkv.sim.world.World;
 import io.apexkv.sim.world.WorldObserver;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
@@ -66,6 +69,11 @@ public final class HealingFeature implements Feature, WorldObserver {
    */
   private boolean isProving;
 
+  /**
+   * Nodes that have lost a keyspace for good. After a start, a scrub may end before they say so.
+   */
+  private final BitSet lackKeyspace = new BitSet();
+
   private String excuse = "";
   private long excusedSinceNanos;
 
@@ -96,9 +104,14 @@ public final class HealingFeature implements Feature, WorldObserver {
 
   @Override
   public void traced(SimNode node, Trace event, long group, long first, long second) {
+    if (event == Trace.REPAIR_STUCK
+        && group == Config.LOCAL_GROUP
+        && scene.plan().keyspaces().stream().anyMatch(PlannedKeyspace::hasQuorumOfOne)) {
+      lackKeyspace.set(node.id());
+    }
     if (event == Trace.SCRUBBED) {
       scrubs.ended(node.id());
-      if (!isRepairing(node) && !node.isOutdated()) {
+      if (!isRepairing(node) && !node.isOutdated() && !lackKeyspace.get(node.id())) {
         injuries.healed(node);
       }
     }

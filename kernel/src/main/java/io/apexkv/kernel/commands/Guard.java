@@ -1,0 +1,215 @@
+package io.apexkv.kernel.commands;
+
+import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.Principal;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.clients.Connection;
+import io.apexkv.kernel.map.Keyspace;
+import io.apexkv.kernel.replica.GroupWrites;
+import io.apexkv.kernel.replica.MapService;
+import io.apexkv.kernel.replica.UserService;
+import io.apexkv.kernel.users.Grant;
+import io.apexkv.kernel.users.Right;
+import io.apexkv.kernel.users.Rights;
+import io.apexkv.kernel.users.UserTable;
+import io.apexkv.kernel.wire.ClauseKind;
+import io.apexkv.kernel.wire.Clauses;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.HiddenKeys;
+import io.apexkv.kernel.wire.Operation;
+import io.apexkv.kernel.wire.ScanRange;
+import io.apexkv.kernel.wire.WatchFrames;
+import java.nio.ByteBuffer;
+
+/**
+ * Judges each request of a client whose rights have limits, on the node that has received it. That
+ * comes before any replica serves it and before it is forwarded. It uses the parsers of the
+ * handlers, and a command that it does not name needs an admin.
+ */
+public final class Guard {
+
+  static final String READS_USERS = "RECOVERING: this node still reads the cluster's users";
+
+  private static final int PAYLOAD = ClientFrame.HEADER_BYTES;
+
+  /** No keyspace has this id. */
+  private static final int NO_KEYSPACE = Integer.MAX_VALUE;
+
+  private final MapService maps;
+  private final UserService users;
+  private final int maxValueBytes;
+
+  // The request at hand.
+  private final Operation operation = new Operation();
+  private final Clauses clauses = new Clauses();
+  private final ScanRange range = new ScanRange();
+  private Principal who = Principal.UNKNOWN;
+  private Rights rights = Rights.NONE;
+  private ByteBuffer frame = ByteBuffer.allocate(0);
+  private int end;
+  private boolean reachesLease;
+
+  public Guard(Limits limits, MapService maps, UserService users) {
+    this.maps = maps;
+    this.users = users;
+    maxValueBytes = limits.maxValueBytes();
+  }
+
+  /** The error for a whole frame; null if it may go on. */
+  @Nullable
+  String refusal(Connection from, ByteBuffer source, int offset, int length) {
+    who = from.who;
+    rights = from.rights;
+    frame = source;
+    end = offset + length;
+    reachesLease = false;
+    int command = ClientFrame.command(frame, offset);
+    if (command == ClientCommand.PING) {
+      return null;
+    }
+    return rights.isEmpty() ? withoutRights(command) : refusal(command, offset + PAYLOAD);
+  }
+
+  /** A library takes the refusal of its first DESCRIBE for that of a stranger, and tries again. */
+  private @Nullable String withoutRights(int command) {
+    UserTable table = users.table();
+    if (table == null || !users.isSure()) {
+      return READS_USERS;
+    }
+    boolean isKnown = who.user() != Principal.DEFAULT_USER && table.knows(who);
+    return isKnown && command == ClientCommand.DESCRIBE
+        ? null
+        : Rights.NOT_ALLOWED + "this user has no rights";
+  }
+
+  /** Whether that request needs {@link ClientFrame#FLAG_NAMES_LEASES}. */
+  boolean reachesLease() {
+    return reachesLease;
+  }
+
+  private @Nullable String refusal(int command, int payload) {
+    return switch (command) {
+      case ClientCommand.GET,
+          ClientCommand.GET_ITEM,
+          ClientCommand.PUT,
+          ClientCommand.DEL,
+          ClientCommand.CAS ->
+          ofOperation(Grant.DEFAULT_KEYSPACE, command, payload);
+      case ClientCommand.TXN -> ofTransaction(payload);
+      case ClientCommand.COMMAND -> ofCommand(payload);
+      case ClientCommand.SCAN -> ofScan(Grant.DEFAULT_KEYSPACE, payload);
+      case ClientCommand.WATCH -> ofWatch(payload);
+      case ClientCommand.IN_KEYSPACE -> inKeyspace(payload);
+      case ClientCommand.OPEN_SESSION -> ofOpening(payload);
+      case ClientCommand.CLOSE_SESSION -> ofSession(payload + Long.BYTES);
+      case ClientCommand.DESCRIBE, ClientCommand.WATCH_MORE, ClientCommand.UNWATCH -> null;
+      case ClientCommand.READ_INDEX -> needs(Right.READ);
+      case ClientCommand.LONG_TXN -> needs(who.isTranslated() ? Right.READ : Right.ADMIN);
+      case ClientCommand.GET_MAP -> who.isTranslated() ? null : needs(Right.MONITOR);
+      case ClientCommand.METRICS,
+          ClientCommand.GET_GROUP,
+          ClientCommand.GET_KEYSPACES,
+          ClientCommand.GET_CLAIM,
+          ClientCommand.GET_REPAIRS ->
+          needs(Right.MONITOR);
+      case ClientCommand.SAVE_SNAPSHOT, ClientCommand.FETCH_SNAPSHOT, ClientCommand.GET_USERS ->
+          needs(Right.BACKUP);
+      default -> needs(Right.ADMIN);
+    };
+  }
+
+  private @Nullable String needs(Right right) {
+    return rights.has(right) ? null : Rights.lack(right);
+  }
+
+  private @Nullable String ofOperation(int keyspace, int code, int parts) {
+    String problem = operation.parse(code, frame, parts, end - parts, maxValueBytes);
+    Right right = Operation.isWrite(code) ? Right.WRITE : Right.READ;
+    return problem != null
+        ? problem
+        : ofKey(right, keyspace, operation.keyOffset(), operation.keyLength());
+  }
+
+  private @Nullable String ofKey(Right right, int keyspace, int key, int length) {
+    boolean isHosts =
+        who.isTranslated()
+            && keyspace == Grant.DEFAULT_KEYSPACE
+            && HiddenKeys.isHidden(frame, key, length);
+    return isHosts || rights.hasKey(right, keyspace, frame, key, length)
+        ? null
+        : Rights.lack(right, "this key");
+  }
+
+  /** All clauses count, whichever branch will run. */
+  private @Nullable String ofTransaction(int parts) {
+    String refusal = clauses.parse(frame, parts, end - parts, maxValueBytes);
+    for (int i = 0; refusal == null && i < clauses.count(); i++) {
+      ClauseKind kind = clauses.kind(i);
+      // The guard LEASE lets keys join that lease.
+      Right right = kind.writes() || kind == ClauseKind.LEASE ? Right.WRITE : Right.READ;
+      refusal = ofKey(right, Grant.DEFAULT_KEYSPACE, clauses.keyOffset(i), clauses.keyLength(i));
+      reachesLease |=
+          kind == ClauseKind.LEASE || kind == ClauseKind.RENEW || kind == ClauseKind.REVOKE;
+    }
+    return refusal;
+  }
+
+  private @Nullable String ofCommand(int payload) {
+    int parts = payload + KeyRequests.COMMAND_HEAD + 1;
+    String refusal = KeyRequests.problemOfCommand(frame, payload, end - payload);
+    if (refusal == null) {
+      int code = frame.get(parts - 1) & 0xFF;
+      refusal =
+          code == ClientCommand.TXN
+              ? ofTransaction(parts)
+              : ofOperation(Grant.DEFAULT_KEYSPACE, code, parts);
+    }
+    return refusal == null ? ofSession(payload + Long.BYTES) : refusal;
+  }
+
+  /** A session keeps results, whatever keys a repetition names. That of another user is unknown. */
+  private @Nullable String ofSession(int id) {
+    return id + Long.BYTES > end || who.owns(frame.getLong(id)) ? null : GroupWrites.NO_SESSION;
+  }
+
+  private @Nullable String ofOpening(int payload) {
+    return ofSession(payload + SessionRequests.CHOSEN_ID) == null
+        ? needs(Right.READ)
+        : Rights.NOT_ALLOWED + "this user may not choose the id of a session";
+  }
+
+  private @Nullable String ofScan(int keyspace, int parts) {
+    String problem = range.parse(frame, parts, end - parts);
+    return problem != null || rights.hasRange(keyspace, range)
+        ? problem
+        : Rights.lack(Right.READ, "all keys of this scan; give it one of its prefixes");
+  }
+
+  private @Nullable String ofWatch(int payload) {
+    String problem = WatchFrames.problem(frame, payload, end - payload);
+    int key = payload + WatchFrames.KEY;
+    return problem != null
+            || rights.hasPrefix(Right.READ, Grant.DEFAULT_KEYSPACE, frame, key, end - key)
+        ? problem
+        : Rights.lack(Right.READ, "all keys of this watch");
+  }
+
+  private @Nullable String inKeyspace(int payload) {
+    String problem = KeyspaceRequests.problemOfName(frame, payload, end - payload);
+    if (problem != null) {
+      return problem;
+    }
+    int name = payload + Integer.BYTES;
+    Keyspace named = maps.map().keyspaces().named(frame, name, frame.getInt(payload));
+    int keyspace = named == null ? NO_KEYSPACE : named.id();
+    int parts = name + frame.getInt(payload) + 1;
+    int code = frame.get(parts - 1) & 0xFF;
+    return switch (code) {
+      case ClientCommand.GET, ClientCommand.PUT, ClientCommand.DEL ->
+          ofOperation(keyspace, code, parts);
+      case ClientCommand.SCAN -> ofScan(keyspace, parts);
+      default -> KeyspaceRequests.OTHER_OPERATION;
+    };
+  }
+}

@@ -1,0 +1,116 @@
+package io.apexkv.kernel.commands;
+
+import io.apexkv.kernel.Lifecycle;
+import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.clients.Answers;
+import io.apexkv.kernel.clients.Request;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.replica.GroupService;
+import io.apexkv.kernel.replica.MapService;
+import io.apexkv.kernel.replica.UserService;
+import io.apexkv.kernel.route.Routes;
+import io.apexkv.kernel.store.Growth;
+import io.apexkv.kernel.users.UserCodec;
+import io.apexkv.kernel.users.UserRules;
+import io.apexkv.kernel.users.UserTable;
+import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.ClusterLevel;
+import java.nio.ByteBuffer;
+
+/** GET_USERS and SET_USERS. */
+public final class UserRequests implements CommandHandler {
+
+  private static final int PAYLOAD = ClientFrame.HEADER_BYTES;
+
+  private final Lifecycle life;
+  private final Answers answers;
+  private final Routes routes;
+  private final MapService maps;
+  private final UserService users;
+  private final int mostBytes;
+
+  public UserRequests(
+      Limits limits,
+      Lifecycle life,
+      Answers answers,
+      Routes routes,
+      MapService maps,
+      UserService users) {
+    this.life = life;
+    this.answers = answers;
+    this.routes = routes;
+    this.maps = maps;
+    this.users = users;
+    mostBytes = limits.maxValueBytes();
+  }
+
+  @Override
+  public boolean handle(Request request, ByteBuffer frame, int offset, int length) {
+    switch (request.command) {
+      case ClientCommand.GET_USERS -> report(request, length);
+      case ClientCommand.SET_USERS -> change(request, frame, offset, length);
+      default -> {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private void report(Request request, int length) {
+    if (length != PAYLOAD) {
+      answers.error(request, Descriptions.unwantedPayload(length));
+    } else if (!life.isServing()) {
+      answers.error(request, life.refusal());
+    } else if (maps.isReplaying()) {
+      answers.error(request, Guard.READS_USERS);
+    } else {
+      answers.whole(request, ClientAnswer.USERS, UserCodec.encode(users.report()));
+    }
+  }
+
+  private void change(Request request, ByteBuffer frame, int offset, int length) {
+    int table = offset + PAYLOAD + UserCodec.VERSION_BYTES;
+    int bytes = offset + length - table;
+    UserTable next = bytes > mostBytes ? null : UserCodec.decode(frame, table, bytes);
+    if (next == null) {
+      answers.error(
+          request,
+          bytes > mostBytes
+              ? "TOO_LARGE: all users and roles have at most " + mostBytes + " bytes; remove some"
+              : "MALFORMED: SET_USERS has a version and a table of users");
+      return;
+    }
+    GroupService leader =
+        answers.refuses(request, obstacle())
+            ? null
+            : routes.lead(request, ClusterMap.GROUP, false, frame, offset, length);
+    if (leader == null) {
+      return;
+    }
+    users.refresh();
+    if (frame.getLong(offset + PAYLOAD) != users.version()) {
+      answers.empty(request, ClientAnswer.CAS_FAILED);
+      return;
+    }
+    String problem = UserRules.problem(users.report().table(), next);
+    if (problem.isEmpty()) {
+      leader.writes().add(request, users.proposal(frame, table, bytes), new Growth());
+    } else {
+      answers.error(request, "REFUSED: " + problem);
+    }
+  }
+
+  /** An older program would take the table, and let everybody in. */
+  private @Nullable String obstacle() {
+    if (!life.isServing()) {
+      return life.refusal();
+    }
+    int level = maps.map().level();
+    return level >= ClusterLevel.TWO
+        ? null
+        : "UNSUPPORTED: users need level 2, but the cluster is at level " + level;
+  }
+}

@@ -1,0 +1,131 @@
+package io.apexkv.kernel.replica;
+
+import io.apexkv.kernel.Lifecycle;
+import io.apexkv.kernel.Principal;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.raft.Proposal;
+import io.apexkv.kernel.state.LogEntry;
+import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.users.UserCodec;
+import io.apexkv.kernel.users.UserReport;
+import io.apexkv.kernel.users.UserTable;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.EntryCodec;
+import io.apexkv.kernel.wire.Operation;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * The table of users on this node. It is the value of a second key of group 0, beside the map.
+ * Applying an entry never reads it: groups have no common order, so replicas would differ.
+ */
+public final class UserService {
+
+  private static final byte[] KEY = "users".getBytes(StandardCharsets.US_ASCII);
+
+  private final GroupServices groups;
+  private final MapService maps;
+  private final Lifecycle life;
+  private final ByteBuffer key = ByteBuffer.wrap(KEY);
+  private final ValueRef value = new ValueRef();
+
+  private UserTable table = UserTable.OPEN;
+  private long version;
+
+  /** The applied index at which the table was last read. */
+  private long seenIndex;
+
+  private boolean knowsSuperblock;
+
+  /** Whether this node had a table before its restart, and may not have read the last one again. */
+  private boolean isAwaited;
+
+  /** The last table is of a later program. */
+  private boolean isUnreadable;
+
+  public UserService(GroupServices groups, MapService maps, Lifecycle life) {
+    this.groups = groups;
+    this.maps = maps;
+    this.life = life;
+  }
+
+  /** The item of group 0 with which a restored cluster begins. It fills the buffer. */
+  public static ByteBuffer item(UserTable restored, long index) {
+    return RestoredKeyspaces.item(ByteBuffer.wrap(KEY), UserCodec.encode(restored), index);
+  }
+
+  /** The newest table that this node has applied; null while it must serve nobody. */
+  public @Nullable UserTable table() {
+    return isAwaited || isUnreadable ? null : table;
+  }
+
+  /**
+   * Whether {@link #table} is as new as any that this node had, or that was there when it joined.
+   * Until then the node does not serve, and requests only wait.
+   */
+  public boolean isSure() {
+    return table() != null && knowsSuperblock && maps.knowsThisServer();
+  }
+
+  /** The index of the entry that wrote the newest table; 0 if no entry did. */
+  public long version() {
+    return version;
+  }
+
+  /** Whether the id of a new session shall name its owner. Older leaders can't be told an id. */
+  public boolean namesOwners(Principal who) {
+    return version > 0 || (maps.map().level() >= ClusterLevel.TWO && who.place() != 0);
+  }
+
+  /** The answer to GET_USERS. */
+  public UserReport report() {
+    return new UserReport(version, !isAwaited && maps.keptVersion() >= version, table);
+  }
+
+  /** The superblock is read. */
+  public void booted(boolean hadUsers) {
+    knowsSuperblock = true;
+    isAwaited = hadUsers;
+  }
+
+  /** Reads the table again, if entries were applied or a snapshot was loaded. */
+  public void refresh() {
+    GroupService source = groups.find(ClusterMap.GROUP);
+    if (source == null || source.raft().view().isLoading()) {
+      return;
+    }
+    if (source.applied() != seenIndex) {
+      seenIndex = source.applied();
+      read(source.state().engine());
+    }
+    isAwaited = isAwaited && (version == 0 || !life.isRecovered() || maps.isReplaying());
+  }
+
+  private void read(Engine engine) {
+    if (engine.get(engine.hash(key, 0, KEY.length), key, 0, KEY.length, value)
+        && value.changed() > version) {
+      UserTable read = UserCodec.decode(value.buffer(), value.offset(), value.length());
+      isUnreadable = read == null;
+      table = read == null ? table : read;
+      version = value.changed();
+    }
+  }
+
+  /** A CAS that replaces the present table by the one in a range. */
+  public Proposal proposal(ByteBuffer frame, int offset, int length) {
+    int expectedBytes = version == 0 ? 1 : 1 + Long.BYTES;
+    ByteBuffer head =
+        ByteBuffer.allocate(LogEntry.OPERATION_PARTS + 4 + KEY.length + expectedBytes + 4);
+    LogEntry.putSessionless(head, 0, ClientCommand.CAS);
+    head.position(LogEntry.OPERATION_PARTS).putInt(KEY.length).put(KEY);
+    if (version == 0) {
+      head.put((byte) 0);
+    } else {
+      head.put((byte) Operation.EXPECTS_VERSION).putLong(version);
+    }
+    return new Proposal().set(EntryCodec.COMMAND, head.putInt(length), frame, offset, length);
+  }
+}

@@ -1,0 +1,133 @@
+package io.apexkv.kernel.users;
+
+import static io.apexkv.kernel.map.FieldReader.require;
+
+import io.apexkv.kernel.Principal;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.FieldReader;
+import io.apexkv.kernel.map.FieldWriter;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The bytes of a table of users: see {@code docs/reference/map-format.md}. Each {@code encode}
+ * returns a buffer that holds exactly the bytes. Each {@code decode} returns null for bytes that
+ * are malformed. It skips no field, because an unknown one might limit a right.
+ */
+public final class UserCodec {
+
+  private static final int FORMAT = 1;
+
+  /** What stands before the table in SET_USERS and in USERS: a version. */
+  public static final int VERSION_BYTES = Long.BYTES;
+
+  private UserCodec() {}
+
+  public static ByteBuffer encode(UserTable table) {
+    FieldWriter users = new FieldWriter();
+    table.users().forEach(user -> users.row(fieldsOf(user)));
+    FieldWriter roles = new FieldWriter();
+    table.roles().forEach(role -> roles.row(fieldsOf(role)));
+    return new FieldWriter()
+        .number(FORMAT)
+        .number(table.highestUser())
+        .row(users)
+        .row(roles)
+        .toBuffer();
+  }
+
+  /** The payload of USERS. */
+  public static ByteBuffer encode(UserReport report) {
+    ByteBuffer table = encode(report.table());
+    ByteBuffer all = ByteBuffer.allocate(VERSION_BYTES + 1 + table.capacity());
+    return all.putLong(report.version()).put((byte) (report.isKept() ? 1 : 0)).put(table).clear();
+  }
+
+  /** The payload of SET_USERS: a table that shall follow the one of a version. */
+  public static ByteBuffer encodeChange(long version, UserTable next) {
+    ByteBuffer table = encode(next);
+    return ByteBuffer.allocate(VERSION_BYTES + table.capacity())
+        .putLong(version)
+        .put(table)
+        .clear();
+  }
+
+  private static FieldWriter fieldsOf(UserRow user) {
+    FieldWriter roles = new FieldWriter();
+    user.roles().forEach(roles::text);
+    FieldWriter out = new FieldWriter().number(user.id()).text(user.name()).row(roles);
+    user.secrets().forEach(secret -> out.number(secret.kind().ordinal()).text(secret.text()));
+    return out;
+  }
+
+  private static FieldWriter fieldsOf(RoleRow role) {
+    FieldWriter out = new FieldWriter().text(role.name());
+    for (Grant grant : role.grants()) {
+      out.number(grant.right().ordinal()).number(grant.keyspace() + 1L).bytes(grant.prefix());
+    }
+    return out;
+  }
+
+  public static @Nullable UserReport decodeReport(ByteBuffer buffer, int offset, int length) {
+    int head = VERSION_BYTES + 1;
+    UserTable table = decode(buffer, offset + head, length - head);
+    return table == null
+        ? null
+        : new UserReport(buffer.getLong(offset), buffer.get(offset + VERSION_BYTES) != 0, table);
+  }
+
+  public static @Nullable UserTable decode(ByteBuffer buffer, int offset, int length) {
+    try {
+      return table(new FieldReader(buffer, offset, length));
+    } catch (FieldReader.Malformed e) {
+      return null;
+    }
+  }
+
+  private static UserTable table(FieldReader in) {
+    require(in.bits() == FORMAT);
+    int highestUser = in.intUpTo(Principal.SERVER - 1);
+    List<UserRow> users = new ArrayList<>();
+    for (FieldReader rows = in.row(); rows.hasMore(); ) {
+      UserRow user = user(rows.row(), highestUser);
+      require(
+          users.isEmpty() ? user.id() == Principal.DEFAULT_USER : user.id() > users.getLast().id());
+      users.add(user);
+    }
+    List<RoleRow> roles = new ArrayList<>();
+    for (FieldReader rows = in.row(); rows.hasMore(); ) {
+      roles.add(role(rows.row()));
+    }
+    require(!users.isEmpty() && !in.hasMore());
+    return new UserTable(highestUser, users, roles);
+  }
+
+  private static UserRow user(FieldReader in, int highestUser) {
+    int id = in.intUpTo(highestUser);
+    String name = in.text();
+    List<String> roles = new ArrayList<>();
+    for (FieldReader names = in.row(); names.hasMore(); ) {
+      roles.add(names.text());
+    }
+    List<Secret> secrets = new ArrayList<>();
+    while (in.hasMore()) {
+      secrets.add(new Secret(oneOf(Secret.Kind.values(), in), in.text()));
+    }
+    return new UserRow(id, name, roles, secrets);
+  }
+
+  private static RoleRow role(FieldReader in) {
+    String name = in.text();
+    List<Grant> grants = new ArrayList<>();
+    while (in.hasMore()) {
+      grants.add(
+          new Grant(oneOf(Right.values(), in), in.intUpTo(Integer.MAX_VALUE) - 1, in.bytes()));
+    }
+    return new RoleRow(name, grants);
+  }
+
+  private static <T> T oneOf(T[] values, FieldReader in) {
+    return values[in.intUpTo(values.length - 1)];
+  }
+}

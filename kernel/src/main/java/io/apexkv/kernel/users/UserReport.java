@@ -1,0 +1,9 @@
+package io.apexkv.kernel.users;
+
+/**
+ * The answer to GET_USERS.
+ *
+ * @param version the index of the entry that wrote the table; 0 if none did
+ * @param isKept whether the node has this table also after a crash, without any other server
+ */
+public record UserReport(long version, boolean isKept, UserTable table) {}

@@ -1,0 +1,151 @@
+package io.apexkv.kernel.users;
+
+import io.apexkv.kernel.Principal;
+import io.apexkv.kernel.base.Nullable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * The users and roles of a cluster.
+ *
+ * @param highestUser the highest id that any user ever had
+ * @param users ascending by id, so the default user comes first
+ */
+public record UserTable(int highestUser, List<UserRow> users, List<RoleRow> roles) {
+
+  /** The name of {@link Principal#DEFAULT_USER}. */
+  public static final String DEFAULT_NAME = "default";
+
+  /** The role that may do everything. It can't be changed. */
+  public static final RoleRow ADMIN = role("admin", Right.ADMIN);
+
+  /** That of a cluster without users: everybody may do everything. */
+  public static final UserTable OPEN =
+      new UserTable(
+          Principal.DEFAULT_USER,
+          List.of(
+              new UserRow(Principal.DEFAULT_USER, DEFAULT_NAME, List.of(ADMIN.name()), List.of())),
+          List.of(
+              ADMIN,
+              role("backup", Right.BACKUP),
+              role("monitor", Right.MONITOR),
+              role("reader", Right.READ),
+              role("writer", Right.WRITE)));
+
+  public UserTable {
+    users = List.copyOf(users);
+    roles = List.copyOf(roles);
+  }
+
+  private static RoleRow role(String name, Right right) {
+    return new RoleRow(name, List.of(Grant.of(right)));
+  }
+
+  /** Null if there is none. */
+  public @Nullable UserRow user(int id) {
+    int low = 0;
+    for (int high = users.size(); low < high; ) {
+      int middle = (low + high) >>> 1;
+      if (users.get(middle).id() < id) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low < users.size() && users.get(low).id() == id ? users.get(low) : null;
+  }
+
+  /** Null if there is none. */
+  public @Nullable UserRow userNamed(String name) {
+    for (UserRow user : users) {
+      if (user.name().equals(name)) {
+        return user;
+      }
+    }
+    return null;
+  }
+
+  /** Null if there is none. */
+  public @Nullable RoleRow roleNamed(String name) {
+    for (RoleRow role : roles) {
+      if (role.name().equals(name)) {
+        return role;
+      }
+    }
+    return null;
+  }
+
+  /** Whether somebody can log in. */
+  public boolean hasLogins() {
+    return users.size() > 1;
+  }
+
+  /** Whether a principal's user and secret are still here. */
+  public boolean knows(Principal who) {
+    UserRow user = user(who.user());
+    return who.user() == Principal.SERVER
+        || who.user() == Principal.DEFAULT_USER
+        || (user != null && user.hasSecret(who.secret()));
+  }
+
+  /** What a principal may do. */
+  public Rights rightsOf(Principal who) {
+    if (who.user() == Principal.SERVER) {
+      return Rights.ALL;
+    }
+    return knows(who) ? rightsOf(Objects.requireNonNull(user(who.user()))) : Rights.NONE;
+  }
+
+  /** What a user of this table may do. */
+  public Rights rightsOf(UserRow user) {
+    if (user.roles().contains(ADMIN.name())) {
+      return Rights.ALL;
+    }
+    List<Grant> grants = new ArrayList<>();
+    for (RoleRow role : roles) {
+      if (user.roles().contains(role.name())) {
+        grants.addAll(role.grants());
+      }
+    }
+    return new Rights(grants);
+  }
+
+  /** A user for {@link #with}, with the next id. */
+  public UserRow newUser(String name) {
+    return new UserRow(highestUser + 1, name, List.of(), List.of());
+  }
+
+  /** The same with a new user, or with another row of one that it has. */
+  public UserTable with(UserRow user) {
+    return new UserTable(
+        Math.max(highestUser, user.id()), replaced(users, user(user.id()), user), roles);
+  }
+
+  /** The same with a new role, or with other grants of one that it has. */
+  public UserTable with(RoleRow role) {
+    return new UserTable(highestUser, users, replaced(roles, roleNamed(role.name()), role));
+  }
+
+  private static <T> List<T> replaced(List<T> rows, @Nullable T old, T row) {
+    List<T> next = new ArrayList<>(rows);
+    if (old == null) {
+      next.add(row);
+    } else {
+      next.set(next.indexOf(old), row);
+    }
+    return next;
+  }
+
+  public UserTable without(UserRow user) {
+    List<UserRow> others = new ArrayList<>(users);
+    others.remove(user);
+    return new UserTable(highestUser, others, roles);
+  }
+
+  public UserTable without(RoleRow role) {
+    List<RoleRow> others = new ArrayList<>(roles);
+    others.remove(role);
+    return new UserTable(highestUser, users, others);
+  }
+}

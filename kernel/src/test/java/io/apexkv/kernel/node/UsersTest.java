@@ -1,0 +1,181 @@
+package io.apexkv.kernel.node;
+
+import static io.apexkv.kernel.node.MiniClient.assertBegins;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import io.apexkv.kernel.Principal;
+import io.apexkv.kernel.kit.Configs;
+import io.apexkv.kernel.node.MiniClient.Payload;
+import io.apexkv.kernel.store.wal.Sectors;
+import io.apexkv.kernel.transfer.Transfers;
+import io.apexkv.kernel.users.Grant;
+import io.apexkv.kernel.users.Right;
+import io.apexkv.kernel.users.RoleRow;
+import io.apexkv.kernel.users.Secret;
+import io.apexkv.kernel.users.UserCodec;
+import io.apexkv.kernel.users.UserRow;
+import io.apexkv.kernel.users.UserRules;
+import io.apexkv.kernel.users.UserTable;
+import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.SnapshotOffer;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** What the simulator's users do not reach: invalid tables, and shares besides sessions. */
+final class UsersTest {
+  private static final String NOT_ALLOWED = "REFUSED: not allowed";
+  private static final String CHANGES = "0x" + Integer.toHexString(ClientAnswer.CHANGES);
+  private static final Secret TOKEN = new Secret(Secret.Kind.TOKEN, "digest");
+
+  private final MiniCluster cluster =
+      new MiniCluster(1, 1, Configs.SMALL.but().sessions(1000).build());
+  private long connections;
+
+  private MiniClient connect(Principal who) {
+    MiniServer server = cluster.elect(1);
+    MiniClient client = new MiniClient(cluster, server, ++connections);
+    server.kernel.identified(cluster.now, connections, who);
+    return client;
+  }
+
+  private MiniClient at(int place) {
+    return connect(new Principal(Principal.DEFAULT_USER, 0, place, false));
+  }
+
+  private MiniClient asServer() {
+    return connect(new Principal(Principal.SERVER, 0, 0, false));
+  }
+
+  private String replace(long version, UserTable next) {
+    return asServer()
+        .ask(ClientCommand.SET_USERS, new Payload().u64(version).raw(UserCodec.encode(next)));
+  }
+
+  private static UserTable withAdmin(UserTable table) {
+    return table.with(
+        table.newUser("anna").withRoles(List.of("admin")).withSecrets(List.of(TOKEN)));
+  }
+
+  private static UserTable closed(UserTable table) {
+    return table.with(table.users().getFirst().withRoles(List.of()));
+  }
+
+  @Test
+  void usersNeedTheLevelAndAnAdmin() {
+    assertBegins("UNSUPPORTED: users need level 2", replace(0, withAdmin(UserTable.OPEN)));
+    cluster.raiseLevel(ClusterLevel.TWO);
+    assertBegins("REFUSED: no user would be left", replace(0, closed(UserTable.OPEN)));
+    assertEquals("CAS_FAILED", replace(7, withAdmin(UserTable.OPEN)));
+    assertEquals("OK", replace(0, closed(withAdmin(UserTable.OPEN))));
+    cluster.restartAll();
+    cluster.run(500);
+    assertBegins(NOT_ALLOWED, at(1).read("k"));
+    assertEquals("NOT_FOUND", connect(new Principal(1, TOKEN.id(), 1, false)).read("k"));
+    assertBegins(NOT_ALLOWED, connect(new Principal(1, TOKEN.id() + 1, 1, false)).read("k"));
+  }
+
+  @Test
+  void invalidTablesAreNamed() {
+    UserTable one = withAdmin(UserTable.OPEN);
+    UserRow anna = one.users().getLast();
+    Map.of(
+            "a new user needs a new id",
+                one.with(new UserRow(anna.id(), "ben", List.of(), List.of())),
+            "there is a user 'anna' already", withAdmin(one),
+            "a token or a certificate", one.with(one.newUser("ben").withSecrets(List.of(TOKEN))),
+            "the name of a user", one.with(one.newUser("b n")),
+            "the user 'anna' would have a role", one.with(anna.withRoles(List.of("missing"))),
+            "the role 'admin'", one.with(new RoleRow("admin", List.of())),
+            "the ids of users", UserTable.OPEN)
+        .forEach((words, next) -> assertBegins(words, UserRules.problem(one, next)));
+  }
+
+  @Test
+  void onlyAWholeTableIsRead() {
+    UserTable table =
+        withAdmin(UserTable.OPEN)
+            .with(new RoleRow("r", List.of(new Grant(Right.WRITE, 3, "\u00ff:"))));
+    ByteBuffer bytes = UserCodec.encode(table);
+    assertEquals(table, UserCodec.decode(bytes, 0, bytes.remaining()));
+    for (int length = 0; length < bytes.remaining(); length++) {
+      assertNull(UserCodec.decode(bytes, 0, length));
+    }
+  }
+
+  private static String watch(MiniClient client, int key) {
+    client.send(
+        ClientCommand.WATCH, MiniWatch.payload("k".repeat(1000) + key, MiniWatch.NOW, 4096));
+    return client.text();
+  }
+
+  @Test
+  void oneCallerLeavesWatchesToOthers() {
+    List<MiniClient> greedy = new ArrayList<>();
+    int key = 0;
+    do {
+      greedy.add(at(1));
+      key = 0;
+      while (watch(greedy.getLast(), key).equals(CHANGES)) {
+        key++;
+      }
+    } while (key > 0);
+    assertBegins("BUSY: this caller has its share", watch(at(1), 0));
+    assertEquals(CHANGES, watch(at(2), 0));
+    greedy.getFirst().close();
+    assertEquals(CHANGES, watch(at(1), 0));
+  }
+
+  @Test
+  void oneCallerLeavesFetchesToOthers() {
+    MiniClient greedy = at(1);
+    greedy.write("k", "v");
+    ByteBuffer offer;
+    do {
+      greedy.send(ClientCommand.SAVE_SNAPSHOT, new Payload().u64(1).u64(1));
+      offer = greedy.frame();
+    } while (ClientFrame.command(offer, 0) != ClientAnswer.SNAPSHOT);
+    long snapshot = SnapshotOffer.sequence(offer, ClientFrame.HEADER_BYTES);
+    Payload piece =
+        new Payload().u64(1).u64(snapshot).u64(0).u64(Sectors.payloadCapacity(Sectors.BLOCK_BYTES));
+    MiniClient other = at(2);
+    for (int i = 0; i < 2 * Transfers.MOST_CLIENTS_WAITING; i++) {
+      greedy.send(ClientCommand.FETCH_SNAPSHOT, piece);
+    }
+    other.send(ClientCommand.FETCH_SNAPSHOT, piece);
+    assertEquals(ClientAnswer.PIECE, ClientFrame.command(other.frame(), 0));
+  }
+
+  private static String readUnconfirmed(MiniClient client, long session, long number, long lowest) {
+    MiniTransaction.send(client, session, number, lowest, "GET big; PUT n 1");
+    return MiniClient.text(client.frame());
+  }
+
+  @Test
+  void oneCallerKeepsOnlyItsShareOfResults() {
+    cluster.raiseLevel(ClusterLevel.TWO);
+    MiniClient greedy = at(1);
+    greedy.write("big", "v".repeat(8000));
+    String results = "0x" + Integer.toHexString(ClientAnswer.RESULTS);
+    String answer = results;
+    long session = 0;
+    long number = 0;
+    for (int sent = 0; answer.equals(results); sent++) {
+      number = sent % 16 + 1;
+      if (number == 1) {
+        greedy = at(1);
+        session = greedy.newSession();
+      }
+      answer = readUnconfirmed(greedy, session, number, 1);
+    }
+    assertBegins("BUSY: the sessions of this caller keep", answer);
+    MiniClient other = at(2);
+    assertEquals(results, readUnconfirmed(other, other.newSession(), 1, 1));
+  }
+}

@@ -1,0 +1,48 @@
+package io.apexkv.cli.backup;
+
+import io.apexkv.cli.status.Reachable;
+import io.apexkv.cli.users.UserClient;
+import io.apexkv.kernel.map.Keyspace;
+import io.apexkv.kernel.users.Grant;
+import io.apexkv.kernel.users.RoleRow;
+import io.apexkv.kernel.users.UserCodec;
+import io.apexkv.kernel.users.UserReport;
+import io.apexkv.kernel.users.UserTable;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The users for a backup. Without them, a restored cluster would let everybody in. */
+final class SavedUsers {
+
+  private SavedUsers() {}
+
+  /**
+   * The bytes of the newest table; none if the cluster never had users.
+   *
+   * @param saved the keyspaces of the file, where their ids count from 1. Grants for others go
+   */
+  static ByteBuffer of(Reachable nodes, List<Keyspace> saved) {
+    UserReport report = new UserClient(nodes.addresses()).newest();
+    return report.version() == 0
+        ? ByteBuffer.allocate(0)
+        : UserCodec.encode(renumbered(report.table(), saved.stream().map(Keyspace::id).toList()));
+  }
+
+  static UserTable renumbered(UserTable table, List<Integer> savedIds) {
+    List<RoleRow> roles = new ArrayList<>();
+    for (RoleRow role : table.roles()) {
+      List<Grant> grants = new ArrayList<>();
+      for (Grant grant : role.grants()) {
+        if (grant.keyspace() <= Grant.DEFAULT_KEYSPACE) {
+          grants.add(grant);
+        } else if (savedIds.contains(grant.keyspace())) {
+          grants.add(
+              new Grant(grant.right(), savedIds.indexOf(grant.keyspace()) + 1, grant.prefix()));
+        }
+      }
+      roles.add(new RoleRow(role.name(), grants));
+    }
+    return new UserTable(table.highestUser(), table.users(), roles);
+  }
+}

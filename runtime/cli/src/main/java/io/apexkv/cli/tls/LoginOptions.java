@@ -1,0 +1,53 @@
+package io.apexkv.cli.tls;
+
+import io.apexkv.cli.command.UserMistake;
+import io.apexkv.http.NodeDialer;
+import io.apexkv.kernel.base.Nullable;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import picocli.CommandLine.Option;
+
+/**
+ * The options with which a command logs in. None has a secret, because others see a command line.
+ */
+public final class LoginOptions {
+
+  @Option(
+      names = "--token-file",
+      paramLabel = "FILE",
+      description = "Logs in with the token in this file. Default: the token in APEX_TOKEN.")
+  private @Nullable Path tokenFile;
+
+  @Option(
+      names = "--user",
+      paramLabel = "NAME",
+      description = "Logs in with a password: that in APEX_PASSWORD, or the one that you type.")
+  private @Nullable String user;
+
+  /** Whether the command line has any of them. */
+  public boolean areGiven() {
+    return tokenFile != null || user != null;
+  }
+
+  /**
+   * Adds the login to a dialer, if options or variables give one.
+   *
+   * @throws UserMistake if the secret can't be had
+   */
+  public UnaryOperator<NodeDialer> login(Map<String, String> environment) {
+    if (tokenFile != null && user != null) {
+      throw new UserMistake(
+          "--token-file does not go with --user.", "A token names its user, so leave --user out.");
+    }
+    String name = user == null ? "" : user;
+    String secret =
+        user != null
+            ? SecretInput.password("Password of " + user + ": ", environment)
+            : tokenFile != null
+                ? SecretInput.token(tokenFile)
+                : SecretInput.tokenOrNothing(
+                    "APEX_TOKEN", environment.getOrDefault("APEX_TOKEN", ""));
+    return dialer -> dialer.as(name, secret);
+  }
+}

@@ -1,0 +1,87 @@
+package io.apexkv.cli.tls;
+
+import io.apexkv.cli.command.UserMistake;
+import io.apexkv.server.access.Secrets;
+import io.apexkv.sim.cli.shell.FileProblem;
+import java.io.Console;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/** Reads tokens and passwords. No message repeats one. */
+public final class SecretInput {
+
+  private static final int MOST_FILE_BYTES = 4096;
+  private static final Pattern TOKEN = Pattern.compile(Secrets.TOKEN_PREFIX + "[0-9a-f]{64}");
+
+  private SecretInput() {}
+
+  /**
+   * The token in a file, however an editor has saved it.
+   *
+   * @throws UserMistake if the file has none
+   */
+  public static String token(Path file) {
+    try (InputStream in = Files.newInputStream(file)) {
+      // Without the marks and zeros of UTF-8 and UTF-16.
+      String text =
+          new String(in.readNBytes(MOST_FILE_BYTES), StandardCharsets.ISO_8859_1)
+              .replaceAll("[^!-~\\s]", "");
+      return token("'" + file + "'", text);
+    } catch (IOException failed) {
+      String why =
+          failed instanceof FileSystemException refused
+              ? FileProblem.of(refused)
+              : failed.getMessage();
+      throw new UserMistake(
+          "can't read the token in '" + file + "': " + why + ".",
+          "Check the path, and that you may read it.");
+    }
+  }
+
+  static String tokenOrNothing(String where, String text) {
+    return text.isBlank() ? "" : token(where, text);
+  }
+
+  private static String token(String where, String text) {
+    if (!TOKEN.matcher(text.strip()).matches()) {
+      throw new UserMistake(
+          where + " has no token: expected only '" + Secrets.TOKEN_PREFIX + "' and 64 hex digits.",
+          "An admin makes one with: ./apex user secret NAME");
+    }
+    return text.strip();
+  }
+
+  /**
+   * The password in APEX_PASSWORD, or else one that is typed.
+   *
+   * @throws UserMistake if there is neither
+   */
+  public static String password(String question, Map<String, String> environment) {
+    String given = environment.getOrDefault("APEX_PASSWORD", "");
+    return given.isEmpty() ? typed(question, "Put it into APEX_PASSWORD.") : given;
+  }
+
+  /**
+   * A password from the terminal, which does not show it.
+   *
+   * @throws UserMistake if there is no terminal, or nothing was typed
+   */
+  public static String typed(String question, String remedy) {
+    Console terminal = System.console();
+    char[] typed = terminal == null ? null : terminal.readPassword("%s", question);
+    if (typed == null || typed.length == 0) {
+      throw new UserMistake(
+          terminal == null
+              ? "there is no terminal to ask for the password on."
+              : "no password was typed.",
+          remedy);
+    }
+    return new String(typed);
+  }
+}

@@ -1,0 +1,39 @@
+package io.apexkv.cli.users;
+
+import io.apexkv.cli.command.ApexCommand;
+import io.apexkv.cli.command.ExitCodes;
+import io.apexkv.cli.command.UserMistake;
+import picocli.CommandLine.Command;
+
+/** {@code apex role}: only holds its commands. */
+@Command(
+    name = "role",
+    description = {
+      "Gives rights to roles, and lists and removes roles.",
+      "A user has all rights of its roles. See docs/guides/users.md."
+    },
+    subcommands = {
+      RoleListCommand.class,
+      RoleGrantCommand.class,
+      RoleRevokeCommand.class,
+      RoleRemoveCommand.class
+    },
+    synopsisSubcommandLabel = "COMMAND",
+    commandListHeading = "%nCommands:%n",
+    exitCodeList = {
+      ExitCodes.OK_TEXT,
+      UsersTask.NOT_CHANGED_TEXT,
+      UsersTask.LAGS_TEXT,
+      UsersTask.NO_ANSWER_TEXT,
+      UsersTask.REFUSED_TEXT
+    },
+    footer = {"  ./apex role grant orders write order:", "  ./apex role list"})
+public final class RoleCommand extends ApexCommand {
+
+  @Override
+  public Integer call() {
+    throw new UserMistake(
+        "'apex role' needs a command: list, grant, revoke or remove.",
+        "To see what there is: ./apex role list");
+  }
+}

@@ -1,0 +1,75 @@
+package io.apexkv.cli.users;
+
+import io.apexkv.cli.command.ExitCodes;
+import io.apexkv.cli.text.Facts;
+import io.apexkv.cli.text.Table;
+import io.apexkv.cli.text.Table.Cell;
+import io.apexkv.cli.text.ValueText;
+import io.apexkv.kernel.map.Keyspace;
+import io.apexkv.kernel.map.KeyspaceSettings;
+import io.apexkv.kernel.map.KeyspaceTable;
+import io.apexkv.kernel.users.Grant;
+import io.apexkv.kernel.users.RoleRow;
+import io.apexkv.server.access.UserWords;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+
+/** {@code apex role list}. */
+@Command(
+    name = "list",
+    description = {"Lists the roles with their rights."},
+    sortOptions = false,
+    exitCodeList = {
+      ExitCodes.OK_TEXT,
+      ExitCodes.FAILED_TEXT,
+      UsersTask.NO_ANSWER_TEXT,
+      UsersTask.REFUSED_TEXT
+    },
+    footer = {"  ./apex role list"})
+final class RoleListCommand extends UsersTask {
+
+  @Override
+  void run(UserClient cluster) {
+    KeyspaceTable keyspaces = keyspaces();
+    Table table = new Table().left("ROLE").left("RIGHT").left("KEYSPACE").left("PREFIX");
+    List<Facts> roles = new ArrayList<>();
+    for (RoleRow role : cluster.newest().table().roles()) {
+      List<Facts> grants = new ArrayList<>();
+      for (Grant grant : role.grants()) {
+        String right = UserWords.word(grant.right());
+        boolean isForKeys = grant.right().isForKeys();
+        String keyspace = isForKeys ? name(grant.keyspace(), keyspaces) : "";
+        byte[] prefix = grant.prefix().getBytes(StandardCharsets.ISO_8859_1);
+        String shown =
+            prefix.length > 0 ? ValueText.shown(prefix, true) : isForKeys ? "(all keys)" : "";
+        table.row(Stream.of(role.name(), right, keyspace, shown).map(Cell::of).toList());
+        grants.add(
+            new Facts()
+                .add("right", right)
+                .add("keyspace", keyspace)
+                .add("prefix", new String(prefix, StandardCharsets.UTF_8)));
+      }
+      if (grants.isEmpty()) {
+        table.row(Stream.of(role.name(), "-", "", "").map(Cell::of).toList());
+      }
+      roles.add(new Facts().add("name", role.name()).add("grants", grants));
+    }
+    show(table, new Facts().add("roles", roles));
+  }
+
+  private static String name(int keyspace, KeyspaceTable keyspaces) {
+    return switch (keyspace) {
+      case Grant.EVERY_KEYSPACE -> GrantWords.EVERY_KEYSPACE;
+      case Grant.DEFAULT_KEYSPACE -> KeyspaceSettings.DEFAULT_NAME;
+      default ->
+          keyspaces.rows().stream()
+              .filter(row -> row.id() == keyspace)
+              .map(Keyspace::name)
+              .findAny()
+              .orElse("(dropped)");
+    };
+  }
+}

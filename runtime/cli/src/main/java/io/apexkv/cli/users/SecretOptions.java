@@ -1,0 +1,94 @@
+package io.apexkv.cli.users;
+
+import io.apexkv.cli.command.UserMistake;
+import io.apexkv.cli.tls.SecretInput;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.users.Secret;
+import io.apexkv.server.access.Secrets;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import picocli.CommandLine.Option;
+
+/** The options that choose a new secret. Without any, it is a token. */
+final class SecretOptions {
+
+  private static final int LEAST_CHARACTERS = 8;
+
+  @Option(
+      names = "--password",
+      description = "Asks for a password, in place of a token. A pipe may give it in one line.")
+  private boolean wantsPassword;
+
+  @Option(
+      names = "--certificate",
+      paramLabel = "CN",
+      description =
+          "Client certificates with this common name are this user, in place of a token. Nodes need"
+              + " --tls-client-ca.")
+  private @Nullable String commonName;
+
+  /**
+   * @param token empty for another kind
+   */
+  record Made(Secret secret, String token) {}
+
+  boolean areGiven() {
+    return wantsPassword || commonName != null;
+  }
+
+  Made make() throws IOException {
+    if (commonName != null) {
+      if (wantsPassword || !commonName.matches("[^,+\"\\\\<>;=#\\p{Cntrl}]{1,64}")) {
+        throw new UserMistake(
+            wantsPassword
+                ? "--password does not go with --certificate."
+                : "--certificate is no common name of 1 to 64 characters without , + \" \\ < > ; ="
+                    + " #.",
+            "Give one secret at a time, such as --certificate shop.");
+      }
+      return new Made(Secrets.ofCertificate(commonName), "");
+    }
+    if (wantsPassword) {
+      return new Made(Secrets.ofPassword(password(), Secrets.PASSWORD_ROUNDS), "");
+    }
+    String token = Secrets.newToken();
+    return new Made(Secrets.ofToken(token), token);
+  }
+
+  private static String password() throws IOException {
+    String password = System.console() == null ? piped() : typedTwice();
+    if (password.length() < LEAST_CHARACTERS
+        || password.length() > Secrets.MOST_BYTES / 4
+        || password.startsWith(Secrets.TOKEN_PREFIX)) {
+      throw new UserMistake(
+          "a password has "
+              + LEAST_CHARACTERS
+              + " to "
+              + Secrets.MOST_BYTES / 4
+              + " characters, and does not begin with '"
+              + Secrets.TOKEN_PREFIX
+              + "'.",
+          "Choose another one. Nothing was changed.");
+    }
+    return password;
+  }
+
+  private static String piped() throws IOException {
+    String text = new String(System.in.readNBytes(Secrets.MOST_BYTES + 8), StandardCharsets.UTF_8);
+    if (text.contains("\uFFFD") || text.contains("\0")) {
+      throw new UserMistake(
+          "the password on standard input is not in UTF-8.",
+          "Save it as UTF-8. Nothing was changed.");
+    }
+    return text.replaceFirst("^\uFEFF", "").lines().findFirst().orElse("");
+  }
+
+  private static String typedTwice() {
+    String remedy = "Nothing was changed.";
+    String password = SecretInput.typed("New password: ", remedy);
+    if (!password.equals(SecretInput.typed("Once more: ", remedy))) {
+      throw new UserMistake("the two passwords differ.", remedy);
+    }
+    return password;
+  }
+}

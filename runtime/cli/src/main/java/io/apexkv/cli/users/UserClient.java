@@ -1,0 +1,222 @@
+package io.apexkv.cli.users;
+
+import io.apexkv.cli.command.ExitCodes;
+import io.apexkv.cli.command.UserMistake;
+import io.apexkv.cli.status.NodeProbe;
+import io.apexkv.cli.tls.NodeAccess;
+import io.apexkv.client.core.ClusterDescription;
+import io.apexkv.client.core.ToldIdentity;
+import io.apexkv.http.NodeConnection;
+import io.apexkv.http.NodeConnection.AnswerFrame;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.users.UserCodec;
+import io.apexkv.kernel.users.UserReport;
+import io.apexkv.kernel.users.UserTable;
+import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ErrorWord;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/** Reads and changes the users of a cluster. */
+public final class UserClient {
+
+  private static final Duration ANSWER_TIME = Duration.ofSeconds(5);
+  private static final Duration READ_TIME = Duration.ofSeconds(2);
+  private static final Duration CHANGE_TIME = Duration.ofSeconds(15);
+  private static final Duration CONFIRM_TIME = Duration.ofSeconds(5);
+  private static final Duration PAUSE = Duration.ofMillis(50);
+
+  /** What one node said: its users, or else why it did not. */
+  private record Told(@Nullable UserReport report, String trouble) {}
+
+  /** Those that were given, and then the other servers. */
+  private final List<String> addresses;
+
+  private final List<ClusterDescription.Member> members;
+  private final ClusterDescription cluster;
+  private int turn;
+
+  /**
+   * @param answering nodes of one cluster, at least 1
+   */
+  public UserClient(List<String> answering) {
+    cluster =
+        NodeProbe.ask(answering.getFirst(), ANSWER_TIME, NodeConnection::describe)
+            .orElseThrow(
+                () ->
+                    new UserMistake(
+                        ExitCodes.FAILED,
+                        answering.getFirst() + " does not answer any more.",
+                        "Try again."));
+    members = cluster.members();
+    addresses =
+        Stream.concat(answering.stream(), members.stream().map(ClusterDescription.Member::address))
+            .distinct()
+            .toList();
+  }
+
+  /** The addresses of all servers. */
+  List<String> servers() {
+    return members.stream().map(ClusterDescription.Member::address).toList();
+  }
+
+  /** An address of a server may lead to another cluster by now. */
+  private void requireOwn(NodeConnection node) throws IOException {
+    if (!ToldIdentity.of(cluster).admits(ToldIdentity.of(node.describe()))) {
+      throw new IOException("a node of another cluster answers there");
+    }
+  }
+
+  private Told ask(String address) {
+    try (NodeConnection node = NodeAccess.connection(address, READ_TIME)) {
+      requireOwn(node);
+      return new Told(node.users(), "");
+    } catch (IOException failed) {
+      return new Told(null, String.valueOf(failed.getMessage()));
+    }
+  }
+
+  /**
+   * The newest users that any server has. A release has none.
+   *
+   * @throws UserMistake if no server tells in time
+   */
+  public UserReport newest() {
+    return newest(System.nanoTime());
+  }
+
+  private UserReport newest(long beganNanos) {
+    while (true) {
+      List<Told> answers = NodeProbe.atOnce(addresses, this::ask);
+      Optional<UserReport> best =
+          answers.stream()
+              .flatMap(told -> Stream.ofNullable(told.report()))
+              .max(Comparator.comparingLong(UserReport::version));
+      if (best.isPresent()) {
+        return best.get();
+      }
+      for (Told told : answers) {
+        if (ErrorWord.of(told.trouble()) == ErrorWord.UNSUPPORTED) {
+          return new UserReport(0, true, UserTable.OPEN);
+        }
+        if (ErrorWord.of(told.trouble()) == ErrorWord.REFUSED) {
+          throw refusal(
+              told.trouble(), "Log in as an admin: --token-file FILE, or --cluster-key FILE.");
+        }
+      }
+      pause(beganNanos, "read the users", answers.getFirst().trouble());
+    }
+  }
+
+  private static UserMistake refusal(String message, String remedy) {
+    return new UserMistake(
+        "the cluster refuses: " + message.replaceFirst("^[A-Z_]+: ", "") + ".", remedy);
+  }
+
+  private static void pause(long beganNanos, String what, String trouble) {
+    if (System.nanoTime() - beganNanos > CHANGE_TIME.toNanos()) {
+      throw new UserMistake(
+          ExitCodes.FAILED,
+          "can't " + what + " within " + CHANGE_TIME.toSeconds() + " s: " + trouble + ".",
+          "Check the nodes with 'apex status', and the users with 'apex user list'.");
+    }
+    LockSupport.parkNanos(PAUSE.toNanos());
+  }
+
+  /**
+   * Replaces the newest table by what a function makes of it. If somebody else was faster, it
+   * begins again with that one's table.
+   *
+   * @return the servers that have not confirmed in time that they keep the new table
+   * @throws UserMistake if the cluster refuses it, or if the time is over
+   */
+  public List<ClusterDescription.Member> change(UnaryOperator<UserTable> change) {
+    long beganNanos = System.nanoTime();
+    Set<UserTable> sent = new HashSet<>();
+    while (true) {
+      UserReport last;
+      try {
+        last = newest(beganNanos);
+      } catch (UserMistake failed) {
+        throw sent.isEmpty() || failed.exitCode() == ExitCodes.FAILED
+            ? failed
+            : lockedOut("may be");
+      }
+      UserTable next = sent.contains(last.table()) ? last.table() : change.apply(last.table());
+      if (next.equals(last.table())) {
+        return lagging(last.version());
+      }
+      sent.add(next);
+      String trouble = send(UserCodec.encodeChange(last.version(), next));
+      if (trouble.isEmpty()) {
+        return lagging(last.version() + 1);
+      }
+      pause(beganNanos, "change the users", trouble);
+    }
+  }
+
+  /** Returns why it may not have taken effect; empty if it has. */
+  private String send(ByteBuffer change) {
+    try (NodeConnection node = NodeAccess.connection(addresses.get(turn), ANSWER_TIME)) {
+      requireOwn(node);
+      AnswerFrame answer = node.ask(ClientCommand.SET_USERS, change);
+      ErrorWord word = answer.code() == ClientAnswer.ERROR ? ErrorWord.of(answer.message()) : null;
+      if (word == ErrorWord.REFUSED || word == ErrorWord.TOO_LARGE) {
+        throw refusal(answer.message(), "Nothing was changed.");
+      }
+      if (answer.code() == ClientAnswer.ERROR) {
+        throw new IOException(answer.message());
+      }
+      return answer.code() == ClientAnswer.OK ? "" : "somebody else changes them too";
+    } catch (IOException failed) {
+      turn = (turn + 1) % addresses.size();
+      return String.valueOf(failed.getMessage());
+    }
+  }
+
+  private List<ClusterDescription.Member> lagging(long version) {
+    long beganNanos = System.nanoTime();
+    List<ClusterDescription.Member> lagging = new ArrayList<>(members);
+    while (true) {
+      lagging.removeAll(
+          NodeProbe.atOnce(
+                  List.copyOf(lagging),
+                  member ->
+                      Optional.of(member)
+                          .filter(_ -> keeps(ask(member.address()).report(), version)))
+              .stream()
+              .flatMap(Optional::stream)
+              .toList());
+      if (!lagging.isEmpty()
+          && ErrorWord.of(ask(lagging.getFirst().address()).trouble()) == ErrorWord.REFUSED) {
+        throw lockedOut("is");
+      }
+      if (lagging.isEmpty() || System.nanoTime() - beganNanos > CONFIRM_TIME.toNanos()) {
+        return lagging;
+      }
+      LockSupport.parkNanos(PAUSE.toNanos());
+    }
+  }
+
+  private static UserMistake lockedOut(String certainty) {
+    return new UserMistake(
+        UsersTask.LAGS,
+        "the change " + certainty + " made. It takes your own rights, so no node can confirm it.",
+        "Log in as another admin, or with --cluster-key FILE, and run this again.");
+  }
+
+  private static boolean keeps(@Nullable UserReport report, long version) {
+    return report != null && report.isKept() && report.version() >= version;
+  }
+}

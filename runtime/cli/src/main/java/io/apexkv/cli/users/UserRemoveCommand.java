@@ -1,0 +1,46 @@
+package io.apexkv.cli.users;
+
+import io.apexkv.cli.command.ExitCodes;
+import io.apexkv.cli.command.UserMistake;
+import io.apexkv.cli.text.Facts;
+import io.apexkv.kernel.users.UserTable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code apex user remove}. */
+@Command(
+    name = "remove",
+    description = {"Removes a user. Its connections and watches end; its keys stay."},
+    sortOptions = false,
+    exitCodeList = {
+      ExitCodes.OK_TEXT,
+      UsersTask.NOT_CHANGED_TEXT,
+      UsersTask.LAGS_TEXT,
+      UsersTask.NO_ANSWER_TEXT,
+      UsersTask.REFUSED_TEXT
+    },
+    footer = {"  ./apex user remove shop"})
+final class UserRemoveCommand extends UsersTask {
+
+  @Parameters(index = "0", paramLabel = "NAME", description = "The user.")
+  private String name = "";
+
+  @Override
+  void checkOptions() {
+    if (name.equals(UserTable.DEFAULT_NAME)) {
+      throw new UserMistake(
+          "the user 'default' always exists.",
+          "To require a login of everybody: ./apex user revoke default admin");
+    }
+  }
+
+  @Override
+  void run(UserClient cluster) {
+    change(
+        cluster,
+        table -> table.without(user(table, name)),
+        new Facts().add("user", name).add("removed", true),
+        "User " + name + " is gone.",
+        "");
+  }
+}

@@ -1,0 +1,51 @@
+package io.apexkv.cli.users;
+
+import io.apexkv.cli.command.ExitCodes;
+import io.apexkv.cli.text.Facts;
+import io.apexkv.kernel.users.UserRow;
+import io.apexkv.kernel.users.UserTable;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code apex user revoke}. */
+@Command(
+    name = "revoke",
+    description = {
+      "Takes roles from a user. Its connections and watches end.",
+      "To require a login of everybody, take admin from the user default."
+    },
+    sortOptions = false,
+    exitCodeList = {
+      ExitCodes.OK_TEXT,
+      UsersTask.NOT_CHANGED_TEXT,
+      UsersTask.LAGS_TEXT,
+      UsersTask.NO_ANSWER_TEXT,
+      UsersTask.REFUSED_TEXT
+    },
+    footer = {"  ./apex user revoke shop monitor", "  ./apex user revoke default admin"})
+final class UserRevokeCommand extends UsersTask {
+
+  @Parameters(index = "0", paramLabel = "NAME", description = "The user.")
+  private String name = "";
+
+  @Parameters(index = "1..*", arity = "1..*", paramLabel = "ROLE", description = "The roles.")
+  private List<String> roles = List.of();
+
+  @Override
+  void run(UserClient cluster) {
+    change(
+        cluster,
+        this::revoke,
+        new Facts().add("user", name).add("revoked", roles),
+        "User " + name + " does not have " + String.join(", ", roles) + ".",
+        "");
+  }
+
+  private UserTable revoke(UserTable table) {
+    roles.forEach(one -> role(table, one));
+    UserRow user = user(table, name);
+    return table.with(
+        user.withRoles(user.roles().stream().filter(one -> !roles.contains(one)).toList()));
+  }
+}

@@ -1,0 +1,94 @@
+package io.apexkv.cli.users;
+
+import io.apexkv.cli.command.ExitCodes;
+import io.apexkv.cli.command.UserMistake;
+import io.apexkv.cli.text.Facts;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.users.Secret;
+import io.apexkv.kernel.users.UserRow;
+import java.io.IOException;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code apex user secret}. */
+@Command(
+    name = "secret",
+    description = {
+      "Gives a user another token, password or certificate.",
+      "Its other tokens and certificates stay, so that its programs can move to the new one. Then"
+          + " remove them with --keep-newest. A new password replaces the old one."
+    },
+    sortOptions = false,
+    exitCodeList = {
+      ExitCodes.OK_TEXT,
+      UsersTask.NOT_CHANGED_TEXT,
+      UsersTask.LAGS_TEXT,
+      UsersTask.NO_ANSWER_TEXT,
+      UsersTask.REFUSED_TEXT
+    },
+    footer = {
+      "  ./apex user secret shop > new.token",
+      "  ./apex user secret shop --keep-newest",
+      "  ./apex user secret anna --password"
+    })
+final class UserSecretCommand extends UsersTask {
+
+  @Parameters(index = "0", paramLabel = "NAME", description = "The user.")
+  private String name = "";
+
+  @Option(
+      names = "--keep-newest",
+      description = "Makes none, but removes all secrets except the newest. Their connections end.")
+  private boolean keepsNewest;
+
+  @Mixin private SecretOptions secrets;
+
+  private SecretOptions.@Nullable Made made;
+
+  @Override
+  void checkOptions() throws IOException {
+    if (keepsNewest && secrets.areGiven()) {
+      throw new UserMistake(
+          "--keep-newest does not go with --password or --certificate.",
+          "Add the new secret first.");
+    }
+    made = keepsNewest ? null : secrets.make();
+  }
+
+  @Override
+  void run(UserClient cluster) {
+    Facts facts = new Facts().add("user", name);
+    SecretOptions.Made next = made;
+    if (next == null) {
+      change(
+          cluster,
+          table -> table.with(withNewest(user(table, name))),
+          facts,
+          "User " + name + " has only its newest secret.",
+          "");
+    } else {
+      change(
+          cluster,
+          table -> table.with(with(user(table, name), next.secret())),
+          facts,
+          "User " + name + " has a new secret.",
+          next.token());
+    }
+  }
+
+  private static UserRow withNewest(UserRow user) {
+    return user.withSecrets(user.secrets().reversed().stream().limit(1).toList());
+  }
+
+  private static UserRow with(UserRow user, Secret secret) {
+    List<Secret> kept =
+        user.secrets().stream()
+            .filter(
+                old -> old.kind() != Secret.Kind.PASSWORD || secret.kind() != Secret.Kind.PASSWORD)
+            .toList();
+    return user.withSecrets(union(kept, List.of(secret)));
+  }
+}

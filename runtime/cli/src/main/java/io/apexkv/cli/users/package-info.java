@@ -1,0 +1,2 @@
+/** {@code apex user} and {@code apex role}. */
+package io.apexkv.cli.users;

@@ -1,0 +1,25 @@
+package io.apexkv.server.access;
+
+/** Why a login has failed. Its sentence tells nothing that a stranger should not know. */
+public enum LoginRefusal {
+  WRONG("the token, or the name and password, are wrong"),
+  NO_USERS("this cluster has no users and no passwords; connect without them"),
+  IN_PLAIN_TEXT("a secret needs TLS, and this one has come in plain text; replace it"),
+  TOO_EARLY("this node still reads the cluster's users"),
+  CROWDED("too many passwords wait to be checked; try again, or use a token");
+
+  private final String sentence;
+
+  LoginRefusal(String sentence) {
+    this.sentence = sentence;
+  }
+
+  public String sentence() {
+    return sentence;
+  }
+
+  /** Whether the same login may succeed later. */
+  public boolean isTemporary() {
+    return this == TOO_EARLY || this == CROWDED;
+  }
+}

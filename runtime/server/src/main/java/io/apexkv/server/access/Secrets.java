@@ -1,0 +1,112 @@
+package io.apexkv.server.access;
+
+import io.apexkv.kernel.users.Secret;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.SecureRandom;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javax.crypto.SecretKeyFactory;
+import javax.crypto.spec.PBEKeySpec;
+
+/** Makes what a cluster keeps of tokens, passwords and certificates, and compares with it. */
+public final class Secrets {
+
+  /** What each token begins with, so that people and scanners know one. */
+  public static final String TOKEN_PREFIX = "apx_";
+
+  /** As OWASP advises for PBKDF2 with SHA-256. It takes about a second. */
+  public static final int PASSWORD_ROUNDS = 600_000;
+
+  /** Of a password. */
+  public static final int MOST_BYTES = 1024;
+
+  private static final int MOST_ROUNDS = 10 * PASSWORD_ROUNDS;
+  private static final int TOKEN_BYTES = 32;
+  private static final int SALT_BYTES = 16;
+  private static final int DIGEST_BITS = 256;
+  private static final HexFormat HEX = HexFormat.of();
+  private static final Pattern PASSWORD =
+      Pattern.compile("([1-9][0-9]{0,7}):((?:[0-9a-f]{2})+):[0-9a-f]+");
+
+  private Secrets() {}
+
+  /** It has 256 random bits, so one round of SHA-256 hides it. */
+  public static String newToken() {
+    return TOKEN_PREFIX + HEX.formatHex(random(TOKEN_BYTES));
+  }
+
+  static byte[] random(int length) {
+    byte[] bytes = new byte[length];
+    new SecureRandom().nextBytes(bytes);
+    return bytes;
+  }
+
+  public static Secret ofToken(String token) {
+    return new Secret(Secret.Kind.TOKEN, sha256(token));
+  }
+
+  static String sha256(String text) {
+    try {
+      return HEX.formatHex(
+          MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
+    } catch (GeneralSecurityException missing) {
+      throw new IllegalStateException("every Java has SHA-256", missing);
+    }
+  }
+
+  /** Its text is {@code rounds:salt:digest}. */
+  public static Secret ofPassword(String password, int rounds) {
+    return new Secret(Secret.Kind.PASSWORD, stretched(password, random(SALT_BYTES), rounds));
+  }
+
+  /** Takes as long as {@link #ofPassword}. */
+  static boolean isPassword(Secret secret, String password) {
+    Matcher parts = PASSWORD.matcher(secret.text());
+    if (!parts.matches() || Integer.parseInt(parts.group(1)) > MOST_ROUNDS) {
+      return false;
+    }
+    return areEqual(
+        secret.text(),
+        stretched(password, HEX.parseHex(parts.group(2)), Integer.parseInt(parts.group(1))));
+  }
+
+  /** One that no password matches, and that takes as long as a real one. */
+  static Secret noPassword() {
+    return new Secret(Secret.Kind.PASSWORD, PASSWORD_ROUNDS + ":00:00");
+  }
+
+  /** Its time does not tell where they differ. */
+  static boolean areEqual(String one, String other) {
+    return MessageDigest.isEqual(
+        one.getBytes(StandardCharsets.UTF_8), other.getBytes(StandardCharsets.UTF_8));
+  }
+
+  private static String stretched(String password, byte[] salt, int rounds) {
+    try {
+      PBEKeySpec work = new PBEKeySpec(password.toCharArray(), salt, rounds, DIGEST_BITS);
+      byte[] digest =
+          SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256").generateSecret(work).getEncoded();
+      return rounds + ":" + HEX.formatHex(salt) + ":" + HEX.formatHex(digest);
+    } catch (GeneralSecurityException missing) {
+      throw new IllegalStateException("this Java lacks PBKDF2", missing);
+    }
+  }
+
+  /** For the certificates with a common name. */
+  public static Secret ofCertificate(String commonName) {
+    return new Secret(Secret.Kind.CERTIFICATE, commonName);
+  }
+
+  /** Those that a subject may have, in the form of RFC 2253. A name with an escape has none. */
+  static List<Secret> ofSubject(String subject) {
+    return Stream.of(subject.split("(?<!\\\\),", -1))
+        .filter(part -> part.startsWith("CN=") && !part.contains("\\"))
+        .map(part -> ofCertificate(part.substring("CN=".length())))
+        .toList();
+  }
+}

@@ -1,0 +1,119 @@
+package io.apexkv.server.protocol;
+
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.ErrorWord;
+import io.apexkv.server.access.Badge;
+import io.apexkv.server.access.LoginRefusal;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * Stands before the binary protocol. It answers AUTH itself, so that no secret reaches the kernel
+ * or its recording, and it turns strangers away.
+ */
+final class LoginCodec implements Codec {
+
+  private static final int COMMAND_AT = 4;
+
+  private final Codec inner;
+  private final int node;
+
+  /** Of the AUTH that stands first in the input. */
+  private Badge.@Nullable Attempt attempt;
+
+  /**
+   * @param node the sender of its answers
+   */
+  LoginCodec(Codec inner, int node) {
+    this.inner = inner;
+    this.node = node;
+  }
+
+  @Override
+  public boolean next(Received in, RequestSink to) {
+    if (inner.isInCommand()) {
+      return inner.next(in, to);
+    }
+    int command = in.size() > COMMAND_AT ? in.byteAt(COMMAND_AT) : ClientCommand.PING;
+    if (command == ClientCommand.AUTH) {
+      return logIn(in, to);
+    }
+    if (command != ClientCommand.PING && to.badge().isStranger()) {
+      to.badge().refused(Badge.NEEDS_LOGIN);
+      to.refuse(ErrorWord.REFUSED, Badge.NEEDS_LOGIN);
+      return false;
+    }
+    return inner.next(in, to);
+  }
+
+  private boolean logIn(Received in, RequestSink to) {
+    int length = ClientFrame.lengthOf(in.first(ClientFrame.HEADER_BYTES), in.offset(), in.size());
+    if (length < ClientFrame.HEADER_BYTES || length > in.size()) {
+      return inner.next(in, to); // it waits for the rest, or refuses the bytes
+    }
+    if (to.isOwed()) {
+      return to.nap();
+    }
+    ByteBuffer frame = in.first(length).slice(in.offset(), length);
+    if (attempt == null) {
+      String name = string(frame.position(ClientFrame.HEADER_BYTES));
+      String secret = string(frame);
+      if (name == null || secret == null || frame.hasRemaining()) {
+        to.refuse(ErrorWord.MALFORMED, "AUTH has a name, which may be empty, and a secret");
+        return false;
+      }
+      attempt = to.badge().logIn(name, secret);
+    }
+    if (!attempt.isDone()) {
+      return to.nap();
+    }
+    LoginRefusal refusal = attempt.finish();
+    attempt = null;
+    if (refusal != null) { // requests behind it must not run as somebody else
+      to.refuse(refusal.isTemporary() ? ErrorWord.BUSY : ErrorWord.REFUSED, refusal.sentence());
+      return false;
+    }
+    int sequence = ClientFrame.sequence(frame, 0);
+    in.consume(length);
+    if (sequence != 0) {
+      ByteBuffer ok = ByteBuffer.allocate(ClientFrame.HEADER_BYTES);
+      ClientFrame.header(ok, 0, ClientAnswer.OK, 0, node, 0, sequence);
+      to.send(ok, 0, ok.capacity());
+    }
+    return true;
+  }
+
+  /** Null if the frame ends before. */
+  private static @Nullable String string(ByteBuffer frame) {
+    int length = frame.remaining() < Integer.BYTES ? -1 : frame.getInt();
+    if (length < 0 || length > frame.remaining()) {
+      return null;
+    }
+    byte[] bytes = new byte[length];
+    frame.get(bytes);
+    return new String(bytes, StandardCharsets.UTF_8);
+  }
+
+  @Override
+  public boolean isInCommand() {
+    return inner.isInCommand();
+  }
+
+  @Override
+  public boolean isWaiting() {
+    return inner.isWaiting();
+  }
+
+  @Override
+  public void answer(ByteBuffer frame, int offset, int length, ByteSink to) {
+    inner.answer(frame, offset, length, to);
+  }
+
+  @Override
+  public void refuse(ErrorWord word, String sentence, ByteSink to) {
+    inner.refuse(word, sentence, to);
+  }
+}

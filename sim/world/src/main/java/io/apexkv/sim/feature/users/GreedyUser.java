@@ -1,0 +1,123 @@
+package io.apexkv.sim.feature.users;
+
+import io.apexkv.kernel.Principal;
+import io.apexkv.kernel.base.Prng;
+import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.sim.client.RawFrames;
+import io.apexkv.sim.client.SimClient;
+import io.apexkv.sim.event.Purpose;
+import io.apexkv.sim.feature.Scene;
+import io.apexkv.sim.plan.Plan;
+import io.apexkv.sim.world.AdministratorLink;
+import io.apexkv.sim.world.Violation;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * Opens as many sessions as a group may have, and then uses each. If all are still there, it had
+ * all of them at once. That fails the check {@code quotas}.
+ */
+final class GreedyUser extends SimClient {
+
+  static final String NAME = "quotas";
+  static final String KEY = Regime.TAG + "g";
+
+  static final Predicate<Plan> HAS_FEW_SESSIONS = plan -> plan.cluster().limits().sessions() < 8;
+
+  private static final long MEAN_THINK_NANOS = 30_000_000;
+
+  private final Scene scene;
+  private final Prng prng;
+  private final AdministratorLink link;
+  private final long group;
+
+  /** The oldest first. */
+  private final List<Long> opened = new ArrayList<>();
+
+  GreedyUser(Scene scene) {
+    super(scene.world());
+    this.scene = scene;
+    prng = new Prng(world.luck().draw(Purpose.USERS, Regime.USERS + 1, 0, 0));
+    link =
+        new AdministratorLink(
+            world, new Principal(Regime.USERS, Regime.secret(Regime.USERS, 0).id(), 0, false));
+    group = Tenant.groupOfKeys(scene.plan());
+  }
+
+  /** No service is owed to the others, because its share leaves them too few. */
+  @Override
+  public int sessions() {
+    return world.plan().cluster().limits().sessions();
+  }
+
+  @Override
+  public void start() {
+    later(1 + prng.below(2 * MEAN_THINK_NANOS), this::open);
+  }
+
+  private void open() {
+    ask(
+        ClientCommand.OPEN_SESSION,
+        ByteBuffer.allocate(16).putLong(0, group),
+        answer -> {
+          if (ClientFrame.command(answer, 0) == ClientAnswer.SESSION) {
+            opened.add(answer.getLong(ClientFrame.HEADER_BYTES));
+          } else if (RawFrames.text(answer).contains("has its share")) {
+            world.mark(UserFeature.SHARE_REACHED);
+          }
+          if (opened.size() > sessions()) {
+            opened.removeFirst();
+          }
+          use(0);
+        });
+  }
+
+  private void use(int place) {
+    if (place == sessions() && scene.isOn(NAME) && !scene.oracles().mayHaveLostWrites()) {
+      throw new Violation(NAME, "one user has all " + place + " sessions of group " + group);
+    }
+    if (place == opened.size()) {
+      start();
+      return;
+    }
+    ByteBuffer command = ByteBuffer.allocate(32 + 1 + 4 + KEY.length());
+    command.putLong(group).putLong(opened.get(place)).putLong(Long.MAX_VALUE).putLong(1);
+    RawFrames.string(
+        command.put((byte) ClientCommand.DEL), KEY.getBytes(StandardCharsets.US_ASCII));
+    ask(
+        ClientCommand.COMMAND,
+        command.flip(),
+        answer -> {
+          String error =
+              RawFrames.text(answer); // its number is beyond the window, so it only renews
+          if (error.contains("the session's window")) {
+            use(place + 1);
+            return;
+          }
+          if (error.startsWith("SESSION_EXPIRED")) {
+            opened.remove(place);
+          }
+          start();
+        });
+  }
+
+  private void ask(int command, ByteBuffer payload, Consumer<ByteBuffer> then) {
+    link.askOnce(
+        1 + (int) prng.below(world.size()),
+        command,
+        payload,
+        answer -> {
+          if (answer == null || isStopped()) {
+            start();
+          } else {
+            then.accept(answer);
+          }
+        });
+  }
+}
