@@ -12,7 +12,7 @@ import java.util.Map;
  * and none above:
  *
  * <pre>
- *   bench      loads, and other systems          knows all but http and maelstrom
+ *   bench      loads, and other systems          knows all but maelstrom
  *   cli        ./apex                            knows all below
  *   http       keys, metrics, the dashboard      knows kernel, client and server
  *   server     a node: sockets, files, a clock   knows the kernel
@@ -39,7 +39,8 @@ final class ModuleDirection {
     KNOWN.put("maelstrom", new String[] {"kernel", "server"});
     KNOWN.put("http", new String[] {"kernel", "client", "server"});
     KNOWN.put("cli", new String[] {"kernel", "client", "checker", "sim", "server", "http"});
-    KNOWN.put("bench", new String[] {"kernel", "client", "checker", "sim", "server", "cli"});
+    KNOWN.put(
+        "bench", new String[] {"kernel", "client", "checker", "sim", "server", "http", "cli"});
   }
 
   private ModuleDirection() {}

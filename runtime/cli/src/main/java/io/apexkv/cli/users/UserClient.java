@@ -52,13 +52,12 @@ public final class UserClient {
    */
   public UserClient(List<String> answering) {
     cluster =
-        NodeProbe.ask(answering.getFirst(), ANSWER_TIME, NodeConnection::describe)
+        answering.stream()
+            .flatMap(
+                address -> NodeProbe.ask(address, ANSWER_TIME, NodeConnection::describe).stream())
+            .findFirst()
             .orElseThrow(
-                () ->
-                    new UserMistake(
-                        ExitCodes.FAILED,
-                        answering.getFirst() + " does not answer any more.",
-                        "Try again."));
+                () -> new UserMistake(ExitCodes.FAILED, "no node answers any more.", "Try again."));
     members = cluster.members();
     addresses =
         Stream.concat(answering.stream(), members.stream().map(ClusterDescription.Member::address))

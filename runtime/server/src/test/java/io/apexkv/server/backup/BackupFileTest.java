@@ -123,7 +123,7 @@ class BackupFileTest {
       Files.write(file(), changed);
       String problem = refusal(NEW);
       assertTrue(
-          problem.contains(at < 4 ? "not a backup" : at < 8 ? "reads versions 1 to 3" : "checksum"),
+          problem.contains(at < 4 ? "not a backup" : at < 7 ? "reads versions 1 to 3" : "checksum"),
           problem);
       assertEquals(Map.of(), FileNames.sizes(data()));
     }

@@ -44,6 +44,10 @@ public final class RawSocketClient implements AutoCloseable {
       socket.setReceiveBufferSize(receiveBytes);
     }
     socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+    if (socket.getLocalSocketAddress().equals(socket.getRemoteSocketAddress())) {
+      socket.close();
+      throw new IOException("nobody listens yet, and the socket has connected to itself");
+    }
     socket.setTcpNoDelay(true);
     socket.setSoTimeout(20_000);
     in = new DataInputStream(socket.getInputStream());
