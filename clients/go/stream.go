@@ -2,6 +2,7 @@ package apexkv
 
 import (
 	"context"
+	"strings"
 	"time"
 )
 
@@ -150,7 +151,11 @@ func (s *stream) visit(n *connection) error {
 	for {
 		select {
 		case a := <-answers:
-			if trouble := v.answered(a); trouble != "" {
+			trouble := v.answered(a)
+			if message := strings.TrimPrefix(trouble, n.address+": "); strings.HasPrefix(message, "REFUSED: not allowed") {
+				return &FailedError{Message: message}
+			}
+			if trouble != "" {
 				s.note(trouble)
 				return nil
 			}

@@ -1,7 +1,7 @@
 'use strict';
 
 const { LONGEST_BACKOFF_MILLIS, now, backoffMillis, Timer } = require('../core/time');
-const { HistoryGoneError } = require('../errors');
+const { FailedError, HistoryGoneError } = require('../errors');
 const { placeBehind } = require('./position');
 const { Visit } = require('./visit');
 
@@ -79,6 +79,11 @@ class Stream {
   }
 
   // What its visit tells.
+
+  /** Its user lacks the right. */
+  refused(message) {
+    this.#watch.end(new FailedError(message));
+  }
 
   taken() {
     this.hasBegun = true;

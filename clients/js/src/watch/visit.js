@@ -105,7 +105,9 @@ class Visit {
   #read({ code, payload }) {
     if (this.#isOver) return;
     if (code === Answer.ERROR) {
-      this.lost(`${this.link.address}: ${payload.text()}`);
+      const message = payload.text();
+      if (message.startsWith('REFUSED: not allowed')) this.#stream.refused(message);
+      else this.lost(`${this.link.address}: ${message}`);
       return;
     }
     if (code !== Answer.CHANGES && code !== Answer.HISTORY_GONE) throw misfit(code);

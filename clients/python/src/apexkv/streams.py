@@ -262,7 +262,11 @@ class Stream:
         at = self._visit
         assert at is not None
         if answer.code == wire.ERROR:
-            self.leave()
+            message = wire.text(answer.payload)
+            if message.startswith("REFUSED: not allowed"):
+                self._core.streams.end(self._inbox, FailedError(message))
+            else:
+                self.leave()
             return
         is_further = answer.flags & wire.FLAG_FURTHER
         group, complete, last = wire.Reader(answer.payload).fields("QQQ")

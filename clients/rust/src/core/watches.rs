@@ -151,7 +151,7 @@ impl Core {
         }
         let fits = self.take_changes(id, link, answer);
         let now = self.now;
-        let stream = self.stream(id);
+        let Some(stream) = self.streams.get_mut(&id) else { return fits };
         match &stream.visit {
             None => {}
             Some(_) if fits.is_none() => self.leave(id, "a node gave an answer that does not fit"),
@@ -169,7 +169,9 @@ impl Core {
     pub(super) fn further_answer(&mut self, link: usize, answer: &Answer) -> Option<()> {
         if let Some(&id) = self.topology.links[link].streams.get(&answer.sequence) {
             self.take_changes(id, link, answer)?;
-            self.renew_credit(id);
+            if self.streams.contains_key(&id) {
+                self.renew_credit(id);
+            }
         }
         Some(())
     }
@@ -177,7 +179,12 @@ impl Core {
     fn take_changes(&mut self, id: StreamId, link: usize, answer: &Answer) -> Option<()> {
         match answer.code {
             wire::ERROR => {
-                self.leave(id, &format!("{}: {}", self.topology.links[link].address, answer.text(wire::ERROR)?));
+                let message = answer.text(wire::ERROR)?;
+                self.leave(id, &format!("{}: {message}", self.topology.links[link].address));
+                if message.starts_with("REFUSED: not allowed") {
+                    self.stream(id).inbox.end(Error::Failed(message));
+                    self.forget_watch(id.watch);
+                }
             }
             wire::HISTORY_GONE => {
                 let floor = answer.decode(wire::HISTORY_GONE, |fields| {

@@ -22,6 +22,9 @@ import javax.net.ssl.SSLSocket;
 /** Makes every kind of connection to nodes in one way: in plain text, or with TLS. */
 public final class NodeDialer {
 
+  /** A node may need so long to check a password for the first time. */
+  private static final Duration PASSWORD_TIME = Duration.ofSeconds(10);
+
   public static final NodeDialer PLAIN = new NodeDialer(null, null);
 
   private final @Nullable SSLContext context;
@@ -103,7 +106,8 @@ public final class NodeDialer {
 
   /** Connects. It waits {@code limit} at most, now and for each answer. */
   public NodeConnection connection(String address, Duration limit) throws IOException {
-    return new NodeConnection(socket(address, limit), login());
+    return new NodeConnection(
+        socket(address, user.isEmpty() ? limit : limit.plus(PASSWORD_TIME)), login());
   }
 
   /** The same for any protocol. */

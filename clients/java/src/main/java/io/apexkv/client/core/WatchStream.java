@@ -25,6 +25,9 @@ final class WatchStream extends WatchCore.Sleeper {
   /** A node may lag for this part of the time of an attempt: with the usual settings, 500 ms. */
   private static final int LAGS_AN_ATTEMPT = 3;
 
+  /** No other node would take the watch either. */
+  private static final String NOT_ALLOWED = "REFUSED: not allowed";
+
   private static final int PAYLOAD = ClientFrame.HEADER_BYTES;
 
   private final Subscription subscription;
@@ -272,6 +275,9 @@ final class WatchStream extends WatchCore.Sleeper {
     if (answer == ClientAnswer.ERROR) {
       String message = AnswerCodec.text(frame, payload, length - PAYLOAD);
       leave(at, link.address + ": " + message);
+      if (message != null && message.startsWith(NOT_ALLOWED)) {
+        subscription.end(new End(message));
+      }
       return message != null;
     }
     if (length < PAYLOAD + WatchFrames.HEAD_BYTES

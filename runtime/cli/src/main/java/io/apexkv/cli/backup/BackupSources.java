@@ -2,6 +2,7 @@ package io.apexkv.cli.backup;
 
 import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.command.UserMistake;
+import io.apexkv.cli.status.MissingRight;
 import io.apexkv.cli.tls.NodeAccess;
 import io.apexkv.client.core.Address;
 import io.apexkv.client.core.ClusterDescription;
@@ -72,6 +73,7 @@ final class BackupSources implements AutoCloseable {
       try {
         return step.run();
       } catch (SourceFailed failed) {
+        MissingRight.endsCommand(failed.getMessage());
         String address = addresses.get(present);
         failures.put(address, address + ": " + failed.getMessage() + ".");
       }

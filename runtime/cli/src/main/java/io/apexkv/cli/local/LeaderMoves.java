@@ -1,5 +1,6 @@
 package io.apexkv.cli.local;
 
+import io.apexkv.cli.status.MissingRight;
 import io.apexkv.cli.tls.NodeAccess;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
 import io.apexkv.http.NodeConnection;
@@ -85,6 +86,7 @@ final class LeaderMoves {
     }
     String refusal =
         StandardCharsets.US_ASCII.decode(answer.payload().position(Integer.BYTES)).toString();
+    MissingRight.endsCommand(refusal);
     if (!move.wasBegun || !refusal.startsWith("BUSY")) {
       move.problem = refusal.replaceFirst("^[A-Z_]+: ", "");
     }

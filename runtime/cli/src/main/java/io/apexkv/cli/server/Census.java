@@ -3,10 +3,12 @@ package io.apexkv.cli.server;
 import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.status.KeyspaceState;
 import io.apexkv.cli.status.KeyspaceSurvey;
+import io.apexkv.cli.status.MissingRight;
 import io.apexkv.cli.status.NodeOrigin;
 import io.apexkv.cli.status.NodeProbe;
 import io.apexkv.cli.status.Reachable;
 import io.apexkv.cli.status.RepairSurvey;
+import io.apexkv.cli.tls.NodeAccess;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
 import io.apexkv.http.NodeConnection;
@@ -70,6 +72,9 @@ record Census(List<Voice> voices) implements Liveness.Seen {
    */
   static Census take(List<String> addresses) {
     List<Voice> voices = ask(addresses);
+    if (voices.isEmpty()) {
+      requireRight(addresses.getFirst());
+    }
     long untilNanos = System.nanoTime() + Reachable.START_TIME.toNanos();
     while (voices.isEmpty()
         && System.nanoTime() - untilNanos < 0
@@ -249,5 +254,13 @@ record Census(List<Voice> voices) implements Liveness.Seen {
   boolean votesOnMap(int server) {
     Configuration.Row row = map().assignment(ClusterMap.GROUP).reported().onServer(server);
     return row != null && row.votes();
+  }
+
+  private static void requireRight(String address) {
+    try (NodeConnection node = NodeAccess.connection(address, ANSWER_TIME)) {
+      node.map();
+    } catch (IOException failed) {
+      MissingRight.endsCommand(failed.getMessage());
+    }
   }
 }

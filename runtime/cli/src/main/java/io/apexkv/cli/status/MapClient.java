@@ -103,6 +103,7 @@ public final class MapClient {
         requireOwn(address, node);
         return question.ask(node);
       } catch (IOException failed) {
+        MissingRight.endsCommand(failed.getMessage());
         if (System.nanoTime() - beganNanos > timeout.toNanos()) {
           throw new UserMistake(
               ExitCodes.FAILED,

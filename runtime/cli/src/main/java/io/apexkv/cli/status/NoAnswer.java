@@ -29,6 +29,9 @@ final class NoAnswer {
   }
 
   private static String remedy(String reason) {
+    if (reason.startsWith(REFUSED) && !reason.contains("this node requires")) {
+      return "Give a valid --token-file, --user or --cluster-key; see docs/guides/users.md.";
+    }
     if (reason.startsWith(REFUSED)) {
       return "Give --cacert, --cert and --key, or --cluster-key; see docs/guides/tls.md.";
     }

@@ -268,6 +268,24 @@ class RightsTableTest {
   }
 
   @Test
+  void aCommandWithoutItsRightSaysSoAtOnce() throws IOException {
+    String login =
+        " --servers "
+            + address
+            + " --token-file "
+            + Files.writeString(temporary.resolve("writer"), as("writer").token());
+    for (String command :
+        List.of(
+            "backup " + temporary.resolve("none"),
+            "server list",
+            "keyspace list",
+            "export -",
+            "user list")) {
+      apex((command + login).split(" ", -1)).ended(64).said("this needs the right");
+    }
+  }
+
+  @Test
   void aGrantCountsOnlyInItsKeyspace() throws Exception {
     for (String user : List.of("other", "writer", "reader")) {
       for (String[] asked :
