@@ -167,7 +167,7 @@ final class UsersTest {
     long session = 0;
     long number = 0;
     for (int sent = 0; answer.equals(results); sent++) {
-      number = sent % 16 + 1;
+      number = sent % 16 + 1L;
       if (number == 1) {
         greedy = at(1);
         session = greedy.newSession();

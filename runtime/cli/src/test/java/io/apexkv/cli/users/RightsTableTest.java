@@ -29,13 +29,17 @@ import java.lang.reflect.Field;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -283,6 +287,42 @@ class RightsTableTest {
             "user list")) {
       apex((command + login).split(" ", -1)).ended(64).said("this needs the right");
     }
+  }
+
+  @Test
+  void aUserWithOnePrefixHasLocksLeasesAndCursorsThere() throws Exception {
+    Duration time = Duration.ofSeconds(30);
+    try (ApexClient client = ApexClient.builder(address).token(as("writer").token()).build()) {
+      CompletableFuture<Void> second;
+      try (var _ = client.lock("in:lock")) {
+        assertTrue(client.tryLock("in:lock", time, Duration.ofMillis(300)).isEmpty());
+        second = CompletableFuture.runAsync(() -> client.lock("in:lock").close());
+      }
+      second.join();
+      try (var lease = client.lease("in:lease", time)) {
+        lease.put("in:leased", "1");
+        assertThrows(ApexException.class, () -> lease.put("out:leased", "1"));
+      }
+      assertTrue(client.get("in:leased").isEmpty());
+      assertThrows(ApexException.class, () -> client.lock("out:lock"));
+      assertThrows(ApexException.class, () -> client.lease("out:lease", time));
+      assertThrows(ApexException.class, () -> client.watch("out:a"));
+    }
+    assertEquals(
+        "+OK",
+        as("writer")
+            .redis(
+                "MSET"
+                    + IntStream.range(0, 200)
+                        .mapToObj(i -> " in:many" + i + " 1")
+                        .collect(Collectors.joining())));
+    String cursor =
+        found("\"([0-9]+)\"", as("reader").redis("SCAN 0 MATCH in:many* COUNT 5"))
+            .findFirst()
+            .orElseThrow();
+    String next = "SCAN " + cursor + " MATCH in:many* COUNT 5";
+    assertTrue(as("reader").redis(next).contains("in:many"));
+    assertTrue(as("writer").redis(next).contains("invalid cursor"));
   }
 
   @Test

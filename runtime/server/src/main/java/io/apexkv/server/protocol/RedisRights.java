@@ -90,6 +90,9 @@ final class RedisRights {
   /** The same for a line of text. Its commands are named like those of Redis. */
   static void requireText(RedisWords words, Conversation talk) {
     RedisCommand command = RedisCommand.named(words, 0);
+    if (command == null) {
+      return;
+    }
     boolean hasKey =
         command == RedisCommand.GET || command == RedisCommand.SET || command == RedisCommand.DEL;
     if (hasKey && words.count() > 1) {

@@ -3,6 +3,7 @@ package io.apexkv.server.protocol;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.kernel.wire.Placement;
 import io.apexkv.server.access.Fuzzer;
@@ -44,6 +45,8 @@ public class CodecFuzzTest {
         folder,
         List.of(
             new String(RawSocketClient.frame(ClientCommand.PING, 1, new byte[0]), ISO_8859_1),
+            new String(ClientFrame.login("user", "apx_0"), ISO_8859_1),
+            "AUTH a b\n",
             RedisSocket.array("HELLO", "3", "AUTH", "user", "secret"),
             "MULTI\r\nSET \"a\\x41\" 'b' EX 5\r\nINCRBYFLOAT c 1e3\r\nEXEC\r\n",
             "SCAN 0 MATCH [a-c]* COUNT 5\r\nCONFIG GET m*\r\n",

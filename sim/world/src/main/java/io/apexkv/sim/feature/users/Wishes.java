@@ -10,7 +10,6 @@ import io.apexkv.sim.client.RawFrames;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -249,6 +248,8 @@ final class Wishes {
   }
 
   private static byte[] bytes(ByteBuffer payload) {
-    return Arrays.copyOf(payload.array(), payload.position());
+    byte[] bytes = new byte[payload.position()];
+    payload.get(0, bytes);
+    return bytes;
   }
 }
