@@ -9,6 +9,7 @@ import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.server.protocol.RedisSocket;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -63,7 +64,7 @@ record Ask(int port, int httpPort, String token) {
   }
 
   private static Socket connect(int port) throws IOException {
-    Socket socket = new Socket("127.0.0.1", port);
+    Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
     socket.setSoTimeout(60_000);
     return socket;
   }

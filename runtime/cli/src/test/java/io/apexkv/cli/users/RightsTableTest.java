@@ -26,6 +26,7 @@ import io.apexkv.server.node.RunningNode;
 import io.apexkv.server.protocol.RedisSocket;
 import java.io.IOException;
 import java.lang.reflect.Field;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -228,7 +229,7 @@ class RightsTableTest {
             settings.port(),
             http.port(),
             run("user add brief --role reader --token-file " + admin));
-    try (var watch = new Socket("127.0.0.1", http.port());
+    try (var watch = new Socket(InetAddress.getLoopbackAddress(), http.port());
         var redis = new RedisSocket(settings.port())) {
       watch
           .getOutputStream()
