@@ -96,7 +96,6 @@ public final class NewSessions {
     long free = config.limits().sessions() - sessions.size() - coming;
     return id != 0
         && Principal.hasEnough(share, sessions.size() + coming, free)
-        && areScarce()
         && Principal.hasEnough(share, sessions.sessionsOf(share) + coming, free);
   }
 

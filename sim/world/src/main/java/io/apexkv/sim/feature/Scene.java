@@ -25,6 +25,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
+import java.util.stream.IntStream;
 
 /** What the features of one run share: the world, the clients, their journals, and the checks. */
 public final class Scene {
@@ -247,5 +248,13 @@ public final class Scene {
       return Journal.Service.NONE;
     }
     return isMemoryFull() ? journal.serviceWithoutRoom() : journal.service();
+  }
+
+  /**
+   * Disks of a fixed size get room only by deletions, also if the usual clients have filled them.
+   */
+  public boolean isSomeDiskFull() {
+    return IntStream.rangeClosed(1, world().size())
+        .anyMatch(id -> world().node(id).saysDiskIsFull());
   }
 }

@@ -109,7 +109,7 @@ public final class Run {
     scene.clients().forEach(SimClient::readAll);
     scene.rest(READ_ALL_NANOS);
     scene.convergence().readable(scene.sum(SimClient::unserved));
-    if (scene.isMemoryFull()) {
+    if (scene.isMemoryFull() || scene.isSomeDiskFull()) {
       scene.clients().forEach(SimClient::deleteAll);
       scene.rest(DELETE_ALL_NANOS);
     }
