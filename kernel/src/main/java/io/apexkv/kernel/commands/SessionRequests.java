@@ -106,7 +106,7 @@ public final class SessionRequests implements CommandHandler {
       return;
     }
     GroupService group = routes.lead(request, named.number(), false, frame, offset, length);
-    int atMost = group == null ? 0 : group.newSessions().atMost(id);
+    int atMost = group == null ? 0 : group.newSessions().atMost(users.hasShares() ? id : 0);
     if (group != null && !answers.refuses(request, group.newSessions().obstacle(atMost, id))) {
       int granted = window <= 0 ? limits.sessionWindow() : Math.min(window, limits.sessionWindow());
       long salt = id == 0 ? group.newSessions().salt() : group.newSessions().saltOf(id);

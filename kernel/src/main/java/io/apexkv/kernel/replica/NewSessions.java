@@ -78,14 +78,17 @@ public final class NewSessions {
   }
 
   /**
-   * The sessions that the group may have now: as many as there are if memory has no room for more,
-   * or if the owner has its share. Then a new one replaces one that is idle; in the second case
-   * only one of that owner.
+   * The sessions that the group may have now: as many as there are if memory has no room for more.
+   * Then a new one replaces one that is idle. If the owner has its share, it must be one of that
+   * owner.
    *
    * @param id of the new one; 0 if it names no owner
    */
   public int atMost(long id) {
-    return hasMemory() && !hasItsShare(id) ? config.limits().sessions() : sessions.size();
+    if (hasItsShare(id)) {
+      return SessionTable.REPLACES_OWN;
+    }
+    return hasMemory() ? config.limits().sessions() : sessions.size();
   }
 
   /** Entries that are not applied yet may all open sessions of this owner. */
@@ -149,11 +152,10 @@ public final class NewSessions {
     Limits limits = config.limits();
     long logTimeMillis = raft.time().stamp(clock.nowNanos(), clock.wallMillis());
     boolean hasMemory = hasMemory();
-    boolean hasItsShare = hasItsShare(id);
+    boolean hasItsShare = atMost == SessionTable.REPLACES_OWN;
     boolean hasPlace =
         hasItsShare
-            ? opening == 0
-                && sessions.isIdlestOf(Principal.shareOf(id), limits.sessionMillis(), logTimeMillis)
+            ? sessions.isIdlestOf(Principal.shareOf(id), limits.sessionMillis(), logTimeMillis)
             : sessions.hasPlace(atMost, limits.sessionMillis(), logTimeMillis);
     if (hasPlace) {
       return null;

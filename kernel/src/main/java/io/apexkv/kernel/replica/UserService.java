@@ -5,6 +5,7 @@ import io.apexkv.kernel.Principal;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.raft.Proposal;
+import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.state.LogEntry;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.ValueRef;
@@ -78,6 +79,11 @@ public final class UserService {
   /** Whether the id of a new session shall name its owner. Older leaders can't be told an id. */
   public boolean namesOwners(Principal who) {
     return version > 0 || (maps.map().level() >= ClusterLevel.TWO && who.place() != 0);
+  }
+
+  /** Whether all replicas know {@link SessionTable#REPLACES_OWN}. */
+  public boolean hasShares() {
+    return version > 0 || maps.map().level() >= ClusterLevel.TWO;
   }
 
   /** The answer to GET_USERS. */

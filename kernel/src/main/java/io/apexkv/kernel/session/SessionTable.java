@@ -22,6 +22,11 @@ import java.nio.ByteBuffer;
  */
 public final class SessionTable {
 
+  /**
+   * In the place of the most sessions: a new one must replace an idle one of its owner. Level 2.
+   */
+  public static final int REPLACES_OWN = -1;
+
   /** The command was not applied before: apply it, then {@link #remember} its answer. */
   public static final int NEW = 0;
 
@@ -187,13 +192,18 @@ public final class SessionTable {
    *
    * @param id not 0, and no other session's
    * @param window answers to keep, at least 1
-   * @param atMost sessions to keep: a new one replaces an idle one beyond it
+   * @param atMost sessions to keep: a new one replaces an idle one beyond it; or {@link
+   *     #REPLACES_OWN}
    * @return false, and nothing has changed, if the table is full and nobody is idle, or if the id
    *     can't be used
    */
   public boolean open(long id, int window, long timeToLiveMillis, int atMost) {
     if (id == NO_SESSION || find(id)) {
       return false; // ids are mixed from 63 bits: nobody will see this
+    }
+    if (atMost == REPLACES_OWN
+        && !isIdlestOf(Principal.shareOf(id), timeToLiveMillis, logTimeMillis)) {
+      return false;
     }
     if (size() >= atMost) {
       if (isIdle(fresh, freshMillis(timeToLiveMillis), logTimeMillis)) {

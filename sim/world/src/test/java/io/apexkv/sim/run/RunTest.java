@@ -177,6 +177,8 @@ class RunTest {
         "scrub-of-a-held-log",
         "only-voter-with-a-full-log",
         "zeros-before-a-lost-batch",
+        "scrub-ends-before-a-loss-is-told",
+        "usual-clients-fill-small-disks",
         "read-behind-a-short-file",
         "no-room-for-a-superblock",
         "snapshot-file-too-large",
@@ -193,6 +195,12 @@ class RunTest {
       })
   void damageAndFullDisksHeal(String name) {
     assertNull(run(SavedPlans.read(name)).failure());
+  }
+
+  @Tag("full")
+  @Test
+  void aNewSessionBeyondAShareReplacesOnlyItsOwn() {
+    assertNull(run(SavedPlans.read("new-session-replaces-only-its-own")).failure());
   }
 
   @Tag("full")
