@@ -48,6 +48,8 @@ class TlsRolloutTest {
 
   @AfterEach
   void stop() throws Exception {
+    NodeAccess.choose(_ -> NodeDialer.PLAIN); // a command in this process has chosen a token
+
     for (RunningNode node : nodes.values()) {
       node.close();
     }
