@@ -57,6 +57,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -88,22 +89,6 @@ import picocli.CommandLine.UnmatchedArgumentException;
     mixinStandardHelpOptions = true,
     versionProvider = Version.class,
     synopsisSubcommandLabel = "COMMAND",
-    subcommands = {
-      UpCommand.class,
-      CliCommand.class,
-      StatusCommand.class,
-      KillCommand.class,
-      RestartCommand.class,
-      LogsCommand.class,
-      DownCommand.class,
-      DemoCommand.class,
-      ChaosCommand.class,
-      SimCommand.class,
-      ScenarioCommand.class,
-      MutantsCommand.class,
-      CheckCommand.class,
-      ReplayCommand.class
-    },
     commandListHeading = "%nCommands:%n",
     exitCodeListHeading = "%nExit codes (a command's own help lists any others):%n",
     exitCodeList = {
@@ -136,6 +121,23 @@ public final class Main {
           "inspect");
 
   private static final Map<String, String> OTHER_NAMES = Map.of("start", "up", "stop", "down");
+
+  private static final List<Class<?>> FIRST =
+      List.of(
+          UpCommand.class,
+          CliCommand.class,
+          StatusCommand.class,
+          KillCommand.class,
+          RestartCommand.class,
+          LogsCommand.class,
+          DownCommand.class,
+          DemoCommand.class,
+          ChaosCommand.class,
+          SimCommand.class,
+          ScenarioCommand.class,
+          MutantsCommand.class,
+          CheckCommand.class,
+          ReplayCommand.class);
 
   /** Listed last, after those of {@link MoreCommands}. */
   private static final List<Class<?>> LAST =
@@ -195,7 +197,7 @@ public final class Main {
    */
   static int run(String[] args, PrintStream out, PrintStream err, boolean colour) {
     CommandLine apex =
-        commandLine()
+        commandLine(neededBy(args))
             .setOut(new ByteWriter(out, new ControlFilter(colour, args)))
             .setErr(new ByteWriter(err, new ControlFilter(colour || isErrStyled(), args)))
             .setColorScheme(CommandLine.Help.defaultColorScheme(colour ? Ansi.ON : Ansi.OFF));
@@ -218,14 +220,36 @@ public final class Main {
 
   /** All commands, with nothing said yet about where output goes. */
   static CommandLine commandLine() {
-    CommandLine apex = new CommandLine(new Main());
-    for (MoreCommands more : ServiceLoader.load(MoreCommands.class)) {
-      more.commands().forEach(apex::addSubcommand);
+    return commandLine(commands());
+  }
+
+  private static List<Class<?>> commands() {
+    List<Class<?>> all = new ArrayList<>(FIRST);
+    ServiceLoader.load(MoreCommands.class).forEach(more -> all.addAll(more.commands()));
+    all.addAll(LAST);
+    return all;
+  }
+
+  /** Only the command that the arguments name, if any: picocli needs a second to read them all. */
+  private static List<Class<?>> neededBy(String[] args) {
+    List<Class<?>> all = commands();
+    for (Class<?> command : all) {
+      Command about = Objects.requireNonNull(command.getAnnotation(Command.class));
+      if (args.length > 0 && about.name().equals(args[0]) && !about.helpCommand()) {
+        return List.of(command);
+      }
     }
-    LAST.forEach(apex::addSubcommand);
+    return all;
+  }
+
+  private static CommandLine commandLine(List<Class<?>> commands) {
+    CommandLine apex = new CommandLine(new Main());
+    commands.forEach(apex::addSubcommand);
     CommandAccess.offer(apex);
-    CommandLine help = Objects.requireNonNull(apex.getSubcommands().get("help"));
-    completeHelpOfHelp(help.getCommandSpec().usageMessage());
+    CommandLine help = apex.getSubcommands().get("help");
+    if (help != null) {
+      completeHelpOfHelp(help.getCommandSpec().usageMessage());
+    }
     return apex.setExpandAtFiles(false) // a value may begin with @
         .registerConverter(int.class, Main::wholeNumber)
         .registerConverter(Integer.class, Main::wholeNumber)

@@ -5,14 +5,17 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.local.Ports;
 import io.apexkv.cli.log.Logs;
-import io.apexkv.client.ApexClient;
 import io.apexkv.http.HttpFront;
 import io.apexkv.http.HttpPort;
 import io.apexkv.http.HttpProbe;
 import io.apexkv.http.HttpSettings;
 import io.apexkv.http.ServedNode;
 import io.apexkv.kernel.ClusterId;
+import io.apexkv.kernel.GossipTiming;
+import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Member;
+import io.apexkv.kernel.Timing;
+import io.apexkv.server.net.ClusterKeys;
 import io.apexkv.server.node.DataDirectory;
 import io.apexkv.server.node.Node;
 import io.apexkv.server.node.NodeSettings;
@@ -22,9 +25,10 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.Map;
+import java.util.stream.IntStream;
 
 /**
  * The run that {@code ./apex} records after a build for the JVM's ahead-of-time cache (JEP 483,
@@ -41,7 +45,14 @@ final class Training {
           List.of("cli", "127.0.0.1:1", "-c", "GET a"),
           List.of("no-such-command"));
 
-  /** It takes 3 s on an ordinary machine. */
+  private static final int NODES = 3;
+  private static final String HOST = "127.0.0.1";
+  private static final long MEMORY_BYTES = 128L << 20;
+
+  /** Nodes that share one cold Java are too slow for the usual election timeout. */
+  private static final Timing TIMING = new Timing(600_000_000, 30_000_000, GossipTiming.DEFAULT);
+
+  /** It takes 8 s on an ordinary machine. */
   private static final long LIMIT_MILLIS = 45_000;
 
   private Training() {}
@@ -58,7 +69,7 @@ final class Training {
     limit.start();
     try {
       switch (arguments[0]) {
-        case "commands" -> runCommands();
+        case "commands" -> COMMANDS.forEach(Training::run);
         case "node" -> runNode(Path.of(arguments[1]));
         default -> throw new IllegalArgumentException("expected commands or node");
       }
@@ -79,31 +90,39 @@ final class Training {
     Runtime.getRuntime().halt(ExitCodes.FAILED);
   }
 
-  private static void runCommands() {
+  private static void run(List<String> command) {
     PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream(), true, UTF_8);
-    for (List<String> command : COMMANDS) {
-      Main.run(command.toArray(String[]::new), nowhere, nowhere, false);
-    }
+    Main.run(command.toArray(String[]::new), nowhere, nowhere, false);
   }
 
-  private static void runNode(Path directory) throws IOException, StartRefused {
-    Main.commandLine().parseArgs("version"); // a node parses its options
+  /** Three nodes, because a node that has only led is slow when it follows. */
+  private static void runNode(Path directory)
+      throws IOException, StartRefused, InterruptedException {
+    run(List.of("node", "--print-config", "--id", "1", "--data-dir", directory.toString()));
     ClusterId cluster = ClusterId.parse("7a");
-    int port = Ports.oneFree();
-    DataDirectory.format(directory, cluster, 1, 1);
-    List<Member> members = List.of(new Member(1, "127.0.0.1:" + port));
-    NodeSettings settings = NodeSettings.of(1, "127.0.0.1", port, members, directory);
-    Node node = Node.open(settings);
+    ClusterKeys keys = ClusterKeys.parse(ClusterKeys.generate());
+    List<Integer> ports = Ports.someFree(NODES).ports();
+    List<Member> members =
+        IntStream.range(0, NODES)
+            .mapToObj(i -> new Member(i + 1, HOST + ":" + ports.get(i)))
+            .toList();
     Logs.start("error");
-    Thread thread = new Thread(node::run, "node");
-    thread.start();
-    load("127.0.0.1:" + port);
-    serveHttp(new ServedNode(settings, cluster, node.meters(), node.logins(), Logs::recent));
-    node.stop();
-    try {
+    Map<Node, Thread> nodes = new HashMap<>();
+    for (int id = 1; id <= NODES; id++) {
+      Path data = directory.resolve("node-" + id);
+      DataDirectory.format(data, cluster, id, 1);
+      NodeSettings settings =
+          NodeSettings.of(id, HOST, ports.get(id - 1), members, data)
+              .withKeys(keys)
+              .withLimits(Limits.forMemory(MEMORY_BYTES), TIMING, MEMORY_BYTES);
+      Node node = Node.open(settings);
+      nodes.put(node, Thread.ofPlatform().name("node").start(node::run));
+      serveHttp(new ServedNode(settings, cluster, node.meters(), node.logins(), Logs::recent));
+    }
+    TrainingLoad.run(members.stream().map(Member::address).toList());
+    nodes.keySet().forEach(Node::stop);
+    for (Thread thread : nodes.values()) {
       thread.join();
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
     }
     Logs.end();
   }
@@ -113,24 +132,7 @@ final class Training {
     HttpPort anyFree = new HttpPort(HttpPort.Rule.FIXED, 0);
     try (HttpFront front = HttpFront.open(new HttpSettings(anyFree, List.of(), false), node)) {
       String url = "http://127.0.0.1:" + front.port() + "/health/live";
-      HttpProbe.get(url, node.cluster(), 1, Duration.ofSeconds(5));
-    }
-  }
-
-  /** Reads and writes for a second, so that everything on a node's warm path runs. */
-  private static void load(String address) {
-    byte[] value = new byte[256];
-    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(1);
-    try (ApexClient client = ApexClient.connect(address)) {
-      while (System.nanoTime() < end) {
-        CompletableFuture<?>[] batch = new CompletableFuture<?>[64];
-        for (int i = 0; i < batch.length; i++) {
-          String key = "key " + i / 2;
-          batch[i] =
-              i % 2 == 0 ? client.putAsync(key.getBytes(UTF_8), value) : client.getAsync(key);
-        }
-        CompletableFuture.allOf(batch).join();
-      }
+      HttpProbe.get(url, node.cluster(), node.settings().node(), Duration.ofSeconds(5));
     }
   }
 }
