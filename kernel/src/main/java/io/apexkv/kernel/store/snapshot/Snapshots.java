@@ -273,8 +273,8 @@ public final class Snapshots {
       retryAtNanos = TimerQueue.NONE;
     }
     if (savedOnRequest != NONE && save == null) {
-      demand.keep(
-          nowNanos, savedOnRequest); // or a client could replace each one before others fetch it
+      // Or a client could replace each one before others fetch it.
+      demand.keep(nowNanos, savedOnRequest);
       savedOnRequest = NONE;
     }
     hasMore = false;

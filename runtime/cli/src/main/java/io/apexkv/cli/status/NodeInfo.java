@@ -3,6 +3,7 @@ package io.apexkv.cli.status;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.apexkv.cli.tls.NodeAccess;
+import io.apexkv.http.NodeDialer;
 import java.io.IOException;
 import java.net.Socket;
 import java.time.Duration;
@@ -18,8 +19,9 @@ public final class NodeInfo {
 
   /** The reply; empty if the node does not answer. */
   public static String ask(String address, Duration patience) {
-    try (Socket socket = NodeAccess.dialer(address).socket(address, patience)) {
-      socket.getOutputStream().write(NodeAccess.dialer(address).redisLogin());
+    NodeDialer dialer = NodeAccess.dialer(address);
+    try (Socket socket = dialer.socket(address, patience)) {
+      socket.getOutputStream().write(dialer.redisLogin());
       socket.getOutputStream().write("INFO server\r\nQUIT\r\n".getBytes(US_ASCII));
       return new String(socket.getInputStream().readNBytes(MOST_BYTES), US_ASCII);
     } catch (IOException silent) {

@@ -3,12 +3,9 @@ package io.apexkv.cli.tls;
 import io.apexkv.cli.command.UserMistake;
 import io.apexkv.server.access.Secrets;
 import io.apexkv.sim.cli.shell.FileProblem;
+import io.apexkv.sim.cli.shell.TextInput;
 import java.io.Console;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.FileSystemException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -16,7 +13,7 @@ import java.util.regex.Pattern;
 /** Reads tokens and passwords. No message repeats one. */
 public final class SecretInput {
 
-  private static final int MOST_FILE_BYTES = 4096;
+  private static final int MOST_CHARS = 4096;
   private static final Pattern TOKEN = Pattern.compile(Secrets.TOKEN_PREFIX + "[0-9a-f]{64}");
 
   private SecretInput() {}
@@ -27,19 +24,11 @@ public final class SecretInput {
    * @throws UserMistake if the file has none
    */
   public static String token(Path file) {
-    try (InputStream in = Files.newInputStream(file)) {
-      // Without the marks and zeros of UTF-8 and UTF-16.
-      String text =
-          new String(in.readNBytes(MOST_FILE_BYTES), StandardCharsets.ISO_8859_1)
-              .replaceAll("[^!-~\\s]", "");
-      return token("'" + file + "'", text);
+    try {
+      return token("'" + file + "'", TextInput.read(file, MOST_CHARS));
     } catch (IOException failed) {
-      String why =
-          failed instanceof FileSystemException refused
-              ? FileProblem.of(refused)
-              : failed.getMessage();
       throw new UserMistake(
-          "can't read the token in '" + file + "': " + why + ".",
+          "can't read the token in '" + file + "': " + FileProblem.of(failed) + ".",
           "Check the path, and that you may read it.");
     }
   }

@@ -5,8 +5,8 @@ import io.apexkv.cli.tls.SecretInput;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.users.Secret;
 import io.apexkv.server.access.Secrets;
+import io.apexkv.sim.cli.shell.TextInput;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import picocli.CommandLine.Option;
 
 /** The options that choose a new secret. Without any, it is a token. */
@@ -74,13 +74,13 @@ final class SecretOptions {
   }
 
   private static String piped() throws IOException {
-    String text = new String(System.in.readNBytes(Secrets.MOST_BYTES + 8), StandardCharsets.UTF_8);
-    if (text.contains("\uFFFD") || text.contains("\0")) {
+    String text = TextInput.read(System.in, Secrets.MOST_BYTES);
+    if (!TextInput.isValid(text) || text.contains("\0")) {
       throw new UserMistake(
           "the password on standard input is not in UTF-8.",
           "Save it as UTF-8. Nothing was changed.");
     }
-    return text.replaceFirst("^\uFEFF", "").lines().findFirst().orElse("");
+    return text.lines().findFirst().orElse("");
   }
 
   private static String typedTwice() {

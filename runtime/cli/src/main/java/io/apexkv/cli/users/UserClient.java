@@ -18,7 +18,6 @@ import io.apexkv.kernel.wire.ErrorWord;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -26,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Reads and changes the users of a cluster. */
@@ -38,7 +38,11 @@ public final class UserClient {
   private static final Duration PAUSE = Duration.ofMillis(50);
 
   /** What one node said: its users, or else why it did not. */
-  private record Told(@Nullable UserReport report, String trouble) {}
+  private record Told(@Nullable UserReport report, String trouble) {
+    boolean isRefusal() {
+      return ErrorWord.of(trouble) == ErrorWord.REFUSED;
+    }
+  }
 
   /** Those that were given, and then the other servers. */
   private final List<String> addresses;
@@ -109,7 +113,7 @@ public final class UserClient {
         if (ErrorWord.of(told.trouble()) == ErrorWord.UNSUPPORTED) {
           return new UserReport(0, true, UserTable.OPEN);
         }
-        if (ErrorWord.of(told.trouble()) == ErrorWord.REFUSED) {
+        if (told.isRefusal()) {
           throw refusal(
               told.trouble(), "Log in as an admin: --token-file FILE, or --cluster-key FILE.");
         }
@@ -184,24 +188,27 @@ public final class UserClient {
     }
   }
 
+  /**
+   * A node refuses the caller if the change took the caller's rights, but also if the node lags.
+   */
   private List<ClusterDescription.Member> lagging(long version) {
     long beganNanos = System.nanoTime();
-    List<ClusterDescription.Member> lagging = new ArrayList<>(members);
+    List<ClusterDescription.Member> lagging = members;
     while (true) {
-      lagging.removeAll(
-          NodeProbe.atOnce(
-                  List.copyOf(lagging),
-                  member ->
-                      Optional.of(member)
-                          .filter(_ -> keeps(ask(member.address()).report(), version)))
-              .stream()
-              .flatMap(Optional::stream)
-              .toList());
-      if (!lagging.isEmpty()
-          && ErrorWord.of(ask(lagging.getFirst().address()).trouble()) == ErrorWord.REFUSED) {
+      List<ClusterDescription.Member> asked = lagging;
+      List<Told> answers = NodeProbe.atOnce(asked, member -> ask(member.address()));
+      lagging =
+          IntStream.range(0, asked.size())
+              .filter(i -> !keeps(answers.get(i).report(), version))
+              .mapToObj(asked::get)
+              .toList();
+      boolean isOver = System.nanoTime() - beganNanos > CONFIRM_TIME.toNanos();
+      if (lagging.size() == members.size()
+          && answers.stream().anyMatch(Told::isRefusal)
+          && (isOver || answers.stream().allMatch(told -> told.report() == null))) {
         throw lockedOut("is");
       }
-      if (lagging.isEmpty() || System.nanoTime() - beganNanos > CONFIRM_TIME.toNanos()) {
+      if (lagging.isEmpty() || isOver) {
         return lagging;
       }
       LockSupport.parkNanos(PAUSE.toNanos());

@@ -12,9 +12,6 @@ import io.apexkv.server.meter.NodeMeters;
 import io.apexkv.server.net.NetBounds;
 import io.apexkv.server.protocol.NodeFacts;
 import io.apexkv.server.tls.TlsMode;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -32,8 +29,8 @@ final class RedisFacts implements Supplier<NodeFacts> {
   private final long startedNanos;
   private final Logins logins;
 
-  /** By whether the default user is off. */
-  private final Map<Boolean, Boolean> isExposed = new HashMap<>();
+  private final boolean isExposedWithDefault;
+  private final boolean isExposedWithoutDefault;
 
   RedisFacts(
       NodeSettings settings,
@@ -49,9 +46,8 @@ final class RedisFacts implements Supplier<NodeFacts> {
     this.clock = clock;
     startedNanos = clock.nowNanos();
     this.logins = logins;
-    for (boolean isDefaultOff : List.of(false, true)) {
-      isExposed.put(isDefaultOff, Exposure.of(settings, isDefaultOff).isPresent());
-    }
+    isExposedWithDefault = Exposure.of(settings, false).isPresent();
+    isExposedWithoutDefault = Exposure.of(settings, true).isPresent();
   }
 
   @Override
@@ -67,7 +63,7 @@ final class RedisFacts implements Supplier<NodeFacts> {
         kernel.state() == NodeState.RECOVERING,
         settings.durability() != DurabilityMode.UNSAFE,
         settings.keys().isSecret(),
-        isExposed.getOrDefault(logins.known().isDefaultOff(), true),
+        logins.known().isDefaultOff() ? isExposedWithoutDefault : isExposedWithDefault,
         settings.tls().peers() == TlsMode.REQUIRE,
         upSeconds,
         meters.clients(),
