@@ -18,6 +18,7 @@ import io.apexkv.client.core.TransactionResult;
 import io.apexkv.client.core.WatchCore;
 import io.apexkv.client.core.WatchRequest;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.Placement;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Spliterator;
@@ -267,9 +268,37 @@ public abstract class AbstractApexClient implements ApexClient {
 
   @Override
   public Stream<KeyValue> scan(Scan scan) {
-    MergedScan merged = new MergedScan(scan, groups(scan), this::askForPage);
     int traits = Spliterator.ORDERED | Spliterator.NONNULL;
-    return StreamSupport.stream(Spliterators.spliteratorUnknownSize(merged, traits), false);
+    Placement placement = placement();
+    return StreamSupport.stream(
+        () -> Spliterators.spliteratorUnknownSize(begin(scan, placement), traits), traits, false);
+  }
+
+  /** Which group has which key. */
+  Placement placement() {
+    return describe().placement();
+  }
+
+  /**
+   * Reads the first pages. A cluster that was made anew may have other groups, so that the scan
+   * would miss keys. The client has greeted such a cluster before it gets any page from it.
+   */
+  private MergedScan begin(Scan scan, Placement placement) {
+    MergedScan merged = new MergedScan(scan, scan.groups(placement), this::askForPage);
+    FailedException failed = null;
+    try {
+      boolean unused = merged.hasNext();
+    } catch (FailedException refused) {
+      failed = refused;
+    }
+    Placement now = placement();
+    if (!now.equals(placement)) {
+      return new MergedScan(scan, scan.groups(now), this::askForPage);
+    }
+    if (failed != null) {
+      throw failed;
+    }
+    return merged;
   }
 
   private Supplier<Page> askForPage(long group, Scan scan) {

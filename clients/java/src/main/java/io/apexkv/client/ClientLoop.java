@@ -8,6 +8,7 @@ import io.apexkv.client.core.Era;
 import io.apexkv.client.core.Outcome;
 import io.apexkv.client.core.WatchCore;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.Placement;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -86,6 +87,11 @@ final class ClientLoop implements SocketTransport.Events {
 
   Era era() {
     return core.era();
+  }
+
+  @Nullable
+  Placement placement() {
+    return core.placement();
   }
 
   boolean isCurrentThread() {

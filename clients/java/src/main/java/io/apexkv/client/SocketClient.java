@@ -7,6 +7,7 @@ import io.apexkv.client.core.Era;
 import io.apexkv.client.core.ReadFrom;
 import io.apexkv.client.core.WatchCore;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.Placement;
 import java.util.function.ObjLongConsumer;
 
 /** A client over TCP. */
@@ -34,6 +35,12 @@ final class SocketClient extends AbstractApexClient {
   @Override
   Era era() {
     return loop.era();
+  }
+
+  @Override
+  Placement placement() {
+    Placement known = loop.placement();
+    return known == null ? super.placement() : known;
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.apexkv.kernel.base.TimerQueue;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.Placement;
 import java.nio.ByteBuffer;
 
 /**
@@ -172,6 +173,14 @@ public final class ClientCore {
     return rollCall.era();
   }
 
+  /**
+   * Which group has which key, as the last node said that was asked or newly connected; or null.
+   * Any thread may ask.
+   */
+  public @Nullable Placement placement() {
+    return topology.placement();
+  }
+
   /** Requests submitted and not ended. */
   public int pendingRequests() {
     return calls.pendingRequests();
@@ -304,6 +313,9 @@ public final class ClientCore {
 
   void described(ClusterDescription description, NodeLink from) {
     topology.learn(description, from);
+    for (NodeLink deposed : topology.replaceSilentLeaders(description)) {
+      links.abandon(deposed, nowNanos);
+    }
     for (Call call = topology.isPlaced() ? unrouted.poll() : null;
         call != null;
         call = unrouted.poll()) {
@@ -420,6 +432,19 @@ public final class ClientCore {
       } else {
         pause(call, why);
       }
+    }
+
+    /** A leader that hangs says nothing, but the others know who has taken its place. */
+    @Override
+    public void silent(NodeLink link) {
+      if (!topology.isReplaceableLeader(link)) {
+        return;
+      }
+      Call question = describing;
+      if (question != null && link.carries(question)) {
+        drop(question);
+      }
+      describe();
     }
 
     @Override

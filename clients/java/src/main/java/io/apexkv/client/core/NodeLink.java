@@ -32,6 +32,12 @@ final class NodeLink {
   /** While CONNECTING: the node has answered, and waits for the end of a {@link RollCall}. */
   boolean isHeld;
 
+  /** When a frame last came, or calls began to be in flight. */
+  long heardNanos;
+
+  /** While it {@link #isSilent}: when the other nodes were last asked who leads. */
+  long doubtedNanos = Long.MIN_VALUE;
+
   /** Not to be probed before. */
   long probeAtNanos = Long.MIN_VALUE;
 
@@ -70,6 +76,20 @@ final class NodeLink {
   /** Whether requests for it had better go through another node. */
   boolean isOutOfReach() {
     return !trusted || (failures > 0 && !hasAnswered && state != State.CONNECTED);
+  }
+
+  /** Whether it has left its calls without any answer for a good part of an attempt. */
+  boolean isSilent() {
+    return doubtedNanos > heardNanos && !inFlight.isEmpty();
+  }
+
+  boolean carries(Call call) {
+    for (int at = inFlight.first(); at >= 0; at = inFlight.next(at)) {
+      if (inFlight.valueAt(at) == call) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Whether it is time to look if it can be reached by now. */

@@ -22,6 +22,13 @@ final class NodeLinks {
   /** A node that forwards or coordinates waits for others, and answers if that was in vain. */
   private static final int ATTEMPTS_OF_FORWARDED = 2;
 
+  /**
+   * A node is silent after this part of an attempt: usually 250 ms, about the time of an election.
+   */
+  private static final int SILENCES_OF_ATTEMPT = 6;
+
+  private static final int DOUBTS_OF_SILENCE = 3;
+
   /** How often it is looked for a leader that can't be reached. */
   private static final long PROBE_NANOS = 5_000_000_000L;
 
@@ -35,6 +42,9 @@ final class NodeLinks {
 
     /** A call's sending ended without an answer, or it could not be sent to this link at all. */
     void lost(Call call, boolean sent, String why);
+
+    /** A link {@linkplain NodeLink#isSilent is silent}; told again and again while that lasts. */
+    void silent(NodeLink link);
 
     /** A connection was lost or could not be made; its calls are told after this. */
     void down(NodeLink link, String why);
@@ -138,28 +148,31 @@ final class NodeLinks {
   }
 
   /**
-   * A link to any node of the cluster, by turns, rather a connected one; null if all rest after
-   * failures.
+   * A link to any node of the cluster, by turns, rather a connected one that is not silent; null if
+   * all rest after failures.
    */
   @Nullable
   NodeLink any(long nowNanos) {
     NodeLink usable = null;
+    NodeLink silent = null;
     for (int i = 0; i < links.size(); i++) {
       NodeLink link = links.get((turn + i) % links.size());
       if (!link.trusted) {
         continue;
       }
-      if (link.state == NodeLink.State.CONNECTED) {
+      if (link.isSilent()) {
+        silent = link;
+      } else if (link.state == NodeLink.State.CONNECTED) {
         turn = link.id + 1;
         return link;
-      }
-      if (usable == null && link.isUsable(nowNanos)) {
+      } else if (usable == null && link.isUsable(nowNanos)) {
         usable = link;
       }
     }
-    if (usable != null) {
-      turn = usable.id + 1;
+    if (usable == null) {
+      return silent;
     }
+    turn = usable.id + 1;
     return usable;
   }
 
@@ -234,7 +247,8 @@ final class NodeLinks {
     call.sentNanos = nowNanos;
     call.firstSentNanos = Math.min(call.firstSentNanos, nowNanos);
     if (link.inFlight.isEmpty()) {
-      timers.set(link.id, patienceEndsNanos(call));
+      link.heardNanos = nowNanos;
+      timers.set(link.id, Math.min(patienceEndsNanos(call), doubtNanos(link)));
     }
     link.inFlight.put(Integer.toUnsignedLong(sequence), call);
     int offset = call.finishFrame(sequence);
@@ -286,6 +300,7 @@ final class NodeLinks {
       return;
     }
     link.failures = 0;
+    link.heardNanos = nowNanos;
     long sequence = Integer.toUnsignedLong(ClientFrame.sequence(buffer, offset));
     boolean isFurther = (ClientFrame.flags(buffer, offset) & ClientFrame.FLAG_FURTHER) != 0;
     Call call = isFurther ? null : link.inFlight.remove(sequence);
@@ -316,10 +331,27 @@ final class NodeLinks {
         if (deadlineNanos <= nowNanos) {
           closeAndFail(link, "it left a request unanswered for too long", nowNanos);
         } else {
-          timers.set(id, deadlineNanos);
+          boolean isDoubted = doubtNanos(link) <= nowNanos;
+          link.doubtedNanos = isDoubted ? nowNanos : link.doubtedNanos;
+          timers.set(id, Math.min(deadlineNanos, doubtNanos(link)));
+          if (isDoubted) {
+            owner.silent(link);
+          }
         }
       }
     }
+  }
+
+  /** When the owner is told next of its silence. A new connection has its own timeout. */
+  private long doubtNanos(NodeLink link) {
+    if (link.state != NodeLink.State.CONNECTED) {
+      return TimerQueue.NONE;
+    }
+    long silenceNanos = settings.attemptTimeoutNanos() / SILENCES_OF_ATTEMPT;
+    return 1
+        + (link.isSilent()
+            ? link.doubtedNanos + silenceNanos / DOUBTS_OF_SILENCE
+            : link.heardNanos + silenceNanos);
   }
 
   private long patienceEndsNanos(Call call) {
@@ -329,6 +361,11 @@ final class NodeLinks {
 
   long nextDeadlineNanos() {
     return timers.nextDeadlineNanos();
+  }
+
+  /** Its calls need not wait for the end of their attempt. */
+  void abandon(NodeLink link, long nowNanos) {
+    closeAndFail(link, "it is silent, and another node leads now", nowNanos);
   }
 
   /** A node of another cluster answers there: the address is left alone for a while. */

@@ -28,7 +28,9 @@ final class Topology {
   }
 
   private final NodeLinks links;
-  private @Nullable Placement placement;
+
+  /** Other threads may read it. */
+  private volatile @Nullable Placement placement;
 
   /** Whether the node that described the cluster calls itself by the address that was used. */
   private boolean tellsAddresses;
@@ -115,6 +117,31 @@ final class Topology {
         route.leader = toldOf(address);
       }
     }
+  }
+
+  /** Whether it is taken for the leader of a group, and there are other members. */
+  boolean isReplaceableLeader(NodeLink link) {
+    for (int at = routes.first(); at >= 0 && members.size() > 1; at = routes.next(at)) {
+      if (routes.valueAt(at).leader == link) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Takes the leaders of a description in place of silent ones, and returns those. */
+  List<NodeLink> replaceSilentLeaders(ClusterDescription description) {
+    List<NodeLink> deposed = new ArrayList<>();
+    for (ClusterDescription.GroupStatus status : description.groups()) {
+      Route route = routes.get(status.group());
+      NodeLink old = route == null ? null : route.leader;
+      NodeLink named = byNode.get(status.leader());
+      if (route != null && old != null && old.isSilent() && named != null && named != old) {
+        route.leader = named;
+        deposed.add(old);
+      }
+    }
+    return deposed;
   }
 
   /** Takes over a placement: its groups have routes, and no others. */

@@ -181,6 +181,21 @@ class RoutingTest {
   }
 
   @Test
+  void aSilentLeaderIsLeftAsSoonAsAnotherNodeNamesItsSuccessor() {
+    ScriptedWorld world = ScriptedWorld.ready();
+    world.leaderBesideSilence = 1;
+    Ending put = world.put("k");
+    SentFrame silent = world.next(ClientCommand.COMMAND, N1);
+    world.advance(200 * MILLI);
+    assertEquals(List.of(), world.closed, "the others still follow it");
+    world.leaderBesideSilence = 3;
+    world.advanceUntilSent(50 * MILLI);
+    assertEquals(List.of(silent.connection()), world.closed);
+    world.answer(world.next(ClientCommand.COMMAND, N3), ClientAnswer.OK);
+    assertInstanceOf(Outcome.Done.class, put.outcome());
+  }
+
+  @Test
   void silenceIsNoticedAlsoWhenTheRequestsThemselvesGaveUpEarlier() {
     ScriptedWorld world =
         ScriptedWorld.ready(

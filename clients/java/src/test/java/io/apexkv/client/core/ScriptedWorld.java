@@ -44,6 +44,9 @@ final class ScriptedWorld implements Transport {
    */
   boolean greets;
 
+  /** While a node is silent, the others describe the cluster by themselves, with this leader. */
+  int leaderBesideSilence;
+
   private int groupsOfCluster = 1;
 
   /** Whether connections are neither made nor refused. */
@@ -246,6 +249,9 @@ final class ScriptedWorld implements Transport {
       SentFrame frame = SentFrame.parse(connection, address, buffer, offset, length);
       if (greeted.add(connection) && greets) {
         events.add(() -> greet(frame));
+      } else if (frame.command() == ClientCommand.DESCRIBE
+          && core.links.all().stream().anyMatch(NodeLink::isSilent)) {
+        events.add(() -> greet(frame, leaderBesideSilence));
       } else {
         sent.add(frame);
       }
@@ -253,11 +259,15 @@ final class ScriptedWorld implements Transport {
   }
 
   private void greet(SentFrame frame) {
+    greet(frame, 0);
+  }
+
+  private void greet(SentFrame frame, int leader) {
     assertEquals(ClientCommand.DESCRIBE, frame.command(), "a connection begins with DESCRIBE");
     List<String> members = List.of(N1, N2, N3);
     int node = Math.max(1, 1 + members.indexOf(frame.address()));
     ByteBuffer answer =
-        AnswerFrames.description(frame.sequence(), node, 16, groupsOfCluster, 0, members);
+        AnswerFrames.description(frame.sequence(), node, 16, groupsOfCluster, leader, members);
     core.onFrame(nowNanos, frame.connection(), answer, 0, answer.capacity());
   }
 

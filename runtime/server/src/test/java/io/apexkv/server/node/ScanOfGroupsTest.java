@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.core.KeyValue;
 import io.apexkv.client.core.Scan;
+import io.apexkv.kernel.Member;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -34,6 +35,23 @@ class ScanOfGroupsTest {
         client.put("{long}" + "x".repeat(4089) + i, "v".repeat(1 << 20));
       }
       assertEquals(3 << 20, client.scan("{long}").mapToInt(item -> item.value().length).sum());
+    }
+  }
+
+  @Test
+  void aScanMissesNoKeyOfAClusterThatWasMadeAnewWithOtherGroups(@TempDir Path directory)
+      throws Exception {
+    List<Member> members = RunningNode.members(1);
+    List<String> keys = IntStream.range(10, 50).mapToObj(i -> "k" + i).toList();
+    try (ApexClient old = ApexClient.connect(members.getFirst().address())) {
+      for (int groups : new int[] {1, 4, 2}) {
+        Path data = directory.resolve("of-" + groups);
+        try (RunningNode _ = RunningNode.start(RunningNode.formatted(data, 1, members, groups));
+            ApexClient writer = ApexClient.connect(members.getFirst().address())) {
+          keys.forEach(key -> writer.put(key, key));
+          assertEquals(keys, old.keys("k").toList(), groups + " groups");
+        }
+      }
     }
   }
 }
