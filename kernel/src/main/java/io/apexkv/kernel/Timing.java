@@ -8,9 +8,14 @@ package io.apexkv.kernel;
  * @param heartbeatNanos the longest silence of a leader; at most a third of the election timeout
  * @param scrubNanos how often a node reads all its files, and compares all keys of the groups that
  *     it leads; 0 if only on demand
+ * @param readLeases whether reads rest on clocks
  */
 public record Timing(
-    long electionTimeoutNanos, long heartbeatNanos, GossipTiming gossip, long scrubNanos) {
+    long electionTimeoutNanos,
+    long heartbeatNanos,
+    GossipTiming gossip,
+    long scrubNanos,
+    ReadLeases readLeases) {
 
   private static final long MILLI = 1_000_000L;
 
@@ -46,6 +51,12 @@ public record Timing(
     }
   }
 
+  /** Without leases. */
+  public Timing(
+      long electionTimeoutNanos, long heartbeatNanos, GossipTiming gossip, long scrubNanos) {
+    this(electionTimeoutNanos, heartbeatNanos, gossip, scrubNanos, ReadLeases.NONE);
+  }
+
   /** Without scrubs. */
   public Timing(long electionTimeoutNanos, long heartbeatNanos, GossipTiming gossip) {
     this(electionTimeoutNanos, heartbeatNanos, gossip, 0);
@@ -71,12 +82,17 @@ public record Timing(
 
   /** The same with other clocks of gossip. */
   public Timing with(GossipTiming other) {
-    return new Timing(electionTimeoutNanos, heartbeatNanos, other, scrubNanos);
+    return new Timing(electionTimeoutNanos, heartbeatNanos, other, scrubNanos, readLeases);
+  }
+
+  /** The same with another use of leases. */
+  public Timing with(ReadLeases other) {
+    return new Timing(electionTimeoutNanos, heartbeatNanos, gossip, scrubNanos, other);
   }
 
   /** The same with another period of scrubs. */
   public Timing withScrubs(long periodNanos) {
-    return new Timing(electionTimeoutNanos, heartbeatNanos, gossip, periodNanos);
+    return new Timing(electionTimeoutNanos, heartbeatNanos, gossip, periodNanos, readLeases);
   }
 
   /**

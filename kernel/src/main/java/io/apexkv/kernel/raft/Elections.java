@@ -62,6 +62,7 @@ final class Elections {
     boolean free = hardState.votedFor() == HardState.NOBODY && standing.leader() == null;
     if (term == hardState.term()
         && free
+        && !standing.promise().binds(nowNanos)
         && !standing.doubt().abstains()
         && LogOrder.upToDate(lastTerm, lastIndex, log.lastTerm(), log.lastIndex())) {
       hardState.vote(candidate.id());
@@ -149,7 +150,7 @@ final class Elections {
   }
 
   private void voteIfWouldWin(long nowNanos) {
-    if (count.isWon() && !time.waitsForReadings(nowNanos)) {
+    if (count.isWon() && !standing.promise().binds(nowNanos) && !time.waitsForReadings(nowNanos)) {
       standing.becomeCandidate(nowNanos, log.lastIndex());
       count.begin();
     }

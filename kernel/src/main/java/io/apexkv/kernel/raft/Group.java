@@ -82,12 +82,12 @@ public final class Group {
     log.configurations().begin(config.firstConfiguration(group), this::reconfigured);
     time = new RealTime(group, node, replicas, log, clock);
     standing = new Standing(group, node, replicas, hardState, log, this::roleChanged);
-    view = new LiveGroupView(group, replicas, hardState, standing, log);
+    readIndex = new ReadIndex(replicas, new ReadLease(node));
+    view = new LiveGroupView(group, replicas, hardState, standing, log, readIndex.lease());
     room = node.room();
     receiver = new AppendReceiver(group, replicas, log, hardState, room, listener);
     replication = new Replication(group, node, replicas, log);
     leadership = new Leadership(config, replicas, hardState, log, time, standing, replication);
-    readIndex = new ReadIndex(replicas);
     heartbeats = new GroupHeartbeats(replicas, hardState, log, standing, room, receiver, readIndex);
     snapshots =
         new GroupSnapshots(group, node, hardState, log, clock, standing, receiver, activity);
@@ -124,7 +124,7 @@ public final class Group {
     clock.follow(nowNanos, log.lastLogTimeMillis());
     receiver.recovered();
     invariants.begin(view);
-    standing.resetElectionTimer(nowNanos);
+    standing.recovered(nowNanos);
     activity.happened();
   }
 
@@ -189,15 +189,16 @@ public final class Group {
   /**
    * Registers a linearizable read, whose fate {@link #pollRead} tells.
    *
+   * @param nowNanos not before the read has come
    * @param atLeast an index that the read must see in any case, 0 if none
    * @param cookie the caller's name for the read
    * @return false if this replica does not lead
    */
-  public boolean registerRead(long atLeast, long cookie) {
+  public boolean registerRead(long nowNanos, long atLeast, long cookie) {
     if (!standing.isLeader()) {
       return false;
     }
-    readIndex.register(Math.max(leadership.readIndex(), atLeast), cookie);
+    readIndex.register(nowNanos, Math.max(leadership.readIndex(), atLeast), cookie);
     activity.happened();
     return true;
   }
@@ -456,6 +457,7 @@ public final class Group {
     standing.doubt().heard(commit);
     if (readRound > receiver.readRound()) {
       from.heartbeatOwed = true; // reads need not wait for this follower's disk
+      standing.promise().heard(nowNanos, readRound);
     }
     if (receiver.append(previousIndex, previousTerm, commit, readRound, count, buffer, offset)) {
       clock.follow(nowNanos, log.lastLogTimeMillis());
@@ -467,6 +469,9 @@ public final class Group {
     from.heartbeatOwed = true;
     if (term >= hardState.term()) {
       standing.follow(nowNanos, from, term);
+      if (readRound > receiver.readRound()) {
+        standing.promise().heard(nowNanos, readRound);
+      }
       receiver.heartbeat(commit, readRound);
     }
     stepped();
@@ -629,7 +634,7 @@ public final class Group {
   /** Writes entries to followers, in a new round of reads if any wait for one. */
   void sendAppends(long nowNanos) {
     if (standing.isLeader()) {
-      readIndex.beginRound();
+      readIndex.beginRound(nowNanos);
       replication.send(nowNanos, hardState.term(), readIndex.sentRound(), writer);
       transfer.send(nowNanos, writer);
     }

@@ -48,7 +48,7 @@ final class GroupHeartbeats {
   /** Whether a round of reads has begun that no message to this follower has carried. */
   boolean wantsRound(Replica follower) {
     return standing.isLeader()
-        && readIndex.waiting() > 0
+        && readIndex.needsAnswers()
         && follower.progress.sentRound() < readIndex.sentRound();
   }
 

@@ -68,6 +68,13 @@ public interface GroupView {
     return true;
   }
 
+  /**
+   * Until when on the node's clock it answers reads without asking; mostly {@link Long#MIN_VALUE}.
+   */
+  default long leaseEndNanos() {
+    return Long.MIN_VALUE;
+  }
+
   /** The term at an index from {@code firstIndex - 1} to {@code lastIndex}, else -1. */
   long termAt(long index);
 

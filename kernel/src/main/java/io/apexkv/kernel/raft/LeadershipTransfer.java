@@ -200,6 +200,7 @@ public final class LeadershipTransfer {
     boolean agrees = isSent && candidate == target;
     if (agrees && !hasAgreed) {
       hasAgreed = true;
+      readIndex.lease().giveUp();
       failsAtNanos = nowNanos + 2 * timeoutNanos;
     }
     return agrees;

@@ -4,7 +4,12 @@ import io.apexkv.kernel.wire.Configuration;
 
 /** One replica as others may see it: a window on the parts that hold its state. */
 record LiveGroupView(
-    long group, Replicas replicas, HardState hardState, Standing standing, RaftLog log)
+    long group,
+    Replicas replicas,
+    HardState hardState,
+    Standing standing,
+    RaftLog log,
+    ReadLease lease)
     implements GroupView {
 
   @Override
@@ -116,5 +121,10 @@ record LiveGroupView(
   @Override
   public long entryChecksum(long index) {
     return log.entryChecksum(index);
+  }
+
+  @Override
+  public long leaseEndNanos() {
+    return lease.endNanos();
   }
 }

@@ -9,11 +9,15 @@ import io.apexkv.kernel.base.LongQueue;
  * <p>The proofs are numbered. A read joins the next <em>round</em>, the one that no message carries
  * yet; the messages of the next flush begin it; a peer's answer to any message of this round or a
  * later one counts. So all reads of a batch share one round, and a message that was sent before the
- * read came never counts for it.
+ * read came never counts for it. Under a {@link ReadLease} a read needs no round.
  */
 final class ReadIndex {
 
   private final Replicas replicas;
+  private final ReadLease lease;
+
+  /** A read under the lease has found it due for renewal. */
+  private boolean renews;
 
   /**
    * The latest round that messages carry. It never goes back, also over terms: so what was answered
@@ -31,8 +35,9 @@ final class ReadIndex {
   private final LongQueue confirmedCookies = new LongQueue();
   private final LongQueue failedCookies = new LongQueue();
 
-  ReadIndex(Replicas replicas) {
+  ReadIndex(Replicas replicas, ReadLease lease) {
     this.replicas = replicas;
+    this.lease = lease;
   }
 
   /** Leadership ends: what is not confirmed never will be. */
@@ -42,24 +47,42 @@ final class ReadIndex {
     }
     waitingRounds.clear();
     waitingIndexes.clear();
+    lease.stepDown();
   }
 
-  void register(long readIndex, long cookie) {
+  void register(long nowNanos, long readIndex, long cookie) {
     waitingRounds.addLast(sentRound + 1);
     waitingIndexes.addLast(readIndex);
     waitingCookies.addLast(cookie);
-    if (replicas.isAlone()) {
+    if (lease.holds(nowNanos)) {
+      confirmUpTo(Long.MAX_VALUE);
+      renews = lease.isDue(nowNanos);
+    } else if (replicas.isAlone()) {
       // Nobody is asked, and a later write may be committed before the next flush.
-      beginRound();
+      beginRound(nowNanos);
     }
   }
 
-  /** Messages are about to be sent: begins the next round if a read waits for it. */
-  void beginRound() {
-    if (!waitingRounds.isEmpty() && waitingRounds.last() > sentRound) {
+  /** Messages are about to be sent: begins the next round if a read or the lease waits for it. */
+  void beginRound(long nowNanos) {
+    if (renews || (!waitingRounds.isEmpty() && waitingRounds.last() > sentRound)) {
+      renews = false;
       sentRound++;
+      if (lease.isUsed() && !replicas.isAlone()) {
+        sentRound |= LeasePromise.ASKED;
+        lease.began(nowNanos, sentRound);
+      }
       confirm();
     }
+  }
+
+  /** Whether anything waits for answers to the latest round. */
+  boolean needsAnswers() {
+    return waiting() > 0 || lease.isAsking();
+  }
+
+  ReadLease lease() {
+    return lease;
   }
 
   /** The round that messages carry. */
@@ -107,7 +130,12 @@ final class ReadIndex {
   void confirm() {
     replicas.self().answeredRound = sentRound;
     long confirmedRound = answeredByMajority();
-    while (!waitingRounds.isEmpty() && waitingRounds.first() <= confirmedRound) {
+    lease.confirmed(confirmedRound);
+    confirmUpTo(confirmedRound);
+  }
+
+  private void confirmUpTo(long round) {
+    while (!waitingRounds.isEmpty() && waitingRounds.first() <= round) {
       waitingRounds.removeFirst();
       confirmedIndexes.addLast(waitingIndexes.removeFirst());
       confirmedCookies.addLast(waitingCookies.removeFirst());

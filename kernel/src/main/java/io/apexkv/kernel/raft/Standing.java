@@ -1,5 +1,6 @@
 package io.apexkv.kernel.raft;
 
+import io.apexkv.kernel.ReadLeases;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
@@ -34,6 +35,8 @@ final class Standing {
   private final Reluctance reluctance;
   private final Doubt doubt;
   private final QuickFailover failover;
+  private final LeasePromise promise = new LeasePromise();
+  private final boolean mayHavePromised;
 
   private Role role = Role.FOLLOWER;
 
@@ -70,6 +73,7 @@ final class Standing {
     seed = node.seed();
     electionTimeoutNanos = node.config().timing().electionTimeoutNanos();
     listener = node.listener();
+    mayHavePromised = node.config().timing().readLeases() != ReadLeases.NONE;
     reluctance = new Reluctance(node.room(), node.memory());
     doubt = new Doubt(group, hardState, log, listener);
     failover = new QuickFailover(group, replicas, electionTimeoutNanos);
@@ -104,6 +108,18 @@ final class Standing {
   /** Whether its vote counts toward a majority. */
   Doubt doubt() {
     return doubt;
+  }
+
+  LeasePromise promise() {
+    return promise;
+  }
+
+  /** Recovery is over. A promise is not stored, so it may have given one just before. */
+  void recovered(long nowNanos) {
+    if (mayHavePromised && (hardState.term() > 0 || doubt.isInDoubt())) {
+      promise.give(nowNanos);
+    }
+    resetElectionTimer(nowNanos);
   }
 
   /** Something changed that makes this replica reluctant, or no longer so. */
@@ -155,7 +171,8 @@ final class Standing {
     listener.trace(Trace.LEADER_DISCONNECTED, group, hardState.term(), other.node());
     becomeFollower(nowNanos, null);
     if (canTakeOver() && !reluctance.isReluctant() && mayCampaign()) {
-      electionAtNanos = failover.begin(nowNanos, hardState.term(), other);
+      electionAtNanos =
+          failover.begin(Math.max(nowNanos, promise.endNanos()), hardState.term(), other);
     }
   }
 
@@ -172,6 +189,7 @@ final class Standing {
   /** Whether a leader works, as far as this replica can know: it is one, or heard one lately. */
   boolean attendsLeader(long nowNanos) {
     return role == Role.LEADER
+        || promise.binds(nowNanos)
         || (leader != null && nowNanos - leaderHeardNanos < electionTimeoutNanos);
   }
 

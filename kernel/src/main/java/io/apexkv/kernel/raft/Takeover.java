@@ -128,6 +128,7 @@ final class Takeover {
     if (term == hardState.term() + 1) {
       oldLeaderAnswersUntilNanos = nowNanos + timeoutNanos;
       transfer.onCampaign(nowNanos);
+      standing.promise().release();
       standing.enterTerm(nowNanos, term);
     }
   }

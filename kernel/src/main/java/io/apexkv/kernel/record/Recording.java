@@ -8,6 +8,7 @@ import io.apexkv.kernel.GossipTiming;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.Memory;
+import io.apexkv.kernel.ReadLeases;
 import io.apexkv.kernel.Spilling;
 import io.apexkv.kernel.Timing;
 import java.nio.ByteBuffer;
@@ -25,6 +26,7 @@ import java.util.List;
  *   groups u32 · electionTimeoutNanos u64 · heartbeatNanos u64
  *   with the flag GOSSIP: its times, a u64 each, in the order of {@link GossipTiming}
  *   with the flag SCRUBS: their period u64
+ *   with the flag LEASES: their use u32
  *   with the flag SPILLS: the mode u32 · memtableBytes u64
  *   the limits, a u64 each, in the order of {@link Limits} · diskMode string · heldLevel u32
  *   inputs, as docs/internals/contract.md says; after a flush, hash u64
@@ -44,6 +46,7 @@ public final class Recording {
   private static final int OLD_CLIENTS = 4;
   private static final int SCRUBS = 8;
   private static final int SPILLS = 16;
+  private static final int LEASES = 32;
 
   private Recording() {}
 
@@ -54,6 +57,7 @@ public final class Recording {
     GossipTiming gossip = config.timing().gossip();
     int flags = (config.joined() ? JOINED : 0) | (gossip.isOn() ? GOSSIP : 0);
     flags |= config.timing().scrubNanos() > 0 ? SCRUBS : 0;
+    flags |= config.timing().readLeases() == ReadLeases.NONE ? 0 : LEASES;
     flags |= config.spilling().equals(Spilling.NEVER) ? 0 : SPILLS;
     head.put((byte) (flags | (config.compatibility().oldClients() ? OLD_CLIENTS : 0)));
     head.put((byte) config.durability().ordinal()).putLong(seed);
@@ -73,6 +77,9 @@ public final class Recording {
     }
     if ((flags & SCRUBS) != 0) {
       head.putLong(config.timing().scrubNanos());
+    }
+    if ((flags & LEASES) != 0) {
+      head.putInt(config.timing().readLeases().ordinal());
     }
     if ((flags & SPILLS) != 0) {
       head.putInt(config.spilling().mode().ordinal()).putLong(config.spilling().memtableBytes());
@@ -119,7 +126,8 @@ public final class Recording {
       throw new IllegalArgumentException(
           "this is a recording of version " + version + ", expected version " + VERSION);
     }
-    int flags = versionAndMode >> Byte.SIZE & (JOINED | GOSSIP | OLD_CLIENTS | SCRUBS | SPILLS);
+    int flags =
+        versionAndMode >> Byte.SIZE & (JOINED | GOSSIP | OLD_CLIENTS | SCRUBS | SPILLS | LEASES);
     DurabilityMode durability = durability(versionAndMode & 0xFFFF & ~(flags << Byte.SIZE));
     boolean joined = (flags & JOINED) != 0;
     long seed = source.u64();
@@ -139,6 +147,9 @@ public final class Recording {
     }
     if ((flags & SCRUBS) != 0) {
       timing = timing.withScrubs(source.u64());
+    }
+    if ((flags & LEASES) != 0) {
+      timing = timing.with(readLeases(source.u32()));
     }
     Spilling spilling = (flags & SPILLS) == 0 ? Spilling.NEVER : spilling(source);
     Limits limits =
@@ -174,6 +185,13 @@ public final class Recording {
             compatibility,
             spilling),
         seed);
+  }
+
+  private static ReadLeases readLeases(int code) {
+    if (code < 0 || code >= ReadLeases.values().length) {
+      throw new IllegalArgumentException("this recording has an unknown use of leases: " + code);
+    }
+    return ReadLeases.values()[code];
   }
 
   private static Spilling spilling(InputSource source) {

@@ -1,5 +1,6 @@
 package io.apexkv.kernel.replica;
 
+import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.clients.Admission;
 import io.apexkv.kernel.clients.Answers;
@@ -18,6 +19,7 @@ public final class GroupReads implements Applier.Reads {
 
   private final Applier applier;
 
+  private final KernelClock clock;
   private final ExpiryTicks ticks;
   private final PendingWrites writes;
   private final PendingReads reads;
@@ -33,6 +35,7 @@ public final class GroupReads implements Applier.Reads {
 
   GroupReads(
       Applier applier,
+      KernelClock clock,
       ExpiryTicks ticks,
       PendingWrites writes,
       PendingReads reads,
@@ -40,7 +43,7 @@ public final class GroupReads implements Applier.Reads {
       Admission admission,
       Answers answers) {
     this.applier = applier;
-
+    this.clock = clock;
     this.ticks = ticks;
     this.writes = writes;
     this.reads = reads;
@@ -65,7 +68,7 @@ public final class GroupReads implements Applier.Reads {
       return;
     }
     int slot = keep(request, buffer, keyOffset, keyLength);
-    raft.registerRead(Math.max(tick, writes.lastIndexOf(request.origin)), slot);
+    raft.registerRead(clock.nowNanos(), Math.max(tick, writes.lastIndexOf(request.origin)), slot);
   }
 
   /** Admits a read; returns its slot among the {@link PendingReads}. */

@@ -93,7 +93,8 @@ public final class GroupServices {
     GroupWrites writes =
         new GroupWrites(raft, machine, gate, newSessions, history, traces, admission, answers);
     GroupReads ofGroup =
-        new GroupReads(applier, ticks, writes.pending(), reads, readAnswers, admission, answers);
+        new GroupReads(
+            applier, clock, ticks, writes.pending(), reads, readAnswers, admission, answers);
     GroupService group =
         new GroupService(applier, gate, newSessions, writes, ofGroup, ticks, history, heirs);
     contents.onReady(group::ready);

@@ -39,7 +39,7 @@ class AllocationTest {
   private void batch() {
     node.nowNanos += 1000;
     long index = group.propose(node.nowNanos, node.wallMillis, proposal);
-    group.registerRead(index, index);
+    group.registerRead(node.nowNanos, index, index);
     node.groups.time(node.nowNanos, node.wallMillis);
     node.groups.stage(LogSink.NOWHERE);
     node.groups.send(node.nowNanos);

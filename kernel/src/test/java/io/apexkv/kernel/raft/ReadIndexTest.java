@@ -42,7 +42,7 @@ class ReadIndexTest {
   @Test
   void aReadIsConfirmedWhenAMajorityAnsweredItsRound() {
     TestNode node = ready(5);
-    assertTrue(node.group(1).registerRead(0, 77));
+    assertTrue(node.group(1).registerRead(node.nowNanos, 0, 77));
     assertEquals(
         List.of(
             "2: HEARTBEAT (group 1 term 1 commit 1 round 1)",
@@ -60,9 +60,9 @@ class ReadIndexTest {
   @Test
   void anAnswerToAMessageFromBeforeTheReadDoesNotCount() {
     TestNode node = ready(3);
-    node.group(1).registerRead(0, 1);
+    node.group(1).registerRead(node.nowNanos, 0, 1);
     node.flush();
-    node.group(1).registerRead(0, 2); // after the messages of round 1
+    node.group(1).registerRead(node.nowNanos, 0, 2); // after the messages of round 1
     node.group(1).onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 1, 1, 0, 0, true);
     assertEquals(List.of("1 at 1"), polled(node));
     assertEquals(2, node.flush().size(), "a new round begins");
@@ -75,7 +75,7 @@ class ReadIndexTest {
   @Test
   void aReadThatNoMessageHasCarriedIsConfirmedByNothing() {
     TestNode node = ready(3);
-    node.group(1).registerRead(0, 1);
+    node.group(1).registerRead(node.nowNanos, 0, 1);
     node.group(1)
         .onHeartbeatAnswer(
             node.nowNanos, node.from(SECOND), 1, 1, 0, 0, true); // of a round that did not begin
@@ -87,7 +87,7 @@ class ReadIndexTest {
   void allReadsOfABatchShareOneRoundAndAreAnsweredInOrder() {
     TestNode node = ready(3);
     for (int cookie = 1; cookie <= 4; cookie++) {
-      node.group(1).registerRead(cookie == 3 ? 9 : 0, cookie);
+      node.group(1).registerRead(node.nowNanos, cookie == 3 ? 9 : 0, cookie);
     }
     assertEquals(2, node.flush().size());
     assertEquals(List.of(), node.flushed(), "the round was announced");
@@ -99,7 +99,7 @@ class ReadIndexTest {
   @Test
   void aReadIsNotServedFromAStateWithoutTheFirstEntryOfTheTerm() {
     TestNode node = elected(withLog(3, 1, 1));
-    node.group(1).registerRead(0, 1);
+    node.group(1).registerRead(node.nowNanos, 0, 1);
     node.flush();
     node.group(1).onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 2, 1, 0, 0, true);
     assertEquals(0, node.group(1).view().commitIndex());
@@ -109,22 +109,22 @@ class ReadIndexTest {
   @Test
   void aLeaderThatWasDeposedConfirmsNoRead() {
     TestNode node = ready(3);
-    node.group(1).registerRead(0, 1);
+    node.group(1).registerRead(node.nowNanos, 0, 1);
     node.flush();
-    node.group(1).registerRead(0, 2);
+    node.group(1).registerRead(node.nowNanos, 0, 2);
     append(node, THIRD, 2, 1, 1);
     node.group(1).onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 1, 1, 0, 0, true);
     assertEquals(List.of("1 failed", "2 failed"), polled(node));
-    assertFalse(node.group(1).registerRead(0, 3));
+    assertFalse(node.group(1).registerRead(node.nowNanos, 0, 3));
   }
 
   @Test
   void aReadThatWasConfirmedBeforeLeadershipWasLostStaysConfirmed() {
     TestNode node = ready(3);
-    node.group(1).registerRead(0, 1);
+    node.group(1).registerRead(node.nowNanos, 0, 1);
     node.flush();
     node.group(1).onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 1, 1, 0, 0, true);
-    node.group(1).registerRead(0, 2);
+    node.group(1).registerRead(node.nowNanos, 0, 2);
     append(node, THIRD, 2, 1, 1);
     assertEquals(List.of("1 at 1", "2 failed"), polled(node));
   }
@@ -132,13 +132,13 @@ class ReadIndexTest {
   @Test
   void answersOfAnEarlierTermAreNotCountedForAReadOfALaterOne() {
     TestNode node = ready(3);
-    node.group(1).registerRead(0, 1);
+    node.group(1).registerRead(node.nowNanos, 0, 1);
     node.flush();
     append(node, THIRD, 2, 1, 1);
     polled(node);
     elected(node);
     assertEquals(3, node.group(1).view().term());
-    node.group(1).registerRead(0, 2);
+    node.group(1).registerRead(node.nowNanos, 0, 2);
     node.flush();
     node.group(1).onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 1, 2, 0, 0, true);
     node.group(1).onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 3, 1, 0, 0, true);
@@ -150,14 +150,14 @@ class ReadIndexTest {
   @Test
   void aLoneVoterConfirmsItsReadsAtOnce() {
     TestNode node = elected(fresh(1));
-    node.group(1).registerRead(0, 1);
+    node.group(1).registerRead(node.nowNanos, 0, 1);
     assertEquals(List.of("1 at 1"), polled(node));
   }
 
   @Test
   void aRoundThatWasLostIsAnnouncedByTheNextHeartbeat() {
     TestNode node = ready(3);
-    node.group(1).registerRead(0, 1);
+    node.group(1).registerRead(node.nowNanos, 0, 1);
     node.flush();
     node.nowNanos = node.groups.nextDeadlineNanos();
     assertTrue(node.flushed().contains("2: HEARTBEAT (group 1 term 1 commit 1 round 1)"));
@@ -172,7 +172,7 @@ class ReadIndexTest {
   @Test
   void theAnswerThatCommitsAWriteConfirmsEveryReadFromBeforeIt() {
     TestNode node = ready(3);
-    node.group(1).registerRead(0, 1);
+    node.group(1).registerRead(node.nowNanos, 0, 1);
     node.propose(1, 0);
     assertEquals(
         List.of(

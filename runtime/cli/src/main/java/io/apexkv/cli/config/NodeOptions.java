@@ -6,6 +6,7 @@ import io.apexkv.http.HttpSettings;
 import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Memory;
+import io.apexkv.kernel.ReadLeases;
 import io.apexkv.kernel.Spilling;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Nullable;
@@ -59,6 +60,17 @@ public final class NodeOptions {
           "Refuses new values when --memory is full. Without it, keys go to the disk then. Default:"
               + " false.")
   private boolean isMemoryOnly;
+
+  @Option(
+      names = "--lease-reads",
+      arity = "0..1",
+      defaultValue = "false",
+      fallbackValue = "true",
+      paramLabel = "BOOL",
+      description =
+          "A leader answers reads without asking its followers. That is faster, but only safe if no"
+              + " machine's clock ever stands still. Default: false.")
+  private boolean usesLeases;
 
   @Option(
       names = "--spill-at",
@@ -259,7 +271,8 @@ public final class NodeOptions {
       long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(electionTimeoutMillis);
       Timing timing =
           new Timing(timeoutNanos, timeoutNanos / HEARTBEATS_PER_TIMEOUT, gossip.timing())
-              .withScrubs(TimeUnit.DAYS.toNanos(1));
+              .withScrubs(TimeUnit.DAYS.toNanos(1))
+              .with(usesLeases ? ReadLeases.USED : ReadLeases.HONOURED);
       return settings
           .withLimits(limits, timing, memoryBytes)
           .withSpilling(

@@ -8,6 +8,7 @@ import java.util.TreeSet;
 @SuppressWarnings("ImmutableEnumChecker") // the sets are Set.of
 public enum Checker {
   ONE_LEADER("one-leader-a-term", false, Set.of(), Set.of()),
+  SOLE_LEASE("sole-lease", false, Set.of(), Set.of()),
   /** Needs to be told what is committed. */
   LEADER_COMPLETENESS("leader-completeness", false, Set.of("canonical-history"), Set.of()),
   CANONICAL_HISTORY("canonical-history", false, Set.of(), Set.of()),

@@ -17,6 +17,7 @@ public final class Mutants {
               ElectionMutants.ALL,
               ReplicationMutants.ALL,
               ReadMutants.ALL,
+              ReadLeaseMutants.ALL,
               OutcomeMutants.ALL,
               MachineMutants.ALL,
               OrderMutants.ALL,

@@ -84,8 +84,7 @@ final class ReadMutants {
               31,
               "time-before-bytes",
               "The host samples the clock, stands still, and then reads its sockets. So the kernel"
-                  + " gets new bytes with an old time. (This runs on a kernel that serves reads by"
-                  + " a lease. In the real kernel, no answer to a client depends on time.)",
+                  + " gets new bytes with an old time. A leader then takes its lease for valid.",
               "A batch's time is sampled after the last of its bytes was read.",
               List.of(
                   new Edit(
@@ -105,7 +104,6 @@ final class ReadMutants {
                           + "    sampledNanos = -1;")),
               Set.of(PAUSE),
               Checker.LINEARIZABLE)
-          .on(Leases.ALL)
           .alsoIn("time-is-sampled-after-the-bytes")
           .rareSince(
               "The leader must stand still, cut off, until another leader has served a write. Then"

@@ -1,5 +1,6 @@
 package io.apexkv.sim.marks;
 
+import io.apexkv.kernel.ReadLeases;
 import io.apexkv.kernel.Spilling;
 import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.sim.plan.BatchShape;
@@ -32,6 +33,10 @@ public final class Needs {
 
   /** A cluster that rises to level 2. */
   public static final Predicate<Plan> LEVEL_2 = plan -> plan.level() >= ClusterLevel.TWO;
+
+  /** Leaders that answer reads under a lease. */
+  public static final Predicate<Plan> READ_LEASES =
+      LEVEL_2.and(PEERS).and(plan -> plan.cluster().timing().readLeases() == ReadLeases.USED);
 
   /** Keys that leave memory. */
   public static final Predicate<Plan> TABLES =

@@ -252,7 +252,8 @@ public enum RarePath implements Mark {
       "a host told its kernel that it had not run for a while",
       Needs.LEVEL_2.and(Needs.any(FaultKind.PAUSE))),
   REQUEST_LEFT_UNREAD(
-      "a request waited in its socket, because the kernel did not want it yet", Needs.LEVEL_2);
+      "a request waited in its socket, because the kernel did not want it yet", Needs.LEVEL_2),
+  LEASE_HELD("a leader held a lease, under which it answers reads alone", Needs.READ_LEASES);
 
   private final String label = Mark.labelOf(this);
   private final String story;

@@ -38,6 +38,7 @@ public final class Oracles implements WorldObserver {
   private final World world;
   private final int groups;
   private final OneLeaderATerm oneLeader = new OneLeaderATerm();
+  private final SoleLease soleLease;
   private final NeverBack neverBack;
   private final LogMatching matching;
   private final CanonicalHistory canonical;
@@ -93,6 +94,7 @@ public final class Oracles implements WorldObserver {
     this.groups = plan.cluster().groups();
     mode = plan.cluster().durability();
     sessions = new SessionsInUse(plan, off);
+    soleLease = new SoleLease(world);
     neverBack = new NeverBack(images.length, groups);
     matching = new LogMatching(groups);
     canonical = new CanonicalHistory(groups);
@@ -109,7 +111,7 @@ public final class Oracles implements WorldObserver {
     for (int i = 0; i < replicas.length; i++) {
       replicas[i] = new Replica();
     }
-    turnOff(off, oneLeader, neverBack, matching, canonical, completeness, digests);
+    turnOff(off, oneLeader, neverBack, matching, canonical, completeness, digests, soleLease);
     turnOff(off, durability, snapshots, configurations, lives, maps, placement);
   }
 
@@ -231,6 +233,9 @@ public final class Oracles implements WorldObserver {
       return;
     }
     int group = view.group();
+    if (soleLease.isOn) {
+      soleLease.leads(node, view);
+    }
     if (!oneLeader.isOn) {
       oneLeader.records(node.id(), group, view.term()); // a refounding asks who led
     }

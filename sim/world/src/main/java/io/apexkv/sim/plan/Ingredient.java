@@ -39,7 +39,9 @@ public enum Ingredient {
   /** Disks have a fixed size, and run full. */
   SMALL_DISKS(10),
   /** Keys leave memory for tables. */
-  TABLES(35);
+  TABLES(35),
+  /** Leaders answer reads under a lease. */
+  READ_LEASES(30);
 
   private final int percent;
 

@@ -1,5 +1,6 @@
 package io.apexkv.sim.plan;
 
+import io.apexkv.kernel.ReadLeases;
 import io.apexkv.kernel.Spilling;
 import io.apexkv.kernel.wire.ClusterLevel;
 import java.util.ArrayList;
@@ -238,6 +239,9 @@ public record Plan(
             + seconds(cluster.timing().heartbeatNanos()));
     if (cluster.timing().gossip().isOn()) {
       line(text, "gossip", "every " + seconds(cluster.timing().gossip().intervalNanos()));
+    }
+    if (cluster.timing().readLeases() == ReadLeases.USED) {
+      line(text, "reads", "under the leader's lease");
     }
     if (cluster.timing().scrubNanos() > 0) {
       line(text, "scrub", "every " + seconds(cluster.timing().scrubNanos()));

@@ -3,6 +3,7 @@ package io.apexkv.sim.plan;
 import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.ReadLeases;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Prng;
 import io.apexkv.sim.event.DelayShape;
@@ -95,6 +96,9 @@ public final class Planner {
       // The level is in the map, and the map is a value.
       int valueBytes = Math.max(MAP_BYTES, cluster.limits().maxValueBytes());
       cluster = cluster.with(cluster.limits().but().maxValueBytes(valueBytes).build());
+    }
+    if (recipe.has(Ingredient.READ_LEASES)) {
+      cluster = cluster.with(cluster.timing().with(ReadLeases.USED));
     }
     Shapes shapes = shapes(section(luck, 3));
     long livenessNanos = 3 * SECOND + 15 * cluster.timing().electionTimeoutNanos();

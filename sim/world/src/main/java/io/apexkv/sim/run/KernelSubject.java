@@ -210,6 +210,11 @@ public final class KernelSubject implements Subject {
     }
 
     @Override
+    public long leaseEndNanos() {
+      return view.leaseEndNanos();
+    }
+
+    @Override
     public long term() {
       return view.term();
     }

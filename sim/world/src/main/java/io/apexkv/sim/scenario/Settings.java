@@ -4,6 +4,7 @@ import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.GossipTiming;
 import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.ReadLeases;
 import io.apexkv.kernel.Spilling;
 import io.apexkv.kernel.Timing;
 import io.apexkv.sim.client.Values;
@@ -61,6 +62,8 @@ final class Settings {
       duration("gossip", 0, plan -> plan.cluster().timing().gossip().intervalNanos());
   private static final Setting<Long> SCRUB =
       duration("scrub", 0, plan -> plan.cluster().timing().scrubNanos());
+  private static final Setting<ReadLeases> READ_LEASES =
+      named("read-leases", ReadLeases.values(), plan -> plan.cluster().timing().readLeases());
   private static final Setting<Integer> CHUNK =
       bytes("chunk", 64 << 10, plan -> plan.cluster().chunkBytes());
   private static final Setting<Integer> CHUNKS =
@@ -417,7 +420,12 @@ final class Settings {
         new Cluster(
             get(NODES),
             get(GROUPS),
-            new Timing(get(ELECTION), get(HEARTBEAT), GossipTiming.every(get(GOSSIP)), get(SCRUB)),
+            new Timing(
+                get(ELECTION),
+                get(HEARTBEAT),
+                GossipTiming.every(get(GOSSIP)),
+                get(SCRUB),
+                get(READ_LEASES)),
             limits,
             get(CHUNK),
             get(CHUNKS),

@@ -17,6 +17,11 @@ public interface ReplicaView {
   /** Whether this replica believes that it leads. */
   boolean leads();
 
+  /** Until when on its node's clock it answers reads without asking anybody. */
+  default long leaseEndNanos() {
+    return Long.MIN_VALUE;
+  }
+
   /** The current term. */
   long term();
 

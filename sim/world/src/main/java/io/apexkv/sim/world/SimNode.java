@@ -416,4 +416,9 @@ public final class SimNode implements PeerPort, ServerPort, DatagramNetwork.Rece
       running.request(connection, frame);
     }
   }
+
+  /** What its monotonic clock shows now. */
+  public long clockNanos() {
+    return clock().monotonicNanos(world.nowNanos());
+  }
 }

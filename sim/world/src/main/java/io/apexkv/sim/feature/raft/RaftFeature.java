@@ -49,6 +49,7 @@ public final class RaftFeature implements Feature {
           "never-back",
           "one-leader-a-term",
           "snapshot-image",
+          "sole-lease",
           "state-digest");
 
   private final Scene scene;
@@ -58,6 +59,7 @@ public final class RaftFeature implements Feature {
     if (scene.isOn(HeldLevel.NAME)) {
       scene.world().observe(new HeldLevel(scene.world()));
     }
+
     scene.oracles().onLoss(() -> scene.world().mark(RarePath.COMMITTED_ENTRIES_LOST));
   }
 
