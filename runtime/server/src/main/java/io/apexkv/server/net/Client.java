@@ -57,6 +57,11 @@ final class Client implements ConnectionRole, Codec.RequestSink {
   /** The kernel does not want its next request yet. */
   private boolean waitsForTurn;
 
+  /**
+   * Bytes have come after this batch read the clock. Leases rest on it, so they wait for the next.
+   */
+  private boolean hasLateBytes;
+
   /** If its only request had to wait for its turn: when the answer is too late to be sent. */
   private long lateAtNanos = NEVER;
 
@@ -118,8 +123,9 @@ final class Client implements ConnectionRole, Codec.RequestSink {
     }
     boolean anew = frameBytes == 0;
     boolean postponed = false;
+    hasLateBytes = false;
     while (!finishing && !isHeld() && hasWork() && followBadge(kernel, nowNanos)) {
-      if (!clients.mayDeliver()) {
+      if (hasLateBytes || !clients.mayDeliver()) {
         postponed = true;
         clients.deliverLater(link);
         break;
@@ -250,7 +256,9 @@ final class Client implements ConnectionRole, Codec.RequestSink {
   @Override
   public void readMore() {
     if (!link.isOver()) {
+      int bytes = link.in.size();
       link.read();
+      hasLateBytes |= link.in.size() > bytes;
     }
   }
 

@@ -12,12 +12,16 @@ import io.apexkv.kernel.base.InvariantViolation;
 import io.apexkv.kernel.wire.PeerFrame;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ServerSocketChannel;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -41,6 +45,42 @@ class EventLoopTest {
       assertTrue(node.kernel.count(line -> line.startsWith("request")) >= 200);
       assertEquals(0, node.kernel.count(EventLoopTest::isOlderThanItsBytes));
       clock.stepNanos = 100_000_000; // a stop takes time
+    }
+  }
+
+  @Test
+  void whatACodecReadsAheadWaitsForTheNextReadingOfTheClock() throws Exception {
+    Queue<RawSocketClient> lines = new ConcurrentLinkedQueue<>();
+    AtomicLong sentNanos = new AtomicLong();
+    Clock sendsAfterEachReading =
+        new Clock() {
+          @Override
+          public long nowNanos() {
+            return Clock.SYSTEM.nowNanos();
+          }
+
+          @Override
+          public long wallMillis() {
+            RawSocketClient sender = lines.poll();
+            try {
+              if (sender != null) {
+                sentNanos.set(nowNanos());
+                sender.send("GET k\n".getBytes(StandardCharsets.US_ASCII));
+              }
+            } catch (IOException broken) {
+              throw new UncheckedIOException(broken);
+            }
+            return 0;
+          }
+        };
+    try (ToyNode node = ToyNode.alone(ToyNode.BOUNDS, sendsAfterEachReading);
+        RawSocketClient client = new RawSocketClient(node.port)) {
+      long flushes = node.kernel.flushes.get();
+      node.kernel.await(_ -> node.kernel.flushes.get() > flushes + 3); // it is accepted
+      lines.addAll(List.of(client, client));
+      node.kernel.await(_ -> node.kernel.count(line -> line.startsWith("request")) == 2);
+      String second = node.kernel.all(line -> line.startsWith("request")).getLast();
+      assertTrue(Long.parseLong(second.split(" ", -1)[5]) >= sentNanos.get(), second);
     }
   }
 
