@@ -36,7 +36,10 @@ final class SoleLease extends Oracle {
 
   private static @Nullable ReplicaView leader(SimNode node, int group) {
     Subject subject = node.subject();
-    if (subject == null || subject.bootId() == 0 || node.isOutdated()) {
+    if (subject == null
+        || subject.bootId() == 0
+        || group < subject.firstGroup()
+        || node.isOutdated()) {
       return null;
     }
     ReplicaView view = subject.replica(group);
