@@ -82,7 +82,7 @@ public final class Group {
     log.configurations().begin(config.firstConfiguration(group), this::reconfigured);
     time = new RealTime(group, node, replicas, log, clock);
     standing = new Standing(group, node, replicas, hardState, log, this::roleChanged);
-    readIndex = new ReadIndex(replicas, new ReadLease(node));
+    readIndex = new ReadIndex(replicas, new ReadLease(config.timing().readLeases(), node.clock()));
     view = new LiveGroupView(group, replicas, hardState, standing, log, readIndex.lease());
     room = node.room();
     receiver = new AppendReceiver(group, replicas, log, hardState, room, listener);

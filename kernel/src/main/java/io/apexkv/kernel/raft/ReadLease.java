@@ -30,9 +30,9 @@ final class ReadLease {
 
   private boolean isGivenUp;
 
-  ReadLease(RaftNode node) {
-    isWanted = node.config().timing().readLeases() == ReadLeases.USED;
-    clock = node.clock();
+  ReadLease(ReadLeases use, NodeClock clock) {
+    isWanted = use == ReadLeases.USED;
+    this.clock = clock;
   }
 
   /**

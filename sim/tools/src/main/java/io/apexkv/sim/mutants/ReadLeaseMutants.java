@@ -56,7 +56,10 @@ final class ReadLeaseMutants {
               WHAT_CHANGES_LEADERS,
               Checker.SOLE_LEASE)
           .on(ALWAYS)
-          .alsoIn("promise-outlasts-a-restart");
+          .alsoIn("promise-outlasts-a-restart")
+          .rareSince(
+              "A voter must restart, and vote in an election, within 80 ms of a read at a leader"
+                  + " that still runs.");
 
   private static final Mutant LEASE_OUTLASTS_HAND_OVER =
       new Mutant(

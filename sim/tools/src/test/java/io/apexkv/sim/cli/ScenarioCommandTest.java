@@ -222,7 +222,6 @@ final class ScenarioCommandTest {
     assertTrue(html.contains("\"replay\":\"./apex scenario " + file + " --mutant 10\""));
   }
 
-  /** The kernel on which mutant 31 stands is not the one that is: without it nothing is found. */
   @Test
   void aScriptOnAMutantIsJudgedByTheMutantsCheckAlone() {
     assertEquals(
