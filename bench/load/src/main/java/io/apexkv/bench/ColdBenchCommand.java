@@ -2,22 +2,16 @@ package io.apexkv.bench;
 
 import io.apexkv.bench.load.Load;
 import io.apexkv.bench.rivals.Fio;
-import io.apexkv.cli.command.ApexCommand;
 import io.apexkv.cli.command.ByteSize;
 import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.command.OptionRange;
 import io.apexkv.cli.command.UserMistake;
-import io.apexkv.cli.text.ProgressLine;
-import io.apexkv.cli.text.Screen;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code apex bench cold}: what data beyond memory costs. */
@@ -30,13 +24,13 @@ import picocli.CommandLine.Option;
           + " RocksDB and etcd: apex bench compare --memory SIZE."
     },
     exitCodeList = {
-      "0:Every request was answered correctly. An aim that is missed does not count.",
-      "1:A request failed.",
+      FigureCommand.OK_TEXT,
+      FigureCommand.FAILED_TEXT,
       ExitCodes.WRONG_USE_TEXT,
       ExitCodes.BUG_TEXT
     },
     footer = {"  ./apex bench cold", "  ./apex bench cold --memory 1g --rounds 5 --json"})
-final class ColdBenchCommand extends ApexCommand {
+final class ColdBenchCommand extends FigureCommand {
 
   private static final int TIMES_MEMORY = 8;
   private static final int VALUE_BYTES = 1024;
@@ -61,25 +55,9 @@ final class ColdBenchCommand extends ApexCommand {
       description = "Length of a turn with a load. Default: ${DEFAULT-VALUE}.")
   private int seconds;
 
-  @Option(
-      names = "--rounds",
-      paramLabel = "N",
-      defaultValue = "3",
-      description = "Turns of each side. The median counts. Default: ${DEFAULT-VALUE}.")
-  private int rounds;
-
-  @Option(names = "--json", description = "Print one JSON object instead of a table.")
-  private boolean json;
-
-  @Mixin private ServerDirectory directory;
-
-  private final List<ColdFigure> figures = new ArrayList<>();
-
   @Override
-  public Integer call() throws IOException {
-    OptionRange.require("--rounds", rounds, 1, 1000);
+  void measure(Path place, Consumer<String> said) throws IOException {
     OptionRange.require("--seconds", seconds, 1, 86_400);
-    Path place = directory.make();
     long neededBytes = 8 * dataBytes();
     if (memoryBytes > 64L << 30 || Files.getFileStore(place).getUsableSpace() < neededBytes) {
       throw new UserMistake(
@@ -88,22 +66,11 @@ final class ColdBenchCommand extends ApexCommand {
               + "' must have 64 times as much room.",
           "Give less --memory, or another --dir.");
     }
-    Screen screen = Screen.of(spec);
-    screen.err().println(Machine.now().words());
-    try (ProgressLine progress = new ProgressLine(screen)) {
-      Consumer<String> said = new BenchCommand.Said(progress);
-      measureOneNode(place, said);
-      measureFetch(place, said);
-    }
     if (Fio.in(place, 0).isEmpty()) {
-      screen.err().println("This machine has no fio, so two figures are skipped.");
+      spec.commandLine().getErr().println("This machine has no fio, so two figures are skipped.");
     }
-    if (json) {
-      screen.sayUnchanged(ColdFigure.json(figures));
-    } else {
-      ColdFigure.table(figures, screen.colour()).forEach(screen::sayUnchanged);
-    }
-    return ExitCodes.OK;
+    measureOneNode(place, said);
+    measureFetch(place, said);
   }
 
   private long dataBytes() {
@@ -130,15 +97,15 @@ final class ColdBenchCommand extends ApexCommand {
   }
 
   private void measureOneNode(Path place, Consumer<String> said) throws IOException {
-    try (ColdCluster large = new ColdCluster(place, 1, memoryBytes, said);
-        ColdCluster small = new ColdCluster(place, 1, memoryBytes, said)) {
+    try (TimedCluster large = new TimedCluster(place, 1, memoryBytes, said);
+        TimedCluster small = new TimedCluster(place, 1, memoryBytes, said)) {
       Load gets = load(keys(), 100, 0);
       large.fill(gets);
       small.fill(gets.on(keys() / TIMES_MEMORY));
       Fio fio = Fio.in(large.directory(), dataBytes()).orElse(null);
       if (fio != null) {
         figures.add(
-            ColdFigure.Pair.inTurns(
+            Figure.Pair.inTurns(
                     rounds,
                     () -> large.measure("cold GET", gets).perSecond(),
                     () -> fio.readsPerSecond(gets.nanos()))
@@ -147,13 +114,13 @@ final class ColdBenchCommand extends ApexCommand {
       long putsPerSecond =
           (long) Math.max(1, large.measure("cold PUT", load(keys(), 0, 0)).perSecond() / 3);
       figures.add(
-          ColdFigure.Pair.inTurns(
+          Figure.Pair.inTurns(
                   rounds,
                   () -> hotMillis(large, load(keys(), 0, putsPerSecond)),
                   () -> hotMillis(large, load(HOT_KEYS, 0, putsPerSecond)))
               .atMost(2, "hot p99 in merges", "without", "ms"));
       figures.add(
-          ColdFigure.Pair.inTurns(
+          Figure.Pair.inTurns(
                   rounds,
                   () -> restartSeconds(large, keys()),
                   () -> restartSeconds(small, keys() / TIMES_MEMORY))
@@ -162,13 +129,13 @@ final class ColdBenchCommand extends ApexCommand {
   }
 
   /** How much log a start applies depends on the moment of the kill, so each turn writes anew. */
-  private double restartSeconds(ColdCluster cluster, int keys) throws IOException {
+  private double restartSeconds(TimedCluster cluster, int keys) throws IOException {
     cluster.measure("PUT", load(keys, 0, 0));
     return cluster.restartSeconds();
   }
 
   /** The p99 of GETs of a few keys, while another load writes. */
-  private double hotMillis(ColdCluster cluster, Load puts) throws IOException {
+  private double hotMillis(TimedCluster cluster, Load puts) throws IOException {
     Load gets = load(HOT_KEYS, 100, HOT_GETS_PER_SECOND);
     return beside(
         cluster,
@@ -176,7 +143,7 @@ final class ColdBenchCommand extends ApexCommand {
         () -> cluster.measure("hot GET", gets).corrected().getValueAtPercentile(99) / 1e6);
   }
 
-  private static double beside(ColdCluster cluster, Load puts, ColdFigure.Turn turn)
+  private static double beside(TimedCluster cluster, Load puts, Figure.Turn turn)
       throws IOException {
     Beside beside = cluster.start("PUT", puts);
     double result;
@@ -197,7 +164,7 @@ final class ColdBenchCommand extends ApexCommand {
     if (Fio.in(place, 0).isEmpty()) {
       return;
     }
-    try (ColdCluster cluster = new ColdCluster(place, 3, memoryBytes, said)) {
+    try (TimedCluster cluster = new TimedCluster(place, 3, memoryBytes, said)) {
       Fio fio = Fio.in(cluster.directory(), dataBytes()).orElseThrow();
       int node = cluster.killFollower();
       Load puts = load(keys(), 0, PUTS_PER_SECOND_IN_A_FETCH);
@@ -207,7 +174,7 @@ final class ColdBenchCommand extends ApexCommand {
               cluster, puts.during(0, seconds * SECOND_NANOS), () -> cluster.catchUpSeconds(node));
       double fetchedMib = cluster.tables(node).bytes() / MIB;
       figures.add(
-          ColdFigure.Pair.inTurns(
+          Figure.Pair.inTurns(
                   rounds, () -> fetchedMib / took, () -> fio.writtenBytesPerSecond() / MIB)
               .atLeast(0.5, "start and fetch", "fio", "MiB/s"));
     }

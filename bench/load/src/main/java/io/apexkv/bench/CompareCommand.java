@@ -27,8 +27,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "Puts the same load on ApexKV and on other installed systems. They take turns, use the same"
           + " disk, and get their requests from the same load generator.",
-      "Known systems: etcd (three nodes), redis (one process without consensus, appendfsync"
-          + " always), sofajraft and ratis (three JVMs each, built by './mvnw -f"
+      "Known systems: etcd (three nodes), redis and valkey (one process without consensus,"
+          + " appendfsync always), sofajraft and ratis (three JVMs each, built by './mvnw -f"
           + " bench/rivals/pom.xml -Dfast package'). Missing systems are skipped with a message. A"
           + " system that fails drops out of the rest."
     },
@@ -76,6 +76,9 @@ final class CompareCommand extends ApexCommand {
               + " plain, which is ApexKV without either.")
   private boolean isSecure;
 
+  @Option(names = "--lease-reads", description = "Starts the nodes of ApexKV with that option.")
+  private boolean usesLeases;
+
   @Mixin private Opponents others;
   @Mixin private LoadOptions options;
   @Mixin private ReportOptions report;
@@ -89,6 +92,9 @@ final class CompareCommand extends ApexCommand {
       throw new UserMistake(
           "--nodes is " + nodes + ", expected 1 or 3.",
           "Other systems run on one node or on three.");
+    }
+    if (usesLeases && isSecure) {
+      throw new UserMistake("--lease-reads does not go with --secure.", "Leave one out.");
     }
     long memory = memoryBytes > 0 ? memoryBytes : BenchRun.memory(loads.values());
     List<Rival.Kind> known =
@@ -117,7 +123,13 @@ final class CompareCommand extends ApexCommand {
     try (BenchRun apex =
         isSecure
             ? SecureBench.start(directory, nodes, memory, said)
-            : BenchRun.onNewCluster(directory, nodes, memory, LoadProtocol.BINARY, said)) {
+            : BenchRun.onNewCluster(
+                directory,
+                nodes,
+                Map.of(
+                    "memory", Long.toString(memory), "lease-reads", Boolean.toString(usesLeases)),
+                LoadProtocol.BINARY,
+                said)) {
       return others.run(
           progress,
           directory,

@@ -1,8 +1,10 @@
 package io.apexkv.bench;
 
+import io.apexkv.bench.load.Load;
 import io.apexkv.kernel.base.Nullable;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /** The loads that have names. */
@@ -47,6 +49,22 @@ enum Preset {
 
   Shape shape() {
     return shape;
+  }
+
+  /** Its load, with so many seconds of warm-up and of measurement. */
+  Load during(int warmUpSeconds, int seconds) {
+    return new Load(
+        shape.connections(),
+        shape.depth(),
+        shape.keys(),
+        shape.valueBytes(),
+        shape.readPercent(),
+        0,
+        false,
+        0,
+        1,
+        TimeUnit.SECONDS.toNanos(warmUpSeconds),
+        TimeUnit.SECONDS.toNanos(seconds));
   }
 
   /** The load of a name, or null. */

@@ -63,6 +63,22 @@ public record Load(
         otherNanos);
   }
 
+  /** The same requests, at so many a second. */
+  public Load at(long otherRate) {
+    return new Load(
+        connections,
+        depth,
+        keys,
+        valueBytes,
+        readPercent,
+        zipf,
+        sessions,
+        otherRate,
+        threads,
+        warmUpNanos,
+        nanos);
+  }
+
   /** The same load on other keys. */
   public Load on(int otherKeys) {
     return new Load(

@@ -9,18 +9,18 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 
-/** One Redis: no consensus, no second copy, but every write on the disk before its answer. */
+/**
+ * One Redis or Valkey: no consensus, no second copy, but every write on the disk before its answer.
+ */
 final class Redis extends LoneRival {
 
-  private static final String PROGRAM = "redis-server";
-
-  private Redis(Path parent) throws IOException {
-    super(parent, "redis", PROGRAM, Redis::command);
+  private Redis(Path parent, Kind kind) throws IOException {
+    super(parent, kind.name(), kind.program(), (port, directory) -> command(kind, port, directory));
   }
 
-  private static List<String> command(int port, Path directory) {
+  private static List<String> command(Kind kind, int port, Path directory) {
     return List.of(
-        Objects.requireNonNull(Programs.find(PROGRAM)).toString(),
+        Objects.requireNonNull(Programs.find(kind.program())).toString(),
         "--port",
         Integer.toString(port),
         "--bind",
@@ -41,11 +41,10 @@ final class Redis extends LoneRival {
   }
 
   /** Whether it is installed. */
-  static final class Kind implements Rival.Kind {
+  record Kind(String name) implements Rival.Kind {
 
-    @Override
-    public String name() {
-      return "redis";
+    String program() {
+      return name + "-server";
     }
 
     @Override
@@ -55,12 +54,14 @@ final class Redis extends LoneRival {
 
     @Override
     public @Nullable String missing() {
-      return Programs.find(PROGRAM) == null ? PROGRAM + " (apt install redis-server)" : null;
+      return Programs.find(program()) == null
+          ? program() + " (a package of Debian and conda-forge)"
+          : null;
     }
 
     @Override
     public Rival start(Path directory) throws IOException {
-      return new Redis(directory);
+      return new Redis(directory, this);
     }
   }
 }

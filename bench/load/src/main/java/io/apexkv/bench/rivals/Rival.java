@@ -60,7 +60,8 @@ public interface Rival extends Target, AutoCloseable {
   static List<Kind> all() {
     return List.of(
         new Etcd.Kind(false),
-        new Redis.Kind(),
+        new Redis.Kind("redis"),
+        new Redis.Kind("valkey"),
         new LibraryRival.Kind(
             "sofajraft",
             "io.apexkv.rivals.SofaServer",

@@ -43,11 +43,17 @@ public final class ScratchCluster implements AutoCloseable {
    */
   public static ScratchCluster start(Path parent, int nodes, Map<String, String> nodeOptions)
       throws IOException {
+    return start(parent, nodes, 1, nodeOptions);
+  }
+
+  /** The same with several groups. */
+  public static ScratchCluster start(
+      Path parent, int nodes, int groups, Map<String, String> nodeOptions) throws IOException {
     Files.createDirectories(parent);
     Path root = Files.createTempDirectory(parent, "scratch-").toAbsolutePath();
     ScratchCluster scratch = new ScratchCluster(root);
     Runtime.getRuntime().addShutdownHook(scratch.onExit); // first: from now on there are files
-    TrialCluster cluster = scratch.make(nodes, nodeOptions);
+    TrialCluster cluster = scratch.make(nodes, groups, nodeOptions);
     if (nodeOptions.containsKey("secure")) {
       LocalTls local = new LocalTls(() -> new ClusterFiles(root));
       NodeAccess.choose(address -> local.dialer(address).orElse(NodeDialer.PLAIN));
@@ -62,14 +68,15 @@ public final class ScratchCluster implements AutoCloseable {
   }
 
   /** Synchronized, so that {@link #end} waits for it and finds the cluster. */
-  private synchronized TrialCluster make(int nodes, Map<String, String> nodeOptions)
+  private synchronized TrialCluster make(int nodes, int groups, Map<String, String> nodeOptions)
       throws IOException {
-    TrialCluster made = TrialCluster.make(root, nodes, nodeOptions);
+    TrialCluster made = TrialCluster.make(root, nodes, groups, nodeOptions);
     cluster = made;
     return made;
   }
 
-  private synchronized TrialCluster cluster() {
+  /** For all that is not offered here. It must not be closed. */
+  public synchronized TrialCluster cluster() {
     return Objects.requireNonNull(cluster, "it was started");
   }
 

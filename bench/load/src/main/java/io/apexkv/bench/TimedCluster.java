@@ -3,15 +3,18 @@ package io.apexkv.bench;
 import io.apexkv.bench.load.Load;
 import io.apexkv.bench.load.LoadRun;
 import io.apexkv.bench.load.Measurement;
+import io.apexkv.bench.load.Target;
 import io.apexkv.cli.status.ClusterView;
 import io.apexkv.cli.status.RepairSurvey;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.trial.ScratchCluster;
+import io.apexkv.cli.trial.TrialCluster;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
 import io.apexkv.kernel.RepairReport;
 import io.apexkv.kernel.TableReport;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -20,8 +23,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/** A cluster of {@code apex bench cold}, with the default settings but for its memory. */
-final class ColdCluster implements AutoCloseable {
+/** A cluster of a {@link FigureCommand}, with the default settings but for its memory. */
+final class TimedCluster implements AutoCloseable {
 
   private static final double SECOND = 1e9;
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -30,15 +33,26 @@ final class ColdCluster implements AutoCloseable {
   private final ScratchCluster cluster;
   private final Consumer<String> progress;
 
-  ColdCluster(Path directory, int nodes, long memoryBytes, Consumer<String> progress)
+  TimedCluster(Path directory, int nodes, long memoryBytes, Consumer<String> progress)
+      throws IOException {
+    this(directory, nodes, 1, memoryBytes, progress);
+  }
+
+  TimedCluster(Path directory, int nodes, int groups, long memoryBytes, Consumer<String> progress)
       throws IOException {
     this.progress = progress;
     progress.accept("starting " + Amounts.count(nodes, "node"));
-    cluster = ScratchCluster.start(directory, nodes, Map.of("memory", Long.toString(memoryBytes)));
+    cluster =
+        ScratchCluster.start(
+            directory, nodes, groups, Map.of("memory", Long.toString(memoryBytes)));
   }
 
   Path directory() {
     return cluster.directory();
+  }
+
+  TrialCluster nodes() {
+    return cluster.cluster();
   }
 
   /** Writes every key of a load. */
@@ -55,7 +69,16 @@ final class ColdCluster implements AutoCloseable {
    * @throws IOException if a request fails
    */
   Measurement measure(String name, Load load) throws IOException {
-    Measurement measured = LoadRun.measure(target(), name, load, progress);
+    return measure(name, load, target());
+  }
+
+  /** The present nodes, which forward requests. So leaders may change during a load. */
+  Target forwarding() {
+    return ApexTarget.await(cluster.addresses(), null, LoadProtocol.ORDERED, null);
+  }
+
+  Measurement measure(String name, Load load, Target target) throws IOException {
+    Measurement measured = LoadRun.measure(target, name, load, progress);
     if (measured.errors() > 0 || measured.operations() == 0) {
       throw new IOException(name + ": " + measured.trouble());
     }
@@ -90,10 +113,20 @@ final class ColdCluster implements AutoCloseable {
     return ApexTarget.await(cluster.addresses(), null, LoadProtocol.BINARY, null);
   }
 
+  int leader() {
+    return ApexTarget.view(cluster.addresses()).leaderOf(1);
+  }
+
+  /** Waits until all nodes serve and have leaders. */
+  void heal() throws IOException {
+    if (!nodes().heal(Duration.ofNanos(PATIENCE_NANOS))) {
+      throw nodes().failedStart();
+    }
+  }
+
   /** Kills a node that does not lead; returns its number. */
   int killFollower() {
-    int follower =
-        ApexTarget.view(cluster.addresses()).leaderOf(1) % cluster.addresses().size() + 1;
+    int follower = leader() % cluster.addresses().size() + 1;
     cluster.kill(follower);
     return follower;
   }
@@ -107,7 +140,7 @@ final class ColdCluster implements AutoCloseable {
 
   /** Starts a node; returns the seconds until it has all that the leader had a moment before. */
   double catchUpSeconds(int node) throws IOException {
-    int leader = ApexTarget.view(cluster.addresses()).leaderOf(1);
+    int leader = leader();
     return secondsToReach(node, () -> Math.max(1, applied(leader)));
   }
 

@@ -8,19 +8,19 @@ import java.util.Iterator;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class ColdFigureTest {
+class FigureTest {
 
   @Test
   void bothSidesTakeTurnsAndTheMediansAreCompared() throws IOException {
     Iterator<Double> results = List.of(9.0, 10.0, 1.0, 30.0, 5.0, 20.0).iterator();
-    ColdFigure.Pair pair = ColdFigure.Pair.inTurns(3, results::next, results::next);
-    assertEquals(new ColdFigure.Pair(5, 20), pair);
-    List<ColdFigure> figures =
+    Figure.Pair pair = Figure.Pair.inTurns(3, results::next, results::next);
+    assertEquals(new Figure.Pair(5, 20), pair);
+    List<Figure> figures =
         List.of(pair.atLeast(0.6, "reads", "fio", "/s"), pair.atMost(1.2, "restart", "less", "s"));
-    List<String> lines = ColdFigure.table(figures, false);
+    List<String> lines = Figure.table(figures, false);
     assertTrue(
         lines.get(1).matches("reads +5.0 /s +20.0 fio +0.25 +>= 0.6 missed"), lines::toString);
     assertTrue(lines.get(2).endsWith("<= 1.2"), lines::toString);
-    assertTrue(ColdFigure.json(figures).contains("\"ratio\":0.25,\"aim\":0.6,\"reached\":false"));
+    assertTrue(Figure.json(figures).contains("\"ratio\":0.25,\"aim\":0.6,\"reached\":false"));
   }
 }

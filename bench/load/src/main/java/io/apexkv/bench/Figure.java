@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * One result of {@code apex bench cold}: the medians of two measurements that took turns.
+ * One result of a {@link FigureCommand}: the medians of two measurements that took turns.
  *
  * @param against what the other one is
  * @param unit of both
  * @param aim the least ratio, or the highest one if lower is better
  */
-record ColdFigure(
+record Figure(
     String name,
     double ours,
     String against,
@@ -42,17 +42,17 @@ record ColdFigure(
       return new Pair(median(first), median(second));
     }
 
-    private static double median(double[] values) {
+    static double median(double[] values) {
       Arrays.sort(values);
       return (values[(values.length - 1) / 2] + values[values.length / 2]) / 2;
     }
 
-    ColdFigure atLeast(double aim, String name, String against, String unit) {
-      return new ColdFigure(name, ours, against, other, unit, aim, false);
+    Figure atLeast(double aim, String name, String against, String unit) {
+      return new Figure(name, ours, against, other, unit, aim, false);
     }
 
-    ColdFigure atMost(double aim, String name, String against, String unit) {
-      return new ColdFigure(name, ours, against, other, unit, aim, true);
+    Figure atMost(double aim, String name, String against, String unit) {
+      return new Figure(name, ours, against, other, unit, aim, true);
     }
   }
 
@@ -64,9 +64,9 @@ record ColdFigure(
     return isLowerBetter ? ratio() <= aim : ratio() >= aim;
   }
 
-  static List<String> table(List<ColdFigure> figures, boolean colour) {
+  static List<String> table(List<Figure> figures, boolean colour) {
     Table table = new Table().left("WHAT").right("OURS").left("AGAINST").right("RATIO").left("AIM");
-    for (ColdFigure one : figures) {
+    for (Figure one : figures) {
       table.row(
           List.of(
               Table.Cell.of(one.name),
@@ -85,11 +85,11 @@ record ColdFigure(
     return String.format(Locale.ROOT, value < 100 ? "%.1f" : "%,.0f", value);
   }
 
-  static String json(List<ColdFigure> figures) {
+  static String json(List<Figure> figures) {
     return JsonLine.object(
         json -> {
           json.writeArrayPropertyStart("figures");
-          for (ColdFigure one : figures) {
+          for (Figure one : figures) {
             json.writeStartObject();
             json.writeStringProperty("name", one.name);
             json.writeNumberProperty("ours", one.ours);

@@ -1,0 +1,56 @@
+package io.apexkv.bench;
+
+import io.apexkv.cli.command.ApexCommand;
+import io.apexkv.cli.command.ExitCodes;
+import io.apexkv.cli.command.OptionRange;
+import io.apexkv.cli.text.ProgressLine;
+import io.apexkv.cli.text.Screen;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** A benchmark that starts its own nodes, and shows {@link Figure}s with their aims. */
+abstract class FigureCommand extends ApexCommand {
+
+  static final String OK_TEXT =
+      "0:Every request was answered correctly. An aim that is missed does not count.";
+  static final String FAILED_TEXT = "1:A request failed.";
+
+  @Option(
+      names = "--rounds",
+      paramLabel = "N",
+      defaultValue = "3",
+      description = "Turns of each side. The median counts. Default: ${DEFAULT-VALUE}.")
+  int rounds;
+
+  @Option(names = "--json", description = "Print one JSON object instead of a table.")
+  private boolean json;
+
+  @Mixin private ServerDirectory directory;
+
+  final List<Figure> figures = new ArrayList<>();
+
+  /** Adds the {@link #figures}. */
+  abstract void measure(Path place, Consumer<String> said) throws IOException, InterruptedException;
+
+  @Override
+  public final Integer call() throws IOException, InterruptedException {
+    OptionRange.require("--rounds", rounds, 1, 1000);
+    Path place = directory.make();
+    Screen screen = Screen.of(spec);
+    screen.err().println(Machine.now().words());
+    try (ProgressLine progress = new ProgressLine(screen)) {
+      measure(place, new BenchCommand.Said(progress));
+    }
+    if (json) {
+      screen.sayUnchanged(Figure.json(figures));
+    } else {
+      Figure.table(figures, screen.colour()).forEach(screen::sayUnchanged);
+    }
+    return ExitCodes.OK;
+  }
+}
