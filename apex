@@ -98,6 +98,14 @@ fi
 command=${1:-}
 main=io.apexkv.cli.Main
 classes=$(class_path "$app")
+node_cache=$app/node.aot
+# A release has a cache after `train`. Another one may be unpacked over it, so the cache is named after the jars.
+for trained in "$app"/node-*.aot; do
+  if [ "$shell" = "$app" ] && { [ "$command" = train ] || [ -e "$trained" ]; }; then
+    node_cache=$app/node-$(command -p cat "$app"/*.jar | command -p cksum | command -p tr ' ' -).aot
+    break
+  fi
+done
 if [ "$command" = sim ] && [ -e "$shell/spark.sh" ]; then
   case " $* " in *' --spark '* | *' --spark='*) . "$shell/spark.sh" ;; esac
 fi
@@ -114,7 +122,7 @@ node)
   set -- $node_options "$@"
   # Lets large allocations be huge pages, where the system has them (as NodeStarter does for `up`).
   export GLIBC_TUNABLES="glibc.malloc.hugetlb=1${GLIBC_TUNABLES:+:$GLIBC_TUNABLES}"
-  cache=$app/node.aot
+  cache=$node_cache
   ;;
 sim | mutants)
   # shellcheck disable=SC2086
@@ -133,7 +141,7 @@ scenario | replay | check | bench) ;; # long and hot: the full compiler
 esac
 if [ -z "$classes_first" ]; then
   if [ -n "$cache" ] && [ -e "$cache" ]; then set -- "-XX:AOTCache=$cache" '-Xlog:aot*=off,cds*=off' "$@"; fi
-  set -- "-Dapex.nodeCache=$app/node.aot" "$@"
+  set -- "-Dapex.nodeCache=$node_cache" "$@"
 else
   set -- "-Dapex.classesFirst=${classes_first%:}" "$@" # for the log of a node
 fi

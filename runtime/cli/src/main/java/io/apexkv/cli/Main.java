@@ -24,6 +24,7 @@ import io.apexkv.cli.node.NodeCommand;
 import io.apexkv.cli.offline.InspectCommand;
 import io.apexkv.cli.offline.ReadmitCommand;
 import io.apexkv.cli.offline.VerifyCommand;
+import io.apexkv.cli.process.TrainCommand;
 import io.apexkv.cli.repl.CliArguments;
 import io.apexkv.cli.repl.CliCommand;
 import io.apexkv.cli.server.ExplainCommand;
@@ -160,6 +161,7 @@ public final class Main {
           ReadmitCommand.class,
           InspectCommand.class,
           DistCommand.class,
+          TrainCommand.class,
           CertsCommand.class,
           FormatCommand.class,
           NodeCommand.class,

@@ -129,11 +129,18 @@ public final class NodeStarter {
         "Make room on that disk, or make the file writable, then try again.");
   }
 
+  /** The program that runs a node, and its options. */
+  static List<String> java() {
+    List<String> words = new ArrayList<>();
+    words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    words.addAll(
+        List.of(System.getProperty(NODE_OPTIONS, USUAL_NODE_OPTIONS).strip().split("\\s+")));
+    return words;
+  }
+
   private List<String> command(int node) throws IOException {
     List<String> command = new ArrayList<>(apartFromTheTerminal());
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    String options = System.getProperty(NODE_OPTIONS, USUAL_NODE_OPTIONS);
-    command.addAll(List.of(options.strip().split("\\s+")));
+    command.addAll(java());
     String classesFirst = System.getProperty(MutantInFront.CLASSES_FIRST, "");
     if (!classesFirst.isEmpty()) {
       command.add("-D" + MutantInFront.CLASSES_FIRST + "=" + classesFirst); // for the node's log

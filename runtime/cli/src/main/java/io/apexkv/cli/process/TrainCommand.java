@@ -1,0 +1,84 @@
+package io.apexkv.cli.process;
+
+import io.apexkv.cli.command.ApexCommand;
+import io.apexkv.cli.command.ExitCodes;
+import io.apexkv.cli.command.UserMistake;
+import io.apexkv.cli.text.ProgressLine;
+import io.apexkv.cli.text.Screen;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+
+/**
+ * {@code apex train}: makes the ahead-of-time cache of a node, which an archive can't bring along.
+ */
+@Command(
+    name = "train",
+    description = {
+      "Lets nodes start faster. It runs three for some seconds on free ports, and saves what Java"
+          + " has learned beside the jars.",
+      "Run it once after you unpack a release. A checkout does it after each build."
+    },
+    exitCodeList = {
+      ExitCodes.OK_TEXT,
+      "1:The training failed. Nodes work without it.",
+      ExitCodes.WRONG_USE_TEXT
+    },
+    footer = "  ./apex train")
+public final class TrainCommand extends ApexCommand {
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    Path cache = Path.of(System.getProperty(NodeStarter.NODE_CACHE, ""));
+    Path folder = cache.getParent();
+    if (folder == null) {
+      throw new UserMistake(
+          "nodes use no cache without ./apex, or with APEX_CLASSES_FIRST.",
+          "Run ./apex train without that variable.");
+    }
+    if (!Files.isWritable(folder)) {
+      throw new UserMistake(
+          "you may not write to '" + folder + "'.", "Run it as the user who unpacked ApexKV.");
+    }
+    Path scratch = Files.createTempDirectory(folder, "training-");
+    try (ProgressLine progress = new ProgressLine(Screen.of(spec))) {
+      progress.show("training; this takes about 15 s");
+      Files.move(train(scratch), cache, StandardCopyOption.ATOMIC_MOVE);
+    } finally {
+      Wipe.delete(List.of(scratch));
+    }
+    Screen.of(spec).say("Nodes start faster from now on.");
+    return ExitCodes.OK;
+  }
+
+  /** Returns the new cache. */
+  private static Path train(Path scratch) throws IOException, InterruptedException {
+    Path cache = scratch.resolve("cache");
+    List<String> command = new ArrayList<>(NodeStarter.java());
+    command.addAll(
+        List.of(
+            "-XX:AOTCacheOutput=" + cache,
+            "-Xlog:aot*=off",
+            "-cp",
+            System.getProperty("java.class.path")));
+    command.addAll(List.of("io.apexkv.cli.Training", "node", scratch.toString()));
+    Process java = new ProcessBuilder(command).redirectErrorStream(true).start();
+    String said = new String(java.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    if (java.waitFor() != 0 || !Files.exists(cache)) {
+      String last = said.lines().reduce("Java made no cache", (_, line) -> line);
+      throw new UserMistake(
+          ExitCodes.FAILED,
+          "the training failed: " + last + ".",
+          "Nodes work without it, but start more slowly.");
+    }
+    // Nodes may run as another user.
+    Files.setPosixFilePermissions(cache, PosixFilePermissions.fromString("r--r--r--"));
+    return cache;
+  }
+}
