@@ -20,6 +20,7 @@ import java.util.Objects;
 /** A machine: a disk and a clock that outlive the processes that run on it, one at a time. */
 public final class SimNode implements PeerPort, ServerPort, DatagramNetwork.Receiver {
 
+  private static final long GONE_DIAL_NANOS = 5_000_000_000L;
   private static final int HALF = Luck.MILLION / 2;
 
   private final World world;
@@ -35,6 +36,8 @@ public final class SimNode implements PeerPort, ServerPort, DatagramNetwork.Rece
 
   /** The servers of which its process knows that they are gone, a bit each. */
   private int knownGone;
+
+  private long bootedNanos;
 
   private boolean hasEnded;
 
@@ -168,6 +171,7 @@ public final class SimNode implements PeerPort, ServerPort, DatagramNetwork.Rece
     if (process == null && !diedUnaware && isInService()) {
       lives++;
       knownGone = 0;
+      bootedNanos = world.nowNanos();
       boolean copies = oldDisk == null || world.luck().chance(HALF, Purpose.OLD_DISK, id, lives, 0);
       if (copies) {
         copyDisk();
@@ -315,7 +319,12 @@ public final class SimNode implements PeerPort, ServerPort, DatagramNetwork.Rece
   public boolean connectsTo(int peer) {
     int founders = world.plan().cluster().founders();
     boolean dials = id > founders ? peer < id : peer > id && peer <= founders;
-    return !dials || (isMember(peer) && (knownGone & 1 << peer) == 0);
+    return !dials || (isMember(peer) && ((knownGone & 1 << peer) == 0 || dialsGoneServers()));
+  }
+
+  /** As the runtime does, after its start and then every 5 s: one that runs again must hear it. */
+  private boolean dialsGoneServers() {
+    return (world.nowNanos() - bootedNanos) % GONE_DIAL_NANOS < GONE_DIAL_NANOS / 25;
   }
 
   private boolean isMember(int server) {

@@ -255,6 +255,12 @@ class RunTest {
 
   @Tag("full")
   @Test
+  void aServerThatIsGoneIsStillDialled() {
+    assertNull(run(SavedPlans.read("gone-server-runs-again")).failure());
+  }
+
+  @Tag("full")
+  @Test
   void aFullLogForgetsNothingWhileItsNodeBoots() {
     assertNull(run(SavedPlans.read("boot-with-a-full-log")).failure());
   }
