@@ -42,6 +42,7 @@ public final class Scene {
   private final List<SimClient> clients = new ArrayList<>();
   private Linearizable linearizable = new Linearizable();
   private boolean isUndecided;
+  private boolean wereMostDisksFull;
   private long livenessBeganNanos;
   private boolean isStopped;
 
@@ -242,12 +243,31 @@ public final class Scene {
     return sum(SimClient::sessions) <= plan().cluster().limits().sessions();
   }
 
-  /** Where a small memory is full, all that asks for no room in it: GET and DEL. */
+  /**
+   * Whether the data has outgrown disks of a fixed size, so that the cluster must refuse values.
+   */
+  public boolean areMostDisksFull() {
+    long full =
+        IntStream.rangeClosed(1, world.size())
+            .mapToObj(world::node)
+            .filter(node -> node.disk().hasSize() && node.saysDiskIsFull())
+            .count();
+    return 2 * full > world.size();
+  }
+
+  /** The liveness phase is over. */
+  public void endLiveness() {
+    wereMostDisksFull = areMostDisksFull();
+  }
+
+  /**
+   * Where a small memory is full, or most disks are, all that asks for no room in it: GET and DEL.
+   */
   public Journal.Service serviceOwed() {
     if (!isServiceOwed()) {
       return Journal.Service.NONE;
     }
-    return isMemoryFull() ? journal.serviceWithoutRoom() : journal.service();
+    return isMemoryFull() || wereMostDisksFull ? journal.serviceWithoutRoom() : journal.service();
   }
 
   /**

@@ -42,6 +42,7 @@ final class LivenessPhase {
       runUntilServed(deadlineNanos);
     }
     scene.journal().endCounting();
+    scene.endLiveness();
   }
 
   private void runUntilServed(long deadlineNanos) {

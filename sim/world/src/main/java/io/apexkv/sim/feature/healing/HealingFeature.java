@@ -145,13 +145,19 @@ public final class HealingFeature implements Feature, WorldObserver {
   @Override
   public void recover() {
     damaged().forEach(node -> scrubs.order(node.id()));
-    awaitRepairs(!scene.plan().cluster().hasFewChunks());
+    if (scene.plan().cluster().hasFewChunks()) {
+      awaitRepairs(2 * STOP_TIMEOUTS);
+    } else {
+      Violation found = awaitRepairs(REPAIR_TIMEOUTS);
+      // A peer's state fits when the keys are deleted. The repair is owed after that, in settle.
+      object(scene.areMostDisksFull() ? null : found);
+    }
     scene.beginLiveness();
   }
 
   @Override
   public void settle() {
-    awaitRepairs(true);
+    object(awaitRepairs(REPAIR_TIMEOUTS));
     if (scene.isStopped()) {
       return;
     }
@@ -161,7 +167,7 @@ public final class HealingFeature implements Feature, WorldObserver {
       world.operator().kill(node.id());
       world.operator().start(node.id());
     }
-    awaitRepairs(true);
+    object(awaitRepairs(REPAIR_TIMEOUTS));
   }
 
   private List<SimNode> damaged() {
@@ -172,9 +178,12 @@ public final class HealingFeature implements Feature, WorldObserver {
     return healed.unrepaired(node, scrubs.isDone(node.id()));
   }
 
-  /** Waits until all are whole, or the cluster has stopped. */
-  private void awaitRepairs(boolean areOwed) {
-    long bound = world.nowNanos() + (areOwed ? REPAIR_TIMEOUTS : 2 * STOP_TIMEOUTS) * timeoutNanos;
+  /**
+   * Waits until all are whole, or the cluster has stopped. Returns what is left, if the time is
+   * over.
+   */
+  private @Nullable Violation awaitRepairs(int timeouts) {
+    long bound = world.nowNanos() + timeouts * timeoutNanos;
     Violation found = ofAny(this::unrepaired);
     while (found != null && (world.nowNanos() < bound || !excuse.isEmpty())) {
       world.runUntil(world.nowNanos() + STEP_NANOS);
@@ -182,11 +191,11 @@ public final class HealingFeature implements Feature, WorldObserver {
         object(healed.unnamed(stops.servers(), excuse));
         world.mark(STOPPED_BY_DAMAGE);
         scene.stop();
-        return;
+        return null;
       }
       found = ofAny(this::unrepaired);
     }
-    object(areOwed ? found : null);
+    return found;
   }
 
   private boolean hasStopped() {
