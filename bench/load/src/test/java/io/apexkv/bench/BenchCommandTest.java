@@ -182,7 +182,7 @@ class BenchCommandTest {
     bench("--servers", "127.0.0.1:1").ended(1).complained("no ApexKV node answers at 127.0.0.1:1");
     bench("compare", "--systems", "oracle")
         .ended(64)
-        .complained("Known: etcd, redis, sofajraft, ratis");
+        .complained("Known: etcd, redis, valkey, sofajraft, ratis");
   }
 
   @Test

@@ -26,7 +26,7 @@ class FullMemoryServiceTest {
 
   /** It has one group and few chunks, and they run full. */
   private static final Plan PLAN =
-      Features.plan(Recipe.of(138, Ingredient.FULL_MEMORY, Ingredient.RUSH));
+      Features.plan(Recipe.of(142, Ingredient.FULL_MEMORY, Ingredient.RUSH));
 
   private static void isFound(List<Edit> bug, String saying) {
     SeedRunner runner =

@@ -196,7 +196,7 @@ final class PlantedBugs {
   // Clients.
 
   static final List<Edit> CONFIRMS_READS_LATE =
-      edit("raft.ReadIndex", "replicas.isAlone()", "false");
+      edit("raft.ReadIndex", "if (replicas.isAlone())", "if (false)");
 
   static final List<Edit> FORWARDS_NOTHING = ofMutant(41);
 
