@@ -77,6 +77,9 @@ final class DiskKeeper implements FileRoom, TableRoom {
 
   private long workBytes;
 
+  /** What tables may take while no peer's state is fetched. */
+  private long ownTableBytes;
+
   /** The most that {@link #usualBytes} have been lately, and until when that counts. */
   private long peakBytes;
 
@@ -155,10 +158,9 @@ final class DiskKeeper implements FileRoom, TableRoom {
     }
     snapshots.measure();
     workBytes = tiers.get().workBytes();
-    mostTableBytes =
-        tiers.get().liveBytes()
-            + tiers.get().holeBytes()
-            + Math.max(workBytes, tiers.get().largestBytes());
+    long liveBytes = tiers.get().liveBytes() + tiers.get().holeBytes();
+    ownTableBytes = liveBytes + workBytes;
+    mostTableBytes = liveBytes + Math.max(workBytes, tiers.get().largestBytes());
     if (!swings() || usualBytes() >= peakBytes || nowNanos >= peakUntilNanos) {
       peakBytes = usualBytes();
       peakUntilNanos = nowNanos + PEAK_NANOS;
@@ -303,9 +305,10 @@ final class DiskKeeper implements FileRoom, TableRoom {
             : SnapshotFiles.newFileBytes(payloadBytes) + spareBytes / 4;
 
     long clearedBytes = freeBytes() + ballast.bytes() + snapshots.idleBytes(group);
+    // Not the room for a peer's tables: without this snapshot the log would soon take no deletion.
+    long mergeBytes = Math.max(0, ownTableBytes - space.bytes(FileId.Kind.TABLE));
     long replaceableBytes =
-        snapshots.replaceableBytes(
-            group, plan.roomBytes() - plan.leastLogBytes() - dueTableBytes());
+        snapshots.replaceableBytes(group, plan.roomBytes() - plan.leastLogBytes() - mergeBytes);
     return Math.min(plannedBytes, Math.min(clearedBytes, replaceableBytes));
   }
 

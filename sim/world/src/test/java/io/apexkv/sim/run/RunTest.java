@@ -179,6 +179,7 @@ class RunTest {
         "zeros-before-a-lost-batch",
         "scrub-ends-before-a-loss-is-told",
         "usual-clients-fill-small-disks",
+        "snapshot-frees-old-tables",
         "read-behind-a-short-file",
         "no-room-for-a-superblock",
         "snapshot-file-too-large",
