@@ -48,9 +48,8 @@ fi
 common_options='-XX:+UseSerialGC --enable-native-access=ALL-UNNAMED
   -Dstdin.encoding=UTF-8 -Dstdout.encoding=UTF-8 -Dstderr.encoding=UTF-8'
 # A node's data lives outside the heap, within a budget of its own (--memory).
-# With its usual inlining, the compiler copies the way of a request into each caller on it, and takes twice as long.
-node_options='-Xms256m -Xmx256m -XX:MaxDirectMemorySize=1t -XX:+ExitOnOutOfMemoryError
-  -XX:FreqInlineSize=120 -XX:InlineSmallCode=1000 -XX:MaxInlineLevel=9 -XX:-UseProfiledLoopPredicate -XX:LoopOptsCount=5'
+# Less inlining, as for simulations below, would halve the compiler's work, but cost an eighth of the GETs for good.
+node_options='-Xms256m -Xmx256m -XX:MaxDirectMemorySize=1t -XX:+ExitOnOutOfMemoryError'
 # Short commands: start fast.
 short_options='-XX:TieredStopAtLevel=1'
 # Simulations run much code, and each new seed makes the compiler begin some of it again. With its usual inlining and
