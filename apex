@@ -48,8 +48,13 @@ fi
 common_options='-XX:+UseSerialGC --enable-native-access=ALL-UNNAMED
   -Dstdin.encoding=UTF-8 -Dstdout.encoding=UTF-8 -Dstderr.encoding=UTF-8'
 # A node's data lives outside the heap, within a budget of its own (--memory).
-# Less inlining, as for simulations below, would halve the compiler's work, but cost an eighth of the GETs for good.
-node_options='-Xms256m -Xmx256m -XX:MaxDirectMemorySize=1t -XX:+ExitOnOutOfMemoryError'
+# The other options save two thirds of the compiler's work, which takes the cores from a new node's clients. It would
+# compile the way of a request again for each caller, with each copy and checksum inlined, and each loop once more.
+node_options='-Xms256m -Xmx256m -XX:MaxDirectMemorySize=1t -XX:+ExitOnOutOfMemoryError
+  -XX:FreqInlineSize=100 -XX:-UseProfiledLoopPredicate -XX:Tier2BackedgeNotifyFreqLog=22
+  -XX:Tier4BackEdgeThreshold=2000000 -XX:CompileCommand=quiet
+  -XX:CompileCommand=dontinline,java.nio.ByteBuffer::putBuffer
+  -XX:CompileCommand=dontinline,io.apexkv.kernel.base.Crc::add'
 # Short commands: start fast.
 short_options='-XX:TieredStopAtLevel=1'
 # Simulations run much code, and each new seed makes the compiler begin some of it again. With its usual inlining and

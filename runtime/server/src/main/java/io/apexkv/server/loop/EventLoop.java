@@ -113,22 +113,7 @@ public final class EventLoop {
     }
     flush(clock.nowNanos());
     while (host.halted() == null) {
-      transport.receive(deadlineNanos(), clock.nowNanos(), otherWork);
-      long now = clock.nowNanos(); // not before: leases rest on it
-      kernel.time(now, clock.wallMillis());
-      long missedNanos = now - batchNanos - heartbeatNanos * 3 / 2;
-      if (missedNanos > 0) {
-        kernel.missed(now, missedNanos);
-      }
-      if (stopAsked && !draining) {
-        drain(now);
-      }
-      transport.deliver(kernel, now);
-      if (freeSpace != null) {
-        freeSpace.tell(kernel, now);
-      }
-      disk.complete(kernel, now);
-      flush(now);
+      long now = runBatch();
       if (draining && !wasDrained && isDrained()) {
         wasDrained = true;
         drainUntilNanos = now + NOTICE_NANOS;
@@ -138,6 +123,27 @@ public final class EventLoop {
       }
     }
     return host.halted();
+  }
+
+  /** Returns its time. */
+  private long runBatch() throws IOException {
+    transport.receive(deadlineNanos(), clock.nowNanos(), otherWork);
+    long now = clock.nowNanos(); // not before: leases rest on it
+    kernel.time(now, clock.wallMillis());
+    long missedNanos = now - batchNanos - heartbeatNanos * 3 / 2;
+    if (missedNanos > 0) {
+      kernel.missed(now, missedNanos);
+    }
+    if (stopAsked && !draining) {
+      drain(now);
+    }
+    transport.deliver(kernel, now);
+    if (freeSpace != null) {
+      freeSpace.tell(kernel, now);
+    }
+    disk.complete(kernel, now);
+    flush(now);
+    return now;
   }
 
   private void flush(long now) {
