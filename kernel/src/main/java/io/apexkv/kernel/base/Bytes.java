@@ -18,17 +18,14 @@ public final class Bytes {
   private static final VarHandle BIG_ENDIAN_LONG =
       MethodHandles.byteBufferViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
+  private static final byte[] ZEROS = new byte[4096];
+
   private Bytes() {}
 
   /** Sets a range to 0. */
   public static void zero(ByteBuffer buffer, int offset, int length) {
-    int end = offset + length;
-    int at = offset;
-    for (; at + Long.BYTES <= end; at += Long.BYTES) {
-      buffer.putLong(at, 0);
-    }
-    for (; at < end; at++) {
-      buffer.put(at, (byte) 0);
+    for (int done = 0; done < length; done += ZEROS.length) {
+      buffer.put(offset + done, ZEROS, 0, Math.min(ZEROS.length, length - done));
     }
   }
 

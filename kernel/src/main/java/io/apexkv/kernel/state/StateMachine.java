@@ -10,6 +10,7 @@ import io.apexkv.kernel.store.ColdItems.Next;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.EntryCodec;
@@ -131,9 +132,19 @@ public final class StateMachine implements EntryMachine {
 
   @Override
   public void addKey(Ahead ahead, ByteBuffer buffer, int entry) {
-    if (EntryCodec.kind(buffer, entry) == EntryCodec.COMMAND) {
-      int key = entry + EntryCodec.HEADER_BYTES + LogEntry.OPERATION_PARTS;
-      ahead.add(buffer, key + 4, buffer.getInt(key));
+    if (EntryCodec.kind(buffer, entry) != EntryCodec.COMMAND) {
+      return;
+    }
+    int payload = entry + EntryCodec.HEADER_BYTES;
+    int key = payload + LogEntry.OPERATION_PARTS;
+    ahead.add(buffer, key + 4, buffer.getInt(key));
+    // Keys on disk would push each other out of the cache, so those wait for their transaction.
+    if (LogEntry.operation(buffer, payload) == ClientCommand.TXN && engine.cold() == null) {
+      int end =
+          key + TransactionEntry.clausesBytes(buffer, entry + EntryCodec.bytes(buffer, entry));
+      for (int at = Clauses.after(buffer, key); at < end; at = Clauses.after(buffer, at)) {
+        ahead.add(buffer, at + 4, buffer.getInt(at));
+      }
     }
   }
 

@@ -176,9 +176,12 @@ public final class MemoryEngine implements Engine {
   @Override
   public void store(long keyHash, ByteBuffer buffer, int item) {
     int itemBytes = Items.bytes(buffer, item);
-    long slot = slabs.allocate(Items.slotBytes(buffer, item));
     long location =
         locate(keyHash, buffer, item + Items.HEADER_BYTES, Items.keyLength(buffer, item));
+    if (location >= 0 && replaceInPlace(location, buffer, item)) {
+      return;
+    }
+    long slot = slabs.allocate(Items.slotBytes(buffer, item));
     Bytes.copy(buffer, item, slabs.buffer(slot), Blocks.offset(slot), itemBytes);
     storedBytes += itemBytes;
     if (location < 0) {
@@ -196,6 +199,23 @@ public final class MemoryEngine implements Engine {
       slabs.free(oldAddress);
     }
     expiring.add(slot);
+  }
+
+  /**
+   * As {@link #put} does; false unless the item never expires, and is about as long as the old one.
+   */
+  private boolean replaceInPlace(long location, ByteBuffer buffer, int item) {
+    int itemBytes = Items.bytes(buffer, item);
+    long address = addressAt(location);
+    int oldBytes = itemBytes(address);
+    if (Items.slotBytes(buffer, item) != itemBytes || !Slabs.sameSlot(oldBytes, itemBytes)) {
+      return false;
+    }
+    sweep.beforeChange(location);
+    expiring.remove(address);
+    Bytes.copy(buffer, item, slabs.buffer(address), Blocks.offset(address), itemBytes);
+    storedBytes += itemBytes - oldBytes;
+    return true;
   }
 
   @Override

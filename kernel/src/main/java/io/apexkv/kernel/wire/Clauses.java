@@ -89,6 +89,12 @@ public final class Clauses {
     return count > 0 ? null : "MALFORMED: a transaction has at least one comparison or operation";
   }
 
+  /** Where the next clause begins, behind one that is well formed. */
+  public static int after(ByteBuffer source, int clause) {
+    int afterKey = clause + Integer.BYTES + source.getInt(clause);
+    return afterKey + VALUE + source.getInt(afterKey + VALUE_LENGTH);
+  }
+
   private boolean fits(int leftBytes) {
     int most = leftBytes - FIXED_BYTES;
     return most >= 0
