@@ -150,7 +150,7 @@ final class DiskKeeper implements FileRoom, TableRoom {
 
   /** This looks at all groups. */
   private void measure() {
-    measureAtNanos = nowNanos + MEASURE_NANOS;
+    measureAtNanos = nowNanos + Math.max(MEASURE_NANOS, tiers.get().lookNanos());
     unmeasuredBytes = 0;
     if (nowNanos >= sessionsAtNanos) {
       sessionsAtNanos = nowNanos + electionTimeoutNanos;

@@ -2,7 +2,7 @@ package io.apexkv.kernel.raft;
 
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.InvariantViolation;
-import io.apexkv.kernel.base.LongMap;
+import io.apexkv.kernel.base.LongLongMap;
 import io.apexkv.kernel.base.Nullable;
 import java.util.Arrays;
 
@@ -14,7 +14,7 @@ import java.util.Arrays;
  */
 final class GroupRegistry {
 
-  private final LongMap<Group> byId = new LongMap<>();
+  private final LongLongMap places = new LongLongMap(-1);
   private @Nullable Group[] byPlace = new @Nullable Group[1];
   private final GroupSet all = new GroupSet();
 
@@ -33,13 +33,13 @@ final class GroupRegistry {
     if (place >= byPlace.length) {
       byPlace = Arrays.copyOf(byPlace, 2 * place);
     }
-    Check.that(byId.put(group.view().group(), group) == null, "a group is made once", place);
+    Check.that(places.put(group.view().group(), place) < 0, "a group is made once", place);
     byPlace[place] = group;
     all.add(place);
   }
 
   void remove(Group group) {
-    byId.remove(group.view().group());
+    places.remove(group.view().group());
     byPlace[group.place()] = null;
     all.remove(group.place());
   }
@@ -47,7 +47,13 @@ final class GroupRegistry {
   /** The group with an id, or null if there is none. */
   @Nullable
   Group find(long id) {
-    return byId.get(id);
+    int place = placeOf(id);
+    return place < 0 ? null : byPlace[place];
+  }
+
+  /** The place of the group with an id, or -1. */
+  int placeOf(long id) {
+    return (int) places.get(id);
   }
 
   /** The group at a place, where there is one. */

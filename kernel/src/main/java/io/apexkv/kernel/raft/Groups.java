@@ -66,6 +66,7 @@ public final class Groups implements PeerReceiver {
       DiskRoom room,
       RaftListener listener) {
     EntryTail tail = new EntryTail(config.memory(), pools.tailBytes());
+    GroupSet answering = new GroupSet();
     node =
         new RaftNode(
             config,
@@ -77,7 +78,8 @@ public final class Groups implements PeerReceiver {
             room,
             listener,
             active,
-            new GroupSet(),
+            answering,
+            new RestingRows(active, answering, timers),
             new GroupSet(),
             timers,
             new NodeClock(),
@@ -262,6 +264,7 @@ public final class Groups implements PeerReceiver {
 
   /** The connection to a peer is gone. */
   public void peerDown(long nowNanos, int peer) {
+    node.resting().peerDown(peer);
     GroupSet all = groups.all();
     for (int place = all.first(); place >= 0; place = all.next(place)) {
       Group group = groups.at(place);

@@ -22,6 +22,7 @@ final class Heartbeats {
   private final GroupSet active;
   private final GroupSet answering;
   private final GroupSet led;
+  private final RestingRows resting;
   private final int node;
 
   private final long intervalNanos;
@@ -43,6 +44,7 @@ final class Heartbeats {
     active = node.active();
     answering = node.answering();
     led = node.led();
+    resting = node.resting();
     this.node = node.config().node();
 
     intervalNanos = node.config().timing().heartbeatNanos();
@@ -79,27 +81,18 @@ final class Heartbeats {
   private boolean sendAnswers(int peer) {
     int rows = 0;
     for (int place = answering.first(); place >= 0; place = answering.next(place)) {
-      rows += owed(groups.at(place), peer) == null ? 0 : 1;
+      rows += owed(place, peer) == null ? 0 : 1;
     }
     int row = rows == 0 ? Outbox.NO_ROOM : begin(peer, PeerFrame.HEARTBEAT_ANSWER, rows);
     if (row < 0) {
       return rows == 0;
     }
     for (int place = answering.first(); place >= 0; place = answering.next(place)) {
-      Group group = groups.at(place);
-      Replica sender = owed(group, peer);
+      Replica sender = owed(place, peer);
       if (sender != null) {
-        HeartbeatRow.putAnswer(
-            outbox.buffer(),
-            row,
-            group.view().group(),
-            group.view().replica(),
-            sender.id(),
-            group.view().term(),
-            group.heartbeats().answeredRound(sender),
-            group.heartbeats().memoryLevel(memoryIsShort),
-            group.heartbeats().diskLevel(),
-            group.heartbeats().canTakeOver());
+        if (!resting.sayAgain(peer, place, outbox.buffer(), row)) {
+          putAnswer(groups.at(place), sender, row);
+        }
         sender.heartbeatOwed = false;
         row += HeartbeatRow.BYTES;
       }
@@ -108,8 +101,28 @@ final class Heartbeats {
     return true;
   }
 
+  private void putAnswer(Group group, Replica sender, int row) {
+    HeartbeatRow.putAnswer(
+        outbox.buffer(),
+        row,
+        group.view().group(),
+        group.view().replica(),
+        sender.id(),
+        group.view().term(),
+        group.heartbeats().answeredRound(sender),
+        group.heartbeats().memoryLevel(memoryIsShort),
+        group.heartbeats().diskLevel(),
+        group.heartbeats().canTakeOver());
+    group.rest().said(sender.node(), outbox.buffer(), row);
+  }
+
   /** The replica on a peer to which a group owes an answer, or null. */
-  private static @Nullable Replica owed(Group group, int peer) {
+  private @Nullable Replica owed(int place, int peer) {
+    if (resting.follows(place)) {
+      Replica leader = resting.leaderOn(peer, place);
+      return leader != null && leader.heartbeatOwed ? leader : null;
+    }
+    Group group = groups.at(place);
     Replica sender = group.replicas().newestOn(peer);
     return sender != null && group.heartbeats().owesAnswer(sender) ? sender : null;
   }
@@ -127,7 +140,7 @@ final class Heartbeats {
       intervals++;
     }
     for (int peer : outbox.peers()) {
-      if (sentIntervals.get(peer) < intervals && send(peer, led, led.size(), false)) {
+      if (sentIntervals.get(peer) < intervals && sendAll(peer)) {
         sentIntervals.put(peer, intervals);
       }
     }
@@ -138,45 +151,63 @@ final class Heartbeats {
     for (int peer : outbox.peers()) {
       int rows = 0;
       for (int place = active.first(); place >= 0; place = active.next(place)) {
-        Group group = groups.at(place);
-        Replica follower = group.replicas().onNode(peer);
-        rows += follower != null && group.heartbeats().wantsRound(follower) ? 1 : 0;
+        rows += wantsRound(groups.at(place), peer) ? 1 : 0;
       }
-      if (rows > 0) {
-        send(peer, active, rows, true);
+      int row = rows == 0 ? Outbox.NO_ROOM : begin(peer, PeerFrame.HEARTBEAT, rows);
+      if (row < 0) {
+        continue;
       }
+      for (int place = active.first(); place >= 0; place = active.next(place)) {
+        if (wantsRound(groups.at(place), peer)) {
+          put(groups.at(place), peer, row);
+          row += HeartbeatRow.BYTES;
+        }
+      }
+      outbox.end(rows * HeartbeatRow.BYTES);
     }
   }
 
-  private boolean send(int peer, GroupSet among, int rows, boolean onlyRounds) {
+  private static boolean wantsRound(Group group, int peer) {
+    Replica follower = group.replicas().onNode(peer);
+    return follower != null && group.heartbeats().wantsRound(follower);
+  }
+
+  /** False if the frame found no room. */
+  private boolean sendAll(int peer) {
+    int rows = led.size();
     int row = begin(peer, PeerFrame.HEARTBEAT, rows);
     if (row < 0) {
       return false;
     }
-    for (int place = among.first(); place >= 0; place = among.next(place)) {
-      Group group = groups.at(place);
-      Replica follower = group.replicas().onNode(peer);
-      if (follower == null && !onlyRounds) {
-        GroupView view = group.view();
-        HeartbeatRow.put(
-            outbox.buffer(), row, view.group(), view.replica(), Replicas.NONE, view.term(), 0, 0);
-        row += HeartbeatRow.BYTES;
-      } else if (follower != null && (!onlyRounds || group.heartbeats().wantsRound(follower))) {
-        HeartbeatRow.put(
-            outbox.buffer(),
-            row,
-            group.view().group(),
-            group.view().replica(),
-            follower.id(),
-            group.view().term(),
-            group.heartbeats().commit(follower),
-            group.heartbeats().readRound());
-        group.heartbeats().sent(follower);
-        row += HeartbeatRow.BYTES;
+    for (int place = led.first(); place >= 0; place = led.next(place)) {
+      if (!resting.sayAgain(peer, place, outbox.buffer(), row)) {
+        put(groups.at(place), peer, row);
       }
+      row += HeartbeatRow.BYTES;
     }
     outbox.end(rows * HeartbeatRow.BYTES);
     return true;
+  }
+
+  private void put(Group group, int peer, int row) {
+    GroupView view = group.view();
+    Replica follower = group.replicas().onNode(peer);
+    if (follower == null) {
+      HeartbeatRow.put(
+          outbox.buffer(), row, view.group(), view.replica(), Replicas.NONE, view.term(), 0, 0);
+    } else {
+      HeartbeatRow.put(
+          outbox.buffer(),
+          row,
+          view.group(),
+          view.replica(),
+          follower.id(),
+          view.term(),
+          group.heartbeats().commit(follower),
+          group.heartbeats().readRound());
+      group.heartbeats().sent(follower);
+    }
+    group.rest().said(peer, outbox.buffer(), row);
   }
 
   private int begin(int peer, int kind, int rows) {

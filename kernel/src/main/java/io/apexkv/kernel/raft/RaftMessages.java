@@ -198,8 +198,11 @@ final class RaftMessages {
     }
     FrameError error = null;
     for (int row = body; row < body + bodyBytes; row += HeartbeatRow.BYTES) {
-      FrameError rowError = acceptRow(nowNanos, peer, kind, buffer, row);
-      error = rowError == null ? error : rowError;
+      int place = groups.placeOf(HeartbeatRow.group(buffer, row));
+      if (place < 0 || !node.resting().hearAgain(nowNanos, peer, kind, place, buffer, row)) {
+        FrameError rowError = acceptRow(nowNanos, peer, kind, buffer, row);
+        error = rowError == null ? error : rowError;
+      }
     }
     return error;
   }

@@ -106,6 +106,11 @@ final class Replicas {
     return isAlone;
   }
 
+  /** Whether this replica and another one are a majority by themselves. */
+  boolean isMajorityWith(Replica other) {
+    return voters.isMajority(voter -> voter == self || voter == other);
+  }
+
   /** The members on other nodes; not to be changed. */
   Replica[] followers() {
     return followers;

@@ -11,7 +11,8 @@ import java.nio.ByteBuffer;
  * were two thirds of the cost of idle groups ({@code IdleGroupsBenchmark}).
  *
  * <p>The group does not sleep: the same messages travel at the same times. A row with any news
- * takes the ordinary way, and any visit ends the rest.
+ * takes the ordinary way, and any visit ends the rest. {@link RestingRows} repeats what this class
+ * has done once.
  */
 final class Rest {
 
@@ -20,6 +21,7 @@ final class Rest {
   private final Leadership leadership;
   private final Activity activity;
   private final TimerQueue timers;
+  private final RestingRows rows;
 
   /** Whether the fields below were looked up since the last visit. */
   private boolean isKnown;
@@ -39,11 +41,13 @@ final class Rest {
     this.leadership = leadership;
     this.activity = activity;
     timers = node.timers();
+    rows = node.resting();
   }
 
   /** A flush has visited the group. */
   void end() {
     isKnown = false;
+    rows.forget(activity.place());
   }
 
   /** Takes a row of HEARTBEAT if it has no news; else false. */
@@ -61,6 +65,7 @@ final class Rest {
     }
     standing.heardLeader(nowNanos, waitNanos);
     timers.set(activity.place(), nowNanos + waitNanos);
+    rows.heard(from, activity.place(), standing, waitNanos, buffer, row);
     return true;
   }
 
@@ -72,11 +77,22 @@ final class Rest {
     for (Replica from : followers) {
       if (isBetween(from, peer, buffer, row) && saysTheSame(from, buffer, row)) {
         from.heardNanos = nowNanos;
-        timers.set(activity.place(), leadership.quorumLostAtNanos(nowNanos));
+        long lostAtNanos = leadership.quorumLostAtNanos(nowNanos);
+        timers.set(activity.place(), lostAtNanos);
+        if (group.replicas().isMajorityWith(from)) {
+          rows.heard(from, activity.place(), null, lostAtNanos - nowNanos, buffer, row);
+        }
         return true;
       }
     }
     return false;
+  }
+
+  /** The group has written a row for a peer. */
+  void said(int peer, ByteBuffer buffer, int row) {
+    if (rests()) {
+      rows.said(peer, activity.place(), buffer, row);
+    }
   }
 
   private boolean isBetween(Replica from, int peer, ByteBuffer buffer, int row) {

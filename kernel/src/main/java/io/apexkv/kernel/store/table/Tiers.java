@@ -38,6 +38,9 @@ public final class Tiers implements TableKeeper {
   /** All groups are looked at so often, and after each table. */
   private static final long LOOK_NANOS = 2_000_000;
 
+  /** But with many groups only once in so much time for each, or idle nodes would be busy. */
+  private static final long LOOK_NANOS_A_GROUP = 250_000;
+
   /** With tables, that is done so often even if nothing else happens. */
   private static final long IDLE_NANOS = 100_000_000;
 
@@ -187,18 +190,23 @@ public final class Tiers implements TableKeeper {
     hasNews |= spills.flush(nowNanos);
     hasNews |= merges.flush(nowNanos);
     hasNews |= flatCopies.flush(nowNanos);
-    if (!hasNews && !spills.isBusy() && nowNanos < lookedNanos + LOOK_NANOS) {
+    if (!hasNews && !spills.isBusy() && nowNanos < lookedNanos + lookNanos()) {
       return;
     }
     spills.measure();
     shares.takeBack(false);
-    if (hasNews || nowNanos >= lookedNanos + LOOK_NANOS) {
+    if (hasNews || nowNanos >= lookedNanos + lookNanos()) {
       hasNews = false;
       lookedNanos = nowNanos;
       collect(nowNanos);
       merges.choose(nowNanos);
     }
     spills.choose(nowNanos);
+  }
+
+  /** The time between two looks at all groups. */
+  public long lookNanos() {
+    return Math.max(LOOK_NANOS, groups.size() * LOOK_NANOS_A_GROUP);
   }
 
   private void collect(long nowNanos) {
@@ -221,7 +229,8 @@ public final class Tiers implements TableKeeper {
       return clock.nowNanos();
     }
     boolean hasFiles = disk.space().bytes(FileId.Kind.TABLE) > 0;
-    return hasFiles ? Math.max(clock.nowNanos(), lookedNanos + IDLE_NANOS) : Long.MAX_VALUE;
+    long dueNanos = lookedNanos + Math.max(IDLE_NANOS, lookNanos());
+    return hasFiles ? Math.max(clock.nowNanos(), dueNanos) : Long.MAX_VALUE;
   }
 
   /** Whether leaders should hear that this node's memory is short, and no spill will help. */
