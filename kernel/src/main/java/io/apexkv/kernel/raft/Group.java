@@ -82,7 +82,11 @@ public final class Group {
     log.configurations().begin(config.firstConfiguration(group), this::reconfigured);
     time = new RealTime(group, node, replicas, log, clock);
     standing = new Standing(group, node, replicas, hardState, log, this::roleChanged);
-    readIndex = new ReadIndex(replicas, new ReadLease(config.timing().readLeases(), node.clock()));
+    readIndex =
+        new ReadIndex(
+            replicas,
+            new ReadLease(config.timing().readLeases(), node.clock()),
+            new AskedFollowers(replicas, config.timing().heartbeatNanos()));
     view = new LiveGroupView(group, replicas, hardState, standing, log, readIndex.lease());
     room = node.room();
     receiver = new AppendReceiver(group, replicas, log, hardState, room, listener);
@@ -364,7 +368,10 @@ public final class Group {
     }
     return Math.min(
         Math.min(transfer.nextDeadlineNanos(), filling.nextDeadlineNanos(nowNanos)),
-        standing.isLeader() ? leadership.nextDeadlineNanos(nowNanos) : standing.electionAtNanos());
+        standing.isLeader()
+            ? Math.min(
+                leadership.nextDeadlineNanos(nowNanos), readIndex.asked().nextDeadlineNanos())
+            : standing.electionAtNanos());
   }
 
   /** A connection to a replica's server came up or went: what is under way may be lost. */
@@ -455,10 +462,7 @@ public final class Group {
       from.heartbeatOwed = true; // a new leader takes values until it knows
     }
     standing.doubt().heard(commit);
-    if (readRound > receiver.readRound()) {
-      from.heartbeatOwed = true; // reads need not wait for this follower's disk
-      standing.promise().heard(nowNanos, readRound);
-    }
+    from.heartbeatOwed |= hearsRound(nowNanos, readRound); // reads need not wait for the disk
     if (receiver.append(previousIndex, previousTerm, commit, readRound, count, buffer, offset)) {
       clock.follow(nowNanos, log.lastLogTimeMillis());
     }
@@ -469,12 +473,19 @@ public final class Group {
     from.heartbeatOwed = true;
     if (term >= hardState.term()) {
       standing.follow(nowNanos, from, term);
-      if (readRound > receiver.readRound()) {
-        standing.promise().heard(nowNanos, readRound);
-      }
+      hearsRound(nowNanos, readRound);
       receiver.heartbeat(commit, readRound);
     }
     stepped();
+  }
+
+  /** Whether the leader's round of reads is new. Then it gets the promise that it asks for. */
+  private boolean hearsRound(long nowNanos, long readRound) {
+    boolean isNew = readRound > receiver.readRound();
+    if (isNew) {
+      standing.promise().heard(nowNanos, readRound);
+    }
+    return isNew;
   }
 
   /** A heartbeat that is for no replica here. It only tells this node where requests must go. */

@@ -49,6 +49,7 @@ final class GroupHeartbeats {
   boolean wantsRound(Replica follower) {
     return standing.isLeader()
         && readIndex.needsAnswers()
+        && readIndex.asked().has(follower)
         && follower.progress.sentRound() < readIndex.sentRound();
   }
 

@@ -15,6 +15,7 @@ final class ReadIndex {
 
   private final Replicas replicas;
   private final ReadLease lease;
+  private final AskedFollowers asked;
 
   /** A read under the lease has found it due for renewal. */
   private boolean renews;
@@ -35,7 +36,8 @@ final class ReadIndex {
   private final LongQueue confirmedCookies = new LongQueue();
   private final LongQueue failedCookies = new LongQueue();
 
-  ReadIndex(Replicas replicas, ReadLease lease) {
+  ReadIndex(Replicas replicas, ReadLease lease, AskedFollowers asked) {
+    this.asked = asked;
     this.replicas = replicas;
     this.lease = lease;
   }
@@ -48,6 +50,7 @@ final class ReadIndex {
     waitingRounds.clear();
     waitingIndexes.clear();
     lease.stepDown();
+    asked.stepDown();
   }
 
   void register(long nowNanos, long readIndex, long cookie) {
@@ -74,11 +77,16 @@ final class ReadIndex {
       }
       confirm();
     }
+    asked.onFlush(nowNanos, needsAnswers());
   }
 
   /** Whether anything waits for answers to the latest round. */
   boolean needsAnswers() {
     return waiting() > 0 || lease.isAsking();
+  }
+
+  AskedFollowers asked() {
+    return asked;
   }
 
   ReadLease lease() {
@@ -131,6 +139,7 @@ final class ReadIndex {
     replicas.self().answeredRound = sentRound;
     long confirmedRound = answeredByMajority();
     lease.confirmed(confirmedRound);
+    asked.confirmed(confirmedRound);
     confirmUpTo(confirmedRound);
   }
 

@@ -65,7 +65,10 @@ class ReadIndexTest {
     node.group(1).registerRead(node.nowNanos, 0, 2); // after the messages of round 1
     node.group(1).onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 1, 1, 0, 0, true);
     assertEquals(List.of("1 at 1"), polled(node));
-    assertEquals(2, node.flush().size(), "a new round begins");
+    assertEquals(
+        List.of("2: HEARTBEAT (group 1 term 1 commit 1 round 2)"),
+        node.flushed(),
+        "a new round begins");
     node.group(1).onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 1, 1, 0, 0, true);
     assertEquals(List.of(), polled(node));
     node.group(1).onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 1, 2, 0, 0, true);
@@ -161,6 +164,29 @@ class ReadIndexTest {
     node.flush();
     node.nowNanos = node.groups.nextDeadlineNanos();
     assertTrue(node.flushed().contains("2: HEARTBEAT (group 1 term 1 commit 1 round 1)"));
+  }
+
+  @Test
+  void aRoundGoesToThoseWhoConfirmedTheLastOneAndToAllIfTheyAreLate() {
+    TestNode node = ready(3);
+    node.group(1).registerRead(node.nowNanos, 0, 1);
+    node.flush();
+    node.group(1).onHeartbeatAnswer(node.nowNanos, node.from(THIRD), 1, 1, 0, 0, true);
+    node.group(1).onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 1, 1, 0, 0, true);
+    assertEquals(List.of("1 at 1"), polled(node));
+
+    node.group(1).registerRead(node.nowNanos, 0, 2);
+    assertEquals(List.of("3: HEARTBEAT (group 1 term 1 commit 1 round 2)"), node.flushed());
+    long waitNanos = node.groups.nextDeadlineNanos() - node.nowNanos;
+    assertEquals(node.config.timing().heartbeatNanos() / 8, waitNanos);
+    node.elapse(waitNanos);
+    assertEquals(List.of("2: HEARTBEAT (group 1 term 1 commit 1 round 2)"), node.flushed());
+    assertTrue(node.groups.nextDeadlineNanos() > node.nowNanos + waitNanos, "all were asked");
+    node.group(1).onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 1, 2, 0, 0, true);
+    assertEquals(List.of("2 at 1"), polled(node));
+
+    node.group(1).registerRead(node.nowNanos, 0, 3);
+    assertEquals(List.of("2: HEARTBEAT (group 1 term 1 commit 1 round 3)"), node.flushed());
   }
 
   // Order of reads and writes.
