@@ -6,6 +6,7 @@ import io.apexkv.client.core.Era;
 import io.apexkv.client.core.Fence;
 import io.apexkv.client.core.ReadFrom;
 import io.apexkv.client.core.WatchCore;
+import io.apexkv.kernel.wire.Placement;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.ObjLongConsumer;
@@ -43,6 +44,11 @@ final class FencedClient extends AbstractApexClient {
   @Override
   Era era() {
     return client.era();
+  }
+
+  @Override
+  Placement placement() {
+    return client.placement();
   }
 
   @Override
