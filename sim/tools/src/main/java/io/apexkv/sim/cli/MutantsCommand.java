@@ -64,9 +64,6 @@ public final class MutantsCommand implements Callable<Integer> {
   static final int SOME_NOT = 1;
   static final int WRONG_USE = 64;
 
-  /** Seeds that a mutant has to pass with its families of faults off. */
-  private static final int HARMLESS_SEEDS = 50;
-
   private static final int RARE_SEEDS = 20;
 
   /** One range has no median to even out bad luck, so it is longer. */
@@ -106,6 +103,15 @@ public final class MutantsCommand implements Callable<Integer> {
   private Optional<Integer> ranges = Optional.empty();
 
   @Option(
+      names = "--harmless-seeds",
+      paramLabel = "N",
+      defaultValue = "50",
+      description =
+          "Seeds that a mutant must pass without its faults. They take most of the time. Default:"
+              + " ${DEFAULT-VALUE}.")
+  private int harmlessSeeds;
+
+  @Option(
       names = "--jobs",
       paramLabel = "N",
       description = "Seeds to run at a time. Default: the number of processors.")
@@ -135,11 +141,11 @@ public final class MutantsCommand implements Callable<Integer> {
 
   /** Made by the command line. */
   public MutantsCommand() {
-    this(new OnePlanter());
+    hunter = new OnePlanter();
   }
 
   /** Hunts all mutants with one planter. It is made late, because it needs a compiler. */
-  private static final class OnePlanter implements Hunter {
+  private final class OnePlanter implements Hunter {
     private @Nullable Planter planter;
 
     @Override
@@ -149,7 +155,7 @@ public final class MutantsCommand implements Callable<Integer> {
         planter = new Planter(new MutantCompiler(Sources.packaged()));
       }
       Hunt hunt = new Hunt(planter, mutant, ScenarioFiles::golden, jobs, progress);
-      return hunt.hunt(ranges, HARMLESS_SEEDS);
+      return hunt.hunt(ranges, harmlessSeeds);
     }
   }
 
@@ -170,6 +176,7 @@ public final class MutantsCommand implements Callable<Integer> {
     atLeastOne("--seeds", seeds);
     atLeastOne("--ranges", count);
     atLeastOne("--jobs", jobs);
+    atLeastOne("--harmless-seeds", harmlessSeeds);
     shrinks.check(spec.commandLine());
     html.ifPresent(file -> OutputFile.require(spec.commandLine(), "--html", file));
     json.filter(file -> !printsJson())
