@@ -42,10 +42,13 @@ import picocli.CommandLine.Parameters;
     },
     subcommands = {
       VerifyWritesCommand.class,
+      AllBenchCommand.class,
       CompareCommand.class,
       ColdBenchCommand.class,
+      FeaturesBenchCommand.class,
       GroupsBenchCommand.class,
       RecoveryBenchCommand.class,
+      RedisBenchCommand.class,
       QuorumBenchCommand.class,
       PartsCommand.class,
       WatchBenchCommand.class,
@@ -71,6 +74,7 @@ import picocli.CommandLine.Parameters;
       "  ./apex bench put-32 --scrub --repair --no-floors",
       "  ./apex bench --servers 127.0.0.1:7001 --json",
       "  ./apex bench put-64 --seconds 60 --verify",
+      "  ./apex bench all",
       "  ./apex bench compare",
       "  ./apex bench cold",
       "  ./apex bench groups",
@@ -89,7 +93,8 @@ public final class BenchCommand extends ApexCommand {
   private static final Set<String> BESIDE_SMOKE =
       Set.of("--smoke", "--calibrate", "--dir", "--json", "--png");
 
-  private static final List<Preset> SMOKE = List.of(Preset.PUT_32, Preset.GET_32, Preset.PUT_MANY);
+  private static final List<Preset> SMOKE =
+      List.of(Preset.PUT_32, Preset.GET_32, Preset.PUT_1, Preset.GET_1, Preset.PUT_MANY);
 
   /** With their values 100 MB: more than a processor's cache holds, and quickly written. */
   private static final int SMOKE_KEYS = 1_000_000;
@@ -168,9 +173,8 @@ public final class BenchCommand extends ApexCommand {
   @Option(
       names = "--smoke",
       description =
-          "Run put-32, get-32 and put-many with 1,000,000 keys, and compare their ratios to the"
-              + " floors with bench/floor-ratios.properties. Fail if one is below half of the value"
-              + " there.")
+          "Run five loads, and parts of 'features' and 'groups'. Compare their ratios with"
+              + " bench/floor-ratios.properties. Fail if one is below half of the value there.")
   private boolean smoke;
 
   @Option(
@@ -199,7 +203,7 @@ public final class BenchCommand extends ApexCommand {
   }
 
   @Override
-  public Integer call() throws IOException {
+  public Integer call() throws IOException, InterruptedException {
     Screen screen = Screen.of(spec);
     Map<String, Load> loads = loads();
     if (transactions && (resp || ordered || verify)) {
@@ -243,7 +247,7 @@ public final class BenchCommand extends ApexCommand {
           run.verify(keys, directory != null ? null : VerifyWritesCommand.file(options));
         }
         results.addAll(measure(run, loads));
-        ratios = ratios(run, loads, expected, results);
+        ratios = ratios(run, loads, expected, results, said);
       }
     }
     report.print(screen, machine, results);
@@ -366,17 +370,33 @@ public final class BenchCommand extends ApexCommand {
       BenchRun run,
       Map<String, Load> loads,
       @Nullable FloorRatios expected,
-      List<BenchResult> results)
-      throws IOException {
-    FloorRatios first = FloorRatios.of(results);
+      List<BenchResult> results,
+      Consumer<String> said)
+      throws IOException, InterruptedException {
+    FloorRatios first = FloorRatios.of(results).and(guardedFigures(run, said));
     boolean clean = isClean(results);
     if (expected == null || (clean && expected.fallen(first).isEmpty())) {
       return first;
     }
     results.clear();
     results.addAll(measure(run, loads));
-    FloorRatios second = FloorRatios.of(results);
+    FloorRatios second = FloorRatios.of(results).and(guardedFigures(run, said));
     return clean ? first.better(second) : second;
+  }
+
+  /** What {@code --smoke} guards besides its loads. */
+  private List<Figure> guardedFigures(BenchRun run, Consumer<String> said)
+      throws IOException, InterruptedException {
+    if (!smoke && !calibrate) {
+      return List.of();
+    }
+    List<Figure> figures = new ArrayList<>(new FeatureFigures(run, 1).rates());
+    GroupFigures groups = new GroupFigures(options.directory(), 1, said);
+    try (TimedCluster one = groups.warm(1)) {
+      figures.add(groups.puts(one, 64, Figure.NO_AIM));
+    }
+    figures.add(groups.idle());
+    return figures;
   }
 
   private static boolean isClean(List<BenchResult> results) {

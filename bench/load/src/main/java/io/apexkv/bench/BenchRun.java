@@ -135,9 +135,9 @@ final class BenchRun implements AutoCloseable {
     return new BenchRun(null, servers, null, protocol, progress);
   }
 
-  /** A run in the quorum keyspace of benchmarks. That run ends with this one. */
-  BenchRun inKeyspace() {
-    BenchRun run = new BenchRun(own, servers, directory, LoadProtocol.QUORUM, progress);
+  /** The same cluster in another protocol. That run ends with this one. */
+  BenchRun speaking(LoadProtocol other) {
+    BenchRun run = new BenchRun(own, servers, directory, other, progress);
     run.prepareKeyspace();
     return run;
   }
@@ -224,6 +224,11 @@ final class BenchRun implements AutoCloseable {
     prepare(load);
     Measurement measured = LoadRun.measure(target(), name, load, progress);
     return new BenchResult(NAME, measured, null, readBack(load));
+  }
+
+  /** The same where a failed request is the end of the command. */
+  Measurement runClean(String name, Load load) throws IOException {
+    return run(name + protocol.suffix, load).measured().requireClean();
   }
 
   /** A load that was measured beside other work. */

@@ -34,13 +34,9 @@ final class Beside {
       if (trouble != null) {
         return alone.name() + ": the " + name + " failed: " + trouble;
       }
-      double ratio = (double) p99(beside) / Math.max(1, p99(alone));
+      double ratio = beside.p99Millis() / Math.max(1e-6, alone.p99Millis());
       return String.format(
           Locale.ROOT, "%s: beside %s, p99 is %.2f times that without", alone.name(), done, ratio);
-    }
-
-    private static long p99(Measurement measured) {
-      return measured.corrected().getValueAtPercentile(99);
     }
   }
 

@@ -140,7 +140,7 @@ final class ColdBenchCommand extends FigureCommand {
     return beside(
         cluster,
         puts.during(0, gets.warmUpNanos() + gets.nanos() + SECOND_NANOS),
-        () -> cluster.measure("hot GET", gets).corrected().getValueAtPercentile(99) / 1e6);
+        () -> cluster.measure("hot GET", gets).p99Millis());
   }
 
   private static double beside(TimedCluster cluster, Load puts, Figure.Turn turn)

@@ -1,15 +1,19 @@
 package io.apexkv.bench;
 
+import io.apexkv.bench.load.Load;
 import io.apexkv.cli.tls.NodeAccess;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.ApexException;
 import io.apexkv.client.Watch;
 import io.apexkv.client.core.WatchEvent;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.ConcurrentHistogram;
@@ -22,6 +26,7 @@ import org.HdrHistogram.Histogram;
 final class FanOut implements AutoCloseable {
   private static final String KEY = "apex-bench-watched";
   private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final long PAUSE_MILLIS = 50;
 
   /** In ns, until each single watcher had a change. */
   final Histogram each = new ConcurrentHistogram(3);
@@ -33,6 +38,7 @@ final class FanOut implements AutoCloseable {
   private final List<ApexClient> clients = new ArrayList<>();
   private final Semaphore received = new Semaphore(0);
   private int watchers;
+  private boolean hasReachedAll = true;
   private volatile boolean isMeasuring;
 
   /** No watches yet. */
@@ -64,8 +70,32 @@ final class FanOut implements AutoCloseable {
     }
   }
 
+  /** Runs a load, and changes the key meanwhile. */
+  BenchResult changeBeside(BenchRun run, String name, Load load)
+      throws IOException, InterruptedException {
+    FutureTask<BenchResult> loaded = new FutureTask<>(() -> run.run(name, load));
+    Thread.ofPlatform().name("load").daemon().start(loaded);
+    // The load begins a little later than this, so no counted change is behind its end.
+    long beganNanos = System.nanoTime();
+    for (long passedNanos = 0;
+        hasReachedAll && passedNanos < load.warmUpNanos() + load.nanos();
+        passedNanos = System.nanoTime() - beganNanos) {
+      hasReachedAll = change(passedNanos >= load.warmUpNanos());
+      TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+    }
+    try {
+      return loaded.get();
+    } catch (ExecutionException failed) {
+      throw new IOException(failed.getCause());
+    }
+  }
+
+  boolean hasReachedAll() {
+    return hasReachedAll;
+  }
+
   /** Changes the key, and waits until all watchers have it; false if one has not within 10 s. */
-  boolean change(boolean counts) throws InterruptedException {
+  private boolean change(boolean counts) throws InterruptedException {
     isMeasuring = counts;
     long beganNanos = System.nanoTime();
     writer.put(

@@ -1,8 +1,9 @@
 package io.apexkv.bench;
 
-import io.apexkv.cli.text.JsonLine;
+import io.apexkv.bench.load.Measurement;
 import io.apexkv.cli.text.Table;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -12,7 +13,7 @@ import java.util.Locale;
  *
  * @param against what the other one is
  * @param unit of both
- * @param aim the least ratio, or the highest one if lower is better
+ * @param aim the least ratio, or the highest one if lower is better; or {@link #NO_AIM}
  */
 record Figure(
     String name,
@@ -22,6 +23,8 @@ record Figure(
     String unit,
     double aim,
     boolean isLowerBetter) {
+
+  static final double NO_AIM = 0;
 
   /** Measures something once. */
   @FunctionalInterface
@@ -73,35 +76,40 @@ record Figure(
               Table.Cell.of(amount(one.ours) + " " + one.unit),
               Table.Cell.of(amount(one.other) + " " + one.against),
               Table.Cell.of(String.format(Locale.ROOT, "%.2f", one.ratio())),
-              Table.Cell.of(
-                  (one.isLowerBetter ? "<= " : ">= ")
-                      + one.aim
-                      + (one.isReached() ? "" : " missed"))));
+              Table.Cell.of(one.aimWords())));
     }
     return table.lines(colour);
   }
 
-  private static String amount(double value) {
-    return String.format(Locale.ROOT, value < 100 ? "%.1f" : "%,.0f", value);
+  private String aimWords() {
+    return aim == NO_AIM
+        ? ""
+        : (isLowerBetter ? "<= " : ">= ") + aim + (isReached() ? "" : " missed");
   }
 
-  static String json(List<Figure> figures) {
-    return JsonLine.object(
-        json -> {
-          json.writeArrayPropertyStart("figures");
-          for (Figure one : figures) {
-            json.writeStartObject();
-            json.writeStringProperty("name", one.name);
-            json.writeNumberProperty("ours", one.ours);
-            json.writeStringProperty("against", one.against);
-            json.writeNumberProperty("other", one.other);
-            json.writeStringProperty("unit", one.unit);
-            json.writeNumberProperty("ratio", one.ratio());
-            json.writeNumberProperty("aim", one.aim);
-            json.writeBooleanProperty("reached", one.isReached());
-            json.writeEndObject();
-          }
-          json.writeEndArray();
-        });
+  static String amount(double value) {
+    return String.format(Locale.ROOT, value < 1 ? "%.2f" : value < 100 ? "%.1f" : "%,.0f", value);
+  }
+
+  /** The rate and the p99 of ApexKV at each load, against those of each other system. */
+  static List<Figure> ofComparison(List<BenchResult> results) {
+    List<Figure> rates = new ArrayList<>();
+    List<Figure> latencies = new ArrayList<>();
+    Measurement ours = null;
+    for (BenchResult result : results) {
+      Measurement other = result.measured();
+      if (result.system().equals(BenchRun.NAME)) {
+        ours = other;
+      } else if (ours != null && ours.operations() > 0 && other.operations() > 0) {
+        rates.add(
+            new Pair(ours.perSecond(), other.perSecond())
+                .atLeast(NO_AIM, other.name(), result.system(), "/s"));
+        latencies.add(
+            new Pair(ours.p99Millis(), other.p99Millis())
+                .atMost(NO_AIM, other.name() + ", p99", result.system(), "ms"));
+      }
+    }
+    rates.addAll(latencies);
+    return rates;
   }
 }

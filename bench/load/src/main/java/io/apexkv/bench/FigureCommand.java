@@ -47,7 +47,7 @@ abstract class FigureCommand extends ApexCommand {
       measure(place, new BenchCommand.Said(progress));
     }
     if (json) {
-      screen.sayUnchanged(Figure.json(figures));
+      screen.sayUnchanged(FigureJson.of(figures));
     } else {
       Figure.table(figures, screen.colour()).forEach(screen::sayUnchanged);
     }

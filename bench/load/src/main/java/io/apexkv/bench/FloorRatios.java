@@ -18,7 +18,7 @@ import java.util.TreeMap;
  * the file was made. A speed alone would depend on the machine; the ratio depends mostly on our
  * code.
  *
- * @param shares by name, 0 to 1
+ * @param shares by name; higher is better
  */
 record FloorRatios(Map<String, Double> shares) {
 
@@ -93,11 +93,21 @@ record FloorRatios(Map<String, Double> shares) {
     }
   }
 
+  /** These, and the ratio of each figure: turned over where lower is better. */
+  FloorRatios and(List<Figure> figures) {
+    Map<String, Double> all = new TreeMap<>(shares);
+    for (Figure figure : figures) {
+      String name = figure.name().toLowerCase(Locale.ROOT).replace(",", "").replace(' ', '-');
+      all.put(name, figure.isLowerBetter() ? 1 / figure.ratio() : figure.ratio());
+    }
+    return new FloorRatios(all);
+  }
+
   /** Writes the file. */
   void write(Path file, Machine machine) throws IOException {
     StringBuilder text = new StringBuilder();
     text.append("# Made by './apex bench --calibrate', read by './apex bench --smoke':\n");
-    text.append("# the share of its floor that each load reached. Measured on\n");
+    text.append("# each load against its floor, or a feature against its absence. Measured on\n");
     text.append("# ").append(machine.words()).append('\n');
     for (Map.Entry<String, Double> share : new TreeMap<>(shares).entrySet()) {
       text.append(String.format(Locale.ROOT, "%s=%.4f%n", share.getKey(), share.getValue()));

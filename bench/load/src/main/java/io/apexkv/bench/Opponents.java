@@ -2,6 +2,7 @@ package io.apexkv.bench;
 
 import io.apexkv.bench.load.Load;
 import io.apexkv.bench.rivals.Rival;
+import io.apexkv.cli.command.OptionRange;
 import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.text.ProgressLine;
 import io.apexkv.cli.text.Screen;
@@ -46,6 +47,15 @@ final class Opponents {
           "Turns of each system at each load. The median counts. Default: ${DEFAULT-VALUE}.")
   private int rounds;
 
+  @Option(
+      names = "--compile",
+      paramLabel = "SECONDS",
+      defaultValue = "0",
+      description =
+          "ApexKV runs each load so long before the turns, so that Java has compiled its code."
+              + " Default: ${DEFAULT-VALUE}.")
+  private int compileSeconds;
+
   private final List<Rival.Kind> chosen = new ArrayList<>();
   private final Map<String, Rival> running = new LinkedHashMap<>();
   private final Map<String, String> absent = new LinkedHashMap<>();
@@ -55,6 +65,7 @@ final class Opponents {
     if (rounds < 1 || rounds > MOST_ROUNDS) {
       throw new UserMistake("--rounds is " + rounds + ", expected 1 to 1000.", "3 is usual.");
     }
+    OptionRange.require("--compile", compileSeconds, 0, 600);
     for (String system : systems) {
       if (known.stream().noneMatch(kind -> kind.name().equals(system))) {
         throw new UserMistake(
@@ -111,6 +122,7 @@ final class Opponents {
           drop(progress, kind.name(), failed);
         }
       }
+      turns.compileFirst(TimeUnit.SECONDS.toNanos(compileSeconds));
       return turns.run(loads, rounds);
     } finally {
       for (Rival rival : running.values()) {

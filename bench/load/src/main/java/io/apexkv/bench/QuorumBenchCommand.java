@@ -69,7 +69,7 @@ final class QuorumBenchCommand extends ApexCommand {
                 inBoth,
                 LoadProtocol.BINARY,
                 new BenchCommand.Said(progress))) {
-      results = turns(run, run.inKeyspace()).run(loads, rounds);
+      results = turns(run, run.speaking(LoadProtocol.QUORUM)).run(loads, rounds);
     }
     report.printComparison(screen, machine, "QUORUM", results, Map.of());
     return results.stream().allMatch(BenchResult::isClean) ? ExitCodes.OK : ExitCodes.FAILED;

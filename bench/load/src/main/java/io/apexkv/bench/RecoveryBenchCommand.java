@@ -7,9 +7,10 @@ import io.apexkv.cli.trial.TrialChanges;
 import io.apexkv.cli.trial.TrialCluster;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.ApexException;
-import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.Timing;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
@@ -35,10 +36,11 @@ final class RecoveryBenchCommand extends FigureCommand {
 
   private static final long MEMORY_BYTES = 512L << 20;
   private static final int NODES = 3;
-  private static final int ELECTION_TIMEOUT_MILLIS = 150;
+  private static final double ELECTION_TIMEOUT_MILLIS = Timing.DEFAULT.electionTimeoutNanos() / 1e6;
   private static final int MOST_WAIT_MILLIS = 500;
   private static final int JOIN_GROUPS = 8;
   private static final int JOIN_PUTS_PER_SECOND = 2000;
+  private static final Load JOIN_PUTS = Preset.PUT_32.during(0, 1).at(JOIN_PUTS_PER_SECOND);
 
   /** Does something to a node. */
   private interface Harm {
@@ -53,14 +55,14 @@ final class RecoveryBenchCommand extends FigureCommand {
       figures.add(firstSeconds(cluster).atLeast(0.8, "get-32, seconds 2 to 5", "steady", "/s"));
     }
     try (TimedCluster cluster = new TimedCluster(place, NODES, JOIN_GROUPS, MEMORY_BYTES, said)) {
-      figures.add(join(cluster).atMost(2, "p99 in a join", "before", "ms"));
+      measureJoin(cluster);
     }
   }
 
   private void measureFailover(TimedCluster cluster, Consumer<String> said) throws IOException {
     TrialCluster nodes = cluster.nodes();
     said.accept("failing over");
-    try (ApexClient client = ApexClient.connect(String.join(",", nodes.addresses()))) {
+    try (ApexClient client = connect(cluster)) {
       Figure.Pair waits =
           Figure.Pair.inTurns(
               rounds,
@@ -73,6 +75,10 @@ final class RecoveryBenchCommand extends FigureCommand {
           new Figure.Pair(waits.other(), MOST_WAIT_MILLIS)
               .atMost(1, "paused leader", "allowed", "ms"));
     }
+  }
+
+  private static ApexClient connect(TimedCluster cluster) {
+    return ApexClient.connect(String.join(",", cluster.nodes().addresses()));
   }
 
   /** From just before the harm to the answer of the next PUT. */
@@ -109,8 +115,7 @@ final class RecoveryBenchCommand extends FigureCommand {
             cluster.nodes().start(node);
           }
           cluster.heal();
-          try (ApexClient client =
-              ApexClient.connect(String.join(",", cluster.nodes().addresses()))) {
+          try (ApexClient client = connect(cluster)) {
             client.get("recovery");
           }
           return cluster.measure("first seconds", Preset.GET_32.during(1, 4)).perSecond();
@@ -118,36 +123,34 @@ final class RecoveryBenchCommand extends FigureCommand {
         () -> cluster.measure("steady", Preset.GET_32.during(7, 4)).perSecond());
   }
 
-  /**
-   * From the start of a fourth server until no replica moves. Only once: it needs a new cluster.
-   */
-  private static Figure.Pair join(TimedCluster cluster) throws IOException, InterruptedException {
-    Load puts = Preset.PUT_32.during(0, 1).at(JOIN_PUTS_PER_SECOND);
-    cluster.fill(puts);
+  /** Only once: it needs a new cluster. The fourth Java starts on the cores of the other three. */
+  private void measureJoin(TimedCluster cluster) throws IOException, InterruptedException {
+    cluster.fill(JOIN_PUTS);
     Target founders = cluster.forwarding();
-    Load usual = Preset.PUT_32.during(15, 5).at(JOIN_PUTS_PER_SECOND);
-    double usualMillis = millis(cluster.measure("usual", usual, founders).corrected());
+    Load usual = Preset.PUT_32.during(15, 10).at(JOIN_PUTS_PER_SECOND);
+    double usualMillis = cluster.measure("usual", usual, founders).p99Millis();
     TrialChanges changes = new TrialChanges(cluster.nodes());
-    FutureTask<ClusterMap> join =
-        new FutureTask<>(
-            () -> {
-              changes.join();
-              return changes.awaitRest();
-            });
-    Thread.ofPlatform().daemon().start(join);
-    Histogram meanwhile = cluster.measure("join", puts, founders).corrected();
-    while (!join.isDone()) {
-      meanwhile.add(cluster.measure("join", puts, founders).corrected());
+    figures.add(
+        new Figure.Pair(p99MillisDuring(changes::join, cluster, founders), usualMillis)
+            .atMost(2, "p99, a server starts", "before", "ms"));
+    figures.add(
+        new Figure.Pair(p99MillisDuring(changes::awaitRest, cluster, founders), usualMillis)
+            .atMost(2, "p99, replicas move", "before", "ms"));
+  }
+
+  private static double p99MillisDuring(Callable<?> change, TimedCluster cluster, Target founders)
+      throws IOException, InterruptedException {
+    FutureTask<?> task = new FutureTask<>(change);
+    Thread.ofPlatform().daemon().start(task);
+    Histogram nanos = cluster.measure("join", JOIN_PUTS, founders).corrected();
+    while (!task.isDone()) {
+      nanos.add(cluster.measure("join", JOIN_PUTS, founders).corrected());
     }
     try {
-      join.get();
+      task.get();
     } catch (ExecutionException failed) {
       throw new IOException(failed.getCause());
     }
-    return new Figure.Pair(millis(meanwhile), usualMillis);
-  }
-
-  private static double millis(Histogram nanos) {
     return nanos.getValueAtPercentile(99) / 1e6;
   }
 }

@@ -10,9 +10,10 @@ import org.HdrHistogram.Histogram;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * Results for a program: one object with {@code machine}, {@code results}, and of a comparison
- * {@code absent}: why a system is not, or not everywhere, in the results. Times are in nanoseconds,
- * CPU time in microseconds an operation, unless their names say otherwise.
+ * Results for a program: one object with {@code machine}, {@code results}, and of a comparison its
+ * {@link FigureJson figures} and {@code absent}: why a system is not, or not everywhere, in the
+ * results. Times are in nanoseconds, CPU time in microseconds an operation, unless their names say
+ * otherwise.
  */
 final class ReportJson {
 
@@ -36,6 +37,7 @@ final class ReportJson {
           json.writeArrayPropertyStart("results");
           results.forEach(result -> write(json, result));
           json.writeEndArray();
+          FigureJson.write(json, Figure.ofComparison(results));
           if (!absent.isEmpty()) {
             json.writeObjectPropertyStart("absent");
             absent.forEach(json::writeStringProperty);

@@ -1,23 +1,16 @@
 package io.apexkv.bench;
 
 import io.apexkv.bench.load.Measurement;
-import io.apexkv.cli.command.ExitCodes;
-import io.apexkv.cli.command.UserMistake;
-import io.apexkv.sim.cli.OutputFile;
 import java.awt.Color;
 import java.awt.Graphics2D;
-import java.awt.RenderingHints;
 import java.awt.image.BufferedImage;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import javax.imageio.ImageIO;
 
 /**
  * Results as a picture: rows of three panels, throughput beside its floors, latency by percentile,
@@ -35,17 +28,10 @@ final class ReportPng {
   /**
    * Draws and writes a picture.
    *
-   * @throws UserMistake if this machine has no fonts to write with
+   * @throws io.apexkv.cli.command.UserMistake if this machine has no fonts to write with
    */
   static void write(Path file, Machine machine, List<BenchResult> results) throws IOException {
-    System.setProperty("java.awt.headless", "true");
-    try {
-      draw(file, machine, rows(results));
-    } catch (LinkageError | IllegalStateException noFonts) {
-      throw new UserMistake(
-          "Java can't write text into a picture on this machine (" + noFonts.getMessage() + ").",
-          "Install fontconfig and a font, or leave --png out.");
-    }
+    Png.write(file, () -> draw(machine, rows(results)));
   }
 
   /** Results that belong into one row: where several systems had the same load, those of a load. */
@@ -60,16 +46,10 @@ final class ReportPng {
     return List.copyOf(rows.values());
   }
 
-  private static void draw(Path file, Machine machine, List<List<BenchResult>> groups)
-      throws IOException {
+  private static BufferedImage draw(Machine machine, List<List<BenchResult>> groups) {
     int height = MARGIN + LINE + groups.stream().mapToInt(ReportPng::height).sum();
     BufferedImage image = new BufferedImage(WIDTH, height, BufferedImage.TYPE_INT_RGB);
-    Graphics2D pen = image.createGraphics();
-    pen.setRenderingHint(RenderingHints.KEY_ANTIALIASING, RenderingHints.VALUE_ANTIALIAS_ON);
-    pen.setColor(Color.WHITE);
-    pen.fillRect(0, 0, WIDTH, height);
-    pen.setFont(ReportCharts.FONT);
-    pen.setColor(Color.BLACK);
+    Graphics2D pen = Png.whiten(image);
     pen.drawString(machine.words(), MARGIN, MARGIN);
     pen.translate(MARGIN, MARGIN + LINE);
     for (List<BenchResult> row : groups) {
@@ -77,23 +57,7 @@ final class ReportPng {
       pen.translate(0, height(row));
     }
     pen.dispose();
-    save(image, file);
-  }
-
-  /** In one go and into the file that is there: ImageIO itself would delete that first. */
-  private static void save(BufferedImage image, Path file) throws IOException {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    if (!ImageIO.write(image, "png", bytes)) {
-      throw new IllegalStateException("it knows no PNG");
-    }
-    try {
-      Files.write(file, bytes.toByteArray());
-    } catch (IOException refused) {
-      throw new UserMistake(
-          ExitCodes.FAILED,
-          "the picture " + file + " can't be written: " + OutputFile.reason(refused) + ".",
-          "Give another file with --png.");
-    }
+    return image;
   }
 
   private static int height(List<BenchResult> row) {

@@ -1,5 +1,6 @@
 package io.apexkv.bench;
 
+import io.apexkv.bench.load.CpuMeter;
 import io.apexkv.bench.load.Load;
 import io.apexkv.bench.load.LoadRun;
 import io.apexkv.bench.load.Measurement;
@@ -22,6 +23,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 
 /** A cluster of a {@link FigureCommand}, with the default settings but for its memory. */
 final class TimedCluster implements AutoCloseable {
@@ -78,11 +80,7 @@ final class TimedCluster implements AutoCloseable {
   }
 
   Measurement measure(String name, Load load, Target target) throws IOException {
-    Measurement measured = LoadRun.measure(target, name, load, progress);
-    if (measured.errors() > 0 || measured.operations() == 0) {
-      throw new IOException(name + ": " + measured.trouble());
-    }
-    return measured;
+    return LoadRun.measure(target, name, load, progress).requireClean();
   }
 
   /** Repeats a load until it is stopped. */
@@ -111,6 +109,13 @@ final class TimedCluster implements AutoCloseable {
 
   private ApexTarget target() {
     return ApexTarget.await(cluster.addresses(), null, LoadProtocol.BINARY, null);
+  }
+
+  /** User and system time of all nodes so far. */
+  long cpuNanos() {
+    return IntStream.rangeClosed(1, nodes().nodes())
+        .mapToLong(node -> CpuMeter.nanosOf(nodes().pid(node)))
+        .sum();
   }
 
   int leader() {

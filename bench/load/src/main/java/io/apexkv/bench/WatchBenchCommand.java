@@ -11,9 +11,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -38,7 +35,6 @@ final class WatchBenchCommand extends ApexCommand {
   private static final int NODES = 3;
   private static final int MOST_WATCHERS = 8_000;
   private static final int MOST_CLIENTS = 1_000;
-  private static final long PAUSE_MILLIS = 50;
 
   @Option(
       names = "--watchers",
@@ -59,7 +55,7 @@ final class WatchBenchCommand extends ApexCommand {
   @Mixin private LoadOptions options;
 
   @Override
-  public Integer call() throws IOException, InterruptedException, ExecutionException {
+  public Integer call() throws IOException, InterruptedException {
     OptionRange.require("--watchers", watchers, 1, MOST_WATCHERS);
     OptionRange.require("--clients", clients, 1, MOST_CLIENTS);
     Screen screen = Screen.of(spec);
@@ -77,10 +73,8 @@ final class WatchBenchCommand extends ApexCommand {
         FanOut fanOut = new FanOut(run.servers())) {
       run.prepare(load);
       fanOut.watch(run.servers(), watchers, Math.min(clients, watchers));
-      FutureTask<BenchResult> loaded = new FutureTask<>(() -> run.run(name, load));
-      Thread.ofPlatform().name("load").daemon().start(loaded);
-      boolean reachedAll = changeDuring(load, fanOut);
-      BenchResult result = loaded.get();
+      BenchResult result = fanOut.changeBeside(run, name, load);
+      boolean reachedAll = fanOut.hasReachedAll();
       progress.close();
       print(screen, result, fanOut);
       if (!reachedAll) {
@@ -88,20 +82,6 @@ final class WatchBenchCommand extends ApexCommand {
       }
       return reachedAll && result.isClean() ? ExitCodes.OK : ExitCodes.FAILED;
     }
-  }
-
-  /** The load begins a little later than this, so no counted change is behind its end. */
-  private static boolean changeDuring(Load load, FanOut fanOut) throws InterruptedException {
-    long beganNanos = System.nanoTime();
-    long passedNanos = 0;
-    while (passedNanos < load.warmUpNanos() + load.nanos()) {
-      if (!fanOut.change(passedNanos >= load.warmUpNanos())) {
-        return false;
-      }
-      TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
-      passedNanos = System.nanoTime() - beganNanos;
-    }
-    return true;
   }
 
   private void print(Screen screen, BenchResult result, FanOut fanOut) {

@@ -4,6 +4,7 @@ import io.apexkv.bench.load.Load;
 import io.apexkv.bench.rivals.Rival;
 import io.apexkv.bench.ycsb.YcsbWorkload;
 import io.apexkv.cli.command.ApexCommand;
+import io.apexkv.cli.command.ByteSize;
 import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.command.OptionRange;
 import io.apexkv.cli.command.UserMistake;
@@ -81,6 +82,15 @@ final class YcsbCommand extends ApexCommand {
       description = "Length of the warm-up before each measurement. Default: ${DEFAULT-VALUE}.")
   private int warmUpSeconds;
 
+  @Option(
+      names = "--memory",
+      paramLabel = "SIZE",
+      converter = ByteSize.class,
+      description =
+          "Memory of each node of ApexKV. With enough --records, most are read from the disk."
+              + " Default: room for all.")
+  private long memoryBytes;
+
   @Mixin private Opponents others;
   @Mixin private ServerDirectory directory;
   @Mixin private ReportOptions report;
@@ -156,8 +166,9 @@ final class YcsbCommand extends ApexCommand {
       throws IOException {
     Consumer<String> said = new BenchCommand.Said(progress);
     Load first = loads.values().iterator().next();
-    List<Load> room = List.of(first.on(ROOM_FACTOR * records));
-    try (BenchRun apex = BenchRun.onNewCluster(place, NODES, room, LoadProtocol.BINARY, said);
+    long memory =
+        memoryBytes > 0 ? memoryBytes : BenchRun.memory(List.of(first.on(ROOM_FACTOR * records)));
+    try (BenchRun apex = BenchRun.onNewCluster(place, NODES, memory, LoadProtocol.BINARY, said);
         YcsbTurns ycsb = new YcsbTurns(module, first, said)) {
       return others.run(
           progress,

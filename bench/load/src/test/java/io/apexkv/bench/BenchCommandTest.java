@@ -195,6 +195,11 @@ class BenchCommandTest {
   }
 
   @Test
+  void allFiguresNeedTheManual() {
+    bench("all").ended(64).complained("Run it from a checkout: ./apex bench all");
+  }
+
+  @Test
   void whatIsNoAddressIsRefused() {
     refused("'foo' is not an address: expected host:port", "--servers", "foo");
     refused("'' is not an address", "--servers", "127.0.0.1:7001,,127.0.0.1:7002");
@@ -240,7 +245,7 @@ class BenchCommandTest {
   private ApexRun bench(String... arguments) {
     List<String> all = new ArrayList<>(List.of("bench"));
     all.addAll(List.of(arguments));
-    if (Stream.of("compare", "--servers", "--dir").noneMatch(all::contains)) {
+    if (Stream.of("all", "compare", "--servers", "--dir").noneMatch(all::contains)) {
       all.addAll(List.of("--dir", directory.resolve("data").toString()));
     }
     return ApexRun.of(all);

@@ -21,6 +21,7 @@ class FigureTest {
     assertTrue(
         lines.get(1).matches("reads +5.0 /s +20.0 fio +0.25 +>= 0.6 missed"), lines::toString);
     assertTrue(lines.get(2).endsWith("<= 1.2"), lines::toString);
-    assertTrue(Figure.json(figures).contains("\"ratio\":0.25,\"aim\":0.6,\"reached\":false"));
+    assertEquals(figures, FigureJson.read(FigureJson.of(figures)));
+    assertTrue(FigureJson.of(figures).contains("\"ratio\":0.25,\"aim\":0.6,\"reached\":false"));
   }
 }

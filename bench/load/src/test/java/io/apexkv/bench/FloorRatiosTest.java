@@ -36,6 +36,18 @@ class FloorRatiosTest {
   }
 
   @Test
+  void aFigureWhereLowerIsBetterFallsWhenItRises() {
+    FloorRatios before =
+        stored.and(List.of(new Figure.Pair(4, 100).atMost(1, "1,000 idle", "a core", "%")));
+    FloorRatios after =
+        stored.and(List.of(new Figure.Pair(9, 100).atMost(1, "1,000 idle", "a core", "%")));
+
+    assertEquals(
+        List.of("1000-idle is 11.1111, less than half of the old 25.0000"), before.fallen(after));
+    assertEquals(List.of(), after.fallen(before));
+  }
+
+  @Test
   void theBetterOfTwoRunsCounts() {
     FloorRatios first = new FloorRatios(Map.of("put-32.of-writes", 0.1, "get-32.of-echo", 0.3));
     FloorRatios second = new FloorRatios(Map.of("put-32.of-writes", 0.5, "get-32.of-echo", 0.1));

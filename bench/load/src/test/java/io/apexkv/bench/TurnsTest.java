@@ -61,6 +61,20 @@ class TurnsTest {
   }
 
   @Test
+  void onlyApexKvCompilesFirstAndItsRatesAreComparedWithTheOthers() throws IOException {
+    Turns turns = turns();
+    turns.compileFirst(1);
+    turns.add("other", (name, load) -> row("other", name, load, 6));
+    List<Figure> figures = Figure.ofComparison(turns.run(loads, 1));
+
+    assertEquals(List.of("apexkv put-1", "apexkv put-1", "other put-1"), happened.subList(0, 3));
+    assertEquals(
+        List.of("put-1", "get-1", "put-1, p99", "get-1, p99"),
+        figures.stream().map(Figure::name).toList());
+    assertEquals(0.5, figures.getFirst().ratio());
+  }
+
+  @Test
   void ofTwoRoundsTheSlowerCounts() throws IOException {
     Turns turns = turns();
     long[] speeds = {7, 5};

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** CPU time and disk writes of a target's processes and of this one, from a moment on. */
-final class CpuMeter {
+public final class CpuMeter {
 
   /**
    * CPU time of one process.
@@ -54,7 +54,7 @@ final class CpuMeter {
   }
 
   /** User and system time, which Linux counts in steps of 10 ms (/proc/PID/stat). */
-  private static long nanosOf(long pid) {
+  public static long nanosOf(long pid) {
     return ProcessHandle.of(pid)
         .flatMap(process -> process.info().totalCpuDuration())
         .map(Duration::toNanos)

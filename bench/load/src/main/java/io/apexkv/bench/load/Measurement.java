@@ -1,6 +1,7 @@
 package io.apexkv.bench.load;
 
 import io.apexkv.kernel.base.Nullable;
+import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import org.HdrHistogram.Histogram;
@@ -71,6 +72,18 @@ public record Measurement(
             load.rate());
   }
 
+  /**
+   * Returns this.
+   *
+   * @throws IOException if a request has failed, or none was answered
+   */
+  public Measurement requireClean() throws IOException {
+    if (errors > 0 || operations == 0) {
+      throw new IOException(name + ": " + trouble());
+    }
+    return this;
+  }
+
   /** What the busiest process has written to the disk for an operation; 0 if that is not known. */
   public double writtenBytesPerOperation() {
     return cpu.stream().mapToDouble(Cpu::writtenBytesPerOperation).max().orElse(0);
@@ -93,6 +106,11 @@ public record Measurement(
     }
     long usualInterval = Math.max(1, (long) ((double) nanos * load.inFlight() / operations));
     return latency.copyCorrectedForCoordinatedOmission(usualInterval);
+  }
+
+  /** The 99th percentile of the {@link #corrected} latencies. */
+  public double p99Millis() {
+    return corrected().getValueAtPercentile(99) / 1e6;
   }
 
   /** The longest time without any answer, in milliseconds; exact to 1 ms. */

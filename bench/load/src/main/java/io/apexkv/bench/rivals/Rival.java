@@ -56,11 +56,16 @@ public interface Rival extends Target, AutoCloseable {
     return new Etcd.Kind(true);
   }
 
+  /** One process that syncs every write. */
+  static Kind redis() {
+    return new Redis.Kind("redis");
+  }
+
   /** Every system that is known here. */
   static List<Kind> all() {
     return List.of(
         new Etcd.Kind(false),
-        new Redis.Kind("redis"),
+        redis(),
         new Redis.Kind("valkey"),
         new LibraryRival.Kind(
             "sofajraft",

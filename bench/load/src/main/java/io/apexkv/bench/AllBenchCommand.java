@@ -1,0 +1,116 @@
+package io.apexkv.bench;
+
+import io.apexkv.cli.command.ApexCommand;
+import io.apexkv.cli.command.ExitCodes;
+import io.apexkv.cli.command.UserMistake;
+import io.apexkv.cli.text.Screen;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code apex bench all}: every figure of the manual, anew. */
+@Command(
+    name = "all",
+    description = {
+      "Measures every figure of docs/reference/benchmarks.md again, with the commands that this"
+          + " page shows. That takes about an hour.",
+      "It needs a checkout, and the other systems that the page names."
+    },
+    exitCodeList = {
+      "0:Every table was measured.",
+      "1:A command failed, or a system was missing. Its table stays as it was.",
+      ExitCodes.WRONG_USE_TEXT,
+      ExitCodes.BUG_TEXT
+    },
+    footer = {
+      "  ./apex bench all --update",
+      "  ./apex bench all ycsb groups",
+      "  ./apex bench all --list"
+    })
+final class AllBenchCommand extends ApexCommand {
+
+  @Parameters(
+      paramLabel = "WORD",
+      arity = "0..*",
+      description = "Runs only the commands that have one of these words. Default: all.")
+  private List<String> words = new ArrayList<>();
+
+  @Option(
+      names = "--update",
+      description = "Writes the results into that page and the README, and draws their pictures.")
+  private boolean updates;
+
+  @Option(names = "--list", description = "Only prints the commands.")
+  private boolean lists;
+
+  private final Path home = Path.of(System.getProperty("apex.home", ""));
+  private final SpeedPage page = new SpeedPage(home.resolve("docs/reference/benchmarks.md"));
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    Screen screen = Screen.of(spec);
+    List<String> commands = chosen();
+    if (lists) {
+      commands.forEach(command -> screen.sayUnchanged("./apex " + command));
+      return ExitCodes.OK;
+    }
+    List<String> failed = new ArrayList<>();
+    for (int i = 0; i < commands.size(); i++) {
+      String command = commands.get(i);
+      screen.sayUnchanged("[" + (i + 1) + "/" + commands.size() + "] ./apex " + command);
+      List<Figure> figures = measure(command);
+      if (figures.isEmpty()) {
+        failed.add(command);
+        continue;
+      }
+      Figure.table(figures, screen.colour()).forEach(screen::sayUnchanged);
+      if (updates) {
+        page.update(command, figures);
+        new SpeedPage(home.resolve("README.md")).updateExcerpt(command, figures);
+      }
+    }
+    failed.forEach(
+        command ->
+            screen
+                .err()
+                .println(
+                    "apex: no figures from './apex " + command + "'. Run it alone to see why."));
+    return failed.isEmpty() ? ExitCodes.OK : ExitCodes.FAILED;
+  }
+
+  private List<String> chosen() throws IOException {
+    if (!Files.exists(page.file())) {
+      throw new UserMistake(
+          "there is no '" + page.file().toAbsolutePath() + "'.",
+          "Run it from a checkout: ./apex bench all");
+    }
+    List<String> all = page.commands();
+    for (String word : words) {
+      if (all.stream().noneMatch(command -> command.contains(word))) {
+        throw new UserMistake(
+            "no command has the word '" + word + "'.", "To see them: ./apex bench all --list");
+      }
+    }
+    return all.stream()
+        .filter(command -> words.isEmpty() || words.stream().anyMatch(command::contains))
+        .toList();
+  }
+
+  /** In a process of its own, as a reader of the page would run it. Empty if it fails. */
+  private List<Figure> measure(String command) throws IOException, InterruptedException {
+    List<String> line = new ArrayList<>(List.of(home.resolve("apex").toAbsolutePath().toString()));
+    line.addAll(List.of(command.split(" ", -1)));
+    line.add("--json");
+    Process process =
+        new ProcessBuilder(line).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+    Runtime.getRuntime().addShutdownHook(new Thread(process::destroy));
+    String report = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    return process.waitFor() == ExitCodes.OK ? FigureJson.read(report) : List.of();
+  }
+}

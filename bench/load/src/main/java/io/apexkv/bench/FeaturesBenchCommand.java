@@ -1,0 +1,36 @@
+package io.apexkv.bench;
+
+import io.apexkv.cli.command.ExitCodes;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Consumer;
+import picocli.CommandLine.Command;
+
+/** {@code apex bench features}: see {@link FeatureFigures}. */
+@Command(
+    name = "features",
+    description = {
+      "Measures transactions, the protocol of Redis and a quorum keyspace against plain requests."
+          + " Then it measures PUTs beside scans, scrubs, repairs and watchers.",
+      "It starts its own nodes and removes them afterwards."
+    },
+    exitCodeList = {
+      FigureCommand.OK_TEXT,
+      FigureCommand.FAILED_TEXT,
+      ExitCodes.WRONG_USE_TEXT,
+      ExitCodes.BUG_TEXT
+    },
+    footer = {"  ./apex bench features", "  ./apex bench features --rounds 5 --json"})
+final class FeaturesBenchCommand extends FigureCommand {
+
+  @Override
+  void measure(Path place, Consumer<String> said) throws IOException, InterruptedException {
+    try (BenchRun run =
+        BenchRun.onNewCluster(place, 3, List.of(FeatureFigures.PUTS), LoadProtocol.BINARY, said)) {
+      FeatureFigures features = new FeatureFigures(run, rounds);
+      figures.addAll(features.rates());
+      figures.addAll(features.latencies());
+    }
+  }
+}

@@ -1,0 +1,62 @@
+package io.apexkv.bench;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Figures as a table in Markdown. */
+final class FigureTable {
+  private FigureTable() {}
+
+  /**
+   * With a column for each system if a figure was compared with several, else with one row each.
+   */
+  static List<String> of(List<Figure> figures) {
+    Map<String, List<Figure>> rows = byName(figures);
+    if (rows.size() == figures.size()) {
+      List<String> lines =
+          new ArrayList<>(List.of("| what | ApexKV | against | ratio |", "|---|---:|---|---:|"));
+      for (Figure one : figures) {
+        lines.add(row(one, List.of(one.against() + ": " + amount(one.other(), one), ratio(one))));
+      }
+      return lines;
+    }
+    List<String> systems = figures.stream().map(Figure::against).distinct().toList();
+    List<String> lines = new ArrayList<>();
+    lines.add("| what | ApexKV | against " + String.join(" | against ", systems) + " |");
+    lines.add("|---|---:|" + "---:|".repeat(systems.size()));
+    for (List<Figure> row : rows.values()) {
+      lines.add(row(row.getFirst(), row.stream().map(FigureTable::ratio).toList()));
+    }
+    return lines;
+  }
+
+  static Map<String, List<Figure>> byName(List<Figure> figures) {
+    return figures.stream()
+        .collect(Collectors.groupingBy(Figure::name, LinkedHashMap::new, Collectors.toList()));
+  }
+
+  private static String row(Figure figure, List<String> cells) {
+    return "| "
+        + figure.name()
+        + " | "
+        + amount(figure.ours(), figure)
+        + " | "
+        + String.join(" | ", cells)
+        + " |";
+  }
+
+  private static String amount(double value, Figure figure) {
+    return Figure.amount(value) + (figure.unit().startsWith("/") ? "" : " ") + figure.unit();
+  }
+
+  private static String ratio(Figure figure) {
+    return String.format(
+        Locale.ROOT,
+        figure.ratio() < 0.1 ? "%.3f" : figure.ratio() < 10 ? "%.2f" : "%.0f",
+        figure.ratio());
+  }
+}

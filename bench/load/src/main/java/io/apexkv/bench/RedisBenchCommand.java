@@ -1,0 +1,71 @@
+package io.apexkv.bench;
+
+import io.apexkv.bench.rivals.RedisBenchmark;
+import io.apexkv.bench.rivals.Rival;
+import io.apexkv.cli.command.ExitCodes;
+import io.apexkv.cli.command.UserMistake;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Consumer;
+import picocli.CommandLine.Command;
+
+/** {@code apex bench redis}: Redis' own benchmark, on ApexKV and on Redis. */
+@Command(
+    name = "redis",
+    description = {
+      "Runs redis-benchmark on the leader of three nodes, and on one Redis with appendfsync always."
+          + " They take turns at SET and GET, with and without pipelines.",
+      "It starts its own servers and removes them afterwards."
+    },
+    exitCodeList = {
+      FigureCommand.OK_TEXT,
+      FigureCommand.FAILED_TEXT,
+      ExitCodes.WRONG_USE_TEXT,
+      ExitCodes.BUG_TEXT
+    },
+    footer = {"  ./apex bench redis", "  ./apex bench redis --rounds 5 --json"})
+final class RedisBenchCommand extends FigureCommand {
+
+  /** Each has requests for a second or two. The first one writes nearly all keys. */
+  private record Test(String command, int pipeline, int requests) {}
+
+  private static final List<Test> TESTS =
+      List.of(
+          new Test("set", 16, 300_000),
+          new Test("get", 16, 600_000),
+          new Test("set", 1, 50_000),
+          new Test("get", 1, 80_000));
+
+  private static final int WARM_UP_TURNS = 3;
+
+  @Override
+  void measure(Path place, Consumer<String> said) throws IOException {
+    RedisBenchmark tool = RedisBenchmark.find().orElse(null);
+    if (tool == null || Rival.redis().missing() != null) {
+      throw new UserMistake(
+          ExitCodes.FAILED,
+          "this machine lacks redis-benchmark or redis-server.",
+          "Install the package redis-server, of Debian or conda-forge.");
+    }
+    try (BenchRun apex = BenchRun.onNewCluster(place, 3, List.of(), LoadProtocol.RESP, said);
+        Rival redis = Rival.redis().start(place)) {
+      for (Test test : TESTS) {
+        String name = test.command.toUpperCase(Locale.ROOT) + " -P " + test.pipeline;
+        said.accept(name);
+        Figure.Turn ours =
+            () ->
+                tool.perSecond(
+                    apex.target().address(0), test.command, test.pipeline, test.requests);
+        Figure.Turn other =
+            () -> tool.perSecond(redis.address(0), test.command, test.pipeline, test.requests);
+        for (int turn = 0; turn < WARM_UP_TURNS; turn++) {
+          ours.take();
+        }
+        figures.add(
+            Figure.Pair.inTurns(rounds, ours, other).atLeast(Figure.NO_AIM, name, "redis", "/s"));
+      }
+    }
+  }
+}
