@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
     },
     exitCodeList = {
       "0:Every table was measured.",
-      "1:A command failed, or a system was missing. Its table stays as it was.",
+      "1:A command failed twice, or a system was missing. Its table stays as it was.",
       ExitCodes.WRONG_USE_TEXT,
       ExitCodes.BUG_TEXT
     },
@@ -65,6 +65,10 @@ final class AllBenchCommand extends ApexCommand {
       String command = commands.get(i);
       screen.sayUnchanged("[" + (i + 1) + "/" + commands.size() + "] ./apex " + command);
       List<Figure> figures = measure(command);
+      if (figures.isEmpty()) { // a disk that stalls can change the leader, which ends a load
+        screen.err().println("That gave no figures. Trying once more.");
+        figures = measure(command);
+      }
       if (figures.isEmpty()) {
         failed.add(command);
         continue;
