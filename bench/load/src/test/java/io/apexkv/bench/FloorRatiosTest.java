@@ -89,6 +89,18 @@ class FloorRatiosTest {
   void theRepositoryHasRatiosOfAllLoads() throws Exception {
     FloorRatios ours = FloorRatios.read(Path.of("..", "..").resolve(FloorRatios.FILE));
     assertEquals(
-        Set.of("put-32.of-writes", "put-many.of-writes", "get-32.of-echo"), ours.shares().keySet());
+        Set.of(
+            "put-32.of-writes",
+            "get-32.of-echo",
+            "put-1.of-writes",
+            "get-1.of-echo",
+            "put-many.of-writes",
+            "transactions-of-4-keys",
+            "set-in-resp",
+            "quorum-put",
+            "quorum-get",
+            "put-64-64-groups",
+            "a-node-1000-idle-groups"),
+        ours.shares().keySet());
   }
 }
