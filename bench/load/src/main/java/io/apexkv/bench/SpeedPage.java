@@ -11,12 +11,13 @@ import java.util.regex.Pattern;
 
 /**
  * A page of the manual with figures. Each table of figures follows the indented command that
- * measures it, and a picture may follow the table. So the page itself tells what has to be run.
+ * measures it, and a picture may follow the table. So the page itself tells what has to be run. The
+ * command may also stand in a comment.
  */
 record SpeedPage(Path file) {
   private static final Pattern BLOCK =
       Pattern.compile(
-          "^ {4}\\./apex (?<command>bench (?:.*\\\\\n)*.*)\n\n(?<table>(?:\\|.*\n)+)"
+          "^(?: {4}|<!-- )\\./apex (?<command>bench (?:.*\\\\\n)*.*)\n\n(?<table>(?:\\|.*\n)+)"
               + "(?:\n!\\[.*]\\((?<picture>.+)\\))?",
           Pattern.MULTILINE);
 
@@ -60,6 +61,6 @@ record SpeedPage(Path file) {
   }
 
   private static String command(MatchResult block) {
-    return block.group("command").replaceAll("[\\s\\\\]+", " ").strip();
+    return block.group("command").replace("-->", "").replaceAll("[\\s\\\\]+", " ").strip();
   }
 }
