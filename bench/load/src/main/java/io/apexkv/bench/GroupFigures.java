@@ -16,6 +16,9 @@ record GroupFigures(Path place, int rounds, Consumer<String> said) {
   /** Java compiles for about so long. */
   private static final int WARM_UP_SECONDS = 20;
 
+  /** Code that only heartbeats run is compiled later. */
+  private static final int IDLE_WARM_UP_SECONDS = 60;
+
   /** A new cluster that has had PUTs for a while. */
   TimedCluster warm(int groups) throws IOException {
     TimedCluster cluster = new TimedCluster(place, NODES, groups, MEMORY_BYTES, said);
@@ -44,7 +47,7 @@ record GroupFigures(Path place, int rounds, Consumer<String> said) {
   Figure idle() throws IOException, InterruptedException {
     try (TimedCluster idle = new TimedCluster(place, NODES, IDLE_GROUPS, MEMORY_BYTES, said)) {
       said.accept("1,000 groups rest");
-      TimeUnit.SECONDS.sleep(WARM_UP_SECONDS);
+      TimeUnit.SECONDS.sleep(IDLE_WARM_UP_SECONDS);
       double[] percents = new double[rounds];
       for (int round = 0; round < rounds; round++) {
         long beforeNanos = idle.cpuNanos();

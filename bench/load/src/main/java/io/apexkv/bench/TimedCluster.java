@@ -112,10 +112,13 @@ final class TimedCluster implements AutoCloseable {
   }
 
   /** User and system time of all nodes so far. */
-  long cpuNanos() {
-    return IntStream.rangeClosed(1, nodes().nodes())
-        .mapToLong(node -> CpuMeter.nanosOf(nodes().pid(node)))
-        .sum();
+  long cpuNanos() throws IOException {
+    long nanos =
+        IntStream.rangeClosed(1, nodes().nodes())
+            .mapToLong(node -> CpuMeter.nanosOf(nodes().pid(node)))
+            .sum();
+    cluster.requireRunning();
+    return nanos;
   }
 
   int leader() {

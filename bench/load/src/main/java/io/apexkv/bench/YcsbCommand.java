@@ -91,6 +91,15 @@ final class YcsbCommand extends ApexCommand {
               + " Default: room for all.")
   private long memoryBytes;
 
+  @Option(
+      names = "--settle",
+      paramLabel = "SECONDS",
+      defaultValue = "0",
+      description =
+          "ApexKV runs workload C so long after it has taken the records. Scans of data on the"
+              + " disk have it merge its tables meanwhile. Default: ${DEFAULT-VALUE}.")
+  private int settleSeconds;
+
   @Mixin private Opponents others;
   @Mixin private ServerDirectory directory;
   @Mixin private ReportOptions report;
@@ -125,6 +134,7 @@ final class YcsbCommand extends ApexCommand {
     OptionRange.require("--threads", threads, 1, 1000);
     OptionRange.require("--seconds", seconds, 1, 600);
     OptionRange.require("--warm-up", warmUpSeconds, 0, 600);
+    OptionRange.require("--settle", settleSeconds, 0, 600);
     List<YcsbWorkload> named = names.stream().map(YcsbCommand::workload).toList();
     Map<String, Load> loads = new LinkedHashMap<>();
     for (YcsbWorkload workload : YcsbWorkload.values()) {
@@ -170,11 +180,17 @@ final class YcsbCommand extends ApexCommand {
         memoryBytes > 0 ? memoryBytes : BenchRun.memory(List.of(first.on(ROOM_FACTOR * records)));
     try (BenchRun apex = BenchRun.onNewCluster(place, NODES, memory, LoadProtocol.BINARY, said);
         YcsbTurns ycsb = new YcsbTurns(module, first, said)) {
+      Turns.Contender ours =
+          ycsb.enter(BenchRun.NAME, String.join(",", apex.servers()), apex::target);
+      if (settleSeconds > 0) {
+        Load reads = load(YcsbWorkload.C).during(0, TimeUnit.SECONDS.toNanos(settleSeconds));
+        ours.run(YcsbWorkload.C.name(), reads).measured().requireClean();
+      }
       return others.run(
           progress,
           place,
           loads,
-          ycsb.enter(BenchRun.NAME, String.join(",", apex.servers()), apex::target),
+          ours,
           (system, rival) -> {
             InetSocketAddress leader = rival.address(0);
             return ycsb.enter(system, leader.getHostString() + ":" + leader.getPort(), () -> rival);

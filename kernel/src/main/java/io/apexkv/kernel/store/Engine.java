@@ -71,7 +71,7 @@ public interface Engine {
    * that they take: side by side the reads wait for memory once, and the operations themselves
    * would wait one after the other.
    *
-   * @param hashes of the keys, from 0 to {@code count}
+   * @param hashes of the keys, from 0 to {@code count}. They are overwritten
    */
   void touch(long[] hashes, int count);
 

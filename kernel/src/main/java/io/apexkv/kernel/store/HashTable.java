@@ -74,13 +74,13 @@ final class HashTable {
     this.slabs = slabs;
   }
 
-  /** What stands where an entry with this hash would be if it were alone; 0 without any page. */
-  long homeOf(long hash) {
+  /** Reads the memory that a search for this hash needs; the result means nothing. */
+  long touch(long hash) {
     if (pageNumbers == 0) {
       return 0;
     }
     long page = pageAddress[pageOf(hash)];
-    return TablePage.hash(slabs.buffer(page), Blocks.offset(page), TablePage.home(hash));
+    return TablePage.touch(slabs.buffer(page), Blocks.offset(page), hash);
   }
 
   /** The location of the first entry with a hash, or -1. */

@@ -16,6 +16,8 @@ import java.nio.ByteBuffer;
  * what they are does not.
  */
 public final class MemoryEngine implements Engine {
+  /** The processor fetches the rest of a longer item while it is copied. */
+  private static final int MOST_TOUCHED_BYTES = 512;
 
   private final Slabs slabs;
   private final HashTable table;
@@ -96,14 +98,19 @@ public final class MemoryEngine implements Engine {
   public void touch(long[] hashes, int count) {
     long sum = 0;
     for (int i = 0; i < count; i++) {
-      sum += table.homeOf(hashes[i]);
+      sum += table.touch(hashes[i]);
     }
+    // The loads get loops of their own. Only few of them would overlap with searches in between.
+    int found = 0;
     for (int i = 0; i < count; i++) {
       long location = table.find(hashes[i]);
       if (location >= 0) {
-        long address = addressAt(location);
-        sum += slabs.buffer(address).get(Blocks.offset(address));
+        hashes[found++] = addressAt(location);
       }
+    }
+    int usualBytes = found < 2 ? 0 : (int) Math.min(storedBytes / size, MOST_TOUCHED_BYTES);
+    for (int i = 0; i < found; i++) {
+      sum += slabs.touch(hashes[i], usualBytes);
     }
     touched = sum;
   }

@@ -21,6 +21,7 @@ import java.util.Arrays;
  * waits while a spill is about to free memory: {@link #awaitsRelief}.
  */
 public final class Slabs {
+  private static final int CACHE_LINE_BYTES = 64;
 
   /** Offset in a slab's list of free slots: there are no more. */
   private static final int NO_SLOT = -1;
@@ -144,6 +145,17 @@ public final class Slabs {
   /** The buffer that an address points into; the offset is {@link Records#offset}. */
   public ByteBuffer buffer(long address) {
     return blocks.chunk(address);
+  }
+
+  /** Reads a byte of each cache line from an address on; returns their sum, which means nothing. */
+  long touch(long address, int bytes) {
+    ByteBuffer buffer = buffer(address);
+    int last = Math.min(Blocks.offset(address) + bytes, buffer.capacity() - 1);
+    long sum = buffer.get(last);
+    for (int at = Blocks.offset(address); at < last; at += CACHE_LINE_BYTES) {
+      sum += buffer.get(at);
+    }
+    return sum;
   }
 
   /** Whether two sizes share a class, so that one can replace the other in its slot. */

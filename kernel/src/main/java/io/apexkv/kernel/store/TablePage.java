@@ -63,6 +63,11 @@ final class TablePage {
     return (int) hash & MASK;
   }
 
+  /** Reads the two cache lines in which most searches end; the result means nothing. */
+  static long touch(ByteBuffer buffer, int page, long hash) {
+    return hash(buffer, page, home(hash)) + hash(buffer, page, home(hash + 4));
+  }
+
   /** How far behind its home an entry stands. */
   static int distance(int slot, long hash) {
     return (slot - home(hash)) & MASK;

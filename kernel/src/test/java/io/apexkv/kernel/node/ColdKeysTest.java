@@ -147,6 +147,27 @@ final class ColdKeysTest {
   }
 
   @Test
+  void scansThatReadFromSeveralRunsHaveThemMerged() {
+    start(1, Configs.SMALL, new Spilling(Spilling.Mode.ALWAYS, 1 << 20));
+    MiniServer server = cluster.server(1);
+    for (int i = 0; server.traced("SPILLED") < 4; i++) {
+      write("k" + (1000 + i * 7919 % 9000), "v".repeat(3000));
+    }
+    model.forEach((key, value) -> assertEquals(value, client.read(key), key));
+    assertEquals(0, server.traced("MERGED"), "GETs have filters, and need no merge");
+
+    Random random = new Random(1);
+    for (int scans = 0; server.traced("MERGED") == 0; scans++) {
+      assertTrue(scans < 5000, "the runs are merged");
+      Payload scan = new Payload().u64(1).u8(0).u32(1).string("");
+      client.send(ClientCommand.SCAN, scan.string("k" + (1000 + random.nextInt(9000))).string(""));
+      assertEquals(ClientAnswer.PAGE, ClientFrame.command(client.frame(), 0));
+    }
+    assertModel();
+    assertEquals(1, server.traced("MERGED"));
+  }
+
+  @Test
   void aReadThatWaitsForTheDiskDelaysNoOther() {
     start(1, Configs.SMALL, EARLY);
     write("cold", "1");

@@ -41,7 +41,7 @@ public final class RedisBenchmark {
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     Matcher rate = RATE.matcher(said);
-    if (!rate.find()) {
+    if (process.onExit().join().exitValue() != 0 || !rate.find()) {
       throw new IOException("redis-benchmark failed: " + said.strip());
     }
     return Double.parseDouble(rate.group(1));

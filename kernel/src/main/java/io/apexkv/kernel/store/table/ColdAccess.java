@@ -183,7 +183,7 @@ final class ColdAccess implements ColdItems, ColdItems.Reader {
     while (hasItem && (item.isHidden() ? !span.endsBefore(item) : newest.offer(item))) {
       hasItem = item.isHidden() ? passHidden(span) : memtable.step(span.isBackwards(), item);
     }
-    readers.read(tables.runs(), span, newest, mostKeys, mostBytes, reader);
+    readers.read(tables, span, newest, mostKeys, mostBytes, reader);
   }
 
   private boolean passHidden(KeySpan span) {

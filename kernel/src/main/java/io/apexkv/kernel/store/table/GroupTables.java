@@ -53,6 +53,9 @@ final class GroupTables {
   private boolean isVoid;
   private boolean mayHaveGarbage;
 
+  /** See {@link #tookDetour}. */
+  private long detourBytes;
+
   GroupTables(long group, DiskSpace space) {
     this.group = group;
     this.space = space;
@@ -74,6 +77,20 @@ final class GroupTables {
     }
     runs = next;
     mayHaveGarbage = true;
+  }
+
+  /** A page has waited for the disk to find its place in another run than the oldest. */
+  void tookDetour() {
+    detourBytes += SortedTable.PAGE_BYTES;
+  }
+
+  /** Whether pages have read as much on detours as a merge of all runs would. */
+  boolean hasManyDetours() {
+    return detourBytes >= runs.itemBytes();
+  }
+
+  void forgetDetours() {
+    detourBytes = 0;
   }
 
   long newRun() {
@@ -98,6 +115,7 @@ final class GroupTables {
   void clear() {
     change(none);
     swept = runs;
+    forgetDetours();
     isVoid = false;
     generation++;
   }

@@ -48,6 +48,10 @@ final class Merge implements TableSource {
     return run.number() == output || inputs.contains(run.number());
   }
 
+  boolean hasOldestRun() {
+    return dropsTombstones;
+  }
+
   /** What is left of the old runs. */
   List<SortedRun> inputs() {
     List<SortedRun> runs = new ArrayList<>(tables.runs().list());

@@ -15,6 +15,7 @@ import java.util.List;
  *   <li>A run is merged with all newer ones when these are seven times its size. So an item is
  *       written again once for each eightfold growth of the data.
  *   <li>All runs are merged when a third of their bytes is garbage, or a sixteenth on a full disk.
+ *   <li>A scan looks into every run. All are merged when that has cost as much as the merge does.
  *   <li>Each run takes room for the next merge, so a full disk keeps them few.
  * </ul>
  */
@@ -121,6 +122,9 @@ final class Merges {
       Runs runs = group.tables.runs();
       traces.add(Trace.MERGED, group.tables.group(), runs.list().size(), runs.fileBytes());
     }
+    if (merge.hasOldestRun()) {
+      group.tables.forgetDetours();
+    }
     retryAtNanos = end == TableJob.End.NO_ROOM ? nowNanos + RETRY_NANOS : retryAtNanos;
     saveIfWorthIt(group, nowNanos);
     return true;
@@ -191,7 +195,8 @@ final class Merges {
       of.cleaning = TieredGroup.Cleaning.SPILL;
     }
     boolean cleans = mayClean && of.cleaning == TieredGroup.Cleaning.MERGE;
-    int end = cleans ? to : endOfDue(of, from, to);
+    boolean slowsScans = mayClean && from + 1 < to && of.tables.hasManyDetours();
+    int end = cleans || slowsScans ? to : endOfDue(of, from, to);
     if (end > from) {
       of.merges.addFirst(new Merge(of.engine, from, end, reads, tools.chunkBytes()));
       of.cleaning = cleans ? TieredGroup.Cleaning.NONE : of.cleaning;

@@ -29,6 +29,7 @@ final class PageRead extends TableDescent {
   private final BlockReads reads;
 
   private final KeySpan whole;
+  private final GroupTables group;
   private final Runs runs;
   private final PageList newest;
   private final PageList page;
@@ -58,7 +59,7 @@ final class PageRead extends TableDescent {
    */
   PageRead(
       BlockReads reads,
-      Runs runs,
+      GroupTables group,
       KeySpan whole,
       PageList newest,
       int mostKeys,
@@ -67,7 +68,8 @@ final class PageRead extends TableDescent {
       Consumer<Runnable> later) {
     super(reads);
     this.reads = reads;
-    this.runs = runs;
+    this.group = group;
+    runs = group.runs();
     this.whole = whole;
     this.newest = newest;
     page = newest.another(newest.span(), mostKeys, mostBytes);
@@ -135,6 +137,14 @@ final class PageRead extends TableDescent {
       readAhead(blocks, block);
     }
     return block;
+  }
+
+  @Override
+  boolean waitsFor(Level of) {
+    if (blocksOfRun == 0 && run < runs.list().size() - 1) {
+      group.tookDetour();
+    }
+    return true;
   }
 
   private void readAhead(IndexBlock blocks, int present) {

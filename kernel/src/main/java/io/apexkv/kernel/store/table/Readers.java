@@ -88,7 +88,7 @@ final class Readers {
   }
 
   void read(
-      Runs runs,
+      GroupTables tables,
       KeySpan span,
       PageList newest,
       int mostKeys,
@@ -101,7 +101,7 @@ final class Readers {
           hasRoomAgain = true;
           reader.read(page);
         };
-    new PageRead(reads, runs, span, newest, mostKeys, mostBytes, counted, this::later).pass();
+    new PageRead(reads, tables, span, newest, mostKeys, mostBytes, counted, this::later).pass();
   }
 
   /** Runs something in the next flush. */

@@ -25,8 +25,6 @@ public final class Sectors {
   /** Bytes of payload in a sector. */
   public static final int PAYLOAD_BYTES = 496;
 
-  private static final ByteBuffer ZEROS = ByteBuffer.allocate(PAYLOAD_BYTES).asReadOnlyBuffer();
-
   /** Batches and copies begin and end at multiples of this. */
   public static final int BLOCK_BYTES = 4096;
 
@@ -168,7 +166,7 @@ public final class Sectors {
     int capacity = length / SECTOR_BYTES * PAYLOAD_BYTES;
     for (int position = payloadPosition; position < capacity; ) {
       int piece = PAYLOAD_BYTES - position % PAYLOAD_BYTES;
-      spread(ZEROS, 0, piece, buffer, offset, position);
+      Bytes.zero(buffer, offset + placeOf(position), piece);
       position += piece;
     }
   }

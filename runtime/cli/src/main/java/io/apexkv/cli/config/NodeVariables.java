@@ -28,6 +28,7 @@ public final class NodeVariables {
   /** Whether it also counts for the nodes of a local cluster. Else only their saved options do. */
   public static boolean reachesLocalNodes(String variable) {
     return !isOne(variable)
+        || variable.equals(PREFIX + "LEASE_READS")
         || variable.equals(PREFIX + "MEMORY_ONLY")
         || variable.equals(PREFIX + "SPILL_AT");
   }
