@@ -118,7 +118,7 @@ set -f
 set -- ${APEX_JAVA_OPTS:-} -cp "$classes_first$classes" "$main" "$@"
 
 # Uses an ahead-of-time cache if there is one; if it does not fit the JVM, that is nobody's concern. With other
-# classes in front it would not fit.
+# classes in front it would not fit. A damaged one would crash the JVM, so that checks its sums first.
 cache=
 case $command in
 node)
@@ -144,7 +144,9 @@ scenario | replay | check | bench) ;; # long and hot: the full compiler
   ;;
 esac
 if [ -z "$classes_first" ]; then
-  if [ -n "$cache" ] && [ -e "$cache" ]; then set -- "-XX:AOTCache=$cache" '-Xlog:aot*=off,cds*=off' "$@"; fi
+  if [ -n "$cache" ] && [ -e "$cache" ]; then
+    set -- "-XX:AOTCache=$cache" -XX:+VerifySharedSpaces '-Xlog:aot*=off,cds*=off' "$@"
+  fi
   set -- "-Dapex.nodeCache=$node_cache" "$@"
 else
   set -- "-Dapex.classesFirst=${classes_first%:}" "$@" # for the log of a node

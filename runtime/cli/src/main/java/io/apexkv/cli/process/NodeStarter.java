@@ -184,6 +184,7 @@ public final class NodeStarter {
     String cache = System.getProperty(NODE_CACHE, "");
     if (!cache.isEmpty() && Files.exists(Path.of(cache))) {
       options.add("-XX:AOTCache=" + cache);
+      options.add("-XX:+VerifySharedSpaces"); // a damaged one would crash Java
       options.add("-Xlog:aot*=off,cds*=off"); // one that does not fit is nobody's concern
     }
     options.add("-cp");

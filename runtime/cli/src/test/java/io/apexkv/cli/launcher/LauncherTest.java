@@ -168,6 +168,7 @@ class LauncherTest {
     FakeMachine.write(machine.repository.resolve("target/app/node.aot"), "cache");
     assertTrue(machine.apex("status").out().contains(option + "commands.aot"));
     assertTrue(machine.apex("node").out().contains(option + "node.aot"));
+    assertTrue(machine.apex("node").out().contains("word: -XX:+VerifySharedSpaces"));
     assertFalse(machine.apex("sim").out().toString().contains("AOTCache"));
   }
 
