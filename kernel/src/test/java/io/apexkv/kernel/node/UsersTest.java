@@ -82,6 +82,31 @@ final class UsersTest {
   }
 
   @Test
+  void aRestartedNodeServesNoStrangerWhileItReplaysItsLog() {
+    cluster.raiseLevel(ClusterLevel.TWO);
+    MiniClient writer = asServer();
+    for (int i = 0; i < 300; i++) {
+      writer.write("k" + i, "v".repeat(8000));
+      if (i == 150) {
+        assertEquals("OK", replace(0, closed(withAdmin(UserTable.OPEN))));
+      }
+    }
+    MiniServer server = cluster.server(1);
+    server.boot();
+    List<MiniClient> strangers = new ArrayList<>();
+    for (int step = 0; step < 300; step++) {
+      strangers.add(new MiniClient(cluster, server, ++connections));
+      strangers.getLast().send(ClientCommand.GET_MAP);
+      cluster.step();
+    }
+    for (MiniClient stranger : strangers) {
+      ByteBuffer answer = stranger.frame();
+      assertEquals(ClientAnswer.ERROR, ClientFrame.command(answer, 0));
+    }
+    assertBegins(NOT_ALLOWED, at(1).read("k"));
+  }
+
+  @Test
   void invalidTablesAreNamed() {
     UserTable one = withAdmin(UserTable.OPEN);
     UserRow anna = one.users().getLast();
