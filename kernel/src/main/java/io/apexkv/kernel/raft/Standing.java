@@ -46,6 +46,9 @@ final class Standing {
   /** While following a leader: when it was last heard. */
   private long leaderHeardNanos;
 
+  /** When a leader that was not silent last gave way to the next one. */
+  private long leaderGaveWayNanos = Long.MIN_VALUE;
+
   /** While not leading: when to campaign. */
   private long electionAtNanos = TimerQueue.NONE;
 
@@ -188,9 +191,16 @@ final class Standing {
 
   /** Whether a leader works, as far as this replica can know: it is one, or heard one lately. */
   boolean attendsLeader(long nowNanos) {
-    return role == Role.LEADER
-        || promise.binds(nowNanos)
-        || (leader != null && nowNanos - leaderHeardNanos < electionTimeoutNanos);
+    return role == Role.LEADER || promise.binds(nowNanos) || hearsLeader(nowNanos);
+  }
+
+  private boolean hearsLeader(long nowNanos) {
+    return leader != null && nowNanos - leaderHeardNanos < electionTimeoutNanos;
+  }
+
+  /** That is all which a node without a vote sees of a hand-over. */
+  long leaderGaveWayNanos() {
+    return leaderGaveWayNanos;
   }
 
   void becomePreCandidate(long nowNanos, long lastIndex) {
@@ -241,6 +251,9 @@ final class Standing {
     boolean isLater = term > hardState.term();
     Check.that(isLater || role != Role.LEADER, "at most one leader in a term", term);
     if (isLater) {
+      if (role == Role.FOLLOWER && hearsLeader(nowNanos)) {
+        leaderGaveWayNanos = nowNanos;
+      }
       hardState.enter(term);
     }
     boolean isNews = isLater || role != Role.FOLLOWER || leader != newLeader;

@@ -59,7 +59,7 @@ final class Takeover {
 
   /** A leader that has handed over lives, so requests that went to it get answers until then. */
   long oldLeaderAnswersUntilNanos() {
-    return oldLeaderAnswersUntilNanos;
+    return Math.max(oldLeaderAnswersUntilNanos, standing.leaderGaveWayNanos() + timeoutNanos);
   }
 
   // The target's side.

@@ -130,6 +130,11 @@ class ScenarioTeethTest {
         told("leader-is-stopped-in-good-order", ENDS_WITHOUT_ANSWERING, "client b was told"),
         told("killed-leader-is-replaced-quickly", WAITS_FOR_A_DEAD_LEADER, "within 50ms"),
         told("leader-hands-over", HAND_OVER_HOLDS_NOTHING, "client b was told"),
+        told(
+            "hand-over-is-seen-from-outside",
+            List.of(
+                new Edit("io.apexkv.kernel.raft.Standing", "leaderGaveWayNanos = nowNanos;", "")),
+            "client b was told unknown"),
         told("late-transfer-does-nothing", TAKES_OVER_WITHOUT_CONSENT, "node 2 leads"),
         told("all-disks-hang", GIVES_UP_WITHOUT_A_SUCCESSOR, "client c was told"),
         told("gossip-and-leader-must-agree", ASKS_NO_GOSSIP, "node 1 has voters 1,2,4"),
