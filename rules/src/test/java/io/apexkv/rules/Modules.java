@@ -33,7 +33,10 @@ final class Modules {
   static final JavaClasses DETERMINISTIC =
       ALL.that(
           JavaClass.Predicates.resideInAnyPackage(
-                  "io.apexkv.kernel..", "io.apexkv.client.core..", "io.apexkv.sim..")
+                  "io.apexkv.kernel..",
+                  "io.apexkv.client.core..",
+                  "io.apexkv.client.history..",
+                  "io.apexkv.sim..")
               .and(
                   DescribedPredicate.not(JavaClass.Predicates.resideInAnyPackage(DRIVERS_OF_SIM))));
 

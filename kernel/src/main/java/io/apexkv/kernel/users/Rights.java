@@ -1,7 +1,9 @@
 package io.apexkv.kernel.users;
 
 import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.wire.ByteRange;
 import io.apexkv.kernel.wire.HiddenKeys;
+import io.apexkv.kernel.wire.RevisionClause;
 import io.apexkv.kernel.wire.ScanRange;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -103,6 +105,38 @@ public final class Rights {
                           range.upper(), 0, range.upperLength(), upper, 0, upper.capacity())
                       <= 0);
       if (gives(i, Right.READ, keyspace) && beginsWithin && endsWithin) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Whether one grant gives a right to all keys that a clause names. */
+  boolean hasKeys(Right right, int keyspace, RevisionClause keys) {
+    ByteRange key = keys.key();
+    ByteRange end = keys.end();
+    if (keys.isOneKey()) {
+      return hasPrefix(right, keyspace, key.buffer(), key.offset(), key.length());
+    }
+    for (int i = 0; i < lowers.length; i++) {
+      boolean isBelowUpper = !keys.isEndless() && compare(end, uppers[i]) <= 0;
+      if (gives(i, right, keyspace)
+          && compare(key, lowers[i]) >= 0
+          && (uppers[i].capacity() == 0 || isBelowUpper)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static int compare(ByteRange key, ByteBuffer bound) {
+    return Bytes.compare(key.buffer(), key.offset(), key.length(), bound, 0, bound.capacity());
+  }
+
+  /** Whether it has a right to any key of a keyspace. */
+  boolean hasSome(Right right, int keyspace) {
+    for (int i = 0; i < lowers.length; i++) {
+      if (gives(i, right, keyspace)) {
         return true;
       }
     }

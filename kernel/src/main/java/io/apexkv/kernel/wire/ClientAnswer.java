@@ -32,6 +32,9 @@ public final class ClientAnswer {
   /** The answer of a quorum keyspace: see {@link KeyspaceFrames}. */
   public static final int STAMPED = 0x1D;
 
+  /** What a keyspace with history has: see {@link RevisionAnswer}. */
+  public static final int ROWS = 0x1E;
+
   public static final int DESCRIPTION = 0x30;
   public static final int SESSION = 0x31;
   public static final int INDEX = 0x32;

@@ -88,5 +88,11 @@ public final class ClientCommand {
   /** Asks the leader of group 0 to replace that table, if it still has a version. */
   public static final int SET_USERS = 0x4B;
 
+  /** A linearizable read in a keyspace with history: see {@link RevisionRequest}. */
+  public static final int HISTORY_READ = 0x4C;
+
+  /** A write there, likewise. It may be the operation of a {@link #COMMAND}. */
+  public static final int HISTORY_WRITE = 0x4D;
+
   private ClientCommand() {}
 }

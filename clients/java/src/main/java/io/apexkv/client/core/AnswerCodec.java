@@ -1,10 +1,12 @@
 package io.apexkv.client.core;
 
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.ByteRange;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.KeyspaceFrames;
 import io.apexkv.kernel.wire.Operation;
+import io.apexkv.kernel.wire.RevisionAnswer;
 import java.nio.ByteBuffer;
 
 /** Decodes the payloads of answers. */
@@ -26,6 +28,13 @@ final class AnswerCodec {
    */
   static @Nullable Outcome decode(
       int command, int answer, ByteBuffer buffer, int offset, int length) {
+    if (command == ClientCommand.HISTORY_READ || command == ClientCommand.HISTORY_WRITE) {
+      boolean fits =
+          command == ClientCommand.HISTORY_READ
+              ? answer == ClientAnswer.ROWS && length >= RevisionAnswer.ROWS_AT
+              : answer == ClientAnswer.RESULTS && length >= RevisionAnswer.MARKS_AT;
+      return fits ? new Outcome.Value(new ByteRange().set(buffer, offset, length).toArray()) : null;
+    }
     return switch (answer) {
       case ClientAnswer.OK -> Operation.isWrite(command) && length == 0 ? DONE : null;
       case ClientAnswer.VALUE ->

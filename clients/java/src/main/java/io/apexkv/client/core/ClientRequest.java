@@ -8,6 +8,7 @@ import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.KeyspaceFrames;
 import io.apexkv.kernel.wire.Operation;
 import io.apexkv.kernel.wire.Placement;
+import io.apexkv.kernel.wire.RevisionKeys;
 import java.nio.ByteBuffer;
 import java.util.List;
 
@@ -31,6 +32,9 @@ public final class ClientRequest {
 
   /** Before the operation's parts in a COMMAND: four u64 and its code. */
   private static final int COMMAND_HEAD_BYTES = 33;
+
+  /** Longest payload for a keyspace with history. */
+  public static final int MOST_HISTORY_BYTES = ClientFrame.MAX_PAYLOAD_BYTES - COMMAND_HEAD_BYTES;
 
   private static final int PARTS = HEADER + COMMAND_HEAD_BYTES;
   private static final ByteBuffer RELEASED = ByteBuffer.allocate(0);
@@ -275,6 +279,30 @@ public final class ClientRequest {
     }
   }
 
+  /**
+   * A request to a keyspace with history, whose {@link #historyPayload} is still to be written. It
+   * ends with a Value that is the payload of the answer. {@code HistoryCalls} makes and reads both.
+   *
+   * @param isLogged whether it is a HISTORY_WRITE
+   * @param writes false if it changes nothing, and so needs no session
+   */
+  public static ClientRequest history(boolean isLogged, boolean writes, int payloadBytes) {
+    int code = isLogged ? ClientCommand.HISTORY_WRITE : ClientCommand.HISTORY_READ;
+    ClientRequest request =
+        new ClientRequest(code, null, ByteBuffer.allocate(PARTS + payloadBytes), 0);
+    request.hasWrites = writes;
+    return request;
+  }
+
+  /** The payload of such a request, until it is submitted. */
+  public ByteBuffer historyPayload() {
+    return frame.slice(PARTS, bytes() - PARTS);
+  }
+
+  private boolean isForHistory() {
+    return code == ClientCommand.HISTORY_READ || code == ClientCommand.HISTORY_WRITE;
+  }
+
   /** Asks a node what it knows of the cluster; any node if the address is null. */
   public static ClientRequest describe(@Nullable String address) {
     return toNode(ClientCommand.DESCRIBE, address);
@@ -429,11 +457,14 @@ public final class ClientRequest {
 
   /** Whether it is for the group that it names, so that no other one can take it. */
   boolean namesGroup() {
-    return code == ClientCommand.SCAN;
+    return code == ClientCommand.SCAN || isForHistory();
   }
 
   /** The group that has its key. */
   long groupIn(Placement placement) {
+    if (isForHistory()) {
+      return RevisionKeys.GROUP;
+    }
     return namesGroup() ? frame.getLong(PARTS) : placement.groupOf(frame, PARTS + 4, keyLength);
   }
 

@@ -1,0 +1,99 @@
+package io.apexkv.client.history;
+
+import io.apexkv.kernel.wire.RevisionClause;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/** Writes a {@link RevisionClause}. Fields that are not set stay 0 or empty. */
+final class ClauseBuilder {
+
+  static final byte[] NONE = {};
+
+  private final int kind;
+  private int options;
+  private long number;
+  private int position;
+  private long amount;
+  private byte[] key = NONE;
+  private byte[] end = NONE;
+  private byte[] body = NONE;
+  private List<ClauseBuilder> steps = List.of();
+
+  ClauseBuilder(int kind) {
+    this.kind = kind;
+  }
+
+  ClauseBuilder option(int option, boolean isSet) {
+    options |= isSet ? option : 0;
+    return this;
+  }
+
+  ClauseBuilder number(long value) {
+    number = value;
+    return this;
+  }
+
+  ClauseBuilder position(int value) {
+    position = value;
+    return this;
+  }
+
+  ClauseBuilder amount(long value) {
+    amount = value;
+    return this;
+  }
+
+  ClauseBuilder key(byte[] value) {
+    key = value;
+    return this;
+  }
+
+  ClauseBuilder keys(KeyInterval keys) {
+    end = keys.end();
+    return key(keys.key());
+  }
+
+  ClauseBuilder body(byte[] value) {
+    body = value;
+    return this;
+  }
+
+  ClauseBuilder body(List<ClauseBuilder> value) {
+    steps = value;
+    return this;
+  }
+
+  /** Whether it needs an entry in the log. */
+  boolean isLogged() {
+    return kind >= RevisionClause.CREATE;
+  }
+
+  /** Whether it may change anything. */
+  boolean writes() {
+    for (ClauseBuilder step : steps) {
+      if (step.kind == RevisionClause.PUT || step.kind == RevisionClause.DELETE) {
+        return true;
+      }
+    }
+    return isLogged() && kind != RevisionClause.TRANSACT;
+  }
+
+  long bytes() {
+    return RevisionClause.FIXED_BYTES + bodyBytes() + key.length + end.length;
+  }
+
+  private long bodyBytes() {
+    long bytes = body.length;
+    for (ClauseBuilder step : steps) {
+      bytes += step.bytes();
+    }
+    return bytes;
+  }
+
+  void writeTo(ByteBuffer out) {
+    out.put((byte) kind).put((byte) options).putLong(number).putInt(position).putLong(amount);
+    out.putInt(key.length).put(key).putInt(end.length).put(end);
+    out.putInt((int) bodyBytes()).put(body);
+    steps.forEach(step -> step.writeTo(out));
+  }
+}

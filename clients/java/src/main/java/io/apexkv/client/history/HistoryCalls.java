@@ -1,0 +1,234 @@
+package io.apexkv.client.history;
+
+import io.apexkv.client.core.ClientRequest;
+import io.apexkv.client.core.Outcome;
+import io.apexkv.kernel.wire.RevisionAnswer;
+import io.apexkv.kernel.wire.RevisionClause;
+import io.apexkv.kernel.wire.RevisionRequest;
+import io.apexkv.kernel.wire.RevisionRow;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * The requests to one keyspace with history. All are linearizable, and a write is applied once
+ * however often the sender repeats it. It keeps no state, so any thread may use it.
+ *
+ * @param keyspace its id, from {@link #find} or {@link #create}
+ * @param owner see {@link RevisionRequest}; a node sets it for a user with only some of the keys
+ */
+public record HistoryCalls(HistorySender sender, int keyspace, int owner) {
+
+  /** For so long, reads that have begun can go on after a compaction. */
+  public static final long USUAL_GRACE_MILLIS = 10_000;
+
+  /** Without an owner. */
+  public HistoryCalls(HistorySender sender, int keyspace) {
+    this(sender, keyspace, 0);
+  }
+
+  /** All keyspaces with history. */
+  public static void list(HistorySender sender, HistoryCallback<List<HistoryName>> then) {
+    new HistoryCalls(sender, 0)
+        .ask(
+            new ClauseBuilder(RevisionClause.LIST),
+            then,
+            reply -> reply.rows().stream().map(HistoryName::of).toList());
+  }
+
+  /** The one with a name. */
+  public static void find(HistorySender sender, String name, HistoryCallback<HistoryCalls> then) {
+    list(
+        sender,
+        then.after(
+            all -> {
+              for (HistoryName each : all) {
+                if (each.name().equals(name)) {
+                  then.succeeded(new HistoryCalls(sender, each.id()));
+                  return;
+                }
+              }
+              then.failed(HistoryFailure.ofStatus(RevisionAnswer.NO_KEYSPACE, 0, 0));
+            }));
+  }
+
+  /**
+   * Makes a new one.
+   *
+   * @param forLoading if so, it takes only {@link #grant} and {@link #load}, until {@link #open}
+   */
+  public static void create(
+      HistorySender sender,
+      String name,
+      long graceMillis,
+      boolean forLoading,
+      HistoryCallback<HistoryCalls> then) {
+    ClauseBuilder clause =
+        new ClauseBuilder(RevisionClause.CREATE)
+            .key(name.getBytes(StandardCharsets.UTF_8))
+            .amount(graceMillis)
+            .option(RevisionClause.FOR_LOADING, forLoading);
+    new HistoryCalls(sender, 0)
+        .ask(clause, then, reply -> new HistoryCalls(sender, (int) reply.number()));
+  }
+
+  /** Removes the keyspace with all that it has. Tells its last revision. */
+  public void drop(HistoryCallback<Long> then) {
+    ask(new ClauseBuilder(RevisionClause.DROP), then, HistoryReply::revision);
+  }
+
+  /** Adds keys with their numbers, up to 2 MiB at once. Tells how many were not there before. */
+  public void load(List<KeyVersion> versions, HistoryCallback<Long> then) {
+    int bytes = 0;
+    for (KeyVersion each : versions) {
+      bytes += RevisionRow.FIXED_BYTES + each.key().length + each.value().length;
+    }
+    ByteBuffer rows = ByteBuffer.allocate(bytes);
+    for (KeyVersion each : versions) {
+      rows.put((byte) RevisionRow.VERSION).putLong(each.revision()).putLong(each.created());
+      rows.putLong(each.writes()).putLong(each.lease());
+      rows.putInt(each.key().length).put(each.key()).putInt(each.value().length).put(each.value());
+    }
+    ask(new ClauseBuilder(RevisionClause.LOAD).body(rows.array()), then, HistoryReply::number);
+  }
+
+  /** Ends the loading at a revision, or at the highest one of its keys, and tells which. */
+  public void open(long revision, HistoryCallback<Long> then) {
+    ask(new ClauseBuilder(RevisionClause.OPEN).number(revision), then, HistoryReply::revision);
+  }
+
+  public void status(HistoryCallback<HistoryStatus> then) {
+    ask(
+        new ClauseBuilder(RevisionClause.STATUS),
+        then,
+        reply -> {
+          RevisionRow row = reply.rows().get(0);
+          return new HistoryStatus(reply.revision(), reply.floor(), row.number(2), row.number(3));
+        });
+  }
+
+  /** Reads as many pages as it takes, all at one revision. */
+  public void range(RangeQuery query, HistoryCallback<RangeResult> then) {
+    new RangePages(this, query, then).begin();
+  }
+
+  /** Runs a transaction. If it has changed keys and its reads then fail, it ends as UNKNOWN. */
+  public void run(HistoryStep step, HistoryCallback<StepResult> then) {
+    new StepCall(this, step, then).begin();
+  }
+
+  /** Gives up the states before a revision. Tells the newest revision. */
+  public void compact(long revision, HistoryCallback<Long> then) {
+    ask(new ClauseBuilder(RevisionClause.COMPACT).number(revision), then, HistoryReply::revision);
+  }
+
+  /** The changes of some keys from a revision on, which may lie ahead. It sends nothing yet. */
+  public ChangeFeed changes(KeyInterval keys, long revision, boolean withPrevious) {
+    return new ChangeFeed(this, keys, revision, withPrevious);
+  }
+
+  /** Makes a lease. With the id 0, the cluster chooses one. */
+  public void grant(long id, long timeToLiveMillis, HistoryCallback<LeaseState> then) {
+    ask(
+        new ClauseBuilder(RevisionClause.GRANT).number(id).amount(timeToLiveMillis),
+        then,
+        reply ->
+            new LeaseState(
+                reply.revision(), reply.number(), timeToLiveMillis, timeToLiveMillis, List.of()));
+  }
+
+  /** Gives a lease its whole time again. */
+  public void renew(long id, HistoryCallback<LeaseState> then) {
+    ask(
+        new ClauseBuilder(RevisionClause.RENEW).number(id),
+        then,
+        reply -> new LeaseState(reply.revision(), id, reply.number(), reply.number(), List.of()));
+  }
+
+  /** Ends a lease, and removes its keys in one revision. Tells the newest revision. */
+  public void revoke(long id, HistoryCallback<Long> then) {
+    ask(new ClauseBuilder(RevisionClause.REVOKE).number(id), then, HistoryReply::revision);
+  }
+
+  /** Looks at a lease. Many keys come in pages, which do not show one moment. */
+  public void lease(long id, boolean withKeys, HistoryCallback<LeaseState> then) {
+    ClauseBuilder clause =
+        new ClauseBuilder(RevisionClause.LEASE).number(id).option(RevisionClause.DETAILS, withKeys);
+    leaseFrom(clause, new ArrayList<>(), then);
+  }
+
+  private void leaseFrom(
+      ClauseBuilder clause, List<byte[]> keys, HistoryCallback<LeaseState> then) {
+    send(
+        clause,
+        then.after(
+            reply -> {
+              List<RevisionRow> rows = reply.rows();
+              for (RevisionRow row : rows.subList(1, rows.size())) {
+                if (row.kind() == RevisionRow.REST) {
+                  leaseFrom(clause.key(row.key().toArray()), keys, then);
+                  return;
+                }
+                keys.add(row.key().toArray());
+              }
+              then.succeeded(LeaseState.of(reply.revision(), rows.get(0), keys));
+            }));
+  }
+
+  /** All leases without their keys, likewise. */
+  public void leases(HistoryCallback<List<LeaseState>> then) {
+    leasesFrom(0, new ArrayList<>(), then);
+  }
+
+  private void leasesFrom(
+      long id, List<LeaseState> leases, HistoryCallback<List<LeaseState>> then) {
+    send(
+        new ClauseBuilder(RevisionClause.LEASES).number(id),
+        then.after(
+            reply -> {
+              for (RevisionRow row : reply.rows()) {
+                if (row.kind() == RevisionRow.REST) {
+                  leasesFrom(row.number(0), leases, then);
+                  return;
+                }
+                leases.add(LeaseState.of(reply.revision(), row, List.of()));
+              }
+              then.succeeded(leases);
+            }));
+  }
+
+  private <T> void ask(
+      ClauseBuilder clause, HistoryCallback<T> then, Function<HistoryReply, T> result) {
+    send(clause, then.after(reply -> then.succeeded(result.apply(reply))));
+  }
+
+  void send(ClauseBuilder clause, HistoryCallback<HistoryReply> then) {
+    long bytes = RevisionRequest.CLAUSE_AT + clause.bytes();
+    if (bytes > ClientRequest.MOST_HISTORY_BYTES) {
+      then.failed(
+          HistoryFailure.failed(
+              "TOO_LARGE: a request has less than 2 MiB, this one has " + bytes + " bytes"));
+      return;
+    }
+    ClientRequest request = ClientRequest.history(clause.isLogged(), clause.writes(), (int) bytes);
+    clause.writeTo(request.historyPayload().putInt(keyspace).putInt(owner));
+    sender.submit(request, outcome -> tell(outcome, then));
+  }
+
+  private static void tell(Outcome outcome, HistoryCallback<HistoryReply> then) {
+    if (outcome instanceof Outcome.Failed failed) {
+      then.failed(HistoryFailure.failed(failed.message()));
+    } else if (outcome instanceof Outcome.Unknown unknown) {
+      then.failed(HistoryFailure.unknown(unknown.message()));
+    } else {
+      HistoryReply reply = new HistoryReply(ByteBuffer.wrap(((Outcome.Value) outcome).bytes()));
+      if (reply.status() == RevisionAnswer.OK) {
+        then.succeeded(reply);
+      } else {
+        then.failed(HistoryFailure.ofStatus(reply.status(), reply.revision(), reply.floor()));
+      }
+    }
+  }
+}

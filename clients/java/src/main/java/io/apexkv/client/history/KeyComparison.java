@@ -1,0 +1,45 @@
+package io.apexkv.client.history;
+
+import io.apexkv.kernel.wire.RevisionClause;
+
+/**
+ * A condition that all keys of an interval must meet. If it has no key, their numbers count as 0,
+ * and no comparison of values holds.
+ */
+public record KeyComparison(
+    KeyInterval keys, Field field, Relation relation, long number, byte[] value) {
+
+  /** A part of a {@link KeyVersion}, in the order of the kinds of {@link RevisionClause}. */
+  public enum Field {
+    WRITES,
+    CREATED,
+    REVISION,
+    VALUE,
+    LEASE
+  }
+
+  /** Of that part to the number or the value. */
+  public enum Relation {
+    EQUAL(RevisionClause.EQUAL),
+    GREATER(RevisionClause.GREATER),
+    LESS(RevisionClause.LESS),
+    NOT_EQUAL(RevisionClause.LESS | RevisionClause.GREATER);
+
+    final int orders;
+
+    Relation(int orders) {
+      this.orders = orders;
+    }
+  }
+
+  /** The key was last written at this revision; with 0, it is absent. */
+  public static KeyComparison revisionIs(byte[] key, long revision) {
+    return new KeyComparison(
+        KeyInterval.of(key), Field.REVISION, Relation.EQUAL, revision, ClauseBuilder.NONE);
+  }
+
+  /** The key has this value. */
+  public static KeyComparison valueIs(byte[] key, byte[] value) {
+    return new KeyComparison(KeyInterval.of(key), Field.VALUE, Relation.EQUAL, 0, value);
+  }
+}

@@ -1,0 +1,177 @@
+package io.apexkv.kernel.wire;
+
+import java.nio.ByteBuffer;
+
+/**
+ * One request to a keyspace with history, or one step of its transaction. All have one form, and
+ * {@code docs/reference/history-format.md} tells which fields each kind uses.
+ *
+ * <pre>
+ *   kind u8 · options u8 · number i64 · position u32 · amount i64 · key · end · body
+ * </pre>
+ *
+ * <p>It names the keys from {@code key} on and below {@code end}. As in etcd, an empty end means
+ * that key alone, and a single byte 0 means no end. One instance is used again and again.
+ */
+public final class RevisionClause {
+
+  // Requests that read.
+  public static final int LIST = 0x01;
+  public static final int STATUS = 0x02;
+  public static final int RANGE = 0x03;
+  public static final int CHANGES = 0x04;
+  public static final int LEASE = 0x05;
+  public static final int LEASES = 0x06;
+
+  // Requests that write.
+  public static final int CREATE = 0x10;
+  public static final int DROP = 0x11;
+  public static final int LOAD = 0x12;
+  public static final int OPEN = 0x13;
+  public static final int TRANSACT = 0x14;
+  public static final int COMPACT = 0x15;
+  public static final int GRANT = 0x16;
+  public static final int RENEW = 0x17;
+  public static final int REVOKE = 0x18;
+
+  // Steps of a transaction. An IF has comparisons, steps, ELSE, steps and END behind it.
+  public static final int IF = 0x20;
+  public static final int ELSE = 0x21;
+  public static final int END = 0x22;
+  public static final int PUT = 0x23;
+  public static final int DELETE = 0x24;
+  public static final int READ = 0x25;
+
+  // Comparisons. Their options are a sum of the orders for which they hold.
+  public static final int HAS_WRITES = 0x26;
+  public static final int HAS_CREATED = 0x27;
+  public static final int HAS_REVISION = 0x28;
+  public static final int HAS_VALUE = 0x29;
+  public static final int HAS_LEASE = 0x2A;
+  public static final int LESS = 1;
+  public static final int EQUAL = 2;
+  public static final int GREATER = 4;
+
+  /** Option of RANGE and CHANGES: it goes on with a read, which a compaction lets finish. */
+  public static final int BEGUN = 1;
+
+  /** Option of RANGE: with values. Of CHANGES: with previous versions. Of LEASE: with its keys. */
+  public static final int DETAILS = 2;
+
+  /** Option of RANGE: keys beyond the limit are counted. */
+  public static final int COUNTS = 4;
+
+  /** Option of CHANGES: the last page ended with the previous version of this first change. */
+  public static final int HAS_PREVIOUS = 4;
+
+  /** Option of CREATE: the keyspace takes only LOAD and GRANT, until OPEN. */
+  public static final int FOR_LOADING = 1;
+
+  /** Option of PUT: the key must exist, and keeps its value. */
+  public static final int KEEPS_VALUE = 1;
+
+  /** The same for its lease. */
+  public static final int KEEPS_LEASE = 2;
+
+  /** The position behind all changes of a revision. */
+  public static final int WHOLE = Integer.MAX_VALUE;
+
+  /** Bytes of a clause besides those of its three strings. */
+  public static final int FIXED_BYTES = 34;
+
+  /** Where a clause has its position. */
+  public static final int POSITION_AT = 10;
+
+  private static final int NUMBER_AT = 2;
+  private static final int AMOUNT_AT = 14;
+  private static final int KEY_AT = 22;
+
+  private final ByteRange key = new ByteRange();
+  private final ByteRange end = new ByteRange();
+  private final ByteRange body = new ByteRange();
+  private int at;
+
+  /** Nothing is parsed yet. */
+  public RevisionClause() {}
+
+  /** Points at a clause; false if it does not end by {@code limit}. */
+  public boolean set(ByteBuffer buffer, int offset, int limit) {
+    at = offset;
+    return key.setString(buffer, offset + KEY_AT, limit)
+        && end.setString(buffer, key.end(), limit)
+        && body.setString(buffer, end.end(), limit);
+  }
+
+  /** Points at the step that begins after so many bytes of a body; false if there is none. */
+  public boolean setIn(ByteRange steps, int doneBytes) {
+    return set(steps.buffer(), steps.offset() + doneBytes, steps.end());
+  }
+
+  public int bytes() {
+    return body.end() - at;
+  }
+
+  public int kind() {
+    return key.buffer().get(at) & 0xFF;
+  }
+
+  public int options() {
+    return key.buffer().get(at + 1) & 0xFF;
+  }
+
+  public boolean has(int option) {
+    return (options() & option) != 0;
+  }
+
+  /** A revision, a lease's id, or what is compared. */
+  public long number() {
+    return key.buffer().getLong(at + NUMBER_AT);
+  }
+
+  /** So many changes of that revision come before. */
+  public int position() {
+    return key.buffer().getInt(at + POSITION_AT);
+  }
+
+  /** A count of keys, or milliseconds. */
+  public long amount() {
+    return key.buffer().getLong(at + AMOUNT_AT);
+  }
+
+  /** Lets a CHANGES go on at a later revision. */
+  public void goOnAt(long revision) {
+    key.buffer().put(at + 1, (byte) ((options() & DETAILS) | BEGUN));
+    key.buffer().putLong(at + NUMBER_AT, revision).putInt(at + POSITION_AT, 0);
+  }
+
+  public ByteRange key() {
+    return key;
+  }
+
+  public ByteRange end() {
+    return end;
+  }
+
+  /** A value, the steps of a transaction, or rows. */
+  public ByteRange body() {
+    return body;
+  }
+
+  public boolean compares() {
+    return kind() >= HAS_WRITES;
+  }
+
+  public boolean isOneKey() {
+    return end.isEmpty();
+  }
+
+  public boolean isEndless() {
+    return end.length() == 1 && end.buffer().get(end.offset()) == 0;
+  }
+
+  /** Whether it names a key. */
+  public boolean covers(ByteRange other) {
+    int order = other.compare(key);
+    return isOneKey() ? order == 0 : order >= 0 && (isEndless() || other.compare(end) < 0);
+  }
+}

@@ -1,0 +1,227 @@
+package io.apexkv.kernel.wire;
+
+import io.apexkv.kernel.base.Nullable;
+import java.nio.ByteBuffer;
+
+/**
+ * A parsed payload of HISTORY_READ or HISTORY_WRITE. One instance is used again and again.
+ *
+ * <pre>
+ *   keyspace u32 · owner u32 · a {@link RevisionClause}
+ * </pre>
+ *
+ * <p>A request with an owner other than 0 knows only the leases that this owner was granted.
+ */
+public final class RevisionRequest {
+
+  public static final int OWNER_AT = 4;
+  public static final int CLAUSE_AT = 8;
+
+  /** The ids of quorum keyspaces are lower, so a right can name either kind. */
+  public static final int FIRST_KEYSPACE = 1 << 24;
+
+  public static final int MOST_KEYSPACES = 32;
+
+  /** Its item has up to a KiB besides. */
+  public static final int MOST_KEY_BYTES = 3072;
+
+  /** Enough for etcd's 128 comparisons, and as many operations in each branch. */
+  public static final int MOST_STEPS = 512;
+
+  /** Of IFs within each other. */
+  public static final int MOST_DEPTH = 63;
+
+  /** That of etcd. */
+  public static final long MOST_LEASE_MILLIS = 9_000_000_000_000L;
+
+  /** For a change. A client takes a longer silence for a fault. */
+  public static final long MOST_WAIT_MILLIS = 1000;
+
+  private static final long MOST_GRACE_MILLIS = 3_600_000;
+  private static final long MOST_LOADED_NUMBER = 1L << 60;
+  private static final int MOST_NAME_BYTES = 32;
+  private static final int ALL_OPTIONS = 7;
+
+  private final RevisionClause clause = new RevisionClause();
+  private final RevisionClause step = new RevisionClause();
+  private final RevisionRow row = new RevisionRow();
+  private int keyspace;
+  private int owner;
+  private int mostValueBytes;
+
+  /** Nothing is parsed yet. */
+  public RevisionRequest() {}
+
+  /** The longest value, if other keyspaces have this one. */
+  public static int mostValueBytes(int maxValueBytes) {
+    return maxValueBytes + maxValueBytes / 2;
+  }
+
+  /** Points at a payload; false if its fields do not fill the range exactly. */
+  public boolean set(ByteBuffer buffer, int offset, int length) {
+    if (!clause.set(buffer, offset + CLAUSE_AT, offset + length)) {
+      return false;
+    }
+    keyspace = buffer.getInt(offset);
+    owner = buffer.getInt(offset + OWNER_AT);
+    return CLAUSE_AT + clause.bytes() == length;
+  }
+
+  /**
+   * The same for a client's payload.
+   *
+   * @param maxValueBytes the longest value of other keyspaces
+   * @return null if it is well formed, else the whole message of an error for the client
+   */
+  public @Nullable String parse(
+      int command, ByteBuffer buffer, int offset, int length, int maxValueBytes) {
+    int mostBytes = 2 * maxValueBytes + Operation.MAX_KEY_BYTES;
+    if (length > mostBytes) {
+      return tooLarge("a request", mostBytes, length);
+    }
+    if (!set(buffer, offset, length)) {
+      return "MALFORMED: the payload is keyspace, owner and one whole clause";
+    }
+    boolean isKnown =
+        command == ClientCommand.HISTORY_READ
+            ? clause.kind() >= RevisionClause.LIST && clause.kind() <= RevisionClause.LEASES
+            : clause.kind() >= RevisionClause.CREATE && clause.kind() <= RevisionClause.REVOKE;
+    mostValueBytes = mostValueBytes(maxValueBytes);
+    String problem = problemOfFields(clause, isKnown);
+    return problem == null ? problemOfKind() : problem;
+  }
+
+  public int keyspace() {
+    return keyspace;
+  }
+
+  public int owner() {
+    return owner;
+  }
+
+  public RevisionClause clause() {
+    return clause;
+  }
+
+  /** A bound may be one byte longer than a key, so that it can be the first behind any. */
+  private static @Nullable String problemOfFields(RevisionClause of, boolean isKnown) {
+    if (!isKnown || of.options() > ALL_OPTIONS) {
+      return "UNSUPPORTED: no clause here has kind " + of.kind() + " and options " + of.options();
+    }
+    int bytes = Math.max(of.key().length(), of.end().length());
+    if (bytes > MOST_KEY_BYTES + 1) {
+      return tooLarge("a key", MOST_KEY_BYTES, bytes);
+    }
+    return unless(of.position() >= 0 && of.amount() >= 0, "position and amount are 0 or more");
+  }
+
+  private @Nullable String problemOfKind() {
+    long number = clause.number();
+    long amount = clause.amount();
+    return switch (clause.kind()) {
+      case RevisionClause.TRANSACT -> problemOfSteps();
+      case RevisionClause.LOAD -> problemOfRows();
+      case RevisionClause.CREATE ->
+          unless(
+              isName(clause.key()) && amount <= MOST_GRACE_MILLIS,
+              "a name has 1 to 32 letters, digits, '-' and '_', and the grace is at most an hour");
+      case RevisionClause.OPEN -> unless(isLoadable(number), "a revision is 1 to 2^60");
+      case RevisionClause.GRANT ->
+          unless(amount > 0 && amount <= MOST_LEASE_MILLIS, "a lease lives 1 ms to 285 years");
+      case RevisionClause.RANGE -> unless(number >= 0, "a revision is 0 or more");
+      case RevisionClause.CHANGES ->
+          unless(
+              number > 0 && amount <= MOST_WAIT_MILLIS,
+              "changes begin at revision 1 or later, and are awaited for at most 1000 ms");
+      default -> null;
+    };
+  }
+
+  private @Nullable String problemOfSteps() {
+    int done = 0;
+    int depth = 0;
+    long elses = 0; // a bit for each open IF that has had its ELSE, the innermost one lowest
+    boolean mayCompare = false;
+    for (int count = 1; step.setIn(clause.body(), done); count++) {
+      int kind = step.kind();
+      String problem =
+          problemOfFields(step, kind >= RevisionClause.IF && kind <= RevisionClause.HAS_LEASE);
+      if (problem == null && kind == RevisionClause.PUT) {
+        problem = problemOfPut(step.key(), step.body());
+      }
+      if (problem != null) {
+        return problem;
+      }
+      boolean fits =
+          switch (kind) {
+            case RevisionClause.ELSE -> depth > 0 && (elses & 1) == 0;
+            case RevisionClause.END -> (elses & 1) == 1;
+            case RevisionClause.PUT -> step.isOneKey();
+            default -> mayCompare || !step.compares();
+          };
+      if (!fits) {
+        return "MALFORMED: step " + count + " is out of place, or is a PUT with an end";
+      }
+      if (kind == RevisionClause.IF) {
+        depth++;
+        elses <<= 1;
+      } else if (kind == RevisionClause.ELSE) {
+        elses |= 1;
+      } else if (kind == RevisionClause.END) {
+        depth--;
+        elses >>>= 1;
+      }
+      if (count > MOST_STEPS || depth > MOST_DEPTH) {
+        return "TOO_LARGE: a transaction has at most 512 steps, and 63 IFs within each other";
+      }
+      mayCompare = kind == RevisionClause.IF || step.compares();
+      done += step.bytes();
+    }
+    return unless(depth == 0 && done == clause.body().length(), "the transaction is cut short");
+  }
+
+  private @Nullable String problemOfRows() {
+    int done = 0;
+    for (; row.setIn(clause.body(), done); done += row.bytes()) {
+      String problem = problemOfPut(row.key(), row.value());
+      if (problem != null) {
+        return problem;
+      }
+      if (!isLoadable(row.number(0)) || !isLoadable(row.number(1)) || !isLoadable(row.number(2))) {
+        return "MALFORMED: revision, creation and writes of a key are 1 to 2^60";
+      }
+    }
+    return unless(done == clause.body().length(), "the last row is cut short");
+  }
+
+  private @Nullable String problemOfPut(ByteRange key, ByteRange value) {
+    if (key.length() > MOST_KEY_BYTES) {
+      return tooLarge("a key", MOST_KEY_BYTES, key.length());
+    }
+    return value.length() > mostValueBytes
+        ? tooLarge("a value", mostValueBytes, value.length())
+        : unless(!key.isEmpty(), "a key has at least one byte");
+  }
+
+  private static boolean isLoadable(long number) {
+    return number > 0 && number <= MOST_LOADED_NUMBER;
+  }
+
+  private static boolean isName(ByteRange name) {
+    for (int at = name.offset(); at < name.end(); at++) {
+      byte letter = name.buffer().get(at);
+      if (letter != '-' && letter != '_' && !(letter > 0 && Character.isLetterOrDigit(letter))) {
+        return false;
+      }
+    }
+    return !name.isEmpty() && name.length() <= MOST_NAME_BYTES;
+  }
+
+  private static @Nullable String unless(boolean holds, String rule) {
+    return holds ? null : "MALFORMED: " + rule;
+  }
+
+  private static String tooLarge(String what, int mostBytes, int bytes) {
+    return "TOO_LARGE: " + what + " has at most " + mostBytes + " bytes, this one has " + bytes;
+  }
+}

@@ -1,0 +1,70 @@
+package io.apexkv.kernel.wire;
+
+/**
+ * One row of an answer from a keyspace with history, or of a LOAD. One instance is used again and
+ * again.
+ *
+ * <pre>
+ *   kind u8 · four numbers i64 · key · value
+ * </pre>
+ */
+public final class RevisionRow {
+
+  /** Its numbers: revision, created, writes (0 for a deletion), lease. */
+  public static final int VERSION = 1;
+
+  /** The same, for what the next row has replaced. */
+  public static final int PREVIOUS = 2;
+
+  /** The last row, if more follow: the key or the lease's id from which to ask again. */
+  public static final int REST = 3;
+
+  /** Its numbers: id, time to live, time left. */
+  public static final int LEASE = 4;
+
+  /** A key of that lease. */
+  public static final int MEMBER = 5;
+
+  /** Its key is a name. Its numbers: id, 1 while it is loaded, and in STATUS keys and bytes. */
+  public static final int KEYSPACE = 6;
+
+  /** Bytes of a row besides those of key and value. */
+  public static final int FIXED_BYTES = 41;
+
+  private static final int KEY_AT = 33;
+
+  private final ByteRange key = new ByteRange();
+  private final ByteRange value = new ByteRange();
+  private int at;
+
+  /** Nothing is parsed yet. */
+  public RevisionRow() {}
+
+  /** Points at the row that begins after so many bytes; false if there is no whole one. */
+  public boolean setIn(ByteRange rows, int doneBytes) {
+    at = rows.offset() + doneBytes;
+    return key.setString(rows.buffer(), at + KEY_AT, rows.end())
+        && value.setString(rows.buffer(), key.end(), rows.end());
+  }
+
+  public int bytes() {
+    return value.end() - at;
+  }
+
+  public int kind() {
+    return key.buffer().get(at);
+  }
+
+  /** One of the four, from 0. */
+  public long number(int which) {
+    return key.buffer().getLong(at + 1 + which * Long.BYTES);
+  }
+
+  public ByteRange key() {
+    return key;
+  }
+
+  public ByteRange value() {
+    return value;
+  }
+}
