@@ -20,6 +20,8 @@ public final class ChangeFeed {
   /** Those of a revision whose end has not come yet. */
   private final ArrayDeque<KeyChange> held = new ArrayDeque<>();
 
+  private long heldBytes;
+
   /** Has come before the change that replaces it. */
   private @Nullable KeyVersion previous;
 
@@ -56,6 +58,11 @@ public final class ChangeFeed {
     calls.send(clause, then.after(page -> then.succeeded(take(page))));
   }
 
+  /** About how much it has collected of a revision whose end has not come yet. */
+  long heldBytes() {
+    return heldBytes;
+  }
+
   private ChangeBatch take(HistoryReply page) {
     for (RevisionRow row : page.rows()) {
       if (row.kind() == RevisionRow.PREVIOUS) {
@@ -72,6 +79,8 @@ public final class ChangeFeed {
     while (!held.isEmpty() && held.getFirst().version().revision() < revision) {
       whole.add(held.removeFirst());
     }
+    heldBytes =
+        (whole.isEmpty() ? heldBytes : 0) + (held.isEmpty() ? 0 : page.payload().capacity());
     return new ChangeBatch(
         whole, Math.min(revision - 1, page.revision()), page.revision(), page.floor());
   }
