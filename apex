@@ -55,6 +55,10 @@ node_options='-Xms256m -Xmx256m -XX:MaxDirectMemorySize=1t -XX:+ExitOnOutOfMemor
   -XX:Tier4BackEdgeThreshold=2000000 -XX:CompileCommand=quiet
   -XX:CompileCommand=dontinline,java.nio.ByteBuffer::putBuffer
   -XX:CompileCommand=dontinline,io.apexkv.kernel.base.Crc::add'
+# gRPC's libraries use Unsafe, and Java would warn of that.
+grpc_options='--sun-misc-unsafe-memory-access=allow'
+# The etcd endpoint sizes its bounds by its heap, and has nothing to lose in a restart.
+etcd_options="$grpc_options -Xms256m -Xmn128m -XX:+ExitOnOutOfMemoryError"
 # Short commands: start fast.
 short_options='-XX:TieredStopAtLevel=1'
 # Simulations run much code, and each new seed makes the compiler begin some of it again. With its usual inlining and
@@ -137,12 +141,17 @@ sim | mutants)
   fi
   if [ "$command" = mutants ]; then set -- -Djdk.attach.allowAttachSelf=true -XX:+EnableDynamicAgentLoading "$@"; fi
   ;;
+etcd)
+  # shellcheck disable=SC2086
+  set -- $etcd_options "$@"
+  ;;
 scenario | replay | check | bench) ;; # long and hot: the full compiler
 *)
   set -- $short_options "$@"
   cache=$app/commands.aot
   ;;
 esac
+case $command in bench | import) set -- "$grpc_options" "$@" ;; esac
 if [ -z "$classes_first" ]; then
   if [ -n "$cache" ] && [ -e "$cache" ]; then
     set -- "-XX:AOTCache=$cache" -XX:+VerifySharedSpaces '-Xlog:aot*=off,cds*=off' "$@"
@@ -163,4 +172,5 @@ exec "$JAVA_HOME/bin/java" $common_options \
   "-Dapex.errColour=$err_colour" \
   "-Dapex.unicode=$apexkv_unicode" \
   "-Dapex.nodeOptions=$(echo $common_options $node_options ${APEX_JAVA_OPTS:-})" \
-  "$@" # the last is for `up`
+  "-Dapex.etcdOptions=$(echo $common_options $etcd_options ${APEX_JAVA_OPTS:-})" \
+  "$@" # the last two are for `up`

@@ -29,6 +29,10 @@
       <artifactId>apexkv-cli</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.apexkv</groupId>
+      <artifactId>apexkv-etcd</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>

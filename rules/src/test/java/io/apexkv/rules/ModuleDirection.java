@@ -13,6 +13,7 @@ import java.util.Map;
  *
  * <pre>
  *   bench      loads, and other systems          knows all but maelstrom
+ *   etcd       etcd's protocol, with gRPC        knows all below but the checker
  *   cli        ./apex                            knows all below
  *   http       keys, metrics, the dashboard      knows kernel, client and server
  *   server     a node: sockets, files, a clock   knows the kernel
@@ -39,8 +40,10 @@ final class ModuleDirection {
     KNOWN.put("maelstrom", new String[] {"kernel", "server"});
     KNOWN.put("http", new String[] {"kernel", "client", "server"});
     KNOWN.put("cli", new String[] {"kernel", "client", "checker", "sim", "server", "http"});
+    KNOWN.put("etcd", new String[] {"kernel", "client", "sim", "server", "http", "cli"});
     KNOWN.put(
-        "bench", new String[] {"kernel", "client", "checker", "sim", "server", "http", "cli"});
+        "bench",
+        new String[] {"kernel", "client", "checker", "sim", "server", "http", "cli", "etcd"});
   }
 
   private ModuleDirection() {}

@@ -35,9 +35,19 @@ final class Notices {
   private static final String APACHE_2 =
       "Apache License, Version 2.0, https://www.apache.org/licenses/LICENSE-2.0.txt";
 
-  /** Libraries whose jars state no licence, with the one in their POM on Maven Central. */
+  /** Libraries whose jars state no licence, by their first word, with the one in their POM. */
   private static final Map<String, String> NOT_IN_THE_JAR =
-      Map.of("picocli", APACHE_2, "xchart", APACHE_2);
+      Map.of(
+          "grpc",
+          APACHE_2,
+          "jetcd",
+          APACHE_2,
+          "perfmark",
+          APACHE_2,
+          "picocli",
+          APACHE_2,
+          "xchart",
+          APACHE_2);
 
   private static final Pattern TEXT_FILE =
       Pattern.compile("(?i)(.*[/-])?(licen[cs]e|notice|copying)(\\.txt|\\.md)?");
@@ -103,7 +113,7 @@ final class Notices {
     Manifest manifest = jar.getManifest();
     String stated =
         manifest == null ? null : manifest.getMainAttributes().getValue("Bundle-License");
-    String known = stated != null ? stated : NOT_IN_THE_JAR.get(name.replaceFirst("-\\d.*", ""));
+    String known = stated != null ? stated : NOT_IN_THE_JAR.get(name.replaceFirst("-.*", ""));
     return known == null ? List.of() : List.of(known);
   }
 
