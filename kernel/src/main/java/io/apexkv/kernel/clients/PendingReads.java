@@ -68,9 +68,9 @@ public final class PendingReads {
   public ByteBuffer frame(int slot) {
     int keyLength = keyLength(slot);
     Request request = request(slot);
-    // READ_INDEX and SCAN have their whole payload in the place of a key.
+    // All but the reads of one key have their whole payload in the place of a key.
     boolean isPayload =
-        request.command == ClientCommand.READ_INDEX || request.command == ClientCommand.SCAN;
+        request.command != ClientCommand.GET && request.command != ClientCommand.GET_ITEM;
     int lengthBytes = isPayload ? 0 : 4;
     ByteBuffer frame = ByteBuffer.allocate(ClientFrame.HEADER_BYTES + lengthBytes + keyLength);
     ClientFrame.header(frame, 0, request.command, 0, 0, lengthBytes + keyLength, request.sequence);

@@ -47,6 +47,12 @@ public final class FlatBackups {
 
   /** Answers SAVE_SNAPSHOT. The group has applied the version. */
   void save(Request request, GroupService service, long version) {
+    if (service.state().hasRevisions()) { // a copy lacks what stays in memory, such as their leases
+      answers.error(
+          request,
+          "UNSUPPORTED: a keyspace with history needs the 'apex backup' of the nodes' version");
+      return;
+    }
     FlatCopy copy = copies.find(service.number());
     SnapshotHeader header = copy == null ? null : copy.header();
     boolean isTaken =

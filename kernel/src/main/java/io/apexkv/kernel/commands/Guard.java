@@ -8,7 +8,9 @@ import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.replica.GroupWrites;
 import io.apexkv.kernel.replica.MapService;
 import io.apexkv.kernel.replica.UserService;
+import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.users.Grant;
+import io.apexkv.kernel.users.RevisionRights;
 import io.apexkv.kernel.users.Right;
 import io.apexkv.kernel.users.Rights;
 import io.apexkv.kernel.users.UserTable;
@@ -18,6 +20,7 @@ import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.HiddenKeys;
 import io.apexkv.kernel.wire.Operation;
+import io.apexkv.kernel.wire.RevisionRequest;
 import io.apexkv.kernel.wire.ScanRange;
 import io.apexkv.kernel.wire.WatchFrames;
 import java.nio.ByteBuffer;
@@ -44,11 +47,18 @@ public final class Guard {
   private final Operation operation = new Operation();
   private final Clauses clauses = new Clauses();
   private final ScanRange range = new ScanRange();
+  private final RevisionRequest history = new RevisionRequest();
+  private final RevisionRights historyRights = new RevisionRights();
   private Principal who = Principal.UNKNOWN;
   private Rights rights = Rights.NONE;
   private ByteBuffer frame = ByteBuffer.allocate(0);
   private int end;
   private boolean reachesLease;
+
+  /** Where the request has an owner of leases that must become {@link #owner}; else 0. */
+  private int ownerAt;
+
+  private int owner;
 
   public Guard(Limits limits, MapService maps, UserService users) {
     this.maps = maps;
@@ -64,6 +74,7 @@ public final class Guard {
     frame = source;
     end = offset + length;
     reachesLease = false;
+    ownerAt = 0;
     int command = ClientFrame.command(frame, offset);
     if (command == ClientCommand.PING) {
       return null;
@@ -81,6 +92,14 @@ public final class Guard {
     return isKnown && command == ClientCommand.DESCRIBE
         ? null
         : Rights.NOT_ALLOWED + "this user has no rights";
+  }
+
+  /** A copy of that request with its user as the owner of leases; null if it needs none. */
+  @Nullable
+  ByteBuffer withOwner(int offset) {
+    return ownerAt == 0
+        ? null
+        : KeySpan.copyOf(frame, offset, end - offset).putInt(ownerAt - offset, owner);
   }
 
   /** Whether that request needs {@link ClientFrame#FLAG_NAMES_LEASES}. */
@@ -101,6 +120,7 @@ public final class Guard {
       case ClientCommand.SCAN -> ofScan(Grant.DEFAULT_KEYSPACE, payload);
       case ClientCommand.WATCH -> ofWatch(payload);
       case ClientCommand.IN_KEYSPACE -> inKeyspace(payload);
+      case ClientCommand.HISTORY_READ, ClientCommand.HISTORY_WRITE -> ofHistory(command, payload);
       case ClientCommand.OPEN_SESSION -> ofOpening(payload);
       case ClientCommand.CLOSE_SESSION -> ofSession(payload + Long.BYTES);
       case ClientCommand.DESCRIBE, ClientCommand.WATCH_MORE, ClientCommand.UNWATCH -> null;
@@ -160,10 +180,7 @@ public final class Guard {
     String refusal = KeyRequests.problemOfCommand(frame, payload, end - payload);
     if (refusal == null) {
       int code = frame.get(parts - 1) & 0xFF;
-      refusal =
-          code == ClientCommand.TXN
-              ? ofTransaction(parts)
-              : ofOperation(Grant.DEFAULT_KEYSPACE, code, parts);
+      refusal = refusal(code, parts);
     }
     return refusal == null ? ofSession(payload + Long.BYTES) : refusal;
   }
@@ -193,6 +210,16 @@ public final class Guard {
             || rights.hasPrefix(Right.READ, Grant.DEFAULT_KEYSPACE, frame, key, end - key)
         ? problem
         : Rights.lack(Right.READ, "all keys of this watch");
+  }
+
+  private @Nullable String ofHistory(int command, int parts) {
+    String problem = history.parse(command, frame, parts, end - parts, maxValueBytes);
+    if (problem != null) {
+      return problem;
+    }
+    owner = RevisionRights.owner(rights, who.user(), history);
+    ownerAt = owner == history.owner() ? 0 : parts + RevisionRequest.OWNER_AT;
+    return historyRights.refusal(rights, history);
   }
 
   private @Nullable String inKeyspace(int payload) {

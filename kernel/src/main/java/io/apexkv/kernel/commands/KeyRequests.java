@@ -77,7 +77,12 @@ public final class KeyRequests implements CommandHandler {
       case ClientCommand.GET, ClientCommand.GET_ITEM -> read(request, frame, offset, length);
       case ClientCommand.PUT, ClientCommand.DEL, ClientCommand.CAS, ClientCommand.TXN ->
           write(request, frame, offset, length);
-      case ClientCommand.COMMAND -> writeInSession(request, frame, offset, length);
+      case ClientCommand.COMMAND -> {
+        if (RevisionRequests.isInSession(frame, offset, length)) {
+          return false;
+        }
+        writeInSession(request, frame, offset, length);
+      }
       case ClientCommand.LONG_TXN -> longTransaction(request, frame, offset, length);
       case ClientCommand.SCAN -> scan(request, frame, offset, length);
       case ClientCommand.READ_INDEX -> readIndex(request, frame, offset, length);
@@ -163,7 +168,7 @@ public final class KeyRequests implements CommandHandler {
   }
 
   /** Whether the session has applied this command already. Then it gives its answer again. */
-  private boolean isAnswered(Request request, GroupService group, ByteBuffer frame, int entry) {
+  boolean isAnswered(Request request, GroupService group, ByteBuffer frame, int entry) {
     SessionTable sessions = group.state().sessions();
     long session = LogEntry.session(frame, entry);
     long number = LogEntry.number(frame, entry);
@@ -247,7 +252,9 @@ public final class KeyRequests implements CommandHandler {
           + "least lowestUnanswered";
     }
     int code = frame.get(payload + COMMAND_HEAD) & 0xFF;
-    return Operation.isWrite(code) || code == ClientCommand.TXN
+    return Operation.isWrite(code)
+            || code == ClientCommand.TXN
+            || code == ClientCommand.HISTORY_WRITE
         ? null
         : "MALFORMED: a COMMAND's operation is PUT (2), DEL (3), CAS (0x24) or TXN (0x40), not "
             + code;

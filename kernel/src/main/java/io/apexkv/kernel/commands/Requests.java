@@ -83,9 +83,12 @@ public final class Requests implements PeerReceiver, Retry {
     }
   }
 
-  /** The flag has to be in the frame, because that may be forwarded or held. */
+  /** The flag or the owner has to be in the frame, because that may be forwarded or held. */
   private void handleLimited(ByteBuffer frame, int offset, int length) {
-    if (guard.reachesLease()) {
+    ByteBuffer owned = guard.withOwner(offset);
+    if (owned != null) {
+      handle(owned, 0, length);
+    } else if (guard.reachesLease()) {
       ByteBuffer copy = KeySpan.copyOf(frame, offset, length);
       ClientFrame.addFlag(copy, 0, ClientFrame.FLAG_NAMES_LEASES);
       handle(copy, 0, length);

@@ -41,6 +41,7 @@ import io.apexkv.kernel.commands.KeyspaceRequests;
 import io.apexkv.kernel.commands.RepairRequests;
 import io.apexkv.kernel.commands.Requests;
 import io.apexkv.kernel.commands.RescueRequests;
+import io.apexkv.kernel.commands.RevisionRequests;
 import io.apexkv.kernel.commands.SessionRequests;
 import io.apexkv.kernel.commands.UserRequests;
 import io.apexkv.kernel.commands.WatchService;
@@ -284,6 +285,7 @@ public final class Kernel implements Inputs {
     KeyRequests keys = new KeyRequests(config, traces, answers, maps, routes, replicaReads);
     List<CommandHandler> others =
         List.of(
+            new RevisionRequests(limits, answers, maps, routes, keys),
             new KeyspaceRequests(config, life, admission, answers, maps, keyspaces),
             new SessionRequests(limits, seed, life, admission, answers, routes, users),
             new UserRequests(limits, life, answers, routes, maps, users),
@@ -568,6 +570,7 @@ public final class Kernel implements Inputs {
     diskKeeper.applied(usedBytes);
     refreshGroupZero();
     watches.flush();
+    boolean hasReads = services.revisionReads().flush();
     serveIfReady();
     if (keyspaces.wantsGroup()) {
       maker.group(Config.LOCAL_GROUP);
@@ -575,7 +578,7 @@ public final class Kernel implements Inputs {
     keyspaces.flush();
     boolean isClearing = appliers.endFlush();
     boolean madeRoom = usedBytes > 0 && !held.isEmpty();
-    return usedBytes >= Appliers.FLUSH_BUDGET_BYTES || madeRoom || isClearing;
+    return usedBytes >= Appliers.FLUSH_BUDGET_BYTES || madeRoom || isClearing || hasReads;
   }
 
   private void refreshGroupZero() {
@@ -643,6 +646,7 @@ public final class Kernel implements Inputs {
     deadline = Math.min(deadline, forwardAnswers.nextDeadlineNanos(nowNanos));
     deadline = Math.min(deadline, pace.nextDeadlineNanos(nowNanos));
     deadline = Math.min(deadline, appliers.nextDeadlineNanos());
+    deadline = Math.min(deadline, services.revisionReads().nextDeadlineNanos());
     return Math.min(deadline, Math.min(watches.nextDeadlineNanos(), keyspaces.nextDeadlineNanos()));
   }
 

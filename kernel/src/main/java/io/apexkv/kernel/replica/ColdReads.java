@@ -14,7 +14,7 @@ import io.apexkv.kernel.wire.ClientAnswer;
  * turn, and gets the state of that moment. So neither entries nor other reads wait for it.
  */
 final class ColdReads implements ColdItems.Reader {
-  private static final String FAILED =
+  static final String FAILED =
       "BUSY: a table of this node is damaged, and the key may be in it; read again";
 
   private final PendingReads reads;
@@ -62,6 +62,7 @@ final class ColdReads implements ColdItems.Reader {
 
   /** The same for a SCAN. The parameters are those of {@link Scans#answer}. */
   int scan(int slot, ColdItems cold, long index, long logTimeMillis) {
+    boolean hasRevisions = scans.hasRevisions;
     answeredBytes = ColdItems.WORK_BYTES;
     scans.read(
         slot,
@@ -72,6 +73,7 @@ final class ColdReads implements ColdItems.Reader {
             failed(slot);
           } else {
             finish(slot);
+            scans.hasRevisions = hasRevisions;
             answeredBytes += scans.answer(answering, slot, page, index, logTimeMillis);
           }
         });

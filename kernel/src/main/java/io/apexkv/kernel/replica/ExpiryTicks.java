@@ -51,6 +51,7 @@ final class ExpiryTicks {
   private static final int LANES = 16;
 
   private final Group raft;
+  private final StateMachine machine;
   private final Engine engine;
   private final SessionTable sessions;
   private final FreshTime freshTime;
@@ -87,6 +88,7 @@ final class ExpiryTicks {
     this.raft = raft;
     this.gate = gate;
     this.timers = timers;
+    this.machine = machine;
     engine = machine.engine();
     sessions = machine.sessions();
     freshTime = machine.freshTime();
@@ -143,6 +145,9 @@ final class ExpiryTicks {
       // A replica may read any key. A backup needs no tick, and must work on a full disk.
       return read.isQuestion() ? nowMillis : 0;
     }
+    if (read.command == ClientCommand.HISTORY_READ) {
+      return 0; // a key there exists until an entry has ended its lease
+    }
     if (read.command == ClientCommand.SCAN) {
       return nowMillis; // any key may be on its page
     }
@@ -171,7 +176,7 @@ final class ExpiryTicks {
     if (raft.time().outage().lasts() && raft.leadsUpToDate()) {
       endOutage();
     }
-    long firstMillis = engine.firstExpiryMillis();
+    long firstMillis = machine.dueMillis();
     if (firstMillis == Items.NEVER || !raft.isLeader()) {
       return;
     }
@@ -195,7 +200,7 @@ final class ExpiryTicks {
   /** This leader begins to serve: from now on, holders can renew their leases and locks. */
   private void endOutage() {
     long nowMillis = nowMillis();
-    if (engine.firstExpiryMillis() != Items.NEVER
+    if (machine.dueMillis() != Items.NEVER
         && raft.time().outage().owesFreshTime(clock.nowNanos())
         && !append(nowMillis)) {
       return; // the next entry that the log takes brings the fresh time

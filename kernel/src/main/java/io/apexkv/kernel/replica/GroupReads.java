@@ -127,6 +127,7 @@ public final class GroupReads implements Applier.Reads {
 
   /** The state is given up, and has not served these reads yet. */
   void refuseAll() {
+    readAnswers.revisionReads.refuseAll(applier);
     long number = raft.view().group();
     while (!waiting.isEmpty()) {
       fail(
@@ -140,6 +141,7 @@ public final class GroupReads implements Applier.Reads {
    * have done nothing, and for clients that expect it they are done again elsewhere.
    */
   void failAll(GroupWrites between, Heirs heirs) {
+    readAnswers.revisionReads.refuseAll(applier);
     while (raft.pollRead(confirmed)) {
       waiting.add(0, (int) confirmed.cookie());
     }

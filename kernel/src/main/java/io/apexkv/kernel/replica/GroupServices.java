@@ -12,6 +12,7 @@ import io.apexkv.kernel.clients.PendingReads;
 import io.apexkv.kernel.quorum.LocalLog;
 import io.apexkv.kernel.quorum.QuorumNode;
 import io.apexkv.kernel.raft.Group;
+import io.apexkv.kernel.revision.Revisions;
 import io.apexkv.kernel.session.ResultShares;
 import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.state.Drafts;
@@ -20,6 +21,7 @@ import io.apexkv.kernel.state.StateMachine;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Slabs;
 import io.apexkv.kernel.watch.GroupHistory;
+import io.apexkv.kernel.wire.RevisionKeys;
 import java.util.Objects;
 import java.util.function.Function;
 
@@ -64,7 +66,7 @@ public final class GroupServices {
     this.admission = admission;
     this.answers = answers;
     this.heirs = heirs;
-    readAnswers = new ReadAnswers(config.limits(), reads, admission, answers, histories);
+    readAnswers = new ReadAnswers(config.limits(), clock, reads, admission, answers, histories);
     drafts = new Drafts(config.placement());
   }
 
@@ -86,6 +88,9 @@ public final class GroupServices {
                 traces.add(Trace.SESSION_EXPIRED, number, session, evicted ? 1 : 0));
     StateMachine machine = new StateMachine(number, engine, sessions, drafts);
     machine.onCheck(page -> checks.hashed(number, page), raft::hasCheckBehind);
+    if (number == RevisionKeys.GROUP) {
+      machine.keep(new Revisions(contents));
+    }
     Applier applier = appliers.create(raft, machine);
     Gate gate = gates.of(raft);
     NewSessions newSessions = new NewSessions(config, clock, traces, raft, sessions, slabs);
@@ -116,6 +121,11 @@ public final class GroupServices {
   /** The reads that wait, of all groups. */
   public PendingReads reads() {
     return reads;
+  }
+
+  /** Those of them that are due in keyspaces with history. */
+  public RevisionReads revisionReads() {
+    return readAnswers.revisionReads;
   }
 
   /** The service of a group, or null if there is none. The local group has none. */

@@ -1,5 +1,6 @@
 package io.apexkv.kernel.replica;
 
+import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.clients.Admission;
 import io.apexkv.kernel.clients.Answers;
@@ -23,11 +24,13 @@ final class ReadAnswers {
   private final Histories histories;
   private final Scans scans;
   private final ColdReads coldReads;
+  final RevisionReads revisionReads;
   private final Request answering = new Request();
   private final ValueRef value = new ValueRef();
 
   ReadAnswers(
       Limits limits,
+      KernelClock clock,
       PendingReads reads,
       Admission admission,
       Answers answers,
@@ -39,6 +42,7 @@ final class ReadAnswers {
     this.histories = histories;
     scans = new Scans(answers, reads, limits);
     coldReads = new ColdReads(reads, admission, answers, scans);
+    revisionReads = new RevisionReads(limits, clock, reads, admission, answers);
   }
 
   /** {@link Engine#READY} if a read can be answered or begun; else a ticket. */
@@ -70,6 +74,11 @@ final class ReadAnswers {
     EntryMachine state = applier.machine();
     ColdItems cold = state.engine().cold();
     int command = reads.request(slot).command;
+    if (command == ClientCommand.HISTORY_READ) {
+      revisionReads.add(slot, applier);
+      return ClientFrame.HEADER_BYTES;
+    }
+    scans.hasRevisions = command == ClientCommand.SCAN && state.hasRevisions();
     if (cold != null && command == ClientCommand.SCAN) {
       histories.scanned(applier.raft().view().group());
       return coldReads.scan(slot, cold, applier.version(), state.sessions().logTimeMillis());

@@ -14,6 +14,7 @@ import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.RevisionKeys;
 import io.apexkv.kernel.wire.ScanRange;
 import java.nio.ByteBuffer;
 import java.util.Objects;
@@ -53,6 +54,12 @@ final class Scans {
 
   /** Has the keys of the answer in place of the engine, if any are on disk. */
   private @Nullable ColdPage page;
+
+  /** Whether the group of the scan at hand has keyspaces with history, whose items it must pass. */
+  boolean hasRevisions;
+
+  /** Where that scan goes on behind them; empty if it does not. */
+  private ByteBuffer behindRevisions = KeySpan.OPEN;
 
   /** Where the next field of the answer goes. */
   private int at;
@@ -102,6 +109,8 @@ final class Scans {
   private void parse(int slot) {
     String problem = range.parse(reads.key(slot), 0, reads.keyLength(slot));
     Check.that(problem == null, "a SCAN that waits is well formed");
+    behindRevisions =
+        hasRevisions ? range.leaveOut(RevisionKeys.prefix(), RevisionKeys.behind()) : KeySpan.OPEN;
   }
 
   private int answer(
@@ -137,7 +146,8 @@ final class Scans {
     if (hasMore) {
       putString(rest.buffer(), rest.keyOffset(), rest.keyLength());
     } else {
-      ByteBuffer bound = page == null ? KeySpan.OPEN : page.rest();
+      ByteBuffer bound =
+          page == null || page.rest().capacity() == 0 ? behindRevisions : page.rest();
       putString(bound, 0, bound.capacity());
     }
 

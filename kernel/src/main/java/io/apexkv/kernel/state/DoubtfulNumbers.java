@@ -7,6 +7,7 @@ import io.apexkv.kernel.store.ColdItems.Next;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.KeySpan;
+import io.apexkv.kernel.store.SnapshotRoom;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.LockQueue;
 import java.nio.ByteBuffer;

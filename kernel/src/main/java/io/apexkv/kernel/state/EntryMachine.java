@@ -1,9 +1,11 @@
 package io.apexkv.kernel.state;
 
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.revision.Revisions;
 import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.store.Ahead;
 import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.SnapshotRoom;
 import java.nio.ByteBuffer;
 
 /**
@@ -48,6 +50,17 @@ public interface EntryMachine {
   SessionTable sessions();
 
   Versions versions();
+
+  /** The keyspaces with history; null unless this is their group. */
+  default @Nullable Revisions revisions() {
+    return null;
+  }
+
+  /** Whether the engine has any item of theirs. */
+  default boolean hasRevisions() {
+    Revisions revisions = revisions();
+    return revisions != null && revisions.hasAny();
+  }
 
   /** Adds the key of an entry that is applied soon, if it has one. */
   void addKey(Ahead ahead, ByteBuffer buffer, int entry);

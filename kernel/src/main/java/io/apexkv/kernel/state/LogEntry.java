@@ -92,7 +92,7 @@ public final class LogEntry {
           || kind == EntryCodec.CHECK
           || EntryCodec.flags(entries, at) != 0
           || (kind == EntryCodec.COMMAND
-              && operation(entries, at + EntryCodec.HEADER_BYTES) == ClientCommand.LONG_TXN)) {
+              && operation(entries, at + EntryCodec.HEADER_BYTES) >= ClientCommand.LONG_TXN)) {
         return true;
       }
     }

@@ -5,6 +5,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
+import io.apexkv.kernel.store.SnapshotRoom;
 import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.EntryCodec;

@@ -6,6 +6,7 @@ import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.store.Ahead;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Slabs;
+import io.apexkv.kernel.store.SnapshotRoom;
 import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
 

@@ -3,12 +3,15 @@ package io.apexkv.kernel.state;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.revision.Revisions;
 import io.apexkv.kernel.session.KeptResults;
 import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.store.Ahead;
 import io.apexkv.kernel.store.ColdItems.Next;
 import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.KeySpan;
+import io.apexkv.kernel.store.SnapshotRoom;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientAnswer;
@@ -16,6 +19,7 @@ import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.EntryCodec;
 import io.apexkv.kernel.wire.Operation;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
@@ -36,6 +40,7 @@ public final class StateMachine implements EntryMachine {
   private final Transactions transactions;
   private final LongTransaction.Target target;
   private final Versions versions = new Versions();
+  private @Nullable RevisionEntries history;
   private final Operation operation = new Operation();
   private final ValueRef current = new ValueRef();
 
@@ -62,6 +67,7 @@ public final class StateMachine implements EntryMachine {
 
   // What the entry needs that was prepared last; its key and value are in the operation.
   private boolean isTransaction;
+  private boolean isHistoryWrite;
   private int askedKind;
   private long askedSession;
   private long askedNumber;
@@ -93,6 +99,22 @@ public final class StateMachine implements EntryMachine {
   @Override
   public Versions versions() {
     return versions;
+  }
+
+  /** This group has the keyspaces with history. */
+  public void keep(Revisions revisions) {
+    history = new RevisionEntries(revisions, sessions, versions);
+  }
+
+  @Override
+  public @Nullable Revisions revisions() {
+    return history == null ? null : history.revisions;
+  }
+
+  /** The log time from which an empty entry has work to do, or {@link Items#NEVER}. */
+  public long dueMillis() {
+    return Math.min(
+        engine.firstExpiryMillis(), history == null ? Items.NEVER : history.revisions.dueMillis());
   }
 
   @Override
@@ -136,6 +158,12 @@ public final class StateMachine implements EntryMachine {
       return;
     }
     int payload = entry + EntryCodec.HEADER_BYTES;
+    if (LogEntry.operation(buffer, payload) == ClientCommand.HISTORY_WRITE) {
+      if (history != null && engine.cold() != null) {
+        history.readAhead(buffer, entry);
+      }
+      return;
+    }
     int key = payload + LogEntry.OPERATION_PARTS;
     ahead.add(buffer, key + 4, buffer.getInt(key));
     // Keys on disk would push each other out of the cache, so those wait for their transaction.
@@ -162,6 +190,12 @@ public final class StateMachine implements EntryMachine {
     askedKind = EntryCodec.kind(buffer, entry);
     int code = askedKind == EntryCodec.COMMAND ? LogEntry.operation(buffer, payload) : 0;
     isTransaction = code == ClientCommand.TXN;
+    isHistoryWrite = code == ClientCommand.HISTORY_WRITE;
+    if (isHistoryWrite) {
+      return runHistory(index, buffer, entry, budgetBytes, snapshot)
+          ? Outcome.READY
+          : Outcome.WAITS;
+    }
     if (isTransaction) {
       return prepareTransaction(index, buffer, entry, budgetBytes, snapshot);
     }
@@ -176,7 +210,9 @@ public final class StateMachine implements EntryMachine {
       ticket = engine.prefetch(buffer, operation.keyOffset(), operation.keyLength());
     }
     boolean isReady = ticket == Engine.READY && giveToSnapshot(buffer, entry, snapshot);
-    if (!isReady) {
+    boolean isUpkeep =
+        history != null && (askedKind == EntryCodec.NOOP || askedKind == EntryCodec.JUMP);
+    if (!isReady || (isUpkeep && !runHistory(index, buffer, entry, budgetBytes, snapshot))) {
       return Outcome.WAITS;
     }
     return switch (askedKind) {
@@ -242,6 +278,17 @@ public final class StateMachine implements EntryMachine {
         : Outcome.WAITS;
   }
 
+  /** Keyspaces with history make their changes here; false if some are left. */
+  private boolean runHistory(
+      long index, ByteBuffer buffer, int entry, int budgetBytes, SnapshotRoom snapshot) {
+    RevisionEntries entries = Objects.requireNonNull(history);
+    entries.revisions.resume(budgetBytes, snapshot);
+    boolean isDone = entries.goOn(index, buffer, entry);
+    ticket = entries.revisions.ticket();
+    workBytes = entries.revisions.workBytes();
+    return isDone;
+  }
+
   /** A long transaction makes its changes here. It is ready when only its answer is left. */
   private Outcome runLong(
       long index, ByteBuffer buffer, int entry, int budgetBytes, SnapshotRoom snapshot) {
@@ -274,11 +321,15 @@ public final class StateMachine implements EntryMachine {
   public boolean isChanging() {
     return (running != null && running.isChanging())
         || (doubtful != null && doubtful.hasBegun())
+        || (history != null && history.revisions.isUnderWay())
         || rest != null;
   }
 
   @Override
   public void forgetBegun() {
+    if (history != null) {
+      history.revisions.forget();
+    }
     transactions.end();
     rest = null;
     hasher = null;
@@ -302,6 +353,15 @@ public final class StateMachine implements EntryMachine {
       return endRest(index, buffer, payload);
     }
     workBytes = EntryCodec.bytes(buffer, entry);
+    if (history != null && history.revisions.isUnderWay()) {
+      workBytes += history.revisions.workBytes();
+      history.revisions.end();
+    }
+    if (history != null && isHistoryWrite) {
+      int admitted = history.remember(buffer, payload);
+      drafts.results = history.revisions.results();
+      return admitted == SessionTable.NEW ? Outcome.RESULTS : notApplied(admitted);
+    }
     long beforeMillis = sessions.logTimeMillis();
     long logTimeMillis = EntryCodec.logTimeMillis(buffer, entry);
     sessions.expire(logTimeMillis);

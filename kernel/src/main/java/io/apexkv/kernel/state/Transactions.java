@@ -8,6 +8,7 @@ import io.apexkv.kernel.store.ColdItems;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.LeaseEnd;
+import io.apexkv.kernel.store.SnapshotRoom;
 import io.apexkv.kernel.wire.Clauses;
 import java.nio.ByteBuffer;
 

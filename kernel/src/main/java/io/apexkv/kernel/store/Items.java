@@ -154,6 +154,11 @@ public final class Items {
             && LockQueue.hasForm(buffer, valueOffset(buffer, item), valueLength(buffer, item)));
   }
 
+  /** Ends an item that was begun before the length of its value was known. */
+  public static void setValueLength(ByteBuffer buffer, int item, int valueLength) {
+    buffer.putInt(item + VALUE_LENGTH, valueLength);
+  }
+
   /** The copy of an item was made without its value. */
   public static void dropValue(ByteBuffer buffer, int item) {
     buffer.putInt(item + VALUE_LENGTH, 0);

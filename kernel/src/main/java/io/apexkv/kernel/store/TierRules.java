@@ -1,6 +1,7 @@
 package io.apexkv.kernel.store;
 
 import io.apexkv.kernel.wire.HiddenKeys;
+import io.apexkv.kernel.wire.RevisionKeys;
 import java.nio.ByteBuffer;
 
 /** What the tables of a group have to know about its kind of keys. */
@@ -11,7 +12,8 @@ public interface TierRules {
       new TierRules() {
         @Override
         public boolean staysInMemory(ByteBuffer key, int keyOffset, int keyLength) {
-          return HiddenKeys.isHidden(key, keyOffset, keyLength);
+          return HiddenKeys.isHidden(key, keyOffset, keyLength)
+              || RevisionKeys.isResident(key, keyOffset, keyLength);
         }
 
         @Override

@@ -111,6 +111,9 @@ public final class Clauses {
     if (keyLength(count) > Operation.MAX_KEY_BYTES) {
       return "TOO_LARGE: a key has 1 to 4096 bytes, this one has " + keyLength(count);
     }
+    if (RevisionKeys.isReserved(buffer, keyOffset(count), keyLength(count))) {
+      return RevisionKeys.REFUSAL;
+    }
     return valueLength(count) <= maxValueBytes
         ? null
         : "TOO_LARGE: a value has at most "

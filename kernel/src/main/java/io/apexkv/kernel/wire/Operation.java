@@ -67,6 +67,9 @@ public final class Operation {
     if (keyLength > MAX_KEY_BYTES) {
       return "TOO_LARGE: a key has 1 to 4096 bytes, this one has " + keyLength;
     }
+    if (RevisionKeys.isReserved(buffer, keyOffset, keyLength)) {
+      return RevisionKeys.REFUSAL;
+    }
     if (code == ClientCommand.CAS) {
       String refusal = parseExpected(buffer, maxValueBytes);
       if (refusal != null) {

@@ -134,6 +134,22 @@ public final class ScanRange {
     }
   }
 
+  /**
+   * Shrinks to what a walk meets first outside a gap. All three keys fill their buffers.
+   *
+   * @return the bound from which the walk goes on beyond the gap; empty if it does not
+   */
+  public ByteBuffer leaveOut(ByteBuffer first, ByteBuffer behind) {
+    boolean hasKeysBelow = Bytes.compare(lower, 0, lowerLength, first, 0, first.capacity()) < 0;
+    boolean hasKeysAbove = !isAbove(behind, 0, behind.capacity());
+    if (isBackwards() ? hasKeysAbove : !hasKeysBelow) {
+      raiseLower(behind, 0, behind.capacity());
+    } else {
+      reduceUpper(first, 0, first.capacity());
+    }
+    return !hasKeysBelow || !hasKeysAbove ? ByteBuffer.allocate(0) : isBackwards() ? first : behind;
+  }
+
   /** Whether a key comes before the range. */
   public boolean isBelow(ByteBuffer key, int offset, int length) {
     return Bytes.compare(key, offset, length, lower, 0, lowerLength) < 0;

@@ -30,7 +30,7 @@ final class RangePages {
             .number(query.revision())
             .position(RevisionClause.WHOLE)
             .option(RevisionClause.DETAILS, query.withValues())
-            .option(RevisionClause.COUNTS, query.counts());
+            .option(RevisionClause.COUNTS, query.counts() || query.limit() == 0);
   }
 
   void begin() {

@@ -3,6 +3,7 @@ package io.apexkv.kernel.store.table;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Crc;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.GrowingBuffer;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;

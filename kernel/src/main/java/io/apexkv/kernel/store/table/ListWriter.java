@@ -1,6 +1,7 @@
 package io.apexkv.kernel.store.table;
 
 import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.store.GrowingBuffer;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.TierRules;

@@ -2,6 +2,7 @@ package io.apexkv.kernel.store.table;
 
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.ColdItems;
+import io.apexkv.kernel.store.GrowingBuffer;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.ValueRef;
 import java.nio.ByteBuffer;

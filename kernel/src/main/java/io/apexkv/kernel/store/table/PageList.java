@@ -1,6 +1,7 @@
 package io.apexkv.kernel.store.table;
 
 import io.apexkv.kernel.store.ColdPage;
+import io.apexkv.kernel.store.GrowingBuffer;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.ValueRef;
 import java.nio.ByteBuffer;

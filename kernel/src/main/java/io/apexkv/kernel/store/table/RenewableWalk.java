@@ -3,6 +3,7 @@ package io.apexkv.kernel.store.table;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.ColdItems;
 import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.GrowingBuffer;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.LazyTicket;
 import io.apexkv.kernel.store.MemoryEngine;

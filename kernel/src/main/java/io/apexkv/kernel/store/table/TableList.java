@@ -1,5 +1,6 @@
 package io.apexkv.kernel.store.table;
 
+import io.apexkv.kernel.store.GrowingBuffer;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.TierRules;
 import io.apexkv.kernel.store.ValueRef;

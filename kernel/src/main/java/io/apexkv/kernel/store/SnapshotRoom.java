@@ -1,4 +1,4 @@
-package io.apexkv.kernel.state;
+package io.apexkv.kernel.store;
 
 /**
  * A snapshot that is under way must save an item before an entry changes it. And a spill may have

@@ -1,0 +1,180 @@
+package io.apexkv.kernel.commands;
+
+import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.clients.Answers;
+import io.apexkv.kernel.clients.Request;
+import io.apexkv.kernel.raft.Proposal;
+import io.apexkv.kernel.replica.GroupService;
+import io.apexkv.kernel.replica.MapService;
+import io.apexkv.kernel.route.Routes;
+import io.apexkv.kernel.state.LogEntry;
+import io.apexkv.kernel.store.Growth;
+import io.apexkv.kernel.store.KeySpan;
+import io.apexkv.kernel.wire.ByteRange;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.EntryCodec;
+import io.apexkv.kernel.wire.RevisionClause;
+import io.apexkv.kernel.wire.RevisionKeys;
+import io.apexkv.kernel.wire.RevisionRequest;
+import java.nio.ByteBuffer;
+
+/** The commands of keyspaces with history. */
+public final class RevisionRequests implements CommandHandler {
+
+  private static final int PAYLOAD = ClientFrame.HEADER_BYTES;
+
+  /** About what the items of a version or a lease take besides its key and value. */
+  private static final int VERSION_BYTES = 400;
+
+  private final Answers answers;
+  private final MapService maps;
+  private final Routes routes;
+  private final KeyRequests keys;
+  private final int maxValueBytes;
+  private final RevisionRequest parsed = new RevisionRequest();
+  private final RevisionClause step = new RevisionClause();
+  private final ByteBuffer head = ByteBuffer.allocate(LogEntry.OPERATION_PARTS);
+  private final Proposal proposal = new Proposal();
+  private final Growth growth = new Growth();
+
+  public RevisionRequests(
+      Limits limits, Answers answers, MapService maps, Routes routes, KeyRequests keys) {
+    this.answers = answers;
+    this.maps = maps;
+    this.routes = routes;
+    this.keys = keys;
+    maxValueBytes = limits.maxValueBytes();
+  }
+
+  /** Whether the operation of a COMMAND is a HISTORY_WRITE. */
+  static boolean isInSession(ByteBuffer frame, int offset, int length) {
+    int code = PAYLOAD + KeyRequests.COMMAND_HEAD;
+    return length > code && frame.get(offset + code) == ClientCommand.HISTORY_WRITE;
+  }
+
+  @Override
+  public boolean handle(Request request, ByteBuffer frame, int offset, int length) {
+    switch (request.command) {
+      case ClientCommand.HISTORY_READ -> read(request, frame, offset, length);
+      case ClientCommand.HISTORY_WRITE -> {
+        LogEntry.putSessionless(head, 0, ClientCommand.HISTORY_WRITE);
+        write(request, frame, offset, length, PAYLOAD);
+      }
+      case ClientCommand.COMMAND -> writeInSession(request, frame, offset, length);
+      default -> {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private void read(Request request, ByteBuffer frame, int offset, int length) {
+    int bytes = length - PAYLOAD;
+    if (answers.refuses(
+        request, parsed.parse(request.command, frame, offset + PAYLOAD, bytes, maxValueBytes))) {
+      return;
+    }
+    GroupService group = routes.lead(request, RevisionKeys.GROUP, true, frame, offset, length);
+    if (group != null) {
+      group.reads().add(request, frame, offset + PAYLOAD, bytes);
+    }
+  }
+
+  private void writeInSession(Request request, ByteBuffer frame, int offset, int length) {
+    int payload = offset + PAYLOAD;
+    String problem = KeyRequests.problemOfCommand(frame, payload, length - PAYLOAD);
+    if (problem == null && frame.getLong(payload) != RevisionKeys.GROUP) {
+      problem = "WRONG_GROUP: keyspaces with history are in group " + RevisionKeys.GROUP;
+    }
+    if (!answers.refuses(request, problem)) {
+      Bytes.copy(frame, payload + Long.BYTES, head, 0, head.capacity());
+      write(request, frame, offset, length, PAYLOAD + KeyRequests.COMMAND_HEAD + 1);
+    }
+  }
+
+  private void write(Request request, ByteBuffer frame, int offset, int length, int partsAt) {
+    int bytes = length - partsAt;
+    if (answers.refuses(
+        request,
+        parsed.parse(ClientCommand.HISTORY_WRITE, frame, offset + partsAt, bytes, maxValueBytes))) {
+      return;
+    }
+    GroupService group = routes.lead(request, RevisionKeys.GROUP, false, frame, offset, length);
+    if (group == null
+        || keys.isAnswered(request, group, head, 0)
+        || answers.refuses(request, obstacle(group))) {
+      return;
+    }
+    proposal.set(EntryCodec.COMMAND, head, frame, offset + partsAt, bytes);
+    if (parsed.clause().kind() == RevisionClause.CREATE) {
+      // Replicas must split values alike, so the entry tells them where.
+      ByteBuffer copy = KeySpan.copyOf(frame, offset + partsAt, bytes);
+      copy.putInt(
+          RevisionRequest.CLAUSE_AT + RevisionClause.POSITION_AT, Math.max(1, maxValueBytes));
+      proposal.set(EntryCodec.COMMAND, head, copy, 0, bytes);
+    }
+    int sessionBytes =
+        group
+            .state()
+            .sessions()
+            .growthBytes(
+                LogEntry.session(head, 0),
+                LogEntry.number(head, 0),
+                LogEntry.lowestUnanswered(head, 0));
+    group.writes().add(request, proposal, growth().andSession(sessionBytes));
+  }
+
+  /** A keyspace that exists proves the level, also while this node has no map yet. */
+  private @Nullable String obstacle(GroupService group) {
+    if (maps.map().level() < ClusterLevel.TWO
+        && (group.raft().view().isLoading() || !group.state().hasRevisions())) {
+      return "BUSY: keyspaces with history need level 2; if this lasts, see 'apex server list'";
+    }
+    long session = LogEntry.session(head, 0);
+    int mostMarks = parsed.clause().body().length() / RevisionClause.FIXED_BYTES;
+    int resultsBytes = Math.min(mostMarks, RevisionRequest.MOST_STEPS) * Integer.BYTES;
+    return session == 0
+        ? null
+        : group
+            .newSessions()
+            .obstacleToResults(
+                session,
+                LogEntry.number(head, 0),
+                LogEntry.lowestUnanswered(head, 0),
+                resultsBytes);
+  }
+
+  /**
+   * A deletion takes room too, but counts as none: it is the only way out of a full store. No more
+   * than a usual value counts, because leaders may never accept more at once.
+   */
+  private Growth growth() {
+    RevisionClause clause = parsed.clause();
+    long bytes =
+        switch (clause.kind()) {
+          case RevisionClause.TRANSACT -> bytesOfPuts(clause.body());
+          case RevisionClause.CREATE, RevisionClause.GRANT, RevisionClause.LOAD ->
+              VERSION_BYTES + 2L * clause.body().length();
+          default -> 0;
+        };
+    return bytes == 0
+        ? growth.none()
+        : growth.item(Growth.Kind.VALUE, 0, (int) Math.min(bytes, maxValueBytes));
+  }
+
+  private long bytesOfPuts(ByteRange steps) {
+    long bytes = 0;
+    for (int done = 0; step.setIn(steps, done); done += step.bytes()) {
+      if (step.kind() == RevisionClause.PUT) {
+        int valueBytes =
+            step.has(RevisionClause.KEEPS_VALUE) ? maxValueBytes : step.body().length();
+        bytes += VERSION_BYTES + 2L * step.key().length() + valueBytes;
+      }
+    }
+    return bytes;
+  }
+}

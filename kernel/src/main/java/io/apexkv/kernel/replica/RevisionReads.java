@@ -1,0 +1,200 @@
+package io.apexkv.kernel.replica;
+
+import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.base.LongQueue;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.clients.Admission;
+import io.apexkv.kernel.clients.Answers;
+import io.apexkv.kernel.clients.PendingReads;
+import io.apexkv.kernel.clients.Request;
+import io.apexkv.kernel.revision.RevisionReader;
+import io.apexkv.kernel.revision.Revisions;
+import io.apexkv.kernel.store.ColdItems;
+import io.apexkv.kernel.store.ColdItems.Next;
+import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientFrame;
+import java.util.ArrayDeque;
+import java.util.Objects;
+
+/**
+ * The confirmed reads of keyspaces with history, on the leader of their group. A few are made at a
+ * time, because each takes the heap of its answer. A read of changes that finds none is
+ * <i>parked</i>, until an entry may have brought some or its time is over.
+ */
+public final class RevisionReads {
+
+  private static final int MOST_ACTIVE = 16;
+  private static final int MOST_PAGE_BYTES = 256 << 10;
+  private static final long MILLI = 1_000_000;
+
+  private static final class Active {
+    final RevisionReader reader;
+    int slot;
+
+    Active(RevisionReader reader) {
+      this.reader = reader;
+    }
+  }
+
+  private final KernelClock clock;
+  private final PendingReads reads;
+  private final Admission admission;
+  private final Answers answers;
+  private final int pageBytes;
+  private final ArrayDeque<Active> active = new ArrayDeque<>();
+  private final ArrayDeque<Active> unused = new ArrayDeque<>();
+
+  // Slots that wait for a reader. The two kinds take turns, so that neither starves the other.
+  private final LongQueue fresh = new LongQueue();
+  private final LongQueue woken = new LongQueue();
+  private boolean isTurnOfWoken;
+
+  /** Slot and end of each. */
+  private final LongQueue parked = new LongQueue();
+
+  private long firstEndNanos = Long.MAX_VALUE;
+  private long seenEntries;
+
+  /** The replica that has confirmed them. */
+  private @Nullable Applier source;
+
+  private int leftBytes;
+
+  RevisionReads(
+      Limits limits, KernelClock clock, PendingReads reads, Admission admission, Answers answers) {
+    this.clock = clock;
+    this.reads = reads;
+    this.admission = admission;
+    this.answers = answers;
+    pageBytes = Math.min(MOST_PAGE_BYTES, limits.maxValueBytes());
+  }
+
+  /** Takes a read whose index is applied. */
+  void add(int slot, Applier from) {
+    source = from;
+    fresh.addLast(slot);
+  }
+
+  /**
+   * Goes on with all, after the entries of a flush; returns whether there is more to do at once.
+   */
+  public boolean flush() {
+    Applier from = source;
+    if (from == null) {
+      return false;
+    }
+    if (!from.raft().isLeader() || from.raft().view().isLoading()) {
+      refuseAll(from);
+      return false;
+    }
+    Revisions revisions = Objects.requireNonNull(from.machine().revisions());
+    long nowMillis = from.raft().time().stamp(clock.nowNanos(), clock.wallMillis());
+    wake(revisions.entries());
+    leftBytes = Appliers.FLUSH_BUDGET_BYTES;
+    for (int left = active.size(); left > 0; left--) {
+      goOn(active.removeFirst(), nowMillis);
+    }
+    while (leftBytes > 0 && mayBegin()) {
+      Active next =
+          unused.isEmpty() ? new Active(revisions.newReader(pageBytes)) : unused.removeLast();
+      isTurnOfWoken = fresh.isEmpty() || (!isTurnOfWoken && !woken.isEmpty());
+      next.slot = (int) (isTurnOfWoken ? woken : fresh).removeFirst();
+      next.reader.take(reads.key(next.slot), reads.keyLength(next.slot));
+      leftBytes -= ColdItems.WORK_BYTES;
+      goOn(next, nowMillis);
+    }
+    return mayBegin();
+  }
+
+  public long nextDeadlineNanos() {
+    return firstEndNanos;
+  }
+
+  /** A replica leads no more, or gives up its state. */
+  void refuseAll(Applier from) {
+    if (!from.equals(source)) {
+      return;
+    }
+    source = null;
+    wake(seenEntries + 1);
+    active.forEach(each -> fresh.addLast(each.slot));
+    active.clear();
+    unused.clear();
+    while (!fresh.isEmpty() || !woken.isEmpty()) {
+      fail(
+          (int) (fresh.isEmpty() ? woken : fresh).removeFirst(),
+          "NO_LEADER: leadership was lost; read again");
+    }
+  }
+
+  private boolean mayBegin() {
+    return active.size() < MOST_ACTIVE && !(fresh.isEmpty() && woken.isEmpty());
+  }
+
+  private void wake(long entries) {
+    long byNanos = entries == seenEntries ? clock.nowNanos() : Long.MAX_VALUE;
+    seenEntries = entries;
+    if (firstEndNanos > byNanos) {
+      return;
+    }
+    firstEndNanos = Long.MAX_VALUE;
+    for (int left = parked.size() / 2; left > 0; left--) {
+      long slot = parked.removeFirst();
+      long endNanos = parked.removeFirst();
+      if (endNanos <= byNanos) {
+        woken.addLast(slot);
+      } else {
+        park(slot, endNanos);
+      }
+    }
+  }
+
+  private void park(long slot, long endNanos) {
+    parked.addLast(slot);
+    parked.addLast(endNanos);
+    firstEndNanos = Math.min(firstEndNanos, endNanos);
+  }
+
+  private void goOn(Active read, long nowMillis) {
+    int doneBytes = read.reader.workBytes();
+    Next state = read.reader.goOn(nowMillis);
+    leftBytes -= read.reader.workBytes() - doneBytes;
+    if (state == Next.WAIT) {
+      active.addLast(read);
+      return;
+    }
+    if (state == Next.FAILED) {
+      fail(read.slot, ColdReads.FAILED);
+    } else {
+      answerOrPark(read.slot, read.reader);
+    }
+    read.reader.clear();
+    unused.addLast(read);
+  }
+
+  private void answerOrPark(int slot, RevisionReader reader) {
+    Request request = reads.request(slot);
+    long endNanos = request.startedNanos + reader.postpone() * MILLI;
+    if (endNanos > clock.nowNanos()) {
+      park(slot, endNanos);
+      return;
+    }
+    request.startedNanos = clock.nowNanos(); // a wait for changes is no sign of a queue
+    admission.finish(request);
+    int bytes = reader.answer().position();
+    if (answers.begin(request, ClientFrame.HEADER_BYTES + bytes)) {
+      Bytes.copy(
+          reader.answer(), 0, answers.buffer(), answers.offset() + ClientFrame.HEADER_BYTES, bytes);
+      answers.endRead(request, ClientAnswer.ROWS, bytes);
+    }
+    reads.remove(slot);
+  }
+
+  private void fail(int slot, String message) {
+    admission.finish(reads.request(slot));
+    answers.error(reads.request(slot), message);
+    reads.remove(slot);
+  }
+}

@@ -1,0 +1,45 @@
+package io.apexkv.kernel.revision;
+
+/** One tick's part in removing the items of a dropped keyspace, area by area. */
+final class Clearing {
+
+  private static final int MOST_ITEMS = 512;
+
+  private final Workbench bench;
+  private final Ledger ledger;
+  private int left;
+
+  Clearing(Workbench bench, Ledger ledger) {
+    this.bench = bench;
+    this.ledger = ledger;
+  }
+
+  void begin() {
+    left = MOST_ITEMS;
+    bench.cursor.lower.set(ledger.cleared);
+    bench.cursor.upper.first(ledger.cleared.area(), ledger.id).behind();
+    bench.cursor.begin(false);
+  }
+
+  /** Whether this tick's part has ended. */
+  boolean goOn() {
+    for (; left > 0 && bench.hasItem(); bench.cursor.take(), left--) {
+      if (!bench.reach(ledger.cleared.set(bench.cursor.item()))) {
+        return false;
+      }
+      bench.delete(ledger.cleared);
+      bench.endStep();
+    }
+    if (left > 0 && bench.isAtEnd()) {
+      int area = ledger.cleared.area();
+      ledger.cleared.first(area == ItemKey.MEMBERS ? ItemKey.LEASES : area + 1, ledger.id);
+      return true;
+    }
+    return left == 0;
+  }
+
+  /** Whether only the ledger is left. */
+  boolean isDone() {
+    return ledger.cleared.area() == ItemKey.LEDGERS;
+  }
+}

@@ -1,0 +1,138 @@
+package io.apexkv.kernel.revision;
+
+import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.Ahead;
+import io.apexkv.kernel.store.ColdItems;
+import io.apexkv.kernel.store.ColdItems.Next;
+import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.Items;
+import io.apexkv.kernel.store.SnapshotRoom;
+import io.apexkv.kernel.store.ValueRef;
+import java.nio.ByteBuffer;
+
+/**
+ * The engine as the steps of an entry use it. It knows what they wait for, and counts their work.
+ */
+final class Workbench {
+
+  /** A step takes about as long as to apply an entry of this size. */
+  private static final int STEP_BYTES = 512;
+
+  /** An entry has one walk at a time. */
+  final ItemCursor cursor;
+
+  private final Engine engine;
+  private final Ahead ahead;
+  private final ValueRef found = new ValueRef();
+  private final ByteBuffer item = ByteBuffer.allocate(Items.longestBytes(0));
+  private SnapshotRoom room = () -> true;
+  private int budgetBytes;
+  private int workBytes;
+  private long ticket = Engine.READY;
+
+  Workbench(Engine engine) {
+    this.engine = engine;
+    ahead = new Ahead(engine);
+    cursor = new ItemCursor(engine);
+  }
+
+  /** The entry begins or goes on. */
+  void resume(int newBudgetBytes, SnapshotRoom newRoom) {
+    budgetBytes = newBudgetBytes;
+    room = newRoom;
+    workBytes = 0;
+    ticket = Engine.READY;
+  }
+
+  long ticket() {
+    return ticket;
+  }
+
+  int workBytes() {
+    return workBytes;
+  }
+
+  /** Lets this step {@link #get} an item; false if it has to wait. */
+  boolean fetch(ItemKey key) {
+    if (workBytes >= budgetBytes) {
+      return false;
+    }
+    ColdItems cold = engine.cold();
+    ticket = cold == null ? Engine.READY : cold.pin(key.buffer(), 0, key.length());
+    return ticket == Engine.READY;
+  }
+
+  /** Lets it also create, change or delete the item. */
+  boolean reach(ItemKey key) {
+    if (!fetch(key) || !room.mayChange()) {
+      return false;
+    }
+    if (engine.isSweeping()) {
+      engine.giveToSweep(key.hash(engine), key.buffer(), 0, key.length());
+    }
+    return true;
+  }
+
+  /** A later step will need this item. */
+  void readAhead(ItemKey key) {
+    ahead.add(key.buffer(), 0, key.length());
+  }
+
+  /** Whether the {@link #cursor} has an item for the next step. If not, ask {@link #isAtEnd}. */
+  boolean hasItem() {
+    Next next = cursor.peek();
+    ColdItems cold = engine.cold();
+    if (next == Next.FAILED && cold != null) {
+      cold.block();
+    }
+    ticket = next == Next.WAIT ? cursor.ticket() : Engine.READY;
+    return next == Next.ITEM && workBytes < budgetBytes;
+  }
+
+  boolean isAtEnd() {
+    return cursor.peek() == Next.END;
+  }
+
+  /** Valid until the next call or change; null if the item is absent. */
+  @Nullable
+  ValueRef get(ItemKey key) {
+    return key.get(engine, found) ? found : null;
+  }
+
+  /** Returns the buffer that takes the value of a short item, until {@link #endItem}. */
+  ByteBuffer beginItem(ItemKey key) {
+    Items.begin(item, 0, key.buffer(), 0, key.length(), 0);
+    return item.position(Items.valueOffset(item, 0));
+  }
+
+  /** Adds to that value. */
+  void add(ByteBuffer source, int offset, int length) {
+    Bytes.copy(source, offset, item, item.position(), length);
+    item.position(item.position() + length);
+  }
+
+  void endItem() {
+    int keyLength = Items.keyLength(item, 0);
+    Items.setValueLength(item, 0, item.position() - Items.valueOffset(item, 0));
+    engine.store(engine.hash(item, Items.HEADER_BYTES, keyLength), item, 0);
+  }
+
+  /** Stores an item of any length. Like all here, it has the version 0, which no jump changes. */
+  void put(ItemKey key, ByteBuffer value, int offset, int length) {
+    engine.put(key.hash(engine), key.buffer(), 0, key.length(), value, offset, length, 0);
+    workBytes += length;
+  }
+
+  void delete(ItemKey key) {
+    engine.delete(key.hash(engine), key.buffer(), 0, key.length());
+  }
+
+  void endStep() {
+    ColdItems cold = engine.cold();
+    if (cold != null) {
+      cold.unpin();
+    }
+    workBytes += cold == null ? STEP_BYTES : ColdItems.WORK_BYTES;
+  }
+}

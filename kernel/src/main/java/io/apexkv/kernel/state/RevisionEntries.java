@@ -1,0 +1,79 @@
+package io.apexkv.kernel.state;
+
+import io.apexkv.kernel.revision.Revisions;
+import io.apexkv.kernel.session.SessionTable;
+import io.apexkv.kernel.wire.EntryCodec;
+import java.nio.ByteBuffer;
+
+/** Gives {@link Revisions} its part of a group's entries, and each write of a session only once. */
+final class RevisionEntries {
+
+  private static final int PARTS = EntryCodec.HEADER_BYTES + LogEntry.OPERATION_PARTS;
+
+  final Revisions revisions;
+
+  private final SessionTable sessions;
+  private final Versions versions;
+  private int admission;
+
+  RevisionEntries(Revisions revisions, SessionTable sessions, Versions versions) {
+    this.revisions = revisions;
+    this.sessions = sessions;
+    this.versions = versions;
+  }
+
+  void readAhead(ByteBuffer buffer, int entry) {
+    revisions.readAhead(buffer, entry + PARTS, partsBytes(buffer, entry));
+  }
+
+  /** Goes on with a HISTORY_WRITE, an empty entry or a JUMP; true when only its end is left. */
+  boolean goOn(long index, ByteBuffer buffer, int entry) {
+    int payload = entry + EntryCodec.HEADER_BYTES;
+    long millis = EntryCodec.logTimeMillis(buffer, entry);
+    return switch (EntryCodec.kind(buffer, entry)) {
+      case EntryCodec.NOOP ->
+          revisions.tick(
+              versions.at(index),
+              millis,
+              EntryCodec.flags(buffer, entry) == EntryCodec.ENDS_OUTAGE);
+      case EntryCodec.JUMP -> {
+        long version = index + versions.offsetAfter(index, buffer.getLong(payload));
+        long sureVersion = buffer.getLong(payload + Long.BYTES);
+        yield revisions.jump(
+            version, millis, sureVersion < versions.at(index - 1) ? sureVersion : Long.MAX_VALUE);
+      }
+      default ->
+          !isNew(millis, buffer, payload)
+              || revisions.write(
+                  versions.at(index), millis, buffer, entry + PARTS, partsBytes(buffer, entry));
+    };
+  }
+
+  private boolean isNew(long millis, ByteBuffer buffer, int payload) {
+    if (!revisions.isUnderWay()) {
+      long session = LogEntry.session(buffer, payload);
+      long lowest = LogEntry.lowestUnanswered(buffer, payload);
+      sessions.expire(millis);
+      admission =
+          session == 0
+              ? SessionTable.NEW
+              : sessions.admit(session, LogEntry.number(buffer, payload), lowest);
+    }
+    return admission == SessionTable.NEW;
+  }
+
+  /** Keeps the results of a write. Returns what {@link SessionTable#admit} has said of it. */
+  int remember(ByteBuffer buffer, int payload) {
+    long session = LogEntry.session(buffer, payload);
+    if (admission == SessionTable.NEW && session != 0) {
+      ByteBuffer results = revisions.results();
+      sessions.rememberResults(
+          session, LogEntry.number(buffer, payload), results, results.position());
+    }
+    return admission;
+  }
+
+  private static int partsBytes(ByteBuffer buffer, int entry) {
+    return EntryCodec.payloadBytes(buffer, entry) - LogEntry.OPERATION_PARTS;
+  }
+}

@@ -1,0 +1,285 @@
+package io.apexkv.kernel.node;
+
+import static io.apexkv.kernel.node.MiniClient.assertBegins;
+import static io.apexkv.kernel.node.MiniHistory.ENDLESS;
+import static io.apexkv.kernel.node.MiniHistory.changes;
+import static io.apexkv.kernel.node.MiniHistory.clause;
+import static io.apexkv.kernel.node.MiniHistory.delete;
+import static io.apexkv.kernel.node.MiniHistory.put;
+import static io.apexkv.kernel.node.MiniHistory.range;
+import static io.apexkv.kernel.node.MiniHistory.transact;
+import static io.apexkv.kernel.node.MiniHistory.when;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.kernel.Spilling;
+import io.apexkv.kernel.map.MapChange;
+import io.apexkv.kernel.node.MiniClient.Payload;
+import io.apexkv.kernel.node.MiniHistory.Row;
+import io.apexkv.kernel.wire.ClauseKind;
+import io.apexkv.kernel.wire.Clauses;
+import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.RevisionAnswer;
+import io.apexkv.kernel.wire.RevisionClause;
+import io.apexkv.kernel.wire.RevisionKeys;
+import io.apexkv.kernel.wire.RevisionRequest;
+import io.apexkv.kernel.wire.ScanRange;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Keyspaces with history in planned situations. */
+final class HistoryKeyspaceTest {
+
+  private static final int GRACE_MILLIS = 200;
+
+  private final MiniCluster cluster = new MiniCluster(3, 1);
+  private final MiniHistory history = start(cluster);
+
+  private static MiniHistory start(MiniCluster cluster) {
+    cluster.spill(new Spilling(Spilling.Mode.ALWAYS, 32 << 10));
+    return new MiniHistory(cluster, GRACE_MILLIS);
+  }
+
+  private long grant(long millis) {
+    return history.ok(clause(RevisionClause.GRANT, 0, millis)).number();
+  }
+
+  private void fill(int keys, long lease) {
+    for (int i = 0; i < keys; i += 2) {
+      history.write(put("k" + i, "v".repeat(200), lease), put("k" + (i + 1), "", lease));
+    }
+  }
+
+  @Test
+  void allComparisonsSeeTheStateBeforeTheTransaction() {
+    String isAbsent =
+        clause(RevisionClause.HAS_CREATED, RevisionClause.EQUAL, 0, 0, 0, "a", "", "");
+    String nested =
+        when(
+            isAbsent,
+            put("a", "", 0) + when(isAbsent, put("b", "", 0), put("c", "", 0)),
+            when("", delete("b", ""), put("d", "", 0)));
+    assertEquals(2, history.write(nested));
+    assertEquals(List.of("a", "b"), history.keys());
+    assertEquals(3, history.write(nested));
+    assertEquals(3, history.write(nested), "no change makes no revision");
+    assertEquals(List.of("a"), history.keys());
+  }
+
+  @Test
+  void aMissingLeaseFailsTheWholeTransaction() {
+    assertEquals(
+        RevisionAnswer.NO_LEASE, history.ask(transact(put("a", "", 0), put("b", "", 7))).status());
+    assertEquals(List.of(), history.keys());
+  }
+
+  @Test
+  void aRepeatedWriteIsAppliedOnce() {
+    long session = history.client.newSession();
+    Payload write =
+        history.payload(
+            MiniClient.head(1, session, 1, 1).u8(ClientCommand.HISTORY_WRITE),
+            transact(put("a", "", 0)));
+    history.client.send(ClientCommand.COMMAND, write);
+    history.client.send(ClientCommand.COMMAND, write);
+    assertEquals(List.of(2L, 2L), List.of(history.reply().revision(), history.reply().revision()));
+    cluster.restartAll();
+    history.connect(cluster.elect(1));
+    history.client.send(ClientCommand.COMMAND, write);
+    assertEquals(2, history.reply().revision());
+  }
+
+  @Test
+  void aLeaseTakesTheKeysThatItStillHasInOneRevision() {
+    long lease = grant(5000);
+    fill(600, lease);
+    long last = history.write(put("k7", "free", 0));
+    history.ok(clause(RevisionClause.RENEW, lease, 0));
+    cluster.run(4900);
+    assertEquals(List.of(), history.changesFrom(last + 1));
+    cluster.run(200);
+    assertEquals(List.of("k7"), history.keys());
+    assertEquals(last + 1, history.write());
+    cluster.assertEqualReplicas(1);
+  }
+
+  @Test
+  void aLeaseGetsItsWholeTimeAfterAnOutage() {
+    history.write(put("a", "", grant(1000)));
+    cluster.run(900);
+    cluster.restartAll();
+    history.connect(cluster.elect(1));
+    cluster.run(900);
+    assertEquals(List.of("a"), history.keys());
+    cluster.run(200);
+    assertEquals(List.of(), history.keys());
+  }
+
+  @Test
+  void anOwnerKnowsOnlyItsOwnLeases() {
+    history.owner = 5;
+    long lease = grant(1000);
+    history.owner = 6;
+    assertEquals(
+        RevisionAnswer.NO_LEASE, history.ask(clause(RevisionClause.REVOKE, lease, 0)).status());
+    assertEquals(List.of(), history.ok(clause(RevisionClause.LEASES, 0, 0)).rows());
+    history.owner = 0;
+    assertEquals(1, history.ok(clause(RevisionClause.LEASES, 0, 0)).rows().size());
+  }
+
+  @Test
+  void aReadThatHasBegunOutlivesACompactionForTheGrace() {
+    history.write(put("a", "old", 0));
+    history.ok(clause(RevisionClause.COMPACT, history.write(put("a", "new", 0)), 0));
+    assertEquals(RevisionAnswer.COMPACTED, history.ask(range("a", "", 2, 0)).status());
+    assertEquals(
+        "old", history.ok(range("a", "", 2, RevisionClause.BEGUN)).rows().getFirst().value());
+    cluster.run(GRACE_MILLIS + 20);
+    assertEquals(
+        RevisionAnswer.COMPACTED, history.ask(range("a", "", 2, RevisionClause.BEGUN)).status());
+  }
+
+  @Test
+  void aReadOfChangesWaitsForOneOfItsKeys() {
+    history.send(changes("a", 2, 1000));
+    history.write(put("other", "", 0));
+    cluster.run(300);
+    assertFalse(history.client.hasAnswer());
+    history.write(put("a", "", 0));
+    assertTrue(history.client.hasAnswer());
+    assertEquals(3, history.reply().rows().getFirst().revision());
+    assertEquals(4, history.ok(changes("a", 4, 100)).number());
+    history.send(changes("a", 4, 1000));
+    cluster.run(20);
+    cluster.isolate(cluster.elect(1));
+    assertBegins("NO_LEADER", history.client.text());
+  }
+
+  @Test
+  void aDroppedKeyspaceLeavesNoItem() {
+    fill(600, grant(60_000));
+    history.ok(clause(RevisionClause.DROP, 0, 0));
+    assertEquals(RevisionAnswer.NO_KEYSPACE, history.ask(range("k1", "", 0, 0)).status());
+    cluster.await(() -> history.items() == 0, "all is removed");
+    cluster.assertEqualReplicas(1);
+  }
+
+  @Test
+  void aRefoundingUsesNoRevisionThatALostServerMayHaveGiven() {
+    MiniServer survivor = cluster.elect(1);
+    history.write(put("sure", "1", 0));
+    cluster.isolate(survivor);
+    history.send(transact(put("doubtful", "2", 0)));
+    cluster.run(1000);
+    List<Integer> lost = new ArrayList<>(List.of(1, 2, 3));
+    lost.remove(survivor.node - 1);
+    lost.forEach(node -> cluster.kill(cluster.server(node)));
+    MiniOperator operator = new MiniOperator(cluster);
+    assertEquals("OK", operator.refound(survivor.node, 0, 50, lost.get(0), lost.get(1)));
+    assertEquals("OK", operator.ask(survivor.node, new MapChange.GiveUp(lost, List.of())));
+    assertEquals("OK", operator.refound(survivor.node, 1, 50));
+    cluster.await(() -> cluster.leader(1) == survivor, "the survivor leads");
+    history.connect(survivor);
+    List<Row> rows = history.all(0);
+    assertEquals(List.of("2", "1"), rows.stream().map(Row::value).toList());
+    assertTrue(rows.get(0).revision() > 1_000_000);
+    assertEquals(2, rows.get(1).revision());
+    assertEquals(RevisionAnswer.COMPACTED, history.ask(changes("sure", 3, 0)).status());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 400})
+  void otherCommandsNeverMeetItsItems(int keys) {
+    history.client.write("a", "");
+    assertEquals(
+        "OK", history.client.ask(ClientCommand.PUT, new Payload().u32(4).u32(-1).string("")));
+    fill(keys, 0);
+    List<String> own = List.of("a", "\377".repeat(4));
+    assertEquals(own, scan(0));
+    assertEquals(own.reversed(), scan(ScanRange.BACKWARDS));
+    Payload reserved = new Payload().u32(RevisionKeys.PREFIX_BYTES).raw(RevisionKeys.prefix());
+    assertBegins("MALFORMED: keys that begin", history.client.ask(ClientCommand.DEL, reserved));
+    Payload inTransaction = reserved.u8(Clauses.THEN).u8(ClauseKind.DEL.code()).u64(0).u32(0);
+    assertBegins(
+        "MALFORMED: keys that begin", history.client.ask(ClientCommand.TXN, inTransaction));
+  }
+
+  private List<String> scan(int options) {
+    List<String> keys = new ArrayList<>();
+    String rest = "";
+    do {
+      Payload scan = new Payload().u64(1).u8(options).u32(0).string("");
+      for (String bound : options == 0 ? List.of(rest, "") : List.of("", rest)) {
+        scan.u32(bound.length()).raw(StandardCharsets.ISO_8859_1.encode(bound));
+      }
+      history.client.send(ClientCommand.SCAN, scan);
+      ByteBuffer page = history.client.frame().position(ClientFrame.HEADER_BYTES + 9);
+      for (int left = page.getInt(); left > 0; left--) {
+        keys.add(MiniClient.string(page));
+      }
+      rest = MiniClient.string(page);
+    } while (!rest.isEmpty());
+    return keys;
+  }
+
+  @Test
+  void theLongestKeyAndValueFitAndLongerOnesAreRefused() {
+    String key = "k".repeat(RevisionRequest.MOST_KEY_BYTES);
+    String value = "v".repeat(12 << 10);
+    long lease = grant(60_000);
+    for (int i = 0; i < 8; i++) {
+      history.write(put(key, value, lease));
+    }
+    assertEquals(15, history.changesFrom(1).size());
+    assertEquals(List.of(), history.ok(range(key + "\0", ENDLESS, 0, 0)).rows());
+    for (String step :
+        List.of(put(key + "k", "", 0), put("k", value + "v", 0), put("k", "", 0).repeat(513))) {
+      history.send(transact(step));
+      assertBegins("TOO_LARGE", history.client.text());
+    }
+  }
+
+  @Test
+  void noDamagedRequestStopsANode() {
+    String compare = clause(RevisionClause.HAS_VALUE, RevisionClause.LESS, 0, 0, 0, "a", "c", "v");
+    List<String> good =
+        List.of(
+            transact(
+                when(compare, when("", put("a", "v", 0), ""), delete("a", ENDLESS)),
+                put("b", "w", 0)),
+            range("a", ENDLESS, 0, 0),
+            changes("a", 2, 0),
+            clause(RevisionClause.GRANT, 1, 5),
+            clause(RevisionClause.LEASE, 1, 0),
+            clause(RevisionClause.COMPACT, 2, 0));
+    Random random = new Random(1);
+    int refused = 0;
+    for (int i = 0; i < 2000; i++) {
+      char[] bytes = good.get(random.nextBoolean() ? 0 : random.nextInt(good.size())).toCharArray();
+      int at = 1 + random.nextInt(bytes.length - 1);
+      bytes[at] = (char) (bytes[at] ^ (1 << random.nextInt(8)));
+      history.send(new String(bytes));
+      refused += ClientFrame.command(history.client.frame(), 0) == ClientAnswer.ERROR ? 1 : 0;
+    }
+    assertTrue(refused > 200 && refused < 1800, refused + " were refused");
+    cluster.assertNobodyHalted();
+    cluster.assertEqualReplicas(1);
+  }
+
+  @Test
+  void nothingIsWrittenBelowLevel2() {
+    MiniCluster old = new MiniCluster(1, 1);
+    history.client = new MiniClient(old, old.elect(1), 1);
+    history.send(clause(RevisionClause.CREATE, 0, 0, 0, 0, "past", "", ""));
+    assertBegins("BUSY: keyspaces with history need level 2", history.client.text());
+  }
+}

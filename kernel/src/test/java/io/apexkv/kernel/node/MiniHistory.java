@@ -1,0 +1,190 @@
+package io.apexkv.kernel.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+
+import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.RevisionAnswer;
+import io.apexkv.kernel.wire.RevisionClause;
+import io.apexkv.kernel.wire.RevisionRow;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A client of one keyspace with history. Each byte of a key or value is one character. */
+final class MiniHistory {
+
+  /** The end that stands for no end. */
+  static final String ENDLESS = "\0";
+
+  record Row(
+      int kind, long revision, long created, long writes, long lease, String key, String value) {}
+
+  record Reply(int status, long revision, long floor, long number, ByteBuffer payload) {
+
+    List<Row> rows() {
+      List<Row> rows = new ArrayList<>();
+      for (ByteBuffer in = payload.position(RevisionAnswer.ROWS_AT); in.hasRemaining(); ) {
+        rows.add(
+            new Row(
+                in.get(),
+                in.getLong(),
+                in.getLong(),
+                in.getLong(),
+                in.getLong(),
+                MiniClient.string(in),
+                MiniClient.string(in)));
+      }
+      return rows;
+    }
+  }
+
+  private final MiniCluster cluster;
+  private int connection = 700;
+  MiniClient client;
+  int id;
+  int owner;
+
+  MiniHistory(MiniCluster cluster, int graceMillis) {
+    this.cluster = cluster;
+    client = new MiniClient(cluster, cluster.elect(1), connection);
+    id = (int) ok(clause(RevisionClause.CREATE, 0, 0, 0, graceMillis, "past", "", "")).number;
+  }
+
+  void connect(MiniServer server) {
+    client = new MiniClient(cluster, server, ++connection);
+  }
+
+  static String clause(
+      int kind,
+      int options,
+      long number,
+      int position,
+      long amount,
+      String key,
+      String end,
+      String body) {
+    ByteBuffer out =
+        ByteBuffer.allocate(
+            RevisionClause.FIXED_BYTES + key.length() + end.length() + body.length());
+    out.put((byte) kind).put((byte) options).putLong(number).putInt(position).putLong(amount);
+    for (String text : List.of(key, end, body)) {
+      out.putInt(text.length()).put(text.getBytes(StandardCharsets.ISO_8859_1));
+    }
+    return new String(out.array(), StandardCharsets.ISO_8859_1);
+  }
+
+  static String clause(int kind, long number, long amount) {
+    return clause(kind, 0, number, 0, amount, "", "", "");
+  }
+
+  static String transact(String... steps) {
+    return clause(RevisionClause.TRANSACT, 0, 0, 0, 0, "", "", String.join("", steps));
+  }
+
+  static String put(String key, String value, long lease) {
+    return clause(RevisionClause.PUT, 0, lease, 0, 0, key, "", value);
+  }
+
+  static String delete(String key, String end) {
+    return clause(RevisionClause.DELETE, 0, 0, 0, 0, key, end, "");
+  }
+
+  static String when(String comparisons, String then, String otherwise) {
+    return clause(RevisionClause.IF, 0, 0)
+        + comparisons
+        + then
+        + clause(RevisionClause.ELSE, 0, 0)
+        + otherwise
+        + clause(RevisionClause.END, 0, 0);
+  }
+
+  static String range(String key, String end, long revision, int options) {
+    return clause(
+        RevisionClause.RANGE,
+        RevisionClause.DETAILS | options,
+        revision,
+        RevisionClause.WHOLE,
+        Long.MAX_VALUE,
+        key,
+        end,
+        "");
+  }
+
+  static String changes(String key, long revision, int waitMillis) {
+    return clause(RevisionClause.CHANGES, 0, revision, 0, waitMillis, key, "", "");
+  }
+
+  MiniClient.Payload payload(MiniClient.Payload head, String clause) {
+    return head.u32(id).u32(owner).raw(StandardCharsets.ISO_8859_1.encode(clause));
+  }
+
+  void send(String clause) {
+    boolean reads = clause.charAt(0) < RevisionClause.CREATE;
+    client.send(
+        reads ? ClientCommand.HISTORY_READ : ClientCommand.HISTORY_WRITE,
+        payload(new MiniClient.Payload(), clause));
+  }
+
+  Reply reply() {
+    ByteBuffer frame = client.frame();
+    assertNotEquals(ClientAnswer.ERROR, ClientFrame.command(frame, 0), MiniClient.text(frame));
+    ByteBuffer in = frame.position(ClientFrame.HEADER_BYTES).slice();
+    return new Reply(in.get(), in.getLong(), in.getLong(), in.getLong(), in);
+  }
+
+  Reply ask(String clause) {
+    send(clause);
+    return reply();
+  }
+
+  Reply ok(String clause) {
+    Reply reply = ask(clause);
+    assertEquals(RevisionAnswer.OK, reply.status);
+    return reply;
+  }
+
+  /** Returns the revision. */
+  long write(String... steps) {
+    return ok(transact(steps)).revision;
+  }
+
+  /** All keys at a revision. */
+  List<Row> all(long revision) {
+    List<Row> rows = ok(range("", ENDLESS, revision, 0)).rows();
+    while (!rows.isEmpty() && rows.getLast().kind == RevisionRow.REST) {
+      String next = rows.removeLast().key;
+      rows.addAll(ok(range(next, ENDLESS, revision, 0)).rows());
+    }
+    return rows;
+  }
+
+  List<String> keys() {
+    return all(0).stream().map(Row::key).toList();
+  }
+
+  /** All changes from a revision on, with what they have replaced. */
+  List<Row> changesFrom(long first) {
+    List<Row> rows = new ArrayList<>();
+    long revision = first;
+    int position = 0;
+    Reply page;
+    do {
+      boolean hasPrevious = !rows.isEmpty() && rows.getLast().kind == RevisionRow.PREVIOUS;
+      int options = RevisionClause.DETAILS | (hasPrevious ? RevisionClause.HAS_PREVIOUS : 0);
+      page = ok(clause(RevisionClause.CHANGES, options, revision, position, 0, "", ENDLESS, ""));
+      rows.addAll(page.rows());
+      revision = page.number;
+      position = page.payload.getInt(RevisionAnswer.POSITION_AT);
+    } while (revision <= page.revision);
+    return rows;
+  }
+
+  /** Of the engine of group 1 on its leader. */
+  long items() {
+    return cluster.elect(1).kernel.services().get(1).state().engine().size();
+  }
+}
