@@ -22,7 +22,7 @@ public final class HubWatch {
   public interface Listener {
 
     /** Comes first, with the keyspace's newest revision. */
-    void created(long revision);
+    default void created(long revision) {}
 
     /**
      * All its further changes up to a revision; at least one. Watches that are served together get
@@ -31,9 +31,12 @@ public final class HubWatch {
     void changed(List<KeyChange> changes, long complete);
 
     /** It has got all its changes up to this revision, and no later one. */
-    void progressed(long revision);
+    default void progressed(long revision) {}
 
-    /** Comes last: its next revision is COMPACTED, or has FAILED because it is too large. */
+    /**
+     * Comes last: its next revision is COMPACTED, or has FAILED because it is too large. In both
+     * cases a new watch can start at the failure's floor.
+     */
     void ended(HistoryFailure failure);
   }
 

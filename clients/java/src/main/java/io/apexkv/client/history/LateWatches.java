@@ -63,12 +63,15 @@ final class LateWatches {
       endTurn();
     } else if (feed.heldBytes() > mostBytes) {
       watch.end(
-          HistoryFailure.failed(
+          new HistoryFailure(
+              HistoryFailure.Reason.FAILED,
               "TOO_LARGE: the changes of revision "
                   + watch.next()
                   + " take over "
                   + mostBytes
-                  + " bytes; read the keys again, and watch from there"));
+                  + " bytes; read the keys again, and watch from there",
+              batch.revision(),
+              watch.next() + 1));
       endTurn();
     } else {
       read(watch, feed);

@@ -75,19 +75,13 @@ public final class NodeTlsOptions {
 
   /** From now on the node gets each new certificate, and warnings about it go to the log. */
   public void watch(ServerTls tls) {
-    // A pipe can be read only once.
-    if (tls.clients() != TlsMode.OFF && files().all().stream().allMatch(Files::isRegularFile)) {
-      new CertificateWatch(files(), tls).start();
+    if (tls.clients() != TlsMode.OFF) {
+      files().watch(tls);
     }
   }
 
   private NodeFiles files() {
-    if (certificate == null || key == null) {
-      throw new UserMistake(
-          "TLS for clients needs both --tls-cert and --tls-key.",
-          "To make them: ./apex certs tls --hosts HOST,...");
-    }
-    return new NodeFiles(certificate, key, clientAuthorities);
+    return NodeFiles.of(certificate, key, clientAuthorities);
   }
 
   private TlsMode mode(String option, @Nullable String given) {
@@ -105,6 +99,23 @@ public final class NodeTlsOptions {
 
   /** A node's PEM files. */
   record NodeFiles(Path certificate, Path key, @Nullable Path clientAuthorities) {
+
+    static NodeFiles of(
+        @Nullable Path certificate, @Nullable Path key, @Nullable Path clientAuthorities) {
+      if (certificate == null || key == null) {
+        throw new UserMistake(
+            "TLS for clients needs both --tls-cert and --tls-key.",
+            "To make them: ./apex certs tls --hosts HOST,...");
+      }
+      return new NodeFiles(certificate, key, clientAuthorities);
+    }
+
+    void watch(ServerTls tls) {
+      // A pipe can be read only once.
+      if (all().stream().allMatch(Files::isRegularFile)) {
+        new CertificateWatch(this, tls).start();
+      }
+    }
 
     List<Path> all() {
       return clientAuthorities == null

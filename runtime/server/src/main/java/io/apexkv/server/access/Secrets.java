@@ -103,7 +103,7 @@ public final class Secrets {
   }
 
   /** Those that a subject may have, in the form of RFC 2253. A name with an escape has none. */
-  static List<Secret> ofSubject(String subject) {
+  public static List<Secret> ofSubject(String subject) {
     return Stream.of(subject.split("(?<!\\\\),", -1))
         .filter(part -> part.startsWith("CN=") && !part.contains("\\"))
         .map(part -> ofCertificate(part.substring("CN=".length())))

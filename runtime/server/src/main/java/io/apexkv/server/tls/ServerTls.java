@@ -137,6 +137,11 @@ public final class ServerTls {
     return plainClients.sum();
   }
 
+  /** That of the present certificate, for a server that makes its own engines. */
+  public SSLContext context() {
+    return Objects.requireNonNull(current).context();
+  }
+
   /** For a connection that began with {@link #FIRST_BYTE}. */
   public SSLEngine accepting() {
     SSLEngine engine = Objects.requireNonNull(current).context().createSSLEngine();

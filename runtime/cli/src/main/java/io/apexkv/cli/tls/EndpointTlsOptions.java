@@ -1,0 +1,40 @@
+package io.apexkv.cli.tls;
+
+import io.apexkv.kernel.base.Nullable;
+import java.nio.file.Path;
+import picocli.CommandLine.Option;
+
+/** The options about TLS of a server that is no node, and so has only clients. */
+public final class EndpointTlsOptions {
+
+  @Option(
+      names = "--tls-cert",
+      paramLabel = "FILE",
+      description =
+          "Clients must use TLS, and get this certificate. The PEM files are read again when they"
+              + " change. Default: plain text.")
+  private @Nullable Path certificate;
+
+  @Option(names = "--tls-key", paramLabel = "FILE", description = "The key of that certificate.")
+  private @Nullable Path key;
+
+  @Option(
+      names = "--tls-client-ca",
+      paramLabel = "FILE",
+      description =
+          "Clients must show a certificate that an authority in this file has signed. Its common"
+              + " name chooses the user. Default: all are the user 'default'.")
+  private @Nullable Path clientAuthorities;
+
+  /**
+   * Reads the files, now and whenever they change. Null for plain text.
+   *
+   * @throws UserMistake if a file is missing or invalid
+   */
+  public @Nullable EndpointTls open() {
+    if (certificate == null && key == null && clientAuthorities == null) {
+      return null;
+    }
+    return new EndpointTls(NodeTlsOptions.NodeFiles.of(certificate, key, clientAuthorities));
+  }
+}

@@ -1,0 +1,225 @@
+package io.apexkv.etcd.link;
+
+import io.apexkv.cli.command.UserMistake;
+import io.apexkv.cli.process.DirOption;
+import io.apexkv.cli.status.Reachable;
+import io.apexkv.cli.status.ServersOption;
+import io.apexkv.cli.tls.NodeAccess;
+import io.apexkv.client.ApexClient;
+import io.apexkv.client.core.ClientRequest;
+import io.apexkv.client.core.Completion;
+import io.apexkv.client.history.HistoryCallback;
+import io.apexkv.client.history.HistoryCalls;
+import io.apexkv.client.history.HistoryFailure;
+import io.apexkv.client.history.HistoryName;
+import io.apexkv.client.history.HistorySender;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.users.Rights;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reaches a keyspace with the endpoint's own rights, and follows the users. For any thread. */
+public final class ClusterLink implements AutoCloseable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterLink.class);
+
+  /** That of etcd. */
+  private static final Duration REQUEST_TIME = Duration.ofSeconds(7);
+
+  private static final Duration PAUSE = Duration.ofMillis(200);
+  private static final int MOST_REQUESTS = 65_536;
+  private static final long MOST_REQUEST_BYTES = Runtime.getRuntime().maxMemory() / 8;
+
+  private final String name;
+  private final LeaderPoll poll;
+  private final Thread follower =
+      Thread.ofPlatform().daemon().name("etcd-link").unstarted(this::follow);
+
+  // On one connection, reads would wait for earlier writes, and events behind long lists.
+  private final ApexClient writes;
+  private final ApexClient reads;
+  private final ApexClient watches;
+
+  private volatile @Nullable LeaderNews news;
+  private volatile int keyspace;
+  private volatile boolean isFinding;
+
+  private ClusterLink(List<String> seeds, String name) {
+    this.name = name;
+    poll = new LeaderPoll(seeds);
+    writes = clientOf(seeds);
+    reads = clientOf(seeds);
+    watches = clientOf(seeds);
+  }
+
+  /** Like {@link #await(List, String)}, for the cluster that a command's options name. */
+  public static ClusterLink await(ServersOption servers, DirOption dir, String name)
+      throws IOException, InterruptedException {
+    boolean isLocal = servers.given().isEmpty();
+    TroubleLog troubles = new TroubleLog();
+    while (true) {
+      try {
+        List<String> answering = servers.reach(dir).addresses();
+        return await(isLocal ? answering : servers.given(), name);
+      } catch (UserMistake mistake) {
+        if (mistake.exitCode() != Reachable.CANNOT_CONNECT
+            || (isLocal && !dir.files().hasCluster())) {
+          throw mistake;
+        }
+        troubles.note(mistake.paragraph());
+        Thread.sleep(PAUSE);
+      }
+    }
+  }
+
+  /**
+   * Waits until the cluster serves a keyspace, and creates that if it is missing.
+   *
+   * @throws UserMistake if the cluster refuses, so that waiting would not help
+   */
+  public static ClusterLink await(List<String> seeds, String name) throws InterruptedException {
+    ClusterLink link = new ClusterLink(seeds, name);
+    try {
+      link.begin();
+      return link;
+    } catch (UserMistake | InterruptedException failed) {
+      link.close();
+      throw failed;
+    }
+  }
+
+  /** Sends a request that is not for a watch. */
+  public void submit(ClientRequest request, Completion completion) {
+    (request.isWrite() ? writes : reads).submit(request, completion);
+  }
+
+  /** Sends the requests of watches. */
+  public HistorySender ofWatches() {
+    return watches::submit;
+  }
+
+  /** The last ones. While all is well, they are renewed several times a second. */
+  public LeaderNews news() {
+    return Objects.requireNonNull(news);
+  }
+
+  /** Its id. That changes if somebody drops the keyspace and makes it anew. */
+  public int keyspace() {
+    return keyspace;
+  }
+
+  @Override
+  public void close() throws InterruptedException {
+    follower.interrupt();
+    follower.join();
+    poll.close();
+    List.of(writes, reads, watches).forEach(ApexClient::close);
+  }
+
+  private static ApexClient clientOf(List<String> seeds) {
+    return NodeAccess.client(seeds)
+        .timeout(REQUEST_TIME)
+        .pending(MOST_REQUESTS, MOST_REQUEST_BYTES)
+        .build();
+  }
+
+  private void begin() throws InterruptedException {
+    TroubleLog troubles = new TroubleLog();
+    while (keyspace == 0) {
+      try {
+        news = poll.ask();
+        keyspace = findOrCreate();
+      } catch (IOException failed) {
+        String trouble = String.valueOf(failed.getMessage());
+        requireNoRefusal(trouble);
+        troubles.note(trouble);
+        Thread.sleep(PAUSE);
+      }
+    }
+    follower.start();
+  }
+
+  private static void requireNoRefusal(String trouble) {
+    if (trouble.contains(Rights.NOT_ALLOWED)) {
+      throw new UserMistake(
+          "the cluster refuses the endpoint: " + trouble + ".",
+          "Log in as an admin: --token-file FILE, or --cluster-key FILE.");
+    }
+    if (trouble.startsWith(HistoryFailure.Reason.TOO_MANY_KEYSPACES.name())) {
+      throw new UserMistake(
+          "can't create the keyspace: " + trouble + ".", "Or name another with --keyspace.");
+    }
+  }
+
+  private int findOrCreate() throws IOException {
+    List<HistoryName> all = resultOf(then -> HistoryCalls.list(this::submit, then));
+    for (HistoryName each : all) {
+      if (each.name().equals(name)) {
+        if (each.isLoading()) {
+          throw new IOException("an import fills the keyspace '" + name + "'");
+        }
+        return each.id();
+      }
+    }
+    HistoryCalls made =
+        resultOf(
+            then ->
+                HistoryCalls.create(
+                    this::submit, name, HistoryCalls.USUAL_GRACE_MILLIS, false, then));
+    LOG.info("has created the keyspace '{}'", name);
+    return made.keyspace();
+  }
+
+  private static <T> T resultOf(Consumer<HistoryCallback<T>> call) throws IOException {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    call.accept(
+        HistoryCallback.of(
+            result::complete,
+            failure ->
+                result.completeExceptionally(new CompletionException(failure.message(), null))));
+    try {
+      return result.join();
+    } catch (CompletionException failed) {
+      throw new IOException(failed.getMessage(), failed);
+    }
+  }
+
+  private void follow() {
+    TroubleLog troubles = new TroubleLog();
+    while (!Thread.currentThread().isInterrupted()) {
+      try {
+        news = poll.ask();
+        troubles.clear();
+        findAgain();
+      } catch (IOException | UserMistake failed) {
+        troubles.note(String.valueOf(failed.getMessage()));
+      }
+      LockSupport.parkNanos(PAUSE.toNanos());
+    }
+  }
+
+  /** It does not create a dropped keyspace again: an import may be about to. */
+  private void findAgain() {
+    if (!isFinding) {
+      isFinding = true;
+      // Asking keeps this client's list of servers fresh, too, while nobody watches.
+      HistoryCalls.find(
+          ofWatches(),
+          name,
+          HistoryCallback.of(
+              found -> {
+                keyspace = found.keyspace();
+                isFinding = false;
+              },
+              _ -> isFinding = false));
+    }
+  }
+}

@@ -1,0 +1,135 @@
+package io.apexkv.etcd.service;
+
+import com.google.protobuf.ByteString;
+import io.apexkv.client.history.HistoryFailure;
+import io.apexkv.client.history.HistoryStep;
+import io.apexkv.client.history.HubStream;
+import io.apexkv.client.history.HubWatch;
+import io.apexkv.client.history.KeyChange;
+import io.apexkv.client.history.KeyComparison;
+import io.apexkv.client.history.KeyInterval;
+import io.apexkv.client.history.KeyVersion;
+import io.apexkv.client.history.RangeQuery;
+import io.apexkv.client.history.RangeResult;
+import io.grpc.Status;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.ObjLongConsumer;
+
+/**
+ * Waits for a lock, or to win an election. The keys are those of etcd's libraries, so both can
+ * compete: each candidate has the key NAME/LEASE, and the oldest key wins.
+ */
+final class Candidacy implements HubWatch.Listener {
+
+  /** Of the lease that a caller without one gets, as in etcd. */
+  private static final long USUAL_LEASE_MILLIS = 60_000;
+
+  private static final Status EXPIRED = Status.UNKNOWN.withDescription("mutex: session is expired");
+
+  private final EtcdCall<?> call;
+  private final KeyInterval candidates;
+  private final byte[] key;
+  private final ObjLongConsumer<KeyVersion> won;
+  private boolean isWaiting;
+
+  private Candidacy(
+      EtcdCall<?> call, ByteString name, long lease, ObjLongConsumer<KeyVersion> won) {
+    this.call = call;
+    this.won = won;
+    candidates = keysOf(name);
+    key = name.concat(ByteString.copyFromUtf8("/" + Long.toString(lease, 16))).toByteArray();
+  }
+
+  /**
+   * @param won gets the candidate's key, and a revision at which that was the oldest one
+   */
+  static void begin(
+      EtcdCall<?> call,
+      ByteString name,
+      long lease,
+      ByteString value,
+      ObjLongConsumer<KeyVersion> won) {
+    EtcdErrors.require(call.mayWatch(keysOf(name)), EtcdErrors.PERMISSION_DENIED);
+    if (lease == 0) {
+      call.keyspace()
+          .grant(
+              0, USUAL_LEASE_MILLIS, call.then(made -> begin(call, name, made.id(), value, won)));
+    } else {
+      new Candidacy(call, name, lease, won).enter(value.toByteArray(), lease);
+    }
+  }
+
+  static KeyInterval keysOf(ByteString name) {
+    return KeyInterval.prefix(name.concat(ByteString.copyFromUtf8("/")).toByteArray());
+  }
+
+  /** A candidate that calls again keeps its place. */
+  private void enter(byte[] value, long lease) {
+    HistoryStep step =
+        new HistoryStep.If(
+            List.of(KeyComparison.valueIs(key, value)),
+            List.of(),
+            List.of(new HistoryStep.Put(key, value, lease)));
+    call.keyspace().run(step, call.then(_ -> entered()));
+  }
+
+  private void entered() {
+    if (call.hasEnded()) {
+      withdraw();
+    } else {
+      call.onCallerLeft = this::withdraw;
+      look();
+    }
+  }
+
+  /** If this fails, the key stays until its lease ends. */
+  private void withdraw() {
+    call.keyspace().run(new HistoryStep.Delete(KeyInterval.of(key)), CallerPermit.unheard());
+  }
+
+  private void look() {
+    call.keyspace().range(RangeQuery.of(candidates).keysOnly(), call.then(this::judge));
+  }
+
+  private void judge(RangeResult found) {
+    call.releaseAnswers();
+    KeyVersion own =
+        found.versions().stream()
+            .filter(each -> Arrays.equals(each.key(), key))
+            .findAny()
+            .orElseThrow(EXPIRED::asRuntimeException);
+    found.versions().stream()
+        .filter(each -> each.created() < own.created())
+        .max(Comparator.comparingLong(KeyVersion::created))
+        .ifPresentOrElse(
+            ahead -> waitBehind(ahead, found.revision()), () -> won.accept(own, found.revision()));
+  }
+
+  /** It watches only the one before it, so a release wakes one candidate. */
+  private void waitBehind(KeyVersion ahead, long revision) {
+    isWaiting = true;
+    HubStream stream = call.openStream(_ -> {});
+    for (byte[] watched : List.of(ahead.key(), key)) {
+      stream.watch(new HubWatch.Query(KeyInterval.of(watched), revision + 1, false, false), this);
+    }
+  }
+
+  private void wake() {
+    if (isWaiting) {
+      isWaiting = false;
+      call.later(this::look);
+    }
+  }
+
+  @Override
+  public void changed(List<KeyChange> changes, long complete) {
+    wake();
+  }
+
+  @Override
+  public void ended(HistoryFailure failure) {
+    wake();
+  }
+}

@@ -1,0 +1,105 @@
+package io.apexkv.etcd.service;
+
+import io.apexkv.client.history.HistoryFailure;
+import io.apexkv.kernel.base.Nullable;
+import io.grpc.Status;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** etcd's errors. Its clients compare the texts, so they are part of the protocol. */
+final class EtcdErrors {
+
+  static final Status EMPTY_KEY = invalid("key is not provided");
+  static final Status KEY_NOT_FOUND = invalid("key not found");
+  static final Status VALUE_PROVIDED = invalid("value is provided");
+  static final Status LEASE_PROVIDED = invalid("lease is provided");
+  static final Status TOO_MANY_OPERATIONS = invalid("too many operations in txn request");
+  static final Status DUPLICATE_KEY = invalid("duplicate key given in txn request");
+  static final Status INVALID_SORT = invalid("invalid sort option");
+  static final Status TOO_LARGE = invalid("request is too large");
+  static final Status COMPACTED =
+      error(Status.OUT_OF_RANGE, "mvcc: required revision has been compacted");
+  static final Status FUTURE =
+      error(Status.OUT_OF_RANGE, "mvcc: required revision is a future revision");
+  static final Status NO_SPACE = error(Status.RESOURCE_EXHAUSTED, "mvcc: database space exceeded");
+  static final Status TOO_MANY_REQUESTS = error(Status.RESOURCE_EXHAUSTED, "too many requests");
+  static final Status NO_LEASE = error(Status.NOT_FOUND, "requested lease not found");
+  static final Status LEASE_EXISTS = error(Status.FAILED_PRECONDITION, "lease already exists");
+  static final Status LEASE_TOO_LONG = error(Status.OUT_OF_RANGE, "too large lease TTL");
+  static final Status PERMISSION_DENIED = error(Status.PERMISSION_DENIED, "permission denied");
+  static final Status NO_LEADER = error(Status.UNAVAILABLE, "no leader");
+  static final Status STOPPED = error(Status.UNAVAILABLE, "server stopped");
+  static final Status TIMEOUT = error(Status.UNAVAILABLE, "request timed out");
+
+  /** Not {@link #NO_LEADER}, after which Go's client gives its watches up. */
+  static final Status NO_CLUSTER =
+      Status.UNAVAILABLE.withDescription("apexkv: the endpoint reaches no leader; see its log");
+
+  /** Not UNAVAILABLE: clients would resume their watches in a new keyspace, at old revisions. */
+  static final Status NO_KEYSPACE =
+      Status.FAILED_PRECONDITION.withDescription("apexkv: the endpoint's keyspace was dropped");
+
+  private static final Logger LOG = LoggerFactory.getLogger(EtcdErrors.class);
+
+  private EtcdErrors() {}
+
+  /** Refuses the present call unless something holds. */
+  static void require(boolean holds, Status otherwise) {
+    requireNone(holds ? null : otherwise);
+  }
+
+  static void requireNone(@Nullable Status refusal) {
+    if (refusal != null) {
+      throw refusal.asRuntimeException();
+    }
+  }
+
+  static Status of(HistoryFailure failure) {
+    return switch (failure.reason()) {
+      case COMPACTED -> COMPACTED;
+      case FUTURE -> FUTURE;
+      case NO_LEASE -> NO_LEASE;
+      case LEASE_EXISTS -> LEASE_EXISTS;
+      case NO_KEY -> KEY_NOT_FOUND;
+      case NO_KEYSPACE -> NO_KEYSPACE;
+      case UNKNOWN -> logged(TIMEOUT, failure);
+      case FAILED -> logged(ofFailed(failure.message()), failure);
+      default -> unavailable(failure.message());
+    };
+  }
+
+  /** The client tries again after BUSY, and names the last refusal in its TIMEOUT. */
+  private static Status ofFailed(String message) {
+    if (message.startsWith("TOO_LARGE:")) {
+      return message.contains(" steps") ? TOO_MANY_OPERATIONS : TOO_LARGE;
+    }
+    if (message.contains("LOG_FULL:") || message.contains(" for values")) {
+      return NO_SPACE;
+    }
+    if (message.startsWith("BUSY:")) {
+      return TOO_MANY_REQUESTS;
+    }
+    if (message.contains("NO_LEADER:")) {
+      return NO_LEADER;
+    }
+    return message.startsWith("TIMEOUT:") ? TIMEOUT : unavailable(message);
+  }
+
+  /** etcd's texts have no room for the reason. */
+  private static Status logged(Status status, HistoryFailure failure) {
+    LOG.warn("a call ends with '{}': {}", status.getDescription(), failure.message());
+    return status;
+  }
+
+  private static Status unavailable(String message) {
+    return Status.UNAVAILABLE.withDescription("apexkv: " + message);
+  }
+
+  private static Status invalid(String text) {
+    return error(Status.INVALID_ARGUMENT, text);
+  }
+
+  private static Status error(Status code, String text) {
+    return code.withDescription("etcdserver: " + text);
+  }
+}

@@ -1,0 +1,40 @@
+package io.apexkv.etcd.service;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.apexkv.client.history.KeyInterval;
+import io.apexkv.client.history.KeyVersion;
+import io.apexkv.kernel.wire.RevisionRequest;
+import io.etcd.jetcd.api.KeyValue;
+
+/** Keys in etcd's form and in ours. */
+final class EtcdKeys {
+
+  private EtcdKeys() {}
+
+  /** Refuses the call if the key is empty. */
+  static KeyInterval interval(ByteString key, ByteString end) {
+    EtcdErrors.require(!key.isEmpty(), EtcdErrors.EMPTY_KEY);
+    return new KeyInterval(bound(key), bound(end));
+  }
+
+  /** Bytes further behind the longest key decide no comparison, and the nodes would refuse them. */
+  private static byte[] bound(ByteString key) {
+    return key.substring(0, Math.min(key.size(), RevisionRequest.MOST_KEY_BYTES + 1)).toByteArray();
+  }
+
+  /** Without a copy. */
+  static ByteString wrap(byte[] bytes) {
+    return UnsafeByteOperations.unsafeWrap(bytes);
+  }
+
+  static KeyValue.Builder message(KeyVersion version) {
+    return KeyValue.newBuilder()
+        .setKey(wrap(version.key()))
+        .setValue(wrap(version.value()))
+        .setModRevision(version.revision())
+        .setCreateRevision(version.created())
+        .setVersion(version.writes())
+        .setLease(version.lease());
+  }
+}

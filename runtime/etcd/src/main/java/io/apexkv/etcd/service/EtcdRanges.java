@@ -1,0 +1,109 @@
+package io.apexkv.etcd.service;
+
+import io.apexkv.client.history.KeyInterval;
+import io.apexkv.client.history.KeyVersion;
+import io.apexkv.client.history.RangeQuery;
+import io.apexkv.client.history.RangeResult;
+import io.etcd.jetcd.api.KeyValue;
+import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.RangeRequest.SortOrder;
+import io.etcd.jetcd.api.RangeRequest.SortTarget;
+import io.etcd.jetcd.api.RangeResponse;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+
+/** What a RangeRequest reads, and how its answer is filtered, sorted and cut. */
+final class EtcdRanges {
+
+  private EtcdRanges() {}
+
+  /** Refuses the call if the request is invalid. The query does not count yet. */
+  static RangeQuery query(RangeRequest request) {
+    KeyInterval keys = EtcdKeys.interval(request.getKey(), request.getRangeEnd());
+    EtcdErrors.require(
+        request.getSortOrder() != SortOrder.UNRECOGNIZED
+            && request.getSortTarget() != SortTarget.UNRECOGNIZED,
+        EtcdErrors.INVALID_SORT);
+    RangeQuery query =
+        RangeQuery.of(keys).at(Math.max(0, request.getRevision())).limit(keysToRead(request));
+    return request.getKeysOnly() && request.getSortTarget() != SortTarget.VALUE
+        ? query.keysOnly()
+        : query;
+  }
+
+  /** Whether the answer has just the first keys, in their order. */
+  static boolean isPlain(RangeRequest request) {
+    return request.getSortTarget() == SortTarget.KEY
+        && request.getSortOrder() != SortOrder.DESCEND
+        && !filters(request)
+        && !request.getCountOnly();
+  }
+
+  /** Without its header. */
+  static RangeResponse.Builder response(RangeRequest request, RangeResult found) {
+    List<KeyVersion> versions = found.versions();
+    boolean hasMore = found.hasMore();
+    if (!isPlain(request)) {
+      versions =
+          versions.stream().filter(each -> passes(request, each)).sorted(order(request)).toList();
+      hasMore = versions.size() > limit(request);
+      versions = hasMore ? versions.subList(0, (int) limit(request)) : versions;
+    }
+    RangeResponse.Builder response =
+        RangeResponse.newBuilder().setCount(found.count()).setMore(hasMore);
+    for (KeyVersion each : versions) {
+      KeyValue.Builder message = EtcdKeys.message(each);
+      response.addKvs(request.getKeysOnly() ? message.clearValue() : message);
+    }
+    return response;
+  }
+
+  private static long keysToRead(RangeRequest request) {
+    if (request.getCountOnly()) {
+      return 0;
+    }
+    if (isPlain(request)) {
+      return limit(request);
+    }
+    // With a target but no order, etcd sorts only the first keys: one more than the limit.
+    return request.getSortOrder() == SortOrder.NONE && !filters(request)
+        ? limit(request) + 1
+        : Long.MAX_VALUE;
+  }
+
+  private static long limit(RangeRequest request) {
+    return request.getLimit() > 0
+        ? Math.min(request.getLimit(), Integer.MAX_VALUE)
+        : Integer.MAX_VALUE;
+  }
+
+  private static boolean filters(RangeRequest request) {
+    return request.getMinModRevision() != 0
+        || request.getMaxModRevision() != 0
+        || request.getMinCreateRevision() != 0
+        || request.getMaxCreateRevision() != 0;
+  }
+
+  private static boolean passes(RangeRequest request, KeyVersion version) {
+    return isWithin(version.revision(), request.getMinModRevision(), request.getMaxModRevision())
+        && isWithin(
+            version.created(), request.getMinCreateRevision(), request.getMaxCreateRevision());
+  }
+
+  private static boolean isWithin(long revision, long least, long most) {
+    return revision >= least && (most == 0 || revision <= most);
+  }
+
+  private static Comparator<KeyVersion> order(RangeRequest request) {
+    Comparator<KeyVersion> ascending =
+        switch (request.getSortTarget()) {
+          case VERSION -> Comparator.comparingLong(KeyVersion::writes);
+          case CREATE -> Comparator.comparingLong(KeyVersion::created);
+          case MOD -> Comparator.comparingLong(KeyVersion::revision);
+          case VALUE -> Comparator.comparing(KeyVersion::value, Arrays::compareUnsigned);
+          case KEY, UNRECOGNIZED -> Comparator.comparing(KeyVersion::key, Arrays::compareUnsigned);
+        };
+    return request.getSortOrder() == SortOrder.DESCEND ? ascending.reversed() : ascending;
+  }
+}

@@ -1,0 +1,113 @@
+package io.apexkv.etcd.service;
+
+import com.google.protobuf.Message;
+import io.apexkv.etcd.link.ClusterLink;
+import io.etcd.jetcd.api.ClusterGrpc;
+import io.etcd.jetcd.api.ElectionGrpc;
+import io.etcd.jetcd.api.KVGrpc;
+import io.etcd.jetcd.api.LeaseGrpc;
+import io.etcd.jetcd.api.MaintenanceGrpc;
+import io.etcd.jetcd.api.WatchGrpc;
+import io.etcd.jetcd.api.lock.LockGrpc;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.netty.util.concurrent.EventExecutor;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** All methods that the endpoint has. For any thread. */
+public final class EtcdServices {
+
+  /**
+   * @param urls of all endpoints; if empty, each caller is told the one that it has used
+   * @param progressInterval between reports to a quiet watch
+   * @param memoryBytes of all requests and answers that are under way
+   */
+  public record Settings(List<String> urls, Duration progressInterval, long memoryBytes) {}
+
+  /** Kubernetes trusts the progress of watches from this version of etcd on. */
+  public static final String VERSION = "3.5.13";
+
+  /** Begins a call, and returns who takes its requests. */
+  private interface Opener<Q, R> extends Function<EtcdCall<R>, Consumer<Q>> {}
+
+  private final Map<MethodDescriptor<? extends Message, ? extends Message>, Opener<?, ?>> openers =
+      new LinkedHashMap<>();
+  private final ServedKeyspace served;
+
+  /** The calls will run on this thread. */
+  public EtcdServices(ClusterLink link, EventExecutor thread, Settings settings) {
+    served = new ServedKeyspace(link, thread, settings);
+    WatchEvents events = new WatchEvents();
+    add(KVGrpc.getRangeMethod(), new RangeService()::range);
+    add(KVGrpc.getPutMethod(), WriteService::put);
+    add(KVGrpc.getDeleteRangeMethod(), WriteService::delete);
+    add(KVGrpc.getTxnMethod(), WriteService::transact);
+    add(KVGrpc.getCompactMethod(), WriteService::compact);
+    addStream(WatchGrpc.getWatchMethod(), call -> new WatchCall(call, events)::take);
+    add(LeaseGrpc.getLeaseGrantMethod(), LeaseService::grant);
+    add(LeaseGrpc.getLeaseRevokeMethod(), LeaseService::revoke);
+    add(LeaseGrpc.getLeaseTimeToLiveMethod(), LeaseService::timeToLive);
+    add(NewerProtocol.LEASES, LeaseService::list);
+    addStream(LeaseGrpc.getLeaseKeepAliveMethod(), call -> new KeepAliveCall(call)::take);
+    add(LockGrpc.getLockMethod(), ElectionService::lock);
+    add(LockGrpc.getUnlockMethod(), ElectionService::unlock);
+    add(ElectionGrpc.getCampaignMethod(), ElectionService::campaign);
+    add(ElectionGrpc.getProclaimMethod(), ElectionService::proclaim);
+    add(ElectionGrpc.getLeaderMethod(), ElectionService::leader);
+    add(ElectionGrpc.getObserveMethod(), ObserveCall::begin);
+    add(ElectionGrpc.getResignMethod(), ElectionService::resign);
+    StatusService status = new StatusService(served, settings.urls());
+    add(MaintenanceGrpc.getStatusMethod(), status::status);
+    add(MaintenanceGrpc.getAlarmMethod(), status::alarm);
+    add(MaintenanceGrpc.getDefragmentMethod(), status::defragment);
+    add(ClusterGrpc.getMemberListMethod(), status::members);
+    add(NewerProtocol.HEALTH, status::health);
+  }
+
+  public List<MethodDescriptor<? extends Message, ? extends Message>> methods() {
+    return List.copyOf(openers.keySet());
+  }
+
+  /** Begins a call. The port must close what it gets, however the call ends. */
+  public <Q extends Message, R extends Message> EtcdRequests<Q> start(
+      MethodDescriptor<Q, R> method, EtcdCaller caller, EtcdReplies<R> replies) {
+    @SuppressWarnings("unchecked") // addStream has put both in with the same types
+    Opener<Q, R> opener = (Opener<Q, R>) openers.get(method);
+    EtcdCall<R> call = new EtcdCall<>(served, caller, replies);
+    EtcdRequests<Q> requests = new EtcdRequests<>(call, method);
+    call.enter(
+        () -> {
+          if (opener == null) {
+            throw Status.UNIMPLEMENTED
+                .withDescription("Method not found: " + method.getFullMethodName())
+                .asRuntimeException();
+          }
+          if (!method.getFullMethodName().equals(NewerProtocol.HEALTH.getFullMethodName())) {
+            call.admit();
+          }
+          requests.giveTo(opener.apply(call));
+        });
+    return requests;
+  }
+
+  /** Refuses new calls, and ends those that could go on forever. */
+  public void stop() {
+    served.later(served::stop);
+  }
+
+  private <Q extends Message, R extends Message> void add(
+      MethodDescriptor<Q, R> method, BiConsumer<Q, EtcdCall<R>> service) {
+    addStream(method, call -> request -> service.accept(request, call));
+  }
+
+  private <Q extends Message, R extends Message> void addStream(
+      MethodDescriptor<Q, R> method, Opener<Q, R> opener) {
+    openers.put(method, opener);
+  }
+}

@@ -1,0 +1,99 @@
+package io.apexkv.etcd.service;
+
+import com.google.protobuf.Empty;
+import io.apexkv.client.history.HistoryCallback;
+import io.apexkv.client.history.HistoryFailure;
+import io.apexkv.client.history.LeaseState;
+import io.apexkv.kernel.wire.RevisionRequest;
+import io.etcd.jetcd.api.LeaseGrantRequest;
+import io.etcd.jetcd.api.LeaseGrantResponse;
+import io.etcd.jetcd.api.LeaseRevokeRequest;
+import io.etcd.jetcd.api.LeaseRevokeResponse;
+import io.etcd.jetcd.api.LeaseTimeToLiveRequest;
+import io.etcd.jetcd.api.LeaseTimeToLiveResponse;
+import io.etcd.jetcd.api.MemberListResponse;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+
+/** The calls for leases, except {@link KeepAliveCall}. etcd counts their time in seconds. */
+final class LeaseService {
+
+  /** etcd raises a shorter time to this, with its default timeouts. */
+  private static final long LEAST_SECONDS = 2;
+
+  private LeaseService() {}
+
+  static void grant(LeaseGrantRequest request, EtcdCall<LeaseGrantResponse> call) {
+    long seconds = Math.max(LEAST_SECONDS, request.getTTL());
+    EtcdErrors.require(
+        seconds <= secondsOf(RevisionRequest.MOST_LEASE_MILLIS), EtcdErrors.LEASE_TOO_LONG);
+    Function<LeaseState, LeaseGrantResponse> reply =
+        lease ->
+            LeaseGrantResponse.newBuilder()
+                .setHeader(call.header(lease.revision()))
+                .setID(lease.id())
+                .setTTL(seconds)
+                .build();
+    call.keyspace()
+        .grant(request.getID(), TimeUnit.SECONDS.toMillis(seconds), call.answering(reply));
+  }
+
+  static void revoke(LeaseRevokeRequest request, EtcdCall<LeaseRevokeResponse> call) {
+    call.keyspace()
+        .revoke(
+            request.getID(),
+            call.answering(
+                revision ->
+                    LeaseRevokeResponse.newBuilder().setHeader(call.header(revision)).build()));
+  }
+
+  static void timeToLive(LeaseTimeToLiveRequest request, EtcdCall<LeaseTimeToLiveResponse> call) {
+    var reply = LeaseTimeToLiveResponse.newBuilder().setID(request.getID());
+    Consumer<LeaseState> found =
+        lease -> {
+          reply
+              .setTTL(secondsOf(lease.leftMillis()))
+              .setGrantedTTL(secondsOf(lease.timeToLiveMillis()));
+          lease.keys().forEach(key -> reply.addKeys(EtcdKeys.wrap(key)));
+          call.answer(reply.setHeader(call.header(lease.revision())).build());
+        };
+    LongConsumer missing =
+        revision -> call.answer(reply.setHeader(call.header(revision)).setTTL(-1).build());
+    call.keyspace().lease(request.getID(), request.getKeys(), foundOrMissing(call, found, missing));
+  }
+
+  /** See {@link NewerProtocol#LEASES}. */
+  static void list(Empty request, EtcdCall<MemberListResponse> call) {
+    MemberListResponse.Builder reply = MemberListResponse.newBuilder();
+    Consumer<List<LeaseState>> found =
+        leases -> {
+          leases.forEach(lease -> reply.addMembersBuilder().setID(lease.id()));
+          call.keyspace()
+              .status(
+                  call.answering(
+                      status -> reply.setHeader(call.header(status.revision())).build()));
+        };
+    call.keyspace().leases(call.then(found));
+  }
+
+  /** For a call to which a missing lease is no error. That case gets the newest revision. */
+  static HistoryCallback<LeaseState> foundOrMissing(
+      EtcdCall<?> call, Consumer<LeaseState> found, LongConsumer missing) {
+    return HistoryCallback.of(
+        found,
+        failure -> {
+          if (failure.reason() == HistoryFailure.Reason.NO_LEASE) {
+            missing.accept(failure.revision());
+          } else {
+            call.fail(failure);
+          }
+        });
+  }
+
+  static long secondsOf(long millis) {
+    return TimeUnit.MILLISECONDS.toSeconds(millis);
+  }
+}

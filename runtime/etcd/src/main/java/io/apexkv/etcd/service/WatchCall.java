@@ -1,0 +1,190 @@
+package io.apexkv.etcd.service;
+
+import com.google.protobuf.ByteString;
+import io.apexkv.client.history.HistoryFailure;
+import io.apexkv.client.history.HubStream;
+import io.apexkv.client.history.HubWatch;
+import io.apexkv.client.history.KeyChange;
+import io.apexkv.client.history.KeyInterval;
+import io.apexkv.kernel.base.Nullable;
+import io.etcd.jetcd.api.Event;
+import io.etcd.jetcd.api.WatchCreateRequest;
+import io.etcd.jetcd.api.WatchRequest;
+import io.etcd.jetcd.api.WatchResponse;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** A stream of watches: their ids, filters and messages. The {@link WatchHub} has their logic. */
+final class WatchCall {
+
+  /** The id in a refusal, and in progress for all watches. */
+  private static final long NO_WATCH = -1;
+
+  /** What a watch counts besides its keys. */
+  private static final int WATCH_BYTES = 256;
+
+  private static final ByteString LOWEST_KEY = ByteString.copyFrom(new byte[1]);
+
+  private final EtcdCall<WatchResponse> call;
+  private final WatchEvents events;
+  private final RequestWindow window;
+  private final HubStream stream;
+  private final Map<Long, Watcher> watchers = new HashMap<>();
+  private long nextId;
+
+  WatchCall(EtcdCall<WatchResponse> call, WatchEvents events) {
+    this.call = call;
+    this.events = events;
+    window = new RequestWindow(call);
+    stream = call.openStream(revision -> call.send(reply(NO_WATCH, revision).build()));
+  }
+
+  void take(WatchRequest request) {
+    window.taken();
+    switch (request.getRequestUnionCase()) {
+      case CREATE_REQUEST -> create(request.getCreateRequest());
+      case CANCEL_REQUEST -> cancel(request.getCancelRequest().getWatchId());
+      case PROGRESS_REQUEST -> stream.requestProgress();
+      case REQUESTUNION_NOT_SET -> {} // of a newer client; etcd ignores it too
+    }
+    stream.inTurn(_ -> window.answered());
+  }
+
+  private void create(WatchCreateRequest request) {
+    KeyInterval keys =
+        EtcdKeys.interval(
+            request.getKey().isEmpty() ? LOWEST_KEY : request.getKey(), request.getRangeEnd());
+    long chosenId = NewerProtocol.number(request, NewerProtocol.WATCH_ID);
+    String refusal = refusal(keys, request.getStartRevision(), chosenId);
+    if (refusal == null) {
+      long id = chosenId == 0 ? freeId() : chosenId;
+      watchers.put(id, new Watcher(id, keys, request));
+    } else {
+      stream.inTurn(
+          revision ->
+              call.send(
+                  reply(NO_WATCH, revision)
+                      .setCreated(true)
+                      .setCanceled(true)
+                      .setCancelReason(refusal)
+                      .build()));
+    }
+  }
+
+  private @Nullable String refusal(KeyInterval keys, long start, long chosenId) {
+    if (!call.mayWatch(keys)) {
+      return EtcdErrors.PERMISSION_DENIED.getDescription();
+    }
+    if (!keys.contains(keys.key())) {
+      return "mvcc: watcher range is empty";
+    }
+    if (chosenId == NO_WATCH || (chosenId != 0 && watchers.containsKey(chosenId))) {
+      return "mvcc: duplicate watch ID provided on the WatchStream";
+    }
+    return start < 0 ? EtcdErrors.COMPACTED.getDescription() : null;
+  }
+
+  private long freeId() {
+    while (watchers.containsKey(nextId)) {
+      nextId++;
+    }
+    return nextId++;
+  }
+
+  private void cancel(long id) {
+    Watcher watcher = watchers.get(id);
+    if (watcher != null) {
+      watcher.forget();
+      stream.inTurn(
+          revision -> {
+            watcher.watch.cancel();
+            call.send(reply(id, revision).setCanceled(true).build());
+          });
+    }
+  }
+
+  private WatchResponse.Builder reply(long id, long revision) {
+    return WatchResponse.newBuilder().setHeader(call.header(revision)).setWatchId(id);
+  }
+
+  private final class Watcher implements HubWatch.Listener {
+
+    private final long id;
+    private final int heldBytes;
+    private final boolean wantsPuts;
+    private final boolean wantsDeletions;
+    private final boolean wantsPrevious;
+    private final boolean wantsFragments;
+    private final HubWatch watch;
+
+    Watcher(long id, KeyInterval keys, WatchCreateRequest request) {
+      this.id = id;
+      heldBytes = WATCH_BYTES + keys.key().length + keys.end().length;
+      wantsPuts = !request.getFiltersList().contains(WatchCreateRequest.FilterType.NOPUT);
+      wantsDeletions = !request.getFiltersList().contains(WatchCreateRequest.FilterType.NODELETE);
+      wantsPrevious = request.getPrevKv();
+      wantsFragments = NewerProtocol.number(request, NewerProtocol.WANTS_FRAGMENTS) != 0;
+      call.hold(heldBytes);
+      watch =
+          stream.watch(
+              new HubWatch.Query(
+                  keys, request.getStartRevision(), wantsPrevious, request.getProgressNotify()),
+              this);
+    }
+
+    @Override
+    public void created(long revision) {
+      call.send(reply(id, revision).setCreated(true).build());
+    }
+
+    @Override
+    public void changed(List<KeyChange> changes, long complete) {
+      WatchResponse.Builder reply = reply(id, complete);
+      long bytes = 0;
+      for (KeyChange change : changes) {
+        if (change.version().isDeletion() ? !wantsDeletions : !wantsPuts) {
+          continue;
+        }
+        Event event = events.of(change, wantsPrevious, call);
+        if (wantsFragments
+            && bytes > 0
+            && bytes + event.getSerializedSize() > WriteService.MOST_REQUEST_BYTES) {
+          call.send(
+              reply.mergeUnknownFields(NewerProtocol.field(NewerProtocol.IS_FRAGMENT, 1)).build());
+          reply = reply(id, complete);
+          bytes = 0;
+        }
+        reply.addEvents(event);
+        bytes += event.getSerializedSize();
+      }
+      if (bytes > 0) {
+        call.send(reply.build());
+      }
+    }
+
+    @Override
+    public void progressed(long revision) {
+      call.send(reply(id, revision).build());
+    }
+
+    /** A revision that is too large counts as compacted: only that makes clients list again. */
+    @Override
+    public void ended(HistoryFailure failure) {
+      boolean isCompacted = failure.reason() == HistoryFailure.Reason.COMPACTED;
+      forget();
+      call.send(
+          reply(id, 0)
+              .setCanceled(true)
+              .setCompactRevision(failure.floor())
+              .setCancelReason(isCompacted ? "" : "apexkv: " + failure.message())
+              .build());
+    }
+
+    void forget() {
+      if (watchers.remove(id, this)) {
+        call.release(heldBytes);
+      }
+    }
+  }
+}

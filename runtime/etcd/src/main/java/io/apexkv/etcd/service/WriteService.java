@@ -1,0 +1,78 @@
+package io.apexkv.etcd.service;
+
+import com.google.protobuf.Message;
+import io.apexkv.client.history.HistoryStep;
+import io.apexkv.client.history.StepResult;
+import io.etcd.jetcd.api.CompactionRequest;
+import io.etcd.jetcd.api.CompactionResponse;
+import io.etcd.jetcd.api.DeleteRangeRequest;
+import io.etcd.jetcd.api.DeleteRangeResponse;
+import io.etcd.jetcd.api.PutRequest;
+import io.etcd.jetcd.api.PutResponse;
+import io.etcd.jetcd.api.ResponseHeader;
+import io.etcd.jetcd.api.TxnRequest;
+import io.etcd.jetcd.api.TxnResponse;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/** Put, DeleteRange, Txn and Compact. */
+final class WriteService {
+
+  /** etcd's default. */
+  static final int MOST_REQUEST_BYTES = 1536 << 10;
+
+  private WriteService() {}
+
+  static void put(PutRequest request, EtcdCall<PutResponse> call) {
+    run(
+        request,
+        TxnSteps.of(request),
+        call,
+        (results, header) -> TxnReplies.of(request, results).setHeader(header).build());
+  }
+
+  static void delete(DeleteRangeRequest request, EtcdCall<DeleteRangeResponse> call) {
+    run(
+        request,
+        TxnSteps.of(request),
+        call,
+        (results, header) -> TxnReplies.of(request, results).setHeader(header).build());
+  }
+
+  static void transact(TxnRequest request, EtcdCall<TxnResponse> call) {
+    List<HistoryStep> steps = TxnSteps.of(request);
+    WrittenKeys.requireDistinct(request);
+    run(
+        request,
+        steps,
+        call,
+        (results, header) -> TxnReplies.of(request, results).setHeader(header).build());
+  }
+
+  static void compact(CompactionRequest request, EtcdCall<CompactionResponse> call) {
+    call.keyspace()
+        .compact(
+            request.getRevision(),
+            call.answering(
+                revision ->
+                    CompactionResponse.newBuilder().setHeader(call.header(revision)).build()));
+  }
+
+  private static <R> void run(
+      Message request,
+      List<HistoryStep> steps,
+      EtcdCall<R> call,
+      BiFunction<Iterator<StepResult>, ResponseHeader, R> reply) {
+    EtcdErrors.require(request.getSerializedSize() <= MOST_REQUEST_BYTES, EtcdErrors.TOO_LARGE);
+    boolean isOne = steps.size() == 1;
+    HistoryStep whole = isOne ? steps.getFirst() : new HistoryStep.If(List.of(), steps, List.of());
+    Function<StepResult, R> ofResult =
+        result ->
+            reply.apply(
+                (isOne ? List.of(result) : result.results()).iterator(),
+                call.header(result.revision()));
+    call.keyspace().run(whole, call.answering(ofResult));
+  }
+}
