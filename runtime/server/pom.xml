@@ -64,6 +64,7 @@
                 <include>io/apexkv/server/access/Fuzzer*</include>
                 <include>io/apexkv/server/node/KeyValueClient*</include>
                 <include>io/apexkv/server/node/Opened*</include>
+                <include>io/apexkv/server/node/OwnPorts*</include>
                 <include>io/apexkv/server/node/RunningNode*</include>
                 <include>io/apexkv/server/protocol/RedisSocket*</include>
                 <include>io/apexkv/server/loop/RawSocketClient*</include>

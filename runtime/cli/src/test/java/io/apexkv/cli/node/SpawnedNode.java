@@ -15,6 +15,7 @@ final class SpawnedNode implements AutoCloseable {
   private final Process process;
   private final Path out;
   private final Path err;
+  private boolean isAwaited;
 
   private SpawnedNode(Process process, Path out, Path err) {
     this.process = process;
@@ -70,6 +71,7 @@ final class SpawnedNode implements AutoCloseable {
   }
 
   boolean isAlive() {
+    isAwaited = true;
     return process.isAlive();
   }
 
@@ -86,6 +88,7 @@ final class SpawnedNode implements AutoCloseable {
   }
 
   int awaitExit() throws InterruptedException {
+    isAwaited = true;
     if (!process.waitFor(60, TimeUnit.SECONDS)) {
       throw new AssertionError("the process does not end");
     }
@@ -100,8 +103,20 @@ final class SpawnedNode implements AutoCloseable {
     return Files.readString(err);
   }
 
+  private String lastWords() {
+    try {
+      return errors();
+    } catch (IOException unreadable) {
+      return unreadable.toString();
+    }
+  }
+
   @Override
   public void close() throws InterruptedException {
+    if (!isAwaited && !process.isAlive()) { // else a test would only tell that nobody listens
+      throw new AssertionError(
+          "the node has ended with " + process.exitValue() + ": " + lastWords());
+    }
     kill();
   }
 }

@@ -7,8 +7,6 @@ import io.apexkv.kernel.Timing;
 import io.apexkv.server.disk.AsyncDisk;
 import io.apexkv.server.loop.Ending;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,17 +72,12 @@ public final class RunningNode implements AutoCloseable {
     return settings(node, members, directory);
   }
 
-  /** Servers 1 to count, on ports of 127.0.0.1 that are free just now. */
+  /** Servers 1 to count, on ports of 127.0.0.1 that no other test takes. */
   public static List<Member> members(int count) throws IOException {
     List<Member> members = new ArrayList<>();
-    List<ServerSocket> held = new ArrayList<>();
+
     for (int node = 1; node <= count; node++) {
-      ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-      held.add(socket);
-      members.add(new Member(node, "127.0.0.1:" + socket.getLocalPort()));
-    }
-    for (ServerSocket socket : held) {
-      socket.close();
+      members.add(new Member(node, "127.0.0.1:" + OwnPorts.next()));
     }
     return members;
   }
