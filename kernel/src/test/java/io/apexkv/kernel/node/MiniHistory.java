@@ -119,14 +119,21 @@ final class MiniHistory {
   }
 
   MiniClient.Payload payload(MiniClient.Payload head, String clause) {
+    return payload(head, id, owner, clause);
+  }
+
+  static MiniClient.Payload payload(MiniClient.Payload head, int id, int owner, String clause) {
     return head.u32(id).u32(owner).raw(StandardCharsets.ISO_8859_1.encode(clause));
   }
 
+  static int command(String clause) {
+    return clause.charAt(0) < RevisionClause.CREATE
+        ? ClientCommand.HISTORY_READ
+        : ClientCommand.HISTORY_WRITE;
+  }
+
   void send(String clause) {
-    boolean reads = clause.charAt(0) < RevisionClause.CREATE;
-    client.send(
-        reads ? ClientCommand.HISTORY_READ : ClientCommand.HISTORY_WRITE,
-        payload(new MiniClient.Payload(), clause));
+    client.send(command(clause), payload(new MiniClient.Payload(), clause));
   }
 
   Reply reply() {

@@ -15,6 +15,7 @@ import io.apexkv.kernel.store.EngineFactory;
 import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.RevisionAnswer;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 
@@ -39,6 +40,9 @@ final class QuietNode extends BareHost {
 
   /** The last session that was opened. */
   long session;
+
+  /** That of the last answer, if it came from a keyspace with history. */
+  long lastNumber;
 
   private final QuietNode[] nodes;
   private final ByteBuffer superblock;
@@ -137,6 +141,9 @@ final class QuietNode extends BareHost {
     replies++;
     lastAnswer = frame.get(offset + 4);
     answers[lastAnswer & 0xFF]++;
+    if (length >= ClientFrame.HEADER_BYTES + RevisionAnswer.MARKS_AT) {
+      lastNumber = frame.getLong(offset + ClientFrame.HEADER_BYTES + RevisionAnswer.NUMBER_AT);
+    }
     if (lastAnswer == ClientAnswer.SESSION) {
       session = frame.getLong(offset + ClientFrame.HEADER_BYTES);
     }

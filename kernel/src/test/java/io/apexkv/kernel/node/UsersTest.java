@@ -21,6 +21,8 @@ import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.RevisionAnswer;
+import io.apexkv.kernel.wire.RevisionClause;
 import io.apexkv.kernel.wire.SnapshotOffer;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -104,6 +106,34 @@ final class UsersTest {
       assertEquals(ClientAnswer.ERROR, ClientFrame.command(answer, 0));
     }
     assertBegins(NOT_ALLOWED, at(1).read("k"));
+  }
+
+  @Test
+  void aUserWithAPrefixOfAHistoryReachesNoOtherKeyOrLease() {
+    cluster.raiseLevel(ClusterLevel.TWO);
+    MiniHistory history = new MiniHistory(cluster, 0);
+    history.ok(MiniHistory.clause(RevisionClause.GRANT, 7, 60_000));
+    UserTable table =
+        withAdmin(UserTable.OPEN)
+            .with(new RoleRow("in", List.of(new Grant(Right.WRITE, history.id, "in"))));
+    assertEquals("OK", replace(0, table.with(table.users().getFirst().withRoles(List.of("in")))));
+    history.client = at(1);
+    history.ok(MiniHistory.clause(RevisionClause.GRANT, 8, 60_000));
+    history.write(MiniHistory.put("in1", "", 8), MiniHistory.delete("in", "io"));
+    assertEquals(
+        RevisionAnswer.NO_LEASE,
+        history.ask(MiniHistory.clause(RevisionClause.REVOKE, 7, 0)).status());
+    for (String clause :
+        List.of(
+            MiniHistory.range("in", "ip", 0, 0),
+            MiniHistory.range("in", MiniHistory.ENDLESS, 0, 0),
+            MiniHistory.changes("i", 1, 0),
+            MiniHistory.transact(MiniHistory.when("", "", MiniHistory.put("out", "", 0))),
+            MiniHistory.clause(RevisionClause.COMPACT, 1, 0),
+            MiniHistory.clause(RevisionClause.DROP, 0, 0))) {
+      history.send(clause);
+      assertBegins(NOT_ALLOWED, history.client.text());
+    }
   }
 
   @Test

@@ -8,6 +8,7 @@ import io.apexkv.kernel.node.MiniClient.Payload;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.RevisionClause;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -102,6 +103,36 @@ final class WarmPathAllocationTest {
       bytes(cluster.node(true), deletes, puts); // the ring grows to its full size
     }
     assertNone(bytes(cluster.node(true), deletes, puts));
+  }
+
+  @Test
+  void aLeaderWritesAndReadsHistory() {
+    QuietNode leader = cluster.node(true);
+    cluster.steps(3000); // the level rises
+    int first = useNewKeyspace(leader);
+    bytes(leader, puts, puts); // history only grows, and this host allocates each new chunk
+    cluster.request(leader, history(first, MiniHistory.clause(RevisionClause.DROP, 0, 0)));
+    cluster.steps(3000);
+    useNewKeyspace(leader);
+    assertNone(bytes(leader, puts, gets));
+    assertEquals(1, leader.lastNumber);
+  }
+
+  private int useNewKeyspace(QuietNode leader) {
+    cluster.request(
+        leader, history(0, MiniHistory.clause(RevisionClause.CREATE, 0, 0, 0, 0, "past", "", "")));
+    cluster.steps(10);
+    int keyspace = (int) leader.lastNumber;
+    for (int i = 0; i < KEYS; i++) {
+      puts[i] = history(keyspace, MiniHistory.transact(MiniHistory.put("key" + i, "v", 0)));
+      gets[i] = history(keyspace, MiniHistory.range("key" + i, "", 0, 0));
+    }
+    return keyspace;
+  }
+
+  private static ByteBuffer history(int keyspace, String clause) {
+    return MiniHistory.payload(new Payload(), keyspace, 0, clause)
+        .frame(MiniHistory.command(clause), 0, 1);
   }
 
   @Test
