@@ -49,7 +49,7 @@ final class ChangesRead {
 
   /** Whether the page is done. */
   boolean goOn(RevisionClause wanted) {
-    for (; cursor.peek() == Next.ITEM; cursor.take()) {
+    for (; peek() == Next.ITEM; cursor.take()) {
       change.read(cursor.item());
       isFull = !page.mayVisit();
       boolean isWanted = wanted.covers(StoredVersion.keyOfChange(cursor.item(), key));
@@ -64,7 +64,7 @@ final class ChangesRead {
       page.visit();
     }
     page.setNumbers(nextRevision(wanted), 0);
-    return cursor.peek() == Next.END;
+    return peek() == Next.END;
   }
 
   /**
@@ -76,6 +76,14 @@ final class ChangesRead {
       wanted.goOnAt(nextRevision(wanted));
     }
     return isIdle;
+  }
+
+  /** No change is freed that a read can ask for, so a pause is none. */
+  private Next peek() {
+    while (cursor.peek() == Next.WAIT && cursor.isPaused()) {
+      cursor.resume();
+    }
+    return cursor.peek();
   }
 
   private long nextRevision(RevisionClause wanted) {

@@ -48,6 +48,7 @@ final class ItemCursor {
   private boolean withValues;
   private boolean isLastPage;
   private boolean hasFailed;
+  private boolean isPaused;
 
   /** Of the page that is being read. An answer with another one is of an earlier walk. */
   private @Nullable LazyTicket reading;
@@ -90,6 +91,7 @@ final class ItemCursor {
 
   /** Gives up the walk. */
   void forget() {
+    isPaused = false;
     hasFailed = false;
     reading = null;
     turnTo(KeySpan.OPEN, true);
@@ -99,9 +101,21 @@ final class ItemCursor {
     return hasFailed;
   }
 
+  /**
+   * Whether it waits for {@link #resume}, because its last page had only deleted items. Millions of
+   * them may follow, which neither one flush nor one answer can wait for.
+   */
+  boolean isPaused() {
+    return isPaused;
+  }
+
+  void resume() {
+    isPaused = false;
+  }
+
   /** The same until {@link #take}. */
   Next peek() {
-    while (at == page.position() && !isLastPage && reading == null && !hasFailed) {
+    while (at == page.position() && !isLastPage && reading == null && !hasFailed && !isPaused) {
       ColdItems cold = engine.cold();
       if (cold == null) {
         copyPage();
@@ -119,6 +133,9 @@ final class ItemCursor {
 
   /** What an entry waits for if {@link #peek} says so. */
   long ticket() {
+    if (isPaused) {
+      return Engine.READY;
+    }
     return reading != null ? reading.take() : Objects.requireNonNull(engine.cold()).prefetchPage();
   }
 
@@ -180,6 +197,7 @@ final class ItemCursor {
       if (read != null) {
         lower.set(read.rest(), 0, read.rest().capacity());
         turnTo(read.items(), read.rest().capacity() == 0);
+        isPaused = page.position() == 0 && !isLastPage;
       }
     }
     ticket.complete();

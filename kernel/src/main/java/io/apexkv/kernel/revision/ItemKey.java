@@ -141,6 +141,12 @@ final class ItemKey {
         && Bytes.equal(buffer, 0, item.buffer(), item.keyOffset(), sharedBytes);
   }
 
+  /** Points at the user's key in this one, which lies among heads or members. */
+  ByteRange usersKey(ByteRange key) {
+    int bytes = area() == MEMBERS ? REST_AT + Long.BYTES : REST_AT;
+    return key.set(buffer, bytes, length() - bytes);
+  }
+
   /** Points at the user's key in that of a head. */
   static ByteRange keyOfHead(ValueRef head, ByteRange key) {
     return key.set(head.buffer(), head.keyOffset() + REST_AT, head.keyLength() - REST_AT);

@@ -51,7 +51,10 @@ final class LeaseRead {
       page.add(RevisionRow.MEMBER, key);
       hasMember = true;
     }
-    return cursor.peek() == Next.END;
+    if (cursor.isPaused()) {
+      page.add(RevisionRow.REST, cursor.lower.usersKey(key));
+    }
+    return cursor.isPaused() || cursor.peek() == Next.END;
   }
 
   /** All of LEASES. The id -1 is the last one. */

@@ -84,7 +84,9 @@ final class RangeRead {
         return false;
       }
     }
-    return isFull || cursor.peek() == Next.END;
+    return isFull
+        || cursor.peek() == Next.END
+        || (cursor.isPaused() && endBefore(cursor.lower.usersKey(walked)));
   }
 
   /** Only a deletion is freed while a read can need it, so a missing version is none. */

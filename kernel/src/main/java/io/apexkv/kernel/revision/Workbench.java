@@ -41,6 +41,7 @@ final class Workbench {
   void resume(int newBudgetBytes, SnapshotRoom newRoom) {
     budgetBytes = newBudgetBytes;
     room = newRoom;
+    cursor.resume();
     workBytes = 0;
     ticket = Engine.READY;
   }

@@ -26,6 +26,7 @@ import io.apexkv.kernel.wire.RevisionAnswer;
 import io.apexkv.kernel.wire.RevisionClause;
 import io.apexkv.kernel.wire.RevisionKeys;
 import io.apexkv.kernel.wire.RevisionRequest;
+import io.apexkv.kernel.wire.RevisionRow;
 import io.apexkv.kernel.wire.ScanRange;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -162,6 +163,22 @@ final class HistoryKeyspaceTest {
     cluster.run(20);
     cluster.isolate(cluster.elect(1));
     assertBegins("NO_LEADER", history.client.text());
+  }
+
+  @Test
+  void aPageEndsAmongManyFreedKeysAndADeletionPassesThem() {
+    fill(200, 0);
+    cluster.spill(Spilling.ALWAYS); // it has tables now, and keeps what follows in memory
+    history.connect(cluster.elect(1));
+    for (int i = 0; i < 100; i++) {
+      history.write(put("a".repeat(3000) + i, "", 0));
+    }
+    history.write(delete("a", "b"));
+    history.ok(clause(RevisionClause.COMPACT, history.write(put("b", "", 0)), 0));
+    cluster.run(GRACE_MILLIS + 50);
+    assertEquals(RevisionRow.REST, history.ok(range("a", "c", 0, 0)).rows().getFirst().kind());
+    assertEquals(201, history.keys().size());
+    assertEquals(1, history.ok(transact(delete("a", "c"))).number());
   }
 
   @Test
