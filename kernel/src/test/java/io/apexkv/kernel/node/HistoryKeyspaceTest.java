@@ -198,7 +198,7 @@ final class HistoryKeyspaceTest {
     history.send(transact(put("doubtful", "2", 0)));
     cluster.run(1000);
     List<Integer> lost = new ArrayList<>(List.of(1, 2, 3));
-    lost.remove(survivor.node - 1);
+    lost.removeIf(node -> node == survivor.node);
     lost.forEach(node -> cluster.kill(cluster.server(node)));
     MiniOperator operator = new MiniOperator(cluster);
     assertEquals("OK", operator.refound(survivor.node, 0, 50, lost.get(0), lost.get(1)));
