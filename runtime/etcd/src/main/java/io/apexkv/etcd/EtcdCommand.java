@@ -1,6 +1,7 @@
 package io.apexkv.etcd;
 
 import io.apexkv.cli.command.ApexCommand;
+import io.apexkv.cli.command.ByteSize;
 import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.command.OptionRange;
 import io.apexkv.cli.command.UserMistake;
@@ -44,6 +45,10 @@ final class EtcdCommand extends ApexCommand {
 
   private static final int MOST_PORT = 65_535;
   private static final int MOST_SECONDS = 86_400;
+  private static final long LEAST_MEMORY_BYTES = 8 << 20;
+
+  /** In the heap, short keys take several times the bytes that are counted for them. */
+  private static final long MOST_MEMORY_BYTES = Runtime.getRuntime().maxMemory() / 8;
 
   @Mixin private ServersOption servers;
   @Mixin private DirOption dir;
@@ -93,6 +98,13 @@ final class EtcdCommand extends ApexCommand {
       description = "Between reports to a quiet watch that wants them. Default: ${DEFAULT-VALUE}.")
   private int progressSeconds;
 
+  @Option(
+      names = "--call-memory",
+      paramLabel = "SIZE",
+      converter = ByteSize.class,
+      description = "For all requests and answers under way. Default: an eighth of Java's heap.")
+  private long memoryBytes = MOST_MEMORY_BYTES;
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     Logs.start("info");
@@ -127,8 +139,15 @@ final class EtcdCommand extends ApexCommand {
       }
     }
     EndpointTls tls = tlsOptions.open();
-    // In the heap, short keys take several times the bytes that are counted for them.
-    long memoryBytes = Runtime.getRuntime().maxMemory() / 8;
+    if (memoryBytes < LEAST_MEMORY_BYTES || memoryBytes > MOST_MEMORY_BYTES) {
+      throw new UserMistake(
+          "--call-memory is "
+              + memoryBytes
+              + " bytes, expected 8m to "
+              + (MOST_MEMORY_BYTES >> 20)
+              + "m.",
+          "For more, give Java 8 times as much heap, for example APEX_JAVA_OPTS=-Xmx8g.");
+    }
     return new EtcdEndpoint.Settings(
         address(tls != null),
         tls,

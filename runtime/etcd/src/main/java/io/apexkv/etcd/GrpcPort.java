@@ -55,6 +55,7 @@ final class GrpcPort {
       EtcdServices services,
       EventLoopGroup threads)
       throws IOException {
+    GrpcLog.install();
     this.tls = tls;
     this.services = services;
     NettyServerBuilder builder =

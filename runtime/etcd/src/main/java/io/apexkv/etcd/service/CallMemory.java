@@ -35,7 +35,7 @@ final class CallMemory {
       return Status.RESOURCE_EXHAUSTED.withDescription(
           "apexkv: the call needs over "
               + mostOfCall()
-              + " bytes; read with a limit, or give the endpoint a larger heap");
+              + " bytes; read with a limit, or raise the endpoint's --call-memory");
     }
     if (usedBytes + bytes > (ofCall > SMALL_CALL_BYTES ? mostOfLarge : mostBytes)) {
       return EtcdErrors.TOO_MANY_REQUESTS;

@@ -93,9 +93,9 @@ final class WatchCall {
   }
 
   private void cancel(long id) {
-    Watcher watcher = watchers.get(id);
+    Watcher watcher = watchers.remove(id);
     if (watcher != null) {
-      watcher.forget();
+      call.release(watcher.heldBytes);
       stream.inTurn(
           revision -> {
             watcher.watch.cancel();
@@ -111,6 +111,7 @@ final class WatchCall {
   private final class Watcher implements HubWatch.Listener {
 
     private final long id;
+    private final long start;
     private final int heldBytes;
     private final boolean wantsPuts;
     private final boolean wantsDeletions;
@@ -120,6 +121,7 @@ final class WatchCall {
 
     Watcher(long id, KeyInterval keys, WatchCreateRequest request) {
       this.id = id;
+      start = request.getStartRevision();
       heldBytes = WATCH_BYTES + keys.key().length + keys.end().length;
       wantsPuts = !request.getFiltersList().contains(WatchCreateRequest.FilterType.NOPUT);
       wantsDeletions = !request.getFiltersList().contains(WatchCreateRequest.FilterType.NODELETE);
@@ -128,9 +130,7 @@ final class WatchCall {
       call.hold(heldBytes);
       watch =
           stream.watch(
-              new HubWatch.Query(
-                  keys, request.getStartRevision(), wantsPrevious, request.getProgressNotify()),
-              this);
+              new HubWatch.Query(keys, start, wantsPrevious, request.getProgressNotify()), this);
     }
 
     @Override
@@ -146,7 +146,7 @@ final class WatchCall {
         if (change.version().isDeletion() ? !wantsDeletions : !wantsPuts) {
           continue;
         }
-        Event event = events.of(change, wantsPrevious, call);
+        Event event = events.of(change, changes, wantsPrevious, call);
         if (wantsFragments
             && bytes > 0
             && bytes + event.getSerializedSize() > WriteService.MOST_REQUEST_BYTES) {
@@ -172,19 +172,14 @@ final class WatchCall {
     @Override
     public void ended(HistoryFailure failure) {
       boolean isCompacted = failure.reason() == HistoryFailure.Reason.COMPACTED;
-      forget();
+      long next = Math.max(failure.floor(), start + 1); // an import has no changes at its floor
+      // As in etcd, the id stays taken until the client cancels the watch.
       call.send(
           reply(id, 0)
               .setCanceled(true)
-              .setCompactRevision(failure.floor())
+              .setCompactRevision(next)
               .setCancelReason(isCompacted ? "" : "apexkv: " + failure.message())
               .build());
-    }
-
-    void forget() {
-      if (watchers.remove(id, this)) {
-        call.release(heldBytes);
-      }
     }
   }
 }

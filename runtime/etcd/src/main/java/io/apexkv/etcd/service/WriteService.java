@@ -26,11 +26,20 @@ final class WriteService {
   private WriteService() {}
 
   static void put(PutRequest request, EtcdCall<PutResponse> call) {
-    run(
-        request,
-        TxnSteps.of(request),
-        call,
-        (results, header) -> TxnReplies.of(request, results).setHeader(header).build());
+    List<HistoryStep> steps = TxnSteps.of(request);
+    Runnable put =
+        () ->
+            run(
+                request,
+                steps,
+                call,
+                (results, header) -> TxnReplies.of(request, results).setHeader(header).build());
+    if (request.getIgnoreValue() && request.getLease() != 0) {
+      // If both are missing, etcd names the lease here, and the key within a transaction.
+      call.keyspace().lease(request.getLease(), false, call.then(_ -> put.run()));
+    } else {
+      put.run();
+    }
   }
 
   static void delete(DeleteRangeRequest request, EtcdCall<DeleteRangeResponse> call) {
