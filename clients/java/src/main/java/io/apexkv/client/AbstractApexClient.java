@@ -87,6 +87,16 @@ public abstract class AbstractApexClient implements ApexClient {
   }
 
   @Override
+  public HistoryKeyspace history(String name) {
+    return new HistoryKeyspace(this, name);
+  }
+
+  /** How long a node may hold a request for changes, without seeming dead to this client. */
+  long pollMillis() {
+    return 100;
+  }
+
+  @Override
   public Watch watch(WatchRequest request) {
     return Watch.open(this, request);
   }

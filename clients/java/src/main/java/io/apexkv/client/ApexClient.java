@@ -77,6 +77,18 @@ public interface ApexClient extends AutoCloseable {
    */
   QuorumKeyspace keyspace(String name);
 
+  /**
+   * A handle for a keyspace with history. It shares this client's connections. Keep it, because its
+   * first request looks the name up.
+   *
+   * @throws IllegalArgumentException if no such keyspace can have this name
+   * @throws UnsupportedOperationException if this client is {@linkplain #fenced fenced}
+   */
+  default HistoryKeyspace history(String name) {
+    throw new UnsupportedOperationException(
+        getClass().getName() + " must pass history(name) on to the client that it wraps");
+  }
+
   /** The value of a key, or empty if it is absent. */
   Optional<byte[]> get(byte[] key);
 

@@ -37,6 +37,12 @@ final class FencedClient extends AbstractApexClient {
   }
 
   @Override
+  public HistoryKeyspace history(String name) {
+    throw new UnsupportedOperationException(
+        "a keyspace with history can't check a fencing token; use a client without one");
+  }
+
+  @Override
   AbstractApexClient unfenced() {
     return client.unfenced();
   }

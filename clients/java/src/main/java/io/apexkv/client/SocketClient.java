@@ -8,6 +8,8 @@ import io.apexkv.client.core.ReadFrom;
 import io.apexkv.client.core.WatchCore;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.Placement;
+import io.apexkv.kernel.wire.RevisionRequest;
+import java.util.concurrent.TimeUnit;
 import java.util.function.ObjLongConsumer;
 
 /** A client over TCP. */
@@ -35,6 +37,12 @@ final class SocketClient extends AbstractApexClient {
   @Override
   Era era() {
     return loop.era();
+  }
+
+  @Override
+  long pollMillis() {
+    long nanos = Math.min(settings.attemptTimeoutNanos(), settings.operationTimeoutNanos());
+    return Math.min(TimeUnit.NANOSECONDS.toMillis(nanos / 3), RevisionRequest.MOST_WAIT_MILLIS);
   }
 
   @Override

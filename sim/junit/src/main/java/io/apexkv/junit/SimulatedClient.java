@@ -2,10 +2,12 @@ package io.apexkv.junit;
 
 import io.apexkv.client.AbstractApexClient;
 import io.apexkv.client.ApexClient;
+import io.apexkv.client.HistoryKeyspace;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Completion;
 import io.apexkv.client.core.ReadFrom;
 import io.apexkv.client.core.WatchCore;
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.sim.client.CoreDriver;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -37,6 +39,15 @@ final class SimulatedClient extends AbstractApexClient {
   @Override
   public ApexClient reading(ReadFrom from) {
     return new SimulatedClient(cluster, number, core, lost, from);
+  }
+
+  @Override
+  public HistoryKeyspace history(String name) {
+    if (cluster.level() < ClusterLevel.TWO) {
+      throw new IllegalStateException(
+          "a keyspace with history needs SimulatedCluster.startAtLevel2");
+    }
+    return super.history(name);
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.apexkv.client.ApexClient;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.ClientSettings;
 import io.apexkv.client.core.Completion;
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.sim.client.CoreDriver;
 import io.apexkv.sim.oracle.Oracles;
 import io.apexkv.sim.oracle.StrictlySerializable;
@@ -54,8 +55,8 @@ public final class SimulatedCluster implements AutoCloseable {
   private final Breakage breakage;
   private final Trouble trouble;
 
-  private SimulatedCluster(long seed, int servers, int groups, Faults faults) {
-    world = World.idle(TestPlan.of(seed, servers, groups), KernelSubject.FACTORY);
+  private SimulatedCluster(long seed, int servers, int groups, Faults faults, int level) {
+    world = World.idle(TestPlan.of(seed, servers, groups, level), KernelSubject.FACTORY);
     chronicle = new Chronicle(world, recorder);
     recorder.begins(world);
     world.observe(new Oracles(world, Set.of()));
@@ -84,6 +85,19 @@ public final class SimulatedCluster implements AutoCloseable {
    * @param faults what goes wrong by itself
    */
   public static SimulatedCluster start(long seed, int servers, int groups, Faults faults) {
+    return start(seed, servers, groups, faults, 0);
+  }
+
+  /**
+   * The same at level 2, like a new real cluster. So it can have keyspaces with history, and leases
+   * and locks get their whole time again after an election.
+   */
+  public static SimulatedCluster startAtLevel2(long seed, int servers, int groups, Faults faults) {
+    return start(seed, servers, groups, faults, ClusterLevel.TWO);
+  }
+
+  private static SimulatedCluster start(
+      long seed, int servers, int groups, Faults faults, int level) {
     if (servers < 1 || servers > 9) {
       throw new IllegalArgumentException("a cluster has 1 to 9 servers, not " + servers);
     }
@@ -91,7 +105,11 @@ public final class SimulatedCluster implements AutoCloseable {
       throw new IllegalArgumentException(
           "a cluster has 1 to " + MOST_GROUPS + " groups, not " + groups);
     }
-    return new SimulatedCluster(seed, servers, groups, faults);
+    return new SimulatedCluster(seed, servers, groups, faults, level);
+  }
+
+  int level() {
+    return world.plan().level();
   }
 
   /** A new client, with the settings that {@link ApexClient#connect} gives. */

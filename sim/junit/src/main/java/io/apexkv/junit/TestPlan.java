@@ -49,7 +49,7 @@ final class TestPlan {
 
   private TestPlan() {}
 
-  static Plan of(long seed, int servers, int groups) {
+  static Plan of(long seed, int servers, int groups, int level) {
     Cluster cluster =
         new Cluster(
             servers,
@@ -94,7 +94,7 @@ final class TestPlan {
             ExtraWork.USUAL);
     return new Plan(
         seed,
-        cluster,
+        cluster.withLevel(level),
         shapes,
         none,
         List.of(),

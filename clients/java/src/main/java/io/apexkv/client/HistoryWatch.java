@@ -1,0 +1,134 @@
+package io.apexkv.client;
+
+import io.apexkv.client.history.ChangeBatch;
+import io.apexkv.client.history.ChangeFeed;
+import io.apexkv.client.history.HistoryCallback;
+import io.apexkv.client.history.HistoryFailure;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * The changes of some keys in a {@link HistoryKeyspace}. Each comes once, in the order of the
+ * revisions. The watch goes on after elections and restarts, even of all nodes. To go on in another
+ * process, begin a watch at {@link ChangeBatch#complete} + 1.
+ *
+ * <p>One thread at a time reads a watch. Any thread may close it.
+ */
+public final class HistoryWatch implements AutoCloseable {
+
+  private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
+  private static final long LONGEST_NANOS = TimeUnit.DAYS.toNanos(36_500);
+
+  /** To ask again does not help after these. */
+  private static final List<String> FINAL_WORDS =
+      List.of("CLOSED", "REFUSED", "MALFORMED", "TOO_LARGE", "UNSUPPORTED");
+
+  private final AbstractApexClient client;
+  private final ChangeFeed feed;
+
+  /** The next batch with changes. The watch reads no further ahead. */
+  private volatile CompletableFuture<ChangeBatch> coming;
+
+  private volatile boolean isCutOff;
+  private volatile boolean isClosed;
+
+  private HistoryWatch(AbstractApexClient client, ChangeFeed feed) {
+    this.client = client;
+    this.feed = feed;
+    coming = client.newFuture();
+  }
+
+  /** Returns when the keyspace has accepted the feed's first request. */
+  static HistoryWatch open(AbstractApexClient client, ChangeFeed feed) {
+    CompletableFuture<ChangeBatch> first = client.newFuture();
+    feed.next(0, HistoryKeyspace.completing(first));
+    HistoryWatch watch = new HistoryWatch(client, feed);
+    watch.take(client.await(first, false));
+    return watch;
+  }
+
+  /**
+   * Waits for the changes of one or more whole revisions.
+   *
+   * @param timeout 0 or less does not wait
+   * @return empty if none came in time; see also {@link #isCutOff}
+   * @throws FailedException with the reason COMPACTED if the next changes are gone, as after a
+   *     restore. Also if the keyspace was dropped, the user has lost its right, the watch or its
+   *     client is closed, or the thread is interrupted
+   */
+  public Optional<ChangeBatch> next(Duration timeout) {
+    if (isClosed) {
+      throw closed();
+    }
+    if (!hasComeWithin(timeout)) {
+      return Optional.empty();
+    }
+    ChangeBatch batch = client.await(coming, false);
+    coming = client.newFuture();
+    poll();
+    return Optional.of(batch);
+  }
+
+  /**
+   * Whether the leader has not answered within the client's timeout. Then no changes come, although
+   * keys may change. They come when it answers again.
+   */
+  public boolean isCutOff() {
+    return isCutOff;
+  }
+
+  /** Ends the watch without waiting. Closing again does nothing. */
+  @Override
+  public void close() {
+    isClosed = true;
+    coming.completeExceptionally(closed());
+  }
+
+  private boolean hasComeWithin(Duration timeout) {
+    client.requireMayWait();
+    long nanos = Math.max(0, Math.min(TimeUnit.NANOSECONDS.convert(timeout), LONGEST_NANOS));
+    try {
+      coming.get(nanos, TimeUnit.NANOSECONDS);
+      return true;
+    } catch (ExecutionException | TimeoutException noBatch) {
+      return coming.isDone();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new FailedException("INTERRUPTED: the thread was interrupted while it waited", e);
+    }
+  }
+
+  private void poll() {
+    if (!isClosed) {
+      feed.next(client.pollMillis(), HistoryCallback.of(this::take, this::retryOrEnd));
+    }
+  }
+
+  private void take(ChangeBatch batch) {
+    isCutOff = false;
+    if (batch.changes().isEmpty()) {
+      poll();
+    } else {
+      coming.complete(batch);
+    }
+  }
+
+  private void retryOrEnd(HistoryFailure failure) {
+    if (failure.reason() != HistoryFailure.Reason.FAILED
+        || FINAL_WORDS.stream().anyMatch(failure.message()::startsWith)) {
+      coming.completeExceptionally(new FailedException(failure));
+    } else {
+      isCutOff = true;
+      var unusedRetry = client.after(RETRY_PAUSE).thenRun(this::poll);
+    }
+  }
+
+  private static FailedException closed() {
+    return new FailedException("CLOSED: this watch was closed");
+  }
+}
