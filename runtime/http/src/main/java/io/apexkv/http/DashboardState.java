@@ -48,9 +48,15 @@ final class DashboardState {
 
   ObjectNode ofNode() {
     ObjectNode json = node.identity();
-    json.putPOJO("reads", served(RequestKind.GET, RequestKind.SCAN));
+    json.putPOJO("reads", served(RequestKind.GET, RequestKind.SCAN, RequestKind.HISTORY_READ));
     json.putPOJO(
-        "writes", served(RequestKind.PUT, RequestKind.DEL, RequestKind.CAS, RequestKind.TXN));
+        "writes",
+        served(
+            RequestKind.PUT,
+            RequestKind.DEL,
+            RequestKind.CAS,
+            RequestKind.TXN,
+            RequestKind.HISTORY_WRITE));
     json.put("clients", node.meters().clients());
     json.put("memoryBytes", node.meters().memoryBytes());
     json.put("memoryBudgetBytes", node.settings().memoryBytes());

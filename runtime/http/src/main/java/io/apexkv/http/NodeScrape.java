@@ -94,7 +94,9 @@ final class NodeScrape {
       for (AnswerKind outcome : AnswerKind.values()) {
         Labels labels = Labels.of("command", label(command), "outcome", label(outcome));
         counts.dataPoint(count(labels, requests.of(command, outcome).count()));
-        addIfUsed(times, labels, requests.of(command, outcome));
+        if (command != RequestKind.HISTORY_WATCH) {
+          addIfUsed(times, labels, requests.of(command, outcome));
+        }
       }
     }
     metrics.add(counts.build());

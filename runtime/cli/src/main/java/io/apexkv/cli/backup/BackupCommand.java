@@ -96,6 +96,7 @@ public final class BackupCommand extends ApexCommand {
         screen.say(facts.add("problems", keyspaces.problems()).json());
       } else {
         screen.say("saved " + BackupFacts.summary(backup) + " to " + file + " in " + took);
+        BackupFacts.historyLine(backup).ifPresent(screen::say);
         BackupFacts.keyspaceLines(backup.keyspaces()).forEach(screen::say);
         BackupFacts.userLine(backup).ifPresent(screen::say);
       }

@@ -4,8 +4,10 @@ import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.Facts;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
+import io.apexkv.kernel.wire.RevisionKeys;
 import io.apexkv.server.backup.BackupFile;
 import io.apexkv.server.backup.SavedKeyspace;
+import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -15,8 +17,9 @@ public final class BackupFacts {
 
   private BackupFacts() {}
 
-  /** Everything that the headers tell. */
-  public static Facts of(BackupFile backup) {
+  /** What the file has. */
+  public static Facts of(BackupFile backup) throws IOException {
+    long historyItems = backup.historyItems();
     return new Facts()
         .add("kind", "backup")
         .add("formatVersion", backup.header().version())
@@ -25,9 +28,10 @@ public final class BackupFacts {
         .add("keys", keys(backup))
         .add("bytes", backup.bytes())
         .add("checksum", backup.checksum())
-        .add("groups", backup.snapshots().stream().map(BackupFacts::group).toList())
+        .add("groups", backup.snapshots().stream().map(each -> group(each, historyItems)).toList())
         .add("keyspaces", keyspaces(backup.keyspaces()))
-        .add("users", users(backup));
+        .add("users", users(backup))
+        .add("historyRecords", historyItems);
   }
 
   /** Without the default user. */
@@ -38,6 +42,15 @@ public final class BackupFacts {
   /** Such as {@code with 2 users}. */
   static Optional<String> userLine(BackupFile backup) {
     return backup.users().map(_ -> "with " + Amounts.count(users(backup), "user"));
+  }
+
+  /** Each version of a key takes several records, so they are not counted as keys. */
+  static Optional<String> historyLine(BackupFile backup) throws IOException {
+    long records = backup.historyItems();
+    return records == 0
+        ? Optional.empty()
+        : Optional.of(
+            "and all keyspaces with history, in " + Amounts.count(records, "more record"));
   }
 
   static List<Facts> keyspaces(List<SavedKeyspace> keyspaces) {
@@ -80,7 +93,7 @@ public final class BackupFacts {
   }
 
   /** Such as {@code 3 keys in 1 group (240 B, checksum 1c291ca3)}. */
-  static String summary(BackupFile backup) {
+  static String summary(BackupFile backup) throws IOException {
     return "%s in %s (%s, checksum %s)"
         .formatted(
             Amounts.count(keys(backup), "key"),
@@ -89,16 +102,17 @@ public final class BackupFacts {
             backup.checksum());
   }
 
-  static long keys(BackupFile backup) {
-    return backup.snapshots().stream().mapToLong(SnapshotHeader::items).sum();
+  static long keys(BackupFile backup) throws IOException {
+    return backup.snapshots().stream().mapToLong(SnapshotHeader::items).sum()
+        - backup.historyItems();
   }
 
-  private static Facts group(SnapshotHeader snapshot) {
+  private static Facts group(SnapshotHeader snapshot, long historyItems) {
     return new Facts()
         .add("group", snapshot.group())
         .add("index", snapshot.index())
         .add("term", snapshot.term())
-        .add("keys", snapshot.items())
+        .add("keys", snapshot.items() - (snapshot.group() == RevisionKeys.GROUP ? historyItems : 0))
         .add("sessions", snapshot.sessions())
         .add("bytes", snapshot.payloadBytes());
   }

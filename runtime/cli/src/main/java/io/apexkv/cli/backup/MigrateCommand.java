@@ -104,7 +104,7 @@ public final class MigrateCommand extends ApexCommand {
     NewFile.require(file, "a migration", "Give a new name.");
   }
 
-  private void print(BackupFile backup, Migration.Report report, Screen screen) {
+  private void print(BackupFile backup, Migration.Report report, Screen screen) throws IOException {
     String restore = ShellLine.apex("restore", ShellLine.file(file));
     List.of(
             "migrated %s from %s to %s"
@@ -115,7 +115,7 @@ public final class MigrateCommand extends ApexCommand {
         .forEach(text -> Paragraph.lines(text, TerminalWidth.of(screen)).forEach(screen::say));
   }
 
-  private Facts facts(BackupFile backup, Migration.Report report) {
+  private Facts facts(BackupFile backup, Migration.Report report) throws IOException {
     List<Facts> damaged =
         report.damaged().entrySet().stream()
             .map(one -> new Facts().add("directory", one.getKey()).add("what", one.getValue()))

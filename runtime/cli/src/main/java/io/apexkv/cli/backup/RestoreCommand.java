@@ -150,7 +150,8 @@ public final class RestoreCommand extends ApexCommand {
             "To start it: " + ShellLine.apex() + " up" + dir.toPaste());
   }
 
-  private List<String> restoreNode(BackupFile backup, ProgressLine progress) throws StartRefused {
+  private List<String> restoreNode(BackupFile backup, ProgressLine progress)
+      throws IOException, StartRefused {
     if (data == null || cluster == null || node == null) {
       throw new UserMistake(
           "the directory of one node needs --cluster, --id and DATA.",
@@ -221,9 +222,11 @@ public final class RestoreCommand extends ApexCommand {
         });
   }
 
-  private List<String> report(BackupFile backup, Path directory, String... lastLines) {
+  private List<String> report(BackupFile backup, Path directory, String... lastLines)
+      throws IOException {
     List<String> lines = new ArrayList<>();
     lines.add("restored " + BackupFacts.summary(backup) + " to " + ClusterFiles.shown(directory));
+    BackupFacts.historyLine(backup).ifPresent(lines::add);
     lines.addAll(BackupFacts.keyspaceLines(keyspaces(backup)));
     BackupFacts.userLine(backup).ifPresent(lines::add);
     lines.addAll(List.of(lastLines));
@@ -233,13 +236,14 @@ public final class RestoreCommand extends ApexCommand {
     return lines;
   }
 
-  private Facts facts(BackupFile backup, String newCluster, Path directory) {
+  private Facts facts(BackupFile backup, String newCluster, Path directory) throws IOException {
     return new Facts()
         .add("cluster", newCluster)
         .add("directory", directory)
         .add("keys", BackupFacts.keys(backup))
         .add("groups", backup.header().groups())
         .add("checksum", backup.checksum())
-        .add("keyspaces", BackupFacts.keyspaces(keyspaces(backup)));
+        .add("keyspaces", BackupFacts.keyspaces(keyspaces(backup)))
+        .add("historyRecords", backup.historyItems());
   }
 }

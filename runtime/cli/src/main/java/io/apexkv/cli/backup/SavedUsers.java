@@ -8,6 +8,7 @@ import io.apexkv.kernel.users.RoleRow;
 import io.apexkv.kernel.users.UserCodec;
 import io.apexkv.kernel.users.UserReport;
 import io.apexkv.kernel.users.UserTable;
+import io.apexkv.kernel.wire.RevisionRequest;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +21,8 @@ final class SavedUsers {
   /**
    * The bytes of the newest table; none if the cluster never had users.
    *
-   * @param saved the keyspaces of the file, where their ids count from 1. Grants for others go
+   * @param saved the quorum keyspaces of the file, where their ids count from 1. Grants for other
+   *     ones go. Keyspaces with history keep their ids
    */
   static ByteBuffer of(Reachable nodes, List<Keyspace> saved) {
     UserReport report = new UserClient(nodes.addresses()).newest();
@@ -34,7 +36,8 @@ final class SavedUsers {
     for (RoleRow role : table.roles()) {
       List<Grant> grants = new ArrayList<>();
       for (Grant grant : role.grants()) {
-        if (grant.keyspace() <= Grant.DEFAULT_KEYSPACE) {
+        if (grant.keyspace() <= Grant.DEFAULT_KEYSPACE
+            || grant.keyspace() >= RevisionRequest.FIRST_KEYSPACE) {
           grants.add(grant);
         } else if (savedIds.contains(grant.keyspace())) {
           grants.add(

@@ -3,7 +3,9 @@ package io.apexkv.cli.exchange;
 import io.apexkv.cli.backup.SloppyWrites;
 import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.status.ClusterView;
+import io.apexkv.cli.status.HistoryCatalog;
 import io.apexkv.cli.status.MapClient;
+import io.apexkv.cli.status.NodeProbe;
 import io.apexkv.cli.status.Reachable;
 import io.apexkv.cli.text.ProgressLine;
 import io.apexkv.cli.tls.NodeAccess;
@@ -51,6 +53,10 @@ final class ClusterAccess implements AutoCloseable {
     return byName;
   }
 
+  HistoryCatalog histories() {
+    return HistoryCatalog.ask(client, NodeProbe.newestMap(nodes.addresses(), ClusterView.PATIENCE));
+  }
+
   /** See {@link SloppyWrites#await}. */
   @Nullable
   String awaitSloppyWrites(ClusterMap map, Keyspace keyspace, ProgressLine line)
@@ -64,6 +70,7 @@ final class ClusterAccess implements AutoCloseable {
    * @throws UserMistake as {@link MapClient#change} does
    */
   void create(KeyspaceSettings settings) {
+    histories().refuse(settings.name(), "A quorum keyspace needs another name.");
     maps.change(new MapChange.CreateKeyspace(settings));
     maps.await(
         "place the keyspace " + settings.name(),

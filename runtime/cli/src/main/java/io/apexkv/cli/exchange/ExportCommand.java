@@ -4,12 +4,14 @@ import io.apexkv.cli.command.ApexCommand;
 import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.process.DirOption;
+import io.apexkv.cli.status.HistoryCatalog;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.Facts;
 import io.apexkv.cli.text.ProgressLine;
 import io.apexkv.cli.text.Screen;
 import io.apexkv.client.ApexException;
 import io.apexkv.client.core.Scan;
+import io.apexkv.client.history.HistoryName;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Keyspace;
@@ -37,13 +39,13 @@ import picocli.CommandLine.Parameters;
       "Each line has a key with its value, expiry and keyspace. 'apex import' reads them.",
       "An export is no snapshot: it has every key that exists for the whole time, and may or may"
           + " not have writes that happen meanwhile. Keys of leases become plain keys that expire."
-          + " Locks are left out."
+          + " Locks and keyspaces with history are left out."
     },
     sortOptions = false,
     exitCodeList = {
       "0:The export is complete.",
       "1:The export failed. No file was made; standard output lacks the end line.",
-      "2:The export is written, but may lack sloppy writes of the keyspaces that it names.",
+      "2:The export is written, but lacks a keyspace with history, or may lack sloppy writes.",
       "3:No node answers.",
       ExitCodes.WRONG_USE_TEXT
     },
@@ -129,7 +131,10 @@ public final class ExportCommand extends ApexCommand {
     try (ClusterAccess access = cluster.connect(dir)) {
       ClusterMap map = access.map();
       Map<String, KeyspaceSettings> settings = ClusterAccess.keyspaces(map);
-      List<String> keyspaces = choose(settings);
+      List<String> keyspaces = choose(settings, access);
+      if (chosen.isEmpty()) {
+        noteLeftOut(access.histories());
+      }
       // A bar would mix with lines that go to the same terminal.
       boolean hasBar = file != null || !screen.terminal();
       Screen silent = new Screen(screen.out(), new PrintWriter(Writer.nullWriter()), false, false);
@@ -166,11 +171,23 @@ public final class ExportCommand extends ApexCommand {
     }
   }
 
-  private List<String> choose(Map<String, KeyspaceSettings> settings) {
+  /** A line has no place for revisions. */
+  private void noteLeftOut(HistoryCatalog histories) {
+    for (HistoryName each : histories.names()) {
+      doubts.add(
+          "Left out: " + each.name() + ", a keyspace with history. Use 'apex backup' for it.");
+    }
+    if (!histories.isKnown()) {
+      doubts.add(histories.doubt() + " An export has none of them.");
+    }
+  }
+
+  private List<String> choose(Map<String, KeyspaceSettings> settings, ClusterAccess access) {
     List<String> all = new ArrayList<>(List.of(KeyspaceSettings.DEFAULT_NAME));
     all.addAll(settings.keySet());
     for (String name : chosen) {
       if (!all.contains(name)) {
+        access.histories().refuse(name, "An export can't hold revisions. Use 'apex backup'.");
         throw new UserMistake(
             "there is no keyspace '" + name + "'.",
             "Give one of these: " + String.join(", ", all) + ".");

@@ -95,6 +95,7 @@ public final class ImportCommand extends ApexCommand {
       ImportRun run =
           new ImportRun(source, access, cluster.timeout(), report, new KeyProgress(line));
       if (!run.has(keyspace)) {
+        access.histories().refuse(keyspace, "Keys from a file or from Redis need another kind.");
         throw new UserMistake(
             "there is no keyspace '" + keyspace + "'.", "Make it with 'apex keyspace create'.");
       }

@@ -30,7 +30,9 @@ record ChosenKeyspace(String name) {
   /** Fails if the cluster is known to have no such keyspace. */
   Outcome check(Interpreter.Target target) throws IOException {
     ClusterView view = isDefault() ? null : target.view();
-    if (view == null || view.keyspaces().stream().anyMatch(one -> one.name().equals(name))) {
+    if (view == null
+        || view.keyspaces().stream().anyMatch(one -> one.name().equals(name))
+        || target.history(name).isPresent()) {
       return new Outcome.Done();
     }
     // A busy node may not have told its map in time. So its answer to a read decides.

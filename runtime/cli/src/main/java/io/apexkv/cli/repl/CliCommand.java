@@ -5,25 +5,19 @@ import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.process.DirOption;
 import io.apexkv.cli.repl.Interpreter.Form;
-import io.apexkv.cli.status.ClusterView;
 import io.apexkv.cli.status.Reachable;
 import io.apexkv.cli.text.Screen;
-import io.apexkv.cli.tls.NodeAccess;
-import io.apexkv.client.ApexClient;
-import io.apexkv.client.Watch;
 import io.apexkv.client.core.ClientRequest;
-import io.apexkv.client.core.Outcome;
-import io.apexkv.client.core.WatchRequest;
-import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.RevisionRequest;
 import io.apexkv.sim.cli.shell.ByteText;
 import io.apexkv.sim.cli.shell.ShellLine;
 import io.apexkv.sim.cli.shell.TextInput;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -59,6 +53,7 @@ import picocli.CommandLine.Parameters;
       "  ./apex cli GET greeting",
       "  ./apex cli WATCH greeting",
       "  ./apex cli --keyspace carts PUT alice milk",
+      "  ./apex cli --keyspace config GET colour --revision 7",
       "  ./apex cli 10.0.0.1:7001 10.0.0.2:7001 -c \"CAS owner --absent me\" -c STATUS",
       "  printf 'PUT a 1\\nPUT b 2\\n' | ./apex cli",
       "  ./apex cli -x PUT photo < photo.png",
@@ -88,7 +83,7 @@ public final class CliCommand extends ApexCommand {
       names = "--keyspace",
       paramLabel = "NAME",
       description =
-          "Begins in this quorum keyspace, as after USE. It has no transactions or watches.")
+          "Begins in this keyspace, as after USE. For one with history, see HELP history.")
   private String keyspace = ChosenKeyspace.DEFAULT.name();
 
   @Option(
@@ -132,20 +127,21 @@ public final class CliCommand extends ApexCommand {
     ChosenKeyspace chosen = chosenKeyspace();
     List<String> addresses = new ArrayList<>(servers);
     words.stream().takeWhile(CliArguments::isAddress).forEach(addresses::add);
-    List<Statement> statements =
-        statements(words.stream().dropWhile(CliArguments::isAddress).toList());
-    if (statements.size() == 1 && statements.getFirst() instanceof Statement.Help(Verb about)) {
-      Interpreter.help(about, screen);
-      return ExitCodes.OK;
-    }
-    Reachable nodes =
-        addresses.isEmpty() ? Reachable.local(dir, "before the command") : Reachable.at(addresses);
-    try (ApexClient client =
-        NodeAccess.client(nodes.addresses()).timeout(Duration.ofSeconds(timeoutSeconds)).build()) {
+    try (CliTarget target = new CliTarget(addresses, dir, Duration.ofSeconds(timeoutSeconds))) {
+      List<Statement> statements =
+          statements(
+              words.stream().dropWhile(CliArguments::isAddress).toList(),
+              new StatementReader(screen, chosen, target::history));
+      if (statements.size() == 1 && statements.getFirst() instanceof Statement.Help(Verb about)) {
+        return Interpreter.help(about, screen).exitCode;
+      }
+      if (statements.equals(List.of(new Statement.HistoryHelp()))) {
+        return HistoryVerb.help(screen).exitCode;
+      }
+      Reachable nodes = target.nodes();
       boolean prompting = statements.isEmpty() && !json && !raw && screen.canAsk();
       Form form = raw ? Form.RAW : json ? Form.JSON : prompting ? Form.TIMED : Form.WORDS;
-      String only = addresses.size() == 1 ? nodes.addresses().getFirst() : null;
-      Interpreter interpreter = new Interpreter(target(client, nodes, only), screen, form);
+      Interpreter interpreter = new Interpreter(target, screen, form);
       interpreter.use(chosen);
       if (prompting) {
         new Prompt(interpreter, screen).run(greeting(nodes));
@@ -159,6 +155,8 @@ public final class CliCommand extends ApexCommand {
         runAll(statements, interpreter);
       }
       return interpreter.worst().exitCode;
+    } catch (UncheckedIOException unreadable) {
+      throw unreadable.getCause();
     }
   }
 
@@ -171,7 +169,8 @@ public final class CliCommand extends ApexCommand {
   }
 
   /** What the arguments or -c options say, understood before anything is run. */
-  private List<Statement> statements(List<String> command) throws IOException {
+  private List<Statement> statements(List<String> command, StatementReader parser)
+      throws IOException {
     if (!command.isEmpty() && !lines.isEmpty()) {
       throw new UserMistake(
           "there is a command in the arguments, '" + command.getFirst() + "', and one in -c.",
@@ -189,10 +188,15 @@ public final class CliCommand extends ApexCommand {
                 + " commands.",
             "For example: " + ShellLine.apex(NAME, "-x", "PUT", "photo") + " < photo.png");
       }
-      all.set(0, all.getFirst().andThen(System.in.readNBytes(ClientRequest.MAX_VALUE_BYTES + 1)));
+      // More than any kind of keyspace takes, so that a value is refused and never cut.
+      all.set(
+          0,
+          all.getFirst()
+              .andThen(
+                  System.in.readNBytes(
+                      RevisionRequest.mostValueBytes(ClientRequest.MAX_VALUE_BYTES) + 1)));
     }
     List<Statement> statements = new ArrayList<>();
-    StatementReader parser = new StatementReader(Screen.of(spec));
     for (CommandWords words : all) {
       try {
         statements.add(parser.parse(words, ""));
@@ -213,33 +217,6 @@ public final class CliCommand extends ApexCommand {
         + ". HELP lists the commands, Tab completes them, EXIT leaves.";
   }
 
-  private static Interpreter.Target target(
-      ApexClient client, Reachable nodes, @Nullable String only) {
-    return new Interpreter.Target() {
-      @Override
-      public Outcome ask(ClientRequest request) {
-        CompletableFuture<Outcome> outcome = new CompletableFuture<>();
-        client.submit(request, outcome::complete);
-        return outcome.join();
-      }
-
-      @Override
-      public Watch watch(WatchRequest request) {
-        return client.watch(request);
-      }
-
-      @Override
-      public @Nullable String address() {
-        return only;
-      }
-
-      @Override
-      public @Nullable ClusterView view() throws IOException {
-        return nodes.view();
-      }
-    };
-  }
-
   private static void runAll(List<Statement> statements, Interpreter interpreter)
       throws IOException {
     for (Statement statement : statements) {
@@ -258,7 +235,7 @@ public final class CliCommand extends ApexCommand {
     } catch (TextInput.NotText other) {
       throw new UserMistake("the input is " + other.kind() + ".", other.remedy());
     }
-    StatementReader parser = new StatementReader(screen);
+    StatementReader parser = interpreter.reader();
     try {
       for (byte[] line = lines.next(); line != null; line = lines.next()) {
         if (!interpreter.run(parser.parse(new LineWords(line), place(lines)))) {

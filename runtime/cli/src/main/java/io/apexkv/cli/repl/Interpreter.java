@@ -10,6 +10,7 @@ import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.Screen;
 import io.apexkv.cli.text.Style;
 import io.apexkv.cli.text.TerminalWidth;
+import io.apexkv.client.HistoryKeyspace;
 import io.apexkv.client.Watch;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Outcome;
@@ -20,6 +21,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.cli.shell.Printable;
 import java.io.IOException;
 import java.util.Objects;
+import java.util.Optional;
 
 /** Runs statements one after the other and shows what came of each. */
 final class Interpreter {
@@ -32,6 +34,11 @@ final class Interpreter {
 
     /** Begins a watch. */
     Watch watch(WatchRequest request);
+
+    /** The keyspace of this name, if it is one with history. */
+    default Optional<HistoryKeyspace> history(String name) {
+      return Optional.empty();
+    }
 
     /** The node that the user named; null if any will do. */
     @Nullable
@@ -75,6 +82,11 @@ final class Interpreter {
     return keyspace;
   }
 
+  /** For the lines that follow. */
+  StatementReader reader() {
+    return new StatementReader(screen, keyspace, target::history);
+  }
+
   void use(ChosenKeyspace chosen) {
     keyspace = chosen;
   }
@@ -105,6 +117,9 @@ final class Interpreter {
         use(chosen); // even a wrong one: what follows is not meant for the one before
         yield tell(Verb.USE, chosen.check(target), 0);
       }
+      case Statement.InHistory(HistoryKeyspace history, HistoryWords words) ->
+          new HistoryRun(history, words, new HistoryPrinter(screen, form, words)).run();
+      case Statement.HistoryHelp() -> HistoryVerb.help(screen);
       case Statement.Ping() -> ping();
       case Statement.Metrics() -> metrics();
       case Statement.Status() -> status();
@@ -244,6 +259,7 @@ final class Interpreter {
       screen.say("  %-22s  %s".formatted(verb.synopsis, verb.summary));
     }
     screen.say("");
+    screen.say("A keyspace with history has other commands: HELP history");
     screen.say("A value is the rest of the line. Put other words with spaces in quotes:");
     screen.say("'as it is', or \"with \\n \\t \\x00\".");
     return Result.FINE;

@@ -33,7 +33,7 @@ final class Prompt {
   Prompt(Interpreter interpreter, Screen screen) {
     this.interpreter = interpreter;
     this.screen = screen;
-    parser = new StatementReader(screen);
+    parser = interpreter.reader();
   }
 
   /** Reads and runs lines until EXIT or Ctrl-D. */
@@ -75,6 +75,8 @@ final class Prompt {
       Statement statement = parser.parse(new LineWords(ByteText.bytes(line)), "");
       boolean waits =
           statement instanceof Statement.Follow
+              || (statement instanceof Statement.InHistory in
+                  && in.words().verb == HistoryVerb.WATCH)
               || (statement instanceof Statement.Transact each && each.verb() == Verb.LOCK);
       return waits ? runUntilCtrlC(statement, terminal) : interpreter.run(statement);
     } catch (BadLine bad) {

@@ -23,7 +23,7 @@ final class ScanWords {
   }
 
   /** Users of Redis write {@code user:*}. A star that is part of the prefix needs quotes. */
-  private static byte[] prefix(Word word) throws BadLine {
+  static byte[] prefix(Word word) throws BadLine {
     if (!word.quoted() && word.text().endsWith("*")) {
       throw new BadLine(
           "a prefix is no pattern: leave out the * at its end. If keys do have it, use --from and"

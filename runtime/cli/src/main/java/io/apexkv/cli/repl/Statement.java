@@ -1,6 +1,7 @@
 package io.apexkv.cli.repl;
 
 import io.apexkv.cli.repl.CommandWords.Word;
+import io.apexkv.client.HistoryKeyspace;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.ReadFrom;
 import io.apexkv.client.core.Scan;
@@ -11,6 +12,8 @@ import io.apexkv.sim.cli.shell.ByteText;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** What one line asks for. */
@@ -53,6 +56,12 @@ sealed interface Statement {
   /** A watch, which ends after {@code count} changes. */
   record Follow(WatchRequest request, long count) implements Statement {}
 
+  /** A command in a keyspace with history. */
+  record InHistory(HistoryKeyspace keyspace, HistoryWords words) implements Statement {}
+
+  /** The list of those commands. */
+  record HistoryHelp() implements Statement {}
+
   /** Chooses the keyspace of the statements that follow. */
   record Use(ChosenKeyspace keyspace) implements Statement {}
 
@@ -87,13 +96,31 @@ sealed interface Statement {
 
   /** Reads words. */
   static Statement parse(CommandWords words) throws BadLine {
+    return parse(words, Optional::empty);
+  }
+
+  /**
+   * The same in a keyspace that may have history, and so other commands.
+   *
+   * @param chosen is asked only if that matters
+   */
+  static Statement parse(CommandWords words, Supplier<Optional<HistoryKeyspace>> chosen)
+      throws BadLine {
     Word first = words.next();
     if (first == null || (!first.quoted() && first.text().startsWith("#"))) {
       return new Nothing();
     }
     Verb verb = Verb.of(first.text());
+    Optional<HistoryKeyspace> history =
+        verb != null && verb.isGeneral() ? Optional.empty() : chosen.get();
+    if (history.isPresent()) {
+      return new InHistory(history.get(), HistoryWords.read(first, words));
+    }
     if (verb == null) {
       Verb meant = Verb.meant(first.text());
+      if (meant == null && HistoryVerb.of(first.text()) != null) {
+        throw new BadLine(first.text() + " needs a keyspace with history. Choose one with USE.");
+      }
       throw new BadLine(
           "unknown command '"
               + first.text()
@@ -220,11 +247,15 @@ sealed interface Statement {
     }
   }
 
-  private static Help help(@Nullable Word about) throws BadLine {
+  private static Statement help(@Nullable Word about) throws BadLine {
     if (about == null) {
       return new Help(null);
     }
     Verb verb = Verb.of(about.text());
+    if (about.text().equalsIgnoreCase("history")
+        || (verb == null && HistoryVerb.of(about.text()) != null)) {
+      return new HistoryHelp();
+    }
     if (verb == null) {
       throw new BadLine("HELP knows these: " + verbs() + ".");
     }

@@ -3,8 +3,12 @@ package io.apexkv.cli.repl;
 import io.apexkv.cli.text.Paragraph;
 import io.apexkv.cli.text.Screen;
 import io.apexkv.cli.text.TerminalWidth;
+import io.apexkv.client.HistoryKeyspace;
+import io.apexkv.kernel.base.Nullable;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Turns lines into statements, and tells on standard error what is doubtful in them. */
@@ -16,8 +20,27 @@ final class StatementReader {
   private final Screen screen;
   private final Map<LineDoubt, Integer> warnings = new EnumMap<>(LineDoubt.class);
 
+  private final Function<String, Optional<HistoryKeyspace>> histories;
+
+  /** Chosen, but its kind was not looked up yet. */
+  private @Nullable ChosenKeyspace unresolved;
+
+  private Optional<HistoryKeyspace> history = Optional.empty();
+
+  /** For lines that use no keyspace with history. */
   StatementReader(Screen screen) {
+    this(screen, ChosenKeyspace.DEFAULT, _ -> Optional.empty());
+  }
+
+  /**
+   * @param first the keyspace of the lines before a USE
+   * @param histories see {@link Interpreter.Target#history}
+   */
+  StatementReader(
+      Screen screen, ChosenKeyspace first, Function<String, Optional<HistoryKeyspace>> histories) {
     this.screen = screen;
+    this.histories = histories;
+    unresolved = first;
   }
 
   /**
@@ -26,7 +49,10 @@ final class StatementReader {
    */
   Statement parse(CommandWords words, String place) throws BadLine {
     try {
-      Statement statement = Statement.parse(words);
+      Statement statement = Statement.parse(words, this::history);
+      if (statement instanceof Statement.Use(ChosenKeyspace chosen)) {
+        unresolved = chosen;
+      }
       if (!(statement instanceof Statement.Nothing)) {
         words.doubts().forEach(doubt -> warn(place, doubt));
       }
@@ -38,6 +64,14 @@ final class StatementReader {
                   .map(doubt -> " Note that " + doubt.sentence())
                   .collect(Collectors.joining()));
     }
+  }
+
+  private Optional<HistoryKeyspace> history() {
+    if (unresolved != null) {
+      history = unresolved.isDefault() ? Optional.empty() : histories.apply(unresolved.name());
+      unresolved = null;
+    }
+    return history;
   }
 
   private void warn(String place, LineDoubt doubt) {

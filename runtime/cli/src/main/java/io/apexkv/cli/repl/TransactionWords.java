@@ -145,9 +145,14 @@ final class TransactionWords {
   }
 
   private Duration timeToLive(Word word) throws BadLine {
+    return time(word, verb.example);
+  }
+
+  /** The time that a word says. An error shows the example. */
+  static Duration time(Word word, String example) throws BadLine {
     Matcher time = TIME.matcher(word.text());
     if (!time.matches()) {
-      throw unexpected(word, "a time such as 30 (seconds), 500ms, 5m, 2h or 7d");
+      throw unexpected(word, "a time such as 30 (seconds), 500ms, 5m, 2h or 7d", example);
     }
     long count = Long.parseLong(time.group(1));
     return switch (time.group(2)) {
@@ -195,7 +200,11 @@ final class TransactionWords {
   }
 
   private BadLine unexpected(Word word, String expected) {
+    return unexpected(word, expected, verb.example);
+  }
+
+  private static BadLine unexpected(Word word, String expected, String example) {
     return new BadLine(
-        "expected " + expected + ", but got '" + word.text() + "'. For example: " + verb.example);
+        "expected " + expected + ", but got '" + word.text() + "'. For example: " + example);
   }
 }

@@ -140,7 +140,7 @@ enum Verb {
       "SUBSCRIBE PSUBSCRIBE MONITOR"),
   USE(
       "USE keyspace",
-      "chooses a quorum keyspace for the next commands; USE default: goes back",
+      "chooses a keyspace for the next commands; USE default: goes back",
       "USE carts",
       1,
       "SELECT KEYSPACE"),
@@ -172,6 +172,14 @@ enum Verb {
     this.example = example;
     this.words = words;
     this.elsewhere = List.of(elsewhere.split(" "));
+  }
+
+  /** Whether it means the same in every kind of keyspace. */
+  boolean isGeneral() {
+    return switch (this) {
+      case USE, PING, METRICS, STATUS, DESCRIBE, HELP, EXIT -> true;
+      default -> false;
+    };
   }
 
   /** The command of a name in any case; null if there is none. */

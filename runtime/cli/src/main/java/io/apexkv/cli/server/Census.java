@@ -1,6 +1,7 @@
 package io.apexkv.cli.server;
 
 import io.apexkv.cli.command.UserMistake;
+import io.apexkv.cli.status.HistoryCatalog;
 import io.apexkv.cli.status.KeyspaceState;
 import io.apexkv.cli.status.KeyspaceSurvey;
 import io.apexkv.cli.status.MissingRight;
@@ -170,6 +171,10 @@ record Census(List<Voice> voices) implements Liveness.Seen {
   KeyspaceState keyspace(String name) {
     Keyspace keyspace = map().keyspaces().named(name);
     if (keyspace == null) {
+      histories()
+          .refuse(
+              name,
+              "This command is for other kinds. Group 1 stores it, so see 'apex explain group 1'.");
       List<String> names = map().keyspaces().rows().stream().map(Keyspace::name).toList();
       throw new UserMistake(
           name.equals(KeyspaceSettings.DEFAULT_NAME)
@@ -180,6 +185,11 @@ record Census(List<Voice> voices) implements Liveness.Seen {
               : "Give one of these: " + String.join(", ", names) + ".");
     }
     return new KeyspaceState(keyspace, keyspaces().reports());
+  }
+
+  /** Asks for the keyspaces with history. */
+  HistoryCatalog histories() {
+    return HistoryCatalog.ask(addresses(), map());
   }
 
   /** Whether the map was ever changed. Until then nobody plans, and no leader hands over. */

@@ -9,9 +9,10 @@ import picocli.CommandLine.Command;
 @Command(
     name = "keyspace",
     description = {
-      "Creates, lists, checks and drops quorum keyspaces.",
-      "A quorum keyspace can stay writable while the network is cut, but it is not linearizable. To"
-          + " use one: 'apex cli --keyspace NAME'."
+      "Creates, lists, checks and drops keyspaces.",
+      "A quorum keyspace can stay writable while the network is cut, but it is not linearizable. A"
+          + " keyspace with history is linearizable, and keeps old revisions. To use one: 'apex cli"
+          + " --keyspace NAME'."
     },
     subcommands = {
       KeyspaceCreateCommand.class,
@@ -27,7 +28,11 @@ import picocli.CommandLine.Command;
       MapCommand.NO_ANSWER_TEXT,
       MapCommand.REFUSED_TEXT
     },
-    footer = {"  ./apex keyspace create carts --kind quorum --sloppy", "  ./apex keyspace list"})
+    footer = {
+      "  ./apex keyspace create carts --kind quorum --sloppy",
+      "  ./apex keyspace create config --kind history",
+      "  ./apex keyspace list"
+    })
 public final class KeyspaceCommand extends ApexCommand {
 
   @Override

@@ -1,11 +1,15 @@
 package io.apexkv.cli.server;
 
 import io.apexkv.cli.command.UserMistake;
+import io.apexkv.cli.status.HistoryCatalog;
 import io.apexkv.cli.status.KeyspaceState;
 import io.apexkv.cli.text.Amounts;
+import io.apexkv.cli.text.Facts;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.map.MapChange;
+import io.apexkv.kernel.wire.ClusterLevel;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -17,9 +21,9 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "create",
     description = {
-      "Creates a quorum keyspace, and waits until all servers that answer serve it.",
-      "R + W must be more than N. The settings can't be changed later. To repeat the command with"
-          + " the same settings does no harm."
+      "Creates a quorum keyspace or one with history, and waits until it serves.",
+      "Only a quorum keyspace has settings. R + W must be more than N, and they can't be changed"
+          + " later. To repeat the command with the same settings does no harm."
     },
     sortOptions = false,
     exitCodeList = {
@@ -30,20 +34,25 @@ import picocli.CommandLine.Parameters;
     },
     footer = {
       "  ./apex keyspace create carts --kind quorum --sloppy",
-      "  ./apex keyspace create seen --kind quorum --copies 3 --read 3 --write 1"
+      "  ./apex keyspace create seen --kind quorum --copies 3 --read 3 --write 1",
+      "  ./apex keyspace create config --kind history"
     })
 final class KeyspaceCreateCommand extends MapCommand {
 
   private static final int WAIT_SECONDS = 30;
+
+  /** A new cluster raises its level a moment after its start. */
+  private static final Duration LEVEL_TIME = Duration.ofSeconds(5);
 
   @Parameters(paramLabel = "NAME", description = "1 to 32 ASCII letters, digits, '-' and '_'.")
   private String name = "";
 
   @Option(
       names = "--kind",
-      paramLabel = "quorum",
+      paramLabel = "KIND",
       required = true,
-      description = "Says that you want a keyspace that is not linearizable.")
+      description =
+          "quorum: needs no leader, but is not linearizable. history: keeps old revisions.")
   private String kind = "";
 
   @Option(
@@ -83,15 +92,28 @@ final class KeyspaceCreateCommand extends MapCommand {
   void checkOptions() {
     if (kind.equals("linearizable")) {
       throw new UserMistake(
-          "a cluster has one linearizable keyspace, 'default', and can't have another.",
-          "Use prefixes to keep its keys apart, or give --kind quorum.");
+          "a cluster has one linearizable keyspace without history, 'default'.",
+          "Use prefixes to keep its keys apart, or give --kind history.");
     }
-    if (!kind.equals("quorum")) {
-      throw new UserMistake("there is no kind '" + kind + "'.", "Give --kind quorum.");
+    if (kind.equals(HistoryAdmin.KIND)) {
+      refuseQuorumOptions();
+    } else if (!kind.equals("quorum")) {
+      throw new UserMistake(
+          "there is no kind '" + kind + "'.", "Give --kind quorum or --kind history.");
     }
     String problem = settings().problem();
     if (!problem.isEmpty()) {
       throw new UserMistake(problem + ".", "Nothing was changed.");
+    }
+  }
+
+  private void refuseQuorumOptions() {
+    for (String option : List.of("--copies", "--read", "--write", "--sloppy", "--grace")) {
+      if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
+        throw new UserMistake(
+            option + " is only for a quorum keyspace.",
+            "Leave it out. A keyspace with history has the replicas of group 1.");
+      }
     }
   }
 
@@ -108,8 +130,41 @@ final class KeyspaceCreateCommand extends MapCommand {
 
   @Override
   void run(Census before) {
+    if (kind.equals(HistoryAdmin.KIND)) {
+      createWithHistory(before);
+    } else {
+      createQuorum(before);
+    }
+  }
+
+  private void createWithHistory(Census before) {
+    Census census =
+        poll(
+            before,
+            now -> now.map().level() >= ClusterLevel.TWO,
+            _ -> "waiting for level 2",
+            LEVEL_TIME);
+    if (census.map().level() < ClusterLevel.TWO) {
+      throw new UserMistake(
+          "a keyspace with history needs level 2, but the cluster is at level "
+              + census.map().level()
+              + ".",
+          "Upgrade all servers, without --hold-level; see docs/guides/upgrading.md.");
+    }
+    boolean isNew = new HistoryAdmin(census).create(name);
+    say(
+        new Facts().add("name", name).add("kind", kind).add("created", isNew),
+        List.of(
+            "Keyspace %s %s. It keeps every revision until you compact it."
+                .formatted(name, isNew ? "is ready" : "exists already"),
+            "To use it: " + pasted("cli --keyspace " + name)));
+  }
+
+  private void createQuorum(Census before) {
     KeyspaceSettings settings = settings();
     boolean isNew = before.map().keyspaces().named(name) == null;
+    HistoryCatalog histories = isNew ? before.histories() : HistoryCatalog.NONE;
+    histories.refuse(name, "Choose another name.");
     Census changed =
         change(
             before,
@@ -128,6 +183,9 @@ final class KeyspaceCreateCommand extends MapCommand {
                 settings.write(),
                 isSloppy ? ", sloppy" : ""));
     sentences.addAll(new KeyspaceStory(census.keyspace(name)).troubles());
+    if (!histories.isKnown()) {
+      sentences.add(histories.doubt() + " If one has this name, commands now mean the new one.");
+    }
     sentences.add("With skewed clocks, the first of two successive writes may win.");
     sentences.add("To use it: " + pasted("cli --keyspace " + name));
     say(census.keyspace(name).facts(), sentences);

@@ -5,8 +5,12 @@ import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.status.KeyspaceState;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.Facts;
+import io.apexkv.client.history.HistoryName;
+import io.apexkv.client.history.HistoryStatus;
+import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.map.MapChange;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -14,7 +18,7 @@ import picocli.CommandLine.Parameters;
 /** {@code apex keyspace drop}. */
 @Command(
     name = "drop",
-    description = "Deletes a quorum keyspace with all its keys, for good.",
+    description = "Deletes a keyspace with all its keys, for good.",
     exitCodeList = {
       "0:The keyspace is gone.",
       "1:You did not agree, or the cluster did not confirm the change in time.",
@@ -34,15 +38,34 @@ final class KeyspaceDropCommand extends MapCommand {
 
   @Override
   void run(Census census) {
+    boolean isOfOtherKind =
+        name.equals(KeyspaceSettings.DEFAULT_NAME) || census.map().keyspaces().named(name) != null;
+    Optional<HistoryName> history =
+        isOfOtherKind ? Optional.empty() : census.histories().surelyNamed(name);
+    history.ifPresentOrElse(
+        keyspace -> dropWithHistory(census, keyspace), () -> dropQuorum(census));
+    say(
+        new Facts().add("name", name).add("dropped", true),
+        List.of("Keyspace " + name + " is gone. The servers delete its keys."));
+  }
+
+  private void dropWithHistory(Census census, HistoryName keyspace) {
+    HistoryAdmin admin = new HistoryAdmin(census);
+    if (!yes) {
+      Optional<HistoryStatus> status = admin.list(List.of(keyspace)).getFirst().status();
+      String keys = status.map(told -> Amounts.count(told.keys(), "key")).orElse("its keys");
+      requireConsent("keyspace " + name + " with " + keys + " and all revisions");
+    }
+    admin.drop(keyspace);
+  }
+
+  private void dropQuorum(Census census) {
     KeyspaceState state = census.keyspace(name);
     if (!yes) {
       requireConsent("keyspace " + name + " with " + Amounts.count(state.keys(), "key"));
     }
     int id = state.keyspace().id();
     change(census, new MapChange.DropKeyspace(id), map -> map.keyspaces().isDropped(id));
-    say(
-        new Facts().add("name", name).add("dropped", true),
-        List.of("Keyspace " + name + " is gone. The servers delete its keys."));
   }
 
   private void requireConsent(String what) {

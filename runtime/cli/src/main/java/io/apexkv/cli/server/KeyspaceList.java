@@ -1,5 +1,6 @@
 package io.apexkv.cli.server;
 
+import io.apexkv.cli.status.HistoryCatalog;
 import io.apexkv.cli.status.KeyspaceState;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.Facts;
@@ -13,7 +14,7 @@ import java.util.Collections;
 import java.util.List;
 
 /** The output of {@code apex keyspace list}. */
-record KeyspaceList(Census census) {
+record KeyspaceList(Census census, HistoryCatalog catalog, List<HistoryAdmin.Listed> histories) {
 
   private static final String LINEARIZABLE = "linearizable";
 
@@ -27,7 +28,19 @@ record KeyspaceList(Census census) {
     first.addAll(Collections.nCopies(7, Cell.of("")));
     table.row(first);
     census.keyspaces().states().forEach(state -> table.row(row(state)));
+    histories.forEach(history -> table.row(row(history)));
     return table;
+  }
+
+  private List<Cell> row(HistoryAdmin.Listed history) {
+    List<Cell> row = new ArrayList<>();
+    row.add(Cell.of(history.keyspace().name()));
+    row.add(Cell.of(HistoryAdmin.KIND));
+    row.add(Cell.of(census.map().policy().copies()));
+    row.addAll(Collections.nCopies(2, Cell.of("")));
+    row.add(history.status().map(told -> Cell.of(told.keys())).orElse(Cell.of("?")));
+    row.addAll(Collections.nCopies(4, Cell.of("")));
+    return row;
   }
 
   private static List<Cell> row(KeyspaceState state) {
@@ -50,9 +63,20 @@ record KeyspaceList(Census census) {
   }
 
   List<String> sentences() {
-    if (census.map().keyspaces().rows().isEmpty()) {
-      return List.of("To add a quorum keyspace, see 'apex keyspace create --help'.");
+    List<String> sentences = new ArrayList<>();
+    histories.forEach(history -> sentences.add(history.sentence()));
+    if (!catalog.isKnown()) {
+      sentences.add(catalog.doubt());
     }
+    if (!census.map().keyspaces().rows().isEmpty()) {
+      sentences.addAll(ofQuorumKeyspaces());
+    }
+    return sentences.isEmpty()
+        ? List.of("To add a keyspace, see 'apex keyspace create --help'.")
+        : sentences;
+  }
+
+  private List<String> ofQuorumKeyspaces() {
     Outlook outlook = new Outlook(census);
     List<String> sentences = new ArrayList<>(outlook.keyspaceMoves());
     if (!silent().isEmpty()) {
@@ -81,9 +105,11 @@ record KeyspaceList(Census census) {
             .add("kind", LINEARIZABLE)
             .add("copies", census.map().policy().copies()));
     census.keyspaces().states().forEach(state -> keyspaces.add(state.facts()));
+    histories.forEach(history -> keyspaces.add(history.facts()));
     return new Facts()
         .add("keyspaces", keyspaces)
         .add("silentServers", silent())
-        .add("skewedClocks", census.keyspaces().clockFacts());
+        .add("skewedClocks", census.keyspaces().clockFacts())
+        .add("historyKnown", catalog.isKnown());
   }
 }

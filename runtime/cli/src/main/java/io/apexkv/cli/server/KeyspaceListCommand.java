@@ -1,6 +1,7 @@
 package io.apexkv.cli.server;
 
 import io.apexkv.cli.command.ExitCodes;
+import io.apexkv.cli.status.HistoryCatalog;
 import picocli.CommandLine.Command;
 
 /** {@code apex keyspace list}. */
@@ -18,7 +19,9 @@ final class KeyspaceListCommand extends MapCommand {
 
   @Override
   void run(Census census) {
-    KeyspaceList list = new KeyspaceList(census);
+    HistoryCatalog catalog = census.histories();
+    KeyspaceList list =
+        new KeyspaceList(census, catalog, new HistoryAdmin(census).list(catalog.names()));
     show(list.table());
     say(list.facts(), list.sentences());
   }

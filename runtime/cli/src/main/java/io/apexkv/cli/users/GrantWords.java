@@ -2,9 +2,6 @@ package io.apexkv.cli.users;
 
 import io.apexkv.cli.command.UserMistake;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.map.Keyspace;
-import io.apexkv.kernel.map.KeyspaceSettings;
-import io.apexkv.kernel.map.KeyspaceTable;
 import io.apexkv.kernel.users.Grant;
 import io.apexkv.kernel.users.Right;
 import io.apexkv.server.access.UserWords;
@@ -14,8 +11,6 @@ import picocli.CommandLine.Parameters;
 
 /** The words that name a role and one grant. */
 final class GrantWords {
-
-  static final String EVERY_KEYSPACE = "*";
 
   @Parameters(index = "0", paramLabel = "ROLE", description = "The role.")
   private String role = "";
@@ -57,25 +52,13 @@ final class GrantWords {
     }
   }
 
-  Grant grant(KeyspaceTable keyspaces) {
+  Grant grant(GrantedKeyspaces keyspaces) {
     return prefix == null
         ? Grant.of(right)
         : new Grant(
             right,
-            keyspaceIn(keyspaces),
+            keyspace == null ? Grant.DEFAULT_KEYSPACE : keyspaces.id(keyspace),
             new String(prefix.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1));
-  }
-
-  private int keyspaceIn(KeyspaceTable keyspaces) {
-    if (keyspace == null || keyspace.equals(KeyspaceSettings.DEFAULT_NAME)) {
-      return Grant.DEFAULT_KEYSPACE;
-    }
-    Keyspace named = keyspaces.named(keyspace);
-    if (named == null && !keyspace.equals(EVERY_KEYSPACE)) {
-      throw new UserMistake(
-          "there is no keyspace '" + keyspace + "'.", "To see all: ./apex keyspace list");
-    }
-    return named == null ? Grant.EVERY_KEYSPACE : named.id();
   }
 
   /** Such as {@code the right to write keys that begin with 'order:'}. */

@@ -5,9 +5,6 @@ import io.apexkv.cli.text.Facts;
 import io.apexkv.cli.text.Table;
 import io.apexkv.cli.text.Table.Cell;
 import io.apexkv.cli.text.ValueText;
-import io.apexkv.kernel.map.Keyspace;
-import io.apexkv.kernel.map.KeyspaceSettings;
-import io.apexkv.kernel.map.KeyspaceTable;
 import io.apexkv.kernel.users.Grant;
 import io.apexkv.kernel.users.RoleRow;
 import io.apexkv.server.access.UserWords;
@@ -33,7 +30,7 @@ final class RoleListCommand extends UsersTask {
 
   @Override
   void run(UserClient cluster) {
-    KeyspaceTable keyspaces = keyspaces();
+    GrantedKeyspaces keyspaces = keyspaces();
     Table table = new Table().left("ROLE").left("RIGHT").left("KEYSPACE").left("PREFIX");
     List<Facts> roles = new ArrayList<>();
     for (RoleRow role : cluster.newest().table().roles()) {
@@ -41,7 +38,7 @@ final class RoleListCommand extends UsersTask {
       for (Grant grant : role.grants()) {
         String right = UserWords.word(grant.right());
         boolean isForKeys = grant.right().isForKeys();
-        String keyspace = isForKeys ? name(grant.keyspace(), keyspaces) : "";
+        String keyspace = isForKeys ? keyspaces.name(grant.keyspace()) : "";
         byte[] prefix = grant.prefix().getBytes(StandardCharsets.ISO_8859_1);
         String shown =
             prefix.length > 0 ? ValueText.shown(prefix, true) : isForKeys ? "(all keys)" : "";
@@ -58,18 +55,5 @@ final class RoleListCommand extends UsersTask {
       roles.add(new Facts().add("name", role.name()).add("grants", grants));
     }
     show(table, new Facts().add("roles", roles));
-  }
-
-  private static String name(int keyspace, KeyspaceTable keyspaces) {
-    return switch (keyspace) {
-      case Grant.EVERY_KEYSPACE -> GrantWords.EVERY_KEYSPACE;
-      case Grant.DEFAULT_KEYSPACE -> KeyspaceSettings.DEFAULT_NAME;
-      default ->
-          keyspaces.rows().stream()
-              .filter(row -> row.id() == keyspace)
-              .map(Keyspace::name)
-              .findAny()
-              .orElse("(dropped)");
-    };
   }
 }

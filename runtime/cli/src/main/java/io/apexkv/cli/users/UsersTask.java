@@ -6,7 +6,6 @@ import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.process.DirOption;
 import io.apexkv.cli.status.ClusterView;
 import io.apexkv.cli.status.NodeInfo;
-import io.apexkv.cli.status.NodeProbe;
 import io.apexkv.cli.status.ServersOption;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.Facts;
@@ -16,8 +15,6 @@ import io.apexkv.cli.text.Table;
 import io.apexkv.cli.text.TerminalWidth;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.kernel.Principal;
-import io.apexkv.kernel.map.ClusterMap;
-import io.apexkv.kernel.map.KeyspaceTable;
 import io.apexkv.kernel.users.RoleRow;
 import io.apexkv.kernel.users.UserRow;
 import io.apexkv.kernel.users.UserTable;
@@ -61,10 +58,8 @@ abstract class UsersTask extends ApexCommand {
 
   abstract void run(UserClient cluster);
 
-  /** The quorum keyspaces of the cluster. */
-  final KeyspaceTable keyspaces() {
-    ClusterMap map = NodeProbe.newestMap(answering, ClusterView.PATIENCE);
-    return map == null ? KeyspaceTable.NONE : map.keyspaces();
+  final GrantedKeyspaces keyspaces() {
+    return new GrantedKeyspaces(answering);
   }
 
   /**

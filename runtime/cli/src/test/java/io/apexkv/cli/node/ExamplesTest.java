@@ -124,6 +124,14 @@ class ExamplesTest {
   }
 
   @Test
+  void history() throws Exception {
+    try (ApexClient client = ApexClient.builder(address).timeout(Duration.ofSeconds(60)).build()) {
+      client.history("config").create();
+    }
+    assertPageIsTrue("history.md", "Mirror.java");
+  }
+
+  @Test
   void theWatchOfTheCommandLine() {
     try (ApexClient client = ApexClient.connect(address);
         Watch watch = client.watch("k")) {

@@ -10,6 +10,7 @@ import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.wal.Sectors;
 import io.apexkv.kernel.users.UserCodec;
 import io.apexkv.kernel.users.UserTable;
+import io.apexkv.kernel.wire.RevisionKeys;
 import io.apexkv.server.node.StartRefused;
 import java.io.Closeable;
 import java.io.DataInputStream;
@@ -65,6 +66,9 @@ public final class BackupFile implements Closeable {
   private long end;
 
   private int checksum;
+
+  /** -1 until they are counted. */
+  private long historyItems = -1;
 
   private BackupFile(Path path, FileChannel channel) throws IOException, StartRefused {
     this.path = path;
@@ -216,6 +220,34 @@ public final class BackupFile implements Closeable {
   /** Empty if the cluster never had any. Grants name keyspaces by their ids in the file. */
   public Optional<UserTable> users() {
     return Optional.ofNullable(users);
+  }
+
+  /**
+   * How many items of group 1 are no keys, but parts of keyspaces with history. The first call
+   * reads that group. If it is damaged, the count is wrong.
+   */
+  public long historyItems() throws IOException {
+    if (historyItems < 0) {
+      historyItems = countHistoryItems(snapshots.getFirst());
+    }
+    return historyItems;
+  }
+
+  private long countHistoryItems(SnapshotHeader snapshot) throws IOException {
+    int headBytes = Items.HEADER_BYTES + RevisionKeys.PREFIX_BYTES;
+    long count = 0;
+    for (long done = snapshot.sessionBytes(); done + headBytes <= snapshot.payloadBytes(); ) {
+      int bytes = (int) Math.min(PIECE_BYTES, snapshot.payloadBytes() - done);
+      ByteBuffer piece = read(payloadOffset(snapshot) + done, bytes);
+      for (long first = done; done - first + headBytes <= bytes; ) {
+        int at = (int) (done - first);
+        if (RevisionKeys.isReserved(piece, at + Items.HEADER_BYTES, Items.keyLength(piece, at))) {
+          count++;
+        }
+        done += Math.max(Items.HEADER_BYTES, Items.bytes(piece, at));
+      }
+    }
+    return count;
   }
 
   /** The size of the file. */

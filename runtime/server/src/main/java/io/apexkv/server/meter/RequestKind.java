@@ -2,6 +2,8 @@ package io.apexkv.server.meter;
 
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.RevisionClause;
+import io.apexkv.kernel.wire.RevisionRequest;
 import java.nio.ByteBuffer;
 
 /** What a client asks for, with or without a session, in any keyspace. */
@@ -13,6 +15,11 @@ public enum RequestKind {
   TXN,
   /** One page. */
   SCAN,
+  /** One page from a keyspace with history. */
+  HISTORY_READ,
+  HISTORY_WRITE,
+  /** A request for its changes. It waits for them, so its time tells nothing of the node. */
+  HISTORY_WATCH,
   /** Anything else, such as PING. */
   OTHER;
 
@@ -21,6 +28,8 @@ public enum RequestKind {
 
   /** In an IN_KEYSPACE, a name comes before that code. */
   private static final int NAME_OFFSET = ClientFrame.HEADER_BYTES + Integer.BYTES;
+
+  private static final int CLAUSE_OFFSET = ClientFrame.HEADER_BYTES + RevisionRequest.CLAUSE_AT;
 
   /** The frame is whole, but nobody has validated its payload. */
   static RequestKind of(ByteBuffer frame, int offset, int length) {
@@ -40,6 +49,11 @@ public enum RequestKind {
       case ClientCommand.CAS -> CAS;
       case ClientCommand.TXN, ClientCommand.LONG_TXN -> TXN;
       case ClientCommand.SCAN -> SCAN;
+      case ClientCommand.HISTORY_WRITE -> HISTORY_WRITE;
+      case ClientCommand.HISTORY_READ ->
+          length > CLAUSE_OFFSET && frame.get(offset + CLAUSE_OFFSET) == RevisionClause.CHANGES
+              ? HISTORY_WATCH
+              : HISTORY_READ;
       default -> OTHER;
     };
   }

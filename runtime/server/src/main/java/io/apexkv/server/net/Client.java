@@ -215,7 +215,7 @@ final class Client implements ConnectionRole, Codec.RequestSink {
     if (owed > 0 || (ClientFrame.flags(frame, offset) & ClientFrame.FLAG_REDIRECT) != 0) {
       lateAtNanos = NEVER; // it does not wait for each answer, or knows answers by their numbers
     }
-    if (CommandAudit.concerns(ClientFrame.command(frame, offset))) {
+    if (CommandAudit.concerns(frame, offset, length)) {
       audit().request(frame, offset, length);
     }
     owed++;

@@ -9,6 +9,9 @@ import io.apexkv.kernel.users.UserTable;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.RevisionAnswer;
+import io.apexkv.kernel.wire.RevisionClause;
+import io.apexkv.kernel.wire.RevisionRequest;
 import io.apexkv.server.access.Audit;
 import io.apexkv.server.access.AuditEvent;
 import io.apexkv.server.access.Badge;
@@ -20,6 +23,11 @@ import java.util.Map;
 
 /** Reports the commands of one connection that administer the cluster, and their answers. */
 final class CommandAudit {
+  /** In a COMMAND, four u64 come before the code of the operation. */
+  private static final int OPERATION_AT = ClientFrame.HEADER_BYTES + 4 * Long.BYTES;
+
+  private static final int MOST_NAME_BYTES = 32;
+
   private final Audit audit;
   private final Badge badge;
 
@@ -32,8 +40,8 @@ final class CommandAudit {
   }
 
   /** Whether {@link #request} has anything to say of a command. */
-  static boolean concerns(int command) {
-    return switch (command) {
+  static boolean concerns(ByteBuffer frame, int offset, int length) {
+    return switch (ClientFrame.command(frame, offset)) {
       case ClientCommand.CHANGE_MAP,
           ClientCommand.TRANSFER_LEADER,
           ClientCommand.REFOUND,
@@ -43,8 +51,40 @@ final class CommandAudit {
           ClientCommand.SAVE_SNAPSHOT,
           ClientCommand.FETCH_SNAPSHOT ->
           true;
+      case ClientCommand.HISTORY_WRITE -> createsOrDrops(frame, offset, length);
+      case ClientCommand.COMMAND ->
+          length > OPERATION_AT
+              && frame.get(offset + OPERATION_AT) == ClientCommand.HISTORY_WRITE
+              && createsOrDrops(frame, offset, length);
       default -> false;
     };
+  }
+
+  /** Where a HISTORY_WRITE has its payload, with or without a session. */
+  private static int historyAt(ByteBuffer frame, int offset) {
+    return ClientFrame.command(frame, offset) == ClientCommand.COMMAND
+        ? OPERATION_AT + 1
+        : ClientFrame.HEADER_BYTES;
+  }
+
+  private static boolean createsOrDrops(ByteBuffer frame, int offset, int length) {
+    int kindAt = historyAt(frame, offset) + RevisionRequest.CLAUSE_AT;
+    int kind = kindAt < length ? frame.get(offset + kindAt) : 0;
+    return kind == RevisionClause.CREATE || kind == RevisionClause.DROP;
+  }
+
+  private static String historyWords(ByteBuffer frame, int offset, int length) {
+    RevisionRequest request = new RevisionRequest();
+    int at = historyAt(frame, offset);
+    if (!request.set(frame, offset + at, length - at)) {
+      return "malformed";
+    }
+    byte[] name = request.clause().key().toArray();
+    return request.clause().kind() == RevisionClause.DROP
+        ? "DROP keyspace=" + request.keyspace()
+        : "CREATE name="
+            + new String(
+                name, 0, Math.min(name.length, MOST_NAME_BYTES), StandardCharsets.US_ASCII);
   }
 
   /** A frame of such a command goes to the kernel. It may be malformed. */
@@ -61,6 +101,8 @@ final class CommandAudit {
           case ClientCommand.REFOUND -> "REFOUND" + numbers(frame, payload, bytes, "group", "term");
           case ClientCommand.SCRUB -> "SCRUB";
           case ClientCommand.SET_USERS -> "SET_USERS" + words(frame, payload, bytes);
+          case ClientCommand.HISTORY_WRITE, ClientCommand.COMMAND ->
+              "HISTORY_WRITE " + historyWords(frame, offset, length);
           default -> null;
         };
     if (words == null) {
@@ -101,7 +143,14 @@ final class CommandAudit {
   void answer(ByteBuffer frame, int offset, int length) {
     String command = open.isEmpty() ? null : open.remove(ClientFrame.sequence(frame, offset));
     if (command != null) {
-      add(AuditEvent.Kind.ADMIN, command, outcome(frame, offset, length));
+      boolean hasStatus = ClientFrame.command(frame, offset) == ClientAnswer.RESULTS;
+      int status = hasStatus ? frame.get(offset + ClientFrame.HEADER_BYTES) : RevisionAnswer.OK;
+      add(
+          AuditEvent.Kind.ADMIN,
+          command,
+          status == RevisionAnswer.OK
+              ? outcome(frame, offset, length)
+              : "REFUSED: status " + status);
     }
   }
 

@@ -1,0 +1,254 @@
+package io.apexkv.cli.repl;
+
+import io.apexkv.cli.repl.Interpreter.Form;
+import io.apexkv.cli.text.Amounts;
+import io.apexkv.cli.text.Facts;
+import io.apexkv.cli.text.JsonLine;
+import io.apexkv.cli.text.Screen;
+import io.apexkv.cli.text.Style;
+import io.apexkv.cli.text.ValueText;
+import io.apexkv.client.ApexException;
+import io.apexkv.client.FailedException;
+import io.apexkv.client.core.Outcome;
+import io.apexkv.client.history.HistoryFailure;
+import io.apexkv.client.history.HistoryStatus;
+import io.apexkv.client.history.KeyChange;
+import io.apexkv.client.history.KeyVersion;
+import io.apexkv.client.history.LeaseState;
+import io.apexkv.client.history.StepResult;
+import io.apexkv.sim.cli.shell.Printable;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import tools.jackson.core.JsonGenerator;
+
+/** Prints what one command has found or done in a keyspace with history. */
+final class HistoryPrinter {
+
+  private final Screen screen;
+  private final Form form;
+  private final HistoryWords words;
+  private final long beganNanos = System.nanoTime();
+  private boolean wasCutOff;
+
+  HistoryPrinter(Screen screen, Form form, HistoryWords words) {
+    this.screen = screen;
+    this.form = form;
+    this.words = words;
+  }
+
+  /** Also flushes the output. */
+  boolean hasReader() {
+    return !screen.out().checkError();
+  }
+
+  Result found(KeyVersion version) {
+    if (form == Form.RAW) {
+      screen.write(version.value());
+      return Result.FINE;
+    }
+    String lease = version.lease() == 0 ? "" : ", lease " + id(version.lease());
+    String more =
+        words.verb == HistoryVerb.ITEM ? "  (revision " + version.revision() + lease + ")" : "";
+    return end(
+        plain(ValueText.shown(version.value(), screen.terminal()) + more),
+        json -> write(version, json));
+  }
+
+  Result notFound() {
+    return end(OutcomeText.of(new Outcome.NotFound(), false, false), _ -> {});
+  }
+
+  Result done(long revision) {
+    return changed("OK", revision, new Facts());
+  }
+
+  Result deleted(StepResult result) {
+    String text = words.isPrefix ? "deleted " + Amounts.count(result.changes(), "key") : "OK";
+    return result.changes() == 0
+        ? notFound()
+        : changed(text, result.revision(), new Facts().add("deleted", result.changes()));
+  }
+
+  private Result changed(String text, long revision, Facts facts) {
+    OutcomeText line =
+        new OutcomeText("OK", text + "  (revision " + revision + ")", Style.GOOD, Result.FINE);
+    return form == Form.RAW ? Result.FINE : end(line, facts.add("revision", revision)::write);
+  }
+
+  Result status(HistoryStatus status) {
+    Facts facts = new Facts().add("revision", status.revision()).add("compacted", status.floor());
+    return end(plain(Long.toString(status.revision())), facts::write);
+  }
+
+  Result granted(LeaseState lease) {
+    return end(plain(id(lease.id())), facts(lease)::write);
+  }
+
+  Result leases(List<LeaseState> leases) {
+    for (LeaseState lease : leases) {
+      String left = Amounts.span(Duration.ofMillis(lease.leftMillis()));
+      screen.say(form == Form.JSON ? facts(lease).json() : id(lease.id()) + " ends in " + left);
+    }
+    return endOfRows(leases.size(), new Facts());
+  }
+
+  /** Quoted also in a pipe, so that each key has one line. */
+  void row(KeyVersion version) {
+    if (form != Form.JSON) {
+      screen.say(
+          quoted(version.key())
+              + (words.verb == HistoryVerb.SCAN ? " = " + quoted(version.value()) : ""));
+      return;
+    }
+    screen.say(
+        JsonLine.object(
+            json -> {
+              ValueText.write("key", version.key(), json);
+              write(version, json);
+            }));
+  }
+
+  Result endOfRows(long count, Facts facts) {
+    boolean isShown = form == Form.JSON || (form == Form.TIMED && count == 0);
+    return isShown
+        ? end(new OutcomeText("OK", "(none)", Style.DIM, Result.FINE), facts::write)
+        : Result.FINE;
+  }
+
+  void watching() {
+    if (screen.terminal() && (form == Form.WORDS || form == Form.TIMED)) {
+      screen.say(screen.paint(Style.DIM, "Watching. Ctrl-C ends it."));
+    }
+  }
+
+  void noteCutOff(boolean isCutOff) {
+    if (isCutOff != wasCutOff) {
+      wasCutOff = isCutOff;
+      screen
+          .err()
+          .println(
+              isCutOff ? "No leader answers. The watch waits for one." : "A leader answers again.");
+      screen.err().flush();
+    }
+  }
+
+  void change(KeyChange change) {
+    switch (form) {
+      case JSON -> screen.say(JsonLine.object(json -> write(change, json)));
+      case RAW -> {
+        screen.write(change.version().value());
+        screen.say("");
+      }
+      case WORDS, TIMED -> screen.say(line(change));
+    }
+  }
+
+  private String line(KeyChange change) {
+    KeyVersion version = change.version();
+    KeyVersion previous = change.previous();
+    String key = quoted(version.key());
+    String was = previous == null ? "" : ", was " + quoted(previous.value());
+    return (version.isDeletion() ? "DELETED " + key : "PUT " + key + " " + quoted(version.value()))
+        + screen.paint(Style.DIM, "  (revision " + version.revision() + was + ")");
+  }
+
+  Result failed(ApexException ended) {
+    String message = Printable.of(String.valueOf(ended.getMessage()));
+    Outcome outcome =
+        ended instanceof FailedException failed
+            ? new Outcome.Failed(
+                failed.historyFailure().flatMap(HistoryPrinter::withBounds).orElse(message))
+            : new Outcome.Unknown(message);
+    return end(
+        OutcomeText.of(outcome, words.verb.writes(), false),
+        json -> OutcomeText.writeDetail(outcome, json));
+  }
+
+  private static Optional<String> withBounds(HistoryFailure failure) {
+    return switch (failure.reason()) {
+      case COMPACTED ->
+          Optional.of("COMPACTED: the oldest revision that is kept is " + failure.floor());
+      case FUTURE -> Optional.of("FUTURE: the newest revision is " + failure.revision());
+      default -> Optional.empty();
+    };
+  }
+
+  private Result end(OutcomeText text, Consumer<JsonGenerator> details) {
+    long tookNanos = System.nanoTime() - beganNanos;
+    String line = screen.paint(text.style(), text.text());
+    boolean isOnlyData =
+        form == Form.RAW || words.verb == HistoryVerb.SCAN || words.verb == HistoryVerb.KEYS;
+    if (form == Form.JSON) {
+      screen.say(json(text, details, tookNanos));
+    } else if (isOnlyData && text.result() != Result.FINE) {
+      screen.out().flush();
+      screen.err().println(text.text());
+    } else if (form == Form.TIMED) {
+      screen.say(line + "  " + screen.paint(Style.DIM, "(" + Amounts.took(tookNanos) + ")"));
+    } else if (screen.terminal()) {
+      screen.say(line);
+    } else {
+      screen.sayUnchanged(line);
+    }
+    return text.result();
+  }
+
+  private String json(OutcomeText text, Consumer<JsonGenerator> details, long tookNanos) {
+    return JsonLine.object(
+        json -> {
+          json.writeStringProperty("command", words.verb.name());
+          if (words.key.length > 0) {
+            ValueText.write(words.isPrefix ? "prefix" : "key", words.key, json);
+          }
+          json.writeStringProperty("outcome", text.word());
+          details.accept(json);
+          json.writeNumberProperty("micros", tookNanos / 1000);
+        });
+  }
+
+  private void write(KeyChange change, JsonGenerator json) {
+    json.writeStringProperty("command", "WATCH");
+    json.writeStringProperty("change", change.version().isDeletion() ? "DELETED" : "PUT");
+    ValueText.write("key", change.version().key(), json);
+    write(change.version(), json);
+    KeyVersion previous = change.previous();
+    if (previous != null) {
+      ValueText.write("previous", previous.value(), json);
+      json.writeNumberProperty("previousRevision", previous.revision());
+    }
+  }
+
+  private void write(KeyVersion version, JsonGenerator json) {
+    if (!version.isDeletion() && words.verb != HistoryVerb.KEYS) {
+      ValueText.write("value", version.value(), json);
+      json.writeNumberProperty("created", version.created());
+      json.writeNumberProperty("writes", version.writes());
+    }
+    json.writeNumberProperty("revision", version.revision());
+    if (version.lease() != 0) {
+      json.writeStringProperty("lease", id(version.lease()));
+    }
+  }
+
+  private static Facts facts(LeaseState lease) {
+    return new Facts()
+        .add("lease", id(lease.id()))
+        .add("timeToLiveMillis", lease.timeToLiveMillis())
+        .add("leftMillis", lease.leftMillis());
+  }
+
+  private static OutcomeText plain(String text) {
+    return new OutcomeText("OK", text, Style.PLAIN, Result.FINE);
+  }
+
+  private static String quoted(byte[] bytes) {
+    return ValueText.shown(bytes, true);
+  }
+
+  private static String id(long lease) {
+    return HexFormat.of().toHexDigits(lease);
+  }
+}

@@ -1,0 +1,74 @@
+package io.apexkv.cli.repl;
+
+import io.apexkv.cli.text.Screen;
+import io.apexkv.kernel.base.Nullable;
+import java.util.Arrays;
+import java.util.List;
+
+/** The commands of a keyspace with history. */
+enum HistoryVerb {
+  GET("key", "prints the value of a key", "--revision"),
+  ITEM("key", "prints it with its revision and lease", "--revision"),
+  PUT("key value", "sets a key, and prints the new revision"),
+  DEL("key", "deletes a key, or all with a prefix", "--prefix"),
+  SCAN(
+      "[prefix]",
+      "prints keys and values of one revision",
+      "--revision",
+      "--from",
+      "--to",
+      "--limit"),
+  KEYS("[prefix]", "prints only the keys", "--revision", "--from", "--to", "--limit"),
+  WATCH(
+      "key",
+      "prints each change, from now or from a revision on",
+      "--revision",
+      "--prefix",
+      "--previous",
+      "--count"),
+  REVISION("", "prints the newest revision"),
+  COMPACT("revision", "gives up the states before a revision"),
+  GRANT("time", "begins a lease, and prints its id"),
+  PUTIN("lease key value", "sets a key that ends with a lease"),
+  KEEPALIVE("lease", "gives a lease its whole time again, once"),
+  REVOKE("lease", "ends a lease, and deletes its keys"),
+  LEASES("", "prints all leases");
+
+  final String synopsis;
+  final List<String> options;
+  private final String summary;
+
+  HistoryVerb(String words, String summary, String... options) {
+    this.synopsis = (name() + " " + words).strip();
+    this.summary = summary;
+    this.options = List.of(options);
+  }
+
+  /** The command of a name in any case; null if there is none. */
+  static @Nullable HistoryVerb of(String name) {
+    return Arrays.stream(values())
+        .filter(verb -> verb.name().equalsIgnoreCase(name))
+        .findAny()
+        .orElse(null);
+  }
+
+  boolean writes() {
+    return switch (this) {
+      case PUT, DEL, COMPACT, GRANT, PUTIN, KEEPALIVE, REVOKE -> true;
+      case GET, ITEM, SCAN, KEYS, WATCH, REVISION, LEASES -> false;
+    };
+  }
+
+  /** Lists them all. */
+  static Result help(Screen screen) {
+    screen.say("In a keyspace with history:");
+    for (HistoryVerb verb : values()) {
+      screen.say("  %-22s  %s".formatted(verb.synopsis, verb.summary));
+      if (!verb.options.isEmpty()) {
+        screen.say(" ".repeat(26) + "options: " + String.join(", ", verb.options));
+      }
+    }
+    screen.say("for example: SCAN app/ --revision 7 --limit 10");
+    return Result.FINE;
+  }
+}

@@ -1,0 +1,134 @@
+package io.apexkv.cli.server;
+
+import io.apexkv.cli.command.ExitCodes;
+import io.apexkv.cli.command.UserMistake;
+import io.apexkv.cli.status.MissingRight;
+import io.apexkv.cli.status.NodeProbe;
+import io.apexkv.cli.text.Amounts;
+import io.apexkv.cli.text.Facts;
+import io.apexkv.cli.tls.NodeAccess;
+import io.apexkv.client.ApexClient;
+import io.apexkv.client.FailedException;
+import io.apexkv.client.UnknownOutcomeException;
+import io.apexkv.client.history.HistoryCallback;
+import io.apexkv.client.history.HistoryCalls;
+import io.apexkv.client.history.HistoryFailure;
+import io.apexkv.client.history.HistoryName;
+import io.apexkv.client.history.HistoryStatus;
+import io.apexkv.kernel.base.Nullable;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** What {@code apex keyspace} does with keyspaces with history. */
+record HistoryAdmin(Census census) {
+
+  static final String KIND = "history";
+
+  private static final Duration CHANGE_TIME = Duration.ofSeconds(30);
+
+  /**
+   * One keyspace.
+   *
+   * @param status empty if it did not tell
+   */
+  record Listed(HistoryName keyspace, Optional<HistoryStatus> status) {
+
+    Facts facts() {
+      Facts facts =
+          new Facts()
+              .add("name", keyspace.name())
+              .add("kind", KIND)
+              .add("loading", keyspace.isLoading());
+      status.ifPresent(
+          told ->
+              facts
+                  .add("keys", told.keys())
+                  .add("revision", told.revision())
+                  .add("compacted", told.floor())
+                  .add("bytes", told.bytes()));
+      return facts;
+    }
+
+    String sentence() {
+      if (keyspace.isLoading()) {
+        return "An import fills " + keyspace.name() + ". If it has failed, drop the keyspace.";
+      }
+      return keyspace.name() + status.map(Listed::words).orElse(" does not tell its state.");
+    }
+
+    private static String words(HistoryStatus told) {
+      return " keeps revisions %d to %d, in %s."
+          .formatted(Math.max(1, told.floor()), told.revision(), Amounts.bytes(told.bytes()));
+    }
+  }
+
+  /** Asks these keyspaces for their states, and sorts them by name. */
+  List<Listed> list(List<HistoryName> names) {
+    if (names.isEmpty()) {
+      return List.of();
+    }
+    try (ApexClient client = NodeAccess.client(census.addresses()).build()) {
+      return NodeProbe.atOnce(
+          names.stream().sorted(Comparator.comparing(HistoryName::name)).toList(),
+          each -> new Listed(each, status(client, each)));
+    }
+  }
+
+  private static Optional<HistoryStatus> status(ApexClient client, HistoryName keyspace) {
+    CompletableFuture<Optional<HistoryStatus>> told = new CompletableFuture<>();
+    new HistoryCalls(client::submit, keyspace.id())
+        .status(
+            HistoryCallback.of(
+                status -> told.complete(Optional.of(status)),
+                _ -> told.complete(Optional.empty())));
+    return told.join();
+  }
+
+  /** False if it exists already. */
+  boolean create(String name) {
+    if (census.map().keyspaces().named(name) != null) {
+      throw new UserMistake("'" + name + "' is a quorum keyspace.", "Choose another name.");
+    }
+    try (ApexClient client = patientClient()) {
+      return client.history(name).create();
+    } catch (FailedException failed) {
+      throw mistake(
+          String.valueOf(failed.getMessage()),
+          failed.hasReason(HistoryFailure.Reason.TOO_MANY_KEYSPACES));
+    } catch (UnknownOutcomeException unknown) {
+      throw mistake(String.valueOf(unknown.getMessage()), false);
+    }
+  }
+
+  /** By its id, because the name may be another keyspace's since the user was asked. */
+  void drop(HistoryName keyspace) {
+    try (ApexClient client = patientClient()) {
+      CompletableFuture<@Nullable HistoryFailure> end = new CompletableFuture<>();
+      new HistoryCalls(client::submit, keyspace.id())
+          .drop(HistoryCallback.of(_ -> end.complete(null), end::complete));
+      HistoryFailure failure = end.join();
+      if (failure != null && failure.reason() != HistoryFailure.Reason.NO_KEYSPACE) {
+        throw mistake(failure.message(), false);
+      }
+    }
+  }
+
+  private ApexClient patientClient() {
+    return NodeAccess.client(census.addresses()).timeout(CHANGE_TIME).build();
+  }
+
+  private static UserMistake mistake(String message, boolean isRefusal) {
+    MissingRight.endsCommand(message);
+    return isRefusal
+        ? new UserMistake(
+            "the cluster refuses: " + message.replaceFirst("^[A-Z_]+: ", "") + ".",
+            "Nothing was changed.")
+        : new UserMistake(
+            ExitCodes.FAILED,
+            "group 1 did not confirm the change (" + message + ").",
+            "Check the cluster with 'apex status', then repeat the command.");
+  }
+}
