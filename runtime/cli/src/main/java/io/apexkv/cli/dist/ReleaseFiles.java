@@ -25,6 +25,7 @@ import java.util.stream.Stream;
  *     bin/apex-maelstrom
  *     deploy/apexkv.yaml     for systemd (docs/guides/deploy.md)
  *     deploy/apexkv@.service
+ *     deploy/apexkv-etcd.service
  *     lib/*.jar              what the repository's launcher runs
  *     lib/classes-first.sh   parts of the launchers
  *     lib/environment.sh
@@ -57,7 +58,8 @@ record ReleaseFiles(String folder, Map<String, Path> sources) implements Content
     sources.put("README.md", repository.resolve("docs/guides/release.md"));
     sources.put("bin/apex", repository.resolve("apex"));
     sources.put("bin/apex-maelstrom", repository.resolve("maelstrom/apex-maelstrom"));
-    for (String file : List.of("deploy/apexkv.yaml", "deploy/apexkv@.service")) {
+    for (String file :
+        List.of("deploy/apexkv.yaml", "deploy/apexkv@.service", "deploy/apexkv-etcd.service")) {
       sources.put(file, repository.resolve(file));
     }
     for (String part : List.of("classes-first.sh", "environment.sh", "find-jdk.sh")) {

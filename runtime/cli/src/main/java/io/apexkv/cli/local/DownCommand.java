@@ -7,6 +7,7 @@ import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.process.ClusterLock;
 import io.apexkv.cli.process.DirOption;
+import io.apexkv.cli.process.LocalEtcd;
 import io.apexkv.cli.process.NodeStopper;
 import io.apexkv.cli.process.Wipe;
 import io.apexkv.cli.text.Amounts;
@@ -108,6 +109,10 @@ public final class DownCommand extends ApexCommand {
   private void stop(List<ClusterFiles> clusters, Screen screen) throws IOException {
     List<NodeStopper.Stopped> stopped = new ArrayList<>();
     for (ClusterFiles files : clusters) {
+      // It goes first, because it needs the nodes to answer its last calls.
+      if (new LocalEtcd(files).stop(Duration.ofSeconds(timeoutSeconds))) {
+        screen.say("the etcd endpoint stopped");
+      }
       stopped.addAll(
           new NodeStopper(files).stop(files.nodeDirectories(), Duration.ofSeconds(timeoutSeconds)));
     }

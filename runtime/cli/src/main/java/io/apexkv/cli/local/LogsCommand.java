@@ -6,6 +6,7 @@ import io.apexkv.cli.command.OptionRange;
 import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.process.DirOption;
 import io.apexkv.cli.process.LocalCluster;
+import io.apexkv.cli.process.LocalEtcd;
 import io.apexkv.cli.process.LogLine;
 import io.apexkv.cli.process.LogTail;
 import io.apexkv.cli.text.Screen;
@@ -40,11 +41,14 @@ public final class LogsCommand extends ApexCommand {
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
   private static final int MOST_LINES = 1_000_000;
 
+  /** In place of a node's number. */
+  private static final int ENDPOINT = 0;
+
   @Parameters(
       arity = "0..1",
       paramLabel = "NODE",
       defaultValue = "all",
-      description = "A node's number, 'leader' or 'all'. Default: all.")
+      description = "A node's number, 'leader', 'etcd' or 'all'. Default: all.")
   private String choice;
 
   @Option(
@@ -73,12 +77,15 @@ public final class LogsCommand extends ApexCommand {
     Screen screen = Screen.of(spec);
     ClusterFiles files = dir.files();
     LocalCluster cluster = LocalCluster.read(files);
-    List<Integer> nodes = NodeChoice.parse(choice).resolve(files, cluster);
+    List<Integer> nodes = chosen(files, cluster);
     boolean several = nodes.size() > 1;
     List<Said> begin = new ArrayList<>();
     Map<Integer, List<LogTail>> tails = new TreeMap<>();
     for (int node : nodes) {
-      List<Path> both = List.of(files.log(node), files.stderr(node));
+      List<Path> both =
+          node == ENDPOINT
+              ? List.of(new LocalEtcd(files).log())
+              : List.of(files.log(node), files.stderr(node));
       List<LogTail> tailsOfNode = new ArrayList<>();
       for (Path file : both) {
         tailsOfNode.add(LogTail.fromEnd(file));
@@ -101,6 +108,18 @@ public final class LogsCommand extends ApexCommand {
       show(more, several, screen);
     }
     return ExitCodes.OK;
+  }
+
+  private List<Integer> chosen(ClusterFiles files, LocalCluster cluster) throws IOException {
+    if (choice.equalsIgnoreCase(LocalEtcd.NAME)) {
+      return List.of(ENDPOINT);
+    }
+    NodeChoice parsed = NodeChoice.parse(choice);
+    List<Integer> nodes = new ArrayList<>(parsed.resolve(files, cluster));
+    if (parsed instanceof NodeChoice.All && Files.exists(new LocalEtcd(files).log())) {
+      nodes.add(ENDPOINT);
+    }
+    return nodes;
   }
 
   /** The last lines of a node's files together, in the order of time. */
@@ -136,7 +155,8 @@ public final class LogsCommand extends ApexCommand {
       if (json) {
         screen.say(one.text());
       } else {
-        String name = several ? screen.paint(Style.BOLD, "node " + one.node()) + "  " : "";
+        String who = one.node() == ENDPOINT ? "etcd  " : "node " + one.node();
+        String name = several ? screen.paint(Style.BOLD, who) + "  " : "";
         screen.say(name + LogLine.parse(one.text()).render(screen.colour()));
       }
     }

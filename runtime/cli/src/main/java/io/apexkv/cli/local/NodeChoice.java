@@ -4,6 +4,7 @@ import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.process.LocalCluster;
+import io.apexkv.cli.process.LocalEtcd;
 import io.apexkv.cli.status.ClusterView;
 import io.apexkv.cli.text.Amounts;
 import java.io.IOException;
@@ -42,6 +43,20 @@ sealed interface NodeChoice {
           "To see the nodes: ./apex status");
     }
     return new One(Integer.parseInt(number));
+  }
+
+  /**
+   * Whether a word names the etcd endpoint in place of nodes.
+   *
+   * @throws UserMistake if it does, but the cluster has none
+   */
+  static boolean isEndpoint(String text, ClusterFiles files) throws IOException {
+    boolean isNamed = text.equalsIgnoreCase(LocalEtcd.NAME);
+    if (isNamed && new LocalEtcd(files).saved().isEmpty()) {
+      throw new UserMistake(
+          "the local cluster has no etcd endpoint.", "To start one: ./apex up --etcd");
+    }
+    return isNamed;
   }
 
   /**

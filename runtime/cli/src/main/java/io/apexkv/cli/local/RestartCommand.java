@@ -8,6 +8,7 @@ import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.process.ClusterLock;
 import io.apexkv.cli.process.DirOption;
 import io.apexkv.cli.process.LocalCluster;
+import io.apexkv.cli.process.LocalEtcd;
 import io.apexkv.cli.process.LocalMigration;
 import io.apexkv.cli.process.NewCluster;
 import io.apexkv.cli.process.NodeStarter;
@@ -36,7 +37,7 @@ import picocli.CommandLine.Parameters;
       "Restarts nodes of the local cluster. Nodes that are down are started.",
       "'all' first starts the nodes that do not serve. Then it restarts the others one by one,"
           + " without downtime. If a node does not come back, the remaining nodes are not"
-          + " restarted."
+          + " restarted. The etcd endpoint comes last; its clients must connect again."
     },
     exitCodeList = {
       "0:The nodes run again, and follow the leader.",
@@ -53,7 +54,7 @@ public final class RestartCommand extends ApexCommand {
 
   private static final int MOST_SECONDS = 86_400;
 
-  @Parameters(paramLabel = "NODE", description = "A node's number, 'leader' or 'all'.")
+  @Parameters(paramLabel = "NODE", description = "A node's number, 'leader', 'etcd' or 'all'.")
   private String choice;
 
   @Option(
@@ -77,6 +78,10 @@ public final class RestartCommand extends ApexCommand {
           "Stop it with ./apex down, and then migrate and start it: ./apex up");
     }
     try (ClusterLock lock = ClusterLock.take(files)) {
+      if (NodeChoice.isEndpoint(choice, files)) {
+        restartEndpoint(files, cluster, screen);
+        return ExitCodes.OK;
+      }
       ClusterView view = ClusterView.of(files, cluster, LOOK_PATIENCE);
       cluster = cluster.retain(view::expects);
       NewCluster.requireData(files, cluster, dir);
@@ -94,8 +99,22 @@ public final class RestartCommand extends ApexCommand {
         requireMajority(step, now);
         restart(files, cluster, step, expected, later, screen);
       }
+      if (NodeChoice.parse(choice) instanceof NodeChoice.All) {
+        restartEndpoint(files, cluster, screen);
+      }
     }
     return ExitCodes.OK;
+  }
+
+  private void restartEndpoint(ClusterFiles files, LocalCluster cluster, Screen screen)
+      throws IOException {
+    long began = System.nanoTime();
+    LocalEtcd endpoint = new LocalEtcd(files);
+    if (endpoint.saved().isPresent()) {
+      new EtcdStart(endpoint, endpoint.saved())
+          .restart(cluster, Duration.ofSeconds(timeoutSeconds), screen);
+      screen.say("the etcd endpoint restarted in " + Amounts.took(System.nanoTime() - began));
+    }
   }
 
   /** Refuses a step that would stop the cluster, if other nodes only have to be started first. */

@@ -13,6 +13,7 @@ import io.apexkv.cli.process.ClusterLock;
 import io.apexkv.cli.process.ClusterPlan;
 import io.apexkv.cli.process.DirOption;
 import io.apexkv.cli.process.LocalCluster;
+import io.apexkv.cli.process.LocalEtcd;
 import io.apexkv.cli.process.LocalHttp;
 import io.apexkv.cli.process.LocalMigration;
 import io.apexkv.cli.process.NewCluster;
@@ -62,6 +63,7 @@ import picocli.CommandLine.Option;
     footer = {
       "  ./apex up",
       "  ./apex up --secure",
+      "  ./apex up --etcd",
       "  ./apex up --nodes 5 --groups 4",
       "  ./apex up --ports 7101,7102,7103",
       "  ./apex up --add --zone b",
@@ -102,6 +104,8 @@ public final class UpCommand extends ApexCommand {
 
   @Mixin private PartitionsOption partitions;
   @Mixin private AddOptions add;
+
+  @Mixin private LocalEtcdOptions etcdOptions;
   @Mixin private DirOption dir;
 
   @SuppressWarnings("UnusedVariable") // declares the options; NodeOptions.given reads them
@@ -124,6 +128,7 @@ public final class UpCommand extends ApexCommand {
     ClusterFiles files = dir.files();
     if (!files.hasCluster()) {
       ClusterLock.requireDirectory(files);
+      etcdStart(files).requirePossible(plan.make());
       requirePossible(files, plan, plan.make()); // so that what is refused leaves nothing behind
     }
     try (ClusterLock lock = ClusterLock.take(files)) {
@@ -131,8 +136,13 @@ public final class UpCommand extends ApexCommand {
       LocalCluster cluster =
           before == null ? plan.make() : plan.applyTo(before, isRunning(files, before));
       requirePossible(files, plan, cluster);
+      EtcdStart etcd = etcdStart(files);
+      etcd.requirePossible(cluster);
       save(files, before, cluster, screen);
       boolean hasNewSettings = before != null && !before.equals(cluster);
+      if (hasNewSettings && !isRunning(files, cluster)) {
+        etcd.stop(); // the nodes' ports or TLS may have changed
+      }
       List<Started> started = startMissing(files, cluster, screen);
       ClusterView view = await(files, cluster, started, new SavedSettings(files, before, cluster));
       if (before == null && cluster.nodes() > 2 && view.groups() == 1 && view.leaderOf(1) == 1) {
@@ -153,6 +163,7 @@ public final class UpCommand extends ApexCommand {
         view = await(files, cluster, List.of(started.getLast()), (result, available) -> "");
       }
       int startedNodes = (int) started.stream().map(Started::node).filter(view::expects).count();
+      etcd.run(cluster, Duration.ofSeconds(timeoutSeconds), screen);
       new Welcome(files, dir, screen).print(cluster, view, startedNodes, System.nanoTime() - began);
       if (hasNewSettings && !allStarted) {
         screen.say("");
@@ -164,6 +175,11 @@ public final class UpCommand extends ApexCommand {
       }
       return ExitCodes.OK;
     }
+  }
+
+  private EtcdStart etcdStart(ClusterFiles files) throws IOException {
+    LocalEtcd endpoint = new LocalEtcd(files);
+    return new EtcdStart(endpoint, etcdOptions.applyTo(endpoint.saved()));
   }
 
   /** The saved cluster, without the nodes that have left by what the running ones say. */

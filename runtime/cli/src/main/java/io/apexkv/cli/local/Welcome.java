@@ -2,7 +2,9 @@ package io.apexkv.cli.local;
 
 import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.process.DirOption;
+import io.apexkv.cli.process.EtcdPorts;
 import io.apexkv.cli.process.LocalCluster;
+import io.apexkv.cli.process.LocalEtcd;
 import io.apexkv.cli.process.LocalHttp;
 import io.apexkv.cli.process.LocalTls;
 import io.apexkv.cli.process.NodeProcess;
@@ -18,6 +20,7 @@ import io.apexkv.cli.text.Table.Cell;
 import io.apexkv.cli.text.TerminalWidth;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.sim.cli.shell.ShellLine;
+import java.io.IOException;
 import java.util.List;
 
 /** The last output of {@code up}: which nodes run where, and what to try first. */
@@ -33,7 +36,8 @@ final class Welcome {
     this.screen = screen;
   }
 
-  void print(LocalCluster cluster, ClusterView view, int started, long tookNanos) {
+  void print(LocalCluster cluster, ClusterView view, int started, long tookNanos)
+      throws IOException {
     String how =
         started == 0
             ? "it already ran"
@@ -61,6 +65,7 @@ final class Welcome {
     if (cluster.isSecure()) {
       pasteForOtherClients(cluster, http);
     }
+    new LocalEtcd(files).saved().ifPresent(ports -> pasteForEtcd(cluster, ports));
     paste("kill the leader", ShellLine.apex("kill", "leader") + dir.toPaste());
     paste("simulate", ShellLine.apex("sim", "--seeds", "1..20"));
   }
@@ -79,6 +84,21 @@ final class Welcome {
         .filter(line -> line.startsWith("https:"))
         .findFirst()
         .ifPresent(url -> paste("HTTP", access.curl() + " " + url + "v1/kv/greeting"));
+  }
+
+  private void pasteForEtcd(LocalCluster cluster, EtcdPorts ports) {
+    String url = EtcdPorts.url(cluster, ports.grpc());
+    String tls = cluster.isSecure() ? " " + LocalTls.certificateOptions(files) : "";
+    paste("etcd", "etcdctl --endpoints " + url + tls + " put greeting hello");
+    paste(
+        "kube-apiserver",
+        "--etcd-servers "
+            + url
+            + (cluster.isSecure() ? " " + LocalTls.kubernetesOptions(files) : ""));
+    if (ports.gateway() != 0) {
+      paste(
+          "etcd's JSON", "curl" + tls + " " + EtcdPorts.url(cluster, ports.gateway()) + "/health");
+    }
   }
 
   private String verdict(ClusterView view) {

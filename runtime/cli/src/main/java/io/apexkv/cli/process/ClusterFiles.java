@@ -26,6 +26,7 @@ import java.util.List;
  *   .apex/node-1/stderr  other output of the node's Java
  *   .apex/node-1/pid   its process ({@link PidFile}), or that there is none
  *   .apex/node-1/out   exists if the node has left the cluster, or was declared lost
+ *   .apex/endpoint-ports, -pid, -log  of the etcd endpoint ({@link LocalEtcd})
  *   .apex/joining      the data directory of a new node, until it has its id
  *   .apex/from-format-1  all of the above once more, after a {@link LocalMigration}. Then that
  *                      is the cluster, and the files beside it are the old one's

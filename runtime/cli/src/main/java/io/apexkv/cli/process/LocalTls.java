@@ -104,12 +104,7 @@ public final class LocalTls {
     CertFolder folder = files.certificates();
     String trust = "--cacert " + word(folder.certificate(CertFolder.AUTHORITY));
     if (!Files.exists(files.adminToken())) {
-      String all =
-          trust
-              + " --cert "
-              + word(folder.certificate(CertFolder.CLIENT))
-              + " --key "
-              + word(folder.key(CertFolder.CLIENT));
+      String all = certificateOptions(files);
       return new Pasted("redis-cli --tls " + all, "curl " + all, all);
     }
     String token = word(files.adminToken());
@@ -117,6 +112,24 @@ public final class LocalTls {
         "REDISCLI_AUTH=$(cat " + token + ") redis-cli --tls " + trust,
         "curl " + trust + " -H @" + word(files.adminHeader()),
         trust + " --token-file " + token);
+  }
+
+  /** The client's certificate, as curl, etcdctl and others take it. */
+  public static String certificateOptions(ClusterFiles files) {
+    return options(files, "--cacert %s --cert %s --key %s");
+  }
+
+  /** The same for kube-apiserver. */
+  public static String kubernetesOptions(ClusterFiles files) {
+    return options(files, "--etcd-cafile %s --etcd-certfile %s --etcd-keyfile %s");
+  }
+
+  private static String options(ClusterFiles files, String form) {
+    CertFolder folder = files.certificates();
+    return form.formatted(
+        word(folder.certificate(CertFolder.AUTHORITY)),
+        word(folder.certificate(CertFolder.CLIENT)),
+        word(folder.key(CertFolder.CLIENT)));
   }
 
   private static String word(Path file) {

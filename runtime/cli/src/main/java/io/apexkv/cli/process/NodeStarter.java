@@ -31,7 +31,7 @@ public final class NodeStarter {
   private static final String NODE_CLASS_PATH = "apex.nodeClassPath";
 
   private static final String USUAL_NODE_OPTIONS = "-XX:+UseSerialGC -Xms256m -Xmx256m";
-  private static final String MAIN = "io.apexkv.cli.Main";
+  static final String MAIN = "io.apexkv.cli.Main";
 
   /** Lets a node's large allocations be huge pages, where the system has them (as ./apex does). */
   private static final String GLIBC_TUNABLES = "GLIBC_TUNABLES";
@@ -193,7 +193,7 @@ public final class NodeStarter {
   }
 
   /** What comes before a command so that a terminal's signals pass it by. */
-  private static List<String> apartFromTheTerminal() {
+  static List<String> apartFromTheTerminal() {
     for (String directory :
         System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1)) {
       if (Files.isExecutable(Path.of(directory, "setsid"))) {

@@ -53,7 +53,8 @@ public final class NodeStopper {
     return stopped;
   }
 
-  private static boolean endsBy(NodeProcess process, long endNanos) throws IOException {
+  /** Kills the process if it does not. */
+  static boolean endsBy(NodeProcess process, long endNanos) throws IOException {
     if (process.awaitEnd(Duration.ofNanos(Math.max(0, endNanos - System.nanoTime())))) {
       return true;
     }

@@ -33,10 +33,13 @@ public final class Users {
 
   /** A node's process lives, and the system does not let us touch it. */
   public static UserMistake notYours(int node, NodeProcess process, PidFile written) {
+    return notYours("node " + node, process, written);
+  }
+
+  static UserMistake notYours(String who, NodeProcess process, PidFile written) {
     String owner = process.user().orElseGet(() -> ownerOf(written.file()));
     return new UserMistake(
-        "node "
-            + node
+        who
             + " (process "
             + process.pid()
             + ") belongs to user "

@@ -38,6 +38,7 @@ public final class Wipe {
         targets.add(files.key());
       }
       targets.addAll(LocalTls.madeFiles(files));
+      targets.addAll(new LocalEtcd(files).madeFiles());
     }
     for (int node : files.nodeDirectories()) {
       if (isOurs(files.node(node))) {

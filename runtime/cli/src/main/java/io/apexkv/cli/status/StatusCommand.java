@@ -11,6 +11,7 @@ import io.apexkv.cli.text.Screen;
 import io.apexkv.cli.text.TerminalWidth;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,7 +32,7 @@ import picocli.CommandLine.Parameters;
       "0:Healthy: every node serves, and every group has a leader that all follow.",
       "1:Not healthy: a node does not take part, a group has no leader, a keyspace has no quorum,"
           + " disk, log or memory is full, or a damage is not repaired yet. Or too few nodes answer"
-          + " to tell.",
+          + " to tell, or the local etcd endpoint does not listen.",
       ExitCodes.WRONG_USE_TEXT
     },
     footer = {
@@ -68,11 +69,14 @@ public final class StatusCommand extends ApexCommand {
     KeyspaceSurvey survey = view.surveyKeyspacesPatiently();
     RepairSurvey repairs = view.surveyRepairs();
     List<Integer> exposed = given.isEmpty() ? List.of() : NodeInfo.exposed(view);
+    Optional<LocalEtcdView> etcd =
+        given.isEmpty() ? LocalEtcdView.of(dir.files()) : Optional.empty();
     if (json) {
-      screen.say(StatusJson.of(view, survey, repairs, exposed));
+      screen.say(StatusJson.of(view, survey, repairs, exposed, etcd));
     } else {
       int columns = TerminalWidth.of(screen);
       new StatusTable(view, given.isEmpty(), dir.toPaste(), screen, columns).print(survey, repairs);
+      etcd.ifPresent(seen -> Paragraph.lines(seen.sentence(dir), columns).forEach(screen::say));
       if (!exposed.isEmpty()) {
         String warning =
             "warning: whoever reaches "
@@ -81,7 +85,10 @@ public final class StatusCommand extends ApexCommand {
         Paragraph.lines(warning, columns).forEach(screen::say);
       }
     }
-    return view.health().with(survey).with(repairs).isHealthy() ? ExitCodes.OK : ExitCodes.FAILED;
+    boolean isHealthy = view.health().with(survey).with(repairs).isHealthy();
+    return isHealthy && etcd.stream().allMatch(LocalEtcdView::isListening)
+        ? ExitCodes.OK
+        : ExitCodes.FAILED;
   }
 
   private ClusterView local() throws IOException {

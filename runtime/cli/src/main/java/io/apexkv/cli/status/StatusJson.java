@@ -7,6 +7,7 @@ import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import tools.jackson.core.JsonGenerator;
 
 /** A cluster's nodes as one line of JSON for programs. */
@@ -24,15 +25,20 @@ public final class StatusJson {
     return JsonLine.object(json -> write(view, survey, repairs, json));
   }
 
-  /** The same with the nodes that strangers could use. */
+  /** The same with the nodes that strangers could use, and with a local etcd endpoint. */
   static String of(
-      ClusterView view, KeyspaceSurvey survey, RepairSurvey repairs, List<Integer> exposed) {
+      ClusterView view,
+      KeyspaceSurvey survey,
+      RepairSurvey repairs,
+      List<Integer> exposed,
+      Optional<LocalEtcdView> etcd) {
     return JsonLine.object(
         json -> {
           write(view, survey, repairs, json);
           json.writeArrayPropertyStart("exposed");
           exposed.forEach(json::writeNumber);
           json.writeEndArray();
+          etcd.ifPresent(seen -> seen.write(json));
         });
   }
 

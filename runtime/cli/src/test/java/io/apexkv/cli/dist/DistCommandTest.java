@@ -147,6 +147,7 @@ class DistCommandTest {
     Files.writeString(made.resolve("docs/guides/release.md"), "read me");
     Files.writeString(made.resolve("deploy/apexkv.yaml"), "");
     Files.writeString(made.resolve("deploy/apexkv@.service"), "");
+    Files.writeString(made.resolve("deploy/apexkv-etcd.service"), "");
     Files.writeString(made.resolve("apex"), "launcher");
     Files.writeString(made.resolve("maelstrom/apex-maelstrom"), "");
     Files.writeString(made.resolve(".mvn/find-jdk.sh"), "x".repeat(512)); // fills a block of tar
@@ -220,6 +221,7 @@ class DistCommandTest {
               "apex",
               "bin/apex",
               "bin/apex-maelstrom",
+              "deploy/apexkv-etcd.service",
               "deploy/apexkv.yaml",
               "deploy/apexkv@.service",
               "lib/apexkv-kernel-1.jar",

@@ -1,0 +1,173 @@
+package io.apexkv.cli.process;
+
+import io.apexkv.cli.command.ExitCodes;
+import io.apexkv.cli.command.UserMistake;
+import io.apexkv.kernel.base.Nullable;
+import java.io.File;
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The process of {@code apex etcd} beside a local cluster. Its ports have a file of their own,
+ * because a release would take them for options of the nodes.
+ */
+public record LocalEtcd(ClusterFiles files) {
+
+  /** What users call it, in place of a node's number. */
+  public static final String NAME = "etcd";
+
+  /** Set by the launcher: the options for its Java. */
+  private static final String JAVA_OPTIONS = "apex.etcdOptions";
+
+  private static final long LONGEST_LOG_BYTES = 1L << 20;
+  private static final int LAST_LINES = 5;
+  private static final Duration POLL_PAUSE = Duration.ofMillis(50);
+
+  public Path log() {
+    return file("log");
+  }
+
+  private PidFile pid() {
+    return new PidFile(file("pid"));
+  }
+
+  private Path file(String kind) {
+    return files.root().resolve("endpoint-" + kind);
+  }
+
+  /** Its files that exist. */
+  List<Path> madeFiles() {
+    return Stream.of("ports", "pid", "log", "log.1").map(this::file).filter(Files::exists).toList();
+  }
+
+  /** Null if it does not run. */
+  public @Nullable NodeProcess process() throws IOException {
+    return Files.exists(file("pid")) ? pid().living() : null;
+  }
+
+  /** Empty if the cluster is to have no endpoint. */
+  public Optional<EtcdPorts> saved() throws IOException {
+    if (!Files.exists(file("ports"))) {
+      return Optional.empty();
+    }
+    Optional<EtcdPorts> ports =
+        EtcdPorts.parse(Files.readString(file("ports"), StandardCharsets.ISO_8859_1));
+    if (ports.isEmpty()) {
+      throw new UserMistake(
+          ClusterFiles.shown(file("ports")) + " is damaged.",
+          "Delete it, and then run: ./apex up --etcd");
+    }
+    return ports;
+  }
+
+  public void save(EtcdPorts ports) throws IOException {
+    Files.move(
+        Files.writeString(file("ports.new"), ports.text()),
+        file("ports"),
+        StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  /** Later starts of the cluster leave it out. */
+  public void forget() throws IOException {
+    Files.deleteIfExists(file("ports"));
+  }
+
+  /**
+   * Starts it on ports that are free, and waits until it serves.
+   *
+   * @throws UserMistake if it does not; then it does not run
+   */
+  public void start(LocalCluster cluster, EtcdPorts ports, Duration limit) throws IOException {
+    pid().clear(); // before there is a process to lose
+    if (LogTail.size(log()) > LONGEST_LOG_BYTES) {
+      Files.move(log(), file("log.1"), StandardCopyOption.REPLACE_EXISTING);
+    }
+    long logBytes = LogTail.size(log());
+    long beganNanos = System.nanoTime();
+    Process process = launch(command(cluster, ports));
+    while (!ports.areOpen()) {
+      if (!process.isAlive()) {
+        throw failure("has ended with exit code " + process.exitValue(), logBytes);
+      }
+      if (System.nanoTime() - beganNanos > limit.toNanos()) {
+        process.destroyForcibly().onExit().join();
+        throw failure(
+            "did not serve within " + limit.toSeconds() + " s, and was stopped", logBytes);
+      }
+      LockSupport.parkNanos(POLL_PAUSE.toNanos());
+    }
+  }
+
+  private Process launch(List<String> command) throws IOException {
+    Process process =
+        new ProcessBuilder(command)
+            .directory(files.root().toFile())
+            .redirectInput(Redirect.from(new File("/dev/null")))
+            .redirectErrorStream(true)
+            .redirectOutput(Redirect.appendTo(log().toFile()))
+            .start();
+    NodeProcess identity = NodeProcess.of(process.pid());
+    try {
+      if (identity != null) {
+        pid().write(identity);
+      }
+    } catch (IOException refused) {
+      process.destroyForcibly(); // no command would find it
+      throw refused;
+    }
+    return process;
+  }
+
+  private List<String> command(LocalCluster cluster, EtcdPorts ports) throws IOException {
+    List<String> command = new ArrayList<>(NodeStarter.apartFromTheTerminal());
+    command.add(NodeStarter.java().getFirst());
+    command.addAll(
+        List.of(System.getProperty(JAVA_OPTIONS, "-XX:+UseSerialGC").strip().split("\\s+")));
+    command.addAll(List.of("-cp", System.getProperty("java.class.path"), NodeStarter.MAIN, NAME));
+    command.addAll(List.of("--dir=" + files.root(), "--port=" + ports.grpc()));
+    if (ports.gateway() != 0) {
+      command.add("--gateway-port=" + ports.gateway());
+    }
+    if (cluster.isSecure()) {
+      command.addAll(LocalTls.prepare(files));
+    }
+    return command;
+  }
+
+  private UserMistake failure(String what, long logBytes) throws IOException {
+    String said =
+        LogTail.last(log(), logBytes, LAST_LINES).stream()
+            .map(line -> LogLine.parse(line).plain())
+            .collect(Collectors.joining(" "));
+    return new UserMistake(
+        ExitCodes.FAILED,
+        "the etcd endpoint " + what + ". The nodes are not affected.",
+        said.isEmpty() ? "Try again, with a longer --timeout." : "Its last words: " + said);
+  }
+
+  /** Asks it to end, and kills it after the limit. False if it did not run. */
+  public boolean stop(Duration limit) throws IOException {
+    NodeProcess process = process();
+    if (process == null) {
+      return false;
+    }
+    if (!process.signal(Signal.TERM) && process() != null) {
+      throw Users.notYours("the etcd endpoint", process, pid());
+    }
+    process.signal(Signal.CONT); // a paused one could not hear it
+    NodeStopper.endsBy(process, System.nanoTime() + limit.toNanos());
+    pid().forget();
+    return true;
+  }
+}

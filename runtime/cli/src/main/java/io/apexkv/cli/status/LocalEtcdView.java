@@ -1,0 +1,72 @@
+package io.apexkv.cli.status;
+
+import io.apexkv.cli.process.ClusterFiles;
+import io.apexkv.cli.process.DirOption;
+import io.apexkv.cli.process.EtcdPorts;
+import io.apexkv.cli.process.LocalCluster;
+import io.apexkv.cli.process.LocalEtcd;
+import io.apexkv.cli.process.NodeProcess;
+import io.apexkv.cli.text.Facts;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.sim.cli.shell.ShellLine;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import tools.jackson.core.JsonGenerator;
+
+/**
+ * What {@code status} sees of a local cluster's etcd endpoint.
+ *
+ * @param state listening, starting, paused or down
+ * @param urls of gRPC, and then of the gateway if there is one
+ * @param pid 0 if it is down
+ */
+record LocalEtcdView(String state, List<String> urls, long pid) {
+
+  private static final String LISTENING = "listening";
+
+  /** Empty if the cluster is to have none. */
+  static Optional<LocalEtcdView> of(ClusterFiles files) throws IOException {
+    LocalEtcd endpoint = new LocalEtcd(files);
+    LocalCluster cluster = LocalCluster.read(files);
+    NodeProcess process = endpoint.process();
+    return endpoint
+        .saved()
+        .map(
+            ports ->
+                new LocalEtcdView(
+                    stateOf(process, ports),
+                    ports.all().stream().map(port -> EtcdPorts.url(cluster, port)).toList(),
+                    process == null ? 0 : process.pid()));
+  }
+
+  private static String stateOf(@Nullable NodeProcess process, EtcdPorts ports) {
+    if (process == null) {
+      return "down";
+    }
+    if (process.state() == NodeProcess.State.PAUSED) {
+      return "paused";
+    }
+    return ports.areOpen() ? LISTENING : "starting";
+  }
+
+  boolean isListening() {
+    return state.equals(LISTENING);
+  }
+
+  String sentence(DirOption dir) {
+    return isListening()
+        ? "etcd endpoint: " + String.join(", JSON at ", urls) + " (process " + pid + ")"
+        : "The etcd endpoint is "
+            + state
+            + ". To start it: "
+            + ShellLine.apex("up")
+            + dir.toPaste();
+  }
+
+  void write(JsonGenerator json) {
+    json.writeObjectPropertyStart("etcd");
+    new Facts().add("state", state).add("urls", urls).add("pid", pid).write(json);
+    json.writeEndObject();
+  }
+}
