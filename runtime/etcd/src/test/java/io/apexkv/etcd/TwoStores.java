@@ -58,7 +58,7 @@ final class TwoStores {
       lease.setTTL(Long.signum(lease.getTTL())).clearKeys().addAllKeys(keys);
     } else if (copy instanceof MemberListResponse.Builder leases) {
       var ids =
-          leases.getMembersList().stream().sorted(Comparator.comparing(Member::getID)).toList();
+          leases.getMembersList().stream().sorted(Comparator.comparingLong(Member::getID)).toList();
       leases.clearMembers().addAllMembers(ids);
     }
     FieldDescriptor header = reply.getDescriptorForType().findFieldByName("header");
