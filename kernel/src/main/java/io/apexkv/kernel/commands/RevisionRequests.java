@@ -8,6 +8,7 @@ import io.apexkv.kernel.clients.Request;
 import io.apexkv.kernel.raft.Proposal;
 import io.apexkv.kernel.replica.GroupService;
 import io.apexkv.kernel.replica.MapService;
+import io.apexkv.kernel.revision.Revisions;
 import io.apexkv.kernel.route.Routes;
 import io.apexkv.kernel.state.LogEntry;
 import io.apexkv.kernel.store.Growth;
@@ -27,8 +28,8 @@ public final class RevisionRequests implements CommandHandler {
 
   private static final int PAYLOAD = ClientFrame.HEADER_BYTES;
 
-  /** About what the items of a version or a lease take besides its key and value. */
-  private static final int VERSION_BYTES = 400;
+  /** A version and its deletion, besides the value and four copies of the key. */
+  private static final int VERSION_BYTES = 2 * Revisions.VERSION_BYTES;
 
   private final Answers answers;
   private final MapService maps;
@@ -172,7 +173,7 @@ public final class RevisionRequests implements CommandHandler {
       if (step.kind() == RevisionClause.PUT) {
         int valueBytes =
             step.has(RevisionClause.KEEPS_VALUE) ? maxValueBytes : step.body().length();
-        bytes += VERSION_BYTES + 2L * step.key().length() + valueBytes;
+        bytes += VERSION_BYTES + 4L * step.key().length() + valueBytes;
       }
     }
     return bytes;

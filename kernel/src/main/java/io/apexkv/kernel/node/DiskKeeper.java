@@ -184,7 +184,8 @@ final class DiskKeeper implements FileRoom, TableRoom {
     long otherBytes = space.bytes() - logBytes() - heldBytes();
     long parkedBytes = otherBytes - space.bytes(FileId.Kind.SUPERBLOCK);
     long roomBytes = space.capacityBytes() - 2L * Superblock.FILE_BYTES - parkedBytes;
-    plan.divide(roomBytes, logBytes(), dueTableBytes(), snapshots);
+    long promisedBytes = DiskPlan.BYTES_PER_VALUE_BYTE * snapshots.promisedBytes();
+    plan.divide(roomBytes, logBytes(), dueTableBytes() + promisedBytes, snapshots);
   }
 
   private long logBytes() {

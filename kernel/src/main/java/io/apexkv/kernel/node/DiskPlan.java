@@ -21,7 +21,7 @@ final class DiskPlan {
   private static final int SEGMENTS_BEYOND_BUDGET = 3;
 
   /** A byte of data takes less than so many in the files of snapshots. */
-  private static final int BYTES_PER_VALUE_BYTE = 3;
+  static final int BYTES_PER_VALUE_BYTE = 3;
 
   private final Limits limits;
   private final long segmentBytes;
@@ -45,7 +45,7 @@ final class DiskPlan {
   /**
    * @param newRoomBytes what snapshots, ballast and log may take together
    * @param logBytes what the log's files take now
-   * @param dueBytes what tables may take of the room for a while
+   * @param dueBytes what tables, and deletions with history, may take of the room for a while
    */
   void divide(long newRoomBytes, long logBytes, long dueBytes, SnapshotSpace snapshots) {
     roomBytes = newRoomBytes;

@@ -2,6 +2,7 @@ package io.apexkv.kernel.replica;
 
 import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.raft.Group;
+import io.apexkv.kernel.revision.Revisions;
 import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.state.EntryMachine;
 import io.apexkv.kernel.store.Engine;
@@ -38,6 +39,12 @@ final class GroupContents implements GroupState {
   @Override
   public SessionTable sessions() {
     return machine.sessions();
+  }
+
+  @Override
+  public long promisedBytes() {
+    Revisions revisions = machine.revisions();
+    return revisions == null ? 0 : revisions.promisedBytes();
   }
 
   @Override

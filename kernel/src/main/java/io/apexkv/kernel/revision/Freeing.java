@@ -94,6 +94,7 @@ final class Freeing {
       bench.delete(item.value(ledger.id, version.place, part));
     }
     bench.delete(item.change(ledger.id, version.place));
+    ledger.versions--;
     ledger.bytes -= key.length() + version.valueBytes;
   }
 

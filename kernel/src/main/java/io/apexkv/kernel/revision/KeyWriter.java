@@ -159,7 +159,10 @@ final class KeyWriter {
       bench.beginItem(item.member(ledger.id, next.lease, key));
       bench.endItem();
     }
-    ledger.keys += Long.signum(next.writes) - Long.signum(old.writes);
+    long moreKeys = Long.signum(next.writes) - Long.signum(old.writes);
+    ledger.keys += moreKeys;
+    ledger.keyBytes += moreKeys * key.length();
+    ledger.versions++;
     ledger.bytes += key.length() + value.length();
     return pass();
   }

@@ -61,7 +61,12 @@ final class Ledger {
   /** The end of the last outage. Every lease has its whole time from then. */
   long freshMillis;
 
+  // Of the keys that exist now.
   long keys;
+  long keyBytes;
+
+  // All versions that are kept, and their keys and values.
+  long versions;
   long bytes;
 
   /** While it is dropped: the items before this one are removed. */
@@ -172,7 +177,12 @@ final class Ledger {
     out.put((byte) state).put((byte) (isFreeing ? 1 : 0)).putInt(partBytes).putLong(graceMillis);
     out.putLong(revision).putLong(floor).putLong(sealing).putLong(sealed).putLong(sealsAtMillis);
     freed.write(out.putLong(firstChanges));
-    out.putLong(recentChanges).putLong(freshMillis).putLong(keys).putLong(bytes);
+    out.putLong(recentChanges)
+        .putLong(freshMillis)
+        .putLong(keys)
+        .putLong(keyBytes)
+        .putLong(versions)
+        .putLong(bytes);
     out.put((byte) name.length()).put(letters, 0, name.length());
     bench.add(cleared.buffer(), 0, cleared.length());
     bench.endItem();
@@ -203,6 +213,8 @@ final class Ledger {
     recentChanges = stored.getLong();
     freshMillis = stored.getLong();
     keys = stored.getLong();
+    keyBytes = stored.getLong();
+    versions = stored.getLong();
     bytes = stored.getLong();
   }
 }

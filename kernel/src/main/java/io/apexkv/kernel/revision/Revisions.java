@@ -19,6 +19,12 @@ public final class Revisions {
   public static final int MOST_RESULTS_BYTES =
       RevisionAnswer.MARKS_AT + RevisionRequest.MOST_STEPS * Integer.BYTES;
 
+  /** About what the head and the change of a version take, besides two copies of its key. */
+  public static final int VERSION_BYTES = 256;
+
+  /** Of the tombstones that hide a freed change and its value in tables, until a merge. */
+  private static final int FREED_BYTES = 104;
+
   /** The keys of so many steps of a coming transaction are read ahead. */
   private static final int STEPS_AHEAD = 8;
 
@@ -74,6 +80,19 @@ public final class Revisions {
         dueMillis = Math.min(dueMillis, surveyed.dueMillis());
       }
     }
+  }
+
+  /**
+   * What it would add to delete all keys and free all versions. The disk has to keep that room,
+   * because a deletion is a version too, and nothing can be freed before it is stored.
+   */
+  public long promisedBytes() {
+    long bytes = 0;
+    for (int last = 0; surveyed.loadAfter(last); last = surveyed.id) {
+      bytes +=
+          surveyed.keys * VERSION_BYTES + 2 * surveyed.keyBytes + surveyed.versions * FREED_BYTES;
+    }
+    return bytes;
   }
 
   /** Grows whenever a keyspace may have changed. */

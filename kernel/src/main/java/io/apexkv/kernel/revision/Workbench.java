@@ -117,6 +117,7 @@ final class Workbench {
     int keyLength = Items.keyLength(item, 0);
     Items.setValueLength(item, 0, item.position() - Items.valueOffset(item, 0));
     engine.store(engine.hash(item, Items.HEADER_BYTES, keyLength), item, 0);
+    workBytes += item.position();
   }
 
   /** Stores an item of any length. Like all here, it has the version 0, which no jump changes. */

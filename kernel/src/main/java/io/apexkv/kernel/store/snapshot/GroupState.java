@@ -16,6 +16,11 @@ public interface GroupState {
 
   SessionTable sessions();
 
+  /** By how much deletions, which a full disk still takes, may let the items grow. */
+  default long promisedBytes() {
+    return 0;
+  }
+
   /** The last entry applied. */
   long appliedIndex();
 

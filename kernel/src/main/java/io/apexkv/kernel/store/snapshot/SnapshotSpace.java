@@ -23,6 +23,7 @@ public final class SnapshotSpace {
   private long usualBytes;
   private long leastBytes;
   private long roundBytes;
+  private long promisedBytes;
 
   /**
    * @param isWritten whether a group's next file is in use
@@ -46,6 +47,7 @@ public final class SnapshotSpace {
   /** Looks at the data of all groups. */
   public void measure() {
     usualBytes = 0;
+    promisedBytes = 0;
     long newestBytes = 0;
     long largestUsual = 0;
     long largestLeast = 0;
@@ -56,6 +58,7 @@ public final class SnapshotSpace {
       long newest = files.newestBytes(state.group());
       long usual = SnapshotFiles.newFileBytes(payloadBytes);
       long least = SnapshotFiles.leastFileBytes(payloadBytes);
+      promisedBytes += state.promisedBytes();
       usualBytes += Math.max(newest, usual);
       newestBytes += Math.max(newest, least);
       largestUsual = Math.max(largestUsual, usual);
@@ -75,6 +78,11 @@ public final class SnapshotSpace {
   /** The same with files in which the data can hardly grow. */
   public long leastBytes() {
     return leastBytes;
+  }
+
+  /** See {@link GroupState#promisedBytes}. */
+  public long promisedBytes() {
+    return promisedBytes;
   }
 
   /** The room in which each group can be saved once more, in such files. */
