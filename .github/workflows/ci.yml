@@ -36,6 +36,7 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-java@v4
         with: {distribution: temurin, java-version: "25", cache: maven}
+      - run: sudo apt-get update -qq # .ci/patroni unpacks packages
       - run: .ci/long
 
   # Each archive is made and tried on its own processor.

@@ -84,6 +84,18 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- JSON for the gateway. gRPC brings newer versions of all that it needs. -->
+    <dependency>
+      <groupId>com.google.protobuf</groupId>
+      <artifactId>protobuf-java-util</artifactId>
+      <version>3.25.9</version>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- Only for the classes of etcd's messages and services. -->
     <dependency>
       <groupId>io.etcd</groupId>

@@ -11,8 +11,10 @@ import io.apexkv.cli.status.ServersOption;
 import io.apexkv.cli.tls.EndpointTls;
 import io.apexkv.cli.tls.EndpointTlsOptions;
 import io.apexkv.client.core.Address;
+import io.apexkv.etcd.gateway.GatewayPort;
 import io.apexkv.etcd.link.ClusterLink;
 import io.apexkv.etcd.service.EtcdServices;
+import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -92,6 +94,19 @@ final class EtcdCommand extends ApexCommand {
   private List<String> advertised = List.of();
 
   @Option(
+      names = "--gateway-port",
+      paramLabel = "PORT",
+      description = "A port for etcd's JSON over HTTP, which Patroni uses. Default: none.")
+  private @Nullable Integer gatewayPort;
+
+  @Option(
+      names = "--gateway-advertise",
+      split = ",",
+      paramLabel = "URL",
+      description = "Like --advertise, for the callers of that port.")
+  private List<String> advertisedGateways = List.of();
+
+  @Option(
       names = "--progress-interval",
       paramLabel = "SECONDS",
       defaultValue = "5",
@@ -114,7 +129,10 @@ final class EtcdCommand extends ApexCommand {
           ClusterLink link = ClusterLink.await(servers, dir, keyspace);
           EtcdEndpoint endpoint = new EtcdEndpoint(link, settings)) {
         LoggerFactory.getLogger(EtcdCommand.class)
-            .info("serves the keyspace '{}' at {}", keyspace, endpoint.url());
+            .info(
+                "serves the keyspace '{}' at {}",
+                keyspace,
+                endpoint.url() + endpoint.gatewayUrl().map(", and as JSON at "::concat).orElse(""));
         stop.await();
       }
       return ExitCodes.OK;
@@ -131,13 +149,7 @@ final class EtcdCommand extends ApexCommand {
           "--keyspace is '" + keyspace + "', expected 1 to 32 letters, digits, '-' and '_'.",
           "Choose another name.");
     }
-    for (String url : advertised) {
-      if (!url.matches("https?://[^/]+") || Address.problem(url.split("//")[1]) != null) {
-        throw new UserMistake(
-            "--advertise has '" + url + "', expected a URL with a port.",
-            "Write it like https://10.0.0.1:2379.");
-      }
-    }
+    requireUrls("--advertise", advertised);
     EndpointTls tls = tlsOptions.open();
     if (memoryBytes < LEAST_MEMORY_BYTES || memoryBytes > MOST_MEMORY_BYTES) {
       throw new UserMistake(
@@ -151,7 +163,31 @@ final class EtcdCommand extends ApexCommand {
     return new EtcdEndpoint.Settings(
         address(tls != null),
         tls,
-        new EtcdServices.Settings(advertised, Duration.ofSeconds(progressSeconds), memoryBytes));
+        new EtcdServices.Settings(advertised, Duration.ofSeconds(progressSeconds), memoryBytes),
+        gateway(memoryBytes));
+  }
+
+  private GatewayPort.@Nullable Settings gateway(long callBytes) {
+    if (gatewayPort == null) {
+      if (!advertisedGateways.isEmpty()) {
+        throw new UserMistake("--gateway-advertise needs a gateway.", "Give --gateway-port too.");
+      }
+      return null;
+    }
+    OptionRange.require("--gateway-port", gatewayPort, 0, MOST_PORT);
+    requireUrls("--gateway-advertise", advertisedGateways);
+    return new GatewayPort.Settings(
+        new InetSocketAddress(bind, gatewayPort), advertisedGateways, callBytes / 2);
+  }
+
+  private static void requireUrls(String option, List<String> urls) {
+    for (String url : urls) {
+      if (!url.matches("https?://[^/]+") || Address.problem(url.split("//")[1]) != null) {
+        throw new UserMistake(
+            option + " has '" + url + "', expected a URL with a port.",
+            "Write it like https://10.0.0.1:2379.");
+      }
+    }
   }
 
   private InetSocketAddress address(boolean hasTls) {

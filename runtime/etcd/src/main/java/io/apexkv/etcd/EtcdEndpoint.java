@@ -2,9 +2,11 @@ package io.apexkv.etcd;
 
 import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.tls.EndpointTls;
+import io.apexkv.etcd.gateway.GatewayPort;
 import io.apexkv.etcd.link.ClusterLink;
 import io.apexkv.etcd.service.EtcdServices;
 import io.apexkv.kernel.base.Nullable;
+import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
@@ -13,16 +15,21 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** A running endpoint: its threads, its services and its port. */
+/** A running endpoint: its threads, its services and its ports. */
 public final class EtcdEndpoint implements AutoCloseable {
 
   /**
    * @param tls null for plain text
+   * @param gateway null for none
    */
   public record Settings(
-      InetSocketAddress address, @Nullable EndpointTls tls, EtcdServices.Settings services) {}
+      InetSocketAddress address,
+      @Nullable EndpointTls tls,
+      EtcdServices.Settings services,
+      GatewayPort.@Nullable Settings gateway) {}
 
   /**
    * On a smaller machine one thread has all sockets and the services, which saves two hand-overs.
@@ -34,6 +41,7 @@ public final class EtcdEndpoint implements AutoCloseable {
   private final EventLoopGroup threads;
   private final EtcdServices services;
   private final GrpcPort port;
+  private final @Nullable GatewayPort gateway;
 
   /**
    * Begins to serve. It does not close the link.
@@ -46,19 +54,37 @@ public final class EtcdEndpoint implements AutoCloseable {
     threads =
         new MultiThreadIoEventLoopGroup(
             count, new DefaultThreadFactory("etcd", true), NioIoHandler.newFactory());
-    services = new EtcdServices(link, threads.next(), settings.services());
+    EventLoop thread = threads.next();
+    services = new EtcdServices(link, thread, settings.services());
+    gateway = openGateway(settings, thread);
     try {
       port = new GrpcPort(settings.address(), settings.tls(), services, threads);
     } catch (IOException refused) {
-      endThreads();
-      throw new UserMistake(
-          "can't listen on "
-              + NetUtil.toSocketAddressString(settings.address())
-              + ": "
-              + Objects.requireNonNullElse(refused.getCause(), refused).getMessage()
-              + ".",
-          "Choose another --port or --bind.");
+      throw giveUp(settings.address(), "--port", refused);
     }
+  }
+
+  private @Nullable GatewayPort openGateway(Settings settings, EventLoop thread) {
+    GatewayPort.Settings wanted = settings.gateway();
+    if (wanted == null) {
+      return null;
+    }
+    try {
+      return new GatewayPort(wanted, settings.tls(), services, thread);
+    } catch (IOException refused) {
+      throw giveUp(wanted.address(), "--gateway-port", refused);
+    }
+  }
+
+  private UserMistake giveUp(InetSocketAddress address, String option, IOException refused) {
+    endThreads();
+    return new UserMistake(
+        "can't listen on "
+            + NetUtil.toSocketAddressString(address)
+            + ": "
+            + Objects.requireNonNullElse(refused.getCause(), refused).getMessage()
+            + ".",
+        "Choose another " + option + " or --bind.");
   }
 
   /** For other ports. */
@@ -71,11 +97,19 @@ public final class EtcdEndpoint implements AutoCloseable {
     return port.url();
   }
 
+  /** Where it listens for JSON; empty without a gateway. */
+  public Optional<String> gatewayUrl() {
+    return Optional.ofNullable(gateway).map(GatewayPort::url);
+  }
+
   /** Ends all streams at once, and gives other calls a few seconds. */
   @Override
   public void close() throws InterruptedException {
     port.refuseNewCalls();
     services.stop();
+    if (gateway != null) {
+      gateway.drain();
+    }
     port.drain();
     endThreads();
   }

@@ -1,0 +1,151 @@
+package io.apexkv.etcd.gateway;
+
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.DynamicMessage;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import com.google.protobuf.util.JsonFormat;
+import io.apexkv.cli.text.JsonLine;
+import io.apexkv.etcd.service.NewerProtocol;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+
+/**
+ * Messages as JSON. Like etcd it ignores unknown fields. It drops them itself, because protobuf's
+ * option for that would also take a misspelled comparison for the default one.
+ */
+final class GatewayJson {
+
+  private static final JsonFormat.Printer PRINTER =
+      JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
+
+  /** Of one body. Each takes far more memory than its text. */
+  private static final int MOST_VALUES = 16_384;
+
+  /** The services count a stream's requests only when they take them. */
+  private static final int MOST_STREAM_CHARS = 16 << 10;
+
+  /** An integer, a flag or the name of a case. Protobuf would spend minutes on 1e999999999. */
+  private static final Pattern WORD = Pattern.compile("-?[0-9]{1,20}|[A-Za-z_]{1,32}");
+
+  private static final int MOST_ERROR_CHARS = 200;
+
+  private final JsonParser in;
+  private int values;
+
+  private GatewayJson(JsonParser in) {
+    this.in = in;
+  }
+
+  static String of(MethodDescriptor<?, ?> method, Message reply) {
+    boolean listsLeases = method.equals(NewerProtocol.LEASES);
+    try {
+      if (!listsLeases && reply.getUnknownFields().asMap().isEmpty()) {
+        return PRINTER.print(reply);
+      }
+      Descriptor type =
+          listsLeases ? GatewaySchema.leases() : GatewaySchema.whole(reply.getDescriptorForType());
+      return PRINTER.print(DynamicMessage.parseFrom(type, reply.toByteString()));
+    } catch (InvalidProtocolBufferException impossible) {
+      throw new IllegalStateException("a service has made this reply", impossible);
+    }
+  }
+
+  /**
+   * The requests in a body: at least one, and several only for a stream.
+   *
+   * @throws StatusRuntimeException if it is invalid
+   */
+  static <Q extends Message> List<Q> requests(MethodDescriptor<Q, ?> method, String body) {
+    boolean isStream = !method.getType().clientSendsOneMessage();
+    if (isStream && body.length() > MOST_STREAM_CHARS) {
+      throw GatewayErrors.TOO_LARGE.asRuntimeException();
+    }
+    Q empty = method.parseRequest(InputStream.nullInputStream());
+    List<Q> requests = new ArrayList<>();
+    try (JsonParser in = JsonLine.parser(body)) {
+      GatewayJson json = new GatewayJson(in);
+      while (in.nextToken() != null) {
+        if (!in.hasToken(JsonToken.START_OBJECT) || !(isStream || requests.isEmpty())) {
+          throw invalid("expected one object");
+        }
+        Message request = json.read(GatewaySchema.whole(empty.getDescriptorForType()));
+        requests.add(method.parseRequest(request.toByteString().newInput()));
+      }
+    } catch (JacksonException notJson) {
+      throw invalid(notJson.getOriginalMessage());
+    } catch (InvalidProtocolBufferException misfit) {
+      throw invalid(String.valueOf(misfit.getMessage()));
+    }
+    return requests.isEmpty() ? List.of(empty) : requests;
+  }
+
+  private Message read(Descriptor type) throws InvalidProtocolBufferException {
+    DynamicMessage.Builder message = DynamicMessage.newBuilder(type);
+    JsonFormat.parser().merge(JsonLine.object(out -> copyKnownFields(type, out)), message);
+    return message.build();
+  }
+
+  private void copyKnownFields(Descriptor type, JsonGenerator out) {
+    while (in.nextToken() == JsonToken.PROPERTY_NAME) {
+      String name = in.currentName();
+      count();
+      in.nextToken();
+      type.getFields().stream()
+          .filter(field -> field.getName().equals(name) || field.getJsonName().equals(name))
+          .findAny()
+          .ifPresentOrElse(field -> copyField(field, out.writeName(name)), in::skipChildren);
+    }
+  }
+
+  private void copyField(FieldDescriptor field, JsonGenerator out) {
+    if (!field.isRepeated() || !in.hasToken(JsonToken.START_ARRAY)) {
+      copyValue(field, out);
+      return;
+    }
+    out.writeStartArray();
+    while (in.nextToken() != JsonToken.END_ARRAY) {
+      count();
+      copyValue(field, out);
+    }
+    out.writeEndArray();
+  }
+
+  private void copyValue(FieldDescriptor field, JsonGenerator out) {
+    if (in.hasToken(JsonToken.START_OBJECT) && field.getType() == FieldDescriptor.Type.MESSAGE) {
+      out.writeStartObject();
+      copyKnownFields(field.getMessageType(), out);
+      out.writeEndObject();
+    } else if (field.getType() == FieldDescriptor.Type.BYTES
+        ? in.hasToken(JsonToken.VALUE_STRING) || in.hasToken(JsonToken.VALUE_NULL)
+        : WORD.matcher(in.getString()).matches()) {
+      out.copyCurrentEvent(in);
+    } else {
+      throw invalid("the field '" + field.getName() + "' has a value of another type");
+    }
+  }
+
+  private void count() {
+    if (++values > MOST_VALUES) {
+      throw GatewayErrors.TOO_LARGE.asRuntimeException();
+    }
+  }
+
+  private static StatusRuntimeException invalid(String problem) {
+    return GatewayErrors.refusal(
+        Status.INVALID_ARGUMENT,
+        "invalid JSON: "
+            + problem.substring(0, Math.min(problem.length(), MOST_ERROR_CHARS))
+            + ". Keys and values must be base64");
+  }
+}

@@ -1,0 +1,132 @@
+package io.apexkv.etcd.gateway;
+
+import com.google.protobuf.Int32Value;
+import com.google.protobuf.Message;
+import com.google.protobuf.StringValue;
+import io.apexkv.cli.text.Facts;
+import io.apexkv.etcd.service.EtcdCaller;
+import io.apexkv.etcd.service.EtcdServices;
+import io.apexkv.etcd.service.NewerProtocol;
+import io.etcd.jetcd.api.MemberListResponse;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.QueryStringDecoder;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Finds the method that one request means, and calls it. A refusal is thrown. */
+record GatewayRoutes(GatewayPort port, EtcdCaller caller, GatewayAnswer answer) {
+
+  private static final Pattern API = Pattern.compile("/v3(?:beta)?/(.*)");
+
+  /** The state of gRPC's check of health. */
+  private static final int SERVING = 1;
+
+  void serve(String body) {
+    // Browsers send it with every POST, also after a foreign site has pointed its name at us.
+    if (answer.request.headers().contains(HttpHeaderNames.ORIGIN)) {
+      throw GatewayErrors.refusal(
+          Status.PERMISSION_DENIED, "web pages may not use this port; send no header Origin");
+    }
+    String path = new QueryStringDecoder(answer.request.uri()).rawPath();
+    switch (path) {
+      case "/version" -> version();
+      case "/health" ->
+          GatewayCall.start(this, NewerProtocol.HEALTH, List.of(StringValue.of("")), this::health);
+      default -> call(methodAt(path), body);
+    }
+  }
+
+  private void version() {
+    Facts versions =
+        new Facts()
+            .add("etcdserver", EtcdServices.VERSION)
+            .add("etcdcluster", EtcdServices.VERSION.replaceFirst("\\d+$", "0"));
+    answer.whole(HttpResponseStatus.OK, versions.json());
+  }
+
+  private void health(Int32Value state) {
+    boolean isHealthy = state.getValue() == SERVING;
+    answer.whole(
+        isHealthy ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE,
+        new Facts().add("health", Boolean.toString(isHealthy)).json());
+  }
+
+  private <Q extends Message, R extends Message> void call(
+      MethodDescriptor<Q, R> method, String body) {
+    if (answer.request.method().equals(HttpMethod.POST)) {
+      GatewayCall.start(
+          this, method, GatewayJson.requests(method, body), reply -> send(method, reply));
+    } else {
+      answer.whole(
+          HttpResponseStatus.METHOD_NOT_ALLOWED,
+          GatewayErrors.body(GatewayErrors.own(Status.UNIMPLEMENTED, "this path takes only POST")));
+    }
+  }
+
+  private void send(MethodDescriptor<?, ?> method, Message reply) {
+    boolean listsMembers = "MemberList".equals(method.getBareMethodName());
+    String json =
+        GatewayJson.of(method, listsMembers ? withOwnUrls((MemberListResponse) reply) : reply);
+    if (method.getType().serverSendsOneMessage()) {
+      answer.whole(HttpResponseStatus.OK, json);
+    } else {
+      answer.line(HttpResponseStatus.OK, "{\"result\":" + json + "}");
+    }
+  }
+
+  /** Callers go on with these URLs, and those of gRPC would not answer them. */
+  private Message withOwnUrls(MemberListResponse members) {
+    List<String> urls =
+        port.settings.urls().isEmpty() ? List.of(caller.url()) : port.settings.urls();
+    MemberListResponse.Builder own = members.toBuilder();
+    own.getMembersBuilderList().forEach(member -> member.clearClientURLs().addAllClientURLs(urls));
+    return own.build();
+  }
+
+  private MethodDescriptor<? extends Message, ? extends Message> methodAt(String path) {
+    Matcher api = API.matcher(path);
+    String rest = api.matches() ? api.group(1) : "";
+    String name = nameAt(rest);
+    for (var method : port.services.methods()) {
+      if (name.equals(method.getBareMethodName())) {
+        return method;
+      }
+    }
+    throw GatewayErrors.refusal(
+        rest.matches("(auth|cluster|maintenance)/.*") ? Status.UNIMPLEMENTED : Status.NOT_FOUND,
+        "the gateway has no such path; see docs/reference/etcd.md");
+  }
+
+  private static String nameAt(String path) {
+    return switch (path) {
+      case "kv/range" -> "Range";
+      case "kv/put" -> "Put";
+      case "kv/deleterange" -> "DeleteRange";
+      case "kv/txn" -> "Txn";
+      case "kv/compaction" -> "Compact";
+      case "watch" -> "Watch";
+      case "lease/grant" -> "LeaseGrant";
+      case "lease/keepalive" -> "LeaseKeepAlive";
+      case "lease/revoke", "kv/lease/revoke" -> "LeaseRevoke";
+      case "lease/timetolive", "kv/lease/timetolive" -> "LeaseTimeToLive";
+      case "lease/leases", "kv/lease/leases" -> "LeaseLeases";
+      case "lock/lock" -> "Lock";
+      case "lock/unlock" -> "Unlock";
+      case "election/campaign" -> "Campaign";
+      case "election/proclaim" -> "Proclaim";
+      case "election/leader" -> "Leader";
+      case "election/observe" -> "Observe";
+      case "election/resign" -> "Resign";
+      case "cluster/member/list" -> "MemberList";
+      case "maintenance/status" -> "Status";
+      case "maintenance/alarm" -> "Alarm";
+      case "maintenance/defragment" -> "Defragment";
+      default -> "";
+    };
+  }
+}
