@@ -58,7 +58,9 @@ node_options='-Xms256m -Xmx256m -XX:MaxDirectMemorySize=1t -XX:+ExitOnOutOfMemor
 # gRPC's libraries use Unsafe, and Java would warn of that.
 grpc_options='--sun-misc-unsafe-memory-access=allow'
 # The etcd endpoint sizes its bounds by its heap, and has nothing to lose in a restart.
-etcd_options="$grpc_options -Xms256m -Xmn128m -XX:+ExitOnOutOfMemoryError"
+# Less inlining halves the compiler's work, and calls cost no more.
+etcd_options="$grpc_options -Xms256m -Xmn128m -XX:+ExitOnOutOfMemoryError
+  -XX:FreqInlineSize=100 -XX:InlineSmallCode=1000 -XX:-UseProfiledLoopPredicate -Dio.netty.leakDetection.level=disabled"
 # Short commands: start fast.
 short_options='-XX:TieredStopAtLevel=1'
 # Simulations run much code, and each new seed makes the compiler begin some of it again. With its usual inlining and
