@@ -153,7 +153,7 @@ scenario | replay | check | bench) ;; # long and hot: the full compiler
   cache=$app/commands.aot
   ;;
 esac
-case $command in bench | import) set -- "$grpc_options" "$@" ;; esac
+case $command in bench | import | export) set -- "$grpc_options" "$@" ;; esac
 if [ -z "$classes_first" ]; then
   if [ -n "$cache" ] && [ -e "$cache" ]; then
     set -- "-XX:AOTCache=$cache" -XX:+VerifySharedSpaces '-Xlog:aot*=off,cds*=off' "$@"

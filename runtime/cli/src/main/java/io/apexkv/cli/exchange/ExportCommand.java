@@ -45,13 +45,15 @@ import picocli.CommandLine.Parameters;
     exitCodeList = {
       "0:The export is complete.",
       "1:The export failed. No file was made; standard output lacks the end line.",
-      "2:The export is written, but lacks a keyspace with history, or may lack sloppy writes.",
+      "2:The export is written, but lacks a keyspace with history, or may lack writes that it"
+          + " names.",
       "3:No node answers.",
       ExitCodes.WRONG_USE_TEXT
     },
     footer = {
       "  ./apex export keys.jsonl",
       "  ./apex export --keyspace default --prefix user: users.jsonl.gz",
+      "  ./apex export --etcd-snapshot --keyspace etcd back.db",
       "  ./apex export | ./apex import --servers 10.0.0.1:7001"
     })
 public final class ExportCommand extends ApexCommand {
@@ -80,6 +82,13 @@ public final class ExportCommand extends ApexCommand {
   private String prefix = "";
 
   @Option(
+      names = "--etcd-snapshot",
+      description =
+          "Writes one revision of a keyspace with history, by default 'etcd', as a file for"
+              + " 'etcdctl snapshot restore'. Keys keep their revisions and leases.")
+  private boolean isForEtcd;
+
+  @Option(
       names = "--json",
       description =
           "Writes the summary as one JSON object. Without FILE, it goes to standard error.")
@@ -99,6 +108,9 @@ public final class ExportCommand extends ApexCommand {
       ExportOutput.requireNew(file);
     }
     Screen screen = Screen.of(spec);
+    if (isForEtcd) {
+      return saveForEtcd(file, screen);
+    }
     ExportRun run;
     try {
       run = export(scan(), file, screen);
@@ -117,6 +129,18 @@ public final class ExportCommand extends ApexCommand {
       sentences(run, System.nanoTime() - beganNanos).forEach(summary::println);
     }
     return doubts.isEmpty() ? ExitCodes.OK : IN_DOUBT;
+  }
+
+  private int saveForEtcd(@Nullable Path file, Screen screen) throws IOException {
+    if (file == null || target.endsWith(".gz") || chosen.size() > 1 || !prefix.isEmpty()) {
+      throw new UserMistake(
+          "--etcd-snapshot writes one whole keyspace into a file, without gzip.",
+          "Use it like this: apex export --etcd-snapshot --keyspace etcd back.db");
+    }
+    String keyspace = chosen.isEmpty() ? EtcdMove.USUAL_KEYSPACE : chosen.getFirst();
+    try (ClusterAccess access = cluster.connect(dir)) {
+      return new EtcdMove(screen, json, keyspace).save(access, file);
+    }
   }
 
   private Scan scan() {
@@ -187,7 +211,9 @@ public final class ExportCommand extends ApexCommand {
     all.addAll(settings.keySet());
     for (String name : chosen) {
       if (!all.contains(name)) {
-        access.histories().refuse(name, "An export can't hold revisions. Use 'apex backup'.");
+        access
+            .histories()
+            .refuse(name, "An export can't hold revisions. Use 'apex backup', or --etcd-snapshot.");
         throw new UserMistake(
             "there is no keyspace '" + name + "'.",
             "Give one of these: " + String.join(", ", all) + ".");

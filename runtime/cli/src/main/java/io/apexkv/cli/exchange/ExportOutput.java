@@ -35,13 +35,29 @@ abstract class ExportOutput implements Closeable {
 
   /** A file that only its owner can read. It has another name until it is whole and durable. */
   static ExportOutput to(Path file) throws IOException {
-    Path directory = Objects.requireNonNull(file.toAbsolutePath().getParent());
-    Path temporary = Files.createTempFile(directory, "apex-export-", ".part");
-    temporary.toFile().deleteOnExit(); // also after Ctrl-C
+    Path temporary = temporaryFor(file);
     OutputStream plain = Files.newOutputStream(temporary);
     boolean isPacked = file.toString().endsWith(".gz");
     return new ToFile(
         isPacked ? new GZIPOutputStream(plain, BUFFER_BYTES) : plain, temporary, file);
+  }
+
+  /** An empty file beside another one, which only its owner can read. */
+  static Path temporaryFor(Path file) throws IOException {
+    Path directory = Objects.requireNonNull(file.toAbsolutePath().getParent());
+    Path temporary = Files.createTempFile(directory, "apex-export-", ".part");
+    temporary.toFile().deleteOnExit(); // also after Ctrl-C
+    return temporary;
+  }
+
+  /** Makes a whole file durable, and gives it its name. */
+  static void publish(Path temporary, Path file) throws IOException {
+    try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
+      channel.force(true);
+    }
+    requireNew(file); // somebody may have made it meanwhile
+    Files.move(temporary, file);
+    FileWrites.syncDirectory(Objects.requireNonNull(temporary.getParent()));
   }
 
   /**
@@ -97,12 +113,7 @@ abstract class ExportOutput implements Closeable {
     @Override
     void commit() throws IOException {
       super.commit();
-      try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
-        channel.force(true);
-      }
-      requireNew(file); // somebody may have made it meanwhile
-      Files.move(temporary, file);
-      FileWrites.syncDirectory(Objects.requireNonNull(temporary.getParent()));
+      publish(temporary, file);
     }
 
     @Override

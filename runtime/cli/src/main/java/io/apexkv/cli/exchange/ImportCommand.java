@@ -18,28 +18,31 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code apex import}: writes keys from JSON lines or from Redis into a running cluster. */
+/** {@code apex import}: writes keys from JSON lines, Redis or etcd into a running cluster. */
 @Command(
     name = "import",
     description = {
-      "Writes keys from JSON lines or from Redis into a running cluster.",
+      "Writes keys from JSON lines, Redis or etcd into a running cluster.",
       "A line is like {\"key\":\"a\",\"value\":\"b\"}, or one that 'apex export' wrote. From Redis"
           + " it takes the strings with their expiry.",
       "It overwrites keys that exist, and deletes none. It names all that it leaves out, and goes"
-          + " on. If it stops, run it again."
+          + " on. If it stops, run it again.",
+      "From etcd it copies one revision into a new keyspace with history, whole or not at all. Keys"
+          + " keep their revisions and leases."
     },
     sortOptions = false,
     exitCodeList = {
       "0:Everything is imported.",
       "1:The import stopped before the end.",
       "2:The import ran to the end, but left out what it has named.",
-      "3:No node answers, or Redis does not.",
+      "3:No node answers, or Redis or etcd does not.",
       ExitCodes.WRONG_USE_TEXT
     },
     footer = {
       "  ./apex import keys.jsonl",
       "  ./apex import redis://127.0.0.1:6379/0",
-      "  ./apex import redis://reader@10.0.0.9/2 --password-file secret.txt"
+      "  ./apex import redis://reader@10.0.0.9/2 --password-file secret.txt",
+      "  ./apex import etcd://127.0.0.1:2379 --keyspace etcd"
     })
 public final class ImportCommand extends ApexCommand {
 
@@ -49,8 +52,9 @@ public final class ImportCommand extends ApexCommand {
       arity = "0..1",
       paramLabel = "SOURCE",
       description =
-          "A file, or redis://[USER:PASSWORD@]HOST[:PORT][/DB]; rediss:// uses TLS. Default: -,"
-              + " which is standard input.")
+          "A file, redis://[USER:PASSWORD@]HOST[:PORT][/DB], or etcd://HOST[:PORT]. rediss://,"
+              + " etcds:// and the options --etcd-... use TLS. Default: -, which is standard"
+              + " input.")
   private @Nullable String from;
 
   @Option(
@@ -58,8 +62,8 @@ public final class ImportCommand extends ApexCommand {
       paramLabel = "NAME",
       defaultValue = KeyspaceSettings.DEFAULT_NAME,
       description =
-          "The keyspace for keys from Redis, and for lines that name none. Default:"
-              + " ${DEFAULT-VALUE}.")
+          "The keyspace for keys from Redis or etcd, and for lines that name none. Default:"
+              + " ${DEFAULT-VALUE}; from etcd: etcd.")
   private String keyspace;
 
   @Option(
@@ -80,12 +84,22 @@ public final class ImportCommand extends ApexCommand {
       description = "Writes a JSON object for each thing that is left out, and one as summary.")
   private boolean json;
 
+  @Mixin private EtcdSourceOptions etcd;
+
   @Mixin private ClusterOptions cluster;
 
   @Mixin private DirOption dir;
 
   @Override
   public Integer call() throws IOException {
+    if (from != null && EtcdSourceOptions.isEtcd(from)) {
+      return copyEtcd(etcd.address(from, cluster.timeout()));
+    }
+    if (etcd.areGiven()) {
+      throw new UserMistake(
+          "the options --etcd-... are for an import from etcd.",
+          "Give a source like etcd://127.0.0.1:2379.");
+    }
     long beganNanos = System.nanoTime();
     Screen screen = Screen.of(spec);
     try (ImportSource source = open(screen);
@@ -107,6 +121,19 @@ public final class ImportCommand extends ApexCommand {
         report.sumUp(run.imported(), isFinished, System.nanoTime() - beganNanos);
       }
       return report.isClean() ? ExitCodes.OK : SOME_LEFT_OUT;
+    }
+  }
+
+  private int copyEtcd(EtcdAddress source) throws IOException {
+    if (passwordFile != null || !ignored.isEmpty()) {
+      throw new UserMistake(
+          "--password-file and --ignore-fields are not for etcd.",
+          "Leave them out. To log in, give --etcd-cert and --etcd-key.");
+    }
+    boolean isNamed = spec.commandLine().getParseResult().hasMatchedOption("--keyspace");
+    try (ClusterAccess access = cluster.connect(dir)) {
+      return new EtcdMove(Screen.of(spec), json, isNamed ? keyspace : EtcdMove.USUAL_KEYSPACE)
+          .load(source, access);
     }
   }
 

@@ -1,0 +1,123 @@
+package io.apexkv.cli.exchange;
+
+import io.apexkv.cli.command.ExitCodes;
+import io.apexkv.cli.command.UserMistake;
+import io.apexkv.cli.text.Amounts;
+import io.apexkv.cli.text.Facts;
+import io.apexkv.cli.text.Paragraph;
+import io.apexkv.cli.text.ProgressLine;
+import io.apexkv.cli.text.Screen;
+import io.apexkv.cli.text.TerminalWidth;
+import io.apexkv.kernel.map.KeyspaceSettings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ServiceLoader;
+
+/** Runs an {@link EtcdExchange} for a command: shows its progress, and returns the exit code. */
+final class EtcdMove {
+
+  static final String USUAL_KEYSPACE = "etcd";
+
+  private static final int SOURCE_CHANGED = 2;
+
+  private final long beganNanos = System.nanoTime();
+  private final Screen screen;
+  private final boolean json;
+  private final String keyspace;
+  private final EtcdExchange exchange;
+
+  EtcdMove(Screen screen, boolean json, String keyspace) {
+    this.screen = screen;
+    this.json = json;
+    this.keyspace = keyspace;
+    exchange =
+        ServiceLoader.load(EtcdExchange.class)
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    new UserMistake(
+                        "this program lacks the module for etcd.",
+                        "Use ./apex of a checkout, or a whole release."));
+  }
+
+  int load(EtcdAddress source, ClusterAccess access) throws IOException {
+    if (!keyspace.matches("[\\w-]{1,32}")) {
+      throw new UserMistake(
+          "--keyspace is '" + keyspace + "', expected 1 to 32 letters, digits, '-' and '_'.",
+          "Choose another name.");
+    }
+    if (keyspace.equals(KeyspaceSettings.DEFAULT_NAME)
+        || access.map().keyspaces().named(keyspace) != null) {
+      throw new UserMistake(
+          "'" + keyspace + "' is a keyspace without history.", "Give --keyspace a new name.");
+    }
+    EtcdExchange.Copied copied;
+    try (ProgressLine line = new ProgressLine(screen)) {
+      copied = exchange.load(source, access.client()::submit, keyspace, progress(line));
+    }
+    return sumUp(
+        copied,
+        new Facts().add("imported", copied.keys()).add("leftOut", 0).add("finished", true),
+        "imported",
+        "The keyspace " + keyspace + " was read back, and equals etcd at that revision.",
+        "run 'apex keyspace drop " + keyspace + "', and import again.");
+  }
+
+  int save(ClusterAccess access, Path file) throws IOException {
+    EtcdExchange.Copied copied;
+    Path temporary = ExportOutput.temporaryFor(file);
+    try (ProgressLine line = new ProgressLine(screen)) {
+      copied = exchange.save(access.client()::submit, keyspace, temporary, progress(line));
+      ExportOutput.publish(temporary, file);
+    } finally {
+      Files.deleteIfExists(temporary);
+    }
+    return sumUp(
+        copied,
+        new Facts().add("file", file.toString()).add("keys", copied.keys()),
+        "exported",
+        "Give the file to 'etcdctl snapshot restore'.",
+        "and export again.");
+  }
+
+  private static EtcdExchange.CopyProgress progress(ProgressLine line) {
+    return (step, keys, allKeys) -> {
+      if (line.moves() && allKeys > 0) {
+        line.showBar(keys, allKeys, step + ": " + Amounts.count(keys, "key"));
+      } else {
+        line.show(step);
+      }
+    };
+  }
+
+  private int sumUp(
+      EtcdExchange.Copied copied, Facts facts, String verb, String note, String remedy) {
+    byte[] changed = copied.changedKey();
+    if (json) {
+      facts.add("keyspace", keyspace).add("revision", copied.revision());
+      facts.add("leases", copied.leases()).add("sourceChanged", changed != null);
+      if (changed != null) {
+        facts.add("changedKey", changed);
+      }
+      screen.say(ExportFormat.escapeControls(facts.json()));
+    } else {
+      screen.say(
+          "%s %s and %s at revision %s in %s"
+              .formatted(
+                  verb,
+                  Amounts.count(copied.keys(), "key"),
+                  Amounts.count(copied.leases(), "lease"),
+                  copied.revision(),
+                  Amounts.took(System.nanoTime() - beganNanos)));
+      screen.say(note);
+      if (changed != null) {
+        String warning =
+            "The source has changed since, first at the key %s. The copy lacks these changes. Before you use it in place of the source, stop the writers, %s"
+                .formatted(EtcdExchange.shown(changed), remedy);
+        Paragraph.lines(warning, TerminalWidth.ofErrors()).forEach(screen.err()::println);
+      }
+    }
+    return changed == null ? ExitCodes.OK : SOURCE_CHANGED;
+  }
+}

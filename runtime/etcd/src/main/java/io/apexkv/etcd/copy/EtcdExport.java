@@ -1,0 +1,33 @@
+package io.apexkv.etcd.copy;
+
+import io.apexkv.cli.exchange.EtcdExchange;
+import io.apexkv.client.history.HistoryStatus;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+
+/** One export of a keyspace's newest revision as a snapshot of etcd. */
+record EtcdExport(CopiedKeyspace source, EtcdExchange.CopyProgress progress) {
+
+  EtcdExchange.Copied writeTo(Path file) throws IOException {
+    HistoryStatus status = CopiedKeyspace.await(source.calls()::status);
+    Map<Long, Long> leaseSeconds = source.leaseSeconds();
+    try (EtcdSnapshotFile snapshot = new EtcdSnapshotFile(file)) {
+      source.read(
+          status.revision(),
+          version -> {
+            snapshot.add(version);
+            if (version.lease() != 0) {
+              leaseSeconds.putIfAbsent(version.lease(), CopiedKeyspace.ENDED_LEASE_SECONDS);
+            }
+            progress.show("reading keys", snapshot.keys(), status.keys());
+          });
+      snapshot.write(status.revision(), leaseSeconds, progress);
+      return new EtcdExchange.Copied(
+          status.revision(),
+          snapshot.keys(),
+          leaseSeconds.size(),
+          source.firstChangeAfter(status.revision()));
+    }
+  }
+}

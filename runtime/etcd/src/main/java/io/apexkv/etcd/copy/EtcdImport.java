@@ -1,0 +1,199 @@
+package io.apexkv.etcd.copy;
+
+import static io.apexkv.etcd.copy.CopiedKeyspace.await;
+
+import io.apexkv.cli.command.ExitCodes;
+import io.apexkv.cli.command.UserMistake;
+import io.apexkv.cli.exchange.EtcdExchange;
+import io.apexkv.client.history.HistoryCalls;
+import io.apexkv.client.history.HistoryName;
+import io.apexkv.client.history.HistorySender;
+import io.apexkv.client.history.KeyVersion;
+import io.apexkv.client.history.LeaseState;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.RevisionRequest;
+import io.apexkv.kernel.wire.RevisionRow;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * One import from etcd. The keyspace serves nobody before it is whole. So an import that stops
+ * leaves nothing that a client could take for the copy, and the next one replaces what it left.
+ */
+final class EtcdImport {
+
+  private static final int NO_ANSWER = 3;
+  private static final int BATCH_BYTES = 256 << 10;
+
+  private final EtcdReader source;
+  private final HistorySender cluster;
+  private final String name;
+  private final EtcdExchange.CopyProgress progress;
+
+  private final Set<Long> leases = new HashSet<>();
+  private final KeyDigest sent = new KeyDigest();
+  private final List<KeyVersion> batch = new ArrayList<>();
+  private int batchBytes;
+  private boolean mayBeOpen;
+
+  EtcdImport(
+      EtcdReader source, HistorySender cluster, String name, EtcdExchange.CopyProgress progress) {
+    this.source = source;
+    this.cluster = cluster;
+    this.name = name;
+    this.progress = progress;
+  }
+
+  EtcdExchange.Copied run() throws IOException {
+    try {
+      EtcdReader.Moment moment = source.now();
+      HistoryCalls target = create();
+      fill(target, moment);
+      byte[] changedKey = source.firstChangeAfter(moment.revision());
+      mayBeOpen = true;
+      CopiedKeyspace.<Long>await(then -> target.open(moment.revision(), then));
+      compare(new CopiedKeyspace(target), moment);
+      return new EtcdExchange.Copied(moment.revision(), sent.keys(), leases.size(), changedKey);
+    } catch (StatusRuntimeException failed) {
+      throw ofSource(failed.getStatus());
+    } catch (CopiedKeyspace.CallFailed failed) {
+      throw stopped(failed.getMessage(), "");
+    }
+  }
+
+  private HistoryCalls create() throws IOException {
+    List<HistoryName> all = await(then -> HistoryCalls.list(cluster, then));
+    for (HistoryName old : all) {
+      if (!old.name().equals(name)) {
+        continue;
+      }
+      if (!old.isLoading()) {
+        throw new UserMistake(
+            "the keyspace " + name + " exists, but an import from etcd makes a new one.",
+            "Give another name. Or stop its endpoints, and delete it with 'apex keyspace drop "
+                + name
+                + "'.");
+      }
+      progress.show("removing an unfinished import", 0, 0);
+      await(new HistoryCalls(cluster, old.id())::drop);
+    }
+    return await(
+        then -> HistoryCalls.create(cluster, name, HistoryCalls.USUAL_GRACE_MILLIS, true, then));
+  }
+
+  private void fill(HistoryCalls target, EtcdReader.Moment moment) throws IOException {
+    progress.show("copying leases", 0, 0);
+    for (long lease : source.leases()) {
+      grant(target, lease);
+    }
+    source.read(
+        moment.revision(),
+        version -> {
+          add(target, version);
+          progress.show("copying keys", sent.keys(), moment.keys());
+        });
+    flush(target);
+  }
+
+  private void grant(HistoryCalls target, long lease) throws IOException {
+    if (lease != 0 && leases.add(lease)) {
+      long seconds = Math.max(CopiedKeyspace.ENDED_LEASE_SECONDS, source.leaseSeconds(lease));
+      CopiedKeyspace.<LeaseState>await(then -> target.grant(lease, 1000 * seconds, then));
+    }
+  }
+
+  private void add(HistoryCalls target, KeyVersion version) throws IOException {
+    if (version.key().length > RevisionRequest.MOST_KEY_BYTES) {
+      throw unfit(
+          version,
+          "it has "
+              + version.key().length
+              + " bytes, and the limit is "
+              + RevisionRequest.MOST_KEY_BYTES);
+    }
+    grant(target, version.lease());
+    int bytes = RevisionRow.FIXED_BYTES + version.key().length + version.value().length;
+    if (batchBytes + bytes > BATCH_BYTES) {
+      flush(target);
+    }
+    batch.add(version);
+    batchBytes += bytes;
+    sent.add(version);
+  }
+
+  private void flush(HistoryCalls target) throws IOException {
+    if (batch.isEmpty()) {
+      return;
+    }
+    try {
+      CopiedKeyspace.<Long>await(then -> target.load(batch, then));
+    } catch (CopiedKeyspace.CallFailed failed) {
+      String why = String.valueOf(failed.getMessage());
+      if (why.startsWith("TOO_LARGE") && batch.size() == 1) { // a long value is alone in its batch
+        throw unfit(batch.getFirst(), why);
+      }
+      throw failed;
+    }
+    batch.clear();
+    batchBytes = 0;
+  }
+
+  private void compare(CopiedKeyspace copy, EtcdReader.Moment moment) throws IOException {
+    KeyDigest found = new KeyDigest();
+    copy.read(
+        moment.revision(),
+        version -> {
+          found.add(version);
+          progress.show("comparing", found.keys(), moment.keys());
+        });
+    if (found.keys() != moment.keys() || !found.matches(sent)) {
+      throw stopped(
+          "the copy with %s keys differs from etcd with %s".formatted(found.keys(), moment.keys()),
+          "Do not use it. ");
+    }
+  }
+
+  private UserMistake unfit(KeyVersion version, String why) {
+    return stopped(
+        "the key " + EtcdExchange.shown(version.key()) + " does not fit: " + why,
+        "Delete or shorten it in etcd. ");
+  }
+
+  private UserMistake ofSource(Status status) {
+    String words =
+        status.getCause() == null ? status.getDescription() : status.getCause().getMessage();
+    String why = EtcdExchange.shown(String.valueOf(words).getBytes(StandardCharsets.UTF_8));
+    return switch (status.getCode()) {
+      case OUT_OF_RANGE ->
+          stopped(
+              source.name() + " has changed and was compacted meanwhile",
+              "Stop its writers, such as kube-apiserver. ");
+      case UNAVAILABLE, DEADLINE_EXCEEDED ->
+          new UserMistake(
+              NO_ANSWER,
+              source.name() + " does not answer: " + why + ".",
+              "Check the address. For TLS, give --etcd-cacert, --etcd-cert and --etcd-key. Then"
+                  + " import again.");
+      default ->
+          stopped(
+              source.name() + " has refused a request: " + why,
+              "If it has users, give the certificate of one who may read all keys. ");
+    };
+  }
+
+  private UserMistake stopped(@Nullable String why, String remedy) {
+    return new UserMistake(
+        ExitCodes.FAILED,
+        "the import has stopped: " + why + ".",
+        remedy
+            + (mayBeOpen
+                ? "Run 'apex keyspace drop " + name + "', and import again."
+                : "The same command begins anew."));
+  }
+}

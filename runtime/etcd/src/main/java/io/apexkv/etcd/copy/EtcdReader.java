@@ -1,0 +1,188 @@
+package io.apexkv.etcd.copy;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Empty;
+import io.apexkv.cli.command.UserMistake;
+import io.apexkv.cli.exchange.EtcdAddress;
+import io.apexkv.client.history.KeyVersion;
+import io.apexkv.etcd.service.NewerProtocol;
+import io.apexkv.kernel.base.Nullable;
+import io.etcd.jetcd.api.Event;
+import io.etcd.jetcd.api.KVGrpc;
+import io.etcd.jetcd.api.KeyValue;
+import io.etcd.jetcd.api.LeaseGrpc;
+import io.etcd.jetcd.api.LeaseTimeToLiveRequest;
+import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.RangeResponse;
+import io.etcd.jetcd.api.WatchCreateRequest;
+import io.etcd.jetcd.api.WatchGrpc;
+import io.etcd.jetcd.api.WatchRequest;
+import io.etcd.jetcd.api.WatchResponse;
+import io.grpc.CallOptions;
+import io.grpc.ChannelCredentials;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.TlsChannelCredentials;
+import io.grpc.stub.ClientCalls;
+import java.io.IOException;
+import java.util.Iterator;
+import java.util.List;
+
+/** Reads a running etcd, and changes nothing in it. Calls throw {@link StatusRuntimeException}. */
+final class EtcdReader implements AutoCloseable {
+
+  /** As a key, the first of all; as an end, none. */
+  private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
+
+  private static final int MOST_MESSAGE_BYTES = 64 << 20;
+  private static final int GOOD_PAGE_BYTES = 4 << 20;
+
+  /** etcd counts all later keys for each page, so short pages are slow. */
+  private static final int MOST_PAGE_KEYS = 2048;
+
+  /** The newest revision, and the number of its keys. */
+  record Moment(long revision, long keys) {}
+
+  private final EtcdAddress address;
+  private final ManagedChannel channel;
+  private int pageKeys = 32;
+
+  EtcdReader(EtcdAddress address) {
+    this.address = address;
+    try {
+      channel =
+          QuietChannels.to(address.host(), address.port(), credentials(address))
+              .maxInboundMessageSize(MOST_MESSAGE_BYTES)
+              .build();
+    } catch (IOException | RuntimeException invalid) { // gRPC has no public type for invalid files
+      throw new UserMistake(
+          "the address or a file for etcd is invalid: " + invalid.getMessage() + ".",
+          "Give --etcd-cacert, --etcd-cert and --etcd-key the PEM files that etcdctl uses.");
+    }
+  }
+
+  private static ChannelCredentials credentials(EtcdAddress address) throws IOException {
+    if (!address.hasTls()) {
+      return InsecureChannelCredentials.create();
+    }
+    TlsChannelCredentials.Builder tls = TlsChannelCredentials.newBuilder();
+    if (address.authorities() != null) {
+      tls.trustManager(address.authorities().toFile());
+    }
+    if (address.certificate() != null && address.key() != null) {
+      tls.keyManager(address.certificate().toFile(), address.key().toFile());
+    }
+    return tls.build();
+  }
+
+  /** For a message. */
+  String name() {
+    return "etcd at " + address.host() + ":" + address.port();
+  }
+
+  Moment now() {
+    RangeResponse all = call(KVGrpc.getRangeMethod(), from(ZERO).setCountOnly(true).build());
+    return new Moment(all.getHeader().getRevision(), all.getCount());
+  }
+
+  /** Reads all keys of a revision. */
+  void read(long revision, CopiedKeyspace.KeySink sink) throws IOException {
+    ByteString next = ZERO;
+    while (true) {
+      RangeResponse page = page(from(next).setRevision(revision));
+      for (KeyValue each : page.getKvsList()) {
+        sink.accept(
+            new KeyVersion(
+                each.getKey().toByteArray(),
+                each.getValue().toByteArray(),
+                each.getModRevision(),
+                each.getCreateRevision(),
+                each.getVersion(),
+                each.getLease()));
+      }
+      if (!page.getMore()) {
+        return;
+      }
+      next = page.getKvsList().getLast().getKey().concat(ZERO);
+    }
+  }
+
+  private static RangeRequest.Builder from(ByteString key) {
+    return RangeRequest.newBuilder().setKey(key).setRangeEnd(ZERO);
+  }
+
+  /** etcd limits a page only by its keys, so their number follows the size of the values. */
+  private RangeResponse page(RangeRequest.Builder request) {
+    while (true) {
+      try {
+        RangeResponse page = call(KVGrpc.getRangeMethod(), request.setLimit(pageKeys).build());
+        boolean isShort = page.getSerializedSize() < GOOD_PAGE_BYTES;
+        pageKeys = Math.clamp(isShort ? 2L * pageKeys : pageKeys / 2, 1, MOST_PAGE_KEYS);
+        return page;
+      } catch (StatusRuntimeException failed) {
+        if (failed.getStatus().getCode() != Status.Code.RESOURCE_EXHAUSTED || pageKeys == 1) {
+          throw failed;
+        }
+        pageKeys = Math.max(1, pageKeys / 8);
+      }
+    }
+  }
+
+  List<Long> leases() {
+    return call(NewerProtocol.LEASES, Empty.getDefaultInstance()).getMembersList().stream()
+        .map(lease -> lease.getID())
+        .toList();
+  }
+
+  /** The whole time of a lease; 0 if it has ended. */
+  long leaseSeconds(long id) {
+    LeaseTimeToLiveRequest request = LeaseTimeToLiveRequest.newBuilder().setID(id).build();
+    return call(LeaseGrpc.getLeaseTimeToLiveMethod(), request).getGrantedTTL();
+  }
+
+  /** The first key that has changed after a revision, other than by the end of its lease. */
+  byte @Nullable [] firstChangeAfter(long revision) {
+    long newest = now().revision();
+    WatchCreateRequest.Builder all =
+        WatchCreateRequest.newBuilder().setKey(ZERO).setRangeEnd(ZERO).setPrevKv(true);
+    Iterator<WatchResponse> answers =
+        ClientCalls.blockingServerStreamingCall(
+            channel,
+            WatchGrpc.getWatchMethod(),
+            options(),
+            WatchRequest.newBuilder().setCreateRequest(all.setStartRevision(revision + 1)).build());
+    for (long seen = revision; seen < newest; ) {
+      WatchResponse answer = answers.hasNext() ? answers.next() : null;
+      if (answer == null || answer.getCanceled()) {
+        boolean isCompacted = answer != null && answer.getCompactRevision() > 0;
+        throw (isCompacted ? Status.OUT_OF_RANGE : Status.ABORTED)
+            .withDescription("it has ended a watch")
+            .asRuntimeException();
+      }
+      for (Event event : answer.getEventsList()) {
+        long lease = event.getPrevKv().getLease();
+        if (event.getType() != Event.EventType.DELETE || lease == 0 || leaseSeconds(lease) > 0) {
+          return event.getKv().getKey().toByteArray();
+        }
+        seen = event.getKv().getModRevision();
+      }
+    }
+    return null;
+  }
+
+  private <Q, A> A call(MethodDescriptor<Q, A> method, Q request) {
+    return ClientCalls.blockingUnaryCall(channel, method, options(), request);
+  }
+
+  private CallOptions options() {
+    return CallOptions.DEFAULT.withDeadlineAfter(address.timeout());
+  }
+
+  @Override
+  public void close() {
+    channel.shutdownNow();
+  }
+}
