@@ -45,6 +45,7 @@ import picocli.CommandLine.Parameters;
       AllBenchCommand.class,
       CompareCommand.class,
       ColdBenchCommand.class,
+      EtcdBenchCommand.class,
       FeaturesBenchCommand.class,
       GroupsBenchCommand.class,
       RecoveryBenchCommand.class,

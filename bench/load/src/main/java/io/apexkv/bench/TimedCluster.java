@@ -121,6 +121,11 @@ final class TimedCluster implements AutoCloseable {
     return nanos;
   }
 
+  /** Throws if a node has ended that nobody killed. */
+  void requireRunning() throws IOException {
+    cluster.requireRunning();
+  }
+
   int leader() {
     return ApexTarget.view(cluster.addresses()).leaderOf(1);
   }

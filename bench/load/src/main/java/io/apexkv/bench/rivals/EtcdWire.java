@@ -2,25 +2,29 @@ package io.apexkv.bench.rivals;
 
 import io.apexkv.bench.load.Load;
 import io.apexkv.bench.load.Wire;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.clients.Answers;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ByteChannel;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
 import javax.net.ssl.SSLParameters;
 
 /**
- * etcd's Put and Range by gRPC: HTTP/2 (RFC 9113), a stream for each call, headers without Huffman
- * and without a dynamic table (RFC 7541), messages as protocol buffers. Only as much of them as
- * these two calls need: an answer is good if it has a message and ends with trailers; gRPC's errors
- * come as trailers alone.
+ * etcd's Put, Range and Txn by gRPC: HTTP/2 (RFC 9113), a stream for each call, headers without
+ * Huffman and without a dynamic table (RFC 7541), messages as protocol buffers. Only as much of
+ * them as these calls need: an answer is good if it has a message and ends with trailers; gRPC's
+ * errors come as trailers alone.
  */
 final class EtcdWire implements Wire {
 
   /**
-   * A message goes and comes in one DATA frame, of at most 16,384 bytes (RFC 9113, section 4.2).
-   * The rest is for the key and what etcd says beside it.
+   * A message goes in one DATA frame, of at most 16,384 bytes (RFC 9113, section 4.2). The rest is
+   * for the key and what etcd says beside it.
    */
   static final int MOST_VALUE_BYTES = 16_000;
 
@@ -39,6 +43,10 @@ final class EtcdWire implements Wire {
   private static final int INITIAL_WINDOW = 65_535;
   private static final int RECEIVE_WINDOW = 1 << 30;
   private static final int GRPC_HEAD = 5;
+
+  /** What a transaction has at most beside its Put. */
+  private static final int GUARD_BYTES = 64;
+
   private static final int RING = 1 << 16;
 
   private final byte[] filler;
@@ -51,14 +59,29 @@ final class EtcdWire implements Wire {
   private final int[] slotOfStream = new int[RING];
 
   private final boolean[] hasMessage = new boolean[RING];
+
+  /** By stream: the beginning of an answer that a server has cut into several frames. */
+  private final Map<Integer, ByteArrayOutputStream> pieces = new HashMap<>();
+
+  /** The keys of {@link GuardedWrites} that are in no request; null for plain PUTs. */
+  private final @Nullable ArrayDeque<GuardedWrites.Known> idle;
+
+  private final long[] guardedKeyOfSlot;
+
   private int nextStream = 1;
   private long sendWindow = INITIAL_WINDOW;
   private long receivedBytes;
 
   EtcdWire(Load load, String authority) {
+    this(load, authority, null);
+  }
+
+  EtcdWire(Load load, String authority, @Nullable ArrayDeque<GuardedWrites.Known> idle) {
+    this.idle = idle;
+    guardedKeyOfSlot = new long[load.depth()];
     valueBytes = load.valueBytes();
     filler = new byte[valueBytes - Load.KEY_BYTES];
-    putHeaders = headers("/etcdserverpb.KV/Put", authority);
+    putHeaders = headers("/etcdserverpb.KV/" + (idle == null ? "Put" : "Txn"), authority);
     rangeHeaders = headers("/etcdserverpb.KV/Range", authority);
     putMessageBytes = 2 + Load.KEY_BYTES + 1 + varintBytes(valueBytes) + valueBytes;
   }
@@ -96,16 +119,16 @@ final class EtcdWire implements Wire {
     block.writeBytes(ascii(text));
   }
 
-  private static int varintBytes(int value) {
+  private static int varintBytes(long value) {
     int bytes = 1;
-    for (int rest = value >>> 7; rest != 0; rest >>>= 7) {
+    for (long rest = value >>> 7; rest != 0; rest >>>= 7) {
       bytes++;
     }
     return bytes;
   }
 
-  private static void varint(ByteBuffer out, int value) {
-    int rest = value;
+  private static void varint(ByteBuffer out, long value) {
+    long rest = value;
     while (rest > 0x7F) {
       out.put((byte) (rest | 0x80));
       rest >>>= 7;
@@ -115,7 +138,7 @@ final class EtcdWire implements Wire {
 
   @Override
   public int requestBytes() {
-    return 2 * FRAME_HEAD + rangeHeaders.length + GRPC_HEAD + putMessageBytes;
+    return 2 * FRAME_HEAD + rangeHeaders.length + GRPC_HEAD + putMessageBytes + GUARD_BYTES;
   }
 
   @Override
@@ -146,12 +169,49 @@ final class EtcdWire implements Wire {
 
   @Override
   public boolean mayAsk() {
-    return sendWindow >= GRPC_HEAD + putMessageBytes;
+    return idle == null
+        ? sendWindow >= GRPC_HEAD + putMessageBytes
+        : sendWindow >= GRPC_HEAD + putMessageBytes + GUARD_BYTES && !idle.isEmpty();
   }
 
   @Override
   public void put(ByteBuffer out, int slot, long key) {
-    call(out, slot, putHeaders, putMessageBytes);
+    if (idle == null) {
+      call(out, slot, putHeaders, putMessageBytes);
+      putMessage(out, key);
+    } else {
+      transaction(out, slot, idle.removeFirst());
+    }
+  }
+
+  private void transaction(ByteBuffer out, int slot, GuardedWrites.Known known) {
+    guardedKeyOfSlot[slot] = known.key();
+    int keyBytes = 2 + Load.KEY_BYTES;
+    int compareBytes = 2 + keyBytes + 1 + varintBytes(known.revision());
+    int successBytes = fieldBytes(putMessageBytes);
+    int failureBytes = fieldBytes(keyBytes);
+    call(
+        out,
+        slot,
+        putHeaders,
+        fieldBytes(compareBytes) + fieldBytes(successBytes) + fieldBytes(failureBytes));
+    varint(out.put((byte) 0x0A), compareBytes); // compare = 1
+    out.put((byte) 0x10).put((byte) 2); // target = 2: MOD
+    out.put((byte) 0x1A).put((byte) Load.KEY_BYTES).putLong(known.key()); // key = 3
+    varint(out.put((byte) 0x30), known.revision()); // mod_revision = 6
+    varint(out.put((byte) 0x12), successBytes); // success = 2
+    varint(out.put((byte) 0x12), putMessageBytes); // request_put = 2
+    putMessage(out, known.key());
+    varint(out.put((byte) 0x1A), failureBytes); // failure = 3
+    varint(out.put((byte) 0x0A), keyBytes); // request_range = 1
+    out.put((byte) 0x0A).put((byte) Load.KEY_BYTES).putLong(known.key());
+  }
+
+  private static int fieldBytes(int contentBytes) {
+    return 1 + varintBytes(contentBytes) + contentBytes;
+  }
+
+  private void putMessage(ByteBuffer out, long key) {
     out.put((byte) 0x0A).put((byte) Load.KEY_BYTES).putLong(key); // key = 1
     out.put((byte) 0x12); // value = 2
     varint(out, valueBytes);
@@ -211,7 +271,7 @@ final class EtcdWire implements Wire {
     switch (in.get(at + 3)) {
       case DATA -> {
         receivedBytes += length;
-        message(in, payload, length, stream, answers);
+        data(in, payload, length, stream, answers);
       }
       case HEADERS -> {
         if ((flags & END_STREAM) != 0 && !hasMessage[index(stream)]) {
@@ -240,30 +300,57 @@ final class EtcdWire implements Wire {
     }
   }
 
-  /** A small answer comes in one frame; its stream counts as answered when that is here. */
-  private void message(ByteBuffer in, int payload, int length, int stream, Answers answers)
-      throws IOException {
-    int slot = slotOfStream[index(stream)];
-    if (length < GRPC_HEAD || in.getInt(payload + 1) != length - GRPC_HEAD) {
-      throw new IOException("an answer came in pieces, which this client does not understand");
+  private void data(ByteBuffer in, int payload, int length, int stream, Answers answers) {
+    if (pieces.isEmpty() && isWhole(in, payload, length)) {
+      message(in, payload, length, stream, answers);
+    } else if (length > 0) {
+      byte[] piece = new byte[length];
+      in.get(payload, piece);
+      ByteArrayOutputStream soFar =
+          pieces.computeIfAbsent(stream, _ -> new ByteArrayOutputStream());
+      soFar.writeBytes(piece);
+      ByteBuffer joined = ByteBuffer.wrap(soFar.toByteArray());
+      if (isWhole(joined, 0, soFar.size())) {
+        pieces.remove(stream);
+        message(joined, 0, soFar.size(), stream, answers);
+      }
     }
+  }
+
+  private static boolean isWhole(ByteBuffer in, int at, int length) {
+    return length >= GRPC_HEAD && in.getInt(at + 1) == length - GRPC_HEAD;
+  }
+
+  /** A stream counts as answered when its message is here. */
+  private void message(ByteBuffer in, int payload, int length, int stream, Answers answers) {
+    int slot = slotOfStream[index(stream)];
     hasMessage[index(stream)] = true;
     int end = payload + length;
+    if (idle != null) {
+      if (field(in, payload + GRPC_HEAD, end, 2) < 0) { // succeeded = 2
+        answers.failed(slot, "the comparison of a transaction did not hold");
+      } else {
+        int revision = field(in, field(in, payload + GRPC_HEAD, end, 1), end, 3); // in the header
+        idle.addLast(new GuardedWrites.Known(guardedKeyOfSlot[slot], varintAt(in, revision - 1)));
+        answers.done(slot);
+      }
+      return;
+    }
     int kvs = field(in, payload + GRPC_HEAD, end, 2);
     if (kvs < 0) {
       answers.done(slot); // a PutResponse has a header alone
       return;
     }
-    int kvsEnd = kvs + lengthAt(in, kvs - 1);
+    int kvsEnd = kvs + varintAt(in, kvs - 1);
     int value = field(in, kvs, Math.min(end, kvsEnd), 5);
     if (value < 0) {
       answers.failed(slot, "a Range answered without a value");
     } else {
-      answers.value(slot, in, value, lengthAt(in, value - 1));
+      answers.value(slot, in, value, varintAt(in, value - 1));
     }
   }
 
-  /** Where the content of a length-delimited field begins, behind its length; -1 without it. */
+  /** The place behind the length of a field, or behind its value if that is a varint; else -1. */
   private static int field(ByteBuffer in, int from, int until, int wanted) {
     int at = from;
     while (at < until) {
@@ -276,10 +363,10 @@ final class EtcdWire implements Wire {
         value |= shift < 32 ? (next & 0x7F) << shift : 0;
         shift += 7;
       } while (next < 0);
+      if (tag >>> 3 == wanted) {
+        return at;
+      }
       if ((tag & 7) == 2) {
-        if (tag >>> 3 == wanted) {
-          return at;
-        }
         at += value;
       }
     }
@@ -287,7 +374,7 @@ final class EtcdWire implements Wire {
   }
 
   /** The varint that ends at a place. */
-  private static int lengthAt(ByteBuffer in, int last) {
+  private static int varintAt(ByteBuffer in, int last) {
     int value = in.get(last) & 0x7F;
     int at = last - 1;
     while (in.get(at) < 0) {

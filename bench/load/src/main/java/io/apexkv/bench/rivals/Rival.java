@@ -51,6 +51,11 @@ public interface Rival extends Target, AutoCloseable {
     Rival start(Path directory) throws IOException;
   }
 
+  /** Three nodes. */
+  static Kind etcd() {
+    return new Etcd.Kind(false);
+  }
+
   /** For clients, and between its nodes. */
   static Kind etcdWithTls() {
     return new Etcd.Kind(true);
@@ -64,7 +69,7 @@ public interface Rival extends Target, AutoCloseable {
   /** Every system that is known here. */
   static List<Kind> all() {
     return List.of(
-        new Etcd.Kind(false),
+        etcd(),
         redis(),
         new Redis.Kind("valkey"),
         new LibraryRival.Kind(

@@ -7,8 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.bench.load.Loads;
+import io.etcd.jetcd.api.TxnRequest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -16,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** Frames as etcd 3.4 sends them, in hex. */
 class EtcdWireTest {
 
-  private final EtcdWire wire = new EtcdWire(Loads.of(1, 4, 10), "h:1");
+  private EtcdWire wire = new EtcdWire(Loads.of(1, 4, 10), "h:1");
   private final ByteBuffer out = ByteBuffer.allocate(1 << 20);
   private final Heard heard = new Heard();
 
@@ -57,6 +59,32 @@ class EtcdWireTest {
             + "2a03616263" // value abc
             + "2001"); // count
     assertEquals(List.of("value 3 abc"), heard.said);
+  }
+
+  @Test
+  void anAnswerMayComeInPieces() throws Exception {
+    wire.put(out, 2, 5);
+    wire.put(out, 3, 6);
+    read("000003000000000001" + "000000", "00000b000000000003" + "00000000060a0408011002");
+    read("000008000000000001" + "00060a0408011002");
+    assertEquals(List.of("done 3", "done 2"), heard.said);
+  }
+
+  @Test
+  void aTransactionComparesTheLastRevisionAndMustHold() throws Exception {
+    ArrayDeque<GuardedWrites.Known> idle = new ArrayDeque<>(List.of(new GuardedWrites.Known(7, 0)));
+    wire = new EtcdWire(Loads.of(1, 4, 10), "h:1", idle);
+    wire.put(out, 1, 0);
+    read("00000e000000000001" + "0000000009" + "0a05080118ac02" + "1001"); // revision 300
+    wire.put(out.clear(), 2, 0);
+    int message = 9 + out.getShort(1) + 9 + 5;
+    TxnRequest sent = TxnRequest.parseFrom(out.slice(message, out.position() - message));
+    assertEquals(300, sent.getCompare(0).getModRevision());
+    assertEquals(sent.getCompare(0).getKey(), sent.getSuccess(0).getRequestPut().getKey());
+    assertEquals(sent.getCompare(0).getKey(), sent.getFailure(0).getRequestRange().getKey());
+    read("00000c000000000003" + "0000000007" + "0a05080118ac02");
+    assertEquals(
+        List.of("done 1", "failed 2 the comparison of a transaction did not hold"), heard.said);
   }
 
   @Test

@@ -1,0 +1,194 @@
+package io.apexkv.bench;
+
+import io.apexkv.bench.etcd.ConfigMaps;
+import io.apexkv.bench.rivals.KubeApiServer;
+import io.apexkv.bench.rivals.OwnEndpoint;
+import io.apexkv.bench.rivals.Rival;
+import io.apexkv.cli.command.ByteSize;
+import io.apexkv.cli.command.ExitCodes;
+import io.apexkv.cli.command.OptionRange;
+import io.apexkv.cli.command.UserMistake;
+import io.apexkv.cli.text.Amounts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code apex bench etcd}: see {@link EtcdFigures} and {@link HistoryFigures}. */
+@Command(
+    name = "etcd",
+    description = {
+      "Compares the etcd endpoint before three nodes with three nodes of etcd, through the same"
+          + " clients.",
+      "It starts its own servers and removes them afterwards. The part 'history' needs no etcd: it"
+          + " writes a history beyond memory, kills all nodes, reads the past, and compacts it."
+    },
+    exitCodeList = {
+      FigureCommand.OK_TEXT,
+      FigureCommand.FAILED_TEXT,
+      ExitCodes.WRONG_USE_TEXT,
+      ExitCodes.BUG_TEXT
+    },
+    footer = {
+      "  ./apex bench etcd",
+      "  ./apex bench etcd put txn --rounds 5 --json",
+      "  ./apex bench etcd history --history 4g"
+    })
+final class EtcdBenchCommand extends FigureCommand {
+
+  private static final String KUBERNETES = "kubernetes";
+  private static final String HISTORY = "history";
+
+  /** In the order in which they run. The last two leave most history behind. */
+  private static final List<String> COMPARED =
+      List.of("get", "watch", "list", KUBERNETES, "put", "txn");
+
+  @Parameters(
+      paramLabel = "PART",
+      arity = "0..*",
+      description =
+          "get, watch, list, kubernetes, put, txn or history. Default: all but history; kubernetes"
+              + " only if kube-apiserver is on the PATH.")
+  private List<String> parts = new ArrayList<>();
+
+  @Option(
+      names = "--seconds",
+      paramLabel = "N",
+      defaultValue = "3",
+      description = "Length of a turn of get, watch, put and txn. Default: ${DEFAULT-VALUE}.")
+  private int seconds;
+
+  @Option(
+      names = "--keys",
+      paramLabel = "N",
+      defaultValue = "100000",
+      description = "Keys of the list. Default: ${DEFAULT-VALUE}.")
+  private int keys;
+
+  @Option(
+      names = "--watchers",
+      paramLabel = "N",
+      defaultValue = "1000",
+      description = "Watchers of one key. Default: ${DEFAULT-VALUE}.")
+  private int watchers;
+
+  @Option(
+      names = "--objects",
+      paramLabel = "N",
+      defaultValue = "20000",
+      description = "Objects in Kubernetes. Default: ${DEFAULT-VALUE}.")
+  private int objects;
+
+  @Option(
+      names = "--memory",
+      paramLabel = "SIZE",
+      defaultValue = "1g",
+      converter = ByteSize.class,
+      description = "Memory of each node of ApexKV. Default: ${DEFAULT-VALUE}.")
+  private long memoryBytes;
+
+  @Option(
+      names = "--history",
+      paramLabel = "SIZE",
+      defaultValue = "16g",
+      converter = ByteSize.class,
+      description = "What the part 'history' writes. Default: ${DEFAULT-VALUE}.")
+  private long historyBytes;
+
+  @Option(
+      names = "--history-nodes",
+      paramLabel = "N",
+      defaultValue = "3",
+      description = "Nodes of that part. Each keeps all of it. Default: ${DEFAULT-VALUE}.")
+  private int historyNodes;
+
+  @Override
+  void measure(Path place, Consumer<String> said) throws IOException, InterruptedException {
+    OptionRange.require("--seconds", seconds, 1, 600);
+    OptionRange.require("--keys", keys, 1, 5_000_000);
+    OptionRange.require("--watchers", watchers, 1, 100_000);
+    OptionRange.require("--objects", objects, 1, 1_000_000);
+    OptionRange.require("--history-nodes", historyNodes, 1, 9);
+    List<String> compared = compared();
+    if (parts.contains(HISTORY)) {
+      requireRoom(place);
+    }
+    if (!compared.isEmpty()) {
+      compare(compared, place, said);
+    }
+    if (parts.contains(HISTORY)) {
+      try (TimedCluster cluster = new TimedCluster(place, historyNodes, memoryBytes, said)) {
+        figures.addAll(new HistoryFigures(cluster, said).measure(historyBytes));
+      }
+    }
+  }
+
+  private List<String> compared() {
+    for (String part : parts) {
+      if (!COMPARED.contains(part) && !part.equals(HISTORY)) {
+        throw new UserMistake(
+            "there is no part '" + part + "'.",
+            "Give some of " + String.join(", ", COMPARED) + " and history.");
+      }
+    }
+    List<String> chosen = new ArrayList<>(COMPARED);
+    chosen.removeIf(part -> !parts.isEmpty() && !parts.contains(part));
+    if (!chosen.isEmpty() && Rival.etcd().missing() != null) {
+      throw new UserMistake(
+          ExitCodes.FAILED,
+          "this machine has no " + Rival.etcd().missing() + ".",
+          "Put it on the PATH.");
+    }
+    if (!KubeApiServer.isAvailable() && chosen.remove(KUBERNETES)) {
+      String needs = "the part 'kubernetes' needs a checkout, and kube-apiserver on the PATH.";
+      if (!parts.isEmpty()) {
+        throw new UserMistake(ExitCodes.FAILED, needs, "See docs/guides/kubernetes.md.");
+      }
+      spec.commandLine().getErr().println("Skipped: " + needs);
+    }
+    return chosen;
+  }
+
+  private void requireRoom(Path place) throws IOException {
+    if (historyBytes / 2 < memoryBytes || historyBytes > 1L << 40) {
+      throw new UserMistake(
+          "--history must be from twice --memory to 1024g.",
+          "Give more --history, or less --memory.");
+    }
+    long neededBytes = historyNodes * historyBytes * 3 / 2;
+    if (Files.getFileStore(place).getUsableSpace() < neededBytes) {
+      throw new UserMistake(
+          "'" + place + "' must have " + Amounts.bytes(neededBytes) + " of room.",
+          "Give less --history, fewer --history-nodes, or another --dir.");
+    }
+  }
+
+  private void compare(List<String> chosen, Path place, Consumer<String> said) throws IOException {
+    ConfigMaps.keepConnections();
+    try (TimedCluster cluster = new TimedCluster(place, 3, memoryBytes, said);
+        Rival ours = new OwnEndpoint(place, cluster.nodes().addresses());
+        Rival etcd = Rival.etcd().start(place)) {
+      EtcdFigures both =
+          new EtcdFigures(ours, etcd, rounds, TimeUnit.SECONDS.toNanos(seconds), said);
+      for (String part : chosen) {
+        figures.addAll(
+            switch (part) {
+              case "get" -> both.gets();
+              case "watch" -> both.watchers(watchers);
+              case "list" -> both.lists(keys);
+              case "put" -> both.puts();
+              case "txn" -> both.transactions();
+              default -> both.kubernetes(place, objects);
+            });
+        cluster.requireRunning();
+        etcd.requireRunning(0);
+      }
+    }
+  }
+}

@@ -1,0 +1,104 @@
+package io.apexkv.bench.rivals;
+
+import io.apexkv.kernel.base.Nullable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.Proxy;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertificateFactory;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocketFactory;
+import javax.net.ssl.TrustManagerFactory;
+
+/** A kube-apiserver on loopback, started by the script in {@code deploy}, and requests to it. */
+public final class KubeApiServer implements AutoCloseable {
+
+  private static final Path SCRIPT =
+      Path.of(System.getProperty("apex.home", ""), "deploy", "kube-apiserver.sh").toAbsolutePath();
+  private static final int PATIENCE_MILLIS = 120_000;
+
+  private final Programs programs;
+  private final int port;
+  private final String token;
+  private final SSLSocketFactory sockets;
+
+  /** Starts one on a store of this machine, and waits until it is ready. */
+  public KubeApiServer(Path parent, int storePort) throws IOException {
+    programs = new Programs(parent, "kube");
+    try {
+      port = Programs.freePorts(1).getFirst();
+      Path home = programs.directory().resolve("server");
+      programs.start(
+          List.of(
+              "env",
+              "KUBE_DIR=" + home,
+              "KUBE_PORT=" + port,
+              SCRIPT.toString(),
+              "--etcd-servers=http://127.0.0.1:" + storePort));
+      long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PATIENCE_MILLIS);
+      while (!Files.exists(home.resolve("ready"))) {
+        programs.requireRunning();
+        if (System.nanoTime() - endNanos > 0) {
+          throw new IOException("kube-apiserver is not ready after two minutes");
+        }
+        Programs.pause();
+      }
+      token = Files.readString(home.resolve("tokens")).split(",", -1)[0];
+      sockets = trusting(home.resolve("server.pem"));
+    } catch (IOException failed) {
+      throw programs.giveUp(failed);
+    }
+  }
+
+  /** Whether this is a checkout, and the program is on the PATH. */
+  public static boolean isAvailable() {
+    return Files.exists(SCRIPT) && Programs.find("kube-apiserver") != null;
+  }
+
+  private static SSLSocketFactory trusting(Path certificate) throws IOException {
+    try (InputStream pem = Files.newInputStream(certificate)) {
+      KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
+      trusted.load(null, null);
+      trusted.setCertificateEntry(
+          "server", CertificateFactory.getInstance("X.509").generateCertificate(pem));
+      TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+      trust.init(trusted);
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(null, trust.getTrustManagers(), null);
+      return context.getSocketFactory();
+    } catch (GeneralSecurityException failed) {
+      throw new IOException("'" + certificate + "' is no certificate", failed);
+    }
+  }
+
+  /** A POST of JSON, or without it a GET. Returns the answer. For any thread. */
+  public String ask(String path, @Nullable String json) throws IOException {
+    URI uri = URI.create("https://127.0.0.1:" + port + path);
+    HttpsURLConnection call = (HttpsURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
+    call.setSSLSocketFactory(sockets);
+    call.setReadTimeout(PATIENCE_MILLIS);
+    call.setRequestProperty("Authorization", "Bearer " + token);
+    call.setRequestProperty("Accept", "application/json");
+    if (json != null) {
+      call.setRequestProperty("Content-Type", "application/json");
+      call.setDoOutput(true);
+      call.getOutputStream().write(json.getBytes(StandardCharsets.UTF_8));
+    }
+    try (InputStream answer = call.getInputStream()) {
+      return new String(answer.readAllBytes(), StandardCharsets.UTF_8);
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    programs.close();
+  }
+}
