@@ -6,6 +6,7 @@
   ;; ./mvnw -Dfast -pl clients/java -am install
   :dependencies [[org.clojure/clojure "1.12.0"]
                  [jepsen "0.3.7"]
+                 [io.etcd/jetcd-core "0.8.7"]
                  [io.apexkv/apexkv-client "0.1.0-SNAPSHOT"]]
   :source-paths ["src"]
   :resource-paths ["resources"]

@@ -89,7 +89,8 @@
                                          :opt-fn   checked})
                    (cli/test-all-cmd {:tests-fn (fn [opts]
                                                   (for [workload (keys options/workloads)
-                                                        :when (options/suits? workload (:nemesis opts))]
+                                                        :when (options/suits? workload (:nemesis opts))
+                                                        :when (not (and (:etcd opts) (options/native-only workload)))]
                                                     (apexkv-test (assoc opts :workload workload))))
                                       :opt-spec options/common
                                       :opt-fn   checked})

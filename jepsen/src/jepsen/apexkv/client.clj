@@ -1,6 +1,7 @@
 (ns jepsen.apexkv.client
   "Jepsen's client of any workload: a store for each process, and a function that carries operations out."
   (:require [jepsen.apexkv [apex-store :as apex-store]
+                           [etcd-store :as etcd-store]
                            [hosts :as hosts]
                            [store :as store]]
             [jepsen [client :as client]
@@ -32,8 +33,15 @@
     (let [addresses (map (partial address test) (:nodes test))
           seeds     (hosts/seeds (address test node) addresses)
           clients   (atom [])]
-      (if (:client-bug test)
+      (cond
+        (:etcd test)
+        (let [store (etcd-store/open (str (address test node) ":" hosts/etcd-port) test)]
+          (assoc this :store store, :clients (atom [store])))
+
+        (:client-bug test)
         (assoc this :store (buggy-store seeds test clients), :clients clients)
+
+        :else
         (let [client (apex-store/open seeds test)]
           (swap! clients conj client)
           (assoc this :store (apex-store/->ApexStore client), :clients clients)))))

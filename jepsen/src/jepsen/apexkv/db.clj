@@ -94,6 +94,13 @@
                                                  :cold?            cold
                                                  :election-timeout election-timeout}))))
 
+(defn- start-endpoint! [{:keys [nodes classes-first node-java-home] :as test} node]
+  (let [address     (client/address test node)
+        environment (hosts/node-environment {:java-home node-java-home, :classes-first? (some? classes-first)})]
+    (script! (scripts/start-endpoint (dissoc environment "APEX_JAVA_OPTS")
+                                     (hosts/endpoint-arguments address (map (partial client/address test) nodes))
+                                     address))))
+
 (defn describe
   "What a node says of itself; nil if it says nothing."
   [test node]
@@ -117,9 +124,11 @@
       (start-node! test node false)
       (util/await-fn #(when-not (:follows? (describe test node))
                         (throw (ex-info (str "node " node " knows no leader yet") {})))
-                     {:log-message "waiting for a leader", :retry-interval 200, :log-interval 10000, :timeout 120000})))
+                     {:log-message "waiting for a leader", :retry-interval 200, :log-interval 10000, :timeout 120000})
+      (when (:etcd test) (start-endpoint! test node))))
 
   (teardown! [_ _ _]
+    (script! scripts/kill-endpoint)
     (script! scripts/kill)
     ;; What is in the directory, not the directory: on a local host it is a mount.
     (c/su (c/exec :mkdir :-p hosts/directory)
@@ -146,4 +155,5 @@
   db/LogFiles
   (log-files [_ test node]
     (note-time! test node hosts/end-file)
-    {hosts/log "node.log"}))
+    (cond-> {hosts/log "node.log"}
+      (:etcd test) (assoc hosts/etcd-log "etcd.log"))))

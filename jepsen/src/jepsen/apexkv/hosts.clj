@@ -8,11 +8,14 @@
 (def state "Where they have their disks." "/var/lib/apexkv-jepsen")
 
 (def port "Of every node, for clients and for the other nodes." 7001)
+(def etcd-port "Of every node's etcd endpoint." 2379)
 (def directory "Of ApexKV on every node." "/opt/apexkv")
 (def app        "The release, unpacked."           (str directory "/app"))
 (def data       "The node's data directory."       (str directory "/data"))
 (def log        "What the node logs, in all its lives." (str directory "/node.log"))
 (def pid-file   "The node's process."              (str directory "/node.pid"))
+(def etcd-log   "What the etcd endpoint logs."     (str directory "/etcd.log"))
+(def etcd-pid-file "Its process."                  (str directory "/etcd.pid"))
 (def key-file   "The key of the cluster's gossip." (str directory "/cluster-key"))
 (def classes    "Classes in front of the release's." (str directory "/classes-first"))
 (def skew-file  "How wrong the process's clocks are." (str directory "/clock"))
@@ -62,6 +65,11 @@
           (when cold? ["--spill-at" "1k"])
           ["--memory" "256m" "--segment-bytes" (str segment-mib "m") "--log-budget" (str log-budget-mib "m")
            "--tail-bytes" "16m" "--election-timeout" election-timeout]))
+
+(defn endpoint-arguments
+  "Arguments of `apex etcd` on the node with this address."
+  [address addresses]
+  ["etcd" "--allow-plain-text" "--bind" address "--port" etcd-port "--servers" (seeds address addresses)])
 
 (def copies "Of each partition, if servers change. There must be more nodes, or none could leave." 3)
 

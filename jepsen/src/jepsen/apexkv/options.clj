@@ -86,6 +86,7 @@
    [nil "--election-timeout MILLIS" "Of the nodes."
     :default 300 :parse-fn whole :validate [positive? "Must be a positive whole number"]]
    [nil "--cold" "Nodes move keys into tables on their disks as soon as they take 1 KiB."]
+   [nil "--etcd" "Each host also runs an etcd endpoint, and its clients use that through jetcd."]
    [nil "--node-java-home DIR" "A Java 25 on the nodes; without it the launcher looks for one."]
    [nil "--classes-first DIR" "A folder of class files here that nodes load in front of ApexKV's own: a mutant, by ./apex mutants --emit."]
    [nil "--client-bug NAME" "retry-under-new-session: clients send what is UNKNOWN again under another session. The check has to find it."
@@ -109,9 +110,11 @@
   (or (not= "keyspace" workload)
       (and (contains? faults :partition) (every? #{:partition :kill :pause} faults))))
 
+(def native-only "The workloads that can't run with --etcd." #{"keyspace" "lock"})
+
 (defn problems
   "What is wrong with the options of a command taken together, as sentences. `file?` says whether there is a file of a name."
-  [{:keys [archive client-bug local nemesis nodes workload]} file?]
+  [{:keys [archive client-bug etcd local nemesis nodes workload]} file?]
   (cond-> []
     (and archive (not (url? archive)) (not (file? archive)))
     (conj (str "--archive names no file: " archive "; ./apex dist makes one"))
@@ -119,6 +122,8 @@
     (conj "--archive is missing: ./apex dist makes one")
     (and client-bug (#{"keyspace" "list-append" "lock" "watch"} workload))
     (conj (str "--client-bug needs a workload that writes by compare-and-set, which " workload " does not"))
+    (and etcd (or client-bug (native-only workload)))
+    (conj "--etcd does not go with --client-bug, or with the workloads keyspace and lock: they need ApexKV's own client")
     (not (suits? workload nemesis))
     (conj "--workload keyspace needs --nemesis partition; you can add kill and pause, but no other fault")
     (and local (:host-clock nemesis))
@@ -143,8 +148,9 @@
 
 (defn test-name
   "The name of a test, which is that of its folder in store."
-  [{:keys [workload nemesis client-bug classes-first]}]
+  [{:keys [workload nemesis client-bug classes-first etcd]}]
   (str/join " " (cond-> ["apexkv" workload]
+                  etcd          (conj "etcd")
                   (seq nemesis) (conj (str/join "," (sort (map name nemesis))))
                   client-bug    (conj (name client-bug))
                   classes-first (conj (last (str/split classes-first #"/"))))))

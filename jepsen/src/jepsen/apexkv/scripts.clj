@@ -27,6 +27,8 @@
        "kill -KILL $pid; await gone || { echo \"process $pid survived SIGKILL\" >&2; exit 1; }\n"
        "rm -f " hosts/pid-file "; echo killed $pid"))
 
+(def kill-endpoint (str/replace kill hosts/pid-file hosts/etcd-pid-file))
+
 (def pause
   (str functions
        "kill -STOP $pid && await stopped || { echo \"process $pid did not stop\" >&2; exit 1; }\n"
@@ -40,6 +42,23 @@
 
 (def removed-exit-code "Of a node whose server has left the cluster." 7)
 
+(defn- in-background [environment arguments log pid-file]
+  (str "setsid env " (str/join " " (for [[k v] (sort environment)] (str k "=" (quoted v))))
+       " " hosts/app "/bin/apex " (str/join " " (map quoted arguments))
+       " >>" log " 2>&1 </dev/null &\n"
+       "pid=$!; echo $pid >" pid-file "\n"))
+
+(defn start-endpoint
+  "Starts the etcd endpoint in the background, and waits until it listens at an address."
+  [environment arguments address]
+  (str (in-background environment arguments hosts/etcd-log hosts/etcd-pid-file)
+       "for i in $(seq 600); do\n"
+       "  if (: </dev/tcp/" address "/" hosts/etcd-port ") 2>/dev/null; then echo started $pid; exit 0; fi\n"
+       "  kill -0 $pid 2>/dev/null || break\n"
+       "  sleep 0.2\n"
+       "done\n"
+       "echo \"the endpoint did not come up: $(tail -n 3 " hosts/etcd-log ")\" >&2; exit 1"))
+
 (defn start
   "Starts a node in the background unless it runs, and waits until it has logged that it has recovered: a node that is killed before it says
   that it lives would make the count of its starts disagree with its log. A server that has left may end before that."
@@ -48,10 +67,7 @@
        "if pid=$(cat " hosts/pid-file " 2>/dev/null) && grep -qs io.apexkv /proc/$pid/cmdline; then echo running $pid; exit 0; fi\n"
        "recoveries() { grep -cs '\"message\":\"RECOVERED\"' " hosts/log "; true; }\n"
        "before=$(recoveries)\n"
-       "setsid env " (str/join " " (for [[k v] (sort environment)] (str k "=" (quoted v))))
-       " " hosts/app "/bin/apex " (str/join " " (map quoted arguments))
-       " >>" hosts/log " 2>&1 </dev/null &\n"
-       "pid=$!; echo $pid >" hosts/pid-file "\n"
+       (in-background environment arguments hosts/log hosts/pid-file)
        "for i in $(seq 1200); do\n"
        "  if [ \"$(recoveries)\" -gt \"${before:-0}\" ]; then echo started $pid; exit 0; fi\n"
        "  kill -0 $pid 2>/dev/null || { wait $pid; [ $? = " removed-exit-code " ] && echo started $pid && exit 0; break; }\n"

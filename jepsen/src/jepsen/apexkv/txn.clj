@@ -27,6 +27,17 @@
   [txn]
   (mapv (fn [[f k v]] (if (= :r f) [:get (stored-key k)] [:append (stored-key k) (str " " v)])) txn))
 
+(defn applied
+  "For a store that can't append: [answer writes] of steps, given the texts of their keys. `writes` has the new texts by key."
+  [texts steps]
+  (reduce (fn [[answer writes] [f k more]]
+            (let [text (get writes k (texts k))]
+              (if (= :get f)
+                [(conj answer text) writes]
+                [(conj answer nil) (assoc writes k (str text more))])))
+          [[] {}]
+          steps))
+
 (defn- list-text? [text]
   (or (nil? text) (re-matches #"( [0-9]{1,18})++" text)))
 

@@ -5,6 +5,7 @@
                            [changes :as changes]
                            [checker :as apex-checker]
                            [client :as client]
+                           [etcd-store :as etcd-store]
                            [options :as options]
                            [outcomes :as outcomes]
                            [store :as store]]
@@ -18,6 +19,10 @@
 (defn- write [^ApexClient client keys n]
   (let [put (.put (Transaction.) (str prefix (mod n keys)) (str n))]
     (apex-store/outcome [(.version (.get (.transact client put) 0)) n])))
+
+(defn- write-etcd [store keys n]
+  (let [[kind revision :as outcome] (etcd-store/put-text store (str prefix (mod n keys)) (str n))]
+    (if (= :ok kind) [:ok [revision n]] outcome)))
 
 (defn- drain
   "The changes that have come, and whether the history is gone behind them."
@@ -39,14 +44,14 @@
       (swap! watches assoc client (when-not gone? [id watch]))
       {:watch id, :changes changes})))
 
-(defn workload [{:keys [keys] :as opts}]
+(defn workload [{:keys [etcd keys] :as opts}]
   (let [number  (atom -1)
         watches (atom {})
         run     (fn [store _ op]
                   (outcomes/completion op
                                        (case (:f op)
-                                         :write (write (:client store) keys (:value op))
-                                         :poll  (poll (:client store) watches)
+                                         :write (if etcd (write-etcd store keys (:value op)) (write (:client store) keys (:value op)))
+                                         :poll  (if etcd (etcd-store/poll store prefix) (poll (:client store) watches))
                                          :read  (store/get-value store (str prefix 0)))
                                        identity))]
     {:client          (client/client run)

@@ -72,3 +72,8 @@
   (is (= "apexkv counter kill,pause retry-under-new-session 36"
          (options/test-name {:workload "counter", :nemesis #{:pause :kill}, :client-bug :retry-under-new-session, :classes-first "/tmp/mutants/36"})))
   (is (= "apexkv set" (options/test-name {:workload "set", :nemesis #{}}))))
+
+(deftest etcd-goes-only-with-what-jetcd-can-do
+  (let [problems #(options/problems {:archive "a.tgz", :etcd true, :nemesis #{:kill}, :workload %} any?)]
+    (is (empty? (mapcat problems ["register" "list-append" "watch"])))
+    (is (re-find #"^--etcd does not go" (first (problems "lock"))))))

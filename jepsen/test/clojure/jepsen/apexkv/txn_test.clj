@@ -24,3 +24,7 @@
 
 (deftest a-text-that-is-no-list-is-found
   (is (outcomes/corrupt? (run [:ok ["1 x"]] [[:r 3 nil]]))))
+
+(deftest steps-see-the-appends-before-them
+  (is (= [[" 1" nil " 1 2" nil nil nil] {"a" " 1 2 4", "b" " 3"}]
+         (txn/applied {"a" " 1"} [[:get "a"] [:append "a" " 2"] [:get "a"] [:get "b"] [:append "b" " 3"] [:append "a" " 4"]]))))
