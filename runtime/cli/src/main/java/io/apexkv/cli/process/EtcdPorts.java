@@ -1,6 +1,7 @@
 package io.apexkv.cli.process;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.List;
@@ -42,7 +43,7 @@ public record EtcdPorts(int grpc, int gateway) {
   public boolean areOpen() {
     for (int port : all()) {
       try (Socket socket = new Socket()) {
-        socket.connect(new InetSocketAddress(LocalCluster.HOST, port), 1000);
+        socket.connect(new InetSocketAddress(InetAddress.ofLiteral(LocalCluster.HOST), port), 1000);
       } catch (IOException closed) {
         return false;
       }

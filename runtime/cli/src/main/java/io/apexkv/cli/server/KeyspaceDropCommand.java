@@ -38,12 +38,12 @@ final class KeyspaceDropCommand extends MapCommand {
 
   @Override
   void run(Census census) {
-    boolean isOfOtherKind =
-        name.equals(KeyspaceSettings.DEFAULT_NAME) || census.map().keyspaces().named(name) != null;
-    Optional<HistoryName> history =
-        isOfOtherKind ? Optional.empty() : census.histories().surelyNamed(name);
-    history.ifPresentOrElse(
-        keyspace -> dropWithHistory(census, keyspace), () -> dropQuorum(census));
+    if (name.equals(KeyspaceSettings.DEFAULT_NAME)
+        || census.map().keyspaces().named(name) != null) {
+      dropQuorum(census);
+    } else {
+      dropWithHistory(census, census.histories().require(name));
+    }
     say(
         new Facts().add("name", name).add("dropped", true),
         List.of("Keyspace " + name + " is gone. The servers delete its keys."));

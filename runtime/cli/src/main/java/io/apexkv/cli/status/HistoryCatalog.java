@@ -60,11 +60,11 @@ public record HistoryCatalog(List<HistoryName> names, String trouble) {
   }
 
   /**
-   * The same for a command that can't go on without the answer.
+   * The same for a name that must exist, and is of no other kind.
    *
-   * @throws UserMistake if the names are not known
+   * @throws UserMistake if it does not, or the names are not known
    */
-  public Optional<HistoryName> surelyNamed(String name) {
+  public HistoryName require(String name) {
     if (!isKnown()) {
       MissingRight.endsCommand(trouble);
       throw new UserMistake(
@@ -72,7 +72,11 @@ public record HistoryCatalog(List<HistoryName> names, String trouble) {
           "there is no quorum keyspace '" + name + "'. " + doubt(),
           "Check the cluster with 'apex status'.");
     }
-    return named(name);
+    return named(name)
+        .orElseThrow(
+            () ->
+                new UserMistake(
+                    "there is no keyspace '" + name + "'.", "To see all: ./apex keyspace list"));
   }
 
   /** A sentence for a catalog that is not known. */

@@ -1,6 +1,5 @@
 package io.apexkv.cli.users;
 
-import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.status.ClusterView;
 import io.apexkv.cli.status.HistoryCatalog;
 import io.apexkv.cli.status.NodeProbe;
@@ -40,16 +39,7 @@ final class GrantedKeyspaces {
       return Grant.EVERY_KEYSPACE;
     }
     Keyspace quorum = quorums().named(name);
-    if (quorum != null) {
-      return quorum.id();
-    }
-    return histories()
-        .surelyNamed(name)
-        .orElseThrow(
-            () ->
-                new UserMistake(
-                    "there is no keyspace '" + name + "'.", "To see all: ./apex keyspace list"))
-        .id();
+    return quorum != null ? quorum.id() : histories().require(name).id();
   }
 
   String name(int id) {

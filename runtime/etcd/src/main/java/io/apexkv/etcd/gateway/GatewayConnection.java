@@ -76,11 +76,11 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
   private void begin(Channel channel, HttpRequest request) {
     if (answer != null && !answer.allowsNext()) {
       // Requests are not pipelined: a queue would have to stop reading, and miss a caller's end.
-      var unusedClose = channel.close();
+      hangUp(channel);
       return;
     }
     answer = new GatewayAnswer(channel, request);
-    deadline = channel.eventLoop().schedule(() -> channel.close(), BODY_SECONDS, TimeUnit.SECONDS);
+    deadline = channel.eventLoop().schedule(() -> hangUp(channel), BODY_SECONDS, TimeUnit.SECONDS);
   }
 
   /**
@@ -116,6 +116,10 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
   }
 
+  private static void hangUp(Channel channel) {
+    var unusedClose = channel.close();
+  }
+
   private void dropBody() {
     port.bodyBytes.release(countedBytes);
     countedBytes = 0;
@@ -143,7 +147,7 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     if (event instanceof IdleStateEvent
         && (answer == null || answer.allowsNext() || !answer.isReady())) {
-      var unusedClose = context.close();
+      hangUp(context.channel());
     }
   }
 
@@ -160,6 +164,6 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
     if (!(cause instanceof IOException || cause.getCause() instanceof IOException)) {
       LOG.error("a request has failed; this is a bug in ApexKV, please report it", cause);
     }
-    var unusedClose = context.close();
+    hangUp(context.channel());
   }
 }
