@@ -40,6 +40,7 @@ import java.util.stream.StreamSupport;
 public abstract class AbstractApexClient implements ApexClient {
 
   private final ReadFrom readFrom;
+  private final PollTurns pollTurns = new PollTurns(100);
 
   /** A client without a connection. */
   protected AbstractApexClient(ReadFrom readFrom) {
@@ -91,9 +92,9 @@ public abstract class AbstractApexClient implements ApexClient {
     return new HistoryKeyspace(this, name);
   }
 
-  /** How long a node may hold a request for changes, without seeming dead to this client. */
-  long pollMillis() {
-    return 100;
+  /** Those of all watches on this client's connections. */
+  PollTurns pollTurns() {
+    return pollTurns;
   }
 
   @Override

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 
 /**
  * The changes of some keys in a {@link HistoryKeyspace}. Each comes once, in the order of the
@@ -30,16 +31,17 @@ public final class HistoryWatch implements AutoCloseable {
 
   private final AbstractApexClient client;
   private final ChangeFeed feed;
+  private final PollTurns turns;
 
   /** The next batch with changes. The watch reads no further ahead. */
   private volatile CompletableFuture<ChangeBatch> coming;
 
-  private volatile boolean isCutOff;
   private volatile boolean isClosed;
 
   private HistoryWatch(AbstractApexClient client, ChangeFeed feed) {
     this.client = client;
     this.feed = feed;
+    turns = client.pollTurns();
     coming = client.newFuture();
   }
 
@@ -79,7 +81,7 @@ public final class HistoryWatch implements AutoCloseable {
    * keys may change. They come when it answers again.
    */
   public boolean isCutOff() {
-    return isCutOff;
+    return turns.isCutOff;
   }
 
   /** Ends the watch without waiting. Closing again does nothing. */
@@ -105,12 +107,20 @@ public final class HistoryWatch implements AutoCloseable {
 
   private void poll() {
     if (!isClosed) {
-      feed.next(client.pollMillis(), HistoryCallback.of(this::take, this::retryOrEnd));
+      turns.add(
+          millis ->
+              feed.next(
+                  millis,
+                  HistoryCallback.of(endingTurn(this::take), endingTurn(this::retryOrEnd))));
     }
   }
 
+  private <T> Consumer<T> endingTurn(Consumer<T> listener) {
+    return listener.andThen(unused -> turns.end());
+  }
+
   private void take(ChangeBatch batch) {
-    isCutOff = false;
+    turns.isCutOff = false;
     if (batch.changes().isEmpty()) {
       poll();
     } else {
@@ -123,7 +133,7 @@ public final class HistoryWatch implements AutoCloseable {
         || FINAL_WORDS.stream().anyMatch(failure.message()::startsWith)) {
       coming.completeExceptionally(new FailedException(failure));
     } else {
-      isCutOff = true;
+      turns.isCutOff = true;
       var unusedRetry = client.after(RETRY_PAUSE).thenRun(this::poll);
     }
   }

@@ -17,21 +17,28 @@ final class SocketClient extends AbstractApexClient {
 
   private final ClientSettings settings;
   private final ClientLoop loop;
+  private final PollTurns turns;
 
   SocketClient(ClientSettings settings, @Nullable ClientTls tls, byte[] login) {
-    this(settings, new ClientLoop(settings, tls, login), ReadFrom.LEADER);
+    this(
+        settings,
+        new ClientLoop(settings, tls, login),
+        new PollTurns(pollMillis(settings)),
+        ReadFrom.LEADER);
     loop.start();
   }
 
-  private SocketClient(ClientSettings settings, ClientLoop loop, ReadFrom readFrom) {
+  private SocketClient(
+      ClientSettings settings, ClientLoop loop, PollTurns turns, ReadFrom readFrom) {
     super(readFrom);
     this.settings = settings;
     this.loop = loop;
+    this.turns = turns;
   }
 
   @Override
   public ApexClient reading(ReadFrom from) {
-    return new SocketClient(settings, loop, from);
+    return new SocketClient(settings, loop, turns, from);
   }
 
   @Override
@@ -40,7 +47,12 @@ final class SocketClient extends AbstractApexClient {
   }
 
   @Override
-  long pollMillis() {
+  PollTurns pollTurns() {
+    return turns;
+  }
+
+  /** How long a node may hold a request for changes, without seeming dead to this client. */
+  private static long pollMillis(ClientSettings settings) {
     long nanos = Math.min(settings.attemptTimeoutNanos(), settings.operationTimeoutNanos());
     return Math.min(TimeUnit.NANOSECONDS.toMillis(nanos / 3), RevisionRequest.MOST_WAIT_MILLIS);
   }
