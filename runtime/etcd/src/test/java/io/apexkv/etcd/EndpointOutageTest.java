@@ -4,8 +4,10 @@ import static io.apexkv.etcd.RawEtcd.eventually;
 import static io.apexkv.etcd.RawEtcd.statusOf;
 import static io.apexkv.etcd.RawEtcd.watching;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.StringValue;
+import io.apexkv.cli.ApexRun;
 import io.apexkv.client.history.HistoryCallback;
 import io.apexkv.client.history.HistoryCalls;
 import io.apexkv.etcd.link.ClusterLink;
@@ -53,6 +55,28 @@ class EndpointOutageTest {
       eventually(() -> statusOf(() -> client.count("b")).equals("OK"));
       assertEquals(
           1, client.watch(watching("b").setStartRevision(revision)).next().getEventsCount());
+    }
+  }
+
+  @Test
+  void itGoesOnWithARestoredCluster() throws Exception {
+    String file = directory.resolve("backup").toString();
+    Path restored = directory.resolve("restored");
+    try (NodeWithEndpoint own = new NodeWithEndpoint(directory);
+        RawEtcd client = new RawEtcd(own.endpoint.url())) {
+      client.put("a", "");
+      ApexRun.apex("backup", file, "--servers", own.address).ended(0);
+      long lost = client.put("b", "");
+      long before = own.link.news().cluster();
+      ApexRun.apex("restore", file, "--cluster", "5eed2", "--id", "1", restored.toString())
+          .ended(0);
+      own.stopNode();
+      own.startNode(restored);
+      eventually(() -> own.link.news().cluster() != before);
+      eventually(() -> statusOf(() -> client.count("a")).equals("OK"));
+      assertEquals(List.of(1L, 0L), List.of(client.count("a"), client.count("b")));
+      assertTrue(
+          client.watch(watching("b").setStartRevision(lost)).next().getCompactRevision() > lost);
     }
   }
 

@@ -48,6 +48,15 @@ final class NodeWithEndpoint implements AutoCloseable {
     node.close();
   }
 
+  /** A node of another cluster takes its address. */
+  void startNode(Path data) throws Exception {
+    node =
+        RunningNode.start(
+            RunningNode.settings(1, settings.members(), data)
+                .withKeys(settings.keys())
+                .withTls(settings.tls()));
+  }
+
   void startNode() throws Exception {
     node = RunningNode.start(settings);
   }

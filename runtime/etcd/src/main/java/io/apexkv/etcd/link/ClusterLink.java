@@ -6,8 +6,10 @@ import io.apexkv.cli.status.Reachable;
 import io.apexkv.cli.status.ServersOption;
 import io.apexkv.cli.tls.NodeAccess;
 import io.apexkv.client.ApexClient;
+import io.apexkv.client.FailedException;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Completion;
+import io.apexkv.client.core.ToldIdentity;
 import io.apexkv.client.history.HistoryCallback;
 import io.apexkv.client.history.HistoryCalls;
 import io.apexkv.client.history.HistoryFailure;
@@ -23,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,7 +57,7 @@ public final class ClusterLink implements AutoCloseable {
 
   private ClusterLink(List<String> seeds, String name) {
     this.name = name;
-    poll = new LeaderPoll(seeds);
+    poll = new LeaderPoll(seeds, this::isServed);
     writes = clientOf(seeds);
     reads = clientOf(seeds);
     watches = clientOf(seeds);
@@ -129,6 +132,18 @@ public final class ClusterLink implements AutoCloseable {
         .timeout(REQUEST_TIME)
         .pending(MOST_REQUESTS, MOST_REQUEST_BYTES)
         .build();
+  }
+
+  /**
+   * Clients tell a stray node from a cluster that a restore or a refounding has put in its place.
+   */
+  private boolean isServed(ToldIdentity cluster) {
+    try {
+      return Stream.of(writes, reads, watches)
+          .allMatch(client -> cluster.admits(ToldIdentity.of(client.describe())));
+    } catch (FailedException undecided) {
+      return false;
+    }
   }
 
   private void begin() throws InterruptedException {

@@ -12,6 +12,7 @@ import io.apexkv.kernel.wire.RevisionKeys;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -21,8 +22,10 @@ import java.util.stream.Stream;
 final class LeaderPoll implements AutoCloseable {
 
   private static final Duration ANSWER_TIME = Duration.ofSeconds(1);
+  private static final UserReport NO_USERS = new UserReport(-1, false, UserTable.OPEN);
 
   private final List<String> seeds;
+  private final Predicate<ToldIdentity> isServed;
 
   /** The servers that the last leader has named, and the seeds. */
   private List<String> addresses;
@@ -32,10 +35,14 @@ final class LeaderPoll implements AutoCloseable {
 
   private @Nullable NodeConnection connection;
   private @Nullable ToldIdentity identity;
-  private UserReport newest = new UserReport(-1, false, UserTable.OPEN);
+  private UserReport newest = NO_USERS;
   private long answers;
 
-  LeaderPoll(List<String> seeds) {
+  /**
+   * @param isServed whether the endpoint's requests go to this cluster by now
+   */
+  LeaderPoll(List<String> seeds, Predicate<ToldIdentity> isServed) {
+    this.isServed = isServed;
     this.seeds = seeds;
     addresses = seeds;
     address = seeds.getFirst();
@@ -87,7 +94,11 @@ final class LeaderPoll implements AutoCloseable {
   private ClusterDescription describe() throws IOException {
     ClusterDescription told = connection().describe();
     if (identity != null && identity.excludes(ToldIdentity.of(told))) {
-      throw new IOException("another cluster answers there; to serve it, restart the endpoint");
+      if (!isServed.test(ToldIdentity.of(told))) {
+        throw new IOException("another cluster answers there");
+      }
+      identity = ToldIdentity.of(told);
+      newest = NO_USERS;
     }
     return told;
   }

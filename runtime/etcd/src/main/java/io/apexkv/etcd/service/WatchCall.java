@@ -21,6 +21,12 @@ final class WatchCall {
   /** The id in a refusal, and in progress for all watches. */
   private static final long NO_WATCH = -1;
 
+  /**
+   * What a stream counts. Eight times as much may wait for a reader that stalls, outside the heap,
+   * and calls have an eighth of that room. So all streams may stall at once.
+   */
+  private static final int STREAM_BYTES = 64 << 10;
+
   /** What a watch counts besides its keys. */
   private static final int WATCH_BYTES = 256;
 
@@ -36,6 +42,7 @@ final class WatchCall {
   WatchCall(EtcdCall<WatchResponse> call, WatchEvents events) {
     this.call = call;
     this.events = events;
+    call.hold(STREAM_BYTES);
     window = new RequestWindow(call);
     stream = call.openStream(revision -> call.send(reply(NO_WATCH, revision).build()));
   }
