@@ -159,7 +159,7 @@ final class KeyWriter {
       bench.beginItem(item.member(ledger.id, next.lease, key));
       bench.endItem();
     }
-    long moreKeys = Long.signum(next.writes) - Long.signum(old.writes);
+    long moreKeys = (long) Long.signum(next.writes) - Long.signum(old.writes);
     ledger.keys += moreKeys;
     ledger.keyBytes += moreKeys * key.length();
     ledger.versions++;
