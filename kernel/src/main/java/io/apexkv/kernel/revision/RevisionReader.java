@@ -8,6 +8,7 @@ import io.apexkv.kernel.wire.RevisionClause;
 import io.apexkv.kernel.wire.RevisionRequest;
 import io.apexkv.kernel.wire.RevisionRow;
 import java.nio.ByteBuffer;
+import java.util.function.BooleanSupplier;
 
 /**
  * Answers one HISTORY_READ at a time. Entries go on while it waits for the disk, because the
@@ -25,13 +26,15 @@ public final class RevisionReader {
   private final RangeRead range;
   private final ChangesRead changes;
   private final LeaseRead leases;
+  private final BooleanSupplier mayBeEndingLease;
   private boolean hasBegun;
   private int status;
 
   /** The ledger's, when the read began. */
   private long sealed;
 
-  RevisionReader(Engine engine, int pageBytes) {
+  RevisionReader(Engine engine, int pageBytes, BooleanSupplier mayBeEndingLease) {
+    this.mayBeEndingLease = mayBeEndingLease;
     ledger = new Ledger(engine);
     cursor = new ItemCursor(engine);
     fetch = new ItemFetch(engine);
@@ -50,6 +53,10 @@ public final class RevisionReader {
   /** {@link Next#END} if it has its {@link #answer}; else it waits, or a table is damaged. */
   public Next goOn(long nowMillis) {
     if (!hasBegun || isOutdated()) {
+      if (awaitsEntry()) {
+        hasBegun = false;
+        return Next.WAIT;
+      }
       begin(nowMillis);
     }
     if (status != RevisionAnswer.OK || fill()) {
@@ -85,6 +92,12 @@ public final class RevisionReader {
     page.clear();
     fetch.forget();
     cursor.forget();
+  }
+
+  /** Leases have no history. One that ends is gone before the revision that removes its keys. */
+  private boolean awaitsEntry() {
+    return (clause.kind() == RevisionClause.LEASE || clause.kind() == RevisionClause.LEASES)
+        && mayBeEndingLease.getAsBoolean();
   }
 
   private boolean isOutdated() {

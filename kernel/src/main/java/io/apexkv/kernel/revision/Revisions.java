@@ -102,7 +102,7 @@ public final class Revisions {
 
   /** Answers reads, with pages of about so many bytes. */
   public RevisionReader newReader(int pageBytes) {
-    return new RevisionReader(engine, pageBytes);
+    return new RevisionReader(engine, pageBytes, () -> isUnderWay && !isTransaction);
   }
 
   /** Begins to read the heads that a later write needs from the disk. */
