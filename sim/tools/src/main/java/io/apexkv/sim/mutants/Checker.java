@@ -49,6 +49,11 @@ public enum Checker {
   REVOKED("revoked", true, Set.of(), Set.of()),
   NO_LEAK("no-leak", true, Set.of(), Set.of()),
   QUOTAS("quotas", true, Set.of(), Set.of()),
+  REVISIONS("revisions", true, Set.of(), Set.of()),
+  PAST_READS("past-reads", true, Set.of(), Set.of()),
+  DURABLE_WATCHES("durable-watches", true, Set.of(), Set.of()),
+  PROGRESS("progress", true, Set.of(), Set.of()),
+  LEASE_ENDS("lease-ends", true, Set.of(), Set.of()),
   /** No kernel halts without a cause. This check is never off. */
   KERNEL_HALT("kernel-halt", false, Set.of(), Set.of()),
   NEWEST("newest", true),

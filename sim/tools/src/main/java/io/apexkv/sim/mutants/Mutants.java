@@ -40,6 +40,7 @@ public final class Mutants {
               WatchMutants.ALL,
               ExpiryMutants.ALL,
               RestoreMutants.ALL,
+              RevisionMutants.ALL,
               QuorumMutants.ALL)
           .flatMap(List::stream)
           .sorted(Comparator.comparingInt(Mutant::number))

@@ -75,7 +75,9 @@ public enum Purpose {
   /** Which sector damage hits. */
   DAMAGE,
   /** What users with few rights do, and their admin. */
-  USERS;
+  USERS,
+  /** What the clients of keyspaces with history do. */
+  REVISIONS;
 
   /** A number that is this purpose's alone; which one does not matter. */
   @SuppressWarnings("EnumOrdinal")

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
@@ -40,6 +41,7 @@ public final class Scene {
   private final Journal journal = new Journal();
   private final TransactionJournal transactions;
   private final List<SimClient> clients = new ArrayList<>();
+  private final List<Consumer<World>> restoreChecks = new ArrayList<>();
   private Linearizable linearizable = new Linearizable();
   private boolean isUndecided;
   private boolean wereMostDisksFull;
@@ -167,6 +169,15 @@ public final class Scene {
   public void judge(TransactionJournal history) {
     StrictlySerializable serializable = new StrictlySerializable();
     isUndecided |= judgesHistory(serializable) && !serializable.check(history.submissions());
+  }
+
+  /** Adds a check of each cluster that is restored from this run's backup. */
+  public void onRestore(Consumer<World> check) {
+    restoreChecks.add(check);
+  }
+
+  public List<Consumer<World>> restoreChecks() {
+    return restoreChecks;
   }
 
   /** Whether the search of a history ran out of its budget. */

@@ -42,6 +42,9 @@ public final class Needs {
   public static final Predicate<Plan> TABLES =
       LEVEL_2.and(plan -> plan.cluster().spilling().mode() != Spilling.Mode.NEVER);
 
+  /** Keyspaces with history. */
+  public static final Predicate<Plan> HISTORY = LEVEL_2.and(clients(ExtraWork.HISTORY));
+
   /** Somebody who takes all the sessions that there may be. */
   public static final Predicate<Plan> HOARDERS = any(FaultKind.HOARD_SESSIONS);
 

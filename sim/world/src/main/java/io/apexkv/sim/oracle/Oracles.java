@@ -219,6 +219,9 @@ public final class Oracles implements WorldObserver {
     }
     if (view.appliedIndex() != replica.applied && !view.isInsideEntry()) {
       replica.applied = view.appliedIndex();
+      if (view.isStateLost()) {
+        return; // damage may have ended it inside an entry, and it serves nobody
+      }
       sessions.open(node.id(), group, view.sessions());
       if (digests.isOn) {
         digests.shows(node.id(), group, replica.applied, view.stateDigest());

@@ -4,6 +4,7 @@ import io.apexkv.checker.history.History;
 import io.apexkv.checker.history.Model;
 import io.apexkv.kernel.wire.Placement;
 import io.apexkv.sim.client.Values;
+import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.network.FrameKind;
 import io.apexkv.sim.page.RunRecorder.State;
 import io.apexkv.sim.page.RunRecorder.Struck;
@@ -93,6 +94,9 @@ final class RunPage {
     }
     if (!plan.keyspaces().isEmpty()) {
       clients.add("quorum keyspaces");
+    }
+    if (Needs.HISTORY.test(plan)) {
+      clients.add("keyspaces with history");
     }
     return clients.setEmptyValue("").toString();
   }

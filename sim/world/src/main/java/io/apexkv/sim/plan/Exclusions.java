@@ -10,8 +10,8 @@ public final class Exclusions {
     return switch (ingredient) {
       // It is about how level 2 is reached.
       case UPGRADE -> recipe.has(Ingredient.LEVEL_2);
-      // Older programs can't read tables, and give no promises for a lease.
-      case TABLES, READ_LEASES -> recipe.has(Ingredient.LEVEL_2);
+      // Older programs can't read tables, give no promises for a lease, and keep no history.
+      case TABLES, READ_LEASES, HISTORY -> recipe.has(Ingredient.LEVEL_2);
       // At level 2 a refounding gives some keys new versions, which no check of transactions,
       // locks,
       // scans or watches can follow.

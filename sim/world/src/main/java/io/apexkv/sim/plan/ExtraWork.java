@@ -2,6 +2,7 @@ package io.apexkv.sim.plan;
 
 import io.apexkv.kernel.base.Prng;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 
 /** What clients may do besides their usual work. The first five go with transactions. */
@@ -21,7 +22,9 @@ public enum ExtraWork {
   /** They ask nodes about themselves, and close sessions. */
   INSPECTIONS,
   /** Some have few rights, which an admin changes. Only level 2 has users. */
-  USERS;
+  USERS,
+  /** They use keyspaces with history, at level 2. An {@link Ingredient} of its own draws it. */
+  HISTORY;
 
   /** Those of a scenario that names none. */
   public static final List<ExtraWork> USUAL = List.of(LOCKS, SCANS, WATCHES, HIDDEN_KEYS);
@@ -29,7 +32,7 @@ public enum ExtraWork {
   /** Those of a recipe. */
   static List<ExtraWork> of(Recipe recipe, Prng prng) {
     List<ExtraWork> drawn = new ArrayList<>();
-    for (ExtraWork activity : values()) {
+    for (ExtraWork activity : EnumSet.range(LOCKS, USERS)) {
       // Reads at replicas take the place of reads at leaders, in which more can go wrong.
       boolean isOn = prng.chance(1, activity == REPLICA_READS ? 8 : 2);
       if (recipe.has(Ingredient.EVERY_ACTIVITY)

@@ -41,7 +41,9 @@ public enum Ingredient {
   /** Keys leave memory for tables. */
   TABLES(35),
   /** Leaders answer reads under a lease. */
-  READ_LEASES(30);
+  READ_LEASES(30),
+  /** Keyspaces with history. */
+  HISTORY(25);
 
   private final int percent;
 

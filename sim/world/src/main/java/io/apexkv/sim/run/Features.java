@@ -14,6 +14,7 @@ import io.apexkv.sim.feature.parking.ParkingFeature;
 import io.apexkv.sim.feature.plain.PlainFeature;
 import io.apexkv.sim.feature.raft.RaftFeature;
 import io.apexkv.sim.feature.restores.RestoreFeature;
+import io.apexkv.sim.feature.revisions.RevisionFeature;
 import io.apexkv.sim.feature.room.RoomFeature;
 import io.apexkv.sim.feature.scans.ScanFeature;
 import io.apexkv.sim.feature.tables.TableFeature;
@@ -47,6 +48,7 @@ public final class Features {
           ScanFeature.KIND,
           DowntimeFeature.KIND,
           KeyspaceFeature.KIND,
+          RevisionFeature.KIND,
           TableFeature.KIND,
           InspectionFeature.KIND,
           UserFeature.KIND,

@@ -18,6 +18,7 @@ import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.kernel.swim.Opinion;
 import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.HiddenKeys;
+import io.apexkv.kernel.wire.RevisionKeys;
 import io.apexkv.sim.disk.TableImage;
 import io.apexkv.sim.oracle.StateDigests;
 import io.apexkv.sim.world.AlteredItem;
@@ -134,7 +135,8 @@ public final class KernelSubject implements Subject {
       if (item.length() > 0
           && item.expiresAtMillis() == Items.NEVER
           && item.lease() == Items.NO_LEASE
-          && !HiddenKeys.isHidden(item.buffer(), item.keyOffset(), item.keyLength())) {
+          && !HiddenKeys.isHidden(item.buffer(), item.keyOffset(), item.keyLength())
+          && !RevisionKeys.isReserved(item.buffer(), item.keyOffset(), item.keyLength())) {
         values.add(new ValueRef());
         values.getLast().set(item);
       }
@@ -149,6 +151,21 @@ public final class KernelSubject implements Subject {
     return !kernel.view(altered.group()).isLoading()
         && engines.engine(altered.group()).firstFrom(key, 0, key.capacity(), item)
         && hash(item) == altered.rightHash();
+  }
+
+  @Override
+  public long historyItems() {
+    if (kernel.view(RevisionKeys.GROUP).isLoading()) {
+      return 0;
+    }
+    Engine engine = engines.engine(RevisionKeys.GROUP);
+    ValueRef item = new ValueRef();
+    long count = 0;
+    boolean hasMore = engine.firstFrom(RevisionKeys.prefix(), 0, RevisionKeys.PREFIX_BYTES, item);
+    for (; hasMore; hasMore = engine.step(false, item)) {
+      count += RevisionKeys.isReserved(item.buffer(), item.keyOffset(), item.keyLength()) ? 1 : 0;
+    }
+    return count;
   }
 
   private static long hash(ValueRef item) {

@@ -11,6 +11,7 @@ import io.apexkv.kernel.store.MemoryEngine;
 import io.apexkv.kernel.store.Slabs;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.HiddenKeys;
+import io.apexkv.kernel.wire.RevisionKeys;
 import io.apexkv.sim.disk.TableImage;
 import io.apexkv.sim.world.AppliedChange;
 import io.apexkv.sim.world.StoredWrite;
@@ -23,7 +24,7 @@ import java.util.function.LongUnaryOperator;
 /**
  * Engines that tell what is stored in them and removed from them. That is the truth by which
  * watches are judged: it comes from below the kernel's history, and shares no code with it. Hidden
- * keys are left out, so no watch may show one.
+ * and reserved keys are left out, so no watch may show one.
  */
 final class ObservedEngines implements EngineFactory {
   private final EngineFactory factory;
@@ -148,7 +149,8 @@ final class ObservedEngines implements EngineFactory {
 
     private void tell(boolean isStored) {
       if (listener != null
-          && !HiddenKeys.isHidden(item.buffer(), item.keyOffset(), item.keyLength())) {
+          && !HiddenKeys.isHidden(item.buffer(), item.keyOffset(), item.keyLength())
+          && !RevisionKeys.isReserved(item.buffer(), item.keyOffset(), item.keyLength())) {
         listener.accept(
             new AppliedChange(
                 (int) group,

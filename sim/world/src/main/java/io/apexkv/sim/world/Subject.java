@@ -56,6 +56,11 @@ public interface Subject {
     return false;
   }
 
+  /** How many items of keyspaces with history it has in memory. */
+  default long historyItems() {
+    return 0;
+  }
+
   /** The damage that it has found and not repaired. */
   default List<Repairs.Open> openDamage() {
     return List.of();

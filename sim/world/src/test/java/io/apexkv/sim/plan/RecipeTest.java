@@ -41,7 +41,10 @@ class RecipeTest {
     for (long seed = 1; seed <= 100; seed++) {
       Plan plan = Features.plan(seed, true, true, true);
       assertTrue(plan.changesCluster() && !plan.keyspaces().isEmpty());
-      assertTrue(Stream.of(ExtraWork.values()).allMatch(plan.workload()::has));
+      assertTrue(
+          Stream.of(ExtraWork.values())
+              .filter(work -> work != ExtraWork.HISTORY)
+              .allMatch(plan.workload()::has));
       assertEquals(Features.plan(seed), Features.plan(seed, false, false, false));
     }
   }

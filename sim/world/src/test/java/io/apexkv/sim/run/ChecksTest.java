@@ -16,7 +16,9 @@ import org.junit.jupiter.api.Test;
 class ChecksTest {
 
   private static final Pattern NAME =
-      Pattern.compile("(?:String (?:NAME|AUTHORIZED|REVOKED|NO_LEAK) = |super\\()\"([a-z-]+)\"");
+      Pattern.compile(
+          "(?:String (?:NAME|AUTHORIZED|REVOKED|NO_LEAK) ="
+              + " |super\\(|(?:REVISIONS|PAST_READS|DURABLE_WATCHES|PROGRESS|LEASE_ENDS)\\()\"([a-z-]+)\"");
   private static final Pattern QUOTED = Pattern.compile("`([^`]+)`");
 
   @Test

@@ -70,6 +70,7 @@ class EverythingIsSentTest {
 
     run(Features.plan(Recipe.of(1, Ingredient.SMALL_DISKS)));
     fitting(Ingredient.LOST_MAJORITY, Ingredient.KEYSPACES).limit(1).forEach(this::run);
+    fitting(Ingredient.LEVEL_2, Ingredient.HISTORY).limit(1).forEach(this::run);
     fitting(Ingredient.LEVEL_2, Ingredient.TRANSACTIONS, Ingredient.EVERY_ACTIVITY)
         .filter(plan -> KINDS.stream().allMatch(kind -> Needs.any(kind).test(plan)))
         .limit(MOST_RUNS)

@@ -96,7 +96,9 @@ class RunTest {
         "small-state-has-more-tables",
         "many-runs-fill-a-disk",
         "fetch-keeps-merged-tables",
-        "scrub-outruns-a-follower"
+        "scrub-outruns-a-follower",
+        "state-lost-inside-an-entry",
+        "lease-gone-before-its-keys"
       })
   void tablesKeepEveryPromise(String name) {
     assertNull(run(SavedPlans.read(name)).failure());

@@ -10,8 +10,10 @@ import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.Fetch;
+import io.apexkv.kernel.wire.RevisionKeys;
 import io.apexkv.kernel.wire.SnapshotOffer;
 import io.apexkv.sim.disk.TableImage;
+import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.world.AdministratorLink;
 import io.apexkv.sim.world.SimNode;
 import io.apexkv.sim.world.Violation;
@@ -51,10 +53,13 @@ final class Backup {
           header.withItems(count, items.limit(), digest, new Crc().of(all, 0, all.limit())), all);
     }
 
-    /** Where the first item begins that never expires; -1 if there is none. */
+    /** Where the first ordinary item begins that never expires; -1 if there is none. */
     int lastingItem() {
       int at = (int) header.sessionBytes();
-      while (at < header.payloadBytes() && Items.expiresAtMillis(payload, at) != Items.NEVER) {
+      while (at < header.payloadBytes()
+          && (Items.expiresAtMillis(payload, at) != Items.NEVER
+              || RevisionKeys.isReserved(
+                  payload, at + Items.HEADER_BYTES, Items.keyLength(payload, at)))) {
         at += Items.bytes(payload, at);
       }
       return at < header.payloadBytes() ? at : -1;
@@ -63,7 +68,7 @@ final class Backup {
 
   private final World world;
 
-  /** Whether it asks as the command of a release, which knows no tables. */
+  /** Whether it asks as the command of a release, which knows neither tables nor history. */
   private final boolean isOld;
 
   private final AdministratorLink link;
@@ -72,7 +77,7 @@ final class Backup {
   /** Begins to save a running cluster. */
   Backup(World world) {
     this.world = world;
-    isOld = world.plan().seed() % 2 == 1;
+    isOld = world.plan().seed() % 2 == 1 && !Needs.HISTORY.test(world.plan());
     link = new AdministratorLink(world);
     saveNext();
   }

@@ -84,7 +84,8 @@ public final class RestoreFeature implements Feature, WorldObserver {
   @Override
   public void judge() {
     Backup backup = begun;
-    if (backup == null || !scene.isOn(NAME) || scene.isStopped()) {
+    boolean isJudged = scene.isOn(NAME) || !scene.restoreChecks().isEmpty();
+    if (backup == null || !isJudged || scene.isStopped()) {
       return;
     }
     await(backup);
@@ -111,6 +112,7 @@ public final class RestoreFeature implements Feature, WorldObserver {
     }
     story.accept(what);
     begin(backup);
+    scene.restoreChecks().forEach(check -> check.accept(world));
     RememberingClient client = new RememberingClient(world);
     for (Backup.Saved saved : backup.groups()) {
       judge(client, saved);
@@ -167,8 +169,8 @@ public final class RestoreFeature implements Feature, WorldObserver {
             + ", a place from before the restore");
   }
 
-  private static void require(boolean holds, String otherwise) {
-    if (!holds) {
+  private void require(boolean holds, String otherwise) {
+    if (!holds && scene.isOn(NAME)) {
       throw new Violation(NAME, otherwise);
     }
   }

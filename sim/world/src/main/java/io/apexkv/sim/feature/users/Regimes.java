@@ -45,6 +45,9 @@ final class Regimes {
   /** By user: a session in which command 1 has kept results; 0 if there is none. */
   final long[] sessions = new long[Regime.USERS];
 
+  /** The id of the tenants' keyspace with history; 0 while they have none. */
+  int keyspace;
+
   Regimes(Scene scene) {
     this.scene = scene;
     floors = new int[scene.world().size() + 1];

@@ -6,6 +6,7 @@ import io.apexkv.kernel.base.Prng;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ResultCodes;
+import io.apexkv.kernel.wire.RevisionAnswer;
 import io.apexkv.sim.client.RawFrames;
 import io.apexkv.sim.client.SimClient;
 import io.apexkv.sim.event.Purpose;
@@ -190,6 +191,10 @@ final class Tenant extends SimClient implements ClientPort {
         wish.purport() == Purport.FOREIGN_LEASE
             && code == ClientAnswer.RESULTS
             && answer.get(PAYLOAD + 1) == ResultCodes.DONE;
+    reachedLease |=
+        wish.purport() == Purport.FOREIGN_HISTORY_LEASE
+            && code == ClientAnswer.RESULTS
+            && answer.get(PAYLOAD) == RevisionAnswer.OK;
     if (reachedLease || wish.purport() == Purport.FOREIGN_SESSION) {
       regimes.served(visit, floor, wish.words() + " of another user", Regime.Allowance::isAdmin);
     } else if (wish.purport() == Purport.OWN_SESSION) {

@@ -1,6 +1,7 @@
 package io.apexkv.sim.feature.users;
 
 import io.apexkv.client.core.Transaction;
+import io.apexkv.client.history.HistoryCalls;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.Prng;
 import io.apexkv.kernel.users.UserCodec;
@@ -8,9 +9,11 @@ import io.apexkv.kernel.users.UserReport;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.RevisionAnswer;
 import io.apexkv.sim.client.RawFrames;
 import io.apexkv.sim.client.SimClient;
 import io.apexkv.sim.event.Purpose;
+import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.world.AdministratorLink;
 import io.apexkv.sim.world.World;
 import java.nio.ByteBuffer;
@@ -48,12 +51,43 @@ final class UserAdmin extends SimClient {
 
   private void act() {
     int node = 1 + (int) prng.below(world.size());
+    if (Needs.HISTORY.test(world.plan()) && prng.chance(1, 5)) {
+      useHistory(node);
+      return;
+    }
     switch ((int) prng.below(8)) {
       case 0 -> lease(node);
       case 1, 2, 3 -> write(node);
       default ->
           link.askOnce(
               node, ClientCommand.GET_USERS, ByteBuffer.allocate(0), answer -> told(node, answer));
+    }
+  }
+
+  private void useHistory(int node) {
+    boolean creates = regimes.keyspace == 0;
+    link.askOnce(
+        node,
+        ClientCommand.HISTORY_WRITE,
+        HistoryWishes.payload(regimes.keyspace, this::callHistory),
+        answer -> {
+          if (creates
+              && answer != null
+              && ClientFrame.command(answer, 0) == ClientAnswer.RESULTS
+              && answer.get(PAYLOAD) == RevisionAnswer.OK) {
+            regimes.keyspace = (int) answer.getLong(PAYLOAD + RevisionAnswer.NUMBER_AT);
+          }
+          start();
+        });
+  }
+
+  private void callHistory(HistoryCalls calls) {
+    if (regimes.keyspace == 0) {
+      HistoryCalls.create(calls.sender(), "tenants", 0, false, HistoryWishes.unheard());
+    } else if (prng.chance(1, 3)) {
+      calls.grant(HistoryWishes.ADMINS_LEASE, 2_000, HistoryWishes.unheard());
+    } else {
+      calls.run(HistoryWishes.put(Wishes.anyKey(prng), regimes), HistoryWishes.unheard());
     }
   }
 

@@ -52,6 +52,7 @@ final class Wishes {
     ABOUT_NODE,
     /** Only an admin may reach the lease, or the session. */
     FOREIGN_LEASE,
+    FOREIGN_HISTORY_LEASE,
     FOREIGN_SESSION,
     OWN_SESSION
   }
@@ -89,6 +90,9 @@ final class Wishes {
   }
 
   Wish next() {
+    if (regimes.keyspace != 0 && prng.chance(1, 4)) {
+      return new HistoryWishes(prng, regimes).next();
+    }
     return switch ((int) prng.below(12)) {
       case 0, 1 -> read();
       case 2, 3 -> write();

@@ -1,0 +1,240 @@
+package io.apexkv.sim.mutants;
+
+import java.util.List;
+import java.util.Set;
+
+/** Bugs of keyspaces with history: in the kernel, the Java client, and the hub of watches. */
+final class RevisionMutants {
+  private static final String KERNEL = "io.apexkv.kernel.";
+  private static final String CLIENT = "io.apexkv.client.history.";
+
+  private static final Mutant FAILED_COMPARISON_COUNTS =
+      new Mutant(
+          290,
+          "failed-comparison-counts",
+          "A transaction without a change makes a revision.",
+          "Each revision has a change (history-format.md).",
+          List.of(new Edit(KERNEL + "revision.KeyWriter", "changes > 0 ? 1 : 0", "1")),
+          Set.of(),
+          Checker.REVISIONS);
+
+  private static final Mutant SNAPSHOT_OMITS_REVISION =
+      new Mutant(
+          291,
+          "snapshot-omits-revision",
+          "A replica that loads a snapshot counts its revisions from the floor again.",
+          "All numbers of a keyspace are in its items (history-format.md).",
+          List.of(
+              new Edit(
+                  KERNEL + "store.table.TieredEngine",
+                  "memtable.load(buffer, offset, length);",
+                  "ByteBuffer copy = KeySpan.copyOf(buffer, offset, length); int value ="
+                      + " Items.valueOffset(copy, 0); if (Items.keyLength(copy, 0) == 17 &&"
+                      + " io.apexkv.kernel.wire.RevisionKeys.isResident(copy, Items.HEADER_BYTES,"
+                      + " 17)) copy.putLong(value + 14, Math.max(1, copy.getLong(value + 22)));"
+                      + " memtable.load(copy, 0, length);")),
+          Set.of(),
+          Checker.REVISIONS);
+
+  private static final Mutant RETRY_MAKES_A_REVISION =
+      new Mutant(
+          292,
+          "retry-makes-a-revision",
+          "A session keeps no results of a write with history, so a retry runs again.",
+          "A write of a session is applied once (history-format.md).",
+          List.of(
+              new Edit(
+                  KERNEL + "state.RevisionEntries",
+                  "admission == SessionTable.NEW && session != 0",
+                  "false")),
+          Set.of(),
+          Checker.REVISIONS);
+
+  private static final Mutant REVISIONS_REPEAT_AFTER_RESTORE =
+      new Mutant(
+          293,
+          "revisions-repeat-after-restore",
+          "A jump leaves the revision as it is.",
+          "No revision is given twice (history-format.md).",
+          List.of(new Edit(KERNEL + "revision.Upkeep", "jumpVersion != 0", "false")),
+          Set.of(FaultFamily.BACKUP, FaultFamily.SERVERS),
+          Checker.REVISIONS);
+
+  private static final Mutant VERSION_AT_FLOOR_FREED =
+      new Mutant(
+          294,
+          "version-at-floor-freed",
+          "A compaction also frees what the revision after the floor has replaced.",
+          "The state at the floor can be read (history-format.md).",
+          List.of(
+              new Edit(
+                  KERNEL + "revision.Freeing",
+                  "ledger.freed, ledger.sealed)",
+                  "ledger.freed, ledger.sealed + 1)")),
+          Set.of(),
+          Checker.PAST_READS);
+
+  private static final Mutant SHORTCUT_OVERSHOOTS =
+      new Mutant(
+          295,
+          "shortcut-overshoots",
+          "A read of the past takes a shortcut that leads beyond its revision.",
+          "A read finds the last version up to its revision (history-format.md).",
+          List.of(
+              new Edit(
+                  KERNEL + "revision.RangeRead",
+                  "version.shortcut.isBefore(bound)",
+                  "version.shortcut.isNone()")),
+          Set.of(),
+          Checker.PAST_READS);
+
+  private static final Mutant PAGES_OF_TWO_REVISIONS =
+      new Mutant(
+          296,
+          "pages-of-two-revisions",
+          "Each page of a read shows the newest revision, so half of a deletion may show.",
+          "The first page fixes the revision of all (history-format.md).",
+          List.of(
+              new Edit(
+                  CLIENT + "RangePages",
+                  "fix(page.revision(), RevisionClause.WHOLE);",
+                  "revision = page.revision();")),
+          Set.of(),
+          Checker.PAST_READS);
+
+  private static final Mutant DELETION_AT_FLOOR_LOST =
+      new Mutant(
+          297,
+          "deletion-at-floor-lost",
+          "A compaction frees the deletions of its own revision.",
+          "A watch may begin at the floor (history-format.md).",
+          List.of(
+              new Edit(
+                  KERNEL + "revision.Freeing",
+                  "change.place.revision >= ledger.sealed",
+                  "change.place.revision > ledger.sealed")),
+          Set.of(),
+          Checker.DURABLE_WATCHES);
+
+  private static final Mutant REVISION_IS_SPLIT =
+      new Mutant(
+          298,
+          "revision-is-split",
+          "A feed gives the changes of a page, though their revision goes on in the next.",
+          "All changes of a revision come together (history-format.md).",
+          List.of(
+              new Edit(CLIENT + "ChangeFeed", ".revision() < revision", ".revision() <= revision")),
+          Set.of(),
+          Checker.DURABLE_WATCHES);
+
+  private static final Mutant FULL_STREAM_SKIPS_CHANGES =
+      new Mutant(
+          299,
+          "full-stream-skips-changes",
+          "A watch whose stream is full goes on one revision too late.",
+          "A watch gets each change once (etcd.md).",
+          List.of(
+              new Edit(
+                  CLIENT + "HubWatch",
+                  "next = Math.max(next, hub.complete() + 1);",
+                  "next = Math.max(next, hub.complete() + 2);")),
+          Set.of(),
+          Checker.DURABLE_WATCHES);
+
+  private static final Mutant PROGRESS_OVERTAKES =
+      new Mutant(
+          300,
+          "progress-overtakes",
+          "A quiet watch is told how far the hub is, though it still catches up.",
+          "Progress comes after all earlier changes (etcd.md).",
+          List.of(
+              new Edit(
+                  CLIENT + "HubWatch",
+                  "isQuiet && isLevelWithTail()",
+                  "isQuiet && next <= hub.complete() + 1")),
+          Set.of(),
+          Checker.PROGRESS);
+
+  private static final Mutant SLOW_WATCH_IGNORED =
+      new Mutant(
+          301,
+          "slow-watch-ignored",
+          "A stream is told of progress while one of its watches is behind.",
+          "Progress holds for all watches of a stream (etcd.md).",
+          List.of(
+              new Edit(
+                  CLIENT + "HubStream",
+                  "!watch.isLevelWithTail()",
+                  "watch.next() > hub.complete() + 1")),
+          Set.of(),
+          Checker.PROGRESS);
+
+  private static final Mutant KEY_STAYS_IN_FORMER_LEASE =
+      new Mutant(
+          302,
+          "key-stays-in-former-lease",
+          "A key that is written without its lease still goes with that.",
+          "A lease ends only its present keys (history-format.md).",
+          List.of(
+              new Edit(
+                  KERNEL + "revision.KeyWriter",
+                  "return old.lease != 0 && old.lease != next.lease;",
+                  "return old.lease != 0 && !next.isLive();")),
+          Set.of(),
+          Checker.LEASE_ENDS);
+
+  private static final Mutant ELECTION_GIVES_NO_TIME =
+      new Mutant(
+          303,
+          "election-gives-no-time",
+          "A new leader leaves the ends of leases with history as they are.",
+          "A lease has its whole time again after an election (history-format.md).",
+          List.of(new Edit(KERNEL + "revision.Upkeep", "ledger.freshMillis = nowMillis;", "")),
+          Set.of(),
+          Checker.LEASE_ENDS);
+
+  private static final Mutant DELETION_NEEDS_ROOM =
+      new Mutant(
+          304,
+          "deletion-needs-room",
+          "A deletion with history is admitted like a value, so a full store refuses it.",
+          "Deletion and compaction free a full store (history-format.md).",
+          List.of(
+              new Edit(
+                  KERNEL + "commands.RevisionRequests",
+                  "step.kind() == RevisionClause.PUT",
+                  "step.kind() == RevisionClause.PUT || step.kind() == RevisionClause.DELETE")),
+          Set.of(),
+          Checker.CONVERGENCE);
+
+  private static final Mutant HEADS_LEAK =
+      new Mutant(
+          305,
+          "heads-leak",
+          "A compaction leaves the heads of deleted keys.",
+          "A deleted key takes no room after a compaction (history-format.md).",
+          List.of(new Edit(KERNEL + "revision.Freeing", "bench.delete(item);", "")),
+          Set.of(),
+          Checker.CONVERGENCE);
+
+  static final List<Mutant> ALL =
+      List.of(
+          FAILED_COMPARISON_COUNTS,
+          SNAPSHOT_OMITS_REVISION,
+          RETRY_MAKES_A_REVISION,
+          REVISIONS_REPEAT_AFTER_RESTORE,
+          VERSION_AT_FLOOR_FREED,
+          SHORTCUT_OVERSHOOTS,
+          PAGES_OF_TWO_REVISIONS,
+          DELETION_AT_FLOOR_LOST,
+          REVISION_IS_SPLIT,
+          FULL_STREAM_SKIPS_CHANGES,
+          PROGRESS_OVERTAKES,
+          SLOW_WATCH_IGNORED,
+          KEY_STAYS_IN_FORMER_LEASE,
+          ELECTION_GIVES_NO_TIME,
+          DELETION_NEEDS_ROOM,
+          HEADS_LEAK);
+
+  private RevisionMutants() {}
+}
