@@ -34,7 +34,7 @@ public final class HubWatch {
     default void progressed(long revision) {}
 
     /**
-     * Comes last: its next revision is COMPACTED, or has FAILED because it is too large. In both
+     * Comes last: its next revision is COMPACTED, or that or its bounds are TOO_LARGE. In both
      * cases a new watch can start at the failure's floor.
      */
     void ended(HistoryFailure failure);

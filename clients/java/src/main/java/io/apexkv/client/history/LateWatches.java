@@ -89,7 +89,9 @@ final class LateWatches {
   }
 
   private void fail(HubWatch watch, ChangeFeed feed, HistoryFailure failure) {
-    if (failure.reason() == HistoryFailure.Reason.COMPACTED) {
+    // Bounds that are too long stay so. Their retries would keep this feed from all other watches.
+    if (failure.reason() == HistoryFailure.Reason.COMPACTED
+        || failure.message().startsWith("TOO_LARGE")) {
       watch.end(failure);
       endTurn();
     } else {

@@ -98,7 +98,8 @@ class RunTest {
         "fetch-keeps-merged-tables",
         "scrub-outruns-a-follower",
         "state-lost-inside-an-entry",
-        "lease-gone-before-its-keys"
+        "lease-gone-before-its-keys",
+        "refused-watch-keeps-its-feed"
       })
   void tablesKeepEveryPromise(String name) {
     assertNull(run(SavedPlans.read(name)).failure());

@@ -6,6 +6,7 @@ import io.apexkv.client.history.HubStream;
 import io.apexkv.client.history.HubWatch;
 import io.apexkv.client.history.KeyChange;
 import io.apexkv.client.history.WatchHub;
+import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.Prng;
 import io.apexkv.sim.feature.Scene;
@@ -190,7 +191,10 @@ final class SlowStream implements HubStream.Listener {
       if (failure.reason() == Reason.COMPACTED) {
         given().compacted(failure.floor());
       } else {
-        ledger.expect(failure, isNarrow && failure.message().startsWith("TOO_LARGE"));
+        boolean hasLongBounds =
+            query.keys().key().length + query.keys().end().length > Limits.MAX_KEY_BYTES;
+        ledger.expect(
+            failure, (isNarrow || hasLongBounds) && failure.message().startsWith("TOO_LARGE"));
       }
       forget();
     }
