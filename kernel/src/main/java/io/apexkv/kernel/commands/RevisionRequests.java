@@ -135,6 +135,11 @@ public final class RevisionRequests implements CommandHandler {
         && (group.raft().view().isLoading() || !group.state().hasRevisions())) {
       return "BUSY: keyspaces with history need level 2; if this lasts, see 'apex server list'";
     }
+    ByteRange name = parsed.clause().key();
+    if (parsed.clause().kind() == RevisionClause.CREATE
+        && maps.map().keyspaces().named(name.buffer(), name.offset(), name.length()) != null) {
+      return "REFUSED: a quorum keyspace has this name; choose another";
+    }
     long session = LogEntry.session(head, 0);
     int mostMarks = parsed.clause().body().length() / RevisionClause.FIXED_BYTES;
     int resultsBytes = Math.min(mostMarks, RevisionRequest.MOST_STEPS) * Integer.BYTES;

@@ -168,7 +168,8 @@ public final class ClusterLink implements AutoCloseable {
           "the cluster refuses the endpoint: " + trouble + ".",
           "Log in as an admin: --token-file FILE, or --cluster-key FILE.");
     }
-    if (trouble.startsWith(HistoryFailure.Reason.TOO_MANY_KEYSPACES.name())) {
+    if (trouble.startsWith(HistoryFailure.Reason.TOO_MANY_KEYSPACES.name())
+        || trouble.startsWith("REFUSED: a quorum keyspace")) {
       throw new UserMistake(
           "can't create the keyspace: " + trouble + ".", "Or name another with --keyspace.");
     }
