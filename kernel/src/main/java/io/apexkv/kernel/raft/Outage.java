@@ -44,12 +44,13 @@ public final class Outage {
     return lasts ? EntryCodec.ENDS_OUTAGE : 0;
   }
 
-  /** This leader did not run for so long. */
-  void missed(long nowNanos, long missedNanos) {
+  /** This leader did not run or answer for so long. Returns whether that is a stall. */
+  public boolean missed(long nowNanos, long missedNanos) {
     if (missedNanos >= stallNanos) {
       lasts = true;
       freshUntilNanos = nowNanos;
     }
+    return missedNanos >= stallNanos;
   }
 
   /** This leader has appended an entry. */

@@ -7,6 +7,7 @@ import io.apexkv.kernel.base.TimerQueue;
 import io.apexkv.kernel.clients.Request;
 import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.raft.Proposal;
+import io.apexkv.kernel.revision.Revisions;
 import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.state.FreshTime;
 import io.apexkv.kernel.state.StateMachine;
@@ -70,6 +71,10 @@ final class ExpiryTicks {
 
   /** The entry that ended the last long outage of which this leader has warned. */
   private long warnedIndex;
+
+  // The last entry with history that took several flushes, and since when that is no known stall.
+  private long longIndex;
+  private long longSinceNanos;
 
   // The last tick of this leader.
   private long term;
@@ -173,6 +178,7 @@ final class ExpiryTicks {
 
   /** After entries were applied: appends a tick if one is due, or sets the timer for the next. */
   void flush(long applied) {
+    noteLongEntry(applied + 1);
     if (raft.time().outage().lasts() && raft.leadsUpToDate()) {
       endOutage();
     }
@@ -194,6 +200,18 @@ final class ExpiryTicks {
       sleep(atMillis - nowMillis);
     } else if (!append(nowMillis)) {
       sleep(RETRY_MILLIS);
+    }
+  }
+
+  /** A large deletion may take longer than a lease lives, and no renewal is answered meanwhile. */
+  private void noteLongEntry(long index) {
+    Revisions revisions = machine.revisions();
+    if (revisions == null || !revisions.isUnderWay() || !raft.isLeader()) {
+      longIndex = 0;
+    } else if (index != longIndex
+        || raft.time().outage().missed(clock.nowNanos(), clock.nowNanos() - longSinceNanos)) {
+      longIndex = index;
+      longSinceNanos = clock.nowNanos();
     }
   }
 

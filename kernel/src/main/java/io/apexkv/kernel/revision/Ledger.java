@@ -58,7 +58,7 @@ final class Ledger {
   /** Changes since the last tick that freed any. */
   long recentChanges;
 
-  /** The end of the last outage. Every lease has its whole time from then. */
+  /** The end of the last outage. Every lease has fresh time from then. */
   long freshMillis;
 
   // Of the keys that exist now.

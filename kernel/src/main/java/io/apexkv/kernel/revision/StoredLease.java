@@ -6,6 +6,12 @@ import io.apexkv.kernel.store.ValueRef;
 /** A copy of one lease. Its item has: time to live u64 · listed end u64 · owner u32. */
 final class StoredLease {
 
+  /**
+   * Enough to renew it. With its whole time, one election an hour would keep all Events of
+   * Kubernetes.
+   */
+  private static final long MOST_FRESH_MILLIS = 300_000;
+
   private final Engine engine;
   private final Ledger ledger;
   private final ItemKey key = new ItemKey();
@@ -46,7 +52,8 @@ final class StoredLease {
   }
 
   long endMillis() {
-    return Math.max(listedMillis, ledger.freshMillis + timeToLiveMillis);
+    return Math.max(
+        listedMillis, ledger.freshMillis + Math.min(timeToLiveMillis, MOST_FRESH_MILLIS));
   }
 
   /** A step that stores it with another end. */

@@ -126,6 +126,31 @@ final class HistoryKeyspaceTest {
   }
 
   @Test
+  void outagesDoNotKeepALongLeaseForEver() {
+    long lease = grant(3_600_000);
+    cluster.run(2000);
+    cluster.restartAll();
+    history.connect(cluster.elect(1));
+    long leftMillis = history.ok(clause(RevisionClause.LEASE, lease, 0)).rows().getFirst().writes();
+    assertTrue(leftMillis > 3_590_000 && leftMillis <= 3_598_000, leftMillis + " ms");
+  }
+
+  @Test
+  void aLongDeletionEndsNoOtherLease() {
+    long large = grant(600_000);
+    for (int i = 0; i < 1200; i++) {
+      history.write(put(Integer.reverse(i) + "k".repeat(700), "", large));
+    }
+    long lease = grant(1500);
+    long beganNanos = cluster.now;
+    history.send(clause(RevisionClause.REVOKE, large, 0));
+    cluster.await(history.client::hasAnswer, "the keys are deleted");
+    assertTrue(cluster.now - beganNanos > 1600 * MiniCluster.MILLI, "it took long");
+    assertEquals(RevisionAnswer.OK, history.reply().status());
+    history.ok(clause(RevisionClause.RENEW, lease, 0));
+  }
+
+  @Test
   void anOwnerKnowsOnlyItsOwnLeases() {
     history.owner = 5;
     long lease = grant(1000);
