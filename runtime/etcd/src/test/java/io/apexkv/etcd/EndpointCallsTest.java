@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.etcd.service.EtcdCaller;
+import io.apexkv.etcd.service.EtcdReplies;
 import io.apexkv.etcd.service.NewerProtocol;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
@@ -209,6 +211,43 @@ class EndpointCallsTest {
     assertEquals(freed, calls.get(3).get().getHeader().getRevision());
     client.revoke(leases.get(3));
     assertEquals(freed + 1, calls.get(4).get().getHeader().getRevision());
+  }
+
+  @Test
+  void aCallThatIsGivenUpDoesNotFreeTheLockThatItsRetryHasWon() {
+    var request = LockRequest.newBuilder().setName(bytes("gate")).setLease(client.grant()).build();
+    for (int round = 0; round < 20; round++) {
+      giveUpAtOnce(request);
+      var key = client.call(LockGrpc.getLockMethod(), request).getKey();
+      giveUpAtOnce(request);
+      client.put("other", "");
+      client.put("other", "");
+      assertEquals(1, client.count("gate/"));
+      client.call(LockGrpc.getUnlockMethod(), UnlockRequest.newBuilder().setKey(key).build());
+    }
+  }
+
+  private static void giveUpAtOnce(LockRequest request) {
+    var nobody =
+        new EtcdReplies<LockResponse>() {
+          @Override
+          public void askForRequest() {}
+
+          @Override
+          public boolean isReady() {
+            return true;
+          }
+
+          @Override
+          public void send(LockResponse reply) {}
+
+          @Override
+          public void end(Status status) {}
+        };
+    var caller = new EtcdCaller("", own.endpoint.url(), false);
+    try (var call = own.endpoint.services().start(LockGrpc.getLockMethod(), caller, nobody)) {
+      call.take(request);
+    }
   }
 
   @Test

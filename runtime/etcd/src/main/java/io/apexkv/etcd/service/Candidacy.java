@@ -34,6 +34,9 @@ final class Candidacy implements HubWatch.Listener {
   private final ObjLongConsumer<KeyVersion> won;
   private boolean isWaiting;
 
+  /** When its key was made, as far as this call knows. */
+  private long created;
+
   private Candidacy(
       EtcdCall<?> call, ByteString name, long lease, ObjLongConsumer<KeyVersion> won) {
     this.call = call;
@@ -72,10 +75,11 @@ final class Candidacy implements HubWatch.Listener {
             List.of(KeyComparison.valueIs(key, value)),
             List.of(),
             List.of(new HistoryStep.Put(key, value, lease)));
-    call.keyspace().run(step, call.then(_ -> entered()));
+    call.keyspace().run(step, call.then(result -> entered(result.revision())));
   }
 
-  private void entered() {
+  private void entered(long revision) {
+    created = revision;
     if (call.hasEnded()) {
       withdraw();
     } else {
@@ -84,9 +88,28 @@ final class Candidacy implements HubWatch.Listener {
     }
   }
 
-  /** If this fails, the key stays until its lease ends. */
+  /**
+   * Removes the key only while an older one exists. Once it is the oldest, another call with the
+   * same lease may have been told that it has won. If this fails, the key stays until its lease
+   * ends.
+   */
   private void withdraw() {
-    call.keyspace().run(new HistoryStep.Delete(KeyInterval.of(key)), CallerPermit.unheard());
+    HistoryStep unlessOldest =
+        new HistoryStep.If(
+            List.of(wereCreated(candidates, KeyComparison.Relation.GREATER, created - 1)),
+            List.of(),
+            List.of(new HistoryStep.Delete(KeyInterval.of(key))));
+    HistoryStep ifSame =
+        new HistoryStep.If(
+            List.of(wereCreated(KeyInterval.of(key), KeyComparison.Relation.EQUAL, created)),
+            List.of(unlessOldest),
+            List.of());
+    call.keyspace().run(ifSame, CallerPermit.unheard());
+  }
+
+  static KeyComparison wereCreated(
+      KeyInterval keys, KeyComparison.Relation relation, long revision) {
+    return new KeyComparison(keys, KeyComparison.Field.CREATED, relation, revision, new byte[0]);
   }
 
   private void look() {
@@ -100,6 +123,7 @@ final class Candidacy implements HubWatch.Listener {
             .filter(each -> Arrays.equals(each.key(), key))
             .findAny()
             .orElseThrow(EXPIRED::asRuntimeException);
+    created = own.created();
     found.versions().stream()
         .filter(each -> each.created() < own.created())
         .max(Comparator.comparingLong(KeyVersion::created))

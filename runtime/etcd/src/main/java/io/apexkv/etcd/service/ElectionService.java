@@ -126,12 +126,10 @@ final class ElectionService {
 
   private static HistoryStep ifStill(LeaderKey leader, HistoryStep step) {
     KeyComparison isSame =
-        new KeyComparison(
+        Candidacy.wereCreated(
             EtcdKeys.interval(leader.getKey(), ByteString.EMPTY),
-            KeyComparison.Field.CREATED,
             KeyComparison.Relation.EQUAL,
-            leader.getRev(),
-            new byte[0]);
+            leader.getRev());
     return new HistoryStep.If(List.of(isSame), List.of(step), List.of());
   }
 }
