@@ -19,6 +19,7 @@ final class TransactionRun {
   private final ComparisonRun comparison;
   private final RevisionClause step = new RevisionClause();
   private final ByteRange key = new ByteRange();
+  private final ItemKey head = new ItemKey();
 
   // By chosen step: where it begins, and what the answer tells of it.
   private final int[] starts = new int[RevisionRequest.MOST_STEPS];
@@ -169,8 +170,11 @@ final class TransactionRun {
     if (!isWalking) {
       bench.cursor.beginHeads(ledger.id, step);
     }
-    while (bench.hasItem() && writer.delete(ItemKey.keyOfHead(bench.cursor.item(), key))) {
-      bench.cursor.take();
+    for (; bench.hasItem(); bench.cursor.take()) {
+      if (!writer.delete(ItemKey.keyOfHead(bench.cursor.item(), key))) {
+        bench.cursor.lookAhead(later -> bench.readAhead(head.set(later)));
+        break;
+      }
     }
     isWalking = !bench.isAtEnd();
     return !isWalking;

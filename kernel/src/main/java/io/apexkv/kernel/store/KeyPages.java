@@ -125,7 +125,16 @@ final class KeyPages {
 
   /** Sets the longest prefix that the keys allow. If its length changes, the heads are void. */
   void choosePrefix(long page) {
-    int length = commonBytes(page) / PREFIX_STEP * PREFIX_STEP;
+    setPrefix(page, commonBytes(page) / PREFIX_STEP * PREFIX_STEP);
+  }
+
+  /** The same, but it takes a length for which heads are at hand, if that is nearly as good. */
+  void choosePrefix(long page, int known) {
+    int common = commonBytes(page);
+    setPrefix(page, common - known == PREFIX_STEP ? known : common / PREFIX_STEP * PREFIX_STEP);
+  }
+
+  private void setPrefix(long page, int length) {
     ByteBuffer buffer = names.buffer(page);
     buffer.putShort(Blocks.offset(page) + PREFIX_LENGTH, (short) length);
     if (length <= ENTRIES - PREFIX) {
@@ -173,6 +182,28 @@ final class KeyPages {
       high = order > 0 ? high : middle;
     }
     return ~low;
+  }
+
+  /** Whether an item's key lies between an entry and the next one of this page. */
+  boolean belongsBehind(long page, int index, long item) {
+    ByteBuffer key = names.buffer(item);
+    int offset = KeyNames.keyOffset(item);
+    int length = names.keyLength(item);
+    int skipped = prefixLength(page);
+    if (index + 1 >= count(page)
+        || (skipped > 0 && compareWithPrefix(page, key, offset, Math.min(length, skipped)) != 0)) {
+      return false;
+    }
+    long head = headOf(key, offset + skipped, length - skipped);
+    return compare(page, index, head, key, offset, length) > 0
+        && compare(page, index + 1, head, key, offset, length) < 0;
+  }
+
+  private int compare(long page, int index, long head, ByteBuffer key, int offset, int length) {
+    int order = Long.compareUnsigned(head, head(page, index));
+    return order != 0
+        ? order
+        : compareRest(item(page, index), prefixLength(page), key, offset, length);
   }
 
   private int compareWithPrefix(long page, ByteBuffer key, int offset, int length) {

@@ -75,7 +75,7 @@ final class KeySpread {
       pages.setTarget(page, i - from, targets[i]);
     }
     pages.setCount(page, to - from);
-    pages.choosePrefix(page);
+    pages.choosePrefix(page, prefixLengths[from]);
     int prefixLength = pages.prefixLength(page);
     for (int i = from; i < to; i++) {
       if (prefixLengths[i] != prefixLength) {

@@ -21,6 +21,7 @@ final class OrderedKeys {
   private final KeyNames names;
   private final KeyPages pages;
   private final KeyPageStock stock;
+  private final RecentPaths recent;
 
   /** Made when the first page is full: many groups with few keys do without its arrays. */
   private @Nullable KeySpread spread;
@@ -39,6 +40,7 @@ final class OrderedKeys {
     this.names = new KeyNames(table);
     this.pages = new KeyPages(names);
     this.stock = stock;
+    recent = new RecentPaths(pages, MOST_LEVELS);
   }
 
   /** To be called before the table gets a new key: another key may lose its hash as a name. */
@@ -57,8 +59,9 @@ final class OrderedKeys {
       root = stock.take();
       pages.clear(root, 0);
     }
-    boolean isPresent = find(address);
+    boolean isPresent = !recent.find(address, path, indexes) && find(address);
     Check.that(!isPresent, "a key is added once");
+    recent.remember(path, indexes);
     long name = names.nameOf(hash, address);
     namedByAddress += KeyNames.isAddress(name) ? 1 : 0;
     pages.splice(path[0], indexes[0], 0, 1);
@@ -82,6 +85,7 @@ final class OrderedKeys {
     if (pages.count(root) == 0) {
       stock.give(root);
       root = Blocks.NONE;
+      recent.forget();
     }
     stock.keyRemoved();
   }
@@ -177,10 +181,12 @@ final class OrderedKeys {
       if (!KeySpread.isDue(pages.count(path[level - 1]), pages.count(path[level]))) {
         return;
       }
+      recent.forget();
       spread().around(path[level], indexes[level]);
     }
     long oldRoot = root;
     if (pages.count(oldRoot) == KeyPages.FULL) {
+      recent.forget();
       root = stock.take();
       pages.clear(root, top + 1);
       pages.setCount(root, 1);

@@ -181,6 +181,26 @@ class OrderedKeysTest {
     }
   }
 
+  @Property(tries = 15)
+  void ascendingRunsStayInOrderAmongDeletions(@ForAll long seed) {
+    Prng prng = new Prng(seed);
+    Pair pair = new Pair(600);
+    int runs = 1 + (int) prng.below(5);
+    for (int number = 0; number < 6000; number++) {
+      int back = prng.chance(1, 20) ? (int) prng.below(8) : 0;
+      byte[] key = key(20, Math.max(0, number - back));
+      key[11] = (byte) prng.below(runs);
+      pair.put(key, 0);
+      byte[] earlier = pair.valueLengths.lowerKey(key);
+      if (earlier != null && prng.chance(1, 6)) {
+        pair.delete(prng.chance(1, 2) ? earlier : pair.valueLengths.firstKey());
+      }
+      if (number % 1000 == 999) {
+        pair.assertValid();
+      }
+    }
+  }
+
   @Test
   @Tag("full")
   void chosenOrdersLeaveATreeOfThreeLevelsValid() {
