@@ -26,7 +26,7 @@ import java.util.Objects;
 public final class RevisionReads {
 
   private static final int MOST_ACTIVE = 16;
-  private static final int MOST_PAGE_BYTES = 256 << 10;
+  private static final int MOST_PAGE_BYTES = 1 << 20;
   private static final long MILLI = 1_000_000;
 
   private static final class Active {

@@ -49,6 +49,8 @@ public final class ClientRequest {
   /** Of a transaction and of IN_KEYSPACE: whether any of its operations writes. */
   private boolean hasWrites;
 
+  private boolean storesHistory;
+
   /** Of IN_KEYSPACE. */
   private int keyHash;
 
@@ -292,6 +294,17 @@ public final class ClientRequest {
         new ClientRequest(code, null, ByteBuffer.allocate(PARTS + payloadBytes), 0);
     request.hasWrites = writes;
     return request;
+  }
+
+  /** Tells that such a request may add keys or leases. Returns it. */
+  public ClientRequest storing() {
+    storesHistory = true;
+    return this;
+  }
+
+  /** Whether it was marked as {@link #storing}. A full store refuses only these. */
+  public boolean storesHistory() {
+    return storesHistory;
   }
 
   /** The payload of such a request, until it is submitted. */

@@ -78,6 +78,16 @@ final class ClauseBuilder {
     return isLogged() && kind != RevisionClause.TRANSACT;
   }
 
+  /** Whether it may add keys or leases. */
+  boolean stores() {
+    for (ClauseBuilder step : steps) {
+      if (step.kind == RevisionClause.PUT) {
+        return true;
+      }
+    }
+    return kind == RevisionClause.GRANT || kind == RevisionClause.LOAD;
+  }
+
   long bytes() {
     return RevisionClause.FIXED_BYTES + bodyBytes() + key.length + end.length;
   }

@@ -214,7 +214,7 @@ public record HistoryCalls(HistorySender sender, int keyspace, int owner) {
     }
     ClientRequest request = ClientRequest.history(clause.isLogged(), clause.writes(), (int) bytes);
     clause.writeTo(request.historyPayload().putInt(keyspace).putInt(owner));
-    sender.submit(request, outcome -> tell(outcome, then));
+    sender.submit(clause.stores() ? request.storing() : request, outcome -> tell(outcome, then));
   }
 
   private static void tell(Outcome outcome, HistoryCallback<HistoryReply> then) {

@@ -53,7 +53,7 @@ public final class HubWatch {
   /** It needs no change below this revision. While it is joined, the tail may be further. */
   private long next;
 
-  /** Its part of the tail's batch, while the hub goes through that. */
+  /** Its part of a batch of all keys, while the hub goes through that. */
   private List<KeyChange> collected = new ArrayList<>();
 
   private boolean isJoined;
@@ -113,7 +113,7 @@ public final class HubWatch {
     }
   }
 
-  /** Notes a change of the tail. With the first one, it adds itself to the list. */
+  /** Notes a change of such a batch. With the first one, it adds itself to the list. */
   void collect(KeyChange change, List<HubWatch> touched) {
     if (change.version().revision() >= next) {
       if (collected.isEmpty()) {
@@ -124,13 +124,28 @@ public final class HubWatch {
   }
 
   void sendCollected(long complete) {
-    List<KeyChange> changes = collected;
-    collected = new ArrayList<>();
+    List<KeyChange> changes = takeCollected();
     if (stream.listener.isWritable()) {
       send(changes, complete);
     } else {
       leaveTail();
     }
+  }
+
+  /** The same for one that waits for its turn. */
+  void catchUpWithCollected(long complete) {
+    List<KeyChange> changes = takeCollected();
+    if (stream.listener.isWritable()) {
+      hub.late.remove(this);
+      send(changes, complete);
+      joinOrQueue();
+    }
+  }
+
+  private List<KeyChange> takeCollected() {
+    List<KeyChange> changes = collected;
+    collected = new ArrayList<>();
+    return changes;
   }
 
   void leaveTail() {

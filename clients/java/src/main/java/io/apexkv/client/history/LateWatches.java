@@ -10,10 +10,12 @@ final class LateWatches {
 
   private final WatchHub hub;
   private final TreeSet<HubWatch> waiting = HubWatch.newQueue();
+  private final LateSweep sweep;
   private int feeds;
 
   LateWatches(WatchHub hub) {
     this.hub = hub;
+    sweep = new LateSweep(hub, waiting);
   }
 
   /** Puts it behind all others. */
@@ -44,6 +46,7 @@ final class LateWatches {
             watch, hub.calls.changes(watch.query.keys(), watch.next(), watch.query.withPrevious()));
       }
     }
+    sweep.serve();
   }
 
   private void read(HubWatch watch, ChangeFeed feed) {

@@ -57,6 +57,9 @@ public final class WatchHub {
   private long ticks;
   private long answeredTick;
 
+  /** Since when each answer to the tail has left changes out; -1 if the last one had all. */
+  private long behindSinceTick = -1;
+
   /** It sends nothing while it has no stream. */
   public WatchHub(HistoryCalls calls, Settings settings) {
     this.calls = calls;
@@ -89,6 +92,11 @@ public final class WatchHub {
     if (ticks % settings.progressTicks() == 0) {
       streams.forEach(HubStream::reportToQuietWatches);
     }
+  }
+
+  /** For how many ticks changes have come faster than the tail gets them. */
+  public long ticksBehind() {
+    return behindSinceTick < 0 ? 0 : ticks - behindSinceTick;
   }
 
   long complete() {
@@ -149,18 +157,16 @@ public final class WatchHub {
     ChangeFeed feed = tail;
     if (feed == null || streams.isEmpty()) {
       tail = null;
+      behindSinceTick = -1;
       return;
     }
     feed.next(settings.waitMillis(), answer(batch -> takeTail(feed, batch), this::tailFailed));
   }
 
   private void takeTail(ChangeFeed feed, ChangeBatch batch) {
-    List<HubWatch> touched = new ArrayList<>();
-    for (KeyChange change : batch.changes()) {
-      joined.forEachOf(change.version().key(), watch -> watch.collect(change, touched));
-    }
-    touched.forEach(watch -> watch.sendCollected(batch.complete()));
+    joined.collect(batch).forEach(watch -> watch.sendCollected(batch.complete()));
     complete = Math.max(complete, batch.complete());
+    behindSinceTick = complete < batch.revision() ? ticks - ticksBehind() : -1;
     if (feed.heldBytes() > settings.mostRevisionBytes()) {
       startTailAfter(batch.revision()); // most watches need little or nothing of that revision
     } else {

@@ -1,6 +1,8 @@
 package io.apexkv.client.history;
 
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -26,8 +28,16 @@ final class WatchesByKey {
     }
   }
 
-  /** The action must neither add nor remove a watch. */
-  void forEachOf(byte[] key, Consumer<HubWatch> action) {
+  /** Lets each watch collect its changes, and returns those that have any. */
+  List<HubWatch> collect(ChangeBatch batch) {
+    List<HubWatch> touched = new ArrayList<>();
+    for (KeyChange change : batch.changes()) {
+      forEachOf(change.version().key(), watch -> watch.collect(change, touched));
+    }
+    return touched;
+  }
+
+  private void forEachOf(byte[] key, Consumer<HubWatch> action) {
     Map.Entry<byte[], TreeSet<HubWatch>> entry = byStem.floorEntry(key);
     while (entry != null) {
       int shared = sharedBytes(entry.getKey(), key);

@@ -47,6 +47,8 @@ public final class ClusterLink implements AutoCloseable {
       Thread.ofPlatform().daemon().name("etcd-link").unstarted(this::follow);
 
   // On one connection, reads would wait for earlier writes, and events behind long lists.
+  // Renewals, deletions and compactions must not wait for values that a full store refuses.
+  private final ApexClient values;
   private final ApexClient writes;
   private final ApexClient reads;
   private final ApexClient watches;
@@ -58,6 +60,7 @@ public final class ClusterLink implements AutoCloseable {
   private ClusterLink(List<String> seeds, String name) {
     this.name = name;
     poll = new LeaderPoll(seeds, this::isServed);
+    values = clientOf(seeds);
     writes = clientOf(seeds);
     reads = clientOf(seeds);
     watches = clientOf(seeds);
@@ -101,7 +104,8 @@ public final class ClusterLink implements AutoCloseable {
 
   /** Sends a request that is not for a watch. */
   public void submit(ClientRequest request, Completion completion) {
-    (request.isWrite() ? writes : reads).submit(request, completion);
+    (request.storesHistory() ? values : request.isWrite() ? writes : reads)
+        .submit(request, completion);
   }
 
   /** Sends the requests of watches. */
@@ -124,7 +128,7 @@ public final class ClusterLink implements AutoCloseable {
     follower.interrupt();
     follower.join();
     poll.close();
-    List.of(writes, reads, watches).forEach(ApexClient::close);
+    List.of(values, writes, reads, watches).forEach(ApexClient::close);
   }
 
   private static ApexClient clientOf(List<String> seeds) {
@@ -139,7 +143,7 @@ public final class ClusterLink implements AutoCloseable {
    */
   private boolean isServed(ToldIdentity cluster) {
     try {
-      return Stream.of(writes, reads, watches)
+      return Stream.of(values, writes, reads, watches)
           .allMatch(client -> cluster.admits(ToldIdentity.of(client.describe())));
     } catch (FailedException undecided) {
       return false;

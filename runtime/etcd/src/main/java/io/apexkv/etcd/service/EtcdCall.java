@@ -119,7 +119,7 @@ final class EtcdCall<R> {
     readsForWrite &= !isWrite;
     refuseIf(served.knowsUsers() ? null : EtcdErrors.NO_CLUSTER);
     refuseIf(served.permitOf(caller).allows(request) ? null : EtcdErrors.PERMISSION_DENIED);
-    served.submit(request, outcome -> later(() -> complete(isWrite, outcome, completion)));
+    served.submit(request, outcome -> run(() -> complete(isWrite, outcome, completion)));
   }
 
   private void complete(boolean isWrite, Outcome outcome, Completion completion) {

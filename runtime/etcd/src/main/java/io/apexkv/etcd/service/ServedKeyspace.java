@@ -2,6 +2,7 @@ package io.apexkv.etcd.service;
 
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Completion;
+import io.apexkv.client.core.Outcome;
 import io.apexkv.client.history.HistoryCalls;
 import io.apexkv.client.history.HistorySender;
 import io.apexkv.client.history.WatchHub;
@@ -30,6 +31,9 @@ final class ServedKeyspace {
   /** Users that were not confirmed for so long are not trusted, and nobody is served. */
   private static final int UNSURE_TICKS = 100;
 
+  /** Writers wait for watches that have been behind for so long. */
+  private static final int LAGGING_TICKS = 2;
+
   private static final long WAIT_MILLIS = 500;
   private static final int MOST_FEEDS = 4;
   private static final int MOST_PERMITS = 4096;
@@ -40,6 +44,7 @@ final class ServedKeyspace {
   private final Map<EtcdCall<?>, Rights> lasting = new LinkedHashMap<>();
 
   private final Map<String, CallerPermit> permits = new HashMap<>();
+  private final ValueQueue values = new ValueQueue(this::send, this::doWatchesLag);
   private final ClusterLink link;
   private final EventExecutor thread;
   private final WatchHub.Settings hubSettings;
@@ -116,9 +121,22 @@ final class ServedKeyspace {
     lasting.remove(call);
   }
 
-  /** Sends after the present input, so that all its requests wake the client's thread once. */
+  /** The completion runs later, on the services' thread. */
   void submit(ClientRequest request, Completion completion) {
-    later(() -> link.submit(request, completion));
+    if (request.storesHistory()) {
+      values.submit(request, completion);
+    } else {
+      send(request, completion);
+    }
+  }
+
+  /** Sends after the present input, so that all its requests wake the client's thread once. */
+  private void send(ClientRequest request, Completion completion) {
+    later(() -> link.submit(request, outcome -> later(() -> completion.completed(outcome))));
+  }
+
+  private boolean doWatchesLag() {
+    return hub.ticksBehind() >= LAGGING_TICKS;
   }
 
   boolean isOwnThread() {
@@ -143,8 +161,13 @@ final class ServedKeyspace {
   private WatchHub newHub() {
     HistorySender sender =
         (request, completion) ->
-            link.ofWatches().submit(request, outcome -> later(() -> completion.completed(outcome)));
+            link.ofWatches().submit(request, outcome -> later(() -> tellHub(completion, outcome)));
     return new WatchHub(new HistoryCalls(sender, keyspace), hubSettings);
+  }
+
+  private void tellHub(Completion completion, Outcome outcome) {
+    completion.completed(outcome);
+    values.goOn();
   }
 
   private void tick() {
@@ -162,6 +185,7 @@ final class ServedKeyspace {
       review();
     }
     hub.tick();
+    values.tick();
   }
 
   private void review() {

@@ -217,6 +217,16 @@ final class RevisionMutants {
           Set.of(),
           Checker.CONVERGENCE);
 
+  private static final Mutant SWEEP_TAKES_EARLIER_WATCH =
+      new Mutant(
+          306,
+          "sweep-takes-earlier-watch",
+          "A read for all late watches also moves one on that needs an earlier revision.",
+          "A watch gets each change once (etcd.md).",
+          List.of(new Edit(CLIENT + "LateSweep", "watch.next() >= first && ", "")),
+          Set.of(),
+          Checker.DURABLE_WATCHES);
+
   static final List<Mutant> ALL =
       List.of(
           FAILED_COMPARISON_COUNTS,
@@ -234,7 +244,8 @@ final class RevisionMutants {
           KEY_STAYS_IN_FORMER_LEASE,
           ELECTION_GIVES_NO_TIME,
           DELETION_NEEDS_ROOM,
-          HEADS_LEAK);
+          HEADS_LEAK,
+          SWEEP_TAKES_EARLIER_WATCH);
 
   private RevisionMutants() {}
 }
