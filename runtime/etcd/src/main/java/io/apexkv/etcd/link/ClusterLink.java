@@ -25,7 +25,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,6 +51,7 @@ public final class ClusterLink implements AutoCloseable {
   private final ApexClient writes;
   private final ApexClient reads;
   private final ApexClient watches;
+  private final List<ApexClient> clients;
 
   private volatile @Nullable LeaderNews news;
   private volatile int keyspace;
@@ -64,6 +64,7 @@ public final class ClusterLink implements AutoCloseable {
     writes = clientOf(seeds);
     reads = clientOf(seeds);
     watches = clientOf(seeds);
+    clients = List.of(values, writes, reads, watches);
   }
 
   /** Like {@link #await(List, String)}, for the cluster that a command's options name. */
@@ -128,7 +129,7 @@ public final class ClusterLink implements AutoCloseable {
     follower.interrupt();
     follower.join();
     poll.close();
-    List.of(values, writes, reads, watches).forEach(ApexClient::close);
+    clients.forEach(ApexClient::close);
   }
 
   private static ApexClient clientOf(List<String> seeds) {
@@ -143,7 +144,7 @@ public final class ClusterLink implements AutoCloseable {
    */
   private boolean isServed(ToldIdentity cluster) {
     try {
-      return Stream.of(values, writes, reads, watches)
+      return clients.stream()
           .allMatch(client -> cluster.admits(ToldIdentity.of(client.describe())));
     } catch (FailedException undecided) {
       return false;
@@ -230,9 +231,10 @@ public final class ClusterLink implements AutoCloseable {
   private void findAgain() {
     if (!isFinding) {
       isFinding = true;
-      // Asking keeps this client's list of servers fresh, too, while nobody watches.
+      // They ask in turns. An idle one would not hear of it if all its servers were replaced.
+      ApexClient client = clients.get(Math.floorMod(news().serial(), clients.size()));
       HistoryCalls.find(
-          ofWatches(),
+          client::submit,
           name,
           HistoryCallback.of(
               found -> {
