@@ -43,11 +43,12 @@ import picocli.CommandLine.Parameters;
 final class EtcdBenchCommand extends FigureCommand {
 
   private static final String KUBERNETES = "kubernetes";
+  private static final String TXN = "txn";
   private static final String HISTORY = "history";
 
   /** In the order in which they run. The last two leave most history behind. */
   private static final List<String> COMPARED =
-      List.of("get", "watch", "list", KUBERNETES, "put", "txn");
+      List.of("get", "watch", "list", KUBERNETES, "put", TXN);
 
   @Parameters(
       paramLabel = "PART",
@@ -119,8 +120,13 @@ final class EtcdBenchCommand extends FigureCommand {
     if (parts.contains(HISTORY)) {
       requireRoom(place);
     }
+    // After the other parts, etcd's transactions are ten times slower than in a new store.
+    boolean hasTransactions = compared.remove(TXN);
     if (!compared.isEmpty()) {
       compare(compared, place, said);
+    }
+    if (hasTransactions) {
+      compare(List.of(TXN), place, said);
     }
     if (parts.contains(HISTORY)) {
       try (TimedCluster cluster = new TimedCluster(place, historyNodes, memoryBytes, said)) {
@@ -183,7 +189,7 @@ final class EtcdBenchCommand extends FigureCommand {
               case "watch" -> both.watchers(watchers);
               case "list" -> both.lists(keys);
               case "put" -> both.puts();
-              case "txn" -> both.transactions();
+              case TXN -> both.transactions();
               default -> both.kubernetes(place, objects);
             });
         cluster.requireRunning();

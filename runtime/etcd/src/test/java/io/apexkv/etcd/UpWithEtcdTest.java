@@ -1,5 +1,6 @@
 package io.apexkv.etcd;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.apexkv.cli.ApexRun;
@@ -11,6 +12,7 @@ import io.apexkv.cli.process.NodeProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
@@ -57,6 +59,23 @@ class UpWithEtcdTest {
     apex("restart etcd").ended(64).said("has no etcd endpoint");
     apex("down --wipe --yes").ended(0);
     assertFalse(Files.exists(root()));
+  }
+
+  @Test
+  void anIdleEndpointFollowsWhenAllServersAreReplaced() throws Exception {
+    List<Integer> free = Ports.someFree(3).ports();
+    apex("up --memory 256m --ports " + free.getFirst() + " --etcd-port " + free.getLast()).ended(0);
+    try (RawEtcd client = new RawEtcd("http://127.0.0.1:" + free.getLast())) {
+      client.put("a", "");
+      client.delete("b", false);
+      apex("up --add --port " + free.get(1)).ended(0);
+      Thread.sleep(Duration.ofSeconds(10)); // a client asks for the servers every 5 s
+      apex("server leave 1").ended(0);
+
+      client.put("b", "");
+      assertEquals(1, client.count("a"));
+      assertEquals(1, client.delete("b", false).getDeleted());
+    }
   }
 
   private NodeProcess process() throws IOException {
