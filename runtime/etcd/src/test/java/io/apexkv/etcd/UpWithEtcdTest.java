@@ -63,14 +63,16 @@ class UpWithEtcdTest {
 
   @Test
   void anIdleEndpointFollowsWhenAllServersAreReplaced() throws Exception {
-    List<Integer> free = Ports.someFree(3).ports();
-    apex("up --memory 256m --ports " + free.getFirst() + " --etcd-port " + free.getLast()).ended(0);
+    List<Integer> free = Ports.someFree(7).ports();
+    apex("up --memory 256m --ports %s,%s,%s --etcd-port %s"
+            .formatted(free.get(0), free.get(1), free.get(2), free.getLast()))
+        .ended(0);
     try (RawEtcd client = new RawEtcd("http://127.0.0.1:" + free.getLast())) {
       client.put("a", "");
       client.delete("b", false);
-      apex("up --add --port " + free.get(1)).ended(0);
+      free.subList(3, 6).forEach(port -> apex("up --add --port " + port).ended(0));
       Thread.sleep(Duration.ofSeconds(10)); // a client asks for the servers every 5 s
-      apex("server leave 1").ended(0);
+      List.of(1, 2, 3).forEach(server -> apex("server leave " + server).ended(0));
 
       client.put("b", "");
       assertEquals(1, client.count("a"));
