@@ -17,7 +17,7 @@ record HistoryFigures(TimedCluster cluster, Consumer<String> said) {
   /** The share of the tables that may stay after the compaction. */
   private static final double LEFT = 0.25;
 
-  /** For the tables to shrink any further. */
+  /** For the endpoint to serve again, and for the tables to shrink any further. */
   private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(3);
 
   List<Figure> measure(long bytes) throws IOException, InterruptedException {
@@ -27,6 +27,7 @@ record HistoryFigures(TimedCluster cluster, Consumer<String> said) {
       double first = history.writesPerSecond(half, said) * LongHistory.VALUE_BYTES / MIB;
       double second = history.writesPerSecond(half, said) * LongHistory.VALUE_BYTES / MIB;
       restart();
+      history.awaitEndpoint(PATIENCE_NANOS, said);
       said.accept("watching and reading the past");
       history.watchOldest();
       Figure.Pair reads = new Figure.Pair(history.pastReadMillis(), history.newestReadMillis());

@@ -61,6 +61,24 @@ public final class LongHistory implements AutoCloseable {
         });
   }
 
+  /** After an outage, the endpoint serves nobody until a leader has told it the users. */
+  public void awaitEndpoint(long patienceNanos, Consumer<String> said)
+      throws IOException, InterruptedException {
+    long beganNanos = System.nanoTime();
+    while (true) {
+      try {
+        link.ask(KVGrpc.getRangeMethod(), RangeRequest.newBuilder().setKey(key(0)).build());
+        return;
+      } catch (IOException refused) {
+        if (System.nanoTime() - beganNanos > patienceNanos) {
+          throw refused;
+        }
+        said.accept("waiting for the endpoint");
+        TimeUnit.SECONDS.sleep(1);
+      }
+    }
+  }
+
   /** Reads at revisions all over the history, one at a time. Returns the mean time. */
   public double pastReadMillis() throws IOException {
     SplittableRandom random = new SplittableRandom(1);
