@@ -46,7 +46,7 @@ final class EtcdBenchCommand extends FigureCommand {
   private static final String TXN = "txn";
   private static final String HISTORY = "history";
 
-  /** In the order in which they run. The last two leave most history behind. */
+  /** In the order in which they run. Puts leave much history behind. */
   private static final List<String> COMPARED =
       List.of("get", "watch", "list", KUBERNETES, "put", TXN);
 
