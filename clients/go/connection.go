@@ -2,6 +2,7 @@ package apexkv
 
 import (
 	"bufio"
+	"container/list"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -28,13 +29,18 @@ type connection struct {
 	unsent    fields
 	sequence  uint32
 	exchanges map[uint32]*exchange // by sequence
+	awaited   list.List            // the exchanges that have no answer yet, the oldest first
+	silence   *time.Timer          // for the oldest of them
 }
 
 // An exchange is a request whose answers are awaited.
 type exchange struct {
-	receive func(*answer) // runs on the reading goroutine, and so holds up all later answers
-	silence *time.Timer   // nil after the first answer
-	isWatch bool          // further answers follow, until forget
+	receive  func(*answer)   // runs on the reading goroutine, and so holds up all later answers
+	place    *list.Element   // among the awaited; nil after the first answer
+	isWatch  bool            // further answers follow, until forget
+	ended    <-chan struct{} // closed when nobody waits for it any more
+	sentAt   time.Time
+	patience time.Duration
 }
 
 func newConnection(address string) *connection {
@@ -104,19 +110,42 @@ func (n *connection) exchangeOf(a *answer) *exchange {
 		return nil
 	case a.isFurther && e.isWatch:
 		return e
-	case a.isFurther || e.silence == nil:
+	case a.isFurther || e.place == nil:
 		return nil
 	}
-	e.silence.Stop()
-	e.silence = nil
+	wasOldest := e.place == n.awaited.Front()
+	n.awaited.Remove(e.place)
+	e.place = nil
+	if wasOldest {
+		n.timeOldest()
+	}
 	if !e.isWatch {
 		delete(n.exchanges, a.sequence)
 	}
 	return e
 }
 
+// timeOldest begins the patience of the oldest request. Until now it may only have waited behind others.
+// One that has ended gets no more time: a queue of those would grow for ever.
+func (n *connection) timeOldest() {
+	if n.silence != nil {
+		n.silence.Stop()
+	}
+	if n.awaited.Len() == 0 {
+		return
+	}
+	oldest := n.awaited.Front().Value.(*exchange)
+	patience := oldest.patience
+	select {
+	case <-oldest.ended:
+		patience -= time.Since(oldest.sentAt)
+	default:
+	}
+	n.silence = time.AfterFunc(patience, func() { n.fail(errors.New("it left a request unanswered for too long")) })
+}
+
 // send returns the sequence of the frame, or 0 if the connection had failed and nothing was sent.
-func (n *connection) send(cmd command, flags byte, payload fields, patience time.Duration, receive func(*answer)) uint32 {
+func (n *connection) send(cmd command, flags byte, payload fields, e *exchange) uint32 {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if n.err != nil {
@@ -126,8 +155,11 @@ func (n *connection) send(cmd command, flags byte, payload fields, patience time
 	for n.sequence == 0 || n.exchanges[n.sequence] != nil { // a watch can outlive 2^32 requests
 		n.sequence++
 	}
-	silence := time.AfterFunc(patience, func() { n.fail(errors.New("it left a request unanswered for too long")) })
-	n.exchanges[n.sequence] = &exchange{receive, silence, cmd == cmdWatch}
+	n.exchanges[n.sequence] = e
+	e.place, e.isWatch, e.sentAt = n.awaited.PushBack(e), cmd == cmdWatch, time.Now()
+	if n.awaited.Len() == 1 {
+		n.timeOldest()
+	}
 	n.unsent = n.unsent.frame(cmd, flags, n.sequence, payload)
 	n.filled.raise()
 	return n.sequence
@@ -138,7 +170,8 @@ func (n *connection) ask(
 	ctx context.Context, cmd command, flags byte, payload fields, patience time.Duration,
 ) (a *answer, sent bool) {
 	answered := make(chan *answer, 1)
-	if n.send(cmd, flags, payload, patience, func(a *answer) { answered <- a }) == 0 {
+	e := &exchange{receive: func(a *answer) { answered <- a }, ended: ctx.Done(), patience: patience}
+	if n.send(cmd, flags, payload, e) == 0 {
 		return nil, false
 	}
 	select {
@@ -156,7 +189,7 @@ func (n *connection) ask(
 func (n *connection) forget(sequence uint32) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if e := n.exchanges[sequence]; e != nil && e.silence != nil {
+	if e := n.exchanges[sequence]; e != nil && e.place != nil {
 		e.isWatch = false // its first answer is still due
 	} else {
 		delete(n.exchanges, sequence)
@@ -182,11 +215,8 @@ func (n *connection) fail(reason error) {
 		return
 	}
 	n.err = reason
-	for _, e := range n.exchanges {
-		if e.silence != nil {
-			e.silence.Stop()
-		}
-	}
+	n.awaited.Init()
+	n.timeOldest()
 	n.exchanges, n.unsent = nil, nil
 	n.end()
 }

@@ -284,7 +284,11 @@ func (c *cluster) turnAway(answers ...greeting) {
 		} else if isStranger {
 			rest, g.from.isTrusted = strangerRest, false
 		}
-		g.connection.fail(errors.New("a node of another cluster answers there"))
+		why := "it is not clear yet whether it is of this cluster"
+		if isStranger {
+			why = "a node of another cluster answers there"
+		}
+		g.connection.fail(errors.New(why))
 		c.noteFailure(g.from)
 		g.from.hasAnswered, g.from.restsUntil = false, time.Now().Add(rest)
 	}

@@ -178,7 +178,7 @@ func (s *stream) visit(n *connection) error {
 
 func (v *visit) send(cmd command, payload fields) uint32 {
 	v.isAsking = true
-	return v.connection.send(cmd, flagDirect, payload, v.watch.cluster.attemptTimeout, v.receive)
+	return v.connection.send(cmd, flagDirect, payload, &exchange{receive: v.receive, patience: v.watch.cluster.attemptTimeout})
 }
 
 func (v *visit) begin() {

@@ -38,7 +38,7 @@ class Core {
   #unrouted = new Set(); // calls that wait for a placement
   #writes = new Map(); // by group
   #describing = null;
-  #describedAt = Infinity;
+  #refreshTimer = new Timer({ keepsAlive: false });
 
   constructor(seeds, settings) {
     this.settings = settings;
@@ -73,7 +73,6 @@ class Core {
       timer.set(call.deadline, () => this.expire(call));
       if (this.topology.cluster === null) this.topology.connectAll();
       this.#start(call);
-      if (now() >= this.#describedAt + REFRESH_MILLIS) this.refresh();
     });
   }
 
@@ -102,6 +101,7 @@ class Core {
   close() {
     if (this.closed.aborted) return;
     this.#closing.abort();
+    this.#refreshTimer.cancel();
     this.rollCall.close();
     for (const call of this.#calls) this.giveUp(call, CLOSED);
     for (const [group, { session }] of this.#writes) {
@@ -158,9 +158,16 @@ class Core {
     this.#describing = this.begin(requests.describe(), done, () => this.#unrouted.size > 0);
   }
 
+  #refreshLater() {
+    this.#refreshTimer.set(now() + REFRESH_MILLIS, () => {
+      this.#refreshLater();
+      this.refresh();
+    });
+  }
+
   #learn(description) {
     this.topology.learn(description);
-    this.#describedAt = now();
+    this.#refreshLater();
     const unrouted = [...this.#unrouted];
     this.#unrouted.clear();
     for (const call of unrouted) this.route(call);

@@ -18,6 +18,7 @@ const FAREWELL_MILLIS = 1000; // how long a closed client waits for the node to 
  * long. A sending has:
  *
  *     patienceMillis       how long the answer may take
+ *     isEnded              true if nobody waits for the answer any more
  *     frame(sequence)      its bytes; called when it leaves
  *     answered(answer)     may throw MalformedFrame, which closes the connection
  *     lost(why, wasSent)   no answer will come
@@ -174,9 +175,9 @@ class Link {
   }
 
   /** It is not, or may not be. */
-  turnAway(restMillis) {
+  turnAway(reason, restMillis) {
     this.hasAnswered = false;
-    this.fail('a node of another cluster answers there');
+    this.fail(reason);
     this.restsUntil = now() + restMillis;
   }
 
@@ -235,8 +236,16 @@ class Link {
       this.followers.get(answer.sequence)?.further(answer);
     } else {
       this.#inFlight.get(answer.sequence)?.sending.answered(answer);
-      this.#inFlight.delete(answer.sequence); // not before: after a malformed answer, the sending is lost
+      this.#settle(answer.sequence); // not before: after a malformed answer, the sending is lost
     }
+  }
+
+  /** The next sending may only have waited behind the oldest, so its patience begins now, unless it has ended. */
+  #settle(sequence) {
+    const wasOldest = this.#inFlight.keys().next().value === sequence;
+    this.#inFlight.delete(sequence);
+    const oldest = this.#inFlight.values().next().value;
+    if (wasOldest && oldest !== undefined && !oldest.sending.isEnded) oldest.due = now() + oldest.sending.patienceMillis;
   }
 }
 

@@ -11,6 +11,9 @@ const UNCLEAR_REST_MILLIS = 100;
 const SEED_REST_MILLIS = 1000;
 const STRANGER_MILLIS = 60_000;
 
+const FOREIGN = 'a node of another cluster answers there';
+const UNCLEAR = 'it is not clear yet whether it is of this cluster';
+
 /** Which cluster a node belongs to. People may give two clusters one id, so the incarnation counts too. */
 class Identity {
   constructor({ cluster, incarnation, groups }) {
@@ -163,7 +166,7 @@ class RollCall {
     }
     const late = [...this.#awaited]; // their answers would begin the next roll call
     this.#turnAway(this.#end());
-    for (const link of late) link.turnAway(UNCLEAR_REST_MILLIS);
+    for (const link of late) link.turnAway(UNCLEAR, UNCLEAR_REST_MILLIS);
   }
 
   #adopt(best) {
@@ -200,7 +203,8 @@ class RollCall {
   #turnAway(answers) {
     for (const { link, identity } of answers) {
       const restMillis = this.#topology.isSeed(link) ? SEED_REST_MILLIS : STRANGER_MILLIS;
-      link.turnAway(this.#known?.excludes(identity) ? restMillis : UNCLEAR_REST_MILLIS);
+      if (this.#known?.excludes(identity)) link.turnAway(FOREIGN, restMillis);
+      else link.turnAway(UNCLEAR, UNCLEAR_REST_MILLIS);
     }
   }
 }

@@ -18,7 +18,7 @@ from . import era, wire
 from .errors import FailedError, FencedError, UnknownOutcomeError, word_of
 from .links import Links
 from .roll_call import Identity, RollCall
-from .state import NEVER, Call, Group, Link, Settings, Transport
+from .state import Call, Group, Link, Settings, Transport
 from .streams import Streams
 from .timers import Timers
 from .writes import Writes
@@ -55,7 +55,6 @@ class Core:
         self._open_bytes = 0
         self._unrouted: Dict[Call, None] = {}
         self._describing: Optional[Call] = None
-        self._refresh_at = NEVER
         self._trouble = "no node has answered"
 
     @property
@@ -75,9 +74,6 @@ class Core:
         else:
             self._open[call] = None
             self._open_bytes += len(call.parts)
-            if self.timers.now >= self._refresh_at:
-                self._refresh_at = self.timers.now + REFRESH_SECONDS
-                self.describe()
             if not self.cluster:
                 self.links.connect_all()
             call.deadline = self.timers.now + self.settings.timeout
@@ -154,11 +150,15 @@ class Core:
             call.own = True
             self.dispatch(call)
 
+    def _refresh(self) -> None:
+        self.timers.set(self, self.timers.now + REFRESH_SECONDS, Core._refresh)
+        self.describe()
+
     def welcome(self, link: Link, description: wire.ClusterDescription) -> None:
         """A node of the right cluster said what it knows."""
         if description.cluster != self.cluster:
             self.cluster = description.cluster
-            self._refresh_at = self.timers.now + REFRESH_SECONDS
+            self.timers.set(self, self.timers.now + REFRESH_SECONDS, Core._refresh)
         self._placement = description.placement
         for number in description.placement:
             self.groups.setdefault(number, Group())

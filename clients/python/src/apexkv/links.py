@@ -86,7 +86,7 @@ class Links:
             if answer.sequence in link.by_sequence:
                 link.by_sequence[answer.sequence].answered(answer)
             elif answer.sequence in link.in_flight:
-                self._answered(link, link.in_flight.pop(answer.sequence), answer)
+                self._answered(link, link.take_answered(answer.sequence, self._timers.now), answer)
         except wire.MalformedFrame as e:
             self.close(link, str(e))
 
@@ -166,8 +166,9 @@ class Links:
         is_forwarded = self._core.is_forwarded(call)
         waits_for_others = is_forwarded or call.quorum_key is not None  # its node does: for a leader, or for copies
         call.patience = self._core.settings.attempt_timeout * (2 if waits_for_others else 1)
+        call.due = call.sent_at + call.patience
         if not link.in_flight:
-            self._timers.set(link, call.sent_at + call.patience, self._silent)
+            self._timers.set(link, call.due, self._silent)
         command = wire.COMMAND if call.session is not None else call.command
         flags = call.read_flag | (0 if is_forwarded else wire.FLAG_DIRECT)
         link.in_flight[self.send_frame(link, command, call.payload(), flags)] = call
@@ -177,8 +178,7 @@ class Links:
         if not link.connected:
             self.close(link, "it could not be connected in time")
         elif link.in_flight:
-            oldest = next(iter(link.in_flight.values()))
-            due = (oldest.sent_at or self._timers.now) + oldest.patience
+            due = next(iter(link.in_flight.values())).due
             if due <= self._timers.now:
                 self.close(link, "it left a request unanswered for too long")
             else:

@@ -28,6 +28,7 @@ UNCLEAR_REST_SECONDS, SEED_REST_SECONDS, STRANGER_SECONDS = 0.1, 1.0, 60.0
 
 NOT_KNOWN_YET = 2**64 - 1
 FOREIGN = "a node of another cluster answers there"
+UNCLEAR = "it is not clear yet whether it is of this cluster"
 
 
 class Identity(NamedTuple):
@@ -163,7 +164,7 @@ class RollCall:
         late = self._awaited  # their answers would begin the next roll call
         self._turn_away(*self._end().values())
         for link in late:
-            self._core.links.close(link, FOREIGN)
+            self._core.links.close(link, UNCLEAR)
 
     def _adopt(self, best: _Greeting) -> None:
         answers = self._end().values()
@@ -195,9 +196,9 @@ class RollCall:
 
     def _turn_away(self, *answers: _Greeting) -> None:
         for link, _, identity in answers:
-            rest = UNCLEAR_REST_SECONDS
+            why, rest = UNCLEAR, UNCLEAR_REST_SECONDS
             if self._known is not None and self._known.excludes(identity):
-                rest = SEED_REST_SECONDS if link.is_seed else STRANGER_SECONDS
-            self._core.links.close(link, FOREIGN)
+                why, rest = FOREIGN, SEED_REST_SECONDS if link.is_seed else STRANGER_SECONDS
+            self._core.links.close(link, why)
             link.has_answered = False
             link.rests_until = self._core.timers.now + rest

@@ -71,6 +71,7 @@ class Call:
         self.link: Optional[Link] = None  # where it waits for an answer or a connection
         self.sent_at: Optional[float] = None  # the sending under way
         self.patience = 0.0  # how long its answer may take
+        self.due = NEVER  # when that time is over
         self.first_sent_at: Optional[float] = None
         self.doubt = False  # an earlier sending ended without saying whether it was applied
         self.tries = 0
@@ -162,6 +163,15 @@ class Link:
     def is_out_of_reach(self) -> bool:
         """Nodes may call each other by addresses that a client can't reach: in containers, behind a forwarded port."""
         return not self.has_answered and self.failures > 0
+
+    def take_answered(self, sequence: int, now: float) -> Call:
+        """The next call may only have waited behind the oldest, so its attempt begins now, unless it has ended."""
+        was_oldest = sequence == next(iter(self.in_flight))
+        answered = self.in_flight.pop(sequence)
+        oldest = next(iter(self.in_flight.values()), None)
+        if was_oldest and oldest is not None and not oldest.ended:
+            oldest.due = now + oldest.patience
+        return answered
 
     def is_usable(self, now: float) -> bool:
         return self.connection is not None or self.rests_until <= now

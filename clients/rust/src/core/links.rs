@@ -50,6 +50,7 @@ pub struct Link {
 struct Sending {
     sequence: u32,
     call: u64,
+    patience: Duration,
     overdue_at: Instant,
 }
 
@@ -90,15 +91,21 @@ impl Link {
         }
         self.sequence
     }
-
-    /// The call that an answer belongs to.
-    fn take_call(&mut self, answer: &Answer) -> Option<u64> {
-        let place = self.in_flight.iter().position(|sending| sending.sequence == answer.sequence)?;
-        self.in_flight.remove(place).map(|sending| sending.call)
-    }
 }
 
 impl Core {
+    /// The call that an answer belongs to. The next one may only have waited behind the oldest, so its attempt begins
+    /// now, unless it has ended.
+    fn take_call(&mut self, link: usize, answer: &Answer) -> Option<u64> {
+        let in_flight = &mut self.topology.links[link].in_flight;
+        let place = in_flight.iter().position(|sending| sending.sequence == answer.sequence)?;
+        let answered = in_flight.remove(place)?;
+        if let Some(next) = in_flight.front_mut().filter(|next| place == 0 && self.calls.contains_key(&next.call)) {
+            next.overdue_at = self.now + next.patience;
+        }
+        Some(answered.call)
+    }
+
     /// Sends a call now, or as soon as the link is open.
     pub(super) fn send(&mut self, link: usize, id: u64) {
         if self.topology.links[link].is_open {
@@ -160,17 +167,18 @@ impl Core {
             }
             None => to.write(*command, flags | read_from.flag(), &[payload]),
         };
-        let overdue_at = self.now + attempts * ATTEMPT_TIMEOUT;
+        let patience = attempts * ATTEMPT_TIMEOUT;
+        let overdue_at = self.now + patience;
         if to.in_flight.is_empty() {
             self.timers.set(Timer::Silence(link), overdue_at);
         }
-        to.in_flight.push_back(Sending { sequence, call: id, overdue_at });
+        to.in_flight.push_back(Sending { sequence, call: id, patience, overdue_at });
     }
 
     pub(super) fn received(&mut self, connection: u64, answer: &Answer) {
         if let Some(link) = self.link_of(connection) {
             self.topology.links[link].failures = 0;
-            let id = if answer.is_further { None } else { self.topology.links[link].take_call(answer) };
+            let id = if answer.is_further { None } else { self.take_call(link, answer) };
             let fits = match id.filter(|id| self.calls.contains_key(id)) {
                 Some(id) => {
                     self.call(id).in_flight = false;

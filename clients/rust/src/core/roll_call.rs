@@ -24,6 +24,9 @@ const UNCLEAR_REST: Duration = Duration::from_millis(100);
 const SEED_REST: Duration = Duration::from_secs(1);
 const STRANGER_REST: Duration = Duration::from_secs(60);
 
+const FOREIGN: &str = "a node of another cluster answers there";
+const UNCLEAR: &str = "it is not clear yet whether it is of this cluster";
+
 /// Which cluster a node belongs to. People may give two clusters one id, so the incarnation counts too.
 #[derive(Clone, Copy)]
 struct Identity {
@@ -218,13 +221,13 @@ impl Core {
     }
 
     fn turn_away(&mut self, link: usize, told: Identity) {
-        self.fail(link, "a node of another cluster answers there");
-        let link = &mut self.topology.links[link];
-        let rest = match self.roll_call.known.filter(|known| known.excludes(told)) {
-            None => UNCLEAR_REST,
-            Some(_) if link.is_seed => SEED_REST,
-            Some(_) => STRANGER_REST,
+        let (reason, rest) = match self.roll_call.known.filter(|known| known.excludes(told)) {
+            None => (UNCLEAR, UNCLEAR_REST),
+            Some(_) if self.topology.links[link].is_seed => (FOREIGN, SEED_REST),
+            Some(_) => (FOREIGN, STRANGER_REST),
         };
+        self.fail(link, reason);
+        let link = &mut self.topology.links[link];
         link.has_answered = false;
         link.rests_until = Some(self.now + rest);
     }

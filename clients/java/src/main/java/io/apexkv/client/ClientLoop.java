@@ -31,8 +31,8 @@ final class ClientLoop implements SocketTransport.Events {
   private static final long FAREWELL_NANOS = 500_000_000L;
 
   /**
-   * How often a client that is in use asks for the servers. Otherwise all that it knows might leave
-   * unnoticed, because it talks only to leaders.
+   * How often the client asks for the servers. Otherwise all that it knows might leave unnoticed,
+   * while it is idle or talks only to leaders.
    */
   private static final long REFRESH_NANOS = 5_000_000_000L;
 
@@ -115,20 +115,15 @@ final class ClientLoop implements SocketTransport.Events {
       return;
     }
     later(
-        () -> {
-          core.submit(
-              nowNanos,
-              request,
-              timeoutNanos,
-              outcome -> {
-                release(bytes);
-                completion.completed(outcome);
-              });
-          if (nowNanos >= refreshAtNanos) {
-            refreshAtNanos = nowNanos + REFRESH_NANOS;
-            core.refresh(nowNanos);
-          }
-        });
+        () ->
+            core.submit(
+                nowNanos,
+                request,
+                timeoutNanos,
+                outcome -> {
+                  release(bytes);
+                  completion.completed(outcome);
+                }));
   }
 
   /** Hands an input of the watches over. */
@@ -173,7 +168,12 @@ final class ClientLoop implements SocketTransport.Events {
   private void run() {
     try {
       while (!closing) {
-        turn(Long.MAX_VALUE);
+        if (nowNanos >= refreshAtNanos) {
+          refreshAtNanos = nowNanos + REFRESH_NANOS;
+          core.refresh(nowNanos);
+          transport.flush();
+        }
+        turn(refreshAtNanos);
       }
       watches.close(nowNanos);
       core.close(nowNanos);
@@ -207,8 +207,6 @@ final class ClientLoop implements SocketTransport.Events {
     if (!actions.isEmpty() || waitNanos <= 0) {
       sleeping.set(false);
       selector.selectNow(this::ready);
-    } else if (deadlineNanos == ClientCore.NO_DEADLINE) {
-      selector.select(this::ready);
     } else {
       selector.select(this::ready, waitNanos / MILLI + 1);
     }

@@ -38,7 +38,7 @@ final class SocketConnection {
   /** Bytes that came and are no whole frame yet, from 0 to the position. */
   private ByteBuffer in = ByteBuffer.allocate(0);
 
-  /** Bytes to be sent, from 0 to the position. */
+  /** Bytes to be sent, from the position to the limit. */
   private ByteBuffer out = ByteBuffer.allocate(0);
 
   /** Both are null for plain text; the second also until the socket is connected. */
@@ -98,13 +98,21 @@ final class SocketConnection {
 
   /** Adds a frame to the backlog. */
   void add(ByteBuffer buffer, int offset, int length) {
-    if (out.remaining() < length) {
-      int needed = Math.max(BUFFER_BYTES, out.position() + length);
-      ByteBuffer larger = ByteBuffer.allocateDirect(Math.max(needed, 2 * out.capacity()));
-      out = larger.put(out.flip());
+    if (out.capacity() - out.limit() < length) {
+      makeRoom(length);
     }
-    out.put(out.position(), buffer, offset, length);
-    out.position(out.position() + length);
+    int end = out.limit();
+    out.limit(end + length).put(end, buffer, offset, length);
+  }
+
+  /** Leaves as much room as the backlog has bytes, so that a long one is seldom moved. */
+  private void makeRoom(int length) {
+    long wanted = Math.max(BUFFER_BYTES, 2L * out.remaining() + length);
+    if (wanted <= out.capacity()) {
+      out.compact().flip();
+    } else {
+      out = ByteBuffer.allocateDirect((int) Math.min(wanted, Integer.MAX_VALUE)).put(out).flip();
+    }
   }
 
   /** Sends as much of the backlog as the socket takes; the rest when it takes more. */
@@ -112,25 +120,26 @@ final class SocketConnection {
     if (!hasBacklog()) {
       return;
     }
-    out.flip();
     if (tls == null) {
       channel.write(out);
     } else {
       tls.write(out);
     }
-    out.compact();
+    if (!out.hasRemaining()) {
+      out.limit(0);
+    }
     boolean empty = !hasBacklog();
     int interest = empty ? SelectionKey.OP_READ : SelectionKey.OP_READ | SelectionKey.OP_WRITE;
     if (key.interestOps() != interest) {
       key.interestOps(interest);
     }
     if (empty && out.capacity() > KEPT_BUFFER_BYTES) {
-      out = ByteBuffer.allocateDirect(BUFFER_BYTES);
+      out = ByteBuffer.allocateDirect(BUFFER_BYTES).limit(0);
     }
   }
 
   boolean hasBacklog() {
-    return !closed && isReady && (out.position() > 0 || (tls != null && tls.hasUnsent()));
+    return !closed && isReady && (out.hasRemaining() || (tls != null && tls.hasUnsent()));
   }
 
   /**

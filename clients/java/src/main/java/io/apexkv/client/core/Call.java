@@ -51,6 +51,9 @@ final class Call {
 
   long firstSentNanos = Long.MAX_VALUE;
 
+  /** From when its attempt is timed: see {@link NodeLink#takeAnswered}. */
+  long patientSinceNanos;
+
   /**
    * Whether some sending of it ended without saying if it was applied. Never goes back: a FAILED
    * answer to a later sending says nothing about an earlier one.

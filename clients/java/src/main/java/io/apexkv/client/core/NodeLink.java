@@ -1,6 +1,7 @@
 package io.apexkv.client.core;
 
 import io.apexkv.kernel.base.LongMap;
+import io.apexkv.kernel.base.Nullable;
 
 /** One node's address, and the connection to it if there is one. */
 final class NodeLink {
@@ -81,6 +82,24 @@ final class NodeLink {
   /** Whether it has left its calls without any answer for a good part of an attempt. */
   boolean isSilent() {
     return doubtedNanos > heardNanos && !inFlight.isEmpty();
+  }
+
+  /**
+   * Removes the call that an answer belongs to. If that was the oldest, the next one may only have
+   * waited behind it, so its attempt begins now. One that has ended gets no more time: a queue of
+   * those would grow for ever.
+   */
+  @Nullable
+  Call takeAnswered(long sequence, long nowNanos) {
+    boolean wasOldest = !inFlight.isEmpty() && inFlight.keyAt(inFlight.first()) == sequence;
+    Call answered = inFlight.remove(sequence);
+    if (wasOldest && !inFlight.isEmpty()) {
+      Call next = inFlight.valueAt(inFlight.first());
+      if (!next.isEnded()) {
+        next.patientSinceNanos = nowNanos;
+      }
+    }
+    return answered;
   }
 
   boolean carries(Call call) {

@@ -245,6 +245,7 @@ final class NodeLinks {
     int sequence = ++lastSequence;
     call.inFlight = true;
     call.sentNanos = nowNanos;
+    call.patientSinceNanos = nowNanos;
     call.firstSentNanos = Math.min(call.firstSentNanos, nowNanos);
     if (link.inFlight.isEmpty()) {
       link.heardNanos = nowNanos;
@@ -303,7 +304,7 @@ final class NodeLinks {
     link.heardNanos = nowNanos;
     long sequence = Integer.toUnsignedLong(ClientFrame.sequence(buffer, offset));
     boolean isFurther = (ClientFrame.flags(buffer, offset) & ClientFrame.FLAG_FURTHER) != 0;
-    Call call = isFurther ? null : link.inFlight.remove(sequence);
+    Call call = isFurther ? null : link.takeAnswered(sequence, nowNanos);
     if (call == null) {
       if (listener != null && !listener.frame(link, buffer, offset, length)) {
         closeAndFail(link, "it sent a frame that doesn't fit a watch", nowNanos);
@@ -356,7 +357,7 @@ final class NodeLinks {
 
   private long patienceEndsNanos(Call call) {
     int attempts = call.forwarded || call.request.isInKeyspace() ? ATTEMPTS_OF_FORWARDED : 1;
-    return call.sentNanos + attempts * settings.attemptTimeoutNanos();
+    return call.patientSinceNanos + attempts * settings.attemptTimeoutNanos();
   }
 
   long nextDeadlineNanos() {
@@ -368,9 +369,9 @@ final class NodeLinks {
     closeAndFail(link, "it is silent, and another node leads now", nowNanos);
   }
 
-  /** A node of another cluster answers there: the address is left alone for a while. */
-  void dismiss(NodeLink link, long restNanos, long nowNanos) {
-    closeAndFail(link, "a node of another cluster answers there", nowNanos);
+  /** The node there is not known to be of this cluster: the address is left alone for a while. */
+  void dismiss(NodeLink link, String why, long restNanos, long nowNanos) {
+    closeAndFail(link, why, nowNanos);
     link.hasAnswered = false;
     link.retryAtNanos = nowNanos + restNanos;
   }

@@ -31,6 +31,9 @@ final class RollCall {
   private static final long SEED_REST_NANOS = 1_000 * MILLI;
   static final long STRANGER_NANOS = 60_000 * MILLI;
 
+  private static final String FOREIGN = "a node of another cluster answers there";
+  private static final String UNCLEAR = "it is not clear yet whether it is of this cluster";
+
   /** What this asks of the core. */
   interface Core {
     /** A node of the right cluster has answered on a new connection. */
@@ -92,7 +95,7 @@ final class RollCall {
   boolean described(NodeLink link, ClusterDescription description, long nowNanos) {
     ToldIdentity told = ToldIdentity.of(description);
     if (known != null && known.excludes(told)) {
-      links.dismiss(link, 0, nowNanos);
+      links.dismiss(link, FOREIGN, 0, nowNanos);
       return false;
     }
     known = known == null ? null : known.with(told);
@@ -136,7 +139,7 @@ final class RollCall {
   private void closeOpenLinks(long nowNanos) {
     for (NodeLink link : List.copyOf(links.all())) {
       if (link.state == NodeLink.State.CONNECTED) {
-        links.dismiss(link, 0, nowNanos);
+        links.dismiss(link, UNCLEAR, 0, nowNanos);
       }
     }
   }
@@ -216,7 +219,7 @@ final class RollCall {
     }
     List<NodeLink> late = List.copyOf(awaited); // their answers would begin the next roll call
     end().forEach(answer -> turnAway(answer, nowNanos));
-    late.forEach(link -> links.dismiss(link, UNCLEAR_REST_NANOS, nowNanos));
+    late.forEach(link -> links.dismiss(link, UNCLEAR, UNCLEAR_REST_NANOS, nowNanos));
   }
 
   private void adopt(Held best, long nowNanos) {
@@ -256,6 +259,10 @@ final class RollCall {
     if (known != null && answer.identity.admits(known)) {
       core.show(answer.link, answer.description);
     }
-    links.dismiss(answer.link, isStranger ? restNanos : UNCLEAR_REST_NANOS, nowNanos);
+    if (isStranger) {
+      links.dismiss(answer.link, FOREIGN, restNanos, nowNanos);
+    } else {
+      links.dismiss(answer.link, UNCLEAR, UNCLEAR_REST_NANOS, nowNanos);
+    }
   }
 }

@@ -231,10 +231,8 @@ public final class ClusterLink implements AutoCloseable {
   private void findAgain() {
     if (!isFinding) {
       isFinding = true;
-      // They ask in turns. An idle one would not hear of it if all its servers were replaced.
-      ApexClient client = clients.get(Math.floorMod(news().serial(), clients.size()));
       HistoryCalls.find(
-          client::submit,
+          reads::submit,
           name,
           HistoryCallback.of(
               found -> {

@@ -10,8 +10,8 @@ import java.util.function.BooleanSupplier;
 /**
  * Sends writes of values only as fast as the nodes and the watches take them.
  *
- * <p>A client takes a long queue on its connection for a dead node, and sends all again. And
- * watches get one page in a round trip, while writers could add any number in that time.
+ * <p>A write that waits here too long is refused. One that is sent too late has an unknown outcome.
+ * And watches get one page in a round trip, while writers could add any number in that time.
  */
 final class ValueQueue {
   static final int MOST_SENT_BYTES = 8 << 20;
