@@ -45,7 +45,8 @@ fi
 . "$shell/find-jdk.sh"
 . "$shell/classes-first.sh"
 
-common_options='-XX:+UseSerialGC --enable-native-access=ALL-UNNAMED
+# Java 25 would put machine code into an ahead-of-time cache, and crash with it on a processor that has fewer instructions.
+common_options='-XX:+UseSerialGC --enable-native-access=ALL-UNNAMED -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching
   -Dstdin.encoding=UTF-8 -Dstdout.encoding=UTF-8 -Dstderr.encoding=UTF-8'
 # A node's data lives outside the heap, within a budget of its own (--memory).
 # The other options save two thirds of the compiler's work, which takes the cores from a new node's clients. It would

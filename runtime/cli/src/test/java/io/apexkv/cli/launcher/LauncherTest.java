@@ -169,6 +169,8 @@ class LauncherTest {
     assertTrue(machine.apex("status").out().contains(option + "commands.aot"));
     assertTrue(machine.apex("node").out().contains(option + "node.aot"));
     assertTrue(machine.apex("node").out().contains("word: -XX:+VerifySharedSpaces"));
+    assertTrue(machine.apex("node").out().contains("word: -XX:-AOTAdapterCaching"));
+    assertTrue(machine.apex("status").out().contains("word: -XX:-AOTAdapterCaching"));
     assertFalse(machine.apex("sim").out().toString().contains("AOTCache"));
   }
 
