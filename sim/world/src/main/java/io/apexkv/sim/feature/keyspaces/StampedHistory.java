@@ -5,9 +5,11 @@ import io.apexkv.sim.world.StoredWrite;
 import io.apexkv.sim.world.WriteStamp;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 
 /**
@@ -22,6 +24,15 @@ final class StampedHistory {
 
   /** By key: all that any server has ever stored. Only this has the stamps of unanswered writes. */
   private final TreeMap<String, List<StoredWrite>> stored = new TreeMap<>();
+
+  /** The same, to look one up. A planted bug can store so many that a list would take minutes. */
+  private final Set<StoredWrite> distinct =
+      new TreeSet<>(
+          Comparator.comparing(StoredWrite::stamp)
+              .thenComparing(StoredWrite::key)
+              .thenComparing(StoredWrite::value)
+              .thenComparing(StoredWrite::isHint)
+              .thenComparingInt(StoredWrite::keyspace));
 
   /** The moments at which a disk was destroyed. */
   private final List<Long> losses = new ArrayList<>();
@@ -109,9 +120,8 @@ final class StampedHistory {
 
   /** A server stores a write, as a copy or as a hint. */
   void stored(StoredWrite write) {
-    List<StoredWrite> ofKey = stored.computeIfAbsent(write.key(), key -> new ArrayList<>());
-    if (!ofKey.contains(write)) {
-      ofKey.add(write);
+    if (distinct.add(write)) {
+      stored.computeIfAbsent(write.key(), key -> new ArrayList<>()).add(write);
     }
   }
 
