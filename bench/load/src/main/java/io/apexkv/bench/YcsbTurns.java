@@ -7,11 +7,6 @@ import io.apexkv.bench.ycsb.YcsbClient;
 import io.apexkv.bench.ycsb.YcsbWorkload;
 import io.apexkv.cli.log.Logs;
 import java.io.IOException;
-import java.net.URL;
-import java.net.URLClassLoader;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.ServiceLoader;
@@ -37,19 +32,9 @@ final class YcsbTurns implements AutoCloseable {
     this.shape = shape;
     this.progress = progress;
     Logs.turnOff(); // or gRPC would print every frame
-    ClassLoader classes = classes(module.folder().resolve("target"));
+    ClassLoader classes = new ModuleLoader(module);
     Thread.currentThread().setContextClassLoader(classes); // there gRPC looks for its parts
     factory = ServiceLoader.load(YcsbClient.Factory.class, classes).iterator().next();
-  }
-
-  private static ClassLoader classes(Path target) throws IOException {
-    List<URL> places = new ArrayList<>(List.of(target.resolve("classes").toUri().toURL()));
-    try (DirectoryStream<Path> jars = Files.newDirectoryStream(target.resolve("lib"), "*.jar")) {
-      for (Path jar : jars) {
-        places.add(jar.toUri().toURL());
-      }
-    }
-    return new URLClassLoader(places.toArray(URL[]::new), YcsbTurns.class.getClassLoader());
   }
 
   /**
