@@ -21,7 +21,7 @@ import java.util.function.ObjLongConsumer;
  */
 final class LogReader implements ParkedReader.Owner {
 
-  /** The least read; a longer batch is read whole. Holds two marks' worth of log. */
+  /** The usual read; a longer batch is read whole. Holds two marks' worth of log. */
   private static final int WINDOW_BYTES = 4 * LogIndex.MARK_SPACING_BYTES;
 
   /** In place of a position: the entry is in a parked file. */
@@ -183,9 +183,17 @@ final class LogReader implements ParkedReader.Owner {
       return;
     }
     file = segments.file(LogIndex.segmentOf(markPosition));
-    readWindow(
-        LogIndex.offsetOf(markPosition),
-        Math.max(WINDOW_BYTES, request.maxBytes & -Sectors.BLOCK_BYTES));
+    readWindow(LogIndex.offsetOf(markPosition), firstWindowBytes(log, request));
+  }
+
+  /** A read gives no entries from beyond the next mark, so it reads no further. */
+  private int firstWindowBytes(LogIndex log, Request request) {
+    int most = Math.max(WINDOW_BYTES, request.maxBytes & -Sectors.BLOCK_BYTES);
+    boolean isAtMark = log.holes().positionOf(request.index) == LogHoles.USUAL;
+    int marked = isAtMark ? log.bytesToNextMark(log.markOf(request.index)) : 0;
+    return marked > 0 && marked < most
+        ? (marked + Sectors.BLOCK_BYTES - 1) & -Sectors.BLOCK_BYTES
+        : most;
   }
 
   /** The batch from which to look for an entry, {@link LogHoles#OPEN} or {@link #PARKED}. */

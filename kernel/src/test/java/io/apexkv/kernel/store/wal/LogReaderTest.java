@@ -93,6 +93,25 @@ class LogReaderTest {
   }
 
   @Test
+  void toReadALongLogBackReadsItsBytesAboutOnce() {
+    int batches = 400;
+    WalNode node = WalNode.boot(WalNode.formatted(config), config);
+    for (int batch = 0; batch < batches; batch++) {
+      node.append(1, 1, 1000, 1000, 1000); // one block
+      node.commit();
+    }
+    node.disk.bytesRead = 0;
+    int[] found = {0};
+    while (found[0] < 3 * batches) {
+      node.wal.read(
+          1, found[0] + 1, 1 << 20, (first, count, buffer, offset, length) -> found[0] += count);
+      node.settle();
+    }
+    double times = node.disk.bytesRead / (double) (batches * Sectors.BLOCK_BYTES);
+    assertTrue(times < 1.25, times + " times");
+  }
+
+  @Test
   void entriesThatAreKeptStayUntilTheReadIsEnded() {
     WalNode node = WalNode.boot(WalNode.formatted(config), config);
     node.append(1, 1, 10, 20);

@@ -58,6 +58,8 @@ public class ModelDisk extends BareHost {
   /** Every write completed since the last crash, for those who want to look at it. */
   final List<Pending> written = new ArrayList<>();
 
+  long bytesRead;
+
   /** No file can be made; every second attempt leaves one of another content behind. */
   boolean full;
 
@@ -405,6 +407,7 @@ public class ModelDisk extends BareHost {
   @Override
   public void diskRead(
       long ticket, FileId file, long fileOffset, ByteBuffer buffer, int offset, int length) {
+    bytesRead += length;
     pending.add(new Pending(ticket, "read", file, fileOffset, buffer, offset, length, NOTHING));
   }
 
