@@ -10,6 +10,7 @@ import io.apexkv.client.ApexException;
 import io.apexkv.kernel.Timing;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -78,7 +79,8 @@ final class RecoveryBenchCommand extends FigureCommand {
   }
 
   private static ApexClient connect(TimedCluster cluster) {
-    return ApexClient.connect(String.join(",", cluster.nodes().addresses()));
+    String addresses = String.join(",", cluster.nodes().addresses());
+    return ApexClient.builder(addresses).timeout(Duration.ofMinutes(1)).build();
   }
 
   /** From just before the harm to the answer of the next PUT. */
@@ -117,6 +119,8 @@ final class RecoveryBenchCommand extends FigureCommand {
           cluster.heal();
           try (ApexClient client = connect(cluster)) {
             client.get("recovery");
+          } catch (ApexException failed) {
+            throw new IOException(failed.getMessage(), failed);
           }
           return cluster.measure("first seconds", Preset.GET_32.during(1, 4)).perSecond();
         },
