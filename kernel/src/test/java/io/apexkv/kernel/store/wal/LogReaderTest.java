@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DiskStatus;
+import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.base.InvariantViolation;
+import io.apexkv.kernel.kit.HeapMemory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -19,8 +21,23 @@ class LogReaderTest {
 
   private final Config config = WalNode.config(3);
 
+  /** Its window holds several marks, as that of a real node does. */
+  private Config withWideWindow() {
+    return new Config(
+        WalNode.CLUSTER,
+        1,
+        config.members(),
+        3,
+        config.timing(),
+        config.limits(),
+        new HeapMemory(WalNode.SEGMENT_BYTES, 100),
+        DurabilityMode.DURABLE,
+        "model");
+  }
+
   @Property(tries = 60)
-  void anyRangeReadsBackAsItWasWrittenAlsoAfterARestart(@ForAll long seed) {
+  void anyRangeReadsBackAsItWasWrittenAlsoAfterARestart(@ForAll long seed, @ForAll boolean isWide) {
+    Config config = isWide ? withWideWindow() : this.config;
     Random random = new Random(seed);
     WalNode node = WalNode.boot(WalNode.formatted(config), config);
     for (int batch = 0; batch < 60; batch++) {
@@ -95,7 +112,7 @@ class LogReaderTest {
   @Test
   void toReadALongLogBackReadsItsBytesAboutOnce() {
     int batches = 400;
-    WalNode node = WalNode.boot(WalNode.formatted(config), config);
+    WalNode node = WalNode.boot(WalNode.formatted(config), withWideWindow());
     for (int batch = 0; batch < batches; batch++) {
       node.append(1, 1, 1000, 1000, 1000); // one block
       node.commit();
