@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 /**
  * A leader of three serves a million operations of every kind (PUT and CAS with and without a
  * session, GET, values of many sizes), with log, acknowledgements, apply and answers; and the three
- * kernels together allocate less than a byte for each. What they do allocate is the index of their
- * logs: 16 bytes for each 64 KiB.
+ * kernels together allocate less than a byte for each. What they do allocate belongs to their
+ * snapshots, their superblocks and new files of the log.
  */
 @Tag("full")
 final class MillionOperationsAllocationTest {

@@ -26,7 +26,7 @@ final class QuietCluster {
   }
 
   /**
-   * A cluster that writes snapshots.
+   * A cluster that writes snapshots, and lets go of the log before them.
    *
    * @param keptLogBytes log between two of them
    */

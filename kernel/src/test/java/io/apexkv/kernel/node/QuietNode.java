@@ -84,7 +84,7 @@ final class QuietNode extends BareHost {
         Configs.SMALL
             .but()
             .maxValueBytes(1 << 10)
-            .walSegmentBytes(1 << 29)
+            .walSegmentBytes((int) Math.min(1 << 29, 4 * keptLogBytes))
             .logBudgetBytes(1L << 40)
             .keptLogBytes(keptLogBytes)
             .connectionBytes(1 << 20)
