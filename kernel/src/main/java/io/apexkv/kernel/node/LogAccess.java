@@ -23,7 +23,7 @@ import java.util.function.Supplier;
 final class LogAccess implements LogSink, LogReads, LogView {
 
   /** How much an applier that is behind asks for at once. */
-  private static final int APPLY_READ_BYTES = 2 << 20;
+  private static final int APPLY_READ_BYTES = 1 << 20;
 
   private final KernelClock clock;
   private final TraceQueue traces;

@@ -156,7 +156,10 @@ final class RestingRows {
         answering.add(place);
       }
     }
-    timers.set(place, nowNanos + waitNanos[place]);
+    // A timer that fires too early is set again. So it need not move with each row.
+    if (timers.deadlineNanos(place) - nowNanos < waitNanos[place] / 2) {
+      timers.set(place, nowNanos + waitNanos[place]);
+    }
     return true;
   }
 

@@ -83,6 +83,15 @@ final class BatchReader {
     return isWellFormed() ? Outcome.INTACT : Outcome.MALFORMED;
   }
 
+  /** Goes back to a batch of the same window that was intact. */
+  void openAgain(int batchOffset) {
+    offset = batchOffset;
+    contentBytes = buffer.getInt(offset + CONTENT_BYTES_AT);
+    bytes = Sectors.sectoredBytes(contentBytes);
+    sequence = buffer.getLong(offset + SEQUENCE_AT);
+    rewind();
+  }
+
   /** Bytes of the batch on disk. */
   int bytes() {
     return bytes;

@@ -228,13 +228,6 @@ final class LogIndex {
     return mark + 1 < marks ? markIndexes[mark + 1] - 1 : lastIndex;
   }
 
-  /** 0 if this is the last mark of its segment. */
-  int bytesToNextMark(int mark) {
-    boolean hasNext =
-        mark + 1 < marks && segmentOf(markPositions[mark + 1]) == segmentOf(markPositions[mark]);
-    return hasNext ? offsetOf(markPositions[mark + 1]) - offsetOf(markPositions[mark]) : 0;
-  }
-
   private boolean isFar(long position) {
     long marked = markPositions[marks - 1];
     return segmentOf(position) != segmentOf(marked)

@@ -2,30 +2,40 @@ package io.apexkv.kernel.store.wal;
 
 import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.FileId;
-import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.base.TimerQueue;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.function.ObjLongConsumer;
 
 /**
  * Reads durable entries back from the log, one window at a time, for as many readers as wait.
  *
- * <p>From the mark before the wanted index (see {@link LogIndex}) it goes from batch to batch,
- * verifies each, and moves the group's entries together at the front of the window. Bytes that are
- * not what was written are read once more. Then they count as damage, and the reader gets no
- * entries.
+ * <p>One request <em>leads</em> a read, from the mark before its index (see {@link LogIndex}).
+ * Bytes that are not what was written are read once more. Then they count as damage, and the
+ * request gets no entries.
+ *
+ * <p>All groups share the log, so each read also serves the other waiting requests whose entries it
+ * has brought. The request that is furthest back usually leads. So groups that are behind come
+ * together, and go through the log once for all, and not once each.
  *
  * <p>Entries that have left the shared log come from a {@link ParkedReader}.
  */
 final class LogReader implements ParkedReader.Owner {
 
-  /** The usual read; a longer batch is read whole. Holds two marks' worth of log. */
-  private static final int WINDOW_BYTES = 4 * LogIndex.MARK_SPACING_BYTES;
+  /** The least that is read if the window allows it. Holds two marks' worth of log. */
+  private static final int LEAST_READ_BYTES = 4 * LogIndex.MARK_SPACING_BYTES;
+
+  /** The oldest request leads one read in so many, so that none waits for ever. */
+  private static final int TURNS = 4;
 
   /** In place of a position: the entry is in a parked file. */
   private static final long PARKED = Long.MIN_VALUE;
+
+  /** Likewise: it was truncated or forgotten. */
+  private static final long GONE = Long.MIN_VALUE + 1;
 
   private static final class Request {
     @Nullable GroupLog group;
@@ -42,25 +52,35 @@ final class LogReader implements ParkedReader.Owner {
   }
 
   private final Disk disk;
-  private final BatchReader reader;
+  private final ReadBatches batches;
   private final ParkedReader parkedReader;
   private final ByteBuffer window;
   private final Segments segments;
   private final LostBatches lost;
+  private final BatchRef lastDurable;
   private final int segmentBytes;
   private final Unreadable unreadable;
   private final Disk.Handler windowRead = this::windowRead;
 
-  private final ArrayDeque<Request> waiting = new ArrayDeque<>();
+  /** The oldest one first. The leading one is not among them. */
+  private final ArrayList<Request> waiting = new ArrayList<>();
+
   private final ArrayDeque<Request> unused = new ArrayDeque<>();
 
   /** What runs as soon as nobody uses the window. */
   private final ArrayDeque<Runnable> jobs = new ArrayDeque<>();
 
-  /** The request being read for, at the head of the queue while this is set. */
-  private boolean active;
+  /** Set until its handler has returned. */
+  private @Nullable Request leading;
 
-  /** The mark's place from which the search began; a truncation may have moved it since. */
+  private int turn;
+
+  /** The range of waiting requests that may still find their entries in the window. */
+  private int nextSharer;
+
+  private int endOfSharers;
+
+  /** Where the search for the leading one began; a truncation may have moved it since. */
   private long markPosition;
 
   private ObjLongConsumer<ParkedRun> parkedDamage = (run, fileOffset) -> {};
@@ -68,44 +88,34 @@ final class LogReader implements ParkedReader.Owner {
   /** The parked file that was last read. */
   private @Nullable ParkedRun parkedRun;
 
-  /** What the window holds. */
+  /** What is being read. */
   private FileId file = new FileId(FileId.Kind.WAL, 1);
 
   private int offset;
   private int bytes;
 
-  /**
-   * The group's last durable entry when the window was asked for. The disk may have read the window
-   * at any time since: batches after that entry's may be there, or not, or in part.
-   */
-  private long lastWhenAsked;
-
-  /** Of the records that have the wanted entries. */
-  private int recordType;
-
-  /** Entries gathered at the front of the window. */
-  private int gathered;
-
-  private int gatheredBytes;
-
-  /** Set when the next entry is not wanted any more. */
-  private boolean full;
-
   /** Whether who got the last entries still uses the window. */
   private boolean kept;
 
+  private long nowNanos;
+
+  /**
+   * @param lastDurable follows the end of the log
+   */
   LogReader(
       Disk disk,
       Sectors sectors,
       ByteBuffer window,
       Segments segments,
       LostBatches lost,
+      BatchRef lastDurable,
       int segmentBytes,
       Unreadable unreadable) {
     this.disk = disk;
     this.segments = segments;
     this.lost = lost;
-    this.reader = new BatchReader(sectors);
+    this.lastDurable = lastDurable;
+    this.batches = new ReadBatches(sectors, window);
     this.parkedReader = new ParkedReader(disk, sectors, window, this);
     this.window = window;
     this.segmentBytes = segmentBytes;
@@ -131,10 +141,22 @@ final class LogReader implements ParkedReader.Owner {
     kept = true;
   }
 
-  /** The window may be used again. */
+  /** The window may be used again. Whoever shares it gets entries at the next {@link #time}. */
   void end() {
     kept = false;
     startNext();
+  }
+
+  /** Part of every flush. */
+  void time(long newNowNanos) {
+    nowNanos = newNowNanos;
+    if (isShared()) {
+      share();
+    }
+  }
+
+  long nextDeadlineNanos() {
+    return isShared() && !kept ? nowNanos : TimerQueue.NONE;
   }
 
   /** Runs a job when no read is under way. */
@@ -156,85 +178,93 @@ final class LogReader implements ParkedReader.Owner {
     return window;
   }
 
+  private boolean isShared() {
+    return nextSharer < endOfSharers;
+  }
+
+  private boolean isFree() {
+    return leading == null && !kept && !isShared();
+  }
+
   private void startNext() {
-    while (!jobs.isEmpty() && !active && !kept) {
+    while (!jobs.isEmpty() && isFree()) {
       jobs.remove().run();
     }
-    Request request = waiting.peek();
-    if (request == null || active || kept) {
+    if (waiting.isEmpty() || !isFree()) {
       return;
     }
-    active = true;
-    gathered = 0;
-    gatheredBytes = 0;
-    LogIndex log = group(request).index;
-    if (!log.holds(request.index)) {
-      finish(request); // truncated or forgotten while it waited
-      return;
-    }
-    markPosition = searchFrom(log, request.index);
-    if (markPosition == LogHoles.OPEN) {
+    turn = (turn + 1) % TURNS;
+    Request request = waiting.remove(turn == 0 ? 0 : furthestBack());
+    leading = request;
+    markPosition = searchFrom(request);
+    if (markPosition == GONE) {
+      finish(0, 0);
+    } else if (markPosition == LogHoles.OPEN) {
       givePlaceholders(request);
-      return;
-    }
-    if (markPosition == PARKED) {
+    } else if (markPosition == PARKED) {
       parkedRun = group(request).parked.runWith(request.index);
       parkedReader.read(parkedRun, request.index, request.maxBytes);
-      return;
+    } else {
+      file = segments.file(LogIndex.segmentOf(markPosition));
+      readWindow(LogIndex.offsetOf(markPosition), Sectors.BLOCK_BYTES);
     }
-    file = segments.file(LogIndex.segmentOf(markPosition));
-    readWindow(LogIndex.offsetOf(markPosition), firstWindowBytes(log, request));
   }
 
-  /** A read gives no entries from beyond the next mark, so it reads no further. */
-  private int firstWindowBytes(LogIndex log, Request request) {
-    int most = Math.max(WINDOW_BYTES, request.maxBytes & -Sectors.BLOCK_BYTES);
-    boolean isAtMark = log.holes().positionOf(request.index) == LogHoles.USUAL;
-    int marked = isAtMark ? log.bytesToNextMark(log.markOf(request.index)) : 0;
-    return marked > 0 && marked < most
-        ? (marked + Sectors.BLOCK_BYTES - 1) & -Sectors.BLOCK_BYTES
-        : most;
+  private int furthestBack() {
+    int furthest = 0;
+    long lowest = Long.MAX_VALUE;
+    for (int i = 0; i < waiting.size(); i++) {
+      long position = searchFrom(waiting.get(i));
+      if (position < lowest) {
+        lowest = position;
+        furthest = i;
+      }
+    }
+    return furthest;
   }
 
-  /** The batch from which to look for an entry, {@link LogHoles#OPEN} or {@link #PARKED}. */
-  private static long searchFrom(LogIndex log, long index) {
-    long position = log.holes().positionOf(index);
+  /** The batch from which to look, {@link LogHoles#OPEN}, {@link #PARKED} or {@link #GONE}. */
+  private static long searchFrom(Request request) {
+    LogIndex log = group(request).index;
+    if (!log.holds(request.index)) {
+      return GONE;
+    }
+    long position = log.holes().positionOf(request.index);
     if (position != LogHoles.USUAL) {
       return position;
     }
-    return log.isLogged(index) ? log.positionOf(log.markOf(index)) : PARKED;
+    return log.isLogged(request.index) ? log.positionOf(log.markOf(request.index)) : PARKED;
   }
 
   private void givePlaceholders(Request request) {
     LogIndex log = group(request).index;
     int most = Math.min(request.maxBytes, window.capacity()) / BatchFormat.ENTRY_HEADER_BYTES;
     long holes = log.holes().lastLike(request.index) - request.index + 1;
-    gathered = (int) Math.min(holes, Math.max(1, most));
-    gatheredBytes = gathered * BatchFormat.ENTRY_HEADER_BYTES;
-    LogHoles.putPlaceholders(log, request.index, gathered, window);
-    finish(request);
+    int count = (int) Math.min(holes, Math.max(1, most));
+    LogHoles.putPlaceholders(log, request.index, count, window);
+    finish(count, count * BatchFormat.ENTRY_HEADER_BYTES);
   }
 
   @Override
   public void gathered(int count, int length) {
-    Request request = waiting.element();
-    if (group(request).parked.runs().contains(parkedRun) && count > 0) {
-      long lastIndex = group(request).index.holes().lastLike(request.index);
-      gathered = (int) Math.min(count - 1, lastIndex - request.index) + 1;
-      gatheredBytes = gathered == count ? length : 0;
-      for (int i = 0; gathered < count && i < gathered; i++) { // those before a hole
-        gatheredBytes += (int) BatchFormat.entryBytes(window, gatheredBytes);
-      }
-      finish(request);
-    } else {
+    Request request = leading();
+    if (!group(request).parked.runs().contains(parkedRun) || count == 0) {
       restart();
+      return;
     }
+    long lastIndex = group(request).index.holes().lastLike(request.index);
+    int beforeHole = (int) Math.min(count - 1, lastIndex - request.index) + 1;
+    int beforeHoleBytes = beforeHole == count ? length : 0;
+    for (int i = 0; beforeHole < count && i < beforeHole; i++) {
+      beforeHoleBytes += (int) BatchFormat.entryBytes(window, beforeHoleBytes);
+    }
+    finish(beforeHole, beforeHoleBytes);
   }
 
   @Override
   public void damaged(ParkedRun run, long fileOffset) {
     parkedDamage.accept(run, fileOffset);
-    finish(waiting.element());
+    finish(0, 0);
   }
 
   /** Who hears of damage in a parked file. The read then ends without entries. */
@@ -242,142 +272,105 @@ final class LogReader implements ParkedReader.Owner {
     parkedDamage = listener;
   }
 
-  /** The entry was truncated or parked during the read: it is elsewhere now, or gone. */
+  /** The leading request has to be read anew. */
   private void restart() {
-    active = false;
+    waiting.addFirst(leading());
+    leading = null;
     startNext();
   }
 
-  private void readWindow(int fileOffset, int wantedBytes) {
-    long segment = LogIndex.segmentOf(markPosition);
-    offset = lost.skip(segment, fileOffset);
-    bytes = Math.min(Math.min(wantedBytes, window.capacity()), readableBytes(offset));
-    gathered = 0;
-    gatheredBytes = 0;
-    full = false;
-    lastWhenAsked = group(waiting.element()).index.lastIndex();
-    if (bytes > 0) {
-      disk.read(file, offset, window, 0, bytes, windowRead);
+  /** Reads half of the window at most, so that it can be shared, unless a batch needs more. */
+  private void readWindow(int fileOffset, int batchBytes) {
+    offset = lost.skip(LogIndex.segmentOf(markPosition), fileOffset);
+    int wanted = Math.min(Math.max(LEAST_READ_BYTES, leading().maxBytes), window.capacity() / 2);
+    int most = Math.min(window.capacity(), readableBytes()) & -Sectors.BLOCK_BYTES;
+    bytes = Math.min(Math.max(wanted & -Sectors.BLOCK_BYTES, batchBytes), most);
+    if (bytes >= batchBytes) {
+      disk.read(file, offset, window, batches.placeFor(bytes), bytes, windowRead);
     } else {
-      failed(waiting.element(), offset);
+      failed(offset);
     }
   }
 
-  /** Up to the next lost batch, or to the end of the file, which damage may have cut short. */
-  private int readableBytes(int fileOffset) {
-    int fileEnd = (int) Math.min(disk.space().bytes(file) & -Sectors.BLOCK_BYTES, segmentBytes);
-    return lost.next(LogIndex.segmentOf(markPosition), fileOffset, fileEnd) - fileOffset;
+  /**
+   * Up to the next lost batch, or the end of what is durable, or that of the file, which damage may
+   * have cut short.
+   */
+  private int readableBytes() {
+    long segment = LogIndex.segmentOf(markPosition);
+    int logEnd = segment == lastDurable.segment ? lastDurable.end() : segmentBytes;
+    int fileEnd = (int) Math.min(disk.space().bytes(file) & -Sectors.BLOCK_BYTES, logEnd);
+    return lost.next(segment, offset, fileEnd) - offset;
   }
 
   private void windowRead(DiskStatus status, @Nullable ByteBuffer ignored, int length) {
-    Request request = waiting.element();
-    LogIndex log = group(request).index;
-    if (!log.holds(request.index)) {
-      finish(request);
-      return;
-    }
-    if (searchFrom(log, request.index) != markPosition) {
+    Request request = leading();
+    if (searchFrom(request) != markPosition) {
       restart();
       return;
     }
     if (status != DiskStatus.OK || length != bytes) {
-      failed(request, offset);
+      failed(offset);
       return;
     }
-    boolean isFill = log.holes().positionOf(request.index) != LogHoles.USUAL;
-    recordType = isFill ? BatchFormat.FILL : BatchFormat.ENTRIES;
-    long lastIndex =
-        isFill ? lastWhenAsked : Math.min(log.lastOf(log.markOf(request.index)), lastWhenAsked);
-    gather(request, Math.min(lastIndex, log.holes().lastLike(request.index)));
-  }
-
-  /** Goes through the batches of the window until the entries are together. */
-  private void gather(Request request, long lastIndex) {
-    int at = 0;
-    while (true) {
-      boolean enough = full || request.index + gathered > lastIndex;
-      if (gathered > 0 && (enough || at == bytes)) {
-        finish(request);
-        return;
-      }
-      if (at == bytes) {
-        readWindow(offset + at, WINDOW_BYTES);
-        return;
-      }
-      BatchReader.Outcome outcome = reader.open(file, offset + at, window, at, bytes - at);
-      if (outcome == BatchReader.Outcome.SHORT && gathered > 0) {
-        finish(request);
-        return;
-      }
-      if (outcome == BatchReader.Outcome.SHORT
-          && reader.bytes() <= Math.min(window.capacity(), readableBytes(offset + at))) {
-        readWindow(offset + at, Math.max(WINDOW_BYTES, reader.bytes()));
-        return;
-      }
-      if (outcome != BatchReader.Outcome.INTACT
-          || reader.segment() != LogIndex.segmentOf(markPosition)) {
-        failed(request, offset + at);
-        return;
-      }
-      gatherBatch(request, lastIndex);
-      at += reader.bytes();
-    }
-  }
-
-  private void failed(Request request, int fileOffset) {
-    if (gathered > 0) {
-      finish(request);
-    } else if (!request.hasFailed) {
-      request.hasFailed = true;
-      active = false;
-      startNext();
+    long position = LogIndex.position(LogIndex.segmentOf(markPosition), offset);
+    int nextBytes = batches.open(file, position, bytes);
+    int count = batches.gather(group(request), request.index, request.maxBytes);
+    if (count > 0) {
+      nextSharer = 0;
+      endOfSharers = waiting.size();
+      finish(count, batches.gatheredBytes());
+    } else if (nextBytes < 0) {
+      failed(batches.endOffset());
     } else {
+      readWindow(batches.endOffset(), nextBytes);
+    }
+  }
+
+  private void failed(int fileOffset) {
+    Request request = leading();
+    if (request.hasFailed) {
       unreadable.unreadable(group(request).group, request.index, file, fileOffset);
-      finish(request);
+      finish(0, 0);
+    } else {
+      request.hasFailed = true;
+      restart();
     }
   }
 
-  private void gatherBatch(Request request, long lastIndex) {
-    while (reader.next()) {
-      if (reader.type() == recordType && reader.group() == group(request).group) {
-        gatherRecord(request, lastIndex);
-      }
-    }
+  /** Gives the leading request what stands at the front of the window. */
+  private void finish(int count, int length) {
+    give(leading(), count, length);
+    leading = null;
+    share();
   }
 
-  private void gatherRecord(Request request, long lastIndex) {
-    int entry = reader.entriesOffset();
-    int from = entry;
-    for (int i = 0; i < reader.count() && !full; i++) {
-      long index = reader.firstIndex() + i;
-      int entryBytes = (int) BatchFormat.entryBytes(window, entry);
-      boolean fits = gathered == 0 || gatheredBytes + entry - from + entryBytes <= request.maxBytes;
-      if (index < request.index) {
-        entry += entryBytes;
-        from = entry;
-      } else if (index <= lastIndex && fits) {
-        entry += entryBytes;
-        gathered++;
+  /** Serves those that find entries in the window, until one keeps them; then begins a new read. */
+  private void share() {
+    while (isShared() && !kept) {
+      Request request = waiting.get(nextSharer);
+      int count = batches.gather(group(request), request.index, request.maxBytes);
+      if (count > 0) {
+        waiting.remove(nextSharer);
+        give(request, count, batches.gatheredBytes());
+        endOfSharers--; // only now, lest a job gets the window while the handler has it
       } else {
-        full = true;
+        nextSharer++;
       }
     }
-    Bytes.copy(window, from, window, gatheredBytes, entry - from);
-    gatheredBytes += entry - from;
+    startNext();
   }
 
-  private void finish(Request request) {
-    ReadHandler handler = request.handler;
-    long index = request.index;
-    waiting.remove();
+  private void give(Request request, int count, int length) {
+    ReadHandler handler = Known.value(request.handler, "a request has a handler");
+    handler.entries(request.index, count, window, 0, length);
     request.group = null;
     request.handler = null;
     unused.push(request);
-    if (handler != null) {
-      handler.entries(index, gathered, window, 0, gatheredBytes);
-    }
-    active = false; // no job gets the window while the handler has it
-    startNext();
+  }
+
+  private Request leading() {
+    return Known.value(leading, "a request leads the read");
   }
 
   private static GroupLog group(Request request) {

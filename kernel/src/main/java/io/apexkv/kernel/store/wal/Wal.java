@@ -184,6 +184,9 @@ public final class Wal implements LogGauge {
   /** Does what is due; part of every flush. */
   public void time(long nowNanos) {
     wipe.time(nowNanos);
+    if (logReader != null) {
+      logReader.time(nowNanos);
+    }
     if (segments != null) {
       segments.time(nowNanos);
       // Before it serves, the groups do not know yet what their snapshots cover.
@@ -218,6 +221,7 @@ public final class Wal implements LogGauge {
   /** When {@link #time} has something to do. */
   public long nextDeadlineNanos() {
     long deadline = segments == null ? TimerQueue.NONE : segments.nextDeadlineNanos();
+    deadline = logReader == null ? deadline : Math.min(deadline, logReader.nextDeadlineNanos());
     return Math.min(deadline, wipe.nextDeadlineNanos());
   }
 
@@ -444,7 +448,7 @@ public final class Wal implements LogGauge {
   }
 
   /**
-   * Reads durable entries back; several reads may wait, and are done one after the other. An open
+   * Reads durable entries back; several reads may wait, and are answered in any order. An open
    * hole is read as a {@linkplain io.apexkv.kernel.wire.EntryCodec#PLACEHOLDER placeholder}.
    *
    * @param index of the first one wanted, which must be durable and not truncated
@@ -581,7 +585,7 @@ public final class Wal implements LogGauge {
             replay.groups(), replay.lost(), segments, segmentBytes, config.limits(), listener);
     logReader =
         new LogReader(
-            disk, sectors, window, segments, replay.lost(), segmentBytes, this::unreadable);
+            disk, sectors, window, segments, replay.lost(), last, segmentBytes, this::unreadable);
     LogRenewal renewal = new LogRenewal(disk, sectors, logReader, segments, segmentBytes, halt);
     salvage = new LogSalvage(replay.groups(), segments, renewal, repairs, this::boundNextBatch);
     boolean hasBlanks = store.current().has(Superblock.HAS_BLANKS);

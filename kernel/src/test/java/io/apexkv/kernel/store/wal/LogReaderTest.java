@@ -7,9 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DiskStatus;
-import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.base.InvariantViolation;
-import io.apexkv.kernel.kit.HeapMemory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -21,23 +19,9 @@ class LogReaderTest {
 
   private final Config config = WalNode.config(3);
 
-  /** Its window holds several marks, as that of a real node does. */
-  private Config withWideWindow() {
-    return new Config(
-        WalNode.CLUSTER,
-        1,
-        config.members(),
-        3,
-        config.timing(),
-        config.limits(),
-        new HeapMemory(WalNode.SEGMENT_BYTES, 100),
-        DurabilityMode.DURABLE,
-        "model");
-  }
-
   @Property(tries = 60)
   void anyRangeReadsBackAsItWasWrittenAlsoAfterARestart(@ForAll long seed, @ForAll boolean isWide) {
-    Config config = isWide ? withWideWindow() : this.config;
+    Config config = isWide ? WalNode.withWideWindow(3) : this.config;
     Random random = new Random(seed);
     WalNode node = WalNode.boot(WalNode.formatted(config), config);
     for (int batch = 0; batch < 60; batch++) {
@@ -97,7 +81,7 @@ class LogReaderTest {
 
   @Test
   void oneReadGathersTheEntriesOfManyBatches() {
-    WalNode node = WalNode.boot(WalNode.formatted(config), config);
+    WalNode node = WalNode.boot(WalNode.formatted(config), WalNode.withWideWindow(3));
     for (int batch = 0; batch < 10; batch++) {
       node.append(1, 1, 10, 20);
       node.append(2, 1, 30);
@@ -112,7 +96,7 @@ class LogReaderTest {
   @Test
   void toReadALongLogBackReadsItsBytesAboutOnce() {
     int batches = 400;
-    WalNode node = WalNode.boot(WalNode.formatted(config), withWideWindow());
+    WalNode node = WalNode.boot(WalNode.formatted(config), WalNode.withWideWindow(3));
     for (int batch = 0; batch < batches; batch++) {
       node.append(1, 1, 1000, 1000, 1000); // one block
       node.commit();
@@ -126,6 +110,69 @@ class LogReaderTest {
     }
     double times = node.disk.bytesRead / (double) (batches * Sectors.BLOCK_BYTES);
     assertTrue(times < 1.25, times + " times");
+  }
+
+  @Test
+  void manyGroupsThatBeginAtDifferentPlacesShareTheirReads() {
+    int groups = 32;
+    int batches = 400;
+    Config config = WalNode.withWideWindow(groups);
+    WalNode node = WalNode.boot(WalNode.formatted(config), config);
+    node.isModelled = false;
+    for (int batch = 0; batch < batches; batch++) {
+      for (int group = 1; group <= groups; group++) {
+        node.append(group, 1, 150); // two blocks in all
+      }
+      node.commit();
+    }
+    node.disk.bytesRead = 0;
+    List<List<ModelLog.Entry>> found = new ArrayList<>();
+    for (int group = 1; group <= groups; group++) {
+      found.add(new ArrayList<>(node.staged.group(group).entries.subList(0, 10 * (group - 1))));
+      readToEnd(node, group, found.getLast());
+    }
+    node.settle();
+    for (int group = 1; group <= groups; group++) {
+      assertEquals(node.staged.group(group).entries, found.get(group - 1));
+    }
+    double times = node.disk.bytesRead / (double) node.wal.usedBytes();
+    assertTrue(times < 3, times + " times");
+  }
+
+  private static void readToEnd(WalNode node, int group, List<ModelLog.Entry> found) {
+    if (found.size() < node.staged.group(group).entries.size()) {
+      node.wal.read(
+          group,
+          found.size() + 1L,
+          1 << 20,
+          (first, count, buffer, offset, length) -> {
+            found.addAll(ModelLog.decode(count, buffer, offset, length));
+            readToEnd(node, group, found);
+          });
+    }
+  }
+
+  @Test
+  void aReaderThatRepeatsItsReadKeepsNoOtherOneWaiting() {
+    WalNode node = WalNode.boot(WalNode.formatted(config), config);
+    node.fill(1, 1000, 200_000);
+    int[] repeats = {0};
+    ReadHandler[] again = new ReadHandler[1];
+    again[0] =
+        (first, count, buffer, offset, length) -> {
+          if (++repeats[0] < 100) {
+            node.wal.read(1, 1, 10, again[0]);
+          }
+        };
+    node.wal.read(1, 1, 10, again[0]);
+    List<Integer> waited = new ArrayList<>();
+    node.wal.read(
+        1,
+        node.durable.group(1).lastIndex(),
+        10,
+        (first, count, buffer, offset, length) -> waited.add(repeats[0]));
+    node.settle();
+    assertTrue(waited.getFirst() < 5, waited + " reads came first");
   }
 
   @Test
@@ -146,7 +193,8 @@ class LogReaderTest {
     node.settle();
     assertEquals(List.of(1), counts);
     node.wal.endRead();
-    node.settle();
+    assertEquals(0, node.wal.nextDeadlineNanos(), "the second one shares the read");
+    node.wal.time(0);
     assertEquals(List.of(1, 2), counts);
   }
 
@@ -208,7 +256,8 @@ class LogReaderTest {
   }
 
   @Property(tries = 100)
-  void aDiskMayReadAndAnswerInWhateverOrderItLikes(@ForAll long seed) {
+  void aDiskMayReadAndAnswerInWhateverOrderItLikes(@ForAll long seed, @ForAll boolean isWide) {
+    Config config = isWide ? WalNode.withWideWindow(3) : this.config;
     Random random = new Random(seed);
     WalNode node = WalNode.boot(WalNode.formatted(config), config);
     int[] unanswered = {0};

@@ -116,6 +116,11 @@ final class WalNode implements WalListener {
         "model");
   }
 
+  /** A node whose window holds several marks, as that of a real node does. */
+  static Config withWideWindow(int groups) {
+    return config(groups).with(new HeapMemory(SEGMENT_BYTES, 100));
+  }
+
   /** A freshly formatted directory. */
   static ModelDisk formatted(Config config) {
     ModelDisk disk = new ModelDisk();
