@@ -393,8 +393,10 @@ public final class BenchCommand extends ApexCommand {
     }
     List<Figure> figures = new ArrayList<>(new FeatureFigures(run, 1).rates());
     GroupFigures groups = new GroupFigures(options.directory(), 1, said);
-    try (TimedCluster one = groups.warm(1)) {
-      figures.add(groups.puts(one, 64, Figure.NO_AIM));
+    try (TimedCluster one = groups.warm(1);
+        TimedCluster many = groups.warm(64)) {
+      figures.add(groups.puts(one, many, 64, Figure.NO_AIM));
+      figures.add(groups.restart(one, many, 64));
     }
     figures.add(groups.idle());
     return figures;

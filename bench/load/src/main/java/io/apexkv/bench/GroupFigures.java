@@ -12,6 +12,7 @@ record GroupFigures(Path place, int rounds, Consumer<String> said) {
   private static final long MEMORY_BYTES = 1L << 30;
   private static final int IDLE_GROUPS = 1000;
   private static final int IDLE_SECONDS = 3;
+  private static final int MOST_RESTARTS = 3;
 
   /** Java compiles for about so long. */
   private static final int WARM_UP_SECONDS = 20;
@@ -32,15 +33,20 @@ record GroupFigures(Path place, int rounds, Consumer<String> said) {
   }
 
   /** PUTs on so many groups, in turns with a cluster of one group. */
-  Figure puts(TimedCluster one, int groups, double aim) throws IOException {
+  Figure puts(TimedCluster one, TimedCluster many, int groups, double aim) throws IOException {
     Load load = Preset.PUT_64.during(0, 2);
-    try (TimedCluster many = warm(groups)) {
-      return Figure.Pair.inTurns(
-              rounds,
-              () -> many.measure(groups + " groups", load).perSecond(),
-              () -> one.measure("one group", load).perSecond())
-          .atLeast(aim, "put-64, " + groups + " groups", "one group", "/s");
-    }
+    return Figure.Pair.inTurns(
+            rounds,
+            () -> many.measure(groups + " groups", load).perSecond(),
+            () -> one.measure("one group", load).perSecond())
+        .atLeast(aim, "put-64, " + groups + " groups", "one group", "/s");
+  }
+
+  /** The same for a restart, which applies the log of those PUTs. */
+  Figure restart(TimedCluster one, TimedCluster many, int groups) throws IOException {
+    return Figure.Pair.inTurns(
+            Math.min(rounds, MOST_RESTARTS), many::restartAllSeconds, one::restartAllSeconds)
+        .atMost(Figure.NO_AIM, "restart, " + groups + " groups", "one group", "s");
   }
 
   /** The CPU time of a node, on average. */

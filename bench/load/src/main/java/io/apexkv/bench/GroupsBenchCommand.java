@@ -10,7 +10,8 @@ import picocli.CommandLine.Command;
 @Command(
     name = "groups",
     description = {
-      "Measures PUTs on 16 and 64 groups against one group, and the CPU time of 1,000 idle groups.",
+      "Measures PUTs and a restart with many groups against one group, and the CPU time of 1,000"
+          + " idle groups.",
       "It starts its own nodes and removes them afterwards."
     },
     exitCodeList = {
@@ -26,8 +27,13 @@ final class GroupsBenchCommand extends FigureCommand {
   void measure(Path place, Consumer<String> said) throws IOException, InterruptedException {
     GroupFigures groups = new GroupFigures(place, rounds, said);
     try (TimedCluster one = groups.warm(1)) {
-      figures.add(groups.puts(one, 16, 0.95));
-      figures.add(groups.puts(one, 64, 0.85));
+      try (TimedCluster many = groups.warm(16)) {
+        figures.add(groups.puts(one, many, 16, 0.95));
+      }
+      try (TimedCluster many = groups.warm(64)) {
+        figures.add(groups.puts(one, many, 64, 0.85));
+        figures.add(groups.restart(one, many, 64));
+      }
     }
     figures.add(groups.idle());
   }

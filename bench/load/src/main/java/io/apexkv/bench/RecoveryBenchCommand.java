@@ -10,7 +10,6 @@ import io.apexkv.client.ApexException;
 import io.apexkv.kernel.Timing;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -63,7 +62,7 @@ final class RecoveryBenchCommand extends FigureCommand {
   private void measureFailover(TimedCluster cluster, Consumer<String> said) throws IOException {
     TrialCluster nodes = cluster.nodes();
     said.accept("failing over");
-    try (ApexClient client = connect(cluster)) {
+    try (ApexClient client = cluster.connect()) {
       Figure.Pair waits =
           Figure.Pair.inTurns(
               rounds,
@@ -76,11 +75,6 @@ final class RecoveryBenchCommand extends FigureCommand {
           new Figure.Pair(waits.other(), MOST_WAIT_MILLIS)
               .atMost(1, "paused leader", "allowed", "ms"));
     }
-  }
-
-  private static ApexClient connect(TimedCluster cluster) {
-    String addresses = String.join(",", cluster.nodes().addresses());
-    return ApexClient.builder(addresses).timeout(Duration.ofMinutes(1)).build();
   }
 
   /** From just before the harm to the answer of the next PUT. */
@@ -110,18 +104,7 @@ final class RecoveryBenchCommand extends FigureCommand {
     return Figure.Pair.inTurns(
         rounds,
         () -> {
-          for (int node = 1; node <= NODES; node++) {
-            cluster.nodes().kill(node);
-          }
-          for (int node = 1; node <= NODES; node++) {
-            cluster.nodes().start(node);
-          }
-          cluster.heal();
-          try (ApexClient client = connect(cluster)) {
-            client.get("recovery");
-          } catch (ApexException failed) {
-            throw new IOException(failed.getMessage(), failed);
-          }
+          cluster.restartAllSeconds();
           return cluster.measure("first seconds", Preset.GET_32.during(1, 4)).perSecond();
         },
         () -> cluster.measure("steady", Preset.GET_32.during(7, 4)).perSecond());

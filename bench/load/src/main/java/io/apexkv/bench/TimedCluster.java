@@ -10,7 +10,10 @@ import io.apexkv.cli.status.RepairSurvey;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.trial.ScratchCluster;
 import io.apexkv.cli.trial.TrialCluster;
+import io.apexkv.client.ApexClient;
+import io.apexkv.client.ApexException;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
+import io.apexkv.client.core.Scan;
 import io.apexkv.kernel.RepairReport;
 import io.apexkv.kernel.TableReport;
 import java.io.IOException;
@@ -149,6 +152,31 @@ final class TimedCluster implements AutoCloseable {
     long applied = applied(1);
     cluster.kill(1);
     return secondsToReach(1, () -> applied + 1);
+  }
+
+  /** Kills and starts all nodes; returns the seconds until every group answers a read. */
+  double restartAllSeconds() throws IOException {
+    progress.accept("restarting all nodes");
+    for (int node = 1; node <= nodes().nodes(); node++) {
+      cluster.kill(node);
+    }
+    long beganNanos = System.nanoTime();
+    for (int node = 1; node <= nodes().nodes(); node++) {
+      cluster.start(node);
+    }
+    heal();
+    try (ApexClient client = connect()) {
+      client.scan(Scan.all().limit(1)).forEach(_ -> {});
+    } catch (ApexException failed) {
+      throw new IOException(failed.getMessage(), failed);
+    }
+    return (System.nanoTime() - beganNanos) / SECOND;
+  }
+
+  /** A patient client. */
+  ApexClient connect() {
+    String addresses = String.join(",", nodes().addresses());
+    return ApexClient.builder(addresses).timeout(Duration.ofMinutes(1)).build();
   }
 
   /** Starts a node; returns the seconds until it has all that the leader had a moment before. */

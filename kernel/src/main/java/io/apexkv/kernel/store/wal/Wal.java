@@ -448,8 +448,8 @@ public final class Wal implements LogGauge {
   }
 
   /**
-   * Reads durable entries back; several reads may wait, and are answered in any order. An open
-   * hole is read as a {@linkplain io.apexkv.kernel.wire.EntryCodec#PLACEHOLDER placeholder}.
+   * Reads durable entries back; several reads may wait, and are answered in any order. An open hole
+   * is read as a {@linkplain io.apexkv.kernel.wire.EntryCodec#PLACEHOLDER placeholder}.
    *
    * @param index of the first one wanted, which must be durable and not truncated
    * @param maxBytes wanted at most; at least one entry comes all the same
