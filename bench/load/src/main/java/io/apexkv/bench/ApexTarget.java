@@ -21,8 +21,8 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * A cluster of ApexKV. With one group, all connections go to its leader, like those of a client.
- * With more groups they are spread over the nodes, which forward requests and answer in order; but
- * a measurement is {@linkplain RoutedTarget routed} if it can be.
+ * With more groups they are spread over the serving nodes, which forward requests and answer in
+ * order; but a measurement is {@linkplain RoutedTarget routed} if it can be.
  */
 final class ApexTarget implements Target {
 
@@ -61,7 +61,7 @@ final class ApexTarget implements Target {
     this.protocol = protocol;
     leader = view.leaderOf(GROUP);
     for (NodeView node : view.nodes()) {
-      if (spread || node.node() == leader) {
+      if (node.node() == leader || (spread && node.isServing())) {
         addresses.add(ServerAddress.resolve(node.address()));
       }
     }

@@ -100,6 +100,7 @@ class FloorRatiosTest {
             "quorum-put",
             "quorum-get",
             "put-64-64-groups",
+            "restart-64-groups",
             "a-node-1000-idle-groups"),
         ours.shares().keySet());
   }

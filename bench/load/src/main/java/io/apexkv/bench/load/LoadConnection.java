@@ -5,6 +5,7 @@ import io.apexkv.client.LoadTls;
 import io.apexkv.http.NodeDialer;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
@@ -78,7 +79,7 @@ final class LoadConnection implements Wire.Answers, AutoCloseable {
     InetSocketAddress address = target.address(index);
     NodeDialer dialer = target.dialer(address.getHostString() + ":" + address.getPort());
     ClientTls tls = dialer.tls();
-    channel = SocketChannel.open(address);
+    channel = connect(address);
     channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
     try {
       stream = tls == null ? channel : new LoadTls(tls, address, channel, wire::offer);
@@ -87,6 +88,15 @@ final class LoadConnection implements Wire.Answers, AutoCloseable {
     } catch (IOException refused) {
       channel.close();
       throw refused;
+    }
+  }
+
+  private static SocketChannel connect(InetSocketAddress address) throws IOException {
+    try {
+      return SocketChannel.open(address);
+    } catch (ConnectException refused) {
+      throw new ConnectException(
+          "no server answers at " + address.getHostString() + ":" + address.getPort());
     }
   }
 
