@@ -44,6 +44,7 @@ public final class Scene {
   private final List<Consumer<World>> restoreChecks = new ArrayList<>();
   private Linearizable linearizable = new Linearizable();
   private boolean isUndecided;
+  private long mostDisksFullNanos;
   private boolean wereMostDisksFull;
   private long livenessBeganNanos;
   private boolean isStopped;
@@ -266,9 +267,15 @@ public final class Scene {
     return 2 * full > world.size();
   }
 
-  /** The liveness phase is over. */
+  /** A part of the liveness phase has passed. */
+  public void livenessPassed(long nanos) {
+    mostDisksFullNanos += areMostDisksFull() ? nanos : 0;
+  }
+
+  /** The liveness phase is over. Deletions may have made room only near its end. */
   public void endLiveness() {
-    wereMostDisksFull = areMostDisksFull();
+    wereMostDisksFull =
+        areMostDisksFull() || 2 * mostDisksFullNanos > world.nowNanos() - livenessBeganNanos;
   }
 
   /**

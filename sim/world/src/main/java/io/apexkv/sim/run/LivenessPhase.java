@@ -48,7 +48,9 @@ final class LivenessPhase {
   private void runUntilServed(long deadlineNanos) {
     Stretch stretch = begin();
     while (world.nowNanos() < deadlineNanos) {
-      world.runUntil(Math.min(deadlineNanos, world.nowNanos() + STEP_NANOS));
+      long stepNanos = Math.min(STEP_NANOS, deadlineNanos - world.nowNanos());
+      world.runUntil(world.nowNanos() + stepNanos);
+      scene.livenessPassed(stepNanos);
       Journal.Service service = scene.serviceOwed();
       long all = service.all() - stretch.service.all();
       long ok = service.ok() - stretch.service.ok();
