@@ -47,7 +47,8 @@ public record Emission(Mutant mutant, boolean assertions, Map<String, byte[]> cl
         .map(
             className ->
                 mutant
-                    + " is a bug of the simulated host ("
+                    + " is a bug of "
+                    + (className.startsWith(SIMULATOR) ? "the simulated host (" : "a client (")
                     + className
                     + "), which no real node runs");
   }
