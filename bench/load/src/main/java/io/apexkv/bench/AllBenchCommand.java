@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
     name = "all",
     description = {
       "Measures every figure of docs/reference/benchmarks.md again, with the commands that this"
-          + " page shows. That takes over an hour.",
+          + " page shows. That takes about an hour.",
       "It needs a checkout, and the other systems that the page names."
     },
     exitCodeList = {

@@ -376,7 +376,7 @@ public final class BenchCommand extends ApexCommand {
       throws IOException, InterruptedException {
     FloorRatios first = FloorRatios.of(results).and(guardedFigures(run, said));
     boolean clean = isClean(results);
-    if (expected == null || (clean && expected.fallen(first).isEmpty())) {
+    if (expected == null || (clean && expected.fallen(first.knownTo(expected)).isEmpty())) {
       return first;
     }
     results.clear();

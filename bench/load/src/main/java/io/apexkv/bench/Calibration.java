@@ -50,7 +50,7 @@ record Calibration(Path file, @Nullable FloorRatios before) {
       return false;
     }
     if (before != null) {
-      List<String> fallen = before.fallen(measured);
+      List<String> fallen = before.fallen(measured.knownTo(before));
       if (!fallen.isEmpty()) {
         err.println(
             "apex: "

@@ -103,6 +103,13 @@ record FloorRatios(Map<String, Double> shares) {
     return new FloorRatios(all);
   }
 
+  /** Without the ratios that are new since an old file. */
+  FloorRatios knownTo(FloorRatios old) {
+    Map<String, Double> known = new TreeMap<>(shares);
+    known.keySet().retainAll(old.shares.keySet());
+    return new FloorRatios(known);
+  }
+
   /** Writes the file. */
   void write(Path file, Machine machine) throws IOException {
     StringBuilder text = new StringBuilder();

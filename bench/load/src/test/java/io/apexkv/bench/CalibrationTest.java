@@ -68,6 +68,13 @@ class CalibrationTest {
   }
 
   @Test
+  void aNewRatioIsAdded() throws Exception {
+    new FloorRatios(Map.of("put-32.of-writes", 0.10)).write(file(), QUIET);
+    assertTrue(write(BEFORE, true), said::toString);
+    assertEquals(BEFORE, FloorRatios.read(file()));
+  }
+
+  @Test
   void aRatioThatFellByHalfLeavesTheFileAsItIs() throws Exception {
     BEFORE.write(file(), QUIET);
     assertFalse(write(ratios(0.04, 0.30), true));
