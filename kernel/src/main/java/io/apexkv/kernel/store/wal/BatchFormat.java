@@ -59,6 +59,15 @@ final class BatchFormat {
     return ENTRY_HEADER_BYTES + (buffer.getInt(entry) & 0xFFFF_FFFFL);
   }
 
+  /** The length of so many whole entries that follow each other. */
+  static int entriesBytes(ByteBuffer buffer, int first, long count) {
+    int bytes = 0;
+    for (long i = 0; i < count; i++) {
+      bytes += (int) entryBytes(buffer, first + bytes);
+    }
+    return bytes;
+  }
+
   static long entryTerm(ByteBuffer buffer, int entry) {
     return buffer.getLong(entry + ENTRY_TERM_AT);
   }

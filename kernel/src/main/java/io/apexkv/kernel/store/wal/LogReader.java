@@ -254,11 +254,8 @@ final class LogReader implements ParkedReader.Owner {
     }
     long lastIndex = group(request).index.holes().lastLike(request.index);
     int beforeHole = (int) Math.min(count - 1, lastIndex - request.index) + 1;
-    int beforeHoleBytes = beforeHole == count ? length : 0;
-    for (int i = 0; beforeHole < count && i < beforeHole; i++) {
-      beforeHoleBytes += (int) BatchFormat.entryBytes(window, beforeHoleBytes);
-    }
-    finish(beforeHole, beforeHoleBytes);
+    finish(
+        beforeHole, beforeHole == count ? length : BatchFormat.entriesBytes(window, 0, beforeHole));
   }
 
   @Override

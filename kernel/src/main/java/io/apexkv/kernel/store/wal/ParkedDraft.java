@@ -3,7 +3,6 @@ package io.apexkv.kernel.store.wal;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
 
 /**
@@ -78,7 +77,8 @@ final class ParkedDraft {
         mostBytes - bytes,
         (first, found, buffer, offset, length) -> {
           int wanted = (int) Math.min(found - 1, lastIndex - first) + 1;
-          int wantedBytes = wanted == found ? length : bytesOf(wanted, buffer, offset);
+          int wantedBytes =
+              wanted == found ? length : BatchFormat.entriesBytes(buffer, offset, wanted);
           if (take(wanted, buffer, offset, wantedBytes)
               && firstIndex + count <= lastIndex
               && index.holds(firstIndex + count)) {
@@ -87,14 +87,6 @@ final class ParkedDraft {
             then.run();
           }
         });
-  }
-
-  private static int bytesOf(int entryCount, ByteBuffer buffer, int offset) {
-    int length = 0;
-    for (int i = 0; i < entryCount; i++) {
-      length += EntryCodec.bytes(buffer, offset + length);
-    }
-    return length;
   }
 
   /** Returns whether more may follow. */

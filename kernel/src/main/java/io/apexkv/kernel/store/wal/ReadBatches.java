@@ -121,10 +121,10 @@ final class ReadBatches {
     long index = reader.firstIndex();
     long endIndex = Math.min(index + reader.count(), lastIndex + 1);
     hasEnded = index > nextIndex && nextIndex <= lastIndex;
+    long passed = Math.max(0, Math.min(nextIndex, endIndex) - index);
     int from = reader.entriesOffset();
-    for (; index < Math.min(nextIndex, endIndex); index++) {
-      from += (int) BatchFormat.entryBytes(window, from);
-    }
+    from += BatchFormat.entriesBytes(window, from, passed);
+    index += passed;
     int length = 0;
     while (!hasEnded && index == nextIndex && index < endIndex) {
       int entryBytes = (int) BatchFormat.entryBytes(window, from + length);
