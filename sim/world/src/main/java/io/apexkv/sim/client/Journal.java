@@ -5,6 +5,7 @@ import io.apexkv.checker.history.ByteStrings;
 import io.apexkv.checker.history.History;
 import io.apexkv.checker.history.HistoryBuilder;
 import io.apexkv.kernel.base.Nullable;
+import java.util.function.BooleanSupplier;
 
 /**
  * What clients requested and what they were told, in the order in which it happened to them. This
@@ -33,6 +34,7 @@ public final class Journal {
   private int countedFrom = Integer.MAX_VALUE;
 
   private int countedUntil = Integer.MAX_VALUE;
+  private BooleanSupplier lacksRoom = () -> false;
   private final Tally all = new Tally();
   private final Tally withoutRoom = new Tally();
 
@@ -65,6 +67,12 @@ public final class Journal {
 
   /** Operations invoked from now on count for the liveness floor. */
   public void beginCounting() {
+    beginCounting(() -> false);
+  }
+
+  /** The same, except for values that are not stored while there is no room for them. */
+  public void beginCounting(BooleanSupplier lacksRoomNow) {
+    lacksRoom = lacksRoomNow;
     countedFrom = history.size();
   }
 
@@ -161,19 +169,33 @@ public final class Journal {
 
   /** It certainly did nothing and never will. */
   public void failed(int operation) {
+    fail(operation, isExcused(operation));
+  }
+
+  /** It did nothing, since another node leads, and its client was told truly which. */
+  public void elsewhere(int operation) {
+    fail(operation, true);
+  }
+
+  private void fail(int operation, boolean isExcused) {
+    tally(operation, 0, isExcused ? -1 : 0);
     history.fail(operation);
     failed++;
     returned(operation);
   }
 
-  /** It did nothing, since another node leads, and its client was told truly which. */
-  public void elsewhere(int operation) {
-    tally(operation, 0, -1);
-    failed(operation);
+  private boolean isExcused(int operation) {
+    return needsRoom(operation) && lacksRoom.getAsBoolean();
+  }
+
+  private boolean needsRoom(int operation) {
+    Action action = history.action(operation);
+    return action != Action.READ && action != Action.DELETE;
   }
 
   /** Nobody can say; of a read it does not matter. */
   public void unknown(int operation) {
+    tally(operation, 0, isExcused(operation) ? -1 : 0);
     history.info(operation);
     unknown++;
     returned(operation);
@@ -190,8 +212,7 @@ public final class Journal {
     }
     all.ok += moreOk;
     all.all += more;
-    Action action = history.action(operation);
-    if (action == Action.READ || action == Action.DELETE) {
+    if (!needsRoom(operation)) {
       withoutRoom.ok += moreOk;
       withoutRoom.all += more;
     }

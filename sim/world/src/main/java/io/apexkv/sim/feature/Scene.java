@@ -44,8 +44,6 @@ public final class Scene {
   private final List<Consumer<World>> restoreChecks = new ArrayList<>();
   private Linearizable linearizable = new Linearizable();
   private boolean isUndecided;
-  private long mostDisksFullNanos;
-  private boolean wereMostDisksFull;
   private long livenessBeganNanos;
   private boolean isStopped;
 
@@ -267,25 +265,12 @@ public final class Scene {
     return 2 * full > world.size();
   }
 
-  /** A part of the liveness phase has passed. */
-  public void livenessPassed(long nanos) {
-    mostDisksFullNanos += areMostDisksFull() ? nanos : 0;
-  }
-
-  /** The liveness phase is over. Deletions may have made room only near its end. */
-  public void endLiveness() {
-    wereMostDisksFull =
-        areMostDisksFull() || 2 * mostDisksFullNanos > world.nowNanos() - livenessBeganNanos;
-  }
-
-  /**
-   * Where a small memory is full, or most disks are, all that asks for no room in it: GET and DEL.
-   */
+  /** Where a small memory is full, all that asks for no room in it: GET and DEL. */
   public Journal.Service serviceOwed() {
     if (!isServiceOwed()) {
       return Journal.Service.NONE;
     }
-    return isMemoryFull() || wereMostDisksFull ? journal.serviceWithoutRoom() : journal.service();
+    return isMemoryFull() ? journal.serviceWithoutRoom() : journal.service();
   }
 
   /**

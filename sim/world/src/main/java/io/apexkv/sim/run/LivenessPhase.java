@@ -35,22 +35,19 @@ final class LivenessPhase {
   /** Lets it pass, and counts its operations. */
   void run() {
     long deadlineNanos = scene.livenessBeganNanos() + plan.livenessNanos();
-    scene.journal().beginCounting();
+    scene.journal().beginCounting(scene::areMostDisksFull);
     if (plan.enoughServiceNanos() == 0) {
       world.runUntil(deadlineNanos);
     } else {
       runUntilServed(deadlineNanos);
     }
     scene.journal().endCounting();
-    scene.endLiveness();
   }
 
   private void runUntilServed(long deadlineNanos) {
     Stretch stretch = begin();
     while (world.nowNanos() < deadlineNanos) {
-      long stepNanos = Math.min(STEP_NANOS, deadlineNanos - world.nowNanos());
-      world.runUntil(world.nowNanos() + stepNanos);
-      scene.livenessPassed(stepNanos);
+      world.runUntil(Math.min(deadlineNanos, world.nowNanos() + STEP_NANOS));
       Journal.Service service = scene.serviceOwed();
       long all = service.all() - stretch.service.all();
       long ok = service.ok() - stretch.service.ok();

@@ -53,6 +53,20 @@ class JournalTest {
   }
 
   @Test
+  void onlyValuesThatFailWithoutRoomAreExcused() {
+    boolean[] lacksRoom = {true};
+    journal.beginCounting(() -> lacksRoom[0]);
+    journal.failed(invoke(Kind.PUT));
+    journal.unknown(invoke(Kind.CAS));
+    journal.elsewhere(invoke(Kind.PUT));
+    journal.failed(invoke(Kind.DEL));
+    journal.written(invoke(Kind.PUT));
+    lacksRoom[0] = false;
+    journal.failed(invoke(Kind.PUT));
+    assertEquals(new Journal.Service(1, 3), journal.service());
+  }
+
+  @Test
   void whoIsToldWhoElseLeadsIsNotOwedAnAnswerHere() {
     int before = invoke(Kind.GET);
     journal.beginCounting();
