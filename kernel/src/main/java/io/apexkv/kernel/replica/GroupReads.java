@@ -10,6 +10,8 @@ import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.raft.ReadSlot;
 import io.apexkv.kernel.store.Ahead;
 import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.RevisionRequest;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -89,10 +91,27 @@ public final class GroupReads implements Applier.Reads {
     while (raft.pollRead(confirmed)) {
       Check.that(confirmed.confirmed(), "only confirmed reads are served", confirmed.cookie());
       int slot = (int) confirmed.cookie();
-      waiting.add(confirmed.index(), slot);
-      ahead.add(reads.hash(slot));
+      if (mayPassEntries(slot)) {
+        readAnswers.revisionReads.add(slot, applier);
+      } else {
+        waiting.add(confirmed.index(), slot);
+        ahead.add(reads.hash(slot));
+      }
     }
     ahead.touch();
+  }
+
+  /**
+   * A read of versions need not wait for a long deletion, or any other committed entry of this
+   * term. Only this leader can tell a client of one, and it has not applied it yet.
+   */
+  private boolean mayPassEntries(int slot) {
+    Request request = reads.request(slot);
+    return request.command == ClientCommand.HISTORY_READ
+        && !RevisionRequest.readsLeases(reads.key(slot))
+        && raft.leadsUpToDate()
+        && !raft.mayJump()
+        && writes.lastIndexOf(request.origin) <= applier.applied();
   }
 
   @Override

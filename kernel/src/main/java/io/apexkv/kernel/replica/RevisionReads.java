@@ -71,7 +71,7 @@ public final class RevisionReads {
     pageBytes = Math.min(MOST_PAGE_BYTES, limits.maxValueBytes());
   }
 
-  /** Takes a read whose index is applied. */
+  /** Takes a read that has no entry left to wait for. */
   void add(int slot, Applier from) {
     source = from;
     fresh.addLast(slot);

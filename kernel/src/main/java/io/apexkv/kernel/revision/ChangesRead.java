@@ -119,7 +119,7 @@ final class ChangesRead {
   private void readAhead(ValueRef later, RevisionClause wanted) {
     change.read(later);
     if (wanted.covers(StoredVersion.keyOfChange(later, key))) {
-      fetch.readAhead(item.value(ledger.id, change.place, 0));
+      fetch.readAhead(item.part(ledger.id, change, 0));
       if (needsPrevious(wanted)) {
         fetch.readAhead(item.change(ledger.id, change.previous));
         fetch.readAhead(item.value(ledger.id, change.previous, 0));

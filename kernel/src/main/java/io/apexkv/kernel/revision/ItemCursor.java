@@ -160,6 +160,15 @@ final class ItemCursor {
     }
   }
 
+  /** At the first item of a page, shows up to so many of its items. */
+  void previewPage(long mostItems, Consumer<ValueRef> reader) {
+    for (int i = 0, next = 0; at == 0 && i < mostItems && next < page.position(); i++) {
+      other.set(page, next);
+      next += other.itemBytes();
+      reader.accept(other);
+    }
+  }
+
   private void copyPage() {
     copies.clear();
     boolean hasMore = engine.firstFrom(lower.buffer(), 0, lower.length(), other) && isInside();

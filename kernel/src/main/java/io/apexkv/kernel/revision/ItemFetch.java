@@ -64,6 +64,11 @@ final class ItemFetch implements ColdItems.Reader {
     ahead.add(key.buffer(), 0, key.length());
   }
 
+  /** The same, but it asks only memory. */
+  void touch(ItemKey key) {
+    ahead.add(key.hash(engine));
+  }
+
   /** An item is absent that must exist. */
   void fail() {
     state = Next.FAILED;

@@ -14,8 +14,8 @@ import java.nio.ByteBuffer;
  * <pre>
  *   area      rest of the key     value
  *   HEADS     key                 see {@link KeyWriter}
- *   CHANGES   place               version · key
- *   VALUES    place · part u8     a part of the value
+ *   CHANGES   place               version · key · a short value
+ *   VALUES    place · part u8     a part of a longer value
  *   MEMBERS   lease u64 · key
  *   LEASES    lease u64           see {@link StoredLease}
  *   ENDS      time u64 · lease u64
@@ -59,6 +59,13 @@ final class ItemKey {
     place.write(first(VALUES, keyspace).buffer);
     buffer.put((byte) part);
     return this;
+  }
+
+  /** That of the item with a part of a version's value. */
+  ItemKey part(int keyspace, StoredVersion version, int part) {
+    return version.isInline
+        ? change(keyspace, version.place)
+        : value(keyspace, version.place, part);
   }
 
   ItemKey member(int keyspace, long lease, ByteRange key) {

@@ -115,15 +115,16 @@ final class KeyWriter {
   /** Null if it has to wait. Few requests need an old value, so they may allocate. */
   @Nullable
   ByteRange copyOfValue(StoredVersion version) {
-    for (int part = 0; part < ledger.parts(version); part++) {
-      if (!bench.fetch(item.value(ledger.id, version.place, part))) {
+    int parts = version.isInline ? 1 : ledger.parts(version);
+    for (int part = 0; part < parts; part++) {
+      if (!bench.fetch(item.part(ledger.id, version, part))) {
         return null;
       }
     }
     ByteBuffer value = ByteBuffer.allocate(version.valueBytes);
-    for (int part = 0; part < ledger.parts(version); part++) {
-      ValueRef piece =
-          Objects.requireNonNull(bench.get(item.value(ledger.id, version.place, part)));
+    ByteRange piece = new ByteRange();
+    for (int part = 0; part < parts; part++) {
+      version.partIn(Objects.requireNonNull(bench.get(item.part(ledger.id, version, part))), piece);
       Bytes.copy(piece.buffer(), piece.offset(), value, part * ledger.partBytes, piece.length());
     }
     return new ByteRange().set(value, 0, version.valueBytes);
@@ -142,6 +143,7 @@ final class KeyWriter {
   }
 
   private boolean write(ByteRange key, ByteRange value) {
+    next.isInline = ledger.inlines(value);
     if (!reachAll(key)) {
       return false;
     }
@@ -151,7 +153,7 @@ final class KeyWriter {
       bench.put(
           item.value(ledger.id, next.place, part), value.buffer(), value.offset() + done, bytes);
     }
-    chain(key);
+    chain(key, next.isInline ? value : noValue);
     if (leavesLease()) {
       bench.delete(item.member(ledger.id, old.lease, key));
     }
@@ -169,12 +171,12 @@ final class KeyWriter {
 
   private boolean reachAll(ByteRange key) {
     for (int part = 0; part < ledger.parts(next); part++) {
-      if (!bench.reach(item.value(ledger.id, next.place, part))) {
+      if (!bench.reachNew(item.value(ledger.id, next.place, part))) {
         return false;
       }
     }
     return bench.reach(item.head(ledger.id, key))
-        && bench.reach(item.change(ledger.id, next.place))
+        && bench.reachNew(item.change(ledger.id, next.place))
         && (!leavesLease() || bench.reach(item.member(ledger.id, old.lease, key)))
         && (!joinsLease() || bench.reach(item.member(ledger.id, next.lease, key)));
   }
@@ -188,7 +190,7 @@ final class KeyWriter {
   }
 
   /** Stores the change, and the head that leads to it. */
-  private void chain(ByteRange key) {
+  private void chain(ByteRange key, ByteRange inline) {
     int placesBytes = (Long.bitCount(count + 1) - 1) * VersionPlace.BYTES;
     next.previous.set(old.place);
     next.shortcut.set(0, 0);
@@ -197,6 +199,7 @@ final class KeyWriter {
     }
     next.write(bench.beginItem(item.change(ledger.id, next.place)));
     bench.add(key.buffer(), key.offset(), key.length());
+    bench.add(inline.buffer(), inline.offset(), inline.length());
     bench.endItem();
     next.write(bench.beginItem(item.head(ledger.id, key))).putLong(entry).putLong(count + 1);
     bench.add(places, 0, placesBytes);

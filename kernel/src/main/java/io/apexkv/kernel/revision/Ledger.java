@@ -21,6 +21,9 @@ final class Ledger {
 
   private static final int NAME_BYTES = 32;
 
+  /** Watches and compactions walk through all changes, so these have to stay short. */
+  private static final int MOST_INLINE_BYTES = 512;
+
   private final Engine engine;
   private final ItemKey key = new ItemKey();
   private final ValueRef item = new ValueRef();
@@ -123,8 +126,14 @@ final class Ledger {
     return hasBegun ? sealed : floor;
   }
 
+  /** Whether a new value goes into the item of its change, which saves it one of its own. */
+  boolean inlines(ByteRange value) {
+    return value.length() <= Math.min(MOST_INLINE_BYTES, partBytes / 4);
+  }
+
+  /** How many items a version has besides its change. */
   int parts(StoredVersion version) {
-    return Math.ceilDiv(version.valueBytes, partBytes);
+    return version.isInline ? 0 : Math.ceilDiv(version.valueBytes, partBytes);
   }
 
   /** Raises the floor. */

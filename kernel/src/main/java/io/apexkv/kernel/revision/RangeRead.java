@@ -6,6 +6,7 @@ import io.apexkv.kernel.wire.ByteRange;
 import io.apexkv.kernel.wire.RevisionAnswer;
 import io.apexkv.kernel.wire.RevisionClause;
 import io.apexkv.kernel.wire.RevisionRow;
+import java.util.function.Consumer;
 
 /**
  * Makes one page of RANGE. It walks through the heads, and from each back to the wanted revision.
@@ -20,6 +21,7 @@ final class RangeRead {
   private final ByteRange walked = new ByteRange();
   private final StoredVersion version = new StoredVersion();
   private final StoredVersion later = new StoredVersion();
+  private final Consumer<ValueRef> toucher = this::touchValue;
 
   /** The read sees the changes before this place. */
   private final VersionPlace bound = new VersionPlace();
@@ -75,6 +77,9 @@ final class RangeRead {
         return endBefore(key);
       }
       if (!hasHead) {
+        if (range.has(RevisionClause.DETAILS)) {
+          cursor.previewPage(range.amount() - count, toucher);
+        }
         page.visit();
         version.read(cursor.item());
       }
@@ -123,12 +128,17 @@ final class RangeRead {
     return true;
   }
 
+  private void touchValue(ValueRef head) {
+    later.read(head);
+    fetch.touch(item.part(ledger.id, later, 0));
+  }
+
   private void readAhead(ValueRef head, RevisionClause range) {
     later.read(head);
     if (!later.place.isBefore(bound)) {
       fetch.readAhead(item.change(ledger.id, later.previous));
     } else if (later.isLive() && count < range.amount() && range.has(RevisionClause.DETAILS)) {
-      fetch.readAhead(item.value(ledger.id, later.place, 0));
+      fetch.readAhead(item.part(ledger.id, later, 0));
     }
   }
 }

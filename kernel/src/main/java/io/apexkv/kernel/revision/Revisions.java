@@ -1,6 +1,7 @@
 package io.apexkv.kernel.revision;
 
 import io.apexkv.kernel.base.Check;
+import io.apexkv.kernel.store.Ahead;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.SnapshotRoom;
@@ -25,17 +26,13 @@ public final class Revisions {
   /** Of the tombstones that hide a freed change and its value in tables, until a merge. */
   private static final int FREED_BYTES = 104;
 
-  /** The keys of so many steps of a coming transaction are read ahead. */
-  private static final int STEPS_AHEAD = 8;
-
   private final Engine engine;
   private final Workbench bench;
   private final KeyWriter writer;
   private final WriteRun write;
   private final Upkeep upkeep;
+  private final Foresight foresight;
   private final RevisionRequest request = new RevisionRequest();
-  private final RevisionClause step = new RevisionClause();
-  private final ItemKey head = new ItemKey();
   private boolean isUnderWay;
   private boolean isTransaction;
   private long entries;
@@ -56,6 +53,7 @@ public final class Revisions {
     writer = new KeyWriter(bench, ledger);
     write = new WriteRun(bench, ledger, writer, lease);
     upkeep = new Upkeep(bench, ledger, writer, lease);
+    foresight = new Foresight(engine, ledger);
   }
 
   /** Whether the engine has any of their items. */
@@ -105,16 +103,11 @@ public final class Revisions {
     return new RevisionReader(engine, pageBytes, () -> isUnderWay && !isTransaction);
   }
 
-  /** Begins to read the heads that a later write needs from the disk. */
-  public void readAhead(ByteBuffer buffer, int payload, int length) {
+  /** Names the items that a later write will need. Writes are shown in the order of the log. */
+  public void addKeys(Ahead ahead, ByteBuffer buffer, int payload, int length) {
     request.set(buffer, payload, length);
-    int left = request.clause().kind() == RevisionClause.TRANSACT ? STEPS_AHEAD : 0;
-    for (int done = 0;
-        left-- > 0 && step.setIn(request.clause().body(), done);
-        done += step.bytes()) {
-      if (!step.key().isEmpty() && step.kind() != RevisionClause.READ) {
-        bench.readAhead(head.head(request.keyspace(), step.key()));
-      }
+    if (request.clause().kind() == RevisionClause.TRANSACT) {
+      foresight.add(ahead, request, entries);
     }
   }
 

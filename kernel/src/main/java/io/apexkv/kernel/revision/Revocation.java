@@ -31,6 +31,7 @@ final class Revocation {
   boolean goOn() {
     isRemoved = isRemoved || lease.remove(bench);
     for (; isRemoved && bench.hasItem(); bench.cursor.take()) {
+      bench.trustCursor();
       if (!writer.delete(ItemKey.keyOfMember(bench.cursor.item(), key))) {
         bench.cursor.lookAhead(
             member -> bench.readAhead(head.head(ledger.id, ItemKey.keyOfMember(member, key))));

@@ -21,6 +21,7 @@ final class RowPage {
   private final int mostBytes;
   private final GrowingBuffer bytes;
   private final ItemKey key = new ItemKey();
+  private final ByteRange piece = new ByteRange();
   private int visits;
 
   /** What the value of the last row still lacks, and its next part. */
@@ -119,11 +120,12 @@ final class RowPage {
       part = 0;
       add(kind, version.place.revision, version.created, version.writes, version.lease, text);
     }
-    while (isInsideRow() && fetch.fetch(key.value(ledger.id, version.place, part))) {
-      ValueRef piece = fetch.item();
-      if (piece == null) {
+    while (isInsideRow() && fetch.fetch(key.part(ledger.id, version, part))) {
+      ValueRef item = fetch.item();
+      if (item == null) {
         fetch.fail();
       } else {
+        version.partIn(item, piece);
         bytes.add(piece.buffer(), piece.offset(), piece.length());
         owedBytes -= piece.length();
         part++;

@@ -15,6 +15,8 @@ final class StoredVersion {
 
   static final int BYTES = 64;
 
+  private static final int VALUE_BYTES_AT = 60;
+
   final VersionPlace place = new VersionPlace();
   final VersionPlace previous = new VersionPlace();
   final VersionPlace shortcut = new VersionPlace();
@@ -25,6 +27,9 @@ final class StoredVersion {
 
   long lease;
   int valueBytes;
+
+  /** Whether the value is in the item of the change. Its length is then stored as a complement. */
+  boolean isInline;
 
   boolean isLive() {
     return writes != 0;
@@ -42,6 +47,7 @@ final class StoredVersion {
     if (item == null) {
       place.set(0, 0);
       set(0, 0, 0, 0);
+      isInline = false;
       return;
     }
     ByteBuffer from = item.buffer();
@@ -49,18 +55,34 @@ final class StoredVersion {
     place.read(from, at);
     previous.read(from, at + 12);
     shortcut.read(from, at + 24);
-    set(from.getLong(at + 36), from.getLong(at + 44), from.getLong(at + 52), from.getInt(at + 60));
+    int stored = from.getInt(at + VALUE_BYTES_AT);
+    set(
+        from.getLong(at + 36),
+        from.getLong(at + 44),
+        from.getLong(at + 52),
+        Math.max(stored, ~stored));
+    isInline = stored < 0;
   }
 
   ByteBuffer write(ByteBuffer out) {
     place.write(out);
     previous.write(out);
     shortcut.write(out);
-    return out.putLong(created).putLong(writes).putLong(lease).putInt(valueBytes);
+    return out.putLong(created)
+        .putLong(writes)
+        .putLong(lease)
+        .putInt(isInline ? ~valueBytes : valueBytes);
   }
 
   /** Points at the key that the item of a change has behind its version. */
   static ByteRange keyOfChange(ValueRef change, ByteRange key) {
-    return key.set(change.buffer(), change.offset() + BYTES, change.length() - BYTES);
+    int inlineBytes = Math.max(0, ~change.buffer().getInt(change.offset() + VALUE_BYTES_AT));
+    return key.set(change.buffer(), change.offset() + BYTES, change.length() - BYTES - inlineBytes);
+  }
+
+  /** Points at the part of its value that an item {@linkplain ItemKey#part has}. */
+  ByteRange partIn(ValueRef item, ByteRange part) {
+    int bytes = isInline ? valueBytes : item.length();
+    return part.set(item.buffer(), item.offset() + item.length() - bytes, bytes);
   }
 }

@@ -1,5 +1,6 @@
 package io.apexkv.kernel.revision;
 
+import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.ByteRange;
 import io.apexkv.kernel.wire.RevisionAnswer;
 import io.apexkv.kernel.wire.RevisionClause;
@@ -19,7 +20,8 @@ final class TransactionRun {
   private final ComparisonRun comparison;
   private final RevisionClause step = new RevisionClause();
   private final ByteRange key = new ByteRange();
-  private final ItemKey head = new ItemKey();
+  private final StoredVersion later = new StoredVersion();
+  private final ItemKey member = new ItemKey();
 
   // By chosen step: where it begins, and what the answer tells of it.
   private final int[] starts = new int[RevisionRequest.MOST_STEPS];
@@ -171,12 +173,20 @@ final class TransactionRun {
       bench.cursor.beginHeads(ledger.id, step);
     }
     for (; bench.hasItem(); bench.cursor.take()) {
+      bench.trustCursor();
       if (!writer.delete(ItemKey.keyOfHead(bench.cursor.item(), key))) {
-        bench.cursor.lookAhead(later -> bench.readAhead(head.set(later)));
+        bench.cursor.lookAhead(this::readMemberAhead);
         break;
       }
     }
     isWalking = !bench.isAtEnd();
     return !isWalking;
+  }
+
+  private void readMemberAhead(ValueRef head) {
+    later.read(head);
+    if (later.lease != 0) {
+      bench.readAhead(member.member(ledger.id, later.lease, ItemKey.keyOfHead(head, key)));
+    }
   }
 }

@@ -75,6 +75,24 @@ final class Workbench {
     return true;
   }
 
+  /** Lets it create an item at a place that no version has had. */
+  boolean reachNew(ItemKey key) {
+    ColdItems cold = engine.cold();
+    if (cold != null) {
+      cold.pinAs(key.buffer(), 0, key.length(), null);
+    }
+    return workBytes < budgetBytes && room.mayChange();
+  }
+
+  /** Spares this step the disk for the item of the {@link #cursor}, which has not changed since. */
+  void trustCursor() {
+    ColdItems cold = engine.cold();
+    if (cold != null) {
+      ValueRef known = cursor.item();
+      cold.pinAs(known.buffer(), known.keyOffset(), known.keyLength(), known);
+    }
+  }
+
   /** A later step will need this item. */
   void readAhead(ItemKey key) {
     ahead.add(key.buffer(), 0, key.length());

@@ -2,6 +2,7 @@ package io.apexkv.kernel.state;
 
 import io.apexkv.kernel.revision.Revisions;
 import io.apexkv.kernel.session.SessionTable;
+import io.apexkv.kernel.store.Ahead;
 import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
 
@@ -22,8 +23,8 @@ final class RevisionEntries {
     this.versions = versions;
   }
 
-  void readAhead(ByteBuffer buffer, int entry) {
-    revisions.readAhead(buffer, entry + PARTS, partsBytes(buffer, entry));
+  void addKeys(Ahead ahead, ByteBuffer buffer, int entry) {
+    revisions.addKeys(ahead, buffer, entry + PARTS, partsBytes(buffer, entry));
   }
 
   /** Goes on with a HISTORY_WRITE, an empty entry or a JUMP; true when only its end is left. */

@@ -159,8 +159,8 @@ public final class StateMachine implements EntryMachine {
     }
     int payload = entry + EntryCodec.HEADER_BYTES;
     if (LogEntry.operation(buffer, payload) == ClientCommand.HISTORY_WRITE) {
-      if (history != null && engine.cold() != null) {
-        history.readAhead(buffer, entry);
+      if (history != null) {
+        history.addKeys(ahead, buffer, entry);
       }
       return;
     }

@@ -103,6 +103,13 @@ public interface ColdItems {
    */
   long pin(ByteBuffer key, int keyOffset, int keyLength);
 
+  /**
+   * The same for a key whose item the entry knows, so that no table is asked.
+   *
+   * @param item null if the key is absent
+   */
+  void pinAs(ByteBuffer key, int keyOffset, int keyLength, @Nullable ValueRef item);
+
   /** That entry needs its keys no more. */
   void unpin();
 

@@ -18,6 +18,10 @@ final class KeyNames {
   private final Slabs slabs;
   private final HashTable table;
 
+  /** What {@link #touch} has read: so that the compiler does not leave the reads out. */
+  @SuppressWarnings("UnusedVariable")
+  private long touched;
+
   KeyNames(HashTable table) {
     this.slabs = table.slabs();
     this.table = table;
@@ -41,6 +45,30 @@ final class KeyNames {
   /** The name for an item that the table has. */
   long nameOf(long hash, long address) {
     return table.findNext(hash, table.find(hash)) < 0 ? hash : address;
+  }
+
+  /**
+   * Lets the items with some names wait for memory together, and forgets the names.
+   *
+   * @param itemBytes how much of each is wanted
+   */
+  void touch(long[] names, int count, int itemBytes) {
+    long sum = 0;
+    for (int i = 0; i < count; i++) {
+      sum += table.touch(names[i]);
+    }
+    // The loads get loops of their own. Only few of them would overlap with searches in between.
+    int found = 0;
+    for (int i = 0; i < count; i++) {
+      long address = anyWith(names[i]);
+      if (address != Blocks.NONE) {
+        names[found++] = address;
+      }
+    }
+    for (int i = 0; i < found; i++) {
+      sum += slabs.touch(names[i], found < 2 ? 0 : itemBytes);
+    }
+    touched = sum;
   }
 
   /** The buffer that an address points into. */

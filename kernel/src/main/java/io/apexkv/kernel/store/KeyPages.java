@@ -37,7 +37,11 @@ final class KeyPages {
   /** A prefix grows in such steps, because each change reads all keys of the page. */
   private static final int PREFIX_STEP = 4;
 
+  /** The header of an item and a usual key. */
+  private static final int TOUCHED_BYTES = 96;
+
   private final KeyNames names;
+  private final long[] touching = new long[Ahead.KEYS];
 
   KeyPages(KeyNames names) {
     this.names = names;
@@ -88,6 +92,15 @@ final class KeyPages {
       target = target(target, 0);
     }
     return names.address(target);
+  }
+
+  /** Lets the items of {@link Ahead#KEYS} entries of a leaf wait for memory together. */
+  void touch(long page, int from) {
+    int count = Math.min(Ahead.KEYS, count(page) - from);
+    for (int i = 0; i < count; i++) {
+      touching[i] = target(page, from + i);
+    }
+    names.touch(touching, count, TOUCHED_BYTES);
   }
 
   /**
@@ -148,6 +161,9 @@ final class KeyPages {
   void readHeads(long page, int from, int to) {
     int skipped = prefixLength(page);
     for (int index = from; index < to; index++) {
+      if ((index - from) % Ahead.KEYS == 0 && to - index > 2 && level(page) == 0) {
+        touch(page, index);
+      }
       long item = item(page, index);
       int offset = KeyNames.keyOffset(item) + skipped;
       setHead(page, index, headOf(names.buffer(item), offset, names.keyLength(item) - skipped));
@@ -165,16 +181,12 @@ final class KeyPages {
     if (side != 0) {
       return side < 0 ? ~0 : ~count(page);
     }
-    ByteBuffer buffer = names.buffer(page);
     long head = headOf(key, offset + skipped, length - skipped);
     int low = 0;
     int high = count(page);
     while (low < high) {
       int middle = (low + high) >>> 1;
-      int order = Long.compareUnsigned(head, buffer.getLong(entry(page, middle)));
-      if (order == 0) {
-        order = compareRest(item(page, middle), skipped, key, offset, length);
-      }
+      int order = compare(page, middle, head, key, offset, length);
       if (order == 0) {
         return middle;
       }
@@ -184,16 +196,35 @@ final class KeyPages {
     return ~low;
   }
 
+  /** The index of a key if it is at an entry or beside that one; else -1. */
+  int indexOf(long page, int near, ByteBuffer key, int offset, int length) {
+    if (!hasPrefixOf(page, key, offset, length)) {
+      return -1;
+    }
+    int skipped = prefixLength(page);
+    long head = headOf(key, offset + skipped, length - skipped);
+    for (int index = Math.max(0, near - 1); index <= near + 1 && index < count(page); index++) {
+      if (compare(page, index, head, key, offset, length) == 0) {
+        return index;
+      }
+    }
+    return -1;
+  }
+
+  private boolean hasPrefixOf(long page, ByteBuffer key, int offset, int length) {
+    int skipped = prefixLength(page);
+    return skipped == 0 || compareWithPrefix(page, key, offset, Math.min(length, skipped)) == 0;
+  }
+
   /** Whether an item's key lies between an entry and the next one of this page. */
   boolean belongsBehind(long page, int index, long item) {
     ByteBuffer key = names.buffer(item);
     int offset = KeyNames.keyOffset(item);
     int length = names.keyLength(item);
-    int skipped = prefixLength(page);
-    if (index + 1 >= count(page)
-        || (skipped > 0 && compareWithPrefix(page, key, offset, Math.min(length, skipped)) != 0)) {
+    if (index + 1 >= count(page) || !hasPrefixOf(page, key, offset, length)) {
       return false;
     }
+    int skipped = prefixLength(page);
     long head = headOf(key, offset + skipped, length - skipped);
     return compare(page, index, head, key, offset, length) > 0
         && compare(page, index + 1, head, key, offset, length) < 0;

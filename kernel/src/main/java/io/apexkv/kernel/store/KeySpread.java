@@ -77,9 +77,12 @@ final class KeySpread {
     pages.setCount(page, to - from);
     pages.choosePrefix(page, prefixLengths[from]);
     int prefixLength = pages.prefixLength(page);
-    for (int i = from; i < to; i++) {
-      if (prefixLengths[i] != prefixLength) {
-        pages.readHeads(page, i - from, i - from + 1);
+    for (int first = from, end = from; first < to; first = end) {
+      while (end < to && prefixLengths[end] == prefixLengths[first]) {
+        end++;
+      }
+      if (prefixLengths[first] != prefixLength) {
+        pages.readHeads(page, first - from, end - from);
       }
     }
   }

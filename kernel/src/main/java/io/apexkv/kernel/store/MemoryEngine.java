@@ -21,6 +21,7 @@ public final class MemoryEngine implements Engine {
 
   private final Slabs slabs;
   private final HashTable table;
+  private final KeyNames names;
   private final Sweep sweep;
   private final ExpiryOrder expiring;
   private final KeyPageStock keyPages;
@@ -35,10 +36,6 @@ public final class MemoryEngine implements Engine {
 
   /** What tombstones leave unused of their slots, about. */
   private long slackBytes;
-
-  /** What {@link #touch} has read: so that the compiler does not leave the reads out. */
-  @SuppressWarnings("UnusedVariable")
-  private long touched;
 
   /**
    * An empty engine.
@@ -74,7 +71,8 @@ public final class MemoryEngine implements Engine {
     this.sweep = new Sweep(table);
     this.expiring = new ExpiryOrder(slabs, secret);
     this.keyPages = new KeyPageStock(slabs);
-    this.order = new OrderedKeys(table, keyPages);
+    this.names = new KeyNames(table);
+    this.order = new OrderedKeys(names, keyPages);
     this.maxValueBytes = maxValueBytes;
     this.hash = hash;
   }
@@ -96,23 +94,7 @@ public final class MemoryEngine implements Engine {
 
   @Override
   public void touch(long[] hashes, int count) {
-    long sum = 0;
-    for (int i = 0; i < count; i++) {
-      sum += table.touch(hashes[i]);
-    }
-    // The loads get loops of their own. Only few of them would overlap with searches in between.
-    int found = 0;
-    for (int i = 0; i < count; i++) {
-      long location = table.find(hashes[i]);
-      if (location >= 0) {
-        hashes[found++] = addressAt(location);
-      }
-    }
-    int usualBytes = found < 2 ? 0 : (int) Math.min(storedBytes / size, MOST_TOUCHED_BYTES);
-    for (int i = 0; i < found; i++) {
-      sum += slabs.touch(hashes[i], usualBytes);
-    }
-    touched = sum;
+    names.touch(hashes, count, (int) Math.min(storedBytes / Math.max(1, size), MOST_TOUCHED_BYTES));
   }
 
   @Override
@@ -293,7 +275,7 @@ public final class MemoryEngine implements Engine {
 
   @Override
   public boolean step(boolean backwards, ValueRef value) {
-    return pointAt(order.step(backwards ? -1 : 1), value);
+    return pointAt(order.walk(backwards ? -1 : 1), value);
   }
 
   private boolean pointAt(long address, ValueRef value) {

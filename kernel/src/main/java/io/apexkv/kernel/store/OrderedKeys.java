@@ -35,9 +35,12 @@ final class OrderedKeys {
   private final long[] path = new long[MOST_LEVELS];
   private final int[] indexes = new int[MOST_LEVELS];
 
+  /** Whether the cursor leads to a leaf: the tree has kept its shape since the last search. */
+  private boolean hasLeaf;
+
   /** No keys, and no memory. */
-  OrderedKeys(HashTable table, KeyPageStock stock) {
-    this.names = new KeyNames(table);
+  OrderedKeys(KeyNames names, KeyPageStock stock) {
+    this.names = names;
     this.pages = new KeyPages(names);
     this.stock = stock;
     recent = new RecentPaths(pages, MOST_LEVELS);
@@ -85,7 +88,7 @@ final class OrderedKeys {
     if (pages.count(root) == 0) {
       stock.give(root);
       root = Blocks.NONE;
-      recent.forget();
+      forgetPaths();
     }
     stock.keyRemoved();
   }
@@ -123,7 +126,15 @@ final class OrderedKeys {
    *
    * @return its address, or {@link Blocks#NONE} if there is none
    */
-  long step(int direction) {
+  long walk(int direction) {
+    if (indexes[0] % Ahead.KEYS == 0) {
+      int from = direction > 0 ? indexes[0] + 1 : Math.max(0, indexes[0] - Ahead.KEYS);
+      pages.touch(path[0], from);
+    }
+    return step(direction);
+  }
+
+  private long step(int direction) {
     for (int level = 0; ; level++) {
       int index = indexes[level] + direction;
       if (index >= 0 && index < pages.count(path[level])) {
@@ -158,6 +169,12 @@ final class OrderedKeys {
 
   /** Moves the cursor to a key, or to the place that it would get; returns whether it is there. */
   private boolean find(ByteBuffer key, int offset, int length) {
+    int near = hasLeaf ? pages.indexOf(path[0], indexes[0], key, offset, length) : -1;
+    if (near >= 0) {
+      indexes[0] = near;
+      return true;
+    }
+    hasLeaf = true;
     long page = root;
     for (int level = pages.level(root); ; level--) {
       int found = pages.search(page, key, offset, length);
@@ -181,12 +198,12 @@ final class OrderedKeys {
       if (!KeySpread.isDue(pages.count(path[level - 1]), pages.count(path[level]))) {
         return;
       }
-      recent.forget();
+      forgetPaths();
       spread().around(path[level], indexes[level]);
     }
     long oldRoot = root;
     if (pages.count(oldRoot) == KeyPages.FULL) {
-      recent.forget();
+      forgetPaths();
       root = stock.take();
       pages.clear(root, top + 1);
       pages.setCount(root, 1);
@@ -198,6 +215,11 @@ final class OrderedKeys {
       root = pages.target(oldRoot, 0);
       stock.give(oldRoot);
     }
+  }
+
+  private void forgetPaths() {
+    recent.forget();
+    hasLeaf = false;
   }
 
   private KeySpread spread() {

@@ -57,6 +57,12 @@ public final class RevisionRequest {
     return maxValueBytes + maxValueBytes / 2;
   }
 
+  /** Whether a payload from offset 0 on asks for leases. Unlike keys, they have no history. */
+  public static boolean readsLeases(ByteBuffer payload) {
+    int kind = payload.get(CLAUSE_AT);
+    return kind == RevisionClause.LEASE || kind == RevisionClause.LEASES;
+  }
+
   /** Points at a payload; false if its fields do not fill the range exactly. */
   public boolean set(ByteBuffer buffer, int offset, int length) {
     if (!clause.set(buffer, offset + CLAUSE_AT, offset + length)) {

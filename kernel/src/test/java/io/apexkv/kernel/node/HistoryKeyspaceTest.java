@@ -138,7 +138,7 @@ final class HistoryKeyspaceTest {
   @Test
   void aLongDeletionEndsNoOtherLease() {
     long large = grant(600_000);
-    for (int i = 0; i < 1200; i++) {
+    for (int i = 0; i < 2000; i++) {
       history.write(put(Integer.reverse(i) + "k".repeat(700), "", large));
     }
     long lease = grant(1500);
@@ -148,6 +148,29 @@ final class HistoryKeyspaceTest {
     assertTrue(cluster.now - beganNanos > 1600 * MiniCluster.MILLI, "it took long");
     assertEquals(RevisionAnswer.OK, history.reply().status());
     history.ok(clause(RevisionClause.RENEW, lease, 0));
+  }
+
+  @Test
+  void othersReadTheRevisionBeforeALongDeletionUntilItEnds() {
+    long before = 0;
+    for (int i = 0; i < 1200; i++) {
+      before = history.write(put(Integer.reverse(i) + "k".repeat(700), "v", 0));
+    }
+    String first = history.keys().getFirst();
+    MiniClient deleter = history.client;
+    history.send(transact(delete("", ENDLESS)));
+    history.send(range(first, "", 0, 0));
+    history.connect(cluster.elect(1));
+    int reads = 0;
+    while (!deleter.hasAnswer()) {
+      MiniHistory.Reply read = history.ok(range(first, "", 0, 0));
+      assertEquals(read.revision() == before ? 1 : 0, read.rows().size());
+      reads += read.revision() == before ? 1 : 0;
+    }
+    assertTrue(reads > 10, "only " + reads + " reads came before its end");
+    history.client = deleter;
+    assertEquals(1200, history.reply().number());
+    assertEquals(List.of(), history.reply().rows(), "its own connection sees the deletion");
   }
 
   @Test

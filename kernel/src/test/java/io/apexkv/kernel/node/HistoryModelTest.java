@@ -56,7 +56,7 @@ final class HistoryModelTest {
     history.ok(
         MiniHistory.clause(
             RevisionClause.COMPACT, history.write(MiniHistory.put("k", "vv", 0)), 0));
-    cluster.await(() -> history.items() == 4, "the ledger and one key are left");
+    cluster.await(() -> history.items() == 3, "the ledger, a head and a change are left");
     Row status = history.ok(MiniHistory.clause(RevisionClause.STATUS, 0, 0)).rows().getFirst();
     assertEquals(List.of(1L, 3L), List.of(status.writes(), status.lease()), "keys and bytes");
     cluster.assertEqualReplicas(1);
@@ -88,7 +88,7 @@ final class HistoryModelTest {
       } else {
         boolean isLong = left == 0 && random.nextInt(10) == 0;
         String value =
-            (revision + "-").repeat(6144).substring(0, isLong ? 12 << 10 : 100 * random.nextInt(4));
+            (revision + "-").repeat(6144).substring(0, isLong ? 12 << 10 : 256 * random.nextInt(4));
         Row old = state.get(key);
         Row row =
             new Row(

@@ -134,6 +134,11 @@ final class ColdAccess implements ColdItems, ColdItems.Reader {
   }
 
   @Override
+  public void pinAs(ByteBuffer key, int keyOffset, int keyLength, @Nullable ValueRef known) {
+    pins.pinAs(key, keyOffset, keyLength, known);
+  }
+
+  @Override
   public void unpin() {
     pins.clear();
   }

@@ -78,13 +78,20 @@ final class Pins implements ColdItems.Reader {
     if (cookie != asked) {
       return;
     }
-    keys.addInt(wanted.length());
-    keys.add(wanted.buffer(), 0, wanted.length());
-    keys.addInt(item == null ? ABSENT : items.length());
-    if (item != null) {
-      items.add(item);
-    }
+    pinAs(wanted.buffer(), 0, wanted.length(), item);
     endLookup();
+  }
+
+  /** See {@link ColdItems#pinAs}. */
+  void pinAs(ByteBuffer key, int keyOffset, int keyLength, @Nullable ValueRef item) {
+    if (placeOf(key, keyOffset, keyLength) < 0) {
+      keys.addInt(keyLength);
+      keys.add(key, keyOffset, keyLength);
+      keys.addInt(item == null ? ABSENT : items.length());
+      if (item != null) {
+        items.add(item);
+      }
+    }
   }
 
   /** The entry waits until the state is replaced. */

@@ -34,6 +34,7 @@ final class Spill implements TableSource {
   private final long run;
   private final Renewables renewables;
   private final ValueRef next = new ValueRef();
+  private final ValueRef leaving = new ValueRef();
   private final Tombstone tombstone = new Tombstone();
 
   /** The last key that was passed or copied, and the last one that was looked at to free it. */
@@ -167,15 +168,22 @@ final class Spill implements TableSource {
       tables.change(tables.runs().plus(run, 0, table));
     }
     isInstalled = true;
+    boolean hasItem = firstBehind(freed);
     for (int left = EVICTIONS_IN_FLUSH; left > 0 && mayChange.getAsBoolean(); left--) {
-      if (!firstBehind(freed) || next.compareKey(copied.buffer(), 0, copied.length()) > 0) {
+      if (!hasItem || next.compareKey(copied.buffer(), 0, copied.length()) > 0) {
         isInstalled = false;
         return true;
       }
       note(freed);
-      if (!staysRenewable()) { // an earlier spill that failed may have marked it
-        memtable.removeIfMarked(next);
+      boolean mayLeave = !staysRenewable(); // an earlier spill that failed may have marked it
+      leaving.set(next);
+      hasItem = memtable.step(false, next);
+      if (mayLeave) {
+        memtable.removeIfMarked(leaving);
       }
+      // To find a key beside the last one needs no search.
+      hasItem =
+          hasItem && memtable.firstFrom(next.buffer(), next.keyOffset(), next.keyLength(), next);
     }
     return false;
   }

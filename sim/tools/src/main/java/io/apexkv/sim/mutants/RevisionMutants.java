@@ -227,6 +227,26 @@ final class RevisionMutants {
           Set.of(),
           Checker.DURABLE_WATCHES);
 
+  private static final Mutant READ_PASSES_EARLIER_TERMS =
+      new Mutant(
+          307,
+          "read-passes-earlier-terms",
+          "A new leader reads versions before it has applied what earlier leaders have answered.",
+          "A read waits for the entries of earlier terms (history-format.md).",
+          List.of(new Edit(KERNEL + "replica.GroupReads", "&& raft.leadsUpToDate()", "")),
+          Set.of(),
+          Checker.REVISIONS);
+
+  private static final Mutant SHORT_VALUE_LEAKS_INTO_KEY =
+      new Mutant(
+          308,
+          "short-value-leaks-into-key",
+          "The key of a change is taken to reach to the end of its item.",
+          "A short value follows the key of its change (history-format.md).",
+          List.of(new Edit(KERNEL + "revision.StoredVersion", " - inlineBytes", "")),
+          Set.of(),
+          Checker.DURABLE_WATCHES);
+
   static final List<Mutant> ALL =
       List.of(
           FAILED_COMPARISON_COUNTS,
@@ -245,7 +265,9 @@ final class RevisionMutants {
           ELECTION_GIVES_NO_TIME,
           DELETION_NEEDS_ROOM,
           HEADS_LEAK,
-          SWEEP_TAKES_EARLIER_WATCH);
+          SWEEP_TAKES_EARLIER_WATCH,
+          READ_PASSES_EARLIER_TERMS,
+          SHORT_VALUE_LEAKS_INTO_KEY);
 
   private RevisionMutants() {}
 }
