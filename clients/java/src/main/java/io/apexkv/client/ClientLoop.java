@@ -98,8 +98,11 @@ final class ClientLoop implements SocketTransport.Events {
     return Thread.currentThread().equals(thread);
   }
 
-  /** Hands a request over; the completion is called on the loop's thread, or here if refused. */
-  void submit(ClientRequest request, long timeoutNanos, Completion completion) {
+  /**
+   * Hands a request over; {@link #wake} has to follow. The completion is called on the loop's
+   * thread, or here if refused.
+   */
+  void add(ClientRequest request, long timeoutNanos, Completion completion) {
     int bytes = request.bytes();
     boolean tooMany = pendingRequests.incrementAndGet() > settings.pendingRequests();
     boolean tooLarge = pendingBytes.addAndGet(bytes) > settings.pendingBytes();
@@ -114,7 +117,7 @@ final class ClientLoop implements SocketTransport.Events {
                   + " bytes together)"));
       return;
     }
-    later(
+    actions.add(
         () ->
             core.submit(
                 nowNanos,
@@ -139,6 +142,10 @@ final class ClientLoop implements SocketTransport.Events {
   @Override
   public void later(Runnable action) {
     actions.add(action);
+    wake();
+  }
+
+  void wake() {
     if (ended) {
       runLastActions();
     } else if (!isCurrentThread() && sleeping.compareAndSet(true, false)) {

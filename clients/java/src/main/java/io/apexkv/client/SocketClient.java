@@ -5,10 +5,12 @@ import io.apexkv.client.core.ClientSettings;
 import io.apexkv.client.core.Completion;
 import io.apexkv.client.core.Era;
 import io.apexkv.client.core.ReadFrom;
+import io.apexkv.client.core.Submission;
 import io.apexkv.client.core.WatchCore;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.Placement;
 import io.apexkv.kernel.wire.RevisionRequest;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ObjLongConsumer;
 
@@ -73,7 +75,16 @@ final class SocketClient extends AbstractApexClient {
 
   @Override
   public void submit(ClientRequest request, Completion completion) {
-    loop.submit(request, settings.operationTimeoutNanos(), completion);
+    loop.add(request, settings.operationTimeoutNanos(), completion);
+    loop.wake();
+  }
+
+  @Override
+  public void submitAll(List<Submission> submissions) {
+    for (Submission each : submissions) {
+      loop.add(each.request(), settings.operationTimeoutNanos(), each.completion());
+    }
+    loop.wake();
   }
 
   @Override

@@ -170,6 +170,46 @@ class EndpointCallsTest {
     }
   }
 
+  @Test
+  void aPageThatWasReadAheadIsAnsweredLikeAnyOther() {
+    long listed = 0;
+    for (int i = 10; i < 30; i++) {
+      listed = client.put("paged/" + i, "old");
+    }
+    RangeRequest.Builder request = range("paged/").setRevision(listed);
+    int seen = 10;
+    for (int limit : List.of(2, 2, 2, 2, 3, 3, 3)) {
+      long newest = client.put("paged/" + seen, "new");
+      boolean isBare = seen == 16;
+      var page = client.kv.range(request.setLimit(limit).setKeysOnly(isBare).build());
+      assertEquals(
+          List.of(newest, 30L - seen, (long) limit),
+          List.of(page.getHeader().getRevision(), page.getCount(), (long) page.getKvsCount()));
+      for (var each : page.getKvsList()) {
+        assertEquals(bytes("paged/" + seen++), each.getKey());
+        assertEquals(bytes(isBare ? "" : "old"), each.getValue());
+        request.setKey(each.getKey().concat(bytes("\0")));
+      }
+    }
+    client.kv.compact(CompactionRequest.newBuilder().setRevision(listed + 1).build());
+    assertEquals(
+        "OUT_OF_RANGE: etcdserver: mvcc: required revision has been compacted",
+        statusOf(() -> client.kv.range(request.build())));
+  }
+
+  @Test
+  void aListThatIsGivenUpFreesItsMemory() throws Exception {
+    long listed = putLarge("left/", 23).getLast();
+    try (EtcdEndpoint small = own.anotherEndpoint("--call-memory=8m");
+        RawEtcd its = new RawEtcd(small.url())) {
+      RangeRequest.Builder request = range("left/").setRevision(listed).setLimit(1);
+      for (int page = 0; page < 3; page++) {
+        request.setKey(its.kv.range(request.build()).getKvs(0).getKey().concat(bytes("\0")));
+      }
+      eventually(() -> statusOf(() -> its.kv.range(range("left/").build())).equals("OK"));
+    }
+  }
+
   private static ClientCall<?, ?> withUnreadAnswer(RawEtcd of, RangeRequest request)
       throws Exception {
     CountDownLatch answered = new CountDownLatch(1);

@@ -9,6 +9,7 @@ import io.apexkv.client.ApexClient;
 import io.apexkv.client.FailedException;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Completion;
+import io.apexkv.client.core.Submission;
 import io.apexkv.client.core.ToldIdentity;
 import io.apexkv.client.history.HistoryCallback;
 import io.apexkv.client.history.HistoryCalls;
@@ -105,8 +106,22 @@ public final class ClusterLink implements AutoCloseable {
 
   /** Sends a request that is not for a watch. */
   public void submit(ClientRequest request, Completion completion) {
-    (request.storesHistory() ? values : request.isWrite() ? writes : reads)
-        .submit(request, completion);
+    clientFor(request).submit(request, completion);
+  }
+
+  /** The same for several. To wake a client's thread for each would cost more than to send it. */
+  public void submitAll(List<Submission> all) {
+    for (ApexClient client : clients) {
+      List<Submission> own =
+          all.stream().filter(each -> clientFor(each.request()).equals(client)).toList();
+      if (!own.isEmpty()) {
+        client.submitAll(own);
+      }
+    }
+  }
+
+  private ApexClient clientFor(ClientRequest request) {
+    return request.storesHistory() ? values : request.isWrite() ? writes : reads;
   }
 
   /** Sends the requests of watches. */

@@ -27,6 +27,10 @@ final class CallMemory {
     return Math.min(mostOfLarge, MOST_CALL_BYTES);
   }
 
+  boolean isHalfFree() {
+    return usedBytes < mostBytes / 2;
+  }
+
   /** Counts more bytes for a call that holds some, or tells why not. */
   @Nullable
   Status take(long heldBytes, long bytes) {

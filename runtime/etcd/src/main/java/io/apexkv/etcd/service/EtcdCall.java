@@ -98,6 +98,10 @@ final class EtcdCall<R> {
     }
   }
 
+  long heldBytes() {
+    return heldBytes;
+  }
+
   void release(long bytes) {
     long freed = Math.min(bytes, heldBytes);
     served.memory.free(freed);
@@ -119,7 +123,8 @@ final class EtcdCall<R> {
     readsForWrite &= !isWrite;
     refuseIf(served.knowsUsers() ? null : EtcdErrors.NO_CLUSTER);
     refuseIf(served.permitOf(caller).allows(request) ? null : EtcdErrors.PERMISSION_DENIED);
-    served.submit(request, outcome -> run(() -> complete(isWrite, outcome, completion)));
+    served.submit(
+        request, outcome -> run(() -> complete(isWrite, outcome, completion)), this::hasEnded);
   }
 
   private void complete(boolean isWrite, Outcome outcome, Completion completion) {

@@ -44,7 +44,7 @@ public final class EtcdServices {
   public EtcdServices(ClusterLink link, EventExecutor thread, Settings settings) {
     served = new ServedKeyspace(link, thread, settings);
     WatchEvents events = new WatchEvents();
-    add(KVGrpc.getRangeMethod(), new RangeService()::range);
+    add(KVGrpc.getRangeMethod(), new RangeService(served)::range);
     add(KVGrpc.getPutMethod(), WriteService::put);
     add(KVGrpc.getDeleteRangeMethod(), WriteService::delete);
     add(KVGrpc.getTxnMethod(), WriteService::transact);

@@ -3,6 +3,7 @@ package io.apexkv.etcd.service;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Completion;
 import io.apexkv.client.core.Outcome;
+import io.apexkv.client.core.Submission;
 import io.apexkv.client.history.HistoryCalls;
 import io.apexkv.client.history.HistorySender;
 import io.apexkv.client.history.WatchHub;
@@ -12,6 +13,8 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.users.Rights;
 import io.grpc.Status;
 import io.netty.util.concurrent.EventExecutor;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,6 +22,7 @@ import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /** What all calls share. At each tick it takes over what the link has learned. */
 final class ServedKeyspace {
@@ -44,6 +48,7 @@ final class ServedKeyspace {
   private final Map<EtcdCall<?>, Rights> lasting = new LinkedHashMap<>();
 
   private final Map<String, CallerPermit> permits = new HashMap<>();
+  private final List<Submission> unsent = new ArrayList<>();
   private final ValueQueue values = new ValueQueue(this::send, this::doWatchesLag);
   private final ClusterLink link;
   private final EventExecutor thread;
@@ -122,9 +127,9 @@ final class ServedKeyspace {
   }
 
   /** The completion runs later, on the services' thread. */
-  void submit(ClientRequest request, Completion completion) {
+  void submit(ClientRequest request, Completion completion, BooleanSupplier hasCallerLeft) {
     if (request.storesHistory()) {
-      values.submit(request, completion);
+      values.submit(request, completion, hasCallerLeft);
     } else {
       send(request, completion);
     }
@@ -132,7 +137,15 @@ final class ServedKeyspace {
 
   /** Sends after the present input, so that all its requests wake the client's thread once. */
   private void send(ClientRequest request, Completion completion) {
-    later(() -> link.submit(request, outcome -> later(() -> completion.completed(outcome))));
+    unsent.add(new Submission(request, outcome -> later(() -> completion.completed(outcome))));
+    if (unsent.size() == 1) {
+      later(this::sendAll);
+    }
+  }
+
+  private void sendAll() {
+    link.submitAll(unsent);
+    unsent.clear();
   }
 
   private boolean doWatchesLag() {
@@ -149,6 +162,12 @@ final class ServedKeyspace {
       thread.execute(action);
     } catch (RejectedExecutionException stopped) {
       // The endpoint has stopped, and no caller is left to hear of it.
+    }
+  }
+
+  void after(Duration time, Runnable action) {
+    if (!thread.isShuttingDown()) {
+      Future<?> _ = thread.schedule(action, time.toNanos(), TimeUnit.NANOSECONDS);
     }
   }
 

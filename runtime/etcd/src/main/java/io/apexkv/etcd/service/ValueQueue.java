@@ -21,7 +21,11 @@ final class ValueQueue {
 
   static final int MOST_TICKS = 50;
 
-  private record Waiting(ClientRequest request, Completion completion, long sinceTick) {}
+  private record Waiting(
+      ClientRequest request,
+      Completion completion,
+      BooleanSupplier hasCallerLeft,
+      long sinceTick) {}
 
   private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
   private final HistorySender cluster;
@@ -35,8 +39,11 @@ final class ValueQueue {
     this.watchesLag = watchesLag;
   }
 
-  void submit(ClientRequest request, Completion completion) {
-    waiting.addLast(new Waiting(request, completion, ticks));
+  /**
+   * A write is not sent after its caller has left, because it could undo that caller's next one.
+   */
+  void submit(ClientRequest request, Completion completion, BooleanSupplier hasCallerLeft) {
+    waiting.addLast(new Waiting(request, completion, hasCallerLeft, ticks));
     goOn();
   }
 
@@ -66,6 +73,9 @@ final class ValueQueue {
   }
 
   private void send(Waiting write) {
+    if (write.hasCallerLeft().getAsBoolean()) {
+      return;
+    }
     int bytes = write.request().bytes();
     sentBytes += bytes;
     cluster.submit(

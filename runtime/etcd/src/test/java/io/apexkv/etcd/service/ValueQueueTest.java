@@ -17,12 +17,13 @@ class ValueQueueTest {
   private final List<Completion> sent = new ArrayList<>();
   private final List<Outcome> outcomes = new ArrayList<>();
   private boolean watchesLag;
+  private boolean haveCallersLeft;
   private final ValueQueue queue =
       new ValueQueue((_, completion) -> sent.add(completion), () -> watchesLag);
 
   private void write(int count, int bytes) {
     for (int i = 0; i < count; i++) {
-      queue.submit(ClientRequest.history(true, true, bytes), outcomes::add);
+      queue.submit(ClientRequest.history(true, true, bytes), outcomes::add, () -> haveCallersLeft);
     }
   }
 
@@ -68,6 +69,15 @@ class ValueQueueTest {
     watchesLag = false;
     queue.goOn();
     assertEquals(3, sent.size());
+  }
+
+  @Test
+  void aWriteIsNotSentAfterItsCallerHasLeft() {
+    watchesLag = true;
+    write(1, 100);
+    haveCallersLeft = true;
+    tick(ValueQueue.TICKS_FOR_WATCHES);
+    assertEquals(0, sent.size());
   }
 
   @Test
