@@ -196,35 +196,16 @@ final class KeyPages {
     return ~low;
   }
 
-  /** The index of a key if it is at an entry or beside that one; else -1. */
-  int indexOf(long page, int near, ByteBuffer key, int offset, int length) {
-    if (!hasPrefixOf(page, key, offset, length)) {
-      return -1;
-    }
-    int skipped = prefixLength(page);
-    long head = headOf(key, offset + skipped, length - skipped);
-    for (int index = Math.max(0, near - 1); index <= near + 1 && index < count(page); index++) {
-      if (compare(page, index, head, key, offset, length) == 0) {
-        return index;
-      }
-    }
-    return -1;
-  }
-
-  private boolean hasPrefixOf(long page, ByteBuffer key, int offset, int length) {
-    int skipped = prefixLength(page);
-    return skipped == 0 || compareWithPrefix(page, key, offset, Math.min(length, skipped)) == 0;
-  }
-
   /** Whether an item's key lies between an entry and the next one of this page. */
   boolean belongsBehind(long page, int index, long item) {
     ByteBuffer key = names.buffer(item);
     int offset = KeyNames.keyOffset(item);
     int length = names.keyLength(item);
-    if (index + 1 >= count(page) || !hasPrefixOf(page, key, offset, length)) {
+    int skipped = prefixLength(page);
+    if (index + 1 >= count(page)
+        || (skipped > 0 && compareWithPrefix(page, key, offset, Math.min(length, skipped)) != 0)) {
       return false;
     }
-    int skipped = prefixLength(page);
     long head = headOf(key, offset + skipped, length - skipped);
     return compare(page, index, head, key, offset, length) > 0
         && compare(page, index + 1, head, key, offset, length) < 0;

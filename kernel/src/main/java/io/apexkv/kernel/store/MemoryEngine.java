@@ -3,6 +3,7 @@ package io.apexkv.kernel.store;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Check;
 import java.nio.ByteBuffer;
+import java.util.function.BooleanSupplier;
 
 /**
  * An engine that keeps everything in memory: a {@link HashTable} of items in {@link Slabs}, and
@@ -377,13 +378,25 @@ public final class MemoryEngine implements Engine {
     table.setAddressAt(location, table.addressAt(location) | Sweep.MARK);
   }
 
-  /** Removes an item if it still has its mark. */
-  public void removeIfMarked(ValueRef item) {
-    long location = locate(item);
-    if ((table.addressAt(location) & Sweep.MARK) != 0) {
-      sweep.beforeChange(location);
-      remove(location);
-    }
+  /**
+   * Removes some items that still have their marks, from the one that was pointed at last. {@link
+   * #step} can go on only if there was none.
+   *
+   * @param mayLeave is asked before each, which {@code item} shows
+   * @return how many
+   */
+  public int removeMarked(ValueRef item, BooleanSupplier mayLeave) {
+    return order.removeWhile(
+        address -> {
+          pointAt(address, item);
+          long location = locate(item);
+          boolean leaves = (table.addressAt(location) & Sweep.MARK) != 0 && mayLeave.getAsBoolean();
+          if (leaves) {
+            sweep.beforeChange(location);
+            removeFromTable(location);
+          }
+          return leaves;
+        });
   }
 
   /** How many items are not {@linkplain ValueRef#isRenewable renewable}. */
@@ -442,11 +455,15 @@ public final class MemoryEngine implements Engine {
   }
 
   private void remove(long location) {
+    order.remove(addressAt(location));
+    removeFromTable(location);
+  }
+
+  private void removeFromTable(long location) {
     long address = addressAt(location);
     storedBytes -= itemBytes(address);
     size--;
     expiring.remove(address);
-    order.remove(address);
     table.remove(location);
     slabs.free(address);
   }

@@ -3,6 +3,7 @@ package io.apexkv.kernel.store;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
+import java.util.function.LongPredicate;
 
 /**
  * The items of a {@link HashTable} in the order of their keys: a B+ tree of {@link KeyPages}. Keys
@@ -34,9 +35,6 @@ final class OrderedKeys {
   // The cursor, by level:
   private final long[] path = new long[MOST_LEVELS];
   private final int[] indexes = new int[MOST_LEVELS];
-
-  /** Whether the cursor leads to a leaf: the tree has kept its shape since the last search. */
-  private boolean hasLeaf;
 
   /** No keys, and no memory. */
   OrderedKeys(KeyNames names, KeyPageStock stock) {
@@ -82,15 +80,47 @@ final class OrderedKeys {
 
   /** Forgets an item that the table still has. */
   void remove(long address) {
-    namedByAddress -= KeyNames.isAddress(nameAt(address)) ? 1 : 0;
-    pages.splice(path[0], indexes[0], 1, 0);
+    nameAt(address);
+    removeAtCursor(1);
+  }
+
+  /**
+   * Forgets some items from the cursor on, which is much cheaper than one by one. The cursor stays
+   * only if there is none.
+   *
+   * @param leaves gets their addresses in turn, until it refuses one. It may take each from the
+   *     table
+   * @return how many
+   */
+  int removeWhile(LongPredicate leaves) {
+    int count = pages.count(path[0]);
+    int most = Math.min(count - indexes[0], Math.max(1, count - 1)); // a leaf needs a first key
+    int removed = 0;
+    while (removed < most && leaves.test(pages.item(path[0], indexes[0] + removed))) {
+      if (removed++ % Ahead.KEYS == 0) {
+        pages.touch(path[0], indexes[0] + removed);
+      }
+    }
+    if (removed > 0) {
+      removeAtCursor(removed);
+    }
+    return removed;
+  }
+
+  private void removeAtCursor(int count) {
+    for (int i = 0; i < count; i++) {
+      namedByAddress -= KeyNames.isAddress(pages.target(path[0], indexes[0] + i)) ? 1 : 0;
+    }
+    pages.splice(path[0], indexes[0], count, 0);
     repair();
     if (pages.count(root) == 0) {
       stock.give(root);
       root = Blocks.NONE;
-      forgetPaths();
+      recent.forget();
     }
-    stock.keyRemoved();
+    for (int i = 0; i < count; i++) {
+      stock.keyRemoved();
+    }
   }
 
   /** The address of the first item whose key is at least this one, or {@link Blocks#NONE}. */
@@ -169,12 +199,6 @@ final class OrderedKeys {
 
   /** Moves the cursor to a key, or to the place that it would get; returns whether it is there. */
   private boolean find(ByteBuffer key, int offset, int length) {
-    int near = hasLeaf ? pages.indexOf(path[0], indexes[0], key, offset, length) : -1;
-    if (near >= 0) {
-      indexes[0] = near;
-      return true;
-    }
-    hasLeaf = true;
     long page = root;
     for (int level = pages.level(root); ; level--) {
       int found = pages.search(page, key, offset, length);
@@ -198,12 +222,12 @@ final class OrderedKeys {
       if (!KeySpread.isDue(pages.count(path[level - 1]), pages.count(path[level]))) {
         return;
       }
-      forgetPaths();
+      recent.forget();
       spread().around(path[level], indexes[level]);
     }
     long oldRoot = root;
     if (pages.count(oldRoot) == KeyPages.FULL) {
-      forgetPaths();
+      recent.forget();
       root = stock.take();
       pages.clear(root, top + 1);
       pages.setCount(root, 1);
@@ -215,11 +239,6 @@ final class OrderedKeys {
       root = pages.target(oldRoot, 0);
       stock.give(oldRoot);
     }
-  }
-
-  private void forgetPaths() {
-    recent.forget();
-    hasLeaf = false;
   }
 
   private KeySpread spread() {

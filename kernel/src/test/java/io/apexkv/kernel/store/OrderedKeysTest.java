@@ -13,6 +13,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.IntUnaryOperator;
 import net.jqwik.api.ForAll;
@@ -302,5 +303,35 @@ class OrderedKeysTest {
       assertTrue(loaded.engine.size() > 0);
     }
     assertEquals(0, loaded.engine.keyPages().heldPages());
+  }
+
+  @Test
+  void markedItemsLeaveInRunsOfAnyLength() {
+    Random random = new Random(5);
+    KeyHash twins = (key, offset, length) -> SipHash.of(1).of(key, offset, length) & -1L << 48;
+    for (int unmarkedOneIn : new int[] {2, 100, Integer.MAX_VALUE}) {
+      Pair pair = new Pair(400, twins);
+      for (int i = 0; i < 45_000; i++) {
+        pair.put(key(i % 3 * 10, i), 0);
+      }
+      assertEquals(3, pair.assertValid());
+      for (byte[] key : List.copyOf(pair.valueLengths.keySet())) {
+        if (random.nextInt(unmarkedOneIn) > 0) {
+          pair.engine.get(pair.hash(key), ByteBuffer.wrap(key), 0, key.length, pair.item);
+          pair.engine.mark(pair.item);
+          pair.valueLengths.remove(key);
+        }
+      }
+      boolean hasItem = pair.engine.firstFrom(KeySpan.OPEN, 0, 0, pair.item);
+      while (hasItem) {
+        ByteBuffer first = KeySpan.keyOf(pair.item);
+        hasItem =
+            pair.engine.removeMarked(pair.item, () -> true) == 0
+                ? pair.engine.step(false, pair.item)
+                : pair.engine.firstFrom(first, 0, first.capacity(), pair.item);
+      }
+      assertEquals(pair.valueLengths.size(), pair.engine.size());
+      pair.assertValid();
+    }
   }
 }

@@ -34,7 +34,6 @@ final class Spill implements TableSource {
   private final long run;
   private final Renewables renewables;
   private final ValueRef next = new ValueRef();
-  private final ValueRef leaving = new ValueRef();
   private final Tombstone tombstone = new Tombstone();
 
   /** The last key that was passed or copied, and the last one that was looked at to free it. */
@@ -168,23 +167,23 @@ final class Spill implements TableSource {
       tables.change(tables.runs().plus(run, 0, table));
     }
     isInstalled = true;
+    // An earlier spill that failed may have marked any item.
+    BooleanSupplier mayLeave = () -> isCopied() && !staysRenewable() && mayChange.getAsBoolean();
     boolean hasItem = firstBehind(freed);
-    for (int left = EVICTIONS_IN_FLUSH; left > 0 && mayChange.getAsBoolean(); left--) {
-      if (!hasItem || next.compareKey(copied.buffer(), 0, copied.length()) > 0) {
+    for (int left = EVICTIONS_IN_FLUSH; left > 0 && mayChange.getAsBoolean(); ) {
+      if (!hasItem || !isCopied()) {
         isInstalled = false;
         return true;
       }
       note(freed);
-      boolean mayLeave = !staysRenewable(); // an earlier spill that failed may have marked it
-      leaving.set(next);
-      hasItem = memtable.step(false, next);
-      if (mayLeave) {
-        memtable.removeIfMarked(leaving);
-      }
-      // To find a key beside the last one needs no search.
-      hasItem =
-          hasItem && memtable.firstFrom(next.buffer(), next.keyOffset(), next.keyLength(), next);
+      int removed = memtable.removeMarked(next, mayLeave);
+      hasItem = removed == 0 ? memtable.step(false, next) : firstBehind(freed);
+      left -= Math.max(1, removed);
     }
     return false;
+  }
+
+  private boolean isCopied() {
+    return next.compareKey(copied.buffer(), 0, copied.length()) <= 0;
   }
 }
