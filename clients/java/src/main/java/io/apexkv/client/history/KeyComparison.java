@@ -38,6 +38,11 @@ public record KeyComparison(
         KeyInterval.of(key), Field.REVISION, Relation.EQUAL, revision, ClauseBuilder.NONE);
   }
 
+  /** Compares the revisions that have created some keys. */
+  public static KeyComparison created(KeyInterval keys, Relation relation, long revision) {
+    return new KeyComparison(keys, Field.CREATED, relation, revision, ClauseBuilder.NONE);
+  }
+
   /** The key has this value. */
   public static KeyComparison valueIs(byte[] key, byte[] value) {
     return new KeyComparison(KeyInterval.of(key), Field.VALUE, Relation.EQUAL, 0, value);

@@ -96,20 +96,16 @@ final class Candidacy implements HubWatch.Listener {
   private void withdraw() {
     HistoryStep unlessOldest =
         new HistoryStep.If(
-            List.of(wereCreated(candidates, KeyComparison.Relation.GREATER, created - 1)),
+            List.of(KeyComparison.created(candidates, KeyComparison.Relation.GREATER, created - 1)),
             List.of(),
             List.of(new HistoryStep.Delete(KeyInterval.of(key))));
     HistoryStep ifSame =
         new HistoryStep.If(
-            List.of(wereCreated(KeyInterval.of(key), KeyComparison.Relation.EQUAL, created)),
+            List.of(
+                KeyComparison.created(KeyInterval.of(key), KeyComparison.Relation.EQUAL, created)),
             List.of(unlessOldest),
             List.of());
     call.keyspace().run(ifSame, CallerPermit.unheard());
-  }
-
-  static KeyComparison wereCreated(
-      KeyInterval keys, KeyComparison.Relation relation, long revision) {
-    return new KeyComparison(keys, KeyComparison.Field.CREATED, relation, revision, new byte[0]);
   }
 
   private void look() {

@@ -126,7 +126,7 @@ final class ElectionService {
 
   private static HistoryStep ifStill(LeaderKey leader, HistoryStep step) {
     KeyComparison isSame =
-        Candidacy.wereCreated(
+        KeyComparison.created(
             EtcdKeys.interval(leader.getKey(), ByteString.EMPTY),
             KeyComparison.Relation.EQUAL,
             leader.getRev());
