@@ -11,7 +11,7 @@ import io.apexkv.client.core.OperationResult;
 import io.apexkv.client.core.Page;
 import io.apexkv.client.core.ReadFrom;
 import io.apexkv.client.core.Scan;
-import io.apexkv.client.core.Submission;
+import io.apexkv.client.core.SubmittedRequest;
 import io.apexkv.client.core.Transaction;
 import io.apexkv.client.core.TransactionResult;
 import io.apexkv.client.core.WatchRequest;
@@ -408,7 +408,7 @@ public interface ApexClient extends AutoCloseable {
   void submit(ClientRequest request, Completion completion);
 
   /** Like {@link #submit} for each in turn, but the client's thread wakes only once. */
-  default void submitAll(List<Submission> submissions) {
+  default void submitAll(List<SubmittedRequest> submissions) {
     submissions.forEach(each -> submit(each.request(), each.completion()));
   }
 

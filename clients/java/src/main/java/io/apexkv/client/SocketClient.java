@@ -5,7 +5,7 @@ import io.apexkv.client.core.ClientSettings;
 import io.apexkv.client.core.Completion;
 import io.apexkv.client.core.Era;
 import io.apexkv.client.core.ReadFrom;
-import io.apexkv.client.core.Submission;
+import io.apexkv.client.core.SubmittedRequest;
 import io.apexkv.client.core.WatchCore;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.Placement;
@@ -80,8 +80,8 @@ final class SocketClient extends AbstractApexClient {
   }
 
   @Override
-  public void submitAll(List<Submission> submissions) {
-    for (Submission each : submissions) {
+  public void submitAll(List<SubmittedRequest> submissions) {
+    for (SubmittedRequest each : submissions) {
       loop.add(each.request(), settings.operationTimeoutNanos(), each.completion());
     }
     loop.wake();

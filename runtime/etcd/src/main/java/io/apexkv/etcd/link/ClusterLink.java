@@ -9,7 +9,7 @@ import io.apexkv.client.ApexClient;
 import io.apexkv.client.FailedException;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Completion;
-import io.apexkv.client.core.Submission;
+import io.apexkv.client.core.SubmittedRequest;
 import io.apexkv.client.core.ToldIdentity;
 import io.apexkv.client.history.HistoryCallback;
 import io.apexkv.client.history.HistoryCalls;
@@ -110,9 +110,9 @@ public final class ClusterLink implements AutoCloseable {
   }
 
   /** The same for several. To wake a client's thread for each would cost more than to send it. */
-  public void submitAll(List<Submission> all) {
+  public void submitAll(List<SubmittedRequest> all) {
     for (ApexClient client : clients) {
-      List<Submission> own =
+      List<SubmittedRequest> own =
           all.stream().filter(each -> clientFor(each.request()).equals(client)).toList();
       if (!own.isEmpty()) {
         client.submitAll(own);

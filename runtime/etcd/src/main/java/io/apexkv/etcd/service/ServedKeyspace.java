@@ -3,7 +3,7 @@ package io.apexkv.etcd.service;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Completion;
 import io.apexkv.client.core.Outcome;
-import io.apexkv.client.core.Submission;
+import io.apexkv.client.core.SubmittedRequest;
 import io.apexkv.client.history.HistoryCalls;
 import io.apexkv.client.history.HistorySender;
 import io.apexkv.client.history.WatchHub;
@@ -48,7 +48,7 @@ final class ServedKeyspace {
   private final Map<EtcdCall<?>, Rights> lasting = new LinkedHashMap<>();
 
   private final Map<String, CallerPermit> permits = new HashMap<>();
-  private final List<Submission> unsent = new ArrayList<>();
+  private final List<SubmittedRequest> unsent = new ArrayList<>();
   private final ValueQueue values = new ValueQueue(this::send, this::doWatchesLag);
   private final ClusterLink link;
   private final EventExecutor thread;
@@ -137,7 +137,8 @@ final class ServedKeyspace {
 
   /** Sends after the present input, so that all its requests wake the client's thread once. */
   private void send(ClientRequest request, Completion completion) {
-    unsent.add(new Submission(request, outcome -> later(() -> completion.completed(outcome))));
+    unsent.add(
+        new SubmittedRequest(request, outcome -> later(() -> completion.completed(outcome))));
     if (unsent.size() == 1) {
       later(this::sendAll);
     }
