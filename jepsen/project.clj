@@ -1,4 +1,4 @@
-(defproject io.apexkv/jepsen.apexkv "0.1.0-SNAPSHOT"
+(defproject io.apexkv/jepsen.apexkv "0.2.0"
   :description "ApexKV under Jepsen"
   :url "https://jepsen.io"
   :license {:name "MIT", :url "https://opensource.org/license/mit"}
@@ -7,7 +7,7 @@
   :dependencies [[org.clojure/clojure "1.12.0"]
                  [jepsen "0.3.7"]
                  [io.etcd/jetcd-core "0.8.7"]
-                 [io.apexkv/apexkv-client "0.1.0-SNAPSHOT"]]
+                 [io.apexkv/apexkv-client "0.2.0"]]
   :source-paths ["src"]
   :resource-paths ["resources"]
   :test-paths ["test/clojure"]

@@ -71,7 +71,7 @@ final class FakeMachine {
       """
       #!/bin/sh
       echo build >>"%1$s/builds"
-      echo '[INFO] Building ApexKV kernel 0.1.0-SNAPSHOT        [1/2]'
+      echo '[INFO] Building ApexKV kernel 0.2.0        [1/2]'
       if [ -e "%1$s/gate" ]; then read -r open <"%1$s/gate"; rm "%1$s/gate"; fi
       if [ -e "%1$s/broken" ]; then echo '[ERROR] COMPILATION ERROR : '; echo '[ERROR] Sample.java:[3,1] no -> [Help 1]'; echo '[ERROR] advice on Maven'; exit 1; fi
       for word in "$@" ${MAVEN_OPTS-}; do echo "$word" >>"%1$s/asked"; done
