@@ -2,6 +2,7 @@ package io.apexkv.bench;
 
 import io.apexkv.bench.load.AcknowledgedWrites;
 import io.apexkv.bench.load.Load;
+import io.apexkv.cli.command.AddressConverter;
 import io.apexkv.cli.command.ApexCommand;
 import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.command.OptionRange;
@@ -155,6 +156,7 @@ public final class BenchCommand extends ApexCommand {
       names = "--servers",
       split = ",",
       paramLabel = "HOST:PORT",
+      converter = AddressConverter.class,
       description =
           "Use this running cluster. The load writes its keys there and leaves them: 8-byte"
               + " integers from 0 on.")

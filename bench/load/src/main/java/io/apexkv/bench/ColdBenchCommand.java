@@ -6,6 +6,7 @@ import io.apexkv.cli.command.ByteSize;
 import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.command.OptionRange;
 import io.apexkv.cli.command.UserMistake;
+import io.apexkv.sim.cli.shell.Durations;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,6 +52,7 @@ final class ColdBenchCommand extends FigureCommand {
   @Option(
       names = "--seconds",
       paramLabel = "N",
+      converter = Durations.InSeconds.class,
       defaultValue = "10",
       description = "Length of a turn with a load. Default: ${DEFAULT-VALUE}.")
   private int seconds;

@@ -9,6 +9,7 @@ import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.command.OptionRange;
 import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.text.Amounts;
+import io.apexkv.sim.cli.shell.Durations;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,6 +62,7 @@ final class EtcdBenchCommand extends FigureCommand {
   @Option(
       names = "--seconds",
       paramLabel = "N",
+      converter = Durations.InSeconds.class,
       defaultValue = "3",
       description = "Length of a turn of get, watch, put and txn. Default: ${DEFAULT-VALUE}.")
   private int seconds;

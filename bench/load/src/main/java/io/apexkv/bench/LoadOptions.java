@@ -4,6 +4,7 @@ import io.apexkv.bench.load.Load;
 import io.apexkv.cli.command.OptionRange;
 import io.apexkv.cli.command.UserMistake;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.sim.cli.shell.Durations;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -83,6 +84,7 @@ final class LoadOptions {
   @Option(
       names = "--seconds",
       paramLabel = "N",
+      converter = Durations.InSeconds.class,
       defaultValue = "5",
       description = "Length of each measurement. Default: ${DEFAULT-VALUE}.")
   private int seconds;
@@ -90,6 +92,7 @@ final class LoadOptions {
   @Option(
       names = "--warm-up",
       paramLabel = "SECONDS",
+      converter = Durations.InSeconds.class,
       description =
           "Length of the warm-up before each measurement. Default: 3, or 8 for a load with one"
               + " request at a time.")

@@ -7,6 +7,7 @@ import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.text.ProgressLine;
 import io.apexkv.cli.text.Screen;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.sim.cli.shell.Durations;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -50,6 +51,7 @@ final class Opponents {
   @Option(
       names = "--compile",
       paramLabel = "SECONDS",
+      converter = Durations.InSeconds.class,
       defaultValue = "0",
       description =
           "ApexKV runs each load so long before the turns, so that Java has compiled its code."

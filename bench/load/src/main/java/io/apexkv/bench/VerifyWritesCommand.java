@@ -2,6 +2,7 @@ package io.apexkv.bench;
 
 import io.apexkv.bench.load.AcknowledgedWrites;
 import io.apexkv.bench.load.ReadBack;
+import io.apexkv.cli.command.AddressConverter;
 import io.apexkv.cli.command.ApexCommand;
 import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.command.UserMistake;
@@ -42,6 +43,7 @@ final class VerifyWritesCommand extends ApexCommand {
       split = ",",
       required = true,
       paramLabel = "HOST:PORT",
+      converter = AddressConverter.class,
       description = "The cluster that the load wrote to.")
   private List<String> servers = new ArrayList<>();
 

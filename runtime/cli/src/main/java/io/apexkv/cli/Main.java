@@ -6,6 +6,7 @@ import io.apexkv.cli.backup.RestoreCommand;
 import io.apexkv.cli.chaos.ChaosCommand;
 import io.apexkv.cli.chaos.DemoCommand;
 import io.apexkv.cli.command.ApexCommand;
+import io.apexkv.cli.command.BooleanConverter;
 import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.command.Version;
@@ -255,7 +256,8 @@ public final class Main {
     return apex.setExpandAtFiles(false) // a value may begin with @
         .registerConverter(int.class, Main::wholeNumber)
         .registerConverter(Integer.class, Main::wholeNumber)
-        .registerConverter(Path.class, FileName::of)
+        .registerConverter(boolean.class, new BooleanConverter())
+        .registerConverter(Path.class, FileName::expanded)
         .setUsageHelpWidth(HELP_COLUMNS)
         .setUsageHelpLongOptionsMaxWidth(HELP_COLUMNS / 3)
         .setCaseInsensitiveEnumValuesAllowed(true)
@@ -288,7 +290,7 @@ public final class Main {
 
   private static int wholeNumber(String text) {
     try {
-      return Integer.parseInt(text);
+      return Integer.parseInt(text.strip());
     } catch (NumberFormatException other) {
       throw new TypeConversionException("'" + text + "' is not a whole number");
     }

@@ -15,6 +15,7 @@ import io.apexkv.etcd.gateway.GatewayPort;
 import io.apexkv.etcd.link.ClusterLink;
 import io.apexkv.etcd.service.EtcdServices;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.sim.cli.shell.Durations;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -109,6 +110,7 @@ final class EtcdCommand extends ApexCommand {
   @Option(
       names = "--progress-interval",
       paramLabel = "SECONDS",
+      converter = Durations.InSeconds.class,
       defaultValue = "5",
       description = "Between reports to a quiet watch that wants them. Default: ${DEFAULT-VALUE}.")
   private int progressSeconds;

@@ -18,6 +18,7 @@ import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.server.backup.BackupFile;
 import io.apexkv.server.backup.BackupWriter;
 import io.apexkv.server.node.StartRefused;
+import io.apexkv.sim.cli.shell.Durations;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -66,6 +67,7 @@ public final class BackupCommand extends ApexCommand {
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
+      converter = Durations.InSeconds.class,
       defaultValue = "60",
       description =
           "How long to wait for a leader, for a node to save a group, and for the copies and hints"

@@ -1,5 +1,6 @@
 package io.apexkv.cli.chaos;
 
+import io.apexkv.cli.command.AddressConverter;
 import io.apexkv.cli.command.ApexCommand;
 import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.command.OptionRange;
@@ -9,6 +10,7 @@ import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.ProgressLine;
 import io.apexkv.cli.text.Screen;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.sim.cli.shell.Durations;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -78,6 +80,7 @@ public final class ChaosCommand extends ApexCommand {
       names = "--servers",
       split = ",",
       paramLabel = "HOST:PORT",
+      converter = AddressConverter.class,
       description =
           "Nodes of a running cluster, separated by commas; one that answers is enough. Writes to"
               + " that cluster, and kills nothing.")
@@ -94,6 +97,7 @@ public final class ChaosCommand extends ApexCommand {
   @Option(
       names = "--seconds",
       paramLabel = "N",
+      converter = Durations.InSeconds.class,
       defaultValue = "60",
       description =
           "Length of the run, 10 to 3600; with --servers from 1. Default: ${DEFAULT-VALUE}.")

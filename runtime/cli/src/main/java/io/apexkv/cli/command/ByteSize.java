@@ -1,34 +1,36 @@
 package io.apexkv.cli.command;
 
+import java.math.BigDecimal;
 import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads an amount of bytes: a number, with k, m or g for powers of 1024. */
+/**
+ * Parses a size, such as {@code 512m}, {@code 2Gi}, {@code 2gb} or {@code 1.5 GiB}. As in Docker,
+ * all units are powers of 1024.
+ */
 public final class ByteSize implements ITypeConverter<Long> {
+  private static final Pattern SIZE =
+      Pattern.compile("\\+?(?:(\\d+) ?b?|(\\d*\\.?\\d+) ?([kmgt])i?b?)");
 
   @Override
   public Long convert(String text) {
-    String lower = text.toLowerCase(Locale.ROOT);
-    int shift =
-        switch (lower.isEmpty() ? ' ' : lower.charAt(lower.length() - 1)) {
-          case 'k' -> 10;
-          case 'm' -> 20;
-          case 'g' -> 30;
-          default -> 0;
-        };
-    try {
-      long number = Long.parseLong(shift == 0 ? lower : lower.substring(0, lower.length() - 1));
-      long bytes = Math.multiplyExact(number, 1L << shift);
-      if (bytes >= 0) {
-        return bytes;
+    Matcher size = SIZE.matcher(text.strip().toLowerCase(Locale.ROOT));
+    if (size.matches()) {
+      String unit = size.group(3);
+      BigDecimal number = new BigDecimal(size.group(unit == null ? 1 : 2));
+      int shift = unit == null ? 0 : 10 * ("kmgt".indexOf(unit) + 1);
+      BigDecimal bytes = number.multiply(BigDecimal.valueOf(1L << shift));
+      if (bytes.compareTo(BigDecimal.valueOf(Long.MAX_VALUE)) <= 0) {
+        return bytes.longValue();
       }
-    } catch (ArithmeticException | NumberFormatException wrong) {
-      // Answered below, like a negative number.
     }
     throw new TypeConversionException(
         "'"
             + text
-            + "' is not a size: expected a number of bytes, or a number with k, m or g, like 512m");
+            + "' is not a size: expected a number of bytes, or a number with a unit, like 512m, 2Gi"
+            + " or 1.5GB");
   }
 }

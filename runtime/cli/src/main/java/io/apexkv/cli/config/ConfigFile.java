@@ -78,6 +78,10 @@ final class ConfigFile {
     return config;
   }
 
+  boolean hasEntries() {
+    return !entries.isEmpty();
+  }
+
   /** The values for all nodes, by name. */
   Map<String, SourcedValue> top() {
     return top;

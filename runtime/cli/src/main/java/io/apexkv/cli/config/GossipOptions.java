@@ -4,6 +4,7 @@ import io.apexkv.cli.command.OptionRange;
 import io.apexkv.cli.command.UserMistake;
 import io.apexkv.kernel.GossipTiming;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.sim.cli.shell.Durations;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Option;
 
@@ -17,6 +18,7 @@ final class GossipOptions {
   @Option(
       names = "--gossip-interval",
       paramLabel = "MILLIS",
+      converter = Durations.InMillis.class,
       defaultValue = "1000",
       description =
           "How often a node probes another one, by UDP on its port + 1000. 0 turns gossip off."
@@ -26,6 +28,7 @@ final class GossipOptions {
   @Option(
       names = "--gossip-timeout",
       paramLabel = "MILLIS",
+      converter = Durations.InMillis.class,
       description =
           "How long a probe waits before other nodes are asked to try. Default: a fifth of the"
               + " interval.")
@@ -34,6 +37,7 @@ final class GossipOptions {
   @Option(
       names = "--suspicion-min",
       paramLabel = "MILLIS",
+      converter = Durations.InMillis.class,
       description =
           "How long a server that many accuse is suspect before gossip calls it dead. Default: 4"
               + " intervals.")
@@ -42,6 +46,7 @@ final class GossipOptions {
   @Option(
       names = "--suspicion-max",
       paramLabel = "MILLIS",
+      converter = Durations.InMillis.class,
       description = "The same if only one accuses it. Default: 6 times --suspicion-min.")
   private @Nullable Integer maxSuspicionMillis;
 

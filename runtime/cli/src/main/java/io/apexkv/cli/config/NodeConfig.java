@@ -1,14 +1,17 @@
 package io.apexkv.cli.config;
 
 import io.apexkv.cli.command.UserMistake;
+import io.apexkv.cli.text.Paragraph;
 import io.apexkv.cli.text.Table;
 import io.apexkv.cli.text.Table.Cell;
 import io.apexkv.kernel.base.Nullable;
-import java.nio.file.Path;
+import io.apexkv.sim.cli.shell.FileName;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import picocli.CommandLine;
 import picocli.CommandLine.IDefaultValueProvider;
@@ -27,9 +30,17 @@ public final class NodeConfig implements IDefaultValueProvider {
 
   private final List<OptionSpec> options;
   private final Map<String, SourcedValue> values = new TreeMap<>();
+  private final Consumer<String> warnings;
+  private final ValueExpander expander;
 
-  private NodeConfig(List<OptionSpec> options) {
+  /** Options that a source has set, even if only to an unset variable. */
+  private final Set<String> decided = new HashSet<>();
+
+  private NodeConfig(
+      List<OptionSpec> options, Map<String, String> environment, Consumer<String> warnings) {
     this.options = options;
+    this.warnings = warnings;
+    this.expander = new ValueExpander(environment, warnings);
   }
 
   /**
@@ -48,7 +59,9 @@ public final class NodeConfig implements IDefaultValueProvider {
         new NodeConfig(
             command.getCommandSpec().options().stream()
                 .filter(option -> !ACTIONS.contains(name(option)))
-                .toList());
+                .toList(),
+            environment,
+            warning -> Paragraph.warn(command.getErr(), warning));
     ParseResult parsed = command.getParseResult();
     config.collect(parsed, environment);
     machine
@@ -71,28 +84,54 @@ public final class NodeConfig implements IDefaultValueProvider {
       if (parsed.hasMatchedOption(option)) {
         String text = String.join(",", option.originalStringValues());
         values.put(name(option), new SourcedValue(text, COMMAND_LINE));
+        decided.add(name(option));
       }
     }
     List<String> names = options.stream().map(NodeConfig::name).toList();
-    NodeVariables.read(environment, names).forEach(values::putIfAbsent);
+    Map<String, SourcedValue> variables = NodeVariables.read(environment, names);
+    variables.forEach(this::addIfAbsent);
     SourcedValue path = values.get(CONFIG);
     if (path == null) {
       return;
     }
     ConfigFile file =
         ConfigFile.read(
-            Path.of(path.text()), names.stream().filter(name -> !name.equals(CONFIG)).toList());
-    SourcedValue id = values.getOrDefault("id", file.top().get("id"));
-    if (id != null && id.text().matches("\\d{1,9}")) { // picocli refuses any other
-      file.entry(Integer.parseInt(id.text())).forEach(values::putIfAbsent);
+            FileName.expanded(path.text()),
+            names.stream().filter(name -> !name.equals(CONFIG)).toList());
+    SourcedValue typedId =
+        parsed.hasMatchedOption("--id") ? null : variables.getOrDefault("id", file.top().get("id"));
+    if (typedId != null) {
+      addIfAbsent("id", typedId);
     }
-    file.top().forEach(values::putIfAbsent);
+    SourcedValue id = values.get("id");
+    if (typedId != null && typedId.text().contains("${") && file.hasEntries()) {
+      // Releases have ignored the entry, which may name another data directory.
+      warnings.accept(
+          typedId.source()
+              + ": an id with ${...} selects no entry below 'nodes'. Write $NAME, or give --id.");
+    } else if (id != null && id.text().strip().matches("\\d{1,9}")) { // picocli refuses any other
+      file.entry(Integer.parseInt(id.text().strip())).forEach(this::addIfAbsent);
+    }
+    file.top().forEach(this::addIfAbsent);
+  }
+
+  private void addIfAbsent(String name, SourcedValue value) {
+    if (decided.add(name)) {
+      OptionSpec option =
+          options.stream().filter(each -> name(each).equals(name)).findAny().orElseThrow();
+      String text = expander.expand(option, value);
+      if (text != null) {
+        values.put(name, new SourcedValue(text, value.source()));
+      }
+    }
   }
 
   @Override
   public @Nullable String defaultValue(ArgSpec argument) {
     SourcedValue value = argument instanceof OptionSpec option ? values.get(name(option)) : null;
-    return value == null || value.source().equals(COMMAND_LINE) ? null : value.text();
+    return value == null || value.source().equals(COMMAND_LINE)
+        ? null
+        : ValueExpander.escape(value.text());
   }
 
   /** Whether any source has an option, such as "--id". */

@@ -12,9 +12,11 @@ import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.node.NodeSettings;
 import io.apexkv.server.tls.ServerTls;
+import io.apexkv.sim.cli.shell.Durations;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine;
@@ -28,8 +30,8 @@ import picocli.CommandLine.ParseResult;
 /**
  * The settings of a node: options that {@code node} and {@code up} share.
  *
- * <p>{@code up} saves these options as the user typed them, and passes them to every node that it
- * starts. So an option that you add here works in both commands.
+ * <p>{@code up} saves these options, and passes them to every node that it starts. So an option
+ * that you add here works in both commands.
  */
 public final class NodeOptions {
 
@@ -123,11 +125,12 @@ public final class NodeOptions {
   @Option(
       names = "--election-timeout",
       paramLabel = "MILLIS",
+      converter = Durations.InMillis.class,
       defaultValue = "150",
       description =
           "A node starts an election if it hears no leader for this time, or up to twice as long."
               + " Default: ${DEFAULT-VALUE}.")
-  private long electionTimeoutMillis;
+  private int electionTimeoutMillis;
 
   @Option(
       names = "--log-level",
@@ -167,7 +170,7 @@ public final class NodeOptions {
   /**
    * Reads options that {@code up} saved.
    *
-   * @param given names without dashes, and values as they were typed; the rest has its default
+   * @param given names without dashes, and their values; the rest has its default
    * @throws UserMistake if a node would refuse them
    */
   public static NodeOptions of(Map<String, String> given) {
@@ -180,17 +183,24 @@ public final class NodeOptions {
     return options;
   }
 
-  /** Those of these options that a command was given: names without dashes, and what was typed. */
+  /** Those of these options that a command was given: names without dashes, and their values. */
   public static Map<String, String> given(CommandSpec command) {
     ParseResult parsed = command.commandLine().getParseResult();
     Map<String, String> given = new TreeMap<>();
     for (OptionSpec option : CommandSpec.forAnnotatedObject(new NodeOptions()).options()) {
       OptionSpec matched = parsed.matchedOption(option.longestName());
       if (matched != null) {
-        given.put(option.longestName().substring(2), matched.originalStringValues().getLast());
+        given.put(option.longestName().substring(2), savedText(matched));
       }
     }
     return given;
+  }
+
+  /** The value in a form that every release reads, so that a rollback can start the cluster. */
+  private static String savedText(OptionSpec option) {
+    String typed = option.originalStringValues().getLast();
+    boolean isPlainSize = option.paramLabel().equals("SIZE") && typed.matches("(?i)\\d+[kmg]");
+    return isPlainSize ? typed : Objects.toString(option.getValue());
   }
 
   /** The arguments for {@code apex node} that say the same. */

@@ -3,6 +3,7 @@ package io.apexkv.cli.exchange;
 import io.apexkv.cli.command.OptionRange;
 import io.apexkv.cli.process.DirOption;
 import io.apexkv.cli.status.ServersOption;
+import io.apexkv.sim.cli.shell.Durations;
 import java.io.IOException;
 import java.time.Duration;
 import picocli.CommandLine.Mixin;
@@ -18,6 +19,7 @@ final class ClusterOptions {
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
+      converter = Durations.InSeconds.class,
       defaultValue = "60",
       description = "How long one request may take, with its retries. Default: ${DEFAULT-VALUE}.")
   private int timeoutSeconds;

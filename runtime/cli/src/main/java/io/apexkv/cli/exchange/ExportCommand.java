@@ -103,7 +103,7 @@ public final class ExportCommand extends ApexCommand {
   @Override
   public Integer call() throws IOException {
     long beganNanos = System.nanoTime();
-    Path file = target.equals("-") ? null : FileName.of(target);
+    Path file = target.equals("-") ? null : FileName.expanded(target);
     if (file != null) {
       ExportOutput.requireNew(file);
     }

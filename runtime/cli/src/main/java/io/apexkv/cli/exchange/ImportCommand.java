@@ -149,7 +149,7 @@ public final class ImportCommand extends ApexCommand {
     SavedText text =
         from == null || from.equals("-")
             ? SavedText.of(System.in, "standard input", 0)
-            : SavedText.of(FileName.of(from));
+            : SavedText.of(FileName.expanded(from));
     return new JsonSource(text, keyspace, Set.copyOf(ignored));
   }
 }

@@ -13,6 +13,7 @@ import io.apexkv.cli.process.Wipe;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.Screen;
 import io.apexkv.cli.text.Style;
+import io.apexkv.sim.cli.shell.Durations;
 import io.apexkv.sim.cli.shell.ShellLine;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -58,6 +59,7 @@ public final class DownCommand extends ApexCommand {
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
+      converter = Durations.InSeconds.class,
       defaultValue = "10",
       description =
           "How long nodes may take to stop before they are killed. Default: ${DEFAULT-VALUE}.")

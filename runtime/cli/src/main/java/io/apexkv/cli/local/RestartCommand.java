@@ -19,6 +19,7 @@ import io.apexkv.cli.status.CatchUp;
 import io.apexkv.cli.status.ClusterView;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.Screen;
+import io.apexkv.sim.cli.shell.Durations;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -60,6 +61,7 @@ public final class RestartCommand extends ApexCommand {
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
+      converter = Durations.InSeconds.class,
       defaultValue = "60",
       description = "How long to wait for each step. Default: ${DEFAULT-VALUE}.")
   private int timeoutSeconds;

@@ -19,6 +19,7 @@ import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.http.NodeConnection;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.sim.cli.shell.Durations;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -71,6 +72,7 @@ public final class TransferCommand extends ApexCommand {
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
+      converter = Durations.InSeconds.class,
       defaultValue = "10",
       description = "How long to try. Default: ${DEFAULT-VALUE}.")
   private int timeoutSeconds;

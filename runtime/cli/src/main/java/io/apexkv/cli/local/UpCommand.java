@@ -29,6 +29,7 @@ import io.apexkv.cli.text.Paragraph;
 import io.apexkv.cli.text.Screen;
 import io.apexkv.cli.text.TerminalWidth;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.sim.cli.shell.Durations;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -98,6 +99,7 @@ public final class UpCommand extends ApexCommand {
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
+      converter = Durations.InSeconds.class,
       defaultValue = "60",
       description = "How long to wait until the cluster is healthy. Default: ${DEFAULT-VALUE}.")
   private int timeoutSeconds;

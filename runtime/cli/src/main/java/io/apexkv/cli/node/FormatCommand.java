@@ -1,6 +1,7 @@
 package io.apexkv.cli.node;
 
 import io.apexkv.cli.bootstrap.Joining;
+import io.apexkv.cli.command.AddressConverter;
 import io.apexkv.cli.command.ApexCommand;
 import io.apexkv.cli.command.ClusterIdConverter;
 import io.apexkv.cli.command.ExitCodes;
@@ -81,12 +82,14 @@ public final class FormatCommand extends ApexCommand {
       names = "--join",
       split = ",",
       paramLabel = "HOST:PORT",
+      converter = AddressConverter.class,
       description = "Joins the cluster of these nodes; one that answers is enough.")
   private List<String> join = List.of();
 
   @Option(
       names = "--address",
       paramLabel = "HOST:PORT",
+      converter = AddressConverter.class,
       description = "With --join: where clients and other servers will reach the new server.")
   private String address = "";
 

@@ -1,5 +1,6 @@
 package io.apexkv.cli.node;
 
+import io.apexkv.cli.command.AddressConverter;
 import io.apexkv.kernel.Member;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
@@ -8,7 +9,8 @@ import picocli.CommandLine.TypeConversionException;
 final class MemberConverter implements ITypeConverter<Member> {
 
   @Override
-  public Member convert(String text) {
+  public Member convert(String typed) {
+    String text = new AddressConverter().convert(typed);
     int idAt = text.lastIndexOf(':');
     int portAt = text.lastIndexOf(':', idAt - 1);
     try {

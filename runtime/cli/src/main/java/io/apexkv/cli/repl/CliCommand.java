@@ -1,5 +1,6 @@
 package io.apexkv.cli.repl;
 
+import io.apexkv.cli.command.AddressConverter;
 import io.apexkv.cli.command.ApexCommand;
 import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.command.UserMistake;
@@ -10,6 +11,7 @@ import io.apexkv.cli.text.Screen;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.kernel.wire.RevisionRequest;
 import io.apexkv.sim.cli.shell.ByteText;
+import io.apexkv.sim.cli.shell.Durations;
 import io.apexkv.sim.cli.shell.ShellLine;
 import io.apexkv.sim.cli.shell.TextInput;
 import java.io.IOException;
@@ -76,6 +78,7 @@ public final class CliCommand extends ApexCommand {
       names = "--servers",
       split = ",",
       paramLabel = "HOST:PORT",
+      converter = AddressConverter.class,
       description = "The same nodes as an option, as other commands have it.")
   private List<String> servers = List.of();
 
@@ -109,6 +112,7 @@ public final class CliCommand extends ApexCommand {
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
+      converter = Durations.InSeconds.class,
       defaultValue = "5",
       description = "How long a command may take, with all retries. Default: ${DEFAULT-VALUE}.")
   private int timeoutSeconds;

@@ -2,7 +2,6 @@ package io.apexkv.cli.repl;
 
 import io.apexkv.cli.text.Paragraph;
 import io.apexkv.cli.text.Screen;
-import io.apexkv.cli.text.TerminalWidth;
 import io.apexkv.client.HistoryKeyspace;
 import io.apexkv.kernel.base.Nullable;
 import java.util.EnumMap;
@@ -79,8 +78,7 @@ final class StatementReader {
     if (count <= MOST_WARNINGS) {
       warnings.put(doubt, count);
       String last = count < MOST_WARNINGS ? "" : " More lines of this kind get no warning.";
-      Paragraph.lines("warning: " + place + doubt.sentence() + last, TerminalWidth.ofErrors())
-          .forEach(screen.err()::println);
+      Paragraph.warn(screen.err(), place + doubt.sentence() + last);
     }
   }
 }

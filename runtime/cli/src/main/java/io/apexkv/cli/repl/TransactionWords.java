@@ -3,10 +3,10 @@ package io.apexkv.cli.repl;
 import io.apexkv.cli.repl.CommandWords.Word;
 import io.apexkv.client.core.Transaction;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.sim.cli.shell.Durations;
 import java.time.Duration;
 import java.util.Locale;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import picocli.CommandLine.TypeConversionException;
 
 /**
  * Reads a transaction, or a short form of one. In TXN a value is one word.
@@ -16,8 +16,6 @@ import java.util.regex.Pattern;
  * </pre>
  */
 final class TransactionWords {
-
-  private static final Pattern TIME = Pattern.compile("([0-9]{1,13})(ms|s|m|h|d|)");
 
   private final Verb verb;
   private final CommandWords words;
@@ -150,18 +148,11 @@ final class TransactionWords {
 
   /** The time that a word says. An error shows the example. */
   static Duration time(Word word, String example) throws BadLine {
-    Matcher time = TIME.matcher(word.text());
-    if (!time.matches()) {
+    try {
+      return Duration.ofMillis(Durations.millis(word.text(), "s"));
+    } catch (TypeConversionException invalid) {
       throw unexpected(word, "a time such as 30 (seconds), 500ms, 5m, 2h or 7d", example);
     }
-    long count = Long.parseLong(time.group(1));
-    return switch (time.group(2)) {
-      case "ms" -> Duration.ofMillis(count);
-      case "m" -> Duration.ofMinutes(count);
-      case "h" -> Duration.ofHours(count);
-      case "d" -> Duration.ofDays(count);
-      default -> Duration.ofSeconds(count);
-    };
   }
 
   private boolean endsHere() throws BadLine {

@@ -6,6 +6,7 @@ import io.apexkv.cli.status.KeyspaceState;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.Facts;
 import io.apexkv.kernel.map.ServerRow;
+import io.apexkv.sim.cli.shell.Durations;
 import java.util.List;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -24,6 +25,7 @@ abstract class RemovalCommand extends MapCommand {
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
+      converter = Durations.InSeconds.class,
       defaultValue = "3600",
       description = "How long to wait. The moves go on afterwards. Default: ${DEFAULT-VALUE}.")
   private int timeoutSeconds;

@@ -7,6 +7,7 @@ import io.apexkv.cli.text.Amounts;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.ring.Shares;
+import io.apexkv.sim.cli.shell.Durations;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -47,6 +48,7 @@ public final class RingCommand extends MapCommand {
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
+      converter = Durations.InSeconds.class,
       defaultValue = "3600",
       description = "How long --wait waits. Default: ${DEFAULT-VALUE}.")
   private int timeoutSeconds;

@@ -1,5 +1,6 @@
 package io.apexkv.cli.status;
 
+import io.apexkv.cli.command.AddressConverter;
 import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.process.DirOption;
 import java.io.IOException;
@@ -13,6 +14,7 @@ public final class ServersOption {
       names = "--servers",
       split = ",",
       paramLabel = "HOST:PORT",
+      converter = AddressConverter.class,
       description =
           "Nodes of the cluster, separated by commas; one that answers is enough. Default: the"
               + " local cluster.")

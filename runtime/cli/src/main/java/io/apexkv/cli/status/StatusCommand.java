@@ -1,5 +1,6 @@
 package io.apexkv.cli.status;
 
+import io.apexkv.cli.command.AddressConverter;
 import io.apexkv.cli.command.ApexCommand;
 import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.process.ClusterFiles;
@@ -53,6 +54,7 @@ public final class StatusCommand extends ApexCommand {
       names = "--servers",
       split = ",",
       paramLabel = "HOST:PORT",
+      converter = AddressConverter.class,
       description = "The same as an option, as other commands have it.")
   private List<String> servers = List.of();
 

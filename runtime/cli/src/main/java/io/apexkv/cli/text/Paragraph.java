@@ -1,5 +1,6 @@
 package io.apexkv.cli.text;
 
+import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -44,6 +45,11 @@ public final class Paragraph {
     }
     lines.add(line.toString());
     return lines.stream().map(one -> one.replace(GLUE, ' ')).toList();
+  }
+
+  /** Prints a warning to standard error, wrapped to the terminal's width. */
+  public static void warn(PrintWriter err, String text) {
+    lines("warning: " + text, TerminalWidth.ofErrors()).forEach(err::println);
   }
 
   private static int width(CharSequence text) {

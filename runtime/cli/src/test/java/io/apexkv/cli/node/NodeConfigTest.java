@@ -190,4 +190,54 @@ class NodeConfigTest {
   private static ApexRun printConfig(String file) {
     return ApexRun.apex("node", "--config", file, "--id", "1", "--print-config");
   }
+
+  @Test
+  void valuesAreExpandedAsByAShell() throws IOException {
+    String file =
+        file(
+            """
+            id: $ORDINAL
+            data-dir: $STATE/$(ORDINAL)/${APEX_TEST_UNSET:-data}
+            log-file: ~/node.log
+            pid-file: a$$b
+            peers: a:1:1, b:2:2
+            nodes:
+              2: {election-timeout: 1.5s}
+            """);
+    table(
+        Map.of("ORDINAL", "2", "STATE", "/s$x", "APEX_NODE_MEMORY", "\"2Gi\"\r"), "--config", file);
+    assertEquals("/s$x/2/data", value("--data-dir"));
+    assertTrue(value("--log-file").matches("/[^~]*node.log"), value("--log-file"));
+    assertEquals("a$b", value("--pid-file"));
+    assertEquals("[a:1:1, b:2:2]", value("--peers"));
+    assertEquals("1500", value("--election-timeout"));
+    assertEquals("2147483648", value("--memory"));
+  }
+
+  @Test
+  void anUnsetVariableNamesNoNewDataDirectory() throws IOException {
+    refused("data-dir: ${APEX_TEST_UNSET}/d", "uses ${APEX_TEST_UNSET}, which is not set");
+    refused("data-dir: $APEX_TEST_UNSET/d", "uses $APEX_TEST_UNSET, which is not set");
+    printConfig(file("log-file: ${APEX_TEST_UNSET}")).ended(ExitCodes.OK).said("is not set");
+  }
+
+  @Test
+  void aDirectoryThatAReleaseCreatedIsStillOpened() throws IOException {
+    Map<String, String> created =
+        Map.of("$PATH", "$PATH", "${APEX_TEST_UNSET}", "null", "d ", "d ");
+    for (Map.Entry<String, String> name : created.entrySet()) {
+      Path legacy = Files.createDirectory(directory.resolve(name.getValue()));
+      String file = file("data-dir: '" + directory.resolve(name.getKey()) + "'");
+      table(Map.of("PATH", "other"), "--config", file);
+      assertEquals(legacy.toString(), value("--data-dir"));
+      printConfig(file).ended(ExitCodes.OK).said("because that path exists");
+    }
+  }
+
+  @Test
+  void booleansHaveTheirUsualSpellings() throws IOException {
+    printConfig(file("bootstrap: yes\nadmin: Off\nhttp: off\nlease-reads: 1")).ended(ExitCodes.OK);
+    refused("admin: on\nhttp: off", "need HTTP");
+    refused("admin: maybe", "expected true or false");
+  }
 }

@@ -14,6 +14,7 @@ import io.apexkv.checker.linearizability.LinearizabilityChecker;
 import io.apexkv.checker.linearizability.Verdict;
 import io.apexkv.sim.cli.HistoryFiles.Argument;
 import io.apexkv.sim.cli.HistoryFiles.Found;
+import io.apexkv.sim.cli.shell.Durations;
 import io.apexkv.sim.cli.shell.FileName;
 import io.apexkv.sim.cli.shell.ShellLine;
 import io.apexkv.sim.cli.shell.TextInput;
@@ -115,6 +116,7 @@ public final class CheckCommand implements Callable<Integer> {
   @Option(
       names = "--time-limit",
       paramLabel = "SECONDS",
+      converter = Durations.InFractionalSeconds.class,
       defaultValue = "60",
       description = "Time for one file. Then its verdict is unknown. Default: ${DEFAULT-VALUE}.")
   private double timeLimitSeconds;

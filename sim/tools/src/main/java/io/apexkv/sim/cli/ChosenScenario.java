@@ -39,7 +39,7 @@ record ChosenScenario(
   }
 
   private static ChosenScenario inFile(CommandLine line, String name) {
-    Path file = FileName.of(name);
+    Path file = FileName.expanded(name);
     if (!Files.exists(file)) {
       throw WrongUse.found(
           line, "'" + name + "'", "a file, or a name that './apex scenario --list' prints");

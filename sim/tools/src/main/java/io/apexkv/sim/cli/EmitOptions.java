@@ -77,7 +77,7 @@ final class EmitOptions {
             why -> {
               throw new ParameterException(line, why);
             });
-    Path folder = FileName.of(emit.get(1)).toAbsolutePath().normalize();
+    Path folder = FileName.expanded(emit.get(1)).toAbsolutePath().normalize();
     Emission emission = Emission.of(new MutantCompiler(Sources.packaged()), mutant, withAssertions);
     makeRoom(line, folder);
     emission.writeTo(folder);

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.HexFormat;
 
@@ -43,6 +44,24 @@ public final class FileName {
       uri.append(b == '/' ? "/" : "%" + HexFormat.of().toHexDigits(b));
     }
     return Path.of(URI.create(uri.toString()));
+  }
+
+  /**
+   * The path of a text in which a leading {@code ~} is the home directory. A shell does not expand
+   * {@code --dir=~/data}. If the literal path exists, it wins, because it may hold data.
+   */
+  public static Path expanded(String text) {
+    Path literal = of(text);
+    if (!(text.equals("~") || text.startsWith("~/")) || mayExist(literal)) {
+      return literal;
+    }
+    String home = System.getenv().getOrDefault("HOME", "");
+    return of((home.isEmpty() ? System.getProperty("user.home") : home) + text.substring(1));
+  }
+
+  /** Also true for a link to an unmounted disk, and for a path that this user may not look at. */
+  public static boolean mayExist(Path path) {
+    return !Files.notExists(path, LinkOption.NOFOLLOW_LINKS);
   }
 
   /** Whether Java can tell a path to another program: it would pass on another name. */
