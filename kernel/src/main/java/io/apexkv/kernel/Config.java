@@ -20,6 +20,7 @@ import java.util.List;
  * @param joined whether this server came after the cluster was founded
  * @param compatibility what it does for the programs of earlier releases
  * @param spilling when keys leave its memory
+ * @param knobs its internal batch sizes and budgets
  */
 public record Config(
     ClusterId cluster,
@@ -33,7 +34,8 @@ public record Config(
     String diskMode,
     boolean joined,
     Compatibility compatibility,
-    Spilling spilling) {
+    Spilling spilling,
+    Knobs knobs) {
 
   /** Most groups of a cluster, a bound on tables that have a row for each. */
   public static final int MAX_GROUPS = 1024;
@@ -101,6 +103,36 @@ public record Config(
         joined,
         compatibility,
         Spilling.NEVER);
+  }
+
+  /** The config of a node with the default knobs. */
+  public Config(
+      ClusterId cluster,
+      int node,
+      List<Member> members,
+      int groups,
+      Timing timing,
+      Limits limits,
+      Memory memory,
+      DurabilityMode durability,
+      String diskMode,
+      boolean joined,
+      Compatibility compatibility,
+      Spilling spilling) {
+    this(
+        cluster,
+        node,
+        members,
+        groups,
+        timing,
+        limits,
+        memory,
+        durability,
+        diskMode,
+        joined,
+        compatibility,
+        spilling,
+        Knobs.DEFAULT);
   }
 
   public Config {
@@ -223,20 +255,26 @@ public record Config(
 
   /** The same with other help for the programs of earlier releases. */
   public Config with(Compatibility other) {
-    return with(memory, other, spilling);
+    return with(memory, other, spilling, knobs);
   }
 
   /** The same with another rule for when keys leave memory. */
   public Config with(Spilling other) {
-    return with(memory, compatibility, other);
+    return with(memory, compatibility, other, knobs);
   }
 
   /** The same with another view of its memory. */
   public Config with(Memory other) {
-    return with(other, compatibility, spilling);
+    return with(other, compatibility, spilling, knobs);
   }
 
-  private Config with(Memory newMemory, Compatibility newCompatibility, Spilling newSpilling) {
+  /** A copy with other knobs. */
+  public Config with(Knobs other) {
+    return with(memory, compatibility, spilling, other);
+  }
+
+  private Config with(
+      Memory newMemory, Compatibility newCompatibility, Spilling newSpilling, Knobs newKnobs) {
     return new Config(
         cluster,
         node,
@@ -249,6 +287,7 @@ public record Config(
         diskMode,
         joined,
         newCompatibility,
-        newSpilling);
+        newSpilling,
+        newKnobs);
   }
 }

@@ -2,6 +2,8 @@ package io.apexkv.kernel.commands;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.Lifecycle;
 import io.apexkv.kernel.Principal;
 import io.apexkv.kernel.base.LongLongMap;
@@ -42,12 +44,6 @@ public final class WatchService implements CommandHandler {
   /** Watches of one connection, counted alike. */
   static final int MOST_OF_CONNECTION = MOST_OF_NODE / 4;
 
-  /** What all watches do in one flush, in bytes that are copied. */
-  private static final int FLUSH_BUDGET_BYTES = 1 << 20;
-
-  /** What one watch sends before the next has its turn. */
-  private static final int TURN_BYTES = 32 << 10;
-
   /** A turn takes about as long as to copy so many bytes, even if it sends nothing. */
   private static final int TURN_COST_BYTES = 256;
 
@@ -69,6 +65,8 @@ public final class WatchService implements CommandHandler {
     }
   }
 
+  private final Knobs knobs;
+  private final int turnBytes;
   private final Admission admission;
   private final Config config;
   private final KernelClock clock;
@@ -97,6 +95,8 @@ public final class WatchService implements CommandHandler {
       ReplyQueue replies,
       Routes routes,
       Histories histories) {
+    knobs = config.knobs();
+    turnBytes = knobs.get(Knob.WATCH_TURN_BYTES);
     this.config = config;
     this.clock = clock;
     this.life = life;
@@ -349,15 +349,20 @@ public final class WatchService implements CommandHandler {
   /** Gives the watches that have something to send their turns, within a budget. */
   public void flush() {
     histories.flush();
-    int budgetBytes = FLUSH_BUDGET_BYTES;
-    while (budgetBytes > 0 && !histories.ready.isEmpty() && replies.hasRoom(ROWS + TURN_BYTES)) {
+    int budgetBytes = knobs.get(Knob.WATCH_FLUSH_BYTES);
+    while (!histories.ready.isEmpty()
+        && knobs.hasLeft(Knob.WATCH_FLUSH_BYTES, budgetBytes)
+        && replies.hasRoom(ROWS + turnBytes)) {
       budgetBytes -= TURN_COST_BYTES + turn(Objects.requireNonNull(histories.ready.next()));
     }
   }
 
   /** Returns the work, in bytes. */
   private int turn(WatchCursor watch) {
-    int bytes = watch.read(replies.buffer(), replies.offset() + ROWS, TURN_BYTES);
+    int bytes = watch.read(replies.buffer(), replies.offset() + ROWS, turnBytes);
+    if (bytes == turnBytes) {
+      knobs.reached(Knob.WATCH_TURN_BYTES);
+    }
     GroupHistory history = watch.history();
     if (bytes > 0) {
       sendNumbers(watch, ClientAnswer.CHANGES, history.applied(), bytes);

@@ -2,6 +2,7 @@ package io.apexkv.kernel.node;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.TimerQueue;
 import io.apexkv.kernel.raft.Group;
@@ -41,6 +42,7 @@ final class CheckPasses {
     long awaitedTerm;
   }
 
+  private final Knobs knobs;
   private final Timing timing;
   private final KernelClock clock;
   private final GroupServices services;
@@ -53,6 +55,7 @@ final class CheckPasses {
   private boolean isAnyDemanded;
 
   CheckPasses(Config config, KernelClock clock, GroupServices services, MapService maps) {
+    knobs = config.knobs();
     timing = config.timing();
     this.clock = clock;
     this.services = services;
@@ -111,7 +114,7 @@ final class CheckPasses {
     } else if (page.isLast()) {
       timers.set(group, Math.max(nowNanos, pass.beganNanos + timing.scrubNanos()));
     } else {
-      long pages = PageDigest.pages(services.get(group).state().engine());
+      long pages = PageDigest.pages(services.get(group).state().engine(), knobs);
       long mostNanos = MOST_PAUSE_TIMEOUTS * timing.electionTimeoutNanos();
       timers.set(group, nowNanos + Math.min(mostNanos, timing.scrubNanos() / 2 / pages));
     }

@@ -13,6 +13,7 @@ import io.apexkv.kernel.Host;
 import io.apexkv.kernel.Inputs;
 import io.apexkv.kernel.KeptFrames;
 import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Lifecycle;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.MemoryPools;
@@ -563,9 +564,10 @@ public final class Kernel implements Inputs {
     held.flush(requests);
     replicaReads.flush(requests);
     forwards.flush(requests);
-    int usedBytes = appliers.run(Appliers.FLUSH_BUDGET_BYTES);
+    int budgetBytes = config.knobs().get(Knob.APPLY_BYTES);
+    int usedBytes = appliers.run(budgetBytes);
     if (replicaReads.release()) {
-      usedBytes += appliers.run(Appliers.FLUSH_BUDGET_BYTES - usedBytes);
+      usedBytes += appliers.run(budgetBytes - usedBytes);
     }
     diskKeeper.applied(usedBytes);
     refreshGroupZero();
@@ -578,7 +580,10 @@ public final class Kernel implements Inputs {
     keyspaces.flush();
     boolean isClearing = appliers.endFlush();
     boolean madeRoom = usedBytes > 0 && !held.isEmpty();
-    return usedBytes >= Appliers.FLUSH_BUDGET_BYTES || madeRoom || isClearing || hasReads;
+    return !config.knobs().allows(Knob.APPLY_BYTES, usedBytes)
+        || madeRoom
+        || isClearing
+        || hasReads;
   }
 
   private void refreshGroupZero() {

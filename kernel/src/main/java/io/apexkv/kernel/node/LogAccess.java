@@ -2,6 +2,8 @@ package io.apexkv.kernel.node;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.raft.Group;
@@ -22,9 +24,7 @@ import java.util.function.Supplier;
  */
 final class LogAccess implements LogSink, LogReads, LogView {
 
-  /** How much an applier that is behind asks for at once. */
-  private static final int APPLY_READ_BYTES = 1 << 20;
-
+  private final Knobs knobs;
   private final KernelClock clock;
   private final TraceQueue traces;
   private final DiskWatch diskWatch;
@@ -42,12 +42,13 @@ final class LogAccess implements LogSink, LogReads, LogView {
       Wal wal,
       DiskWatch diskWatch,
       Supplier<Groups> groups) {
+    knobs = config.knobs();
     this.clock = clock;
     this.traces = traces;
     this.wal = wal;
     this.diskWatch = diskWatch;
     this.groups = groups;
-    applyReadBytes = Math.min(APPLY_READ_BYTES, config.memory().chunkBytes() / 2);
+    applyReadBytes = Math.min(knobs.get(Knob.APPLY_READ_BYTES), config.memory().chunkBytes() / 2);
   }
 
   @Override
@@ -118,6 +119,9 @@ final class LogAccess implements LogSink, LogReads, LogView {
             return;
           }
           traces.add(Trace.LOG_READ_BACK, group, first, length);
+          if (length >= applyReadBytes) {
+            knobs.reached(Knob.APPLY_READ_BYTES);
+          }
           wal.keepRead();
           run.answer(first, count, buffer, offset);
           reader.visitAgain();

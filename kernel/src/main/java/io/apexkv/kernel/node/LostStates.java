@@ -3,6 +3,8 @@ package io.apexkv.kernel.node;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.RepairHope;
 import io.apexkv.kernel.Repairs;
 import io.apexkv.kernel.Timing;
@@ -35,12 +37,10 @@ final class LostStates implements PeerReceiver {
 
   private static final int ROUNDS_IN_TIMEOUT = 4;
 
-  /** A node fetches one snapshot at a time, so it need not ask for more in one round. */
-  private static final int GROUPS_IN_ROUND = 16;
-
   /** A damage that ends when its replica has loaded a peer's snapshot. */
   private record Loss(DamagedPart part, Group group, RepairHope hope) {}
 
+  private final Knobs knobs;
   private final int node;
   private final Timing timing;
   private final KernelClock clock;
@@ -64,6 +64,7 @@ final class LostStates implements PeerReceiver {
       Transfers transfers,
       Outbox outbox,
       Repairs repairs) {
+    knobs = config.knobs();
     node = config.node();
     timing = config.timing();
     this.clock = clock;
@@ -112,7 +113,7 @@ final class LostStates implements PeerReceiver {
         repairs.stuck(loss.part, loss.group.view().group());
       }
     }
-    for (int left = Math.min(losses.size(), GROUPS_IN_ROUND); left > 0; left--) {
+    for (int i = 0; i < losses.size() && knobs.allows(Knob.REPAIR_ROUND_GROUPS, i); i++) {
       Loss loss = losses.removeFirst();
       losses.addLast(loss);
       if (loss.group.stateLoss().isOn() && !isLocal(loss)) {

@@ -1,6 +1,9 @@
 package io.apexkv.kernel.quorum;
 
+import io.apexkv.kernel.Config;
 import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
@@ -17,11 +20,10 @@ import java.nio.ByteBuffer;
  * room for every write.
  */
 final class Cleaner {
-  /** Items that one step looks at. */
-  private static final int STEP_ITEMS = 512;
 
   private static final long PAUSE_NANOS = 1_000_000;
 
+  private final Knobs knobs;
   private final Timing timing;
   private final KernelClock clock;
   private final TraceQueue traces;
@@ -49,14 +51,15 @@ final class Cleaner {
   private long stepAtNanos = TimerQueue.NONE;
 
   Cleaner(
-      Timing timing,
+      Config config,
       KernelClock clock,
       TraceQueue traces,
       CopyMap copyMap,
       LocalLog log,
       Registers registers,
       ByteBuffer scratch) {
-    this.timing = timing;
+    knobs = config.knobs();
+    timing = config.timing();
     this.clock = clock;
     this.traces = traces;
     this.copyMap = copyMap;
@@ -124,7 +127,7 @@ final class Cleaner {
 
   private void step(Shelf shelf) {
     Next next = walk.first(item);
-    for (int i = 0; i < STEP_ITEMS && next == Next.ITEM && isOfWalk(); i++) {
+    for (int i = 0; knobs.allows(Knob.QUORUM_GC_ITEMS, i) && next == Next.ITEM && isOfWalk(); i++) {
       boolean isTombstone = Stamp.isTombstone(RegisterOp.origin(item));
       boolean isForgotten = isTombstone && item.changed() <= note.horizons().forgotten();
       long partition = 1L << StoredKey.partition(item.buffer(), item.keyOffset());

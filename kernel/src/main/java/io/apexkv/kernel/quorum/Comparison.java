@@ -1,5 +1,7 @@
 package io.apexkv.kernel.quorum;
 
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
@@ -39,11 +41,7 @@ final class Comparison {
   static final int DIGESTS_BYTES = Keyspace.PARTITIONS * Long.BYTES;
   static final int LEAVES_BYTES = StoredKey.LEAVES_OF_PARTITION * Long.BYTES;
 
-  /** A list ends with the head that reaches so many bytes, and a fetch with that item. */
-  static final int LIST_BYTES = 32 << 10;
-
-  private static final int FETCH_BYTES = 256 << 10;
-
+  private final Knobs knobs;
   private final Limits limits;
   private final Registers registers;
   private final RowWriter out;
@@ -55,7 +53,8 @@ final class Comparison {
 
   private final LongMap<ByteBuffer> waiting = new LongMap<>();
 
-  Comparison(Limits limits, Registers registers, RowWriter out) {
+  Comparison(Limits limits, Registers registers, RowWriter out, Knobs knobs) {
+    this.knobs = knobs;
     this.limits = limits;
     this.registers = registers;
     this.out = out;
@@ -175,7 +174,7 @@ final class Comparison {
 
   private long list(Shelf shelf, ByteBuffer asked, CopyWalk walk, Next first) {
     Next next = first;
-    while (next == Next.ITEM && add(false, Math.min(LIST_BYTES, limits.appendBytes()))) {
+    while (next == Next.ITEM && add(false)) {
       next = walk.step(item);
       next = next == Next.ITEM && !isInLeafOf(walk.cursor) ? seek(shelf, asked, walk) : next;
     }
@@ -223,7 +222,7 @@ final class Comparison {
 
   private long fetchBehind(ByteBuffer asked, @Nullable ValueRef first) {
     item.set(first == null ? item : first);
-    return first == null || add(true, FETCH_BYTES)
+    return first == null || add(true)
         ? fetch(asked, QUESTION_AT + RegisterOp.bytes(asked, QUESTION_AT))
         : -1;
   }
@@ -232,16 +231,20 @@ final class Comparison {
     int op = from;
     for (; op < asked.capacity(); op += RegisterOp.bytes(asked, op)) {
       Presence presence = registers.find(asked, op, item);
-      if (presence == Presence.PRESENT ? !add(true, FETCH_BYTES) : presence == Presence.UNKNOWN) {
+      if (presence == Presence.PRESENT ? !add(true) : presence == Presence.UNKNOWN) {
         break;
       }
     }
     return op == QUESTION_AT ? -1 : op - QUESTION_AT;
   }
 
-  /** Adds the item to the answer, unless that has so many bytes, or no room. */
-  private boolean add(boolean withValue, int fullBytes) {
-    boolean isFull = out.usedBytes() - REST_AT >= fullBytes;
+  /** Adds the item to the answer, unless that is full. */
+  private boolean add(boolean withValue) {
+    int bytes = out.usedBytes() - REST_AT;
+    boolean isFull =
+        withValue
+            ? !knobs.allows(Knob.ANTI_ENTROPY_FETCH_BYTES, bytes)
+            : !knobs.allows(Knob.ANTI_ENTROPY_LIST_BYTES, bytes) || bytes >= limits.appendBytes();
     int op = isFull ? RowWriter.NO_ROOM : out.add(RegisterOp.bytes(item, withValue));
     if (op >= 0) {
       RegisterOp.putItem(out.buffer(), op, RegisterOp.Kind.REPAIR, 0, item, withValue);

@@ -3,6 +3,8 @@ package io.apexkv.kernel.quorum;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.KeptFrames;
 import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.LongMap;
@@ -28,9 +30,7 @@ final class Coordinator implements Copies.AnswerSink {
   /** Servers that seem away may be heard again soon: calls wait for so many election timeouts. */
   static final int TIMEOUTS_WITHOUT_QUORUM = 2;
 
-  /** Values that one flush reads, so that it does not take long. */
-  private static final int FLUSH_BYTES = 4 << 20;
-
+  private final Knobs knobs;
   private final Config config;
   private final KernelClock clock;
   private final StampClock stamps;
@@ -76,6 +76,7 @@ final class Coordinator implements Copies.AnswerSink {
       CallPlan plan,
       LocalLog log,
       Function<Copies.AnswerSink, Copies> copies) {
+    knobs = config.knobs();
     this.config = config;
     this.clock = clock;
     this.stamps = stamps;
@@ -280,8 +281,9 @@ final class Coordinator implements Copies.AnswerSink {
     while (!newWrites.isEmpty() && !waitsForMemory(newWrites.getFirst())) {
       touch(newWrites.removeFirst());
     }
-    long endBytes = readBytes + FLUSH_BYTES;
-    while (!due.isEmpty() || (hasMore() && readBytes < endBytes)) {
+    long endBytes = readBytes + knobs.get(Knob.QUORUM_READ_BYTES);
+    while (!due.isEmpty()
+        || (hasMore() && knobs.hasLeft(Knob.QUORUM_READ_BYTES, endBytes - readBytes))) {
       QuorumCall call = due.isEmpty() ? newReads.removeFirst() : due.removeFirst();
       call.isDue = false;
       advance(call);

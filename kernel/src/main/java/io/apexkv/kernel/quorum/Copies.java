@@ -1,6 +1,8 @@
 package io.apexkv.kernel.quorum;
 
 import io.apexkv.kernel.Config;
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.LongQueue;
 import io.apexkv.kernel.base.Nullable;
@@ -28,9 +30,6 @@ final class Copies {
   /** Most answers that wait for room on the way to a peer. It asks again for further ones. */
   private static final int MOST_OWED = 1 << 17;
 
-  /** Most reads that wait for the disk. */
-  private static final int MOST_COLD_READS = 1 << 13;
-
   /** A stand-in leaves so many times the memory of its hints free: for the hints of others. */
   private static final int FREE_TIMES_HINTS = 3;
 
@@ -41,6 +40,7 @@ final class Copies {
     void answered(int server, long id, CopyAnswer answer, ByteBuffer buffer, int op);
   }
 
+  private final Knobs knobs;
   private final Config config;
   private final StampClock stamps;
   private final CopyMap copyMap;
@@ -69,6 +69,7 @@ final class Copies {
       RowWriter out,
       ByteBuffer scratch,
       AnswerSink own) {
+    knobs = config.knobs();
     this.config = config;
     this.stamps = stamps;
     this.copyMap = copyMap;
@@ -193,7 +194,7 @@ final class Copies {
 
   /** The answer tells the state of now, like one that the network has delayed. */
   private @Nullable CopyAnswer readCold(int server, long id, long forgotten, ByteBuffer op) {
-    if (coldReads == MOST_COLD_READS) {
+    if (!knobs.allows(Knob.QUORUM_DISK_READS, coldReads)) {
       return CopyAnswer.NO_ROOM;
     }
     coldReads++;

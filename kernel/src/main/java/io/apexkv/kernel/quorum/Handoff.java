@@ -1,5 +1,7 @@
 package io.apexkv.kernel.quorum;
 
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.map.Keyspace;
@@ -14,11 +16,8 @@ import java.nio.ByteBuffer;
  * whose copies are away.
  */
 final class Handoff implements CallListener {
-  /** Most deliveries under way, and most of their bytes unless it is one. */
-  private static final int WINDOW = 256;
 
-  private static final int WINDOW_BYTES = 256 << 10;
-
+  private final Knobs knobs;
   private final TraceQueue traces;
   private final CopyMap copyMap;
   private final LocalLog log;
@@ -47,7 +46,9 @@ final class Handoff implements CallListener {
       LocalLog log,
       Registers registers,
       ByteBuffer scratch,
-      Coordinator coordinator) {
+      Coordinator coordinator,
+      Knobs knobs) {
+    this.knobs = knobs;
     this.traces = traces;
     this.copyMap = copyMap;
     this.log = log;
@@ -99,7 +100,9 @@ final class Handoff implements CallListener {
   /** Begins as many deliveries as the window takes; returns whether there were any. */
   boolean flush() {
     int before = underWay;
-    while (partitions != 0 && underWay < WINDOW && underWayBytes < WINDOW_BYTES) {
+    while (partitions != 0
+        && knobs.allows(Knob.INFLIGHT_HINTS, underWay)
+        && knobs.allows(Knob.INFLIGHT_HINT_BYTES, underWayBytes)) {
       if (!findHint()) {
         partitions &= partitions - 1;
         beginPartition();

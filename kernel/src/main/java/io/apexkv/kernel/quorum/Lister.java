@@ -2,6 +2,8 @@ package io.apexkv.kernel.quorum;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.ColdItems;
 import io.apexkv.kernel.store.ColdItems.Presence;
@@ -14,10 +16,10 @@ import java.util.Objects;
 
 /** This server's side of scans as a copy: it answers the questions of {@link Listing}. */
 final class Lister {
-  /** Most questions that wait for a walk, or for room to be answered. Further ones are repeated. */
-  private static final int MOST_WAITING = 64;
 
   private static final int MOST_GUESSED_BYTES = 4096;
+
+  private static final int MAX_LIST_BYTES = 32 << 10;
 
   /** Takes the answers for this server's own scans. */
   interface AnswerSink {
@@ -26,6 +28,7 @@ final class Lister {
 
   private record Asked(int server, Listing.Question question, long atNanos) {}
 
+  private final Knobs knobs;
   private final Config config;
   private final KernelClock clock;
   private final CopyMap copyMap;
@@ -45,6 +48,7 @@ final class Lister {
       RowWriter out,
       ByteBuffer scratch,
       AnswerSink own) {
+    knobs = config.knobs();
     this.config = config;
     this.clock = clock;
     this.copyMap = copyMap;
@@ -62,7 +66,7 @@ final class Lister {
         return true;
       }
     }
-    return waiting.size() < MOST_WAITING
+    return knobs.allows(Knob.QUORUM_LIST_QUEUE, waiting.size())
         && waiting.add(new Asked(server, question, clock.nowNanos()));
   }
 
@@ -114,7 +118,7 @@ final class Lister {
     KeyRange range = question.range();
     byte[] end = range.endsAfter(window.range().end()) ? window.range().end() : KeyRange.NO_BOUND;
     List<byte[]> keys = new ArrayList<>();
-    int roomBytes = Math.min(Comparison.LIST_BYTES, config.limits().appendBytes());
+    int roomBytes = Math.min(MAX_LIST_BYTES, config.limits().appendBytes());
     int valueBytes = 0;
     for (byte[] key : from(window, range)) {
       if (!range.contains(key)) {

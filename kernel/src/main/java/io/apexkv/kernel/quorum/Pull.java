@@ -2,6 +2,7 @@ package io.apexkv.kernel.quorum;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.map.Keyspace;
@@ -41,7 +42,7 @@ final class Pull {
 
   /** The heads of the items that are to be fetched, up to {@link #wantedEnd}. */
   private final ByteBuffer wanted =
-      ByteBuffer.allocate(Comparison.LIST_BYTES + RegisterOp.MAX_HEAD_BYTES);
+      ByteBuffer.allocate(Knob.ANTI_ENTROPY_LIST_BYTES.defaultValue() + RegisterOp.MAX_HEAD_BYTES);
 
   /** Listed keys that are looked for on the disk. */
   private int lookups;

@@ -101,11 +101,11 @@ public final class QuorumNode {
     Function<Lister.AnswerSink, Lister> lister =
         own -> new Lister(config, clock, copyMap, registers, out, scratch, own);
     scans = new QuorumScans(config, clock, copyMap, out, coordinator, lister);
-    handoff = new Handoff(traces, copyMap, log, registers, scratch, coordinator);
-    comparison = new Comparison(config.limits(), registers, out);
+    handoff = new Handoff(traces, copyMap, log, registers, scratch, coordinator, config.knobs());
+    comparison = new Comparison(config.limits(), registers, out, config.knobs());
     Pull pull = new Pull(config, clock, stamps, log, registers, out, scratch);
     antiEntropy = new AntiEntropy(config, clock, traces, copyMap, log, registers, pull);
-    cleaner = new Cleaner(config.timing(), clock, traces, copyMap, log, registers, scratch);
+    cleaner = new Cleaner(config, clock, traces, copyMap, log, registers, scratch);
     inventory = new Inventory(config, clock, stamps, copyMap, log, registers, scratch, antiEntropy);
   }
 

@@ -2,6 +2,8 @@ package io.apexkv.kernel.quorum;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.KeyspaceFrames;
 import io.apexkv.kernel.wire.ScanRange;
@@ -17,10 +19,6 @@ import java.util.function.Function;
  * their memory; the others wait.
  */
 final class QuorumScans {
-  private static final int MOST_RUNNING = 4;
-
-  /** The keys and values of a page take at most so many bytes, unless it has only one key. */
-  private static final int MOST_BYTES = 64 << 10;
 
   /** A page without values still reads them: so many times its bytes, at most. */
   private static final int UNWANTED_VALUES_TIMES = 16;
@@ -54,6 +52,7 @@ final class QuorumScans {
     }
   }
 
+  private final Knobs knobs;
   private final Config config;
   private final KernelClock clock;
   private final CopyMap copyMap;
@@ -74,13 +73,14 @@ final class QuorumScans {
       RowWriter out,
       Coordinator coordinator,
       Function<Lister.AnswerSink, Lister> listers) {
+    knobs = config.knobs();
     this.config = config;
     this.clock = clock;
     this.copyMap = copyMap;
     this.out = out;
     this.coordinator = coordinator;
     lister = listers.apply(this::answered);
-    pageBytes = Math.min(MOST_BYTES, config.limits().maxValueBytes());
+    pageBytes = Math.min(knobs.get(Knob.SCAN_PAGE_BYTES), config.limits().maxValueBytes());
   }
 
   /** Returns null, and the listener will hear the result; or else the message of an error. */
@@ -140,7 +140,9 @@ final class QuorumScans {
         return true;
       }
     }
-    return hasNews || lister.hasMore() || (!waiting.isEmpty() && running.size() < MOST_RUNNING);
+    return hasNews
+        || lister.hasMore()
+        || (!waiting.isEmpty() && knobs.allows(Knob.QUORUM_CONCURRENT_SCANS, running.size()));
   }
 
   /** The coordinator's flush must follow. */
@@ -150,7 +152,7 @@ final class QuorumScans {
       Page page = waiting.getFirst();
       if (clock.nowNanos() - page.beganNanos >= config.timing().patienceNanos() / 2) {
         fail(waiting.removeFirst(), TOO_SLOW);
-      } else if (running.size() < MOST_RUNNING) {
+      } else if (knobs.allows(Knob.QUORUM_CONCURRENT_SCANS, running.size())) {
         running.add(waiting.removeFirst());
       } else {
         break;

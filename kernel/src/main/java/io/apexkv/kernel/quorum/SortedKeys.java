@@ -2,6 +2,8 @@ package io.apexkv.kernel.quorum;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.ColdItems;
@@ -23,13 +25,9 @@ import java.util.List;
  * that are stored in its range right now, and maybe some that were removed since.
  */
 final class SortedKeys {
-  private static final int MOST_WINDOWS = 8;
 
   /** A window takes at most one part in so many of a chunk, on the heap. */
   private static final int PARTS_OF_CHUNK = 4;
-
-  /** Keys that a walk looks at in one step, unless a leaf has more. */
-  private static final int STEP_KEYS = 512;
 
   /** A window that nobody asks for is kept for so many election timeouts. */
   private static final int IDLE_TIMEOUTS = 64;
@@ -47,6 +45,7 @@ final class SortedKeys {
     }
   }
 
+  private final Knobs knobs;
   private final Config config;
   private final KernelClock clock;
   private final Registers registers;
@@ -59,6 +58,7 @@ final class SortedKeys {
   private @Nullable Walk current;
 
   SortedKeys(Config config, KernelClock clock, Registers registers) {
+    knobs = config.knobs();
     this.config = config;
     this.clock = clock;
     this.registers = registers;
@@ -109,7 +109,8 @@ final class SortedKeys {
     if (walk == null || !isWalking()) {
       return;
     }
-    for (int seen = 0; seen < STEP_KEYS && walk.nextLeaf < StoredKey.LEAVES; ) {
+    for (int seen = 0;
+        knobs.allows(Knob.QUORUM_SORT_KEYS, seen) && walk.nextLeaf < StoredKey.LEAVES; ) {
       seen += collectLeaf(walk);
     }
     ColdItems cold = registers.engine().cold();
@@ -126,7 +127,7 @@ final class SortedKeys {
     if (isWhole) {
       whole.add(walk);
     }
-    if (whole.size() > MOST_WINDOWS) {
+    if (!knobs.allows(Knob.QUORUM_SORTED_WINDOWS, whole.size() - 1L)) {
       whole.removeFirst();
     }
   }

@@ -1,5 +1,7 @@
 package io.apexkv.kernel.raft;
 
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.LongQueue;
 
 /**
@@ -8,13 +10,16 @@ import io.apexkv.kernel.base.LongQueue;
  */
 final class Inflights {
 
-  private static final int MAX_MESSAGES = 256;
-
   /** By message, in order of sending: the index of its last entry, and its bytes. */
   private final LongQueue lastIndexes = new LongQueue();
 
   private final LongQueue sizes = new LongQueue();
+  private final Knobs knobs;
   private long bytes;
+
+  Inflights(Knobs knobs) {
+    this.knobs = knobs;
+  }
 
   boolean isEmpty() {
     return sizes.isEmpty();
@@ -25,7 +30,7 @@ final class Inflights {
     if (sizes.isEmpty()) {
       return Long.MAX_VALUE;
     }
-    return sizes.size() < MAX_MESSAGES ? windowBytes - bytes : 0;
+    return knobs.allows(Knob.INFLIGHT_APPENDS, sizes.size()) ? windowBytes - bytes : 0;
   }
 
   void sent(long lastIndex, long messageBytes) {

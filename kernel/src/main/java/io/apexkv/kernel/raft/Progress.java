@@ -1,5 +1,6 @@
 package io.apexkv.kernel.raft;
 
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.TimerQueue;
 
@@ -25,7 +26,7 @@ final class Progress {
   private final long retryNanos;
   private final int usualWindowBytes;
   private final int largestWindowBytes;
-  private final Inflights inflights = new Inflights();
+  private final Inflights inflights;
 
   private boolean probing;
 
@@ -58,7 +59,8 @@ final class Progress {
   /** The latest round of reads that a message to this follower carried. */
   private long sentRound;
 
-  Progress(long retryNanos, int usualWindowBytes, int largestWindowBytes) {
+  Progress(long retryNanos, int usualWindowBytes, int largestWindowBytes, Knobs knobs) {
+    inflights = new Inflights(knobs);
     this.retryNanos = retryNanos;
     this.usualWindowBytes = usualWindowBytes;
     this.largestWindowBytes = largestWindowBytes;

@@ -115,7 +115,8 @@ final class Replica {
         new Progress(
             config.timing().electionTimeoutNanos() / 2,
             config.limits().appendWindowBytes(),
-            config.largestAppendWindowBytes());
+            config.largestAppendWindowBytes(),
+            config.knobs());
   }
 
   /**

@@ -5,6 +5,8 @@ import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.GossipTiming;
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.Memory;
@@ -28,6 +30,7 @@ import java.util.List;
  *   with the flag SCRUBS: their period u64
  *   with the flag LEASES: their use u32
  *   with the flag SPILLS: the mode u32 · memtableBytes u64
+ *   with the flag KNOBS: count u32: rows of name string, value u32
  *   the limits, a u64 each, in the order of {@link Limits} · diskMode string · heldLevel u32
  *   inputs, as docs/internals/contract.md says; after a flush, hash u64
  *   0 u8                      the end, if the recorder could write it
@@ -47,6 +50,7 @@ public final class Recording {
   private static final int SCRUBS = 8;
   private static final int SPILLS = 16;
   private static final int LEASES = 32;
+  private static final int KNOBS = 64;
 
   private Recording() {}
 
@@ -59,6 +63,8 @@ public final class Recording {
     flags |= config.timing().scrubNanos() > 0 ? SCRUBS : 0;
     flags |= config.timing().readLeases() == ReadLeases.NONE ? 0 : LEASES;
     flags |= config.spilling().equals(Spilling.NEVER) ? 0 : SPILLS;
+    List<Knob> lowered = lowered(config.knobs());
+    flags |= lowered.isEmpty() ? 0 : KNOBS;
     head.put((byte) (flags | (config.compatibility().oldClients() ? OLD_CLIENTS : 0)));
     head.put((byte) config.durability().ordinal()).putLong(seed);
     head.putInt(config.memory().chunkBytes()).putInt(config.memory().available());
@@ -83,6 +89,13 @@ public final class Recording {
     }
     if ((flags & SPILLS) != 0) {
       head.putInt(config.spilling().mode().ordinal()).putLong(config.spilling().memtableBytes());
+    }
+    if ((flags & KNOBS) != 0) {
+      head.putInt(lowered.size());
+      for (Knob knob : lowered) {
+        putString(head, knob.name());
+        head.putInt(config.knobs().get(knob));
+      }
     }
     Limits limits = config.limits();
     head.putLong(limits.maxValueBytes()).putLong(limits.walSegmentBytes());
@@ -127,7 +140,8 @@ public final class Recording {
           "this is a recording of version " + version + ", expected version " + VERSION);
     }
     int flags =
-        versionAndMode >> Byte.SIZE & (JOINED | GOSSIP | OLD_CLIENTS | SCRUBS | SPILLS | LEASES);
+        versionAndMode >> Byte.SIZE
+            & (JOINED | GOSSIP | OLD_CLIENTS | SCRUBS | SPILLS | LEASES | KNOBS);
     DurabilityMode durability = durability(versionAndMode & 0xFFFF & ~(flags << Byte.SIZE));
     boolean joined = (flags & JOINED) != 0;
     long seed = source.u64();
@@ -152,6 +166,7 @@ public final class Recording {
       timing = timing.with(readLeases(source.u32()));
     }
     Spilling spilling = (flags & SPILLS) == 0 ? Spilling.NEVER : spilling(source);
+    Knobs knobs = (flags & KNOBS) == 0 ? Knobs.DEFAULT : knobs(source);
     Limits limits =
         Limits.DEFAULT
             .but()
@@ -183,8 +198,23 @@ public final class Recording {
             diskMode,
             joined,
             compatibility,
-            spilling),
+            spilling,
+            knobs),
         seed);
+  }
+
+  private static List<Knob> lowered(Knobs knobs) {
+    List<Knob> lowered = new ArrayList<>(List.of(Knob.values()));
+    lowered.removeIf(knob -> knobs.get(knob) == knob.defaultValue());
+    return lowered;
+  }
+
+  private static Knobs knobs(InputSource source) {
+    Knobs knobs = Knobs.DEFAULT;
+    for (int left = source.u32(); left > 0; left--) {
+      knobs = knobs.with(Knob.valueOf(string(source)), source.u32());
+    }
+    return knobs;
   }
 
   private static ReadLeases readLeases(int code) {

@@ -15,9 +15,6 @@ import java.util.ArrayList;
 /** Gives all groups of a node their turns to apply and answer, within the budget of a flush. */
 public final class Appliers {
 
-  /** Entries and answers of all groups in one flush, in bytes, so that no flush takes long. */
-  public static final int FLUSH_BUDGET_BYTES = 4 << 20;
-
   /** A group around its {@link Applier}. */
   interface Hosted {
     /** Has the budget and the result of {@link Applier#run}. No snapshot is being loaded. */

@@ -66,7 +66,7 @@ public final class GroupServices {
     this.admission = admission;
     this.answers = answers;
     this.heirs = heirs;
-    readAnswers = new ReadAnswers(config.limits(), clock, reads, admission, answers, histories);
+    readAnswers = new ReadAnswers(config, clock, reads, admission, answers, histories);
     drafts = new Drafts(config.placement());
   }
 
@@ -86,10 +86,10 @@ public final class GroupServices {
             resultShares,
             (session, evicted) ->
                 traces.add(Trace.SESSION_EXPIRED, number, session, evicted ? 1 : 0));
-    StateMachine machine = new StateMachine(number, engine, sessions, drafts);
+    StateMachine machine = new StateMachine(number, engine, sessions, drafts, config.knobs());
     machine.onCheck(page -> checks.hashed(number, page), raft::hasCheckBehind);
     if (number == RevisionKeys.GROUP) {
-      machine.keep(new Revisions(contents));
+      machine.keep(new Revisions(contents, config.knobs()));
     }
     Applier applier = appliers.create(raft, machine);
     Gate gate = gates.of(raft);

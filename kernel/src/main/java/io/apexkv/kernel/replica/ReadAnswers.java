@@ -1,6 +1,8 @@
 package io.apexkv.kernel.replica;
 
+import io.apexkv.kernel.Config;
 import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.clients.Admission;
 import io.apexkv.kernel.clients.Answers;
@@ -25,24 +27,26 @@ final class ReadAnswers {
   private final Scans scans;
   private final ColdReads coldReads;
   final RevisionReads revisionReads;
+  final Knobs knobs;
   private final Request answering = new Request();
   private final ValueRef value = new ValueRef();
 
   ReadAnswers(
-      Limits limits,
+      Config config,
       KernelClock clock,
       PendingReads reads,
       Admission admission,
       Answers answers,
       Histories histories) {
-    this.limits = limits;
+    limits = config.limits();
+    knobs = config.knobs();
     this.reads = reads;
     this.admission = admission;
     this.answers = answers;
     this.histories = histories;
-    scans = new Scans(answers, reads, limits);
+    scans = new Scans(answers, reads, limits, knobs);
     coldReads = new ColdReads(reads, admission, answers, scans);
-    revisionReads = new RevisionReads(limits, clock, reads, admission, answers);
+    revisionReads = new RevisionReads(limits, clock, reads, admission, answers, knobs);
   }
 
   /** {@link Engine#READY} if a read can be answered or begun; else a ticket. */

@@ -1,5 +1,7 @@
 package io.apexkv.kernel.replica;
 
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.LongQueue;
 import io.apexkv.kernel.clients.Admission;
@@ -22,15 +24,10 @@ import java.util.Objects;
  */
 final class ReadTurns {
 
-  /** Reads are put off when those of one flush have had so many bytes of answers. */
-  private static final int CROWDED_BYTES = 2 << 20;
-
-  /** What a client gets in one turn. One that asks for no more than this needs no turn. */
-  private static final int TURN_BYTES = 64 << 10;
-
   /** Entries that use up the budget of a flush leave the turns at least this part besides. */
   private static final int LEAST_PART = 4;
 
+  private final Knobs knobs;
   private final Group raft;
   private final Applier applier;
   private final PendingReads reads;
@@ -55,6 +52,7 @@ final class ReadTurns {
       PendingReads reads,
       ReadAnswers answers,
       Admission admission) {
+    knobs = answers.knobs;
     this.applier = applier;
     this.writes = writes;
     this.reads = reads;
@@ -69,7 +67,7 @@ final class ReadTurns {
 
   /** Answers a read that is due, or puts it off; returns the bytes of the answer. */
   int serve(int slot) {
-    boolean isCrowded = directBytes >= CROWDED_BYTES || !isEmpty();
+    boolean isCrowded = !knobs.allows(Knob.READ_BURST_BYTES, directBytes) || !isEmpty();
     if (isCrowded && needsTurn(slot)) {
       line(reads.request(slot).origin).addLast(slot);
       return 0;
@@ -91,7 +89,7 @@ final class ReadTurns {
     Connection connection = admission.connection(request.origin);
     return connection == null
         || (long) connection.pendingRequests * answers.expectedBytes(slot, applier.machine())
-            > TURN_BYTES;
+            > knobs.get(Knob.READ_TURN_BYTES);
   }
 
   private boolean hasReads(long origin) {
@@ -133,13 +131,14 @@ final class ReadTurns {
     while (leftBytes > 0 && !isEmpty()) {
       long origin = order.removeFirst();
       LongQueue line = Objects.requireNonNull(lines.get(origin));
-      int bytes = answer(line, TURN_BYTES);
+      int bytes = answer(line, knobs.get(Knob.READ_TURN_BYTES));
       leftBytes -= bytes;
       usedBytes += bytes;
       if (line.isEmpty()) {
         lines.remove(origin);
         free.addLast(line);
       } else {
+        knobs.reached(Knob.READ_TURN_BYTES);
         order.addLast(origin);
       }
     }

@@ -1,6 +1,8 @@
 package io.apexkv.kernel.replica;
 
 import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.LongQueue;
@@ -25,8 +27,6 @@ import java.util.Objects;
  */
 public final class RevisionReads {
 
-  private static final int MOST_ACTIVE = 16;
-  private static final int MOST_PAGE_BYTES = 1 << 20;
   private static final long MILLI = 1_000_000;
 
   private static final class Active {
@@ -38,6 +38,7 @@ public final class RevisionReads {
     }
   }
 
+  private final Knobs knobs;
   private final KernelClock clock;
   private final PendingReads reads;
   private final Admission admission;
@@ -63,12 +64,18 @@ public final class RevisionReads {
   private int leftBytes;
 
   RevisionReads(
-      Limits limits, KernelClock clock, PendingReads reads, Admission admission, Answers answers) {
+      Limits limits,
+      KernelClock clock,
+      PendingReads reads,
+      Admission admission,
+      Answers answers,
+      Knobs knobs) {
+    this.knobs = knobs;
     this.clock = clock;
     this.reads = reads;
     this.admission = admission;
     this.answers = answers;
-    pageBytes = Math.min(MOST_PAGE_BYTES, limits.maxValueBytes());
+    pageBytes = Math.min(knobs.get(Knob.MVCC_PAGE_BYTES), limits.maxValueBytes());
   }
 
   /** Takes a read that has no entry left to wait for. */
@@ -92,7 +99,7 @@ public final class RevisionReads {
     Revisions revisions = Objects.requireNonNull(from.machine().revisions());
     long nowMillis = from.raft().time().stamp(clock.nowNanos(), clock.wallMillis());
     wake(revisions.entries());
-    leftBytes = Appliers.FLUSH_BUDGET_BYTES;
+    leftBytes = knobs.get(Knob.APPLY_BYTES);
     for (int left = active.size(); left > 0; left--) {
       goOn(active.removeFirst(), nowMillis);
     }
@@ -130,7 +137,8 @@ public final class RevisionReads {
   }
 
   private boolean mayBegin() {
-    return active.size() < MOST_ACTIVE && !(fresh.isEmpty() && woken.isEmpty());
+    return !(fresh.isEmpty() && woken.isEmpty())
+        && knobs.allows(Knob.MVCC_CONCURRENT_READS, active.size());
   }
 
   private void wake(long entries) {

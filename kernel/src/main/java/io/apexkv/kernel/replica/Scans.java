@@ -1,5 +1,7 @@
 package io.apexkv.kernel.replica;
 
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Check;
@@ -33,15 +35,13 @@ import java.util.Objects;
  */
 final class Scans {
 
-  /** The keys of a page take at most so many bytes, unless it has only one. */
-  private static final int MOST_BYTES = 64 << 10;
-
   /** To look at a key takes about as long as to apply an entry of this size. */
   private static final int KEY_WORK_BYTES = 256;
 
   private static final int KEYS = ClientFrame.HEADER_BYTES + ScanRange.PAGE_HEAD_BYTES;
   private static final int HISTORY_BYTES = 16;
 
+  private final Knobs knobs;
   private final Answers answers;
   private final PendingReads reads;
   private final ScanRange range = new ScanRange();
@@ -64,11 +64,12 @@ final class Scans {
   /** Where the next field of the answer goes. */
   private int at;
 
-  Scans(Answers answers, PendingReads reads, Limits limits) {
+  Scans(Answers answers, PendingReads reads, Limits limits, Knobs knobs) {
+    this.knobs = knobs;
     this.reads = reads;
     this.answers = answers;
     // Whatever has room for the answer to a GET then has room for a page, too.
-    keysBytes = Math.min(MOST_BYTES, limits.maxValueBytes());
+    keysBytes = Math.min(knobs.get(Knob.SCAN_PAGE_BYTES), limits.maxValueBytes());
     int strings = 3 * Integer.BYTES + 2 * Limits.MAX_KEY_BYTES + limits.maxValueBytes();
 
     longestAnswerBytes = KEYS + HISTORY_BYTES + strings;
@@ -96,7 +97,13 @@ final class Scans {
             KeySpan.copyOf(range.lower(), 0, range.lowerLength()),
             KeySpan.copyOf(range.upper(), 0, range.upperLength()),
             range.isBackwards());
-    cold.read(span, range.limit(), MOST_BYTES, logTimeMillis, range.wantsValues(), reader);
+    cold.read(
+        span,
+        range.limit(),
+        knobs.get(Knob.SCAN_PAGE_BYTES),
+        logTimeMillis,
+        range.wantsValues(),
+        reader);
   }
 
   /** Answers with them. */
@@ -133,6 +140,7 @@ final class Scans {
     while (hasMore && count < range.limit() && seen < ScanRange.MOST_KEYS) {
       if (item.expiresAtMillis() > logTimeMillis) {
         if (count > 0 && at - first + itemBytes() > keysBytes) {
+          knobs.reached(Knob.SCAN_PAGE_BYTES);
           break;
         }
         putItem();

@@ -1,9 +1,9 @@
 package io.apexkv.kernel.revision;
 
+import io.apexkv.kernel.Knob;
+
 /** One tick's part in removing the items of a dropped keyspace, area by area. */
 final class Clearing {
-
-  private static final int MOST_ITEMS = 512;
 
   private final Workbench bench;
   private final Ledger ledger;
@@ -15,7 +15,7 @@ final class Clearing {
   }
 
   void begin() {
-    left = MOST_ITEMS;
+    left = bench.knobs.get(Knob.MVCC_DROP_ITEMS);
     bench.cursor.lower.set(ledger.cleared);
     bench.cursor.upper.first(ledger.cleared.area(), ledger.id).behind();
     bench.cursor.begin(false);
@@ -35,7 +35,7 @@ final class Clearing {
       ledger.cleared.first(area == ItemKey.MEMBERS ? ItemKey.LEASES : area + 1, ledger.id);
       return true;
     }
-    return left == 0;
+    return !bench.knobs.hasLeft(Knob.MVCC_DROP_ITEMS, left);
   }
 
   /** Whether only the ledger is left. */

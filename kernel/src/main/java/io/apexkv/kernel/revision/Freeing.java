@@ -1,5 +1,6 @@
 package io.apexkv.kernel.revision;
 
+import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.ByteRange;
 
@@ -10,9 +11,8 @@ import io.apexkv.kernel.wire.ByteRange;
  */
 final class Freeing {
 
-  // A tick looks at twice as many changes as have come since the last one, within these bounds.
+  // A tick looks at twice as many changes as have come since the last one, and at least these.
   private static final int LEAST_CHANGES = 256;
-  private static final int MOST_CHANGES = 4096;
 
   private final Workbench bench;
   private final Ledger ledger;
@@ -28,7 +28,11 @@ final class Freeing {
   }
 
   void begin() {
-    left = Math.clamp(2 * ledger.recentChanges, LEAST_CHANGES, MOST_CHANGES);
+    left =
+        Math.clamp(
+            Math.max(2 * ledger.recentChanges, LEAST_CHANGES),
+            1,
+            bench.knobs.get(Knob.MVCC_GC_CHANGES));
     ledger.recentChanges = 0;
     bench.cursor.beginChanges(ledger.id, ledger.freed, ledger.sealed);
   }
@@ -39,7 +43,7 @@ final class Freeing {
       change.read(bench.cursor.item());
       StoredVersion.keyOfChange(bench.cursor.item(), key);
       ledger.freed.set(change.place);
-      if (left == 0) {
+      if (!bench.knobs.hasLeft(Knob.MVCC_GC_CHANGES, left)) {
         return true;
       }
       if (!freePrevious() || !freeDeletion()) {

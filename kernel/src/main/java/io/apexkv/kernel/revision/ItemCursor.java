@@ -1,5 +1,7 @@
 package io.apexkv.kernel.revision;
 
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.ColdItems;
 import io.apexkv.kernel.store.ColdItems.Next;
@@ -24,7 +26,6 @@ final class ItemCursor {
   private static final int FIRST_PAGE_KEYS = 32;
   private static final int MOST_PAGE_KEYS = 1024;
   private static final int COLD_PAGE_BYTES = 256 << 10;
-  private static final int HOT_PAGE_BYTES = 12 << 10;
 
   /** So many reads keep a disk busy. */
   private static final int KEYS_AHEAD = 32;
@@ -34,6 +35,7 @@ final class ItemCursor {
 
   final ItemKey upper = new ItemKey();
 
+  private final Knobs knobs;
   private final Engine engine;
   private final GrowingBuffer copies = new GrowingBuffer();
   private final ValueRef item = new ValueRef();
@@ -53,7 +55,8 @@ final class ItemCursor {
   /** Of the page that is being read. An answer with another one is of an earlier walk. */
   private @Nullable LazyTicket reading;
 
-  ItemCursor(Engine engine) {
+  ItemCursor(Engine engine, Knobs knobs) {
+    this.knobs = knobs;
     this.engine = engine;
   }
 
@@ -172,7 +175,7 @@ final class ItemCursor {
   private void copyPage() {
     copies.clear();
     boolean hasMore = engine.firstFrom(lower.buffer(), 0, lower.length(), other) && isInside();
-    while (hasMore && copies.length() < HOT_PAGE_BYTES) {
+    while (hasMore && knobs.allows(Knob.MVCC_CURSOR_BYTES, copies.length())) {
       copies.add(other);
       hasMore = engine.step(false, other) && isInside();
     }

@@ -1,5 +1,6 @@
 package io.apexkv.kernel.revision;
 
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.store.ColdItems.Next;
 import io.apexkv.kernel.store.Engine;
@@ -33,12 +34,12 @@ public final class RevisionReader {
   /** The ledger's, when the read began. */
   private long sealed;
 
-  RevisionReader(Engine engine, int pageBytes, BooleanSupplier mayBeEndingLease) {
+  RevisionReader(Engine engine, Knobs knobs, int pageBytes, BooleanSupplier mayBeEndingLease) {
     this.mayBeEndingLease = mayBeEndingLease;
     ledger = new Ledger(engine);
-    cursor = new ItemCursor(engine);
+    cursor = new ItemCursor(engine, knobs);
     fetch = new ItemFetch(engine);
-    page = new RowPage(ledger, fetch, pageBytes);
+    page = new RowPage(ledger, fetch, pageBytes, knobs);
     range = new RangeRead(ledger, cursor, fetch, page);
     changes = new ChangesRead(ledger, cursor, fetch, page);
     leases = new LeaseRead(engine, ledger, cursor, page);

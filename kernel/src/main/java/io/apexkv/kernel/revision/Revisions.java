@@ -1,5 +1,6 @@
 package io.apexkv.kernel.revision;
 
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.store.Ahead;
 import io.apexkv.kernel.store.Engine;
@@ -44,9 +45,9 @@ public final class Revisions {
   private long dueMillis;
 
   /** On the contents of group 1, below what records its changes for watches. */
-  public Revisions(Engine engine) {
+  public Revisions(Engine engine, Knobs knobs) {
     this.engine = engine;
-    bench = new Workbench(engine);
+    bench = new Workbench(engine, knobs);
     surveyed = new Ledger(engine);
     Ledger ledger = new Ledger(engine);
     StoredLease lease = new StoredLease(engine, ledger);
@@ -100,7 +101,7 @@ public final class Revisions {
 
   /** Answers reads, with pages of about so many bytes. */
   public RevisionReader newReader(int pageBytes) {
-    return new RevisionReader(engine, pageBytes, () -> isUnderWay && !isTransaction);
+    return new RevisionReader(engine, bench.knobs, pageBytes, () -> isUnderWay && !isTransaction);
   }
 
   /** Names the items that a later write will need. Writes are shown in the order of the log. */

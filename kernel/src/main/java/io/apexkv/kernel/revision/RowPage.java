@@ -1,5 +1,7 @@
 package io.apexkv.kernel.revision;
 
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.store.GrowingBuffer;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.ByteRange;
@@ -10,12 +12,10 @@ import java.nio.ByteBuffer;
 /** Collects the answer to a read: see {@link RevisionAnswer} and {@link RevisionRow}. */
 final class RowPage {
 
-  /** A page looks at no more items, so that it takes about a millisecond in memory. */
-  private static final int MOST_VISITS = 4096;
-
   /** A visit takes about as long as to apply an entry of this size. */
   private static final int VISIT_BYTES = 128;
 
+  private final Knobs knobs;
   private final Ledger ledger;
   private final ItemFetch fetch;
   private final int mostBytes;
@@ -29,7 +29,8 @@ final class RowPage {
 
   private int part;
 
-  RowPage(Ledger ledger, ItemFetch fetch, int mostBytes) {
+  RowPage(Ledger ledger, ItemFetch fetch, int mostBytes, Knobs knobs) {
+    this.knobs = knobs;
     this.ledger = ledger;
     this.fetch = fetch;
     this.mostBytes = mostBytes;
@@ -74,7 +75,7 @@ final class RowPage {
   }
 
   boolean mayVisit() {
-    return visits < MOST_VISITS;
+    return knobs.allows(Knob.MVCC_PAGE_VISITS, visits);
   }
 
   int workBytes() {
@@ -83,9 +84,14 @@ final class RowPage {
 
   /** Whether a row with so many bytes of key and value may begin or go on. The first always may. */
   boolean takes(int moreBytes) {
-    return isEmpty()
-        || isInsideRow()
-        || bytes.length() + RevisionRow.FIXED_BYTES + moreBytes <= mostBytes;
+    boolean fits =
+        isEmpty()
+            || isInsideRow()
+            || bytes.length() + RevisionRow.FIXED_BYTES + moreBytes <= mostBytes;
+    if (!fits) {
+      knobs.reached(Knob.MVCC_PAGE_BYTES);
+    }
+    return fits;
   }
 
   boolean isInsideRow() {

@@ -1,12 +1,12 @@
 package io.apexkv.kernel.revision;
 
+import io.apexkv.kernel.Knob;
+
 /**
  * What an empty entry or a JUMP does to each keyspace. Its work is bounded by counts of items, so
  * replicas stay equal wherever they have them.
  */
 final class Upkeep {
-
-  private static final int MOST_LEASES = 256;
 
   private enum Stage {
     NEXT_KEYSPACE,
@@ -97,7 +97,7 @@ final class Upkeep {
       jump.begin(jumpVersion, sureVersion, nowMillis);
       return Stage.JUMP;
     }
-    leasesLeft = ledger.state == Ledger.OPEN ? MOST_LEASES : 0;
+    leasesLeft = ledger.state == Ledger.OPEN ? bench.knobs.get(Knob.MVCC_EXPIRED_LEASES) : 0;
     return Stage.LEASES;
   }
 
@@ -111,6 +111,9 @@ final class Upkeep {
       if (!lease.list(bench, lease.endMillis())) {
         return stage;
       }
+    }
+    if (leasesLeft == 0 && ledger.state == Ledger.OPEN) {
+      bench.knobs.reached(Knob.MVCC_EXPIRED_LEASES);
     }
     return beginFreeing();
   }

@@ -1,5 +1,6 @@
 package io.apexkv.kernel.revision;
 
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.Ahead;
@@ -22,6 +23,7 @@ final class Workbench {
   /** An entry has one walk at a time. */
   final ItemCursor cursor;
 
+  final Knobs knobs;
   private final Engine engine;
   private final Ahead ahead;
   private final ValueRef found = new ValueRef();
@@ -31,10 +33,11 @@ final class Workbench {
   private int workBytes;
   private long ticket = Engine.READY;
 
-  Workbench(Engine engine) {
+  Workbench(Engine engine, Knobs knobs) {
+    this.knobs = knobs;
     this.engine = engine;
     ahead = new Ahead(engine);
-    cursor = new ItemCursor(engine);
+    cursor = new ItemCursor(engine, knobs);
   }
 
   /** The entry begins or goes on. */

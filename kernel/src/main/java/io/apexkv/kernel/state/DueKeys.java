@@ -1,5 +1,7 @@
 package io.apexkv.kernel.state;
 
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.ColdItems;
 import io.apexkv.kernel.store.Engine;
@@ -14,23 +16,26 @@ import java.nio.ByteBuffer;
  */
 final class DueKeys {
 
-  /** So many that removal keeps up with writes, and so few that no flush takes long. */
-  static final int MOST_PER_ENTRY = 1024;
-
   /** To remove a key takes about as long as to apply an entry of this size. */
   private static final int REMOVAL_BYTES = 256;
 
+  private final Knobs knobs;
   private final Engine engine;
   private final ValueRef item = new ValueRef();
 
-  DueKeys(Engine engine) {
+  DueKeys(Engine engine, Knobs knobs) {
+    this.knobs = knobs;
     this.engine = engine;
   }
 
   /** Gives a snapshot what {@link #removeSome} will remove; false if it has no room for all yet. */
   boolean giveToSnapshot(long logTimeMillis, SnapshotRoom snapshot) {
     boolean isFound = engine.isSweeping() && engine.firstToExpire(item);
-    for (int i = 0; i < MOST_PER_ENTRY && isFound && item.expiresAtMillis() <= logTimeMillis; i++) {
+    for (int i = 0;
+        knobs.allows(Knob.EXPIRY_BATCH_KEYS, i)
+            && isFound
+            && item.expiresAtMillis() <= logTimeMillis;
+        i++) {
       if (!snapshot.mayChange()) {
         return false;
       }
@@ -43,7 +48,9 @@ final class DueKeys {
   /** What an empty entry does. Returns the work, in bytes of entries that would take as long. */
   int removeSome(long logTimeMillis) {
     int workBytes = 0;
-    for (int i = 0; i < MOST_PER_ENTRY && engine.firstExpiryMillis() <= logTimeMillis; i++) {
+    for (int i = 0;
+        knobs.allows(Knob.EXPIRY_BATCH_KEYS, i) && engine.firstExpiryMillis() <= logTimeMillis;
+        i++) {
       engine.firstToExpire(item);
       workBytes += REMOVAL_BYTES + item.keyLength();
       engine.delete(engine.hash(item), item.buffer(), item.keyOffset(), item.keyLength());
@@ -57,7 +64,7 @@ final class DueKeys {
     ColdItems cold = engine.cold();
     return cold == null || cold.firstExpiryMillis() > logTimeMillis
         ? null
-        : KeySteps.removing(engine, cold.dueKeys(logTimeMillis), MOST_PER_ENTRY);
+        : KeySteps.removing(engine, cold.dueKeys(logTimeMillis), knobs.get(Knob.EXPIRY_BATCH_KEYS));
   }
 
   /** Removes one key if it is due, so that a plain write finds it absent. */

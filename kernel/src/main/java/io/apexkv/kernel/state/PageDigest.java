@@ -1,5 +1,7 @@
 package io.apexkv.kernel.state;
 
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.store.Engine;
 import java.nio.ByteBuffer;
 
@@ -30,13 +32,13 @@ public record PageDigest(
   /** The key with which a pass begins, and ends. */
   public static final ByteBuffer NO_KEY = ByteBuffer.allocate(0);
 
-  static final int MOST_KEYS = 1024;
-  static final int MOST_BYTES = 256 << 10;
   static final int KEY_WORK_BYTES = 256;
 
   /** How many pages these contents have at most, about. */
-  public static long pages(Engine engine) {
-    return 1 + engine.size() / MOST_KEYS + engine.bytes() / MOST_BYTES;
+  public static long pages(Engine engine, Knobs knobs) {
+    return 1
+        + engine.size() / knobs.get(Knob.DIGEST_PAGE_KEYS)
+        + engine.bytes() / knobs.get(Knob.DIGEST_PAGE_BYTES);
   }
 
   /** The payload of a CHECK. */

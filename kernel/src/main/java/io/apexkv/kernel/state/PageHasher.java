@@ -1,5 +1,7 @@
 package io.apexkv.kernel.state;
 
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Crc;
@@ -16,6 +18,7 @@ import java.util.Objects;
 
 /** Makes the {@link PageDigest} of a CHECK entry. If keys are on disk, that takes some flushes. */
 final class PageHasher {
+  private final Knobs knobs;
   private final long index;
   private final long term;
   private final boolean isDemanded;
@@ -27,7 +30,8 @@ final class PageHasher {
   private int bytes;
   private ByteBuffer nextKey = PageDigest.NO_KEY;
 
-  PageHasher(long index, ByteBuffer buffer, int entry) {
+  PageHasher(long index, ByteBuffer buffer, int entry, Knobs knobs) {
+    this.knobs = knobs;
     int payload = entry + EntryCodec.HEADER_BYTES;
     int keyBytes = Math.min(EntryCodec.payloadBytes(buffer, entry) - 1, Limits.MAX_KEY_BYTES);
     this.index = index;
@@ -66,7 +70,8 @@ final class PageHasher {
    * seed, and so all earlier items.
    */
   private boolean add(ValueRef item) {
-    if (keys >= PageDigest.MOST_KEYS || bytes >= PageDigest.MOST_BYTES) {
+    if (!knobs.allows(Knob.DIGEST_PAGE_KEYS, keys)
+        || !knobs.allows(Knob.DIGEST_PAGE_BYTES, bytes)) {
       nextKey = KeySpan.keyOf(item);
       return false;
     }

@@ -1,5 +1,6 @@
 package io.apexkv.kernel.state;
 
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
@@ -30,6 +31,7 @@ import java.util.function.LongPredicate;
  */
 public final class StateMachine implements EntryMachine {
 
+  private final Knobs knobs;
   private final Engine engine;
   private final SessionTable sessions;
   private final DueKeys dueKeys;
@@ -76,10 +78,12 @@ public final class StateMachine implements EntryMachine {
   /** The engine's hash of the key of the command at hand. */
   private long keyHash;
 
-  public StateMachine(long group, Engine engine, SessionTable sessions, Drafts drafts) {
+  public StateMachine(
+      long group, Engine engine, SessionTable sessions, Drafts drafts, Knobs knobs) {
+    this.knobs = knobs;
     this.engine = engine;
     this.sessions = sessions;
-    dueKeys = new DueKeys(engine);
+    dueKeys = new DueKeys(engine, knobs);
     freshTime = new FreshTime(engine);
     this.drafts = drafts;
     transactions = new Transactions(engine, sessions, drafts.draft);
@@ -232,7 +236,7 @@ public final class StateMachine implements EntryMachine {
     if (mayPass && isOvertaken.test(index)) {
       return Outcome.READY;
     }
-    hasher = hasher == null ? new PageHasher(index, buffer, entry) : hasher;
+    hasher = hasher == null ? new PageHasher(index, buffer, entry, knobs) : hasher;
     Next end = hasher.hash(engine);
     ticket = end == Next.WAIT ? hasher.ticket() : Engine.READY;
     hasher = end == Next.FAILED ? null : hasher;

@@ -3,6 +3,8 @@ package io.apexkv.kernel.transfer;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.store.snapshot.Pace;
@@ -25,9 +27,6 @@ import java.util.ArrayDeque;
  */
 final class SnapshotSource {
 
-  /** Whoever finds no place in the queue asks again. */
-  private static final int MOST_WAITING = 64;
-
   /** So small that a write of the log hardly waits for the read. */
   private static final int MOST_READ_BYTES = 256 << 10;
 
@@ -44,6 +43,7 @@ final class SnapshotSource {
     }
   }
 
+  private final Knobs knobs;
   private final int node;
   private final long patienceNanos;
   private final Disk disk;
@@ -86,6 +86,7 @@ final class SnapshotSource {
       Outbox outbox,
       ByteBuffer buffer,
       TransferOwner owner) {
+    knobs = config.knobs();
     node = config.node();
     patienceNanos = config.timing().electionTimeoutNanos();
     sectors = Sectors.ofLog(config.cluster(), config.node());
@@ -100,7 +101,7 @@ final class SnapshotSource {
 
   /** A peer asks for a piece; the body is valid. */
   void onFetch(int peer, ByteBuffer frame, int body) {
-    if (waiting.size() < MOST_WAITING) {
+    if (knobs.allows(Knob.SNAPSHOT_FETCH_QUEUE, waiting.size())) {
       long group = Fetch.group(frame, body);
       long sequence = Fetch.sequence(frame, body);
       long offset = Fetch.offset(frame, body);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.kit.HeapMemory;
 import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.state.EntryMachine.Outcome;
@@ -28,7 +29,8 @@ class StateMachineTest {
           1,
           engine,
           new SessionTable(slabs, (session, evicted) -> {}),
-          new Drafts(Placement.dealt(1)));
+          new Drafts(Placement.dealt(1)),
+          Knobs.DEFAULT);
   private final ValueRef found = new ValueRef();
 
   @Test

@@ -1,5 +1,6 @@
 package io.apexkv.bench.parts;
 
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Prng;
 import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.state.Drafts;
@@ -51,7 +52,8 @@ public class ApplyBenchmark {
           1,
           new MemoryEngine(slabs, MAX_VALUE_BYTES, 7),
           new SessionTable(slabs, (session, evicted) -> {}),
-          new Drafts(Placement.dealt(1)));
+          new Drafts(Placement.dealt(1)),
+          Knobs.DEFAULT);
   private final ByteBuffer put = command(ClientCommand.PUT);
   private final ByteBuffer putOfSession = command(ClientCommand.PUT);
   private final ByteBuffer cas = command(ClientCommand.CAS);

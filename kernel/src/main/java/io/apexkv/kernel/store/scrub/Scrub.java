@@ -4,6 +4,8 @@ import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Host;
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.Repairs;
 import io.apexkv.kernel.base.LongLongMap;
 import io.apexkv.kernel.base.Nullable;
@@ -28,11 +30,9 @@ import java.util.List;
  */
 public final class Scrub {
 
-  /** A read of this size delays a write of the log by a fraction of a millisecond. */
-  private static final int WINDOW_BYTES = 256 << 10;
-
   private record Target(ScrubbedFiles owner, FileId file) {}
 
+  private final Knobs knobs;
   private final Disk disk;
   private final Wal wal;
   private final Sectors sectors;
@@ -68,6 +68,7 @@ public final class Scrub {
 
   public Scrub(
       Config config, Disk disk, Wal wal, SnapshotFiles snapshots, Tiers tiers, Repairs repairs) {
+    knobs = config.knobs();
     this.disk = disk;
     this.wal = wal;
     this.repairs = repairs;
@@ -229,7 +230,11 @@ public final class Scrub {
 
   private void read(Target target, long nowNanos) {
     ByteBuffer window = wal.probe().window();
-    int bytes = (int) Math.min(Math.min(WINDOW_BYTES, window.capacity()), leftBytes(target));
+    int maxBytes = knobs.get(Knob.SCRUB_READ_BLOCKS) * Sectors.BLOCK_BYTES;
+    int bytes = (int) Math.min(Math.min(maxBytes, window.capacity()), leftBytes(target));
+    if (bytes == maxBytes) {
+      knobs.reached(Knob.SCRUB_READ_BLOCKS);
+    }
     if (bytes <= 0) {
       giveBack();
       return;

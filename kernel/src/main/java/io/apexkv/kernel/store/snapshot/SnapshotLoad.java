@@ -1,14 +1,13 @@
 package io.apexkv.kernel.store.snapshot;
 
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.session.SavedSession;
 import io.apexkv.kernel.store.ColdItems;
 import io.apexkv.kernel.store.Items;
 
 /** Makes a group's state what a snapshot holds, while the node runs. */
 final class SnapshotLoad {
-
-  /** What one call does at most, so that no flush takes long. */
-  private static final int STEP_BYTES = 256 << 10;
 
   /** How far it is. */
   enum Progress {
@@ -18,6 +17,7 @@ final class SnapshotLoad {
     DAMAGED
   }
 
+  private final Knobs knobs;
   private final GroupState state;
   private final SnapshotHeader header;
   private final SnapshotReader reader;
@@ -48,7 +48,13 @@ final class SnapshotLoad {
    * @param state what it is now is removed
    * @param reader has begun with the snapshot of this header
    */
-  SnapshotLoad(GroupState state, SnapshotHeader header, SnapshotReader reader, TableKeeper tables) {
+  SnapshotLoad(
+      GroupState state,
+      SnapshotHeader header,
+      SnapshotReader reader,
+      TableKeeper tables,
+      Knobs knobs) {
+    this.knobs = knobs;
     this.tables = tables;
     this.state = state;
     this.header = header;
@@ -76,7 +82,8 @@ final class SnapshotLoad {
     isWrong |= !problem.isEmpty();
     isGivenUp |= reader.isDamaged() || isWrong;
     awaitsMemory = false;
-    for (int left = STEP_BYTES; left > 0 && !isGivenUp && hasNext(); ) {
+    for (int left = knobs.get(Knob.SNAPSHOT_LOAD_BYTES);
+        knobs.hasLeft(Knob.SNAPSHOT_LOAD_BYTES, left) && !isGivenUp && hasNext(); ) {
       awaitsMemory = tables.awaitsMemory();
       if (awaitsMemory) {
         break;

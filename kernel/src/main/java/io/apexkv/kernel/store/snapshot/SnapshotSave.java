@@ -1,5 +1,7 @@
 package io.apexkv.kernel.store.snapshot;
 
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.session.SessionSweep;
 import io.apexkv.kernel.store.ColdItems;
@@ -18,9 +20,7 @@ import java.nio.ByteBuffer;
  */
 final class SnapshotSave implements ItemSink, SessionSweep.Output {
 
-  /** What one call does at most, so that no flush takes long. */
-  private static final int STEP_BYTES = 128 << 10;
-
+  private final Knobs knobs;
   private final GroupState state;
   private final SnapshotWriter writer;
   private final int longestItemBytes;
@@ -48,7 +48,9 @@ final class SnapshotSave implements ItemSink, SessionSweep.Output {
       GroupState state,
       SnapshotWriter writer,
       int longestItemBytes,
-      SnapshotWriter.Ended whenDurable) {
+      SnapshotWriter.Ended whenDurable,
+      Knobs knobs) {
+    this.knobs = knobs;
     this.state = state;
     this.writer = writer;
     this.longestItemBytes = longestItemBytes;
@@ -130,7 +132,8 @@ final class SnapshotSave implements ItemSink, SessionSweep.Output {
 
   /** Bytes that the sweep may fill now. */
   private int sweepBytes() {
-    return Math.min(STEP_BYTES, writer.capacityBytes() / 2 - writer.waitingBytes());
+    return Math.min(
+        knobs.get(Knob.SNAPSHOT_SAVE_BYTES), writer.capacityBytes() / 2 - writer.waitingBytes());
   }
 
   /**
@@ -146,6 +149,9 @@ final class SnapshotSave implements ItemSink, SessionSweep.Output {
       }
     } else if (hasMore()) {
       isSwept = state.engine().sweep(sweepBytes());
+      if (hasMore()) {
+        knobs.reached(Knob.SNAPSHOT_SAVE_BYTES);
+      }
     }
     if (isSwept && !isEnded && (isLogDurable() || isLogStuck)) {
       Check.that(items == begun.items(), "a sweep gives each item once", items);

@@ -2,6 +2,7 @@ package io.apexkv.kernel.store.snapshot;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Memory;
 import io.apexkv.kernel.Repairs;
@@ -50,6 +51,7 @@ public final class Snapshots {
     void stateLost(long group, String damage);
   }
 
+  private final Knobs knobs;
   private final Wal wal;
   private final TraceQueue traces;
   private final Losses losses;
@@ -110,6 +112,7 @@ public final class Snapshots {
       Repairs repairs,
       Losses losses,
       Halt halt) {
+    knobs = config.knobs();
     this.wal = wal;
     this.traces = traces;
     this.losses = losses;
@@ -481,7 +484,7 @@ public final class Snapshots {
           return;
         }
         reader.begin(files.newestFile(group), files.newestSequence(group), header.payloadBytes());
-        load = new SnapshotLoad(state, header, reader, tables);
+        load = new SnapshotLoad(state, header, reader, tables, knobs);
         return;
       }
     }
@@ -600,7 +603,8 @@ public final class Snapshots {
     FileId file = files.next(group);
     writer.begin(file, sequence);
 
-    save = new SnapshotSave(state, writer, longestItemBytes, header -> saved(header, sequence));
+    SnapshotWriter.Ended whenDurable = header -> saved(header, sequence);
+    save = new SnapshotSave(state, writer, longestItemBytes, whenDurable, knobs);
     goOnSaving(save, nowNanos);
   }
 

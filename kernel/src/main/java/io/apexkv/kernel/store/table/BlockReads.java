@@ -1,6 +1,8 @@
 package io.apexkv.kernel.store.table;
 
 import io.apexkv.kernel.DiskStatus;
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
@@ -33,13 +35,9 @@ final class BlockReads {
     void found(SortedTable table, long fileOffset);
   }
 
-  /** A host has room for more operations, which the log needs. */
-  private static final int MOST_UNDER_WAY = 128;
-
-  /** Bytes that waiters get in one flush. Their answers must fit beside those of the appliers. */
-  private static final int FLUSH_BYTES = 2 << 20;
-
   private static final long WHOLE = -1;
+
+  private final Knobs knobs;
 
   private final class Read implements Disk.Handler {
     final ArrayDeque<Waiter> waiters = new ArrayDeque<>(2);
@@ -98,12 +96,22 @@ final class BlockReads {
    * @param chunk gives the memory to read into, when that is first needed
    */
   BlockReads(
-      Disk disk, Sectors sectors, BlockCache cache, Supplier<ByteBuffer> chunk, Damages damages) {
+      Disk disk,
+      Sectors sectors,
+      BlockCache cache,
+      Supplier<ByteBuffer> chunk,
+      Damages damages,
+      Knobs knobs) {
+    this.knobs = knobs;
     this.disk = disk;
     this.sectors = sectors;
     this.cache = cache;
     this.chunk = chunk;
     this.damages = damages;
+  }
+
+  Knobs knobs() {
+    return knobs;
   }
 
   BlockCache cache() {
@@ -178,7 +186,9 @@ final class BlockReads {
 
   /** None passes another, or short reads could keep a long one waiting for ever. */
   private void beginWaiting() {
-    while (underWay < MOST_UNDER_WAY && !waiting.isEmpty() && takePages(waiting.getFirst())) {
+    while (!waiting.isEmpty()
+        && knobs.allows(Knob.INFLIGHT_BLOCK_READS, underWay)
+        && takePages(waiting.getFirst())) {
       underWay++;
       submit(waiting.removeFirst());
     }
@@ -206,8 +216,8 @@ final class BlockReads {
 
   /** Gives waiters what has come, as far as the budget of a flush allows. */
   void flush() {
-    int leftBytes = FLUSH_BYTES;
-    while (leftBytes > 0 && !ended.isEmpty()) {
+    int leftBytes = knobs.get(Knob.BLOCK_DELIVERY_BYTES);
+    while (!ended.isEmpty() && knobs.hasLeft(Knob.BLOCK_DELIVERY_BYTES, leftBytes)) {
       Read read = ended.getFirst();
       if (!read.isJudged && !judge(read)) {
         submit(ended.removeFirst());
@@ -270,7 +280,7 @@ final class BlockReads {
     underWay--;
     wantedBytes -= read.bytes;
     read.table = null;
-    if (unused.size() < 2 * MOST_UNDER_WAY) {
+    if (unused.size() < 2 * knobs.get(Knob.INFLIGHT_BLOCK_READS)) {
       unused.addLast(read);
     }
   }

@@ -180,7 +180,8 @@ final class ColdAccess implements ColdItems, ColdItems.Reader {
       long dueMillis,
       boolean withValues,
       PageReader reader) {
-    PageList newest = new PageList(span, mostKeys, mostBytes, dueMillis, withValues);
+    PageList newest =
+        new PageList(span, mostKeys, mostBytes, dueMillis, withValues, readers.reads().knobs());
     boolean hasItem =
         span.isBackwards()
             ? memtable.lastBefore(span.upper(), 0, span.upper().capacity(), item)

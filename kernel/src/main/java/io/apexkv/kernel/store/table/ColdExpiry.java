@@ -1,5 +1,7 @@
 package io.apexkv.kernel.store.table;
 
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.ColdItems;
 import io.apexkv.kernel.store.Engine;
@@ -18,9 +20,9 @@ final class ColdExpiry implements ColdItems.Reader {
   /** Nobody tells it when a write outdates the first head. */
   private static final long RECHECK_NANOS = 1_000_000_000;
 
-  private static final int HEADS_IN_FLUSH = 256;
   private static final long ANY_TIME = Items.NEVER - 1;
 
+  private final Knobs knobs;
   private final TieredEngine engine;
   private final ColdAccess cold;
 
@@ -40,6 +42,7 @@ final class ColdExpiry implements ColdItems.Reader {
   private long recheckAtNanos = Long.MIN_VALUE;
 
   ColdExpiry(TieredEngine engine, ColdAccess cold, BlockReads reads, Tickets tickets) {
+    knobs = reads.knobs();
     this.engine = engine;
     this.cold = cold;
     prefetch = cold::readAhead;
@@ -133,7 +136,7 @@ final class ColdExpiry implements ColdItems.Reader {
     }
     recheckAtNanos = nowNanos + RECHECK_NANOS;
     hasNews = true;
-    for (int left = HEADS_IN_FLUSH; left > 0 && hasNews; left--) {
+    for (int i = 0; hasNews && knobs.allows(Knob.EXPIRY_CHECK_KEYS, i); i++) {
       hasNews = false;
       ListFront front = fronts.first(ANY_TIME);
       if (front != null && front.hasHead()) {

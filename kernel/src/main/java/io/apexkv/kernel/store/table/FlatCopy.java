@@ -1,5 +1,7 @@
 package io.apexkv.kernel.store.table;
 
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Crc;
 import io.apexkv.kernel.base.Nullable;
@@ -42,9 +44,9 @@ public final class FlatCopy {
   /** Above the sequences of snapshots, and below those of tables. */
   private static final long SEQUENCE_BIT = 1L << 61;
 
-  private static final int FLUSH_BYTES = 1 << 20;
   private static final int MOST_PIECE_BYTES = Sectors.payloadCapacity(256 << 10);
 
+  private final Knobs knobs;
   private final TieredEngine engine;
   private final BlockReads reads;
   private final int chunkBytes;
@@ -80,6 +82,7 @@ public final class FlatCopy {
       int chunkBytes,
       long random,
       Supplier<@Nullable SnapshotHeader> present) {
+    knobs = reads.knobs();
     this.engine = engine;
     this.reads = reads;
     this.chunkBytes = chunkBytes;
@@ -183,10 +186,12 @@ public final class FlatCopy {
     if (nowNanos >= untilNanos || isVoid || hasFailed) {
       end();
     }
-    for (int left = FLUSH_BYTES; items != null && isWanted(); left -= item.itemBytes()) {
+    for (int left = knobs.get(Knob.BACKUP_BYTES);
+        items != null && isWanted();
+        left -= item.itemBytes()) {
       TableSource.Next next = items.peek(item);
       if (next == TableSource.Next.WAIT || left <= 0) {
-        return left <= 0;
+        return !knobs.hasLeft(Knob.BACKUP_BYTES, left);
       }
       if (next == TableSource.Next.END) {
         endSums();

@@ -1,5 +1,7 @@
 package io.apexkv.kernel.store.table;
 
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.store.ColdItems;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.ValueRef;
@@ -10,9 +12,7 @@ import java.util.function.Predicate;
 /** Reads one range from the lists of all tables of some runs, a few tables at a time. */
 final class ListsRead {
 
-  private static final int TABLES_AT_ONCE = 16;
-  private static final int PIECES_IN_FLUSH = 64;
-
+  private final Knobs knobs;
   private final Readers readers;
   private final BlockReads reads;
   private final Runs runs;
@@ -35,6 +35,7 @@ final class ListsRead {
       Predicate<TableList> isWanted,
       boolean isBackwards,
       ColdItems.ListReader reader) {
+    knobs = readers.reads().knobs();
     this.readers = readers;
     this.runs = runs;
     this.isWanted = isWanted;
@@ -46,7 +47,7 @@ final class ListsRead {
 
   void goOn() {
     isWoken = false;
-    for (int left = PIECES_IN_FLUSH; left > 0 && hasReady(); left--) {
+    for (int i = 0; hasReady() && knobs.allows(Knob.INDEX_SEARCH_BLOCKS, i); i++) {
       ready.removeFirst().ask();
     }
     if (hasReady()) {
@@ -58,7 +59,7 @@ final class ListsRead {
   }
 
   private boolean hasReady() {
-    while (underWay < TABLES_AT_ONCE && nextTable < runs.tables().size()) {
+    while (nextTable < runs.tables().size() && knobs.allows(Knob.INDEX_SEARCH_TABLES, underWay)) {
       SortedTable table = runs.tables().get(nextTable++);
       if (table.list().end() > 0 && isWanted.test(table.list())) {
         underWay++;

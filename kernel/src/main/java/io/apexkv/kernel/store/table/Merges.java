@@ -1,5 +1,7 @@
 package io.apexkv.kernel.store.table;
 
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
@@ -20,25 +22,22 @@ import java.util.List;
  * </ul>
  */
 final class Merges {
-  /** With so many runs that may be merged, a group does not spill. */
-  private static final int MOST_RUNS = 32;
-
-  /**
-   * From so many on the newest half is merged whatever their sizes, and with more of each flush.
-   */
-  private static final int MANY_RUNS = 20;
 
   private static final int GROWTH = 7;
-  private static final int FLUSH_BYTES = 512 << 10;
   private static final long SAVE_NANOS = 5_000_000_000L;
   private static final long RETRY_NANOS = 100_000_000;
 
+  private final Knobs knobs;
   private final List<TieredGroup> groups;
   private final TableJob.Tools tools;
   private final BlockReads reads;
   private final Limits limits;
   private final Snapshots snapshots;
   private final TraceQueue traces;
+  private final int urgentRuns;
+
+  /** At this count of compactable runs, memtable flushes stall. */
+  private final int stallRuns;
 
   private @Nullable Spill spill;
   private @Nullable TieredGroup group;
@@ -55,6 +54,9 @@ final class Merges {
       Limits limits,
       Snapshots snapshots,
       TraceQueue traces) {
+    knobs = tools.knobs();
+    urgentRuns = knobs.get(Knob.COMPACTION_URGENT_RUNS);
+    stallRuns = urgentRuns * 8 / 5;
     this.groups = groups;
     this.tools = tools;
     this.reads = reads;
@@ -70,7 +72,7 @@ final class Merges {
 
   /** Whether a group has to merge before it spills again. */
   boolean holdsSpill(TieredGroup of) {
-    return mergeableRuns(of) >= MOST_RUNS
+    return mergeableRuns(of) >= stallRuns
         && firstFree(of) + 1 < endOfFree(of) + of.merges.size() * 2;
   }
 
@@ -79,7 +81,7 @@ final class Merges {
    * writers slow down to what merges can follow, and are not stopped at a limit.
    */
   int mergedPerSpilled(TieredGroup of) {
-    return job == null ? 0 : Math.max(0, mergeableRuns(of) - MANY_RUNS / 2) / 2;
+    return job == null ? 0 : Math.max(0, mergeableRuns(of) - urgentRuns / 2) / 2;
   }
 
   private int mergeableRuns(TieredGroup of) {
@@ -105,8 +107,13 @@ final class Merges {
     if (job == null || group == null || merge == null) {
       return false;
     }
-    boolean isUrgent = group.tables.runs().list().size() >= MANY_RUNS;
-    TableJob.End end = job.flush(isUrgent ? 4 * FLUSH_BYTES : FLUSH_BYTES);
+    boolean isUrgent =
+        !knobs.allows(Knob.COMPACTION_URGENT_RUNS, group.tables.runs().list().size());
+    int stepBytes = (isUrgent ? 4 : 1) * knobs.get(Knob.COMPACTION_BYTES);
+    TableJob.End end = job.flush(stepBytes);
+    if (job.workBytes() >= stepBytes) {
+      knobs.reached(Knob.COMPACTION_BYTES);
+    }
     workBytes += job.workBytes();
     if (end == null) {
       return false;
@@ -222,7 +229,7 @@ final class Merges {
   /** Where the runs end that are to be merged for their sizes; {@code from} if none are. */
   private int endOfDue(TieredGroup of, int from, int to) {
     boolean isScarce = tools.files().room().isScarce();
-    int end = to - from >= MANY_RUNS ? from + MANY_RUNS / 2 : from;
+    int end = to - from >= urgentRuns ? from + urgentRuns / 2 : from;
     long newerBytes = 0;
     for (int place = from; place < to; place++) {
       long bytes = of.tables.runs().list().get(place).itemBytes();

@@ -1,5 +1,7 @@
 package io.apexkv.kernel.store.table;
 
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.store.ColdPage;
 import io.apexkv.kernel.store.GrowingBuffer;
 import io.apexkv.kernel.store.KeySpan;
@@ -8,9 +10,8 @@ import java.nio.ByteBuffer;
 
 /** Collects the first items of a span, and shortens the span when it has enough. */
 final class PageList {
-  /** Only so many tombstones can end a list before it has met a key that it has no room for. */
-  private static final int MOST_TOMBSTONE_BYTES = 256 << 10;
 
+  private final Knobs knobs;
   private final GrowingBuffer items = new GrowingBuffer();
   private final int mostKeys;
   private final int mostBytes;
@@ -26,7 +27,9 @@ final class PageList {
   /**
    * @param dueMillis a key that expires by then counts as deleted, so it hides its older values
    */
-  PageList(KeySpan span, int mostKeys, int mostBytes, long dueMillis, boolean withValues) {
+  PageList(
+      KeySpan span, int mostKeys, int mostBytes, long dueMillis, boolean withValues, Knobs knobs) {
+    this.knobs = knobs;
     this.withValues = withValues;
     this.dueMillis = dueMillis;
     this.span = span;
@@ -36,7 +39,7 @@ final class PageList {
 
   /** An empty one as of the same time. */
   PageList another(KeySpan newSpan, int newMostKeys, int newMostBytes) {
-    return new PageList(newSpan, newMostKeys, newMostBytes, dueMillis, withValues);
+    return new PageList(newSpan, newMostKeys, newMostBytes, dueMillis, withValues, knobs);
   }
 
   /** The part of the span of which it has all items. */
@@ -58,8 +61,8 @@ final class PageList {
       return false;
     }
     if (item.isTombstone()
-        ? tombstoneBytes >= MOST_TOMBSTONE_BYTES
-        : keys >= mostKeys || keyBytes >= mostBytes) {
+        ? !knobs.allows(Knob.RANGE_TOMBSTONE_BYTES, tombstoneBytes)
+        : keys >= mostKeys || keyBytes >= mostBytes || !knobs.allows(Knob.RANGE_PAGE_KEYS, keys)) {
       ValueRef last = new ValueRef();
       last.set(items.buffer(), lastAt);
       span = span.until(KeySpan.keyOf(span.isBackwards() ? last : item));

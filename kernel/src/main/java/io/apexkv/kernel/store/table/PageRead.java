@@ -1,5 +1,7 @@
 package io.apexkv.kernel.store.table;
 
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.ColdItems;
 import io.apexkv.kernel.store.Items;
@@ -17,15 +19,11 @@ import java.util.function.Consumer;
  * time.
  */
 final class PageRead extends TableDescent {
-  private static final int MOST_KEYS_OF_PASS = 4096;
-  private static final int MOST_PASSES = 32;
-
-  /** No pass reads more blocks of items from one run, and none begins after so many. */
-  private static final int MOST_BLOCKS = 256;
 
   /** A run's next blocks are asked for together: half as many as it has given, up to so many. */
   private static final int MOST_BLOCKS_AHEAD = 16;
 
+  private final Knobs knobs;
   private final BlockReads reads;
 
   private final KeySpan whole;
@@ -67,6 +65,7 @@ final class PageRead extends TableDescent {
       ColdItems.PageReader reader,
       Consumer<Runnable> later) {
     super(reads);
+    knobs = reads.knobs();
     this.reads = reads;
     this.group = group;
     runs = group.runs();
@@ -149,7 +148,9 @@ final class PageRead extends TableDescent {
 
   private void readAhead(IndexBlock blocks, int present) {
     int count =
-        Math.min(Math.min(blocksOfRun / 2, MOST_BLOCKS_AHEAD), MOST_BLOCKS - blocksOfRun - 1);
+        Math.min(
+            Math.min(blocksOfRun / 2, MOST_BLOCKS_AHEAD),
+            knobs.get(Knob.RANGE_PAGE_BLOCKS) - blocksOfRun - 1);
     for (int i = 1; i <= count && !reads.isCrowded(); i++) {
       int block = isBack() ? present - i : present + i;
       if (block >= 0 && block < blocks.count()) {
@@ -177,7 +178,7 @@ final class PageRead extends TableDescent {
     }
     blocksOfPage++;
     ByteBuffer more = wantsMore && nextKey != null && isInSpan(nextKey) ? nextKey : null;
-    boolean endsShort = more != null && ++blocksOfRun == MOST_BLOCKS;
+    boolean endsShort = more != null && !knobs.allows(Knob.RANGE_PAGE_BLOCKS, ++blocksOfRun);
     if (more == null || endsShort || !seek(more)) {
       KeySpan span = more != null && endsShort ? ofRun.span().until(more) : ofRun.span();
       result = list(span).merge(result, ofRun);
@@ -197,8 +198,10 @@ final class PageRead extends TableDescent {
     result = list(result.span()).merge(result, newest);
     ByteBuffer passed = result.span().end();
     boolean wantsMore = page.takeAll(result) && !passed.equals(newest.span().end());
-    if (wantsMore && ++passes < MOST_PASSES && blocksOfPage < MOST_BLOCKS) {
-      mostKeys = Math.min(2 * mostKeys, MOST_KEYS_OF_PASS);
+    if (wantsMore
+        && knobs.allows(Knob.RANGE_PAGE_PASSES, ++passes)
+        && knobs.allows(Knob.RANGE_PAGE_BLOCKS, blocksOfPage)) {
+      mostKeys = Math.min(2 * mostKeys, knobs.get(Knob.RANGE_PAGE_KEYS));
       result = list(newest.span().from(passed));
       later.accept(this::pass);
     } else {

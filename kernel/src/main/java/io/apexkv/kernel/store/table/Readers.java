@@ -1,5 +1,7 @@
 package io.apexkv.kernel.store.table;
 
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.ColdItems;
@@ -9,16 +11,10 @@ import java.util.ArrayDeque;
 
 /** The lookups, pages and pins of all groups of a node. Their bounds keep the heap small. */
 final class Readers {
-  private static final int MOST_PAGES = 8;
-
-  /** Of all groups. A transaction may need 64 long values, so one group at a time may pin more. */
-  private static final int MOST_PINNED_BYTES = 16 << 20;
 
   private static final int KEPT_LOOKUPS = 1024;
 
-  /** Of the items that lookups which are due find in one flush. */
-  private static final int FLUSH_BYTES = 1 << 20;
-
+  private final Knobs knobs;
   private final BlockReads reads;
   private final ArrayDeque<Lookup> unused = new ArrayDeque<>();
 
@@ -43,6 +39,7 @@ final class Readers {
   private @Nullable Pins heavy;
 
   Readers(BlockReads reads) {
+    knobs = reads.knobs();
     this.reads = reads;
   }
 
@@ -84,7 +81,7 @@ final class Readers {
   }
 
   boolean takesPage() {
-    return pages < MOST_PAGES;
+    return knobs.allows(Knob.CONCURRENT_RANGE_READS, pages);
   }
 
   void read(
@@ -111,9 +108,10 @@ final class Readers {
 
   /** Whether a group may pin so many bytes more. If not, another one has the turn to pin much. */
   boolean mayPin(Pins pins, long bytes) {
-    if (pinnedBytes + bytes <= MOST_PINNED_BYTES) {
+    if (pinnedBytes + bytes <= knobs.get(Knob.PINNED_BYTES)) {
       return true;
     }
+    knobs.reached(Knob.PINNED_BYTES);
     heavy = heavy == null ? pins : heavy;
     return pins.equals(heavy);
   }
@@ -139,7 +137,8 @@ final class Readers {
       unfinished.removeFirst().run();
     }
     reads.flush();
-    for (int left = FLUSH_BYTES; left > 0 && !due.isEmpty(); ) {
+    for (int left = knobs.get(Knob.LOOKUP_BYTES);
+        !due.isEmpty() && knobs.hasLeft(Knob.LOOKUP_BYTES, left); ) {
       left -= ColdItems.WORK_BYTES + due.removeFirst().look();
     }
     for (int left = hasRoomAgain ? waiting.size() : 0; left > 0; left--) {

@@ -1,5 +1,7 @@
 package io.apexkv.kernel.store.table;
 
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.ColdItems;
 import io.apexkv.kernel.store.Engine;
@@ -24,9 +26,9 @@ final class RenewableWalk implements ColdItems.Walk, ColdItems.ListReader {
   /** See {@link ColdItems#renewables}. */
   record Wanted(long lease, long fromMillis, long toMillis) {}
 
-  private static final int MOST_HEADS = 1024;
   private static final int KEYS_AHEAD = 128;
 
+  private final Knobs knobs;
   private final TieredEngine engine;
   private final ColdAccess cold;
   private final Readers readers;
@@ -47,6 +49,7 @@ final class RenewableWalk implements ColdItems.Walk, ColdItems.ListReader {
 
   RenewableWalk(
       TieredEngine engine, ColdAccess cold, Readers readers, Tickets tickets, Wanted wanted) {
+    knobs = readers.reads().knobs();
     this.engine = engine;
     this.cold = cold;
     this.readers = readers;
@@ -152,7 +155,7 @@ final class RenewableWalk implements ColdItems.Walk, ColdItems.ListReader {
     ValueRef head = new ValueRef();
     head.set(bytes.buffer(), 0);
     heads.add(head);
-    if (heads.size() > MOST_HEADS) {
+    if (!knobs.allows(Knob.LEASE_BATCH_KEYS, heads.size() - 1L)) {
       heads.removeLast();
       isCut = true;
     }

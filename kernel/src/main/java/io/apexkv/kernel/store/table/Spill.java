@@ -1,5 +1,7 @@
 package io.apexkv.kernel.store.table;
 
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.ColdItems.Next;
 import io.apexkv.kernel.store.GrowingBuffer;
@@ -25,8 +27,7 @@ final class Spill implements TableSource {
     COPIED
   }
 
-  private static final int EVICTIONS_IN_FLUSH = 2048;
-
+  private final Knobs knobs;
   private final TieredEngine engine;
   private final MemoryEngine memtable;
   private final GroupTables tables;
@@ -56,7 +57,8 @@ final class Spill implements TableSource {
   private long passedPlainBytes;
   private long passedRenewableBytes;
 
-  Spill(TieredEngine engine, Renewables renewables) {
+  Spill(TieredEngine engine, Renewables renewables, Knobs knobs) {
+    this.knobs = knobs;
     this.engine = engine;
     this.renewables = renewables;
     memtable = engine.memtable();
@@ -170,7 +172,8 @@ final class Spill implements TableSource {
     // An earlier spill that failed may have marked any item.
     BooleanSupplier mayLeave = () -> isCopied() && !staysRenewable() && mayChange.getAsBoolean();
     boolean hasItem = firstBehind(freed);
-    for (int left = EVICTIONS_IN_FLUSH; left > 0 && mayChange.getAsBoolean(); ) {
+    for (int left = knobs.get(Knob.MEMTABLE_EVICTIONS);
+        knobs.hasLeft(Knob.MEMTABLE_EVICTIONS, left) && mayChange.getAsBoolean(); ) {
       if (!hasItem || !isCopied()) {
         isInstalled = false;
         return true;

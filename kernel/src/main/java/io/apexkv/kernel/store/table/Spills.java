@@ -2,6 +2,8 @@ package io.apexkv.kernel.store.table;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.MemoryPools;
 import io.apexkv.kernel.Spilling;
@@ -18,12 +20,12 @@ import java.util.List;
  * lack memory ask here whether any will come.
  */
 final class Spills implements MemoryRelief {
-  private static final int FLUSH_BYTES = 1 << 20;
   private static final long RETRY_NANOS = 100_000_000;
 
   /** Clients cause a spill that frees little at most so often. */
   private static final long SMALL_SPILL_NANOS = 1_000_000_000;
 
+  private final Knobs knobs;
   private final Spilling spilling;
   private final Limits limits;
   private final KernelClock clock;
@@ -77,6 +79,7 @@ final class Spills implements MemoryRelief {
       MemoryShares shares,
       Merges merges,
       TraceQueue traces) {
+    knobs = config.knobs();
     spilling = config.spilling();
     limits = config.limits();
     this.clock = clock;
@@ -98,8 +101,12 @@ final class Spills implements MemoryRelief {
     if (job == null || group == null || spill == null || awaitsMerge()) {
       return false;
     }
-    TableJob.End end = job.flush(FLUSH_BYTES);
-    dueMergedBytes = Math.max(dueMergedBytes, merges.workBytes() - FLUSH_BYTES);
+    int stepBytes = knobs.get(Knob.MEMTABLE_FLUSH_BYTES);
+    TableJob.End end = job.flush(stepBytes);
+    if (job.workBytes() >= stepBytes) {
+      knobs.reached(Knob.MEMTABLE_FLUSH_BYTES);
+    }
+    dueMergedBytes = Math.max(dueMergedBytes, merges.workBytes() - stepBytes);
     dueMergedBytes += (long) job.workBytes() * merges.mergedPerSpilled(group);
     if (end == null) {
       return false;
@@ -237,7 +244,7 @@ final class Spills implements MemoryRelief {
     flat = !cleans && of.flat != null && of.flat.wantsSpill() ? of.flat : null;
     Spill.Renewables staying = cleans ? Spill.Renewables.BURIED : Spill.Renewables.LEFT_OUT;
     Spill.Renewables usual = takesRenewables && isForMemory ? Spill.Renewables.COPIED : staying;
-    spill = new Spill(of.engine, flat == null ? usual : flat.beginSpill());
+    spill = new Spill(of.engine, flat == null ? usual : flat.beginSpill(), knobs);
     dueMergedBytes = 0;
     spillBytes = 0;
     mostMemoryBytes = Math.max(memoryBytes, shares.memtableBytes()) + shares.poolBytes() / 16;

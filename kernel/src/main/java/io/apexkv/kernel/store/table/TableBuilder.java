@@ -1,6 +1,8 @@
 package io.apexkv.kernel.store.table;
 
 import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.store.GrowingBuffer;
 import io.apexkv.kernel.store.Items;
@@ -23,9 +25,6 @@ final class TableBuilder {
   /** The rest of a page stays empty if it is no longer, and the next item does not fit. */
   private static final int MOST_PADDING_BYTES = Sectors.PAYLOAD_BYTES;
 
-  private static final int SECTION_KEYS = 4096;
-  private static final int SECTION_BLOCKS = 128;
-
   /** Three indexes, each with a row's header, some padding and a block more. */
   private static final int FRAME_BYTES =
       3 * (Items.HEADER_BYTES + IndexBlock.HEAD_BYTES + IndexBlock.ENTRY_BYTES + Long.BYTES);
@@ -35,6 +34,7 @@ final class TableBuilder {
 
   private static final int NO_BLOCK = -1;
 
+  private final Knobs knobs;
   private final int mostPayloadBytes;
   private final int sectionBlocks;
   private final int mostIndexBytes;
@@ -42,7 +42,10 @@ final class TableBuilder {
   private final IndexWriter section = new IndexWriter();
   private final IndexWriter top = new IndexWriter();
   private final long[] hashes =
-      new long[SECTION_KEYS + SortedTable.PAGE_BYTES / Items.HEADER_BYTES + 1];
+      new long
+          [Knob.TABLE_SECTION_KEYS.defaultValue()
+              + SortedTable.PAGE_BYTES / Items.HEADER_BYTES
+              + 1];
   private final ListWriter listed;
   private final int mostHeadsBytes;
   private final GrowingBuffer lastKey = new GrowingBuffer();
@@ -62,12 +65,14 @@ final class TableBuilder {
    * @param chunkBytes bounds the indexes, because each must fit into the cache. It also bounds the
    *     list, which is sorted on the heap
    */
-  TableBuilder(int mostPayloadBytes, int chunkBytes, TierRules rules) {
+  TableBuilder(int mostPayloadBytes, int chunkBytes, TierRules rules, Knobs knobs) {
+    this.knobs = knobs;
     this.mostPayloadBytes = mostPayloadBytes;
     listed = new ListWriter(rules);
     mostHeadsBytes = chunkBytes - TableList.PIECE_BYTES;
     mostIndexBytes = Math.min(64 << 10, chunkBytes / 16);
-    sectionBlocks = Math.min(SECTION_BLOCKS, chunkBytes / (4 * Sectors.BLOCK_BYTES));
+    sectionBlocks =
+        Math.min(knobs.get(Knob.TABLE_SECTION_BLOCKS), chunkBytes / (4 * Sectors.BLOCK_BYTES));
   }
 
   /** The most payload that a table with only this item has. */
@@ -111,8 +116,8 @@ final class TableBuilder {
   }
 
   private void beginBlock(ValueRef first) {
-    if (section.count() >= sectionBlocks
-        || sectionKeys >= SECTION_KEYS
+    if (!knobs.hasLeft(Knob.TABLE_SECTION_BLOCKS, sectionBlocks - section.count())
+        || !knobs.allows(Knob.TABLE_SECTION_KEYS, sectionKeys)
         || section.bytes() >= mostIndexBytes) {
       endSection();
     }

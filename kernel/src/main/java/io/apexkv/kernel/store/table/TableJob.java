@@ -1,6 +1,7 @@
 package io.apexkv.kernel.store.table;
 
 import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.Prng;
 import io.apexkv.kernel.store.ValueRef;
@@ -41,7 +42,8 @@ final class TableJob {
       LongPredicate mayChange,
       Runnable lacksRoom,
       Prng names,
-      int chunkBytes) {}
+      int chunkBytes,
+      Knobs knobs) {}
 
   /** To pass an item takes about as long as to copy so many bytes. */
   private static final int ITEM_WORK_BYTES = 128;
@@ -161,7 +163,8 @@ final class TableJob {
       return;
     }
     int payloadBytes = Sectors.payloadCapacity((int) (fileBytes - SnapshotWriter.fileOffset(0)));
-    builder = new TableBuilder(payloadBytes, tools.chunkBytes(), source.engine().rules());
+    builder =
+        new TableBuilder(payloadBytes, tools.chunkBytes(), source.engine().rules(), tools.knobs());
     writer.begin(file, sequence);
     phase = Phase.FILLING;
   }

@@ -98,7 +98,9 @@ public final class Tiers implements TableKeeper {
     files = new TableFiles(disk, room, repairs, halt);
     boolean borrows = config.spilling().memtableBytes() == Long.MAX_VALUE;
     shares = new MemoryShares(config.memory(), slabs, borrows);
-    reads = new BlockReads(disk, sectors, shares.cache(), shares::extraChunk, this::damaged);
+    reads =
+        new BlockReads(
+            disk, sectors, shares.cache(), shares::extraChunk, this::damaged, config.knobs());
     readers = new Readers(reads);
     Prng names = new Prng(Streams.draw(seed, PURPOSE_NAMES, config.node(), 0, 0));
     merges = new Merges(groups, tools(1, names), reads, config.limits(), snapshots, traces);
@@ -117,7 +119,8 @@ public final class Tiers implements TableKeeper {
         snapshots::mayChange,
         this::freeOutlived,
         names,
-        config.memory().chunkBytes());
+        config.memory().chunkBytes(),
+        config.knobs());
   }
 
   /** Tables that only snapshots name must go, even if a peer still asks for those. */

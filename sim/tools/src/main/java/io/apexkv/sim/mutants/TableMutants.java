@@ -168,7 +168,7 @@ final class TableMutants {
           List.of(
               new Edit(
                   QUORUM + "Copies",
-                  "if (coldReads == MOST_COLD_READS) {",
+                  "if (!knobs.allows(Knob.QUORUM_DISK_READS, coldReads)) {",
                   "if (op != null) { return tell(server, id, forgotten, op, 0, null); } if (false)"
                       + " {")),
           Set.of(),

@@ -124,8 +124,8 @@ final class PlantedBugs {
   static final List<Edit> GIVES_NO_PIECES =
       edit(
           "transfer.SnapshotSource",
-          "    if (waiting.size() < MOST_WAITING) {",
-          "    if (waiting.size() > MOST_WAITING) {");
+          "    if (knobs.allows(Knob.SNAPSHOT_FETCH_QUEUE, waiting.size())) {",
+          "    if (!knobs.allows(Knob.SNAPSHOT_FETCH_QUEUE, waiting.size())) {");
 
   static final List<Edit> DAMAGED_SNAPSHOT_COUNTS =
       edit("store.snapshot.SnapshotLoad", "? Progress.DAMAGED :", "? Progress.LOADED :");

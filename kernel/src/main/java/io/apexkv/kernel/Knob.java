@@ -1,0 +1,178 @@
+package io.apexkv.kernel;
+
+/**
+ * An internal batch size, page limit or work budget. Servers always use the defaults. Tests lower
+ * them, as with FoundationDB's knobs, so that little data reaches the code that pauses and resumes.
+ * The limits that operators set are in {@link Limits}.
+ *
+ * <p>Scenario files and recordings refer to knobs by name.
+ */
+public enum Knob {
+  // Raft and the state machine.
+
+  /** Unacknowledged append messages to one follower. */
+  INFLIGHT_APPENDS(256),
+  /** Entries and responses that all groups process in one flush. */
+  APPLY_BYTES(4 << 20),
+  /** Log that a lagging applier reads from disk at once. */
+  APPLY_READ_BYTES(1 << 20),
+  /** Expired keys that one entry deletes. */
+  EXPIRY_BATCH_KEYS(1024, Scope.CLUSTER),
+  /** Keys that one CHECK entry hashes. */
+  DIGEST_PAGE_KEYS(1024, Scope.CLUSTER),
+  /** Keys and values that one CHECK entry hashes. */
+  DIGEST_PAGE_BYTES(256 << 10, Scope.CLUSTER),
+
+  // Reads and watches.
+
+  /** Read responses of a group in one flush, before connections are served round-robin. */
+  READ_BURST_BYTES(2 << 20),
+  /** Read responses that a connection gets in one round-robin turn. */
+  READ_TURN_BYTES(64 << 10),
+  /** Keys and values in a page of a scan, unless the page has only one key. */
+  SCAN_PAGE_BYTES(64 << 10),
+  /** Changes that all watches send in one flush. */
+  WATCH_FLUSH_BYTES(1 << 20),
+  /** Changes that a watch sends in one round-robin turn. */
+  WATCH_TURN_BYTES(32 << 10),
+
+  // Snapshots and repair.
+
+  /** Data that a snapshot serializes in one flush. */
+  SNAPSHOT_SAVE_BYTES(128 << 10),
+  /** Data that is loaded from a snapshot in one flush. */
+  SNAPSHOT_LOAD_BYTES(256 << 10),
+  /** Queued requests of peers for snapshot chunks. Peers retry the others. */
+  SNAPSHOT_FETCH_QUEUE(64),
+  /** 4 KiB blocks in one read of a scrub. A longer read would delay log writes. */
+  SCRUB_READ_BLOCKS(64),
+  /** Groups with a lost state that request a snapshot in one round. */
+  REPAIR_ROUND_GROUPS(16),
+
+  // The LSM tree.
+
+  /** Data that a memtable flush writes in one step. */
+  MEMTABLE_FLUSH_BYTES(1 << 20),
+  /** Flushed keys that are evicted from the memtable in one step. */
+  MEMTABLE_EVICTIONS(2048),
+  /** Data that a compaction writes in one step. */
+  COMPACTION_BYTES(512 << 10),
+  /** At this run count, the newest half is compacted regardless of size. */
+  COMPACTION_URGENT_RUNS(20, 4, Scope.NODE),
+  /** Keys that share an index block and a Bloom filter. */
+  TABLE_SECTION_KEYS(4096),
+  /** Data blocks that share an index block and a Bloom filter. */
+  TABLE_SECTION_BLOCKS(128),
+  /** Table reads in flight. The log needs the rest of the host's I/O queue. */
+  INFLIGHT_BLOCK_READS(128),
+  /** Completed table reads that are delivered in one flush. */
+  BLOCK_DELIVERY_BYTES(2 << 20),
+  /** Items that queued point lookups return in one flush. */
+  LOOKUP_BYTES(1 << 20),
+  /** Pinned items of all groups. One group at a time may exceed this. */
+  PINNED_BYTES(16 << 20),
+  /** Range reads of tables in flight. */
+  CONCURRENT_RANGE_READS(8),
+  /** Keys that a range read collects at once, whatever its caller asks for. */
+  RANGE_PAGE_KEYS(4096),
+  /** Data blocks after which a range read returns a short page. */
+  RANGE_PAGE_BLOCKS(256),
+  /** Passes over all runs after which a range read returns a short page. */
+  RANGE_PAGE_PASSES(32),
+  /** Tombstones that a range read collects from one run in one pass. */
+  RANGE_TOMBSTONE_BYTES(256 << 10),
+  /** Tables whose secondary indexes are searched concurrently. */
+  INDEX_SEARCH_TABLES(16),
+  /** Blocks of secondary indexes that a search requests in one flush. */
+  INDEX_SEARCH_BLOCKS(64),
+  /** Entries of the tables' expiry indexes that are validated in one flush. */
+  EXPIRY_CHECK_KEYS(256),
+  /** Leased keys and locks that are collected from the tables at once. */
+  LEASE_BATCH_KEYS(1024),
+  /** Table data that a backup merges in one flush. */
+  BACKUP_BYTES(1 << 20),
+
+  // MVCC.
+
+  /** MVCC reads in progress. */
+  MVCC_CONCURRENT_READS(16),
+  /** Rows in a response page, unless the page has only one row. */
+  MVCC_PAGE_BYTES(1 << 20),
+  /** Items that one response page examines: about a millisecond in memory. */
+  MVCC_PAGE_VISITS(4096),
+  /** Items that a cursor copies from the memtable at once. */
+  MVCC_CURSOR_BYTES(12 << 10),
+  /** Changes that garbage collection examines in one entry. */
+  MVCC_GC_CHANGES(4096, Scope.CLUSTER),
+  /** Items of a dropped keyspace that one entry deletes. */
+  MVCC_DROP_ITEMS(512, Scope.CLUSTER),
+  /** Due leases of a keyspace that one entry examines. */
+  MVCC_EXPIRED_LEASES(256, Scope.CLUSTER),
+
+  // Quorum keyspaces.
+
+  /** Values that a coordinator reads in one flush. */
+  QUORUM_READ_BYTES(4 << 20),
+  /** Reads of local copies that wait for the disk. */
+  QUORUM_DISK_READS(1 << 13),
+  /** Scan pages that a coordinator assembles concurrently. */
+  QUORUM_CONCURRENT_SCANS(4),
+  /** Queued requests for key lists. Coordinators retry the others. */
+  QUORUM_LIST_QUEUE(64),
+  /** Keys that are sorted for a scan in one step. */
+  QUORUM_SORT_KEYS(512),
+  /** Sorted key ranges that are cached for scans. */
+  QUORUM_SORTED_WINDOWS(8),
+  /** Items that tombstone collection examines in one step. */
+  QUORUM_GC_ITEMS(512),
+  /** Hints in flight during hinted handoff. */
+  INFLIGHT_HINTS(256),
+  /** The size of the hints in flight, unless there is only one. */
+  INFLIGHT_HINT_BYTES(256 << 10),
+  /** Keys and timestamps in one anti-entropy response. */
+  ANTI_ENTROPY_LIST_BYTES(32 << 10),
+  /** Items in one anti-entropy response. */
+  ANTI_ENTROPY_FETCH_BYTES(256 << 10);
+
+  /** Which nodes must agree on a knob's value. */
+  public enum Scope {
+    /** Each node may have its own value. */
+    NODE,
+    /**
+     * The value decides what a log entry does, so it must be equal on all nodes and across
+     * restarts. Changing the default needs a new cluster level.
+     */
+    CLUSTER
+  }
+
+  private final int defaultValue;
+  private final int minValue;
+  private final Scope scope;
+
+  Knob(int defaultValue) {
+    this(defaultValue, Scope.NODE);
+  }
+
+  Knob(int defaultValue, Scope scope) {
+    this(defaultValue, 1, scope);
+  }
+
+  Knob(int defaultValue, int minValue, Scope scope) {
+    this.defaultValue = defaultValue;
+    this.minValue = minValue;
+    this.scope = scope;
+  }
+
+  /** The production value. It is also the maximum, because buffers are sized for it. */
+  public int defaultValue() {
+    return defaultValue;
+  }
+
+  public int minValue() {
+    return minValue;
+  }
+
+  public Scope scope() {
+    return scope;
+  }
+}
