@@ -20,6 +20,7 @@ import io.apexkv.kernel.MemoryPools;
 import io.apexkv.kernel.NodeState;
 import io.apexkv.kernel.Principal;
 import io.apexkv.kernel.Repairs;
+import io.apexkv.kernel.SectorListener;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.base.Nullable;
@@ -718,6 +719,11 @@ public final class Kernel implements Inputs {
   /** The damage that this node has found and repaired, and its scrubs. */
   public Repairs repairs() {
     return repairs;
+  }
+
+  /** Sets the observer of the sectors that this node reads and uses. */
+  public void onSectorsAccepted(SectorListener listener) {
+    disk.onAccepted(listener);
   }
 
   /** The files of the tables that its states or its newest snapshots name. */

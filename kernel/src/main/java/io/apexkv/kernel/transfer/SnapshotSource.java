@@ -213,6 +213,7 @@ final class SnapshotSource {
               && Sectors.sequence(buffer, at) == request.sequence();
     }
     if (isWhole) {
+      disk.accept(file, fileOffset, buffer, 0, Sectors.sectoredBytes(bytes));
       foundBytes = bytes;
     } else if (table != null) {
       owner.tables().suspect(table, request.offset(), bytes);

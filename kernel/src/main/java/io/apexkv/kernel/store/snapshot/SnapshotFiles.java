@@ -376,6 +376,9 @@ public final class SnapshotFiles {
     boolean verifies =
         sectors.classify(file, 0, buffer, 0) == Sectors.Kind.VALID
             && Sectors.number(buffer, 0) == 0;
+    if (verifies) {
+      disk.accept(file, 0, buffer, 0, Sectors.SECTOR_BYTES);
+    }
     SnapshotHeader header = verifies ? SnapshotHeader.decodeSector(buffer, 0) : null;
     long sequence = Sectors.sequence(buffer, 0);
     if (header == null || header.group() != group(file)) {

@@ -178,6 +178,7 @@ public final class SnapshotReader {
         damaged(fileOffset + at, "does not hold what was written");
         return;
       }
+      disk.accept(file, fileOffset + at, raw, at, Sectors.SECTOR_BYTES);
       int piece = Math.min(askedBytes - done, Sectors.PAYLOAD_BYTES);
       crc.add(raw, at, piece);
       Bytes.copy(raw, at, window, to, piece);

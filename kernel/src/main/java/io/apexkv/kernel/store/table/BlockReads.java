@@ -269,6 +269,7 @@ final class BlockReads {
           || Sectors.sequence(buffer, at) != read.table().sequence()) {
         return fileOffset;
       }
+      disk.accept(read.table().file(), fileOffset, buffer, at, Sectors.SECTOR_BYTES);
       int joined = read.at() + sector * Sectors.PAYLOAD_BYTES;
       Bytes.copy(buffer, at, buffer, joined, Sectors.PAYLOAD_BYTES);
     }

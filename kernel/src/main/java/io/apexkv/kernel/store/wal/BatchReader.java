@@ -79,6 +79,7 @@ final class BatchReader {
         return Outcome.NOT_INTACT;
       }
     }
+    sectors.accept(file, fileOffset, window, offset, bytes);
     Sectors.compact(window, offset, bytes);
     return isWellFormed() ? Outcome.INTACT : Outcome.MALFORMED;
   }

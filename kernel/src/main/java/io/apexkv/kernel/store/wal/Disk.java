@@ -4,6 +4,7 @@ import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.FileContent;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Host;
+import io.apexkv.kernel.SectorListener;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.InvariantViolation;
 import io.apexkv.kernel.base.LongMap;
@@ -77,6 +78,7 @@ public final class Disk {
   private final List<Operation> pool = new ArrayList<>();
   private final DiskSpace space = new DiskSpace();
   private long lastTicket;
+  private SectorListener sectorListener = SectorListener.NONE;
 
   private @Nullable FileId watched;
   private long watchedFrom;
@@ -117,6 +119,15 @@ public final class Disk {
   public void read(
       FileId file, long fileOffset, ByteBuffer buffer, int offset, int length, Handler handler) {
     add(Kind.READ, file, fileOffset, buffer, offset, length, false, handler);
+  }
+
+  public void onAccepted(SectorListener listener) {
+    sectorListener = listener;
+  }
+
+  /** Every reader calls this after it has verified sectors, and before it uses their payload. */
+  public void accept(FileId file, long fileOffset, ByteBuffer buffer, int offset, int length) {
+    sectorListener.accepted(file, fileOffset, buffer, offset, length);
   }
 
   /** Makes every completed write to the file durable. */

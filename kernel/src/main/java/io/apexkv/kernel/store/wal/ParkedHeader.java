@@ -50,6 +50,7 @@ public record ParkedHeader(
     if (!isHeader) {
       return null;
     }
+    sectors.accept(file, 0, block, 0, Sectors.SECTOR_BYTES);
     return new ParkedHeader(
         file,
         Sectors.sequence(block, 0),
@@ -106,6 +107,7 @@ public record ParkedHeader(
         return fileOffset + at;
       }
     }
+    sectors.accept(file, fileOffset, buffer, 0, length);
     Sectors.compact(buffer, 0, length);
     return -1;
   }

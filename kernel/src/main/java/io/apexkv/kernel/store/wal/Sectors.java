@@ -3,6 +3,7 @@ package io.apexkv.kernel.store.wal;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.FileContent;
 import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.SectorListener;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Crc;
 import java.nio.ByteBuffer;
@@ -50,25 +51,43 @@ public final class Sectors {
   private final ByteBuffer context = ByteBuffer.allocate(CONTEXT_BYTES);
 
   private final Kind ofZeros;
+  private final SectorListener listener;
 
-  private Sectors(long clusterHigh, long clusterLow, long node, Kind ofZeros) {
+  private Sectors(
+      long clusterHigh, long clusterLow, long node, Kind ofZeros, SectorListener listener) {
+    this.listener = listener;
     this.ofZeros = ofZeros;
     context.putLong(0, clusterHigh).putLong(8, clusterLow).putLong(16, node);
   }
 
   /** Stamps of the log and the snapshots of one node of a cluster. */
   public static Sectors ofLog(ClusterId cluster, long node) {
-    return new Sectors(cluster.high(), cluster.low(), node, Kind.ZERO);
+    return new Sectors(cluster.high(), cluster.low(), node, Kind.ZERO, SectorListener.NONE);
   }
 
   /** Stamps of superblocks, which tell whose directory it is and so don't presume it. */
   public static Sectors ofSuperblock() {
-    return new Sectors(0, 0, 0, Kind.ZERO);
+    return new Sectors(0, 0, 0, Kind.ZERO, SectorListener.NONE);
   }
 
   /** The same stamps in files that were filled with {@link #blanks}: there zeros are invalid. */
   Sectors withoutZeros() {
-    return new Sectors(context.getLong(0), context.getLong(8), context.getLong(16), Kind.INVALID);
+    return with(Kind.INVALID, listener);
+  }
+
+  /** Returns a copy that passes {@link #accept} on to a listener. */
+  Sectors reportingTo(SectorListener newListener) {
+    return with(ofZeros, newListener);
+  }
+
+  private Sectors with(Kind zeros, SectorListener newListener) {
+    return new Sectors(
+        context.getLong(0), context.getLong(8), context.getLong(16), zeros, newListener);
+  }
+
+  /** Like {@link Disk#accept}, for the decoders that offline tools share. */
+  void accept(FileId file, long fileOffset, ByteBuffer buffer, int offset, int length) {
+    listener.accepted(file, fileOffset, buffer, offset, length);
   }
 
   /**

@@ -59,7 +59,10 @@ final class SuperblockScan {
         Superblock.SLOT_BYTES,
         (status, ignored, length) -> {
           if (status == DiskStatus.OK && length == Superblock.SLOT_BYTES) {
-            then.accept(SuperblockSlot.decode(buffer, 0, slot));
+            long fileOffset = (long) slot * Superblock.SLOT_BYTES;
+            then.accept(
+                SuperblockSlot.decode(
+                    buffer, 0, slot, bytes -> disk.accept(file, fileOffset, buffer, 0, bytes)));
           } else {
             failedRead = status;
             then.accept(SuperblockSlot.unreadable(slot));

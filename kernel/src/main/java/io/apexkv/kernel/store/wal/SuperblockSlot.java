@@ -2,6 +2,7 @@ package io.apexkv.kernel.store.wal;
 
 import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
+import java.util.function.IntConsumer;
 
 /**
  * What one slot of the superblock holds.
@@ -36,6 +37,11 @@ public record SuperblockSlot(
 
   /** Reads a slot of {@link Superblock#SLOT_BYTES} bytes; the buffer's content is used up. */
   static SuperblockSlot decode(ByteBuffer buffer, int offset, int slot) {
+    return decode(buffer, offset, slot, _ -> {});
+  }
+
+  /** Also reports the length of a verified copy, before that copy is decoded. */
+  static SuperblockSlot decode(ByteBuffer buffer, int offset, int slot, IntConsumer accepted) {
     Sectors sectors = Sectors.ofSuperblock();
     long fileOffset = (long) slot * Superblock.SLOT_BYTES;
     long sequence = Sectors.sequence(buffer, offset);
@@ -62,7 +68,8 @@ public record SuperblockSlot(
               && Sectors.sequence(buffer, sector) == sequence;
       ofFirst += next ? 1 : 0;
     }
-    return content(buffer, offset, sequence, ofFirst, damagedAt, zerosAt, highestSequence);
+    return content(
+        buffer, offset, sequence, ofFirst, damagedAt, zerosAt, highestSequence, accepted);
   }
 
   private static SuperblockSlot content(
@@ -72,7 +79,8 @@ public record SuperblockSlot(
       int sectorCount,
       long damagedAt,
       long zerosAt,
-      long highestSequence) {
+      long highestSequence,
+      IntConsumer accepted) {
     int contentBytes = buffer.getInt(offset + 8);
     boolean begins =
         sectorCount > 0
@@ -92,6 +100,7 @@ public record SuperblockSlot(
     }
     Superblock copy = null;
     if (whole && contentBytes >= Superblock.HEADER_BYTES) {
+      accepted.accept(copyBytes);
       Sectors.compact(buffer, offset, copyBytes);
       copy = Superblock.decodePayload(buffer, offset, contentBytes);
     }

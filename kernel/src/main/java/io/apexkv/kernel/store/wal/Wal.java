@@ -104,7 +104,7 @@ public final class Wal implements LogGauge {
     this.batch = take(memory);
     this.window = take(memory);
     this.superblockFiles = new SuperblockPair(disk, take(memory), repairs, halt);
-    this.sectors = Sectors.ofLog(config.cluster(), config.node());
+    this.sectors = Sectors.ofLog(config.cluster(), config.node()).reportingTo(disk::accept);
     this.writer = new BatchWriter(batch, maxBatchBytes, config.groups());
     this.wipe = new LogWipe(disk, sectors, batch, segmentBytes, halt);
   }
