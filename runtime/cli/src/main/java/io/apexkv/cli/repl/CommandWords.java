@@ -66,6 +66,11 @@ interface CommandWords {
         return word == null ? last() : word;
       }
 
+      @Override
+      public Set<LineDoubt> doubts() {
+        return CommandWords.this.doubts();
+      }
+
       private @Nullable Word last() {
         Word word = left;
         left = null;

@@ -26,10 +26,25 @@ enum LineDoubt {
       Pattern.compile("^[^ \t]*[\u00A0\u200B\uFEFF][^ \t]*$|^[\u00A0\u200B]|[\u00A0\u200B]$")
           .asPredicate(),
       "a no-break or zero-width space is part of its word. Write a plain space, or put the word in"
-          + " quotes.");
+          + " quotes."),
+
+  TTL_OPTION("For a key that expires, use PUTEX key time value (with history: GRANT and PUTIN)."),
+  LEASE_OPTION("To attach a key to a lease, use PUTIN lease key value."),
+  CONDITION_OPTION(
+      "For a conditional write, use CAS key --absent value, or CAS key expected value."),
+  OPTION("Options of 'apex cli' go before the command; HELP lists the commands.");
 
   private final Predicate<String> sign;
   private final String sentence;
+
+  /** A doubt that {@link StoredOptions} finds, since it depends on several words. */
+  LineDoubt(String advice) {
+    this(
+        _ -> false,
+        "a word that looks like an option is taken as part of the key or value. "
+            + advice
+            + " If it is data, put the whole value in quotes.");
+  }
 
   LineDoubt(Predicate<String> sign, String sentence) {
     this.sign = sign;

@@ -4,7 +4,9 @@ import io.apexkv.kernel.base.Nullable;
 import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * Splits a line into words at spaces. A word with spaces needs quotes. A value does not: it is
@@ -22,6 +24,8 @@ import java.util.Set;
  * came.
  */
 final class LineWords implements CommandWords {
+
+  private static final Pattern BLANKS = Pattern.compile("[ \t]+");
 
   private final byte[] line;
   private final Set<LineDoubt> doubts = EnumSet.noneOf(LineDoubt.class);
@@ -63,6 +67,7 @@ final class LineWords implements CommandWords {
         end--;
       }
       Word value = unquoted(at, end);
+      doubts.addAll(StoredOptions.find(split(0, at), split(at, end)));
       at = line.length;
       return value;
     }
@@ -75,6 +80,11 @@ final class LineWords implements CommandWords {
               + " To keep its quotes, put the whole value in the other kind.");
     }
     return value;
+  }
+
+  private List<String> split(int from, int to) {
+    String text = new Word(Arrays.copyOfRange(line, from, to), false).text();
+    return List.of(BLANKS.split(text.strip(), -1));
   }
 
   private Word bare() {

@@ -3,6 +3,7 @@ package io.apexkv.cli.repl;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.cli.shell.ByteText;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Words that a shell has cut and unquoted, taken as they are: {@code ./apex cli PUT name "$name"}
@@ -12,6 +13,7 @@ final class ShellWords implements CommandWords {
 
   private final List<String> words;
   private int at;
+  private Set<LineDoubt> doubts = Set.of();
 
   /**
    * @param words as {@link ByteText}
@@ -30,8 +32,14 @@ final class ShellWords implements CommandWords {
     if (at == words.size()) {
       return null;
     }
+    doubts = StoredOptions.find(words.subList(0, at), words.subList(at, words.size()));
     String rest = String.join(" ", words.subList(at, words.size()));
     at = words.size();
     return new Word(ByteText.bytes(rest), false);
+  }
+
+  @Override
+  public Set<LineDoubt> doubts() {
+    return doubts;
   }
 }

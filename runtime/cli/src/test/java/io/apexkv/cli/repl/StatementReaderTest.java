@@ -10,6 +10,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.Writer;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class StatementReaderTest {
@@ -61,5 +62,51 @@ class StatementReaderTest {
     }
     assertTrue(warnings("PUT a 1 # b").contains("get no warning"));
     assertEquals("", warnings("PUT a 1 # b"));
+  }
+
+  @Test
+  void anOptionThatIsStoredNamesTheRightCommand() throws BadLine {
+    Map<String, String> advice =
+        Map.of(
+            "PUT k v --ttl 10",
+            "PUTEX",
+            "PUT k v ex 10",
+            "PUTEX",
+            "PUT --lease=12 k v",
+            "PUTIN",
+            "GETSET k v -lease 12",
+            "PUTIN",
+            "PUTEX k 5 v NX",
+            "CAS key --absent",
+            "CAS k v --absent",
+            "CAS key --absent",
+            "APPEND k v --keyspce carts",
+            "before the command");
+    for (Map.Entry<String, String> entry : advice.entrySet()) {
+      assertTrue(warnings(entry.getKey()).contains(entry.getValue()), entry::toString);
+      assertTrue(
+          argumentWarnings(entry.getKey().split(" ", -1)).contains(entry.getValue()),
+          entry::toString);
+    }
+  }
+
+  @Test
+  void dashesThatAreDataGetNoWarning() throws BadLine {
+    for (String line :
+        List.of(
+            "PUT k 'v --ttl 10'",
+            "PUT k a - b -5",
+            "PUT k --verbose",
+            "CAS k --absent a b",
+            "PUT k my ex")) {
+      assertEquals("", warnings(line), line);
+    }
+    assertEquals("", argumentWarnings("PUT", "k", "v --ttl 10"));
+  }
+
+  private String argumentWarnings(String... words) throws BadLine {
+    err.getBuffer().setLength(0);
+    parser.parse(new ShellWords(List.of(words)), "");
+    return err.toString();
   }
 }
