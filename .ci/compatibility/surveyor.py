@@ -82,6 +82,8 @@ class Surveyor:
         self.surface.lines.add(f"command {command}".strip())
         self.surface.lines.update(" ".join(f"flag {command} {flag}".split()) for flag in self.flags[command])
         listed = text.partition("\nCommands:\n")[2].partition("\n\n")[0]
+        if not command and not listed:  # grouped by task
+            listed = text.partition("\nOptions:\n")[2].partition("\nExit codes")[0]
         return [f"{command} {name}".strip() for name in re.findall(r"^  (\w[\w-]*)", listed, re.MULTILINE)]
 
     def known(self, command: str, *options: str) -> str:

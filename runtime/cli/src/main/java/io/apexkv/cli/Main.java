@@ -86,12 +86,22 @@ import picocli.CommandLine.UnmatchedArgumentException;
  */
 @Command(
     name = "apex",
-    description =
-        "ApexKV: a distributed, linearizable key-value store, and the simulator that tests it.",
+    description = {
+      "ApexKV: a distributed, linearizable key-value store, and the simulator that tests it.",
+      "",
+      "First steps:",
+      "  ./apex up                      start a cluster on this machine",
+      "  ./apex cli PUT greeting hello  write a key",
+      "  ./apex cli GET greeting        read it",
+      "  ./apex down                    stop the cluster",
+      "",
+      "For a remote cluster, add --servers HOST:PORT."
+    },
+    optionListHeading = "%nOptions:%n",
     mixinStandardHelpOptions = true,
     versionProvider = Version.class,
     synopsisSubcommandLabel = "COMMAND",
-    commandListHeading = "%nCommands:%n",
+    commandListHeading = "",
     exitCodeListHeading = "%nExit codes (a command's own help lists any others):%n",
     exitCodeList = {
       ExitCodes.OK_TEXT,
@@ -166,6 +176,7 @@ public final class Main {
           CertsCommand.class,
           FormatCommand.class,
           NodeCommand.class,
+          CompletionCommand.class,
           Version.class,
           CommandLine.HelpCommand.class);
 
@@ -209,7 +220,7 @@ public final class Main {
     }
     String[] arranged;
     try {
-      arranged = CliArguments.arranged(apex, args);
+      arranged = CliArguments.arranged(apex, AddressArguments.arranged(apex, args));
     } catch (UserMistake mistake) {
       return explain(mistake, apex);
     }
@@ -238,7 +249,8 @@ public final class Main {
     List<Class<?>> all = commands();
     for (Class<?> command : all) {
       Command about = Objects.requireNonNull(command.getAnnotation(Command.class));
-      if (args.length > 0 && about.name().equals(args[0]) && !about.helpCommand()) {
+      boolean needsAll = about.helpCommand() || command == CompletionCommand.class;
+      if (args.length > 0 && about.name().equals(args[0]) && !needsAll) {
         return List.of(command);
       }
     }
@@ -247,6 +259,7 @@ public final class Main {
 
   private static CommandLine commandLine(List<Class<?>> commands) {
     CommandLine apex = new CommandLine(new Main());
+    apex.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, CommandGroups::render);
     commands.forEach(apex::addSubcommand);
     CommandAccess.offer(apex);
     CommandLine help = apex.getSubcommands().get("help");
@@ -348,8 +361,9 @@ public final class Main {
     String hint = "";
     if (wrong instanceof UnmatchedArgumentException unmatched) {
       String given = unmatched.getUnmatched().getFirst();
+      hint = AddressArguments.hint(wrong.getCommandLine().getCommandSpec(), given);
       boolean commandExpected = !wrong.getCommandLine().getSubcommands().isEmpty();
-      if (commandExpected && !unmatched.isUnknownOption()) {
+      if (hint.isEmpty() && commandExpected && !unmatched.isUnknownOption()) {
         problem = "unknown command '" + given + "'";
         hint = otherName(given);
       }

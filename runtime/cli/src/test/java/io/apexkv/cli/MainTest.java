@@ -12,6 +12,7 @@ import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
@@ -229,5 +230,20 @@ class MainTest {
 
   private String err() {
     return err.toString(StandardCharsets.UTF_8).replace(System.lineSeparator(), "\n");
+  }
+
+  @Test
+  void helpBeginsWithAFirstStepAndListsEachCommandInOneGroup() {
+    apex("--help");
+    assertTrue(out().lines().limit(8).anyMatch(line -> line.contains("./apex up")), this::out);
+    assertTrue(out().lines().allMatch(line -> line.length() <= 80), this::out);
+    for (String name : Main.commandNames()) {
+      String row = "  " + name + " ";
+      assertEquals(1, out().lines().filter(line -> line.startsWith(row)).count(), name);
+      assertEquals(
+          List.of("dist", "completion", "version", "help").contains(name),
+          out().indexOf("\n" + row) > out().indexOf("Other commands:"),
+          name + " needs a group in CommandGroups");
+    }
   }
 }

@@ -69,6 +69,7 @@ public final class CliCommand extends ApexCommand {
   @Parameters(
       arity = "0..*",
       paramLabel = "HOST:PORT",
+      completionCandidates = Verb.Names.class,
       description =
           "Nodes of the cluster. One that answers is enough. Write them before the"
               + " command. Default: the local cluster.")

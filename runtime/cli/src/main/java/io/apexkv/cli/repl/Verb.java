@@ -1,6 +1,8 @@
 package io.apexkv.cli.repl;
 
 import io.apexkv.kernel.base.Nullable;
+import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 
@@ -205,5 +207,13 @@ enum Verb {
       }
     }
     return null;
+  }
+
+  /** For shell completion. */
+  static final class Names implements Iterable<String> {
+    @Override
+    public Iterator<String> iterator() {
+      return Arrays.stream(values()).map(Verb::name).iterator();
+    }
   }
 }
