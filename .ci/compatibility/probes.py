@@ -43,6 +43,21 @@ STATEMENTS = (
     "INCR n", "APPEND n 0", "EXPIRE n 600s", "TTL n", "PERSIST n", "SCAN n",
 )  # fmt: skip
 
+HISTORY_STATEMENTS = (
+    "PUT k v", "GET k", "ITEM k", "SCAN k", "KEYS k", "WATCH k --revision 2 --count 1", "DEL k", "REVISION",
+    "COMPACT 2", "GRANT 600s", "LEASES",
+)  # fmt: skip
+
+USER_COMMANDS = (
+    "role grant orders write a", "role grant orders read b", "user add shop --role orders", "user secret shop",
+    "user grant shop monitor", "user list", "role list", "user revoke shop monitor", "user remove shop",
+    "role revoke orders read b", "role remove orders",
+)  # fmt: skip
+
+# These run for minutes, so only their flags are compared.
+LONG_BENCHMARKS = {f"bench {name}" for name in ("cold", "etcd", "features", "groups", "recovery", "redis", "ycsb")}
+FORMAT_1 = Path(__file__).resolve().parents[2] / "runtime/cli/src/test/releases/cadcf2c8/nodes-diverged.tar.gz"
+
 
 def survey(checkout: Path) -> Surface:
     with tempfile.TemporaryDirectory() as place:
@@ -56,7 +71,7 @@ def survey(checkout: Path) -> Surface:
             stopped_node(build)
             simulator(build)
             slow.result()
-    unprobed = {command for command, flags in build.flags.items() if "--json" in flags} - build.probed
+    unprobed = {command for command, flags in build.flags.items() if "--json" in flags} - build.probed - LONG_BENCHMARKS
     if unprobed:
         build.surface.troubles.append(f"no probe has run: {', '.join(sorted(unprobed))}")
     return build.surface
@@ -108,6 +123,23 @@ def reports(build: Surveyor, server: str) -> None:
     build.probe("restore", "saved.backup --dir restored")
     build.probe("chaos", f"--servers {server} --seconds 1 --rate 50", "--servers")
     build.probe("transfer", "--dir up 1")
+    if "user" in build.flags:
+        level_two(build)
+
+
+def level_two(build: Surveyor) -> None:
+    build.probe("scrub", "--dir up --wait")
+    build.probe("export", "--dir up keys.jsonl")
+    build.probe("import", "--dir up keys.jsonl")
+    build.probe("keyspace create", "--dir up config --kind history", "history")
+    for statement in HISTORY_STATEMENTS:
+        build.probe("cli", f"--dir up --keyspace config -c '{statement}'", f"history {statement}")
+    build.probe("keyspace list", "--dir up", "history")
+    for line in USER_COMMANDS:
+        noun, verb, *arguments = line.split()
+        build.probe(f"{noun} {verb}", f"--dir up {' '.join(arguments)}")
+    subprocess.run(["tar", "xzf", FORMAT_1, "--no-same-owner", "./nodes"], cwd=build.place, check=True)
+    build.probe("migrate", "old.backup nodes/1 nodes/2 nodes/3")
 
 
 def changes(build: Surveyor, port: int) -> None:

@@ -1,4 +1,4 @@
-"""surface.py RELEASE...: compares the surface of this checkout with that of each built release.
+"""surface.py RELEASE...: compares the surface of this checkout with that of every release.
 
 The surface of a build is what its commands and its HTTP port show: one line for each command, flag, route, metric,
 label and JSON field. surfaces/COMMIT.txt keeps that of a release. If the file is missing, this asks the release's
@@ -14,7 +14,7 @@ from surveyor import Surface
 KEPT = Path(__file__).parent / "surfaces"
 
 
-def released(checkout: Path) -> list[str]:
+def record(checkout: Path) -> None:
     kept = KEPT / f"{checkout.name}.txt"
     if not kept.exists():
         surface = survey(checkout)
@@ -22,7 +22,6 @@ def released(checkout: Path) -> list[str]:
             raise SystemExit("\n".join([f"probes.py does not cover {checkout.name}:", *surface.troubles]))
         kept.write_text("".join(line + "\n" for line in sorted(surface.lines)))
         print(f"wrote {kept}; commit it")
-    return kept.read_text().splitlines()
 
 
 def compare(name: str, lines: list[str], today: Surface) -> bool:
@@ -36,7 +35,9 @@ def compare(name: str, lines: list[str], today: Surface) -> bool:
 
 
 def main(checkouts: list[Path]) -> int:
-    releases = {checkout.name: released(checkout) for checkout in checkouts}
+    for checkout in checkouts:
+        record(checkout)
+    releases = {kept.stem: kept.read_text().splitlines() for kept in sorted(KEPT.glob("*.txt"))}
     today = survey(Path.cwd())
     passed = [compare(name, lines, today) for name, lines in releases.items()]
     if not all(passed):

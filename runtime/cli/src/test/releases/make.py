@@ -5,11 +5,12 @@ import sys
 import tempfile
 from pathlib import Path
 
+import release_7ab97695
 import release_255c56e3
 import release_cadcf2c8
 from stored import Release
 
-MAKERS = {"cadcf2c8": release_cadcf2c8.make, "255c56e3": release_255c56e3.make}
+MAKERS = {"cadcf2c8": release_cadcf2c8.make, "255c56e3": release_255c56e3.make, "7ab97695": release_7ab97695.make}
 
 
 def main(arguments: list[str]) -> None:

@@ -14,8 +14,6 @@
  *   <li><em>floating point</em> ({@link io.apexkv.rules.FloatingPoint}): none in the kernel.
  *   <li><em>direction</em> ({@link io.apexkv.rules.ModuleDirection}): which module may know which.
  *       {@link io.apexkv.rules.PackageDirection}: packages form no cycle.
- *   <li><em>source files</em> ({@link io.apexkv.rules.SourceFiles}): no two top-level types share a
- *       name.
  *   <li><em>offender</em> ({@code offending}): a small class that breaks one rule on purpose. A
  *       rule that nobody has seen fail proves nothing, so each test runs its rule against its
  *       offenders too.

@@ -98,6 +98,7 @@ final class MixedCluster implements AutoCloseable {
         "node --id %d --port %d --peers %s --data-dir data-%d --log-budget %d"
                 .formatted(node, ports.get(node - 1), peers, node, LOG_BUDGET_BYTES)
             + " --http off --segment-bytes 3m --memory 256m --election-timeout 1000"
+            + (releasedLevel >= 2 ? " --spill-at 256k" : "") // both programs write tables
             + (program == Program.HELD ? " --hold-level " + releasedLevel : "");
     running.put(node, spawn(program, "node-" + node, command));
   }

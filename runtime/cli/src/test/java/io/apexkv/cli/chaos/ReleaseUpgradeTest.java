@@ -14,6 +14,7 @@ import io.apexkv.cli.chaos.MixedCluster.Program;
 import io.apexkv.cli.status.ClusterView;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.http.NodeConnection;
+import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.map.MapReport;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -32,7 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
  * The rolling upgrade of {@code docs/guides/upgrading.md}, with real processes and under load:
  * there, back, and there again. After a failure, the directory with all logs and the history stays.
  *
- * <p>The property {@code apex.upgradeFrom} is the folder that {@code .ci/released} prints.
+ * <p>The property {@code apex.upgradeFrom} is the folder that {@code .ci/released} prints, and
+ * {@code apex.upgradeLevel} is the level of that release.
  */
 @Tag("full")
 @EnabledIfSystemProperty(
@@ -41,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
     disabledReason = "it needs a released build: see docs/guides/upgrading.md")
 class ReleaseUpgradeTest {
 
-  private static final int RELEASED_LEVEL = 0;
+  private static final int RELEASED_LEVEL = Integer.getInteger("apex.upgradeLevel", 0);
 
   /** The group with a server's copies of quorum keyspaces. */
   private static final int LOCAL_GROUP = 1025;
@@ -93,9 +95,11 @@ class ReleaseUpgradeTest {
       roll(Program.HELD);
       awaitSnapshots();
       assertLevel(RELEASED_LEVEL);
-      until(
-          "export to name the level",
-          () -> apex("export", "--servers", cluster.address(1)).err().contains("at level 0"));
+      if (RELEASED_LEVEL == 0) {
+        until(
+            "export to name the level",
+            () -> apex("export", "--servers", cluster.address(1)).err().contains("at level 0"));
+      }
 
       roll(Program.RELEASED);
       assertLevel(RELEASED_LEVEL);
@@ -106,12 +110,19 @@ class ReleaseUpgradeTest {
         start(node, Program.PRESENT);
       }
       int level = map(1).programLevel();
-      assertTrue(level > RELEASED_LEVEL);
+      assertEquals(Compatibility.PROGRAM_LEVEL, level);
       for (int node : NODES) {
         until("level " + level + " on node " + node, () -> map(node).map().level() == level);
       }
 
-      theReleasedProgramHalts();
+      if (level > RELEASED_LEVEL) {
+        theReleasedProgramHalts();
+      } else { // the level is frozen, so the release still reads all that was written
+        awaitSnapshots();
+        stop(2);
+        start(2, Program.RELEASED);
+      }
+      stop(3); // now each majority needs node 2
     }
 
     /** The first node gets snapshots from the other program, and then leads it. */
@@ -140,7 +151,6 @@ class ReleaseUpgradeTest {
       load.markReleasedEnd();
       assertTrue(output.contains("disk format version"), output);
       start(2, Program.PRESENT);
-      stop(3); // now each majority needs the node that has halted
     }
 
     private void stop(int node) throws Exception {

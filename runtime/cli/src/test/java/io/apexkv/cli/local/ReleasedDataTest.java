@@ -57,9 +57,12 @@ class ReleasedDataTest {
 
   @TempDir private Path directory;
 
+  /** Then downtime counts for expiry, and backups and exports have a keyspace with three copies. */
+  private boolean isLevelTwo;
+
   static List<String> archives() throws IOException {
     List<String> names = ReleasedArchive.names();
-    assertTrue(names.size() >= 6, () -> "an archive is gone: " + names);
+    assertTrue(names.size() >= 11, () -> "an archive is gone: " + names);
     return names;
   }
 
@@ -86,6 +89,11 @@ class ReleasedDataTest {
   @MethodSource("archives")
   void everythingIsThere(String archive) throws IOException {
     List<ExpectedKey> expected = ReleasedArchive.unpack(archive, directory);
+    isLevelTwo = !archive.matches("(cadcf2c8|255c56e3)/.*");
+    if (Files.exists(directory.resolve("campaign"))) {
+      requireAnswers();
+      return;
+    }
     try (ApexClient client =
         ApexClient.builder(String.join(",", start())).timeout(Duration.ofMinutes(2)).build()) {
       List<ExpectedKey> linearizable = new ArrayList<>();
@@ -99,6 +107,19 @@ class ReleasedDataTest {
       requireItems(client, linearizable);
       requireNoOtherKeys(client, linearizable);
       requireLeases(client, linearizable);
+    }
+    if (Files.exists(directory.resolve("answers.tsv"))) {
+      requireAnswers();
+    }
+  }
+
+  private void requireAnswers() throws IOException {
+    for (String line : Files.readAllLines(directory.resolve("answers.tsv"))) {
+      String[] row = line.split("\t", -1);
+      List<String> words =
+          Stream.of(row[0].split(" ")).map(word -> word.replace("@/", directory + "/")).toList();
+      String output = ApexRun.of(words).ended(Integer.parseInt(row[1])).out();
+      assertTrue(output.contains(row[2].replace("\\n", "\n")), () -> line + "\n" + output);
     }
   }
 
@@ -118,12 +139,15 @@ class ReleasedDataTest {
             .ended(0);
       }
     }
-    PortList ports = Ports.someFree(Files.exists(local()) ? 3 : 1);
+    PortList ports = Ports.someFree(Files.exists(local()) || isLevelTwo ? 3 : 1);
     if (Files.exists(local())) {
       // Not by --ports: 'up' refuses that once a node has joined, also if it has left again.
       Path settings = new ClusterFiles(local()).cluster();
       Files.writeString(
           settings, Files.readString(settings).replaceAll("(?m)^ports=.*", "ports=" + ports));
+    } else if (Files.exists(directory.resolve("export"))) {
+      ApexRun.on(local(), "up", "--ports", ports.toString(), "--timeout", "240").ended(0);
+      ApexRun.on(local(), "import", directory.resolve("export").toString()).ended(0);
     } else {
       ApexRun.on(local(), "restore", backup, "--ports", ports.toString()).ended(0);
     }
@@ -140,6 +164,8 @@ class ReleasedDataTest {
       requireValue(key, item.map(Item::value));
       if (key.version() != 0) {
         assertEquals(key.version(), item.orElseThrow().version(), () -> "version of " + name(key));
+      }
+      if (key.version() != 0 || key.secondsToLive() != 0) {
         requireExpiry(client, key);
       }
     }
@@ -164,7 +190,8 @@ class ReleasedDataTest {
     long left = client.timeToLive(HEX.parseHex(key.key())).orElseThrow().toSeconds();
     long set = key.secondsToLive() == 0 ? ApexClient.FOREVER.toSeconds() : key.secondsToLive();
     long age = Math.max(0, Duration.between(MADE, Instant.now()).toSeconds());
-    long mostPassed = MOST_SECONDS_PASSED + (Files.exists(directory.resolve("backup")) ? age : 0);
+    long mostPassed =
+        MOST_SECONDS_PASSED + (isLevelTwo || Files.exists(directory.resolve("backup")) ? age : 0);
     assertTrue(
         left <= set && left > set - mostPassed,
         () -> name(key) + " has " + left + " s to live, expected about " + set);
