@@ -23,7 +23,10 @@ import java.util.function.BooleanSupplier;
  */
 public record NodeProcess(long pid, String birth) {
 
-  private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
+  /** A system property that replaces {@code /proc}, so that tests can run as on macOS. */
+  static final String PROCFS = "apex.procfs";
+
+  private static final String BOOT_ID = "sys/kernel/random/boot_id";
   private static final int STATE_FIELD = 0;
   private static final int THREADS_FIELD = 17;
   private static final int START_FIELD = 19;
@@ -52,9 +55,30 @@ public record NodeProcess(long pid, String birth) {
     }
     String[] fields = statOf(pid);
     if (fields == null) {
-      return Files.exists(BOOT_ID) ? State.GONE : State.RUNNING;
+      return Files.exists(proc("self")) ? State.GONE : stateFromPs();
     }
     return stateOf(fields);
+  }
+
+  /** The state on a system without procfs. Java itself can't see that a process is paused. */
+  private State stateFromPs() {
+    String flags;
+    try {
+      Process ps = new ProcessBuilder("ps", "-o", "stat=", "-p", Long.toString(pid)).start();
+      try (InputStream output = ps.getInputStream()) {
+        flags = new String(output.readAllBytes(), StandardCharsets.US_ASCII).strip();
+      }
+    } catch (IOException noPs) {
+      return State.RUNNING;
+    }
+    if (flags.startsWith("Z") && !flags.contains("l")) { // "l": other threads still run
+      return State.GONE;
+    }
+    return flags.startsWith("T") ? State.PAUSED : State.RUNNING;
+  }
+
+  private static Path proc(String name) {
+    return Path.of(System.getProperty(PROCFS, "/proc"), name);
   }
 
   /**
@@ -111,7 +135,7 @@ public record NodeProcess(long pid, String birth) {
 
   /** Whether a process of another user has this id on a system that shows only one's own. */
   private static boolean isHidden(long pid) {
-    if (!Files.exists(BOOT_ID) || Files.exists(Path.of("/proc/1/stat"))) {
+    if (!Files.exists(proc(BOOT_ID)) || Files.exists(proc("1/stat"))) {
       return false; // no /proc, or all of it
     }
     try {
@@ -155,7 +179,7 @@ public record NodeProcess(long pid, String birth) {
     String[] fields = statOf(pid);
     if (fields != null) {
       try {
-        return Files.readString(BOOT_ID).strip() + ":" + fields[START_FIELD];
+        return Files.readString(proc(BOOT_ID)).strip() + ":" + fields[START_FIELD];
       } catch (IOException noBootId) {
         return "tick:" + fields[START_FIELD];
       }
@@ -170,7 +194,7 @@ public record NodeProcess(long pid, String birth) {
   /** The fields of /proc/PID/stat behind the command's name; null without such a file. */
   private static String @Nullable [] statOf(long pid) {
     try {
-      String stat = Files.readString(Path.of("/proc/" + pid + "/stat"));
+      String stat = Files.readString(proc(pid + "/stat"));
       String[] fields = stat.substring(stat.lastIndexOf(')') + 1).strip().split(" ");
       return fields.length > START_FIELD ? fields : null;
     } catch (IOException gone) {

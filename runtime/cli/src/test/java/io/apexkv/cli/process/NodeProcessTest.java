@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
@@ -14,6 +15,8 @@ import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class NodeProcessTest {
 
@@ -22,6 +25,7 @@ class NodeProcessTest {
 
   @AfterEach
   void endTheChild() {
+    System.clearProperty(NodeProcess.PROCFS);
     if (child != null) {
       child.destroyForcibly();
     }
@@ -87,8 +91,11 @@ class NodeProcessTest {
     }
   }
 
-  @Test
-  void aProcessCanBePausedContinuedAndKilled() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"/proc", "/no-procfs"})
+  void aProcessCanBePausedContinuedAndKilled(String procfs) throws Exception {
+    System.setProperty(NodeProcess.PROCFS, procfs);
+    assumeTrue(procfs.equals("/proc") || Files.exists(Path.of("/bin/ps")), "there is no ps");
     NodeProcess process = startChild();
     assertEquals(NodeProcess.State.RUNNING, process.state());
     assertTrue(process.signal(Signal.STOP));
