@@ -1,7 +1,7 @@
 #!/bin/sh -
 # ApexKV's launcher: ./apex COMMAND ...
 #
-# Runs the command in the caller's directory, on a Java 25 that it finds. In a checkout of the sources it first
+# Runs the command in the caller's directory, on a Java 25 or newer that it finds. In a checkout of the sources it first
 # builds what is missing or out of date (.mvn/build.sh). The same file is bin/apex of a release, as
 # `./apex dist` makes it; there the jars are in lib, and its Java is in runtime.
 # APEX_JAVA_OPTS adds options for the Java that runs the command. APEX_CLASSES_FIRST is a folder of classes, or
@@ -38,7 +38,8 @@ else
   app=${home%/*}/lib
   shell=$app
   apexkv_needs=java # a JRE will do
-  if [ "${1:-}" != mutants ]; then apexkv_own_java=${home%/*}/runtime; fi # it has no compiler
+  apexkv_own_java=${home%/*}/runtime
+  . "$app/release.sh"
 fi
 
 . "$shell/environment.sh"
@@ -48,6 +49,9 @@ fi
 # Java 25 would put machine code into an ahead-of-time cache, and crash with it on a processor that has fewer instructions.
 common_options='-XX:+UseSerialGC --enable-native-access=ALL-UNNAMED -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching
   -Dstdin.encoding=UTF-8 -Dstdout.encoding=UTF-8 -Dstderr.encoding=UTF-8'
+if [ "$apexkv_java_version" -gt 25 ]; then # it may have dropped some of the tuning options
+  common_options="-XX:+IgnoreUnrecognizedVMOptions $common_options"
+fi
 # A node's data lives outside the heap, within a budget of its own (--memory).
 # The other options save two thirds of the compiler's work, which takes the cores from a new node's clients. It would
 # compile the way of a request again for each caller, with each copy and checksum inlined, and each loop once more.
@@ -69,10 +73,12 @@ short_options='-XX:TieredStopAtLevel=1'
 sim_options='-XX:FreqInlineSize=60 -XX:InlineSmallCode=600 -XX:TypeProfileLevel=0 -XX:-UseProfiledLoopPredicate
   -XX:LoopOptsCount=5 -XX:InitialRAMPercentage=12'
 
-# All jars of a directory.
+# The jars of a directory, without those that an older release left there.
 class_path() {
   path=
-  for jar in "$1"/*.jar; do path=$path${path:+:}$jar; done
+  for jar in "$1"/*.jar; do
+    case ${apexkv_jars:-} in '' | *" ${jar##*/} "*) path=$path${path:+:}$jar ;; esac
+  done
   printf '%s' "$path"
 }
 
@@ -164,7 +170,11 @@ else
   set -- "-Dapex.classesFirst=${classes_first%:}" "$@" # for the log of a node
 fi
 # In a release, clusters and files are the current directory's.
-if [ "$shell" != "$app" ]; then set -- "-Dapex.home=$home" "$@"; fi
+if [ "$shell" != "$app" ]; then
+  set -- "-Dapex.home=$home" "$@"
+else
+  set -- "-Dapex.release=${home%/*}" "-Dapex.commit=$apexkv_commit" "$@"
+fi
 
 # shellcheck disable=SC2086
 exec "$JAVA_HOME/bin/java" $common_options \

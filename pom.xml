@@ -55,6 +55,8 @@
     <!-- Warnings of Error Prone that are taste, not errors, in this code: it is data-oriented on purpose. -->
     <error-prone.off>-Xep:ArrayRecordComponent:OFF -Xep:AvoidCommonTypeNames:OFF -Xep:DoNotCallSuggester:OFF -Xep:EnumOrdinal:OFF -Xep:ImmutableEnumChecker:OFF -Xep:InlineMeSuggester:OFF -Xep:InlineFormatString:OFF -Xep:LabelledBreakTarget:OFF -Xep:MissingSummary:OFF -Xep:MixedMutabilityReturnType:OFF -Xep:NonApiType:OFF -Xep:StringSplitter:OFF -Xep:SystemConsoleNull:OFF -Xep:UnnecessaryLambda:OFF -Xep:UnnecessaryParentheses:OFF</error-prone.off>
 
+    <javac.warnings>-Werror</javac.warnings>
+
     <!-- More options of Error Prone for one module. -->
     <error-prone.more></error-prone.more>
 
@@ -387,7 +389,7 @@
               <!-- Off: what the code cannot help (processing, classfile, path), and what says
                    more about taste than about errors here (serial, this-escape, try). -->
               <arg>-Xlint:all,-processing,-classfile,-path,-serial,-this-escape,-try</arg>
-              <arg>-Werror</arg>
+              <arg>${javac.warnings}</arg>
             </compilerArgs>
           </configuration>
         </plugin>
@@ -430,7 +432,7 @@
           </execution>
         </executions>
         <configuration>
-          <version>[25,26)</version>
+          <version>[25,)</version>
           <useJdk>IfMatch</useJdk>
         </configuration>
       </plugin>
@@ -438,6 +440,17 @@
   </build>
 
   <profiles>
+    <!-- A newer compiler has new warnings. They must not stop a user's build. -->
+    <profile>
+      <id>newer-jdk</id>
+      <activation>
+        <jdk>[26,)</jdk>
+      </activation>
+      <properties>
+        <javac.warnings>-nowarn</javac.warnings>
+      </properties>
+    </profile>
+
     <!-- -Dfast: compile and package only, for ./apex; no tests. -->
     <profile>
       <id>fast</id>

@@ -203,6 +203,9 @@ build() {
   began=$(now)
   mkdir -p "$home/target"
   sources=$(checksum)
+  if [ ! "$stamp" -nt "$home/pom.xml" ]; then # versions may have changed, and Maven leaves the old jars
+    rm -rf "$home"/bench/*/target/lib "$home"/bench/load/target/*.jar "$home"/maelstrom/target/*.jar
+  fi
   if ! compile_repaired; then
     explain_failure >&2
     echo "apex: the build failed; the lines above are from $log" >&2

@@ -1,16 +1,20 @@
-# Finds a JDK 25 and exports JAVA_HOME; sourced by ./mvnw, ./apex and .mvn/format.sh (POSIX sh). Where nothing
+# Finds a JDK 25 or newer, and exports JAVA_HOME; sourced by ./mvnw, ./apex and .mvn/format.sh (POSIX sh). Where nothing
 # is compiled, apexkv_needs=java says so beforehand, and a JRE will do. A release names its own Java in
-# apexkv_own_java, which comes first.
+# apexkv_own_java, which comes first. Sets apexkv_java_version to the major version.
 #
-# The newest language features make 25 the only version that builds ApexKV, while the `java` on many
-# machines' PATH is older. So: JAVA_HOME if it is a 25, else java on the PATH if it is one, else the places
+# The `java` on many machines' PATH is too old. So: JAVA_HOME if it fits, else java on the PATH, else the places
 # where installers put JDKs. No process is started for that: every JDK carries a file named `release`.
 
-apexkv_is_jdk_25() {
+apexkv_java_fits() {
   [ -x "$1/bin/${apexkv_needs:-javac}" ] && [ -r "$1/release" ] || return 1
   while IFS= read -r apexkv_line || [ -n "$apexkv_line" ]; do
     case "$apexkv_line" in
-    'JAVA_VERSION="25"'* | 'JAVA_VERSION="25.'*) return 0 ;;
+    'JAVA_VERSION="'[0-9]*)
+      apexkv_java_version=${apexkv_line#*\"}
+      apexkv_java_version=${apexkv_java_version%%[!0-9]*}
+      [ "$apexkv_java_version" -ge 25 ]
+      return
+      ;;
     esac
   done <"$1/release"
   return 1
@@ -23,8 +27,8 @@ apexkv_jdk_on_path() {
 }
 
 apexkv_find_jdk() {
-  if apexkv_is_jdk_25 "${apexkv_own_java:-/nonexistent}"; then JAVA_HOME=$apexkv_own_java; fi
-  if apexkv_is_jdk_25 "${JAVA_HOME:-/nonexistent}"; then
+  if apexkv_java_fits "${apexkv_own_java:-/nonexistent}"; then JAVA_HOME=$apexkv_own_java; fi
+  if apexkv_java_fits "${JAVA_HOME:-/nonexistent}"; then
     export JAVA_HOME
     return 0
   fi
@@ -37,16 +41,16 @@ apexkv_find_jdk() {
     /usr/local/* \
     "${HOME:-}"/Library/Java/JavaVirtualMachines/*/Contents/Home \
     /Library/Java/JavaVirtualMachines/*/Contents/Home \
-    /opt/homebrew/opt/openjdk@25/libexec/openjdk.jdk/Contents/Home; do
-    if apexkv_is_jdk_25 "$apexkv_candidate"; then
+    /opt/homebrew/opt/openjdk*/libexec/openjdk.jdk/Contents/Home; do
+    if apexkv_java_fits "$apexkv_candidate"; then
       JAVA_HOME="$apexkv_candidate"
       export JAVA_HOME
       return 0
     fi
   done
   if [ -x /usr/libexec/java_home ]; then
-    apexkv_candidate="$(/usr/libexec/java_home -F -v 25 2>/dev/null)" || apexkv_candidate=
-    if apexkv_is_jdk_25 "${apexkv_candidate:-/nonexistent}"; then
+    apexkv_candidate="$(/usr/libexec/java_home -F -v 25+ 2>/dev/null)" || apexkv_candidate=
+    if apexkv_java_fits "${apexkv_candidate:-/nonexistent}"; then
       JAVA_HOME="$apexkv_candidate"
       export JAVA_HOME
       return 0
@@ -68,6 +72,6 @@ case $- in
 esac
 
 if [ "$apexkv_found" = false ]; then
-  echo "ApexKV needs a JDK 25 and found none: install one (https://adoptium.net/temurin/releases/?version=25, or 'apt install openjdk-25-jdk', or 'brew install openjdk@25') or set JAVA_HOME to it." >&2
+  echo "ApexKV needs a JDK 25 or newer, and found none: install one (https://adoptium.net/temurin/releases/?version=25, or 'apt install openjdk-25-jdk', or 'brew install openjdk@25') or set JAVA_HOME to it." >&2
   exit 69
 fi

@@ -19,7 +19,7 @@ build_spark() {
   if [ -e "$under_way" ]; then clean_up; fi
   : >"$under_way"
   rm -rf "$home/sim/spark/target"
-  commit=$(cd -- "$home" && git describe --always --dirty --abbrev=12 2>/dev/null) || commit=unknown
+  commit=$(cd -- "$home" && git describe --always --dirty --abbrev=12 --exclude='*' 2>/dev/null) || commit=unknown
   if ! compile -U -Dspark "-Dapex.commit=$commit" -pl sim/spark; then
     explain_failure >&2
     echo "apex: the build for Spark failed; the lines above are from $log" >&2

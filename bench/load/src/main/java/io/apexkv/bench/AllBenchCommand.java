@@ -4,9 +4,9 @@ import io.apexkv.cli.command.ApexCommand;
 import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.text.Screen;
+import io.apexkv.sim.cli.shell.Installation;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,7 +49,7 @@ final class AllBenchCommand extends ApexCommand {
   @Option(names = "--list", description = "Only prints the commands.")
   private boolean lists;
 
-  private final Path home = Path.of(System.getProperty("apex.home", ""));
+  private final Path home = Installation.current().root();
   private final SpeedPage page = new SpeedPage(home.resolve("docs/reference/benchmarks.md"));
 
   @Override
@@ -89,9 +89,9 @@ final class AllBenchCommand extends ApexCommand {
   }
 
   private List<String> chosen() throws IOException {
-    if (!Files.exists(page.file())) {
+    if (!Installation.current().isCheckout()) {
       throw new UserMistake(
-          "there is no '" + page.file().toAbsolutePath() + "'.",
+          "'bench all' needs ApexKV's sources, because it builds other systems' clients.",
           "Run it from a checkout: ./apex bench all");
     }
     List<String> all = page.commands();

@@ -25,7 +25,11 @@ record BenchModule(Path home, String name) {
   void require() {
     if (!Files.exists(folder().resolve("pom.xml"))) {
       throw new UserMistake(
-          "there is no module bench/" + name + " in '" + home.toAbsolutePath() + "'.",
+          "this needs ApexKV's sources: there is no module bench/"
+              + name
+              + " in '"
+              + home.toAbsolutePath()
+              + "'.",
           "Run it from a checkout: ./apex bench " + name);
     }
   }

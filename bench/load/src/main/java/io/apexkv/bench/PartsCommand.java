@@ -2,6 +2,7 @@ package io.apexkv.bench;
 
 import io.apexkv.cli.command.ApexCommand;
 import io.apexkv.cli.command.ExitCodes;
+import io.apexkv.sim.cli.shell.Installation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -46,7 +47,7 @@ final class PartsCommand extends ApexCommand {
 
   /** For the checkout that the launcher is in. */
   PartsCommand() {
-    this(Path.of(System.getProperty("apex.home", "")));
+    this(Installation.current().root());
   }
 
   /** For tests: another checkout. */

@@ -10,6 +10,7 @@ import io.apexkv.cli.command.OptionRange;
 import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.text.ProgressLine;
 import io.apexkv.cli.text.Screen;
+import io.apexkv.sim.cli.shell.Installation;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -113,7 +114,7 @@ final class YcsbCommand extends ApexCommand {
         screen,
         Rival.all().stream().filter(kind -> SYSTEMS.contains(kind.name())).toList(),
         loads.values());
-    BenchModule module = new BenchModule(Path.of(System.getProperty("apex.home", "")), "ycsb");
+    BenchModule module = new BenchModule(Installation.current().root(), "ycsb");
     module.require();
     Path place = directory.make();
     Machine machine = Machine.now();

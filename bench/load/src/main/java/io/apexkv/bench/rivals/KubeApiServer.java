@@ -1,6 +1,7 @@
 package io.apexkv.bench.rivals;
 
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.sim.cli.shell.Installation;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Proxy;
@@ -22,7 +23,7 @@ import javax.net.ssl.TrustManagerFactory;
 public final class KubeApiServer implements AutoCloseable {
 
   private static final Path SCRIPT =
-      Path.of(System.getProperty("apex.home", ""), "deploy", "kube-apiserver.sh").toAbsolutePath();
+      Installation.current().root().resolve("deploy/kube-apiserver.sh").toAbsolutePath();
   private static final int PATIENCE_MILLIS = 120_000;
 
   private final Programs programs;

@@ -61,7 +61,8 @@ final class LibraryRival extends ReplicatedRival {
   static @Nullable String missingBuild() {
     return Files.isDirectory(modules().resolve("lib"))
         ? null
-        : "bench/rivals/target (./mvnw -f bench/rivals/pom.xml -Dfast package)";
+        : "bench/rivals/target (in a source checkout: ./mvnw -f bench/rivals/pom.xml -Dfast"
+              + " package)";
   }
 
   private static Path modules() {

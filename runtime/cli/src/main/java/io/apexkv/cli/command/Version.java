@@ -1,5 +1,7 @@
 package io.apexkv.cli.command;
 
+import io.apexkv.kernel.Compatibility;
+import io.apexkv.sim.cli.shell.Installation;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -11,7 +13,8 @@ import picocli.CommandLine.IVersionProvider;
 /** {@code apex version}: what is running, on which Java. */
 @Command(
     name = "version",
-    description = "Prints the version of ApexKV and of the Java that runs it.",
+    description =
+        "Prints the versions of ApexKV and Java, the commit, and the compatibility level.",
     exitCodeList = {ExitCodes.OK_TEXT, ExitCodes.WRONG_USE_TEXT},
     footerHeading = "%nExample:%n",
     footer = "  ./apex version")
@@ -35,7 +38,10 @@ public final class Version extends ApexCommand implements IVersionProvider {
         + System.getProperty("java.version")
         + " ("
         + System.getProperty("java.vendor")
-        + ")";
+        + "), commit "
+        + Installation.current().commit()
+        + ", level "
+        + Compatibility.PROGRAM_LEVEL;
   }
 
   /** The version that the build wrote beside this class. */

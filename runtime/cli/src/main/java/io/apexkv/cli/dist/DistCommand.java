@@ -6,6 +6,7 @@ import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.command.Version;
 import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.sim.cli.shell.Installation;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -77,7 +78,7 @@ public final class DistCommand extends ApexCommand {
 
   /** Made by the command line. */
   public DistCommand() {
-    this(Path.of(System.getProperty("apex.home", "")), Path.of(System.getProperty("java.home")));
+    this(Installation.current().root(), Path.of(System.getProperty("java.home")));
   }
 
   /** For a repository and a JDK that a test made. */
@@ -88,7 +89,7 @@ public final class DistCommand extends ApexCommand {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    if (!Files.exists(repository.resolve("pom.xml"))) {
+    if (!new Installation(repository).isCheckout()) {
       throw new UserMistake(
           "a release is packed from a checkout of the sources, but this is not one.",
           "Run ./apex dist in a checkout.");
@@ -180,6 +181,8 @@ public final class DistCommand extends ApexCommand {
         jdk.link(running, scratch.resolve("runtime"));
       }
       Files.writeString(scratch.resolve(Notices.FILE), notices);
+      Path lib = Files.createDirectory(scratch.resolve("lib"));
+      Files.writeString(lib.resolve("release.sh"), ReleaseFiles.manifest(repository));
       sha256 = files.with(scratch).save(file);
     } finally {
       delete(scratch);

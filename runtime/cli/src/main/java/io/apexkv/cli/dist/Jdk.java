@@ -15,17 +15,18 @@ import java.util.Properties;
 record Jdk(Path home, String version, String system, String processor) {
 
   /**
-   * What jdeps finds in the jars, but for hunting mutants; and jdk.unsupported for O_DIRECT, which
-   * is looked up by name.
+   * The modules that jdeps finds in the jars, and those that are loaded by name: jdk.compiler for
+   * mutants, jdk.zipfs for reading jars, and jdk.unsupported for O_DIRECT. ReleaseArchiveTest runs
+   * every command on them.
    */
   private static final String MODULES =
-      "java.compiler,java.desktop,java.logging,java.naming,java.sql,java.xml,"
-          + "jdk.management,jdk.net,jdk.unsupported";
+      "java.desktop,java.instrument,java.logging,java.naming,java.sql,java.xml,jdk.attach,"
+          + "jdk.compiler,jdk.management,jdk.net,jdk.unsupported,jdk.zipfs";
 
   /**
    * Reads the description.
    *
-   * @throws UserMistake if the folder is not a JDK 25
+   * @throws UserMistake if the folder is not a JDK 25 or newer
    */
   static Jdk at(Path home) throws IOException {
     Properties release = new Properties();
@@ -35,9 +36,12 @@ record Jdk(Path home, String version, String system, String processor) {
       }
     }
     String version = value(release, "JAVA_VERSION");
-    if (!version.matches("25(\\..*)?")) {
+    if (!version.matches("(2[5-9]|[3-9]\\d)([.-].*)?")) {
       throw new UserMistake(
-          "'" + home + "' is not a JDK 25: its file 'release' is missing, or has another version.",
+          "'"
+              + home
+              + "' is not a JDK 25 or newer: its file 'release' is missing, or has an older"
+              + " version.",
           "Give --jdk the folder of an unpacked JDK 25.");
     }
     return new Jdk(home, version, value(release, "OS_NAME"), value(release, "OS_ARCH"));
@@ -73,7 +77,8 @@ record Jdk(Path home, String version, String system, String processor) {
     command.addAll(List.of("-J-XX:+UseSerialGC", "-J-XX:TieredStopAtLevel=1"));
     command.addAll(List.of("--add-modules", MODULES, "--compress", "zip-6"));
     command.addAll(List.of("--no-header-files", "--no-man-pages"));
-    command.addAll(List.of("--exclude-files", "**.debuginfo", "--output", output.toString()));
+    command.addAll(
+        List.of("--exclude-files", "**.debuginfo,**/ct.sym", "--output", output.toString()));
     Process jlink = new ProcessBuilder(command).redirectErrorStream(true).start();
     String said = new String(jlink.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     if (jlink.waitFor() != 0) {

@@ -1,5 +1,6 @@
 package io.apexkv.cli.dist;
 
+import io.apexkv.sim.cli.shell.Installation;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -23,13 +24,13 @@ import java.util.stream.Stream;
  *     apex                   a link to bin/apex, so that every line of the documentation can be pasted
  *     bin/apex               the repository's launcher, which builds nothing here
  *     bin/apex-maelstrom
- *     deploy/apexkv.yaml     for systemd (docs/guides/deploy.md)
- *     deploy/apexkv@.service
- *     deploy/apexkv-etcd.service
+ *     deploy/
+ *     docs/                  the manual; pages that it links to keep their paths too
  *     lib/*.jar              what the repository's launcher runs
  *     lib/classes-first.sh   parts of the launchers
  *     lib/environment.sh
  *     lib/find-jdk.sh
+ *     lib/release.sh         the commit, and the names of the jars
  *     runtime/               a Java, if there was a JDK for the platform
  * </pre>
  *
@@ -41,7 +42,7 @@ import java.util.stream.Stream;
 record ReleaseFiles(String folder, Map<String, Path> sources) implements Content {
 
   private static final Pattern EXECUTABLE =
-      Pattern.compile("(runtime/)?bin/.*|runtime/lib/(jspawnhelper|jexec)");
+      Pattern.compile("(runtime/)?bin/.*|deploy/.*\\.sh|runtime/lib/(jspawnhelper|jexec)");
 
   ReleaseFiles {
     sources = Map.copyOf(sources);
@@ -58,9 +59,8 @@ record ReleaseFiles(String folder, Map<String, Path> sources) implements Content
     sources.put("README.md", repository.resolve("docs/guides/release.md"));
     sources.put("bin/apex", repository.resolve("apex"));
     sources.put("bin/apex-maelstrom", repository.resolve("maelstrom/apex-maelstrom"));
-    for (String file :
-        List.of("deploy/apexkv.yaml", "deploy/apexkv@.service", "deploy/apexkv-etcd.service")) {
-      sources.put(file, repository.resolve(file));
+    for (String file : new ManualFiles(repository).names()) {
+      sources.putIfAbsent(file, repository.resolve(file));
     }
     for (String part : List.of("classes-first.sh", "environment.sh", "find-jdk.sh")) {
       sources.put("lib/" + part, repository.resolve(".mvn").resolve(part));
@@ -74,6 +74,17 @@ record ReleaseFiles(String folder, Map<String, Path> sources) implements Content
     try (Stream<Path> built = Files.list(repository.resolve("target/app"))) {
       return built.filter(file -> file.getFileName().toString().endsWith(".jar")).toList();
     }
+  }
+
+  /**
+   * The text of {@code lib/release.sh}. The launchers load only the jars that it names, so a
+   * release can be unpacked over an older one.
+   */
+  static String manifest(Path repository) throws IOException {
+    List<String> names =
+        jars(repository).stream().map(jar -> jar.getFileName().toString()).sorted().toList();
+    return "apexkv_commit='%s'\napexkv_jars=' %s '\n"
+        .formatted(new Installation(repository).commit(), String.join(" ", names));
   }
 
   /** These and all files below a folder, by their names there. */

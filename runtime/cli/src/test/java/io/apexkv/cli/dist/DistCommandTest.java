@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -145,6 +146,7 @@ class DistCommandTest {
     Files.writeString(made.resolve("pom.xml"), "<project/>");
     Files.writeString(made.resolve("LICENSE"), "licence");
     Files.writeString(made.resolve("docs/guides/release.md"), "read me");
+    Files.writeString(made.resolve("docs/README.md"), "[Node.js](../clients/js/README.md#use)");
     Files.writeString(made.resolve("deploy/apexkv.yaml"), "");
     Files.writeString(made.resolve("deploy/apexkv@.service"), "");
     Files.writeString(made.resolve("deploy/apexkv-etcd.service"), "");
@@ -209,7 +211,7 @@ class DistCommandTest {
   }
 
   @Test
-  void theArchiveHasOneFolderWithLaunchersJarsAndNothingElse() throws Exception {
+  void theArchiveHasOneFolderWithLaunchersJarsAndTheManual() throws Exception {
     Path release = unpack(pack(repository, "a.tar.gz"));
     assertTrue(release.getFileName().toString().matches("apexkv-[0-9].*"), release::toString);
     try (Stream<Path> files = Files.walk(release)) {
@@ -221,14 +223,18 @@ class DistCommandTest {
               "apex",
               "bin/apex",
               "bin/apex-maelstrom",
+              "clients/js/README.md",
               "deploy/apexkv-etcd.service",
               "deploy/apexkv.yaml",
               "deploy/apexkv@.service",
+              "docs/README.md",
+              "docs/guides/release.md",
               "lib/apexkv-kernel-1.jar",
               "lib/classes-first.sh",
               "lib/environment.sh",
               "lib/find-jdk.sh",
-              "lib/library-2.jar"),
+              "lib/library-2.jar",
+              "lib/release.sh"),
           files
               .filter(file -> !Files.isDirectory(file))
               .map(file -> release.relativize(file).toString())
@@ -244,6 +250,18 @@ class DistCommandTest {
     assertTrue(Files.isExecutable(release.resolve("bin/apex")));
     assertTrue(Files.isExecutable(release.resolve("bin/apex-maelstrom")));
     assertFalse(Files.isExecutable(release.resolve("LICENSE")));
+  }
+
+  @Test
+  @Tag("full")
+  void untrackedFilesOfAGitCheckoutAreNotPacked() throws Exception {
+    String commands = "git init -q && git add docs deploy && echo secret >deploy/ca-key.pem";
+    assertEquals(
+        0,
+        new ProcessBuilder("sh", "-c", commands).directory(repository.toFile()).start().waitFor());
+    Path release = unpack(pack(repository, "a.tar.gz"));
+    assertTrue(Files.exists(release.resolve("deploy/apexkv.yaml")));
+    assertFalse(Files.exists(release.resolve("deploy/ca-key.pem")));
   }
 
   @Test

@@ -165,6 +165,9 @@ final class FakeMachine {
       Files.copy(repository.resolve(".mvn").resolve(part), folder.resolve("lib").resolve(part));
     }
     write(folder.resolve("lib/apexkv-runtime-1.jar"), "");
+    write(
+        folder.resolve("lib/release.sh"),
+        "apexkv_commit=abc\napexkv_jars=' apexkv-runtime-1.jar '\n");
     return Files.createSymbolicLink(folder.resolve("apex"), Path.of("bin/apex"));
   }
 

@@ -57,7 +57,7 @@ class LauncherTest {
   @Test
   void whereThereIsNoJdk25OneLineSaysWhatToInstall() throws Exception {
     machine.putOnPath(machine.installJdk("old", "17.0.2"));
-    machine.installJdk("usr/lib/jvm/newer", "26.0.1");
+    machine.installJdk("usr/lib/jvm/older", "24.0.1");
     machine.installJdk("opt/ancient", "1.8.0_250");
     Run run = machine.apex("version");
     List<String> lines = run.err();
@@ -259,16 +259,48 @@ class LauncherTest {
   }
 
   @Test
-  void aReleasePrefersItsOwnJavaUnlessItHasToCompile() throws Exception {
-    Path jdk = machine.installJdk("usr/lib/jvm/25", "25.0.1");
+  void aReleasePrefersItsOwnJava() throws Exception {
+    machine.installJdk("usr/lib/jvm/25", "25.0.1");
     Path launcher = machine.unpackRelease("opt/apexkv-1");
     Path own = machine.installJre("opt/apexkv-1/runtime", "25.0.1");
     assertEquals(
         "java: " + own.resolve("bin/java"),
         machine.start(machine.root, launcher, "node").out().getFirst());
     assertEquals(
-        "java: " + jdk.resolve("bin/java"),
+        "java: " + own.resolve("bin/java"),
         machine.start(machine.root, launcher, "mutants").out().getFirst());
+  }
+
+  @Test
+  void aNewerJdkIsAcceptedAndMayLackTuningOptions() throws Exception {
+    for (String version : List.of("25", "26.0.1", "27-ea")) {
+      Path jdk = machine.installJdk("usr/lib/jvm/only", version);
+      List<String> lines = machine.apex("node").out();
+      assertEquals("java: " + jdk.resolve("bin/java"), lines.getFirst());
+      assertEquals(!version.equals("25"), lines.contains("word: -XX:+IgnoreUnrecognizedVMOptions"));
+    }
+  }
+
+  @Test
+  void aReleaseIgnoresTheJarsOfTheReleaseThatItWasUnpackedOver() throws Exception {
+    machine.installJre("usr/lib/jvm/jre", "25.0.1");
+    Path launcher = machine.unpackRelease("opt/apexkv");
+    FakeMachine.write(launcher.resolveSibling("lib/apexkv-runtime-0.jar"), "");
+    List<String> lines = machine.start(machine.root, launcher, "node").out();
+    assertEquals(
+        "word: " + launcher.resolveSibling("lib/apexkv-runtime-1.jar"),
+        lines.get(lines.indexOf("word: -cp") + 1));
+  }
+
+  @Test
+  void aBuildAfterAVersionChangeDropsTheOldJars() throws Exception {
+    machine.installJdk("usr/lib/jvm/25", "25.0.1");
+    finish(machine.apex("version"));
+    FakeMachine.write(machine.repository.resolve("bench/load/target/lib/library-0.jar"), "");
+    FakeMachine.write(machine.repository.resolve("pom.xml"), "<project>newer</project>");
+    finish(machine.apex("version"));
+    assertTrue(Files.exists(machine.repository.resolve("target/app/library-1.jar")));
+    assertFalse(Files.exists(machine.repository.resolve("target/app/library-0.jar")));
   }
 
   @Test

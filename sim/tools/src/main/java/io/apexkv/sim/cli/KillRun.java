@@ -1,5 +1,6 @@
 package io.apexkv.sim.cli;
 
+import io.apexkv.sim.cli.shell.Installation;
 import io.apexkv.sim.mutants.Ranges;
 import java.util.Locale;
 
@@ -20,7 +21,7 @@ record KillRun(
   static KillRun now(String[] version, int jobs, Ranges ranges) {
     return new KillRun(
         version.length == 0 ? "unknown" : version[0],
-        Commit.running(),
+        Installation.current().commit(),
         System.getProperty("java.vm.name") + " " + System.getProperty("java.runtime.version"),
         String.format(
             Locale.ROOT,

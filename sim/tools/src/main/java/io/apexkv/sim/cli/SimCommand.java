@@ -24,6 +24,7 @@ import io.apexkv.sim.campaign.LocalWorkers;
 import io.apexkv.sim.campaign.PlanOptions;
 import io.apexkv.sim.campaign.SeedWork;
 import io.apexkv.sim.campaign.Workers;
+import io.apexkv.sim.cli.shell.Installation;
 import io.apexkv.sim.cli.shell.ShellLine;
 import io.apexkv.sim.page.Origin;
 import io.apexkv.sim.page.RecordedRun;
@@ -279,7 +280,7 @@ public final class SimCommand implements Callable<Integer> {
     try (URLClassLoader classes = guest.loader(line)) {
       // Before a folder is made for it, the user's simulation must be there.
       guest.method().ifPresent(method -> GuestWork.simulations(method, classes));
-      Build build = Build.running(Commit.running(), classPath);
+      Build build = Build.running(Installation.current().commit(), classPath);
       return run.run(
           CampaignSummary.empty(build, work.apply(0).options()),
           twice ->
