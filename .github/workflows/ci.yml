@@ -12,8 +12,12 @@ permissions:
 
 jobs:
   test:
+    strategy:
+      fail-fast: false
+      matrix:
+        script: [run, long]
     runs-on: ubuntu-24.04
-    timeout-minutes: 45
+    timeout-minutes: 120
     steps:
       # CI builds the released commits, so it needs the whole history.
       - uses: actions/checkout@v4
@@ -21,28 +25,15 @@ jobs:
       # The Java client is also tested on 17. The last version is the default.
       - uses: actions/setup-java@v4
         with: {distribution: temurin, java-version: "17\n25", cache: maven}
-      # .ci/run installs only as root. The runner has Python, Node.js, Go, Rust and Chromium; promtool is only unpacked.
-      - run: |
-          sudo apt-get update -qq
-          sudo apt-get install -y -qq --no-install-recommends redis-tools python3-redis golang-gopkg-redis.v5-dev python3-pip openjdk-17-jre-headless redis-server librust-native-tls-dev
-          pipx install ruff
-          pipx install mypy
-      - run: .ci/run
-
-  long:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 45
-    steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-java@v4
-        with: {distribution: temurin, java-version: "25", cache: maven}
-      - run: sudo apt-get update -qq # .ci/patroni unpacks packages
-      - run: .ci/long
+      # For Kubernetes and the linters. The runner has Python, Node.js, Go, Rust and Chromium.
+      - uses: mamba-org/setup-micromamba@v2
+      # As root, the scripts install their tools, and tests can mount small file systems.
+      - run: sudo --preserve-env env "PATH=$PATH" "HOME=$HOME" .ci/${{ matrix.script }}
 
   # Each archive is made and tried on its own processor.
   pack:
     if: github.ref_type == 'tag'
-    needs: [test, long]
+    needs: test
     strategy:
       matrix:
         include:
@@ -65,7 +56,7 @@ jobs:
 
   packages:
     if: github.ref_type == 'tag'
-    needs: [test, long]
+    needs: test
     runs-on: ubuntu-24.04
     timeout-minutes: 20
     steps:
