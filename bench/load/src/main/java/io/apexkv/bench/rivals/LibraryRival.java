@@ -62,7 +62,7 @@ final class LibraryRival extends ReplicatedRival {
     return Files.isDirectory(modules().resolve("lib"))
         ? null
         : "bench/rivals/target (in a source checkout: ./mvnw -f bench/rivals/pom.xml -Dfast"
-              + " package)";
+            + " package)";
   }
 
   private static Path modules() {
