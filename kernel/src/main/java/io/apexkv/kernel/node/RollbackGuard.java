@@ -129,8 +129,8 @@ final class RollbackGuard implements PeerGate {
     String sentence =
         "server "
             + peer
-            + " has left the cluster. To use this machine again, delete its data directory and let"
-            + " it join as a new server";
+            + " has left the cluster. To use this machine again, let it join as a new server"
+            + " with a new data directory";
     outbox.refuse(node, peer, 0, new Refusal(Refusal.REMOVED, sentence));
   }
 

@@ -189,6 +189,9 @@ public final class RevisionReads {
       park(slot, endNanos);
       return;
     }
+    if (reader.isRangeRead()) {
+      admission.metrics().got(request);
+    }
     request.startedNanos = clock.nowNanos(); // a wait for changes is no sign of a queue
     admission.finish(request);
     int bytes = reader.answer().position();

@@ -88,6 +88,11 @@ public final class RevisionReader {
     return isIdle ? clause.amount() : 0;
   }
 
+  /** Whether the request reads keys, unlike watches and requests for metadata. */
+  public boolean isRangeRead() {
+    return clause.kind() == RevisionClause.RANGE;
+  }
+
   /** Lets go of long items and pages. */
   public void clear() {
     page.clear();
