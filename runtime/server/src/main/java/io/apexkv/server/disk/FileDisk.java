@@ -11,8 +11,11 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.function.Supplier;
 
 /**
@@ -52,6 +55,13 @@ public final class FileDisk implements AsyncDisk {
 
   private int atThread;
   private boolean hangs;
+
+  private final Runnable wakeLoop;
+
+  /** The task of {@link #runExclusively}, until it has finished. */
+  private @Nullable FutureTask<?> exclusive;
+
+  private boolean exclusiveStarted;
 
   /**
    * A disk of a process that opens little else, and repairs no log.
@@ -109,6 +119,7 @@ public final class FileDisk implements AsyncDisk {
       Runnable wakeLoop) {
 
     this.patience = patience;
+    this.wakeLoop = wakeLoop;
     log = new DiskThread(threadName, OPERATIONS, performers.get(), wakeLoop);
     snapshots = new DiskThread(threadName + "-snapshots", OPERATIONS, performers.get(), wakeLoop);
     tables = new DiskThread(threadName + "-tables", OPERATIONS, performers.get(), wakeLoop);
@@ -159,8 +170,42 @@ public final class FileDisk implements AsyncDisk {
     ask(DiskOperation.Kind.LIST, ticket, null, 0).range(buffer, offset, length);
   }
 
+  /**
+   * Runs a task on its own thread once no operation is in flight. New operations wait until it has
+   * finished, so the kernel sees a slow disk. Only one task may be pending.
+   */
+  public <T> Future<T> runExclusively(Callable<T> task) {
+    Check.that(exclusive == null || exclusive.isDone(), "one exclusive task at a time", 0);
+    FutureTask<T> future = new FutureTask<>(task);
+    exclusive = future;
+    exclusiveStarted = false;
+    begin();
+    return future;
+  }
+
+  private void startWhenIdle(Runnable task) {
+    if (atThread == 0 && !exclusiveStarted) {
+      exclusiveStarted = true;
+      Thread.ofPlatform()
+          .daemon()
+          .name("disk-exclusive")
+          .start(
+              () -> {
+                task.run();
+                wakeLoop.run();
+              });
+    }
+  }
+
   @Override
   public void begin() {
+    if (exclusive != null) {
+      if (!exclusive.isDone()) {
+        startWhenIdle(exclusive);
+        return;
+      }
+      exclusive = null;
+    }
     while (!asked.isEmpty() && atThread < OPERATIONS) {
       DiskOperation operation = asked.removeFirst();
       atThread++;

@@ -3,6 +3,7 @@ package io.apexkv.server.meter;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Trace;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.LongSupplier;
@@ -14,6 +15,7 @@ public final class NodeMeters {
   private final RequestTimes requests = new RequestTimes();
   private final DiskTimes disk = new DiskTimes();
   private final SnapshotTimes snapshots = new SnapshotTimes();
+  private final EndpointCertificates endpoints = new EndpointCertificates();
   private final AtomicLongArray events = new AtomicLongArray(Trace.values().length);
   private final AtomicLong clients = new AtomicLong();
   private final AtomicLong memoryBytes = new AtomicLong();
@@ -35,6 +37,16 @@ public final class NodeMeters {
   /** Requests on this node's client connections. */
   public RequestTimes requests() {
     return requests;
+  }
+
+  /** The requests of this node's clients to each history keyspace. */
+  public List<HistoryTraffic> historyTraffic() {
+    return requests.history.traffic(nanoClock.getAsLong());
+  }
+
+  /** What etcd endpoints have reported to this node. */
+  public EndpointCertificates endpoints() {
+    return endpoints;
   }
 
   /** Operations on this node's files. */

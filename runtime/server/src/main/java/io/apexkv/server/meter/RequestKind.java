@@ -51,10 +51,27 @@ public enum RequestKind {
       case ClientCommand.SCAN -> SCAN;
       case ClientCommand.HISTORY_WRITE -> HISTORY_WRITE;
       case ClientCommand.HISTORY_READ ->
-          length > CLAUSE_OFFSET && frame.get(offset + CLAUSE_OFFSET) == RevisionClause.CHANGES
-              ? HISTORY_WATCH
-              : HISTORY_READ;
+          length > CLAUSE_OFFSET ? ofHistoryRead(frame.get(offset + CLAUSE_OFFSET)) : HISTORY_READ;
       default -> OTHER;
     };
+  }
+
+  /** Monitoring polls LIST and STATUS, and must not show up as load. */
+  private static RequestKind ofHistoryRead(int clause) {
+    return switch (clause) {
+      case RevisionClause.CHANGES -> HISTORY_WATCH;
+      case RevisionClause.LIST, RevisionClause.STATUS -> OTHER;
+      default -> HISTORY_READ;
+    };
+  }
+
+  /** The id of the history keyspace that a request of this kind reads or writes, or 0. */
+  int historyKeyspace(ByteBuffer frame, int offset, int length) {
+    if (this != HISTORY_READ && this != HISTORY_WRITE) {
+      return 0;
+    }
+    boolean inSession = ClientFrame.command(frame, offset) == ClientCommand.COMMAND;
+    int at = inSession ? OPERATION_OFFSET + 1 : ClientFrame.HEADER_BYTES;
+    return length >= at + Integer.BYTES ? frame.getInt(offset + at) : 0;
   }
 }

@@ -1,6 +1,7 @@
 package io.apexkv.server.meter;
 
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.RevisionAnswer;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
@@ -29,6 +30,8 @@ public final class RequestTimes {
 
   private final long[] beganNanos = new long[SLOTS];
   private final byte[] kinds = new byte[SLOTS];
+  private final int[] historyKeyspaces = new int[SLOTS];
+  final HistoryMeter history = new HistoryMeter();
   private final DurationCounts[] times = new DurationCounts[RequestKind.values().length * OUTCOMES];
   private final AtomicLong untimed = new AtomicLong();
 
@@ -53,7 +56,9 @@ public final class RequestTimes {
       if (keys[slot] == 0 || nowNanos - beganNanos[slot] > ABANDONED_NANOS) {
         keys[slot] = key;
         beganNanos[slot] = nowNanos;
-        kinds[slot] = (byte) RequestKind.of(frame, offset, length).ordinal();
+        RequestKind kind = RequestKind.of(frame, offset, length);
+        kinds[slot] = (byte) kind.ordinal();
+        historyKeyspaces[slot] = kind.historyKeyspace(frame, offset, length);
         return;
       }
     }
@@ -71,6 +76,13 @@ public final class RequestTimes {
         boolean isToGet = kinds[slot] == RequestKind.GET.ordinal();
         int outcome = AnswerKind.of(isToGet, frame, offset, length).ordinal();
         times[kinds[slot] * OUTCOMES + outcome].record(nowNanos - beganNanos[slot]);
+        if (historyKeyspaces[slot] != 0
+            && outcome == AnswerKind.OK.ordinal()
+            && length > ClientFrame.HEADER_BYTES
+            && frame.get(offset + ClientFrame.HEADER_BYTES) != RevisionAnswer.NO_KEYSPACE) {
+          history.served(
+              nowNanos, historyKeyspaces[slot], kinds[slot] == RequestKind.HISTORY_WRITE.ordinal());
+        }
         return;
       }
     }

@@ -56,8 +56,8 @@ final class DamageLog {
         + part.label()
         + ". If servers are down, start them. See 'apex status'"
         + (part == DamagedPart.LOCAL_GROUP
-            ? ". If too few copies are intact, as with R or W of 1, stop this node and run"
-                + " 'apex server replace', which may lose writes, or drop that keyspace"
+            ? ". If too few copies are intact, as with R or W of 1, stop this node, keep its"
+                + " data directory, and run 'apex server replace', which may lose writes"
             : "");
   }
 

@@ -211,7 +211,7 @@ public final class DataDirectory implements Closeable {
     if (!isFormatted && Files.exists(path.resolve(FileNames.of(SnapshotFiles.file(1, 0))))) {
       throw new StartRefused(
           "'" + path + "' holds snapshots, but no '" + file.getFileName() + "'.",
-          "If 'apex restore' was interrupted here, delete the directory and restore it again."
+          "If 'apex restore' was interrupted here, restore again into a new directory."
               + " Otherwise it is damaged. "
               + Damage.ADVICE);
     }

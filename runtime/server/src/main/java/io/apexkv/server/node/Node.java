@@ -191,17 +191,17 @@ public final class Node {
     gossip.addTo(transport);
     DiskCounters counters = new DiskCounters();
     String threadName = "disk-" + config.node();
-    AsyncDisk disk =
-        between.apply(
-            new FileDisk(
-                directory.path(),
-                directory.mode(),
-                config.limits().walSegmentBytes(),
-                ClientLimit.ofProcess().openTables(),
-                counters,
-                threadName,
-                transport::wake,
-                transport::makeRoom));
+    FileDisk files =
+        new FileDisk(
+            directory.path(),
+            directory.mode(),
+            config.limits().walSegmentBytes(),
+            ClientLimit.ofProcess().openTables(),
+            counters,
+            threadName,
+            transport::wake,
+            transport::makeRoom);
+    AsyncDisk disk = between.apply(files);
     NodeMeters meters = new NodeMeters(clock::nowNanos);
     RuntimeHost host = new RuntimeHost(transport, disk, new TraceLog(), meters);
     long seed = new SecureRandom().nextLong();
@@ -221,7 +221,9 @@ public final class Node {
     Logins logins = new Logins(settings.audit());
     transport.useLogins(logins, new UserNews(settings, core, logins));
     protocols.serveRedis(
-        settings.redisAtomicity(), new RedisFacts(settings, bounds, core, meters, logins, clock));
+        settings.redisAtomicity(),
+        new RedisFacts(settings, bounds, core, meters, logins, clock),
+        new AdminService(settings, files, meters));
     long drainNanos = TimeUnit.MILLISECONDS.toNanos(settings.drainMillis());
     Inputs metered = new MeteredInputs(kernel, meters, setup.memory()::takenBytes);
     transport.startPulse(config.timing(), clock::nowNanos, "pulse-" + config.node());

@@ -94,11 +94,14 @@ public final class LostGroups {
     }
     if (!lost.isEmpty() && isAlone) {
       sentences.add(
-          "It knows no other server, so only the rest would be served. Restore a backup.");
+          "It knows no other server, so only the rest would be served. Keep this directory,"
+              + " and restore a backup into a new one.");
     } else if (!lost.isEmpty()) {
       sentences.add("It would get the data from intact servers, and wait if there are too few.");
       if (lost.contains(Config.LOCAL_GROUP)) {
-        sentences.add("If a keyspace has R or W of 1, replace this server, or drop the keyspace.");
+        sentences.add(
+            "If a keyspace has R or W of 1, this directory may have the only copy of"
+                + " some writes: keep it, and replace this server.");
       }
     }
     return String.join(" ", sentences);

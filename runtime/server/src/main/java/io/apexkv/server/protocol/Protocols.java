@@ -17,6 +17,7 @@ public final class Protocols {
 
   private RedisAtomicity atomicity = RedisAtomicity.WHOLE;
   private Supplier<NodeFacts> facts = () -> NodeFacts.atLevel(0);
+  private @Nullable NodeAdmin admin;
 
   /** Made for the first client that needs it. */
   private @Nullable RedisPort redis;
@@ -44,7 +45,9 @@ public final class Protocols {
   }
 
   /** Tells the Redis port its setting and its node, before the first connection. */
-  public void serveRedis(RedisAtomicity itsAtomicity, Supplier<NodeFacts> itsFacts) {
+  public void serveRedis(
+      RedisAtomicity itsAtomicity, Supplier<NodeFacts> itsFacts, NodeAdmin itsAdmin) {
+    admin = itsAdmin;
     atomicity = itsAtomicity;
     facts = itsFacts;
   }
@@ -66,6 +69,7 @@ public final class Protocols {
     }
     if (redis == null) {
       redis = new RedisPort(placement, wallMillis, atomicity, facts);
+      redis.admin = admin;
     }
     return new RedisCodec(redis);
   }

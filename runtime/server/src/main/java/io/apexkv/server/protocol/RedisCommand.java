@@ -66,6 +66,7 @@ enum RedisCommand {
   INFO(-1, Family.LOCAL),
   COMMAND(-1, Family.LOCAL),
   CONFIG(-2, Family.LOCAL),
+  APEXKV(-2, Family.LOCAL),
   CLUSTER(-2, Family.LOCAL);
 
   /** Who runs a command. */

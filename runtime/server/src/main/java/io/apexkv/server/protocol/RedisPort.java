@@ -1,5 +1,6 @@
 package io.apexkv.server.protocol;
 
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.HiddenKeys;
 import io.apexkv.kernel.wire.Placement;
@@ -31,6 +32,10 @@ final class RedisPort {
   final SharedCursors sharedCursors = new SharedCursors(this);
   final HeldMemory memory = new HeldMemory(HeldMemory.NODE_BYTES, HeldMemory.CONNECTION_BYTES);
   final HeavyQueue heavy;
+
+  /** Null for a port without a node behind it. */
+  @Nullable NodeAdmin admin;
+
   private final Supplier<NodeFacts> facts;
   private final Map<Long, HiddenKeys> hiddenKeys = new HashMap<>();
   private long lastId;

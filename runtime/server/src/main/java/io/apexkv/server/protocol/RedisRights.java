@@ -60,6 +60,10 @@ final class RedisRights {
   private static @Nullable String lack(RedisCommand command, RedisWords words, Rights rights) {
     return switch (command) {
       case INFO, CONFIG -> rights.has(Right.MONITOR) ? null : Rights.lack(Right.MONITOR);
+      case APEXKV -> {
+        Right needed = AdminCommands.permission(words);
+        yield rights.has(needed) ? null : Rights.lack(needed);
+      }
       case FLUSHALL, FLUSHDB ->
           rights.hasPrefix(Right.WRITE, Grant.DEFAULT_KEYSPACE, ALL_KEYS, 0, 0)
               ? null

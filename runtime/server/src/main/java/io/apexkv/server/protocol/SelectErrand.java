@@ -70,9 +70,10 @@ final class SelectErrand implements Errand {
         MapCodec.decodeReport(answer.buffer(), answer.payload(), answer.payloadBytes());
     if (Objects.requireNonNull(report).map().keyspaces().named(name) == null) {
       throw RedisError.failed(
-          "this node knows no keyspace '"
+          "this node knows no quorum keyspace '"
               + name
-              + "'; see 'apex keyspace list', and SELECT again. 0 is the default keyspace");
+              + "'; see 'apex keyspace list', and SELECT again. 0 is the default keyspace."
+              + " A history keyspace needs 'apex cli --keyspace' or the etcd endpoint");
     }
     writeOk(isText, talk.port.out);
   }

@@ -3,6 +3,7 @@ package io.apexkv.server.tls;
 import io.apexkv.kernel.base.Nullable;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 import javax.net.ssl.X509TrustManager;
@@ -16,8 +17,13 @@ final class CallerTrust implements X509TrustManager {
   private final @Nullable ClusterIdentity cluster;
   private final List<X509Certificate> authorities;
   private final @Nullable X509TrustManager ofClients;
+  private final CertificateInventory inventory;
 
-  CallerTrust(@Nullable ClusterIdentity cluster, List<X509Certificate> authorities) {
+  CallerTrust(
+      @Nullable ClusterIdentity cluster,
+      List<X509Certificate> authorities,
+      CertificateInventory inventory) {
+    this.inventory = inventory;
     this.cluster = cluster;
     this.authorities = authorities;
     ofClients = authorities.isEmpty() ? null : TlsContexts.trusting(authorities);
@@ -27,6 +33,7 @@ final class CallerTrust implements X509TrustManager {
   public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
     if (ofClients != null && (cluster == null || !cluster.isOf(chain[0]))) {
       ofClients.checkClientTrusted(chain, type);
+      inventory.presented(chain, Instant.now());
     }
   }
 

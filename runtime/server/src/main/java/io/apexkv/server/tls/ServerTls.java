@@ -47,6 +47,7 @@ public final class ServerTls {
   private final TlsMode clients;
   private final boolean checksClients;
   private final LongAdder plainClients = new LongAdder();
+  private final CertificateInventory inventory = new CertificateInventory();
 
   /** Null without any TLS. */
   private volatile @Nullable Current current;
@@ -80,7 +81,9 @@ public final class ServerTls {
                 certificate == null ? null : certificate.identity(),
                 cluster == null ? null : cluster.shown()),
             new CallerTrust(
-                cluster, certificate == null ? List.of() : certificate.clientAuthorities()));
+                cluster,
+                certificate == null ? List.of() : certificate.clientAuthorities(),
+                inventory));
     context.getServerSessionContext().setSessionCacheSize(MOST_CACHED_SESSIONS);
     return new Current(certificate, context);
   }
@@ -130,6 +133,14 @@ public final class ServerTls {
   /** When the certificate for clients expires; empty without one. */
   public Optional<Instant> expiry() {
     return Optional.ofNullable(current).map(Current::certificate).map(NodeCertificate::expiry);
+  }
+
+  /** The certificates on which clients of this port depend, the earliest expiry first. */
+  public List<CertificateExpiry> certificates(Instant now) {
+    return Optional.ofNullable(current)
+        .map(Current::certificate)
+        .map(configured -> inventory.list(configured, now))
+        .orElse(List.of());
   }
 
   /** How many clients have been let in that {@link TlsMode#REQUIRE} would refuse. */

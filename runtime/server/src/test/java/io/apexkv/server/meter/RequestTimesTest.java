@@ -9,6 +9,7 @@ import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.server.loop.RawSocketClient;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -91,5 +92,15 @@ class RequestTimesTest {
     }
     counts.record(TimeUnit.DAYS.toNanos(1));
     assertArrayEquals(new long[] {2}, Arrays.stream(counts.counts()).distinct().toArray());
+  }
+
+  @Test
+  void historyRatesCoverTheLastFiveWholeSeconds() {
+    long second = TimeUnit.SECONDS.toNanos(1);
+    for (int tenth = -100; tenth < 100; tenth++) {
+      times.history.served(tenth * second / 10, 7, tenth % 10 == 0);
+    }
+    assertEquals(List.of(new HistoryTraffic(7, 180, 20, 9, 1)), times.history.traffic(9 * second));
+    assertEquals(List.of(new HistoryTraffic(7, 180, 20, 0, 0)), times.history.traffic(15 * second));
   }
 }

@@ -137,7 +137,7 @@ class DirectoryCheckTest {
       DirectoryCheck check = check();
       assertNull(check.refusal());
       assertEquals(List.of(1L), check.lostGroups().groups());
-      assertTrue(check.lostGroups().sentences().endsWith("Restore a backup."));
+      assertTrue(check.lostGroups().sentences().endsWith("restore a backup into a new one."));
     }
   }
 

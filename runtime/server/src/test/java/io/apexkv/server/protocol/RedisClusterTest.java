@@ -98,11 +98,11 @@ class RedisClusterTest {
   void aPipelineChangesNothingBehindARefusedSelectOrInATransaction() throws IOException {
     assertPipeline(
         """
-        SELECT 2 => -ERR this node knows no keyspace '2'; see 'apex keyspace list'
+        SELECT 2 => -ERR this node knows no quorum keyspace '2'; see 'apex keyspace list'
         SET lost 1 => -ERR REFUSED: this node knows no quorum keyspace '2'
-        SELECT "" => -ERR this node knows no keyspace ''
+        SELECT "" => -ERR this node knows no quorum keyspace ''
         SET lost 1 => -ERR REFUSED
-        SELECT 1234567890123456789012345678901234567890 => -ERR this node knows no keyspace
+        SELECT 1234567890123456789012345678901234567890 => -ERR this node knows no quorum keyspace
         SET lost 1 => -ERR REFUSED
         SELECT 1 => +OK
         MULTI => +OK

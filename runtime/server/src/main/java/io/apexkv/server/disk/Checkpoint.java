@@ -1,0 +1,95 @@
+package io.apexkv.server.disk;
+
+import io.apexkv.kernel.FileId;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+
+/**
+ * A point-in-time copy of a data directory, in its subdirectory {@code set-aside}. Like a RocksDB
+ * checkpoint, it hard-links the immutable tables, and copies the files that are overwritten in
+ * place. The result is a complete data directory, as a crash would have left it.
+ */
+public final class Checkpoint {
+
+  private static final DateTimeFormatter NAME =
+      DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+  private Checkpoint() {}
+
+  /**
+   * Creates a durable checkpoint, unless one with this time exists, and returns its absolute path.
+   * Nothing may write to the data directory meanwhile.
+   */
+  public static Path create(Path data, Instant time) throws IOException {
+    Path parent = data.toAbsolutePath().resolve("set-aside");
+    Path target = parent.resolve(NAME.format(time));
+    if (!Files.exists(target)) {
+      Path partial = parent.resolve("incomplete");
+      deletePartial(partial);
+      try {
+        Files.createDirectories(partial);
+        for (Path file : filesIn(data)) {
+          preserve(file, partial);
+        }
+        FileWrites.syncDirectory(partial);
+        Files.move(partial, target, StandardCopyOption.ATOMIC_MOVE);
+      } finally {
+        deletePartial(partial);
+      }
+    }
+    FileWrites.syncDirectory(parent);
+    FileWrites.syncDirectory(data);
+    return target;
+  }
+
+  private static void preserve(Path source, Path directory) throws IOException {
+    String name = String.valueOf(source.getFileName());
+    FileId id = FileNames.parse(name);
+    FileId.Kind kind = id == null ? null : id.kind();
+    // Closing any descriptor of the lock file would release this process's POSIX lock.
+    if (kind == FileId.Kind.BALLAST || name.equals(DirectoryLock.FILE_NAME)) {
+      return;
+    }
+    Path target = directory.resolve(name);
+    if (kind != FileId.Kind.TABLE || !tryLink(source, target)) {
+      Files.copy(source, target);
+    }
+    try (FileChannel channel = FileChannel.open(target, StandardOpenOption.READ)) {
+      channel.force(true);
+    }
+  }
+
+  private static boolean tryLink(Path source, Path target) {
+    try {
+      Files.createLink(target, source.toRealPath());
+      return true;
+    } catch (IOException | UnsupportedOperationException noHardLinks) {
+      return false;
+    }
+  }
+
+  private static void deletePartial(Path partial) throws IOException {
+    if (Files.exists(partial)) {
+      for (Path file : filesIn(partial)) {
+        Files.delete(file);
+      }
+      Files.delete(partial);
+    }
+  }
+
+  private static List<Path> filesIn(Path directory) throws IOException {
+    try (Stream<Path> entries = Files.list(directory)) {
+      return entries.filter(Files::isRegularFile).toList();
+    }
+  }
+}
