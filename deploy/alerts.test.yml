@@ -72,7 +72,7 @@ tests:
         eval_time: 70m
         exp_alerts:
           - exp_labels: {severity: warning, instance: a}
-            exp_annotations: {summary: "a finds damage again and again. Replace its disk."}
+            exp_annotations: {summary: "a finds damage again and again. Replace its disk while the other nodes are intact."}
 
   - name: a scrub may be a day late
     interval: 1m
@@ -100,7 +100,7 @@ tests:
         eval_time: 6m
         exp_alerts:
           - exp_labels: {severity: warning, instance: a}
-            exp_annotations: {summary: "Less than a tenth of the disk of a is free. Delete keys, or make room."}
+            exp_annotations: {summary: "Less than a tenth of the disk of a is free. Delete keys, or free space outside the data directory."}
 
   - name: a full disk is urgent
     interval: 1m
@@ -113,7 +113,7 @@ tests:
         eval_time: 2m
         exp_alerts:
           - exp_labels: {severity: critical, instance: a}
-            exp_annotations: {summary: "The disk of a is full. Delete keys, or make room."}
+            exp_annotations: {summary: "The disk of a is full. Delete keys, or free space outside the data directory."}
 
   - name: a disk that hangs is urgent, unless it goes on
     interval: 1m
@@ -152,3 +152,62 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: a}
             exp_annotations: {summary: "The certificate of a expires within 14 days. Renew it."}
+
+  - name: a client's certificate and an endpoint's are about to expire
+    interval: 1m
+    input_series:
+      - {series: 'apexkv_certificate_expiry_timestamp_seconds{instance="a", kind="server", subject="CN=node"}', values: 9000x5}
+      - {series: 'apexkv_certificate_expiry_timestamp_seconds{instance="a", kind="client_ca", subject="CN=ca"}', values: 1209720x5}
+      - {series: 'apexkv_certificate_expiry_timestamp_seconds{instance="a", kind="client", subject="CN=app"}', values: 120x5}
+      - {series: 'apexkv_certificate_expiry_timestamp_seconds{instance="b", kind="client", subject="CN=app"}', values: 120x5}
+      - {series: 'apexkv_certificate_expiry_timestamp_seconds{instance="a", kind="server", subject="CN=e", etcd_endpoint="e:2379"}', values: 120x5}
+    alert_rule_test:
+      - alertname: ApexKVOtherCertificateExpires
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: {severity: warning, kind: client, subject: CN=app}
+            exp_annotations: {summary: "The client certificate CN=app expires within 14 days. See 'apex status'."}
+          - exp_labels: {severity: warning, kind: server, subject: CN=e, etcd_endpoint: "e:2379"}
+            exp_annotations: {summary: "The server certificate CN=e expires within 14 days. See 'apex status'."}
+      - {alertname: ApexKVCertificateExpired, eval_time: 1m}
+      - alertname: ApexKVCertificateExpired
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {severity: critical, subject: CN=e, etcd_endpoint: "e:2379"}
+            exp_annotations: {summary: "The certificate CN=e has expired, so TLS clients can't connect. See 'apex status'."}
+
+  - name: under load b is scraped earlier than its leader, c falls behind, and d has no replica
+    interval: 1m
+    input_series:
+      - {series: 'apexkv_group_commit_index{job="apexkv", instance="a", group="1"}', values: 3000000+6000000x6}
+      - {series: 'apexkv_group_applied_index{job="apexkv", instance="b", group="1"}', values: 0+6000000x6}
+      - {series: 'apexkv_group_applied_index{job="apexkv", instance="c", group="1"}', values: 0+1000000x6}
+      - {series: 'apexkv_group_applied_index{job="apexkv", instance="d", group="1"}', values: 0x6}
+      - {series: 'apexkv_group_role{job="apexkv", instance="c", group="1", role="no_replica"}', values: 0x6}
+      - {series: 'apexkv_group_role{job="apexkv", instance="d", group="1", role="no_replica"}', values: 1x6}
+    alert_rule_test:
+      - {alertname: ApexKVReplicaBehind, eval_time: 2m}
+      - alertname: ApexKVReplicaBehind
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: apexkv, instance: c}
+            exp_annotations: {summary: "c is over a minute behind. Stop no other node. See 'apex status'."}
+
+  - name: a stays in recovery, and the memory of b stays full
+    interval: 1m
+    input_series:
+      - {series: 'apexkv_serving{instance="a"}', values: 0x6}
+      - {series: 'apexkv_serving{instance="b"}', values: 0 1x5}
+      - {series: 'apexkv_group_memory_full{instance="b", group="1"}', values: 0 1x5}
+    alert_rule_test:
+      - alertname: ApexKVNodeNotServing
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations: {summary: "a runs, but does not serve. See 'apex status'."}
+      - {alertname: ApexKVMemoryFull, eval_time: 4m}
+      - alertname: ApexKVMemoryFull
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: b}
+            exp_annotations: {summary: "b refuses new values. Give it more --memory."}

@@ -40,7 +40,7 @@ groups:
           )[1d:10m]) >= 3
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} finds damage again and again. Replace its disk."
+          summary: "{{ $labels.instance }} finds damage again and again. Replace its disk while the other nodes are intact."
 
       - alert: ApexKVScrubOverdue
         expr: apexkv_scrub_age_seconds > 2 * 24 * 3600
@@ -53,14 +53,14 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Less than a tenth of the disk of {{ $labels.instance }} is free. Delete keys, or make room."
+          summary: "Less than a tenth of the disk of {{ $labels.instance }} is free. Delete keys, or free space outside the data directory."
 
       - alert: ApexKVDiskFull
         expr: apexkv_disk_full == 1
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "The disk of {{ $labels.instance }} is full. Delete keys, or make room."
+          summary: "The disk of {{ $labels.instance }} is full. Delete keys, or free space outside the data directory."
 
       - alert: ApexKVDiskHangs
         expr: apexkv_disk_hangs == 1
@@ -76,8 +76,52 @@ groups:
         annotations:
           summary: "Server {{ $labels.peer }} can't keep up with its leader. Check its disk and link."
 
+      # Nodes are scraped at different moments, so this compares with the commit index of a minute ago.
+      - alert: ApexKVReplicaBehind
+        expr: |
+          count by (job, instance) (
+            apexkv_group_applied_index
+              < on (job, group) group_left max by (job, group) (apexkv_group_commit_index offset 1m)
+            unless on (job, instance, group) apexkv_group_role{role="no_replica"} == 1
+          )
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} is over a minute behind. Stop no other node. See 'apex status'."
+
+      - alert: ApexKVNodeNotServing
+        expr: apexkv_serving == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} runs, but does not serve. See 'apex status'."
+
+      - alert: ApexKVMemoryFull
+        expr: max by (job, instance) (apexkv_group_memory_full) == 1
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} refuses new values. Give it more --memory."
+
       - alert: ApexKVCertificateExpires
         expr: apexkv_tls_expiry_timestamp_seconds - time() < 14 * 86400
         labels: {severity: warning}
         annotations:
           summary: "The certificate of {{ $labels.instance }} expires within 14 days. Renew it."
+
+      # ApexKVCertificateExpires already covers the server certificates of nodes.
+      - alert: ApexKVOtherCertificateExpires
+        expr: |
+          min by (job, kind, subject, etcd_endpoint) (
+            apexkv_certificate_expiry_timestamp_seconds
+              unless apexkv_certificate_expiry_timestamp_seconds{kind="server", etcd_endpoint=""}
+          ) - time() < 14 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: "The {{ $labels.kind }} certificate {{ $labels.subject }} expires within 14 days. See 'apex status'."
+
+      - alert: ApexKVCertificateExpired
+        expr: min by (job, subject, etcd_endpoint) (apexkv_certificate_expiry_timestamp_seconds{kind=~"server|server_ca"}) < time()
+        labels: {severity: critical}
+        annotations:
+          summary: "The certificate {{ $labels.subject }} has expired, so TLS clients can't connect. See 'apex status'."

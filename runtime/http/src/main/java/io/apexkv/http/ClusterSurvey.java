@@ -7,12 +7,14 @@ import io.apexkv.kernel.Member;
 import io.apexkv.kernel.RepairReport;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.RevisionKeys;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -29,6 +31,9 @@ final class ClusterSurvey {
 
   private final BrieflyKept<Optional<ClusterDescription>> own;
   private final BrieflyKept<ObjectNode> cluster;
+
+  /** Guarded by the lock of {@link #cluster}. */
+  private final ClusterLag lag = new ClusterLag();
 
   ClusterSurvey(ServedNode node) {
     this.node = node;
@@ -79,6 +84,15 @@ final class ClusterSurvey {
     }
   }
 
+  /** The history keyspaces. Empty if their group has no leader, or the leader does not answer. */
+  Optional<List<HistoryState>> histories() {
+    boolean hasLeader =
+        own().stream()
+            .flatMap(told -> told.groups().stream())
+            .anyMatch(group -> group.group() == RevisionKeys.GROUP && group.leader() != 0);
+    return hasLeader ? HistoryState.askAll(client.get()) : Optional.empty();
+  }
+
   /** The servers in this node's map. If it does not answer, those that it was started with. */
   List<Member> members() {
     return own()
@@ -109,19 +123,28 @@ final class ClusterSurvey {
 
   private ObjectNode askAll() {
     List<Member> members = members();
-    var answers = members.stream().map(member -> ask(member.node(), member.address())).toList();
+    List<ClusterDescription> answers = describeAll(members);
+    if (lag.update(System.nanoTime(), answers)) {
+      LockSupport.parkNanos(ReplicaLag.SECOND_LOOK_NANOS);
+      answers = describeAll(members);
+      lag.update(System.nanoTime(), answers);
+    }
     ObjectNode all = node.identity();
     ArrayNode nodes = all.putArray("nodes");
-    for (int i = 0; i < members.size(); i++) {
-      Member member = members.get(i);
+    for (Member member : members) {
       ObjectNode one =
           nodes.addObject().put("node", member.node()).put("address", member.address());
-      answers
-          .get(i)
-          .join()
+      answers.stream()
+          .filter(told -> told.node() == member.node())
+          .findAny()
           .ifPresentOrElse(told -> describe(one, told), () -> one.put("state", "unreachable"));
     }
     return all;
+  }
+
+  private List<ClusterDescription> describeAll(List<Member> members) {
+    var answers = members.stream().map(member -> ask(member.node(), member.address())).toList();
+    return answers.stream().flatMap(answer -> answer.join().stream()).toList();
   }
 
   Optional<RepairReport> ownRepairs() {
@@ -132,7 +155,7 @@ final class ClusterSurvey {
     return told.diskMode().startsWith("full");
   }
 
-  private static void describe(ObjectNode json, ClusterDescription told) {
+  private void describe(ObjectNode json, ClusterDescription told) {
     json.put("state", HttpCall.label(told.state()))
         .put("durability", HttpCall.label(told.durability()))
         .put("bootCounter", told.bootCounter())
@@ -140,6 +163,8 @@ final class ClusterSurvey {
         .put("logBytes", told.logBytes())
         .put("logBudgetBytes", told.logBudgetBytes())
         .put("diskFull", isDiskFull(told))
+        .put("behind", lag.behind(told))
+        .put("lagging", lag.isLagging(told.node()))
         .put("reads", told.metrics().gets())
         .put("writes", told.metrics().puts());
     ArrayNode groups = json.putArray("groups");

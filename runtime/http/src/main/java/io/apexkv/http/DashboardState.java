@@ -6,7 +6,9 @@ import io.apexkv.kernel.ring.Ring;
 import io.apexkv.server.meter.AnswerKind;
 import io.apexkv.server.meter.DurationCounts;
 import io.apexkv.server.meter.RequestKind;
+import io.apexkv.server.tls.CertificateExpiry;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -60,6 +62,7 @@ final class DashboardState {
     json.put("clients", node.meters().clients());
     json.put("memoryBytes", node.meters().memoryBytes());
     json.put("memoryBudgetBytes", node.settings().memoryBytes());
+    addExpiring(json.putArray("certificates"));
     ArrayNode messages = json.putArray("messages");
     for (ServedNode.Said said : node.messages().get()) {
       messages
@@ -69,6 +72,21 @@ final class DashboardState {
           .put("text", said.text());
     }
     return json;
+  }
+
+  private void addExpiring(ArrayNode json) {
+    Instant now = Instant.now();
+    for (CertificateExpiry each : node.certificates()) {
+      if (each.needsRenewal(now)) {
+        json.addObject()
+            .put("description", each.kind().description())
+            .put("subject", each.subject())
+            .put("endpoint", each.endpoint())
+            .put("notAfter", each.notAfter().toString())
+            .put("expired", each.isExpired(now))
+            .put("locksOutAllClients", each.locksOutAllClients(now));
+      }
+    }
   }
 
   /** Without redirects and errors, which would make a failing cluster look fast. */

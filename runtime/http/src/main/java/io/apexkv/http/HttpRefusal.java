@@ -82,7 +82,10 @@ final class HttpRefusal extends Exception {
     return new HttpRefusal(
         400,
         "NO_SUCH_KEYSPACE",
-        "This node knows no such keyspace. GET " + KeyspacesEndpoint.PATH + " lists them.");
+        "This node has no quorum keyspace of that name. GET "
+            + KeyspacesEndpoint.PATH
+            + " lists all keyspaces. A history keyspace needs 'apex cli --keyspace' or the etcd"
+            + " endpoint.");
   }
 
   static HttpRefusal conditionFailed() {

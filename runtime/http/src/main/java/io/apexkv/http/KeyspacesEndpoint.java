@@ -6,6 +6,7 @@ import io.apexkv.kernel.map.Holding;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.KeyspaceReport;
 import io.apexkv.kernel.map.KeyspaceSettings;
+import io.apexkv.server.meter.HistoryTraffic;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** {@code /v1/keyspaces}. It asks the nodes, and that needs no leader. */
+/** {@code /v1/keyspaces}. Only the state of history keyspaces needs a leader. */
 final class KeyspacesEndpoint {
 
   static final String PATH = "/v1/keyspaces";
@@ -24,6 +25,11 @@ final class KeyspacesEndpoint {
   private final ClusterSurvey cluster;
   private final BrieflyKept<Optional<NodeKeyspaces>> own;
   private final BrieflyKept<Optional<ObjectNode>> all;
+
+  /** Its lock guards {@link #lastHistories}. */
+  private final BrieflyKept<List<HistoryState>> histories = new BrieflyKept<>(this::askHistories);
+
+  private List<HistoryState> lastHistories = List.of();
 
   KeyspacesEndpoint(ServedNode node, ClusterSurvey cluster) {
     this.node = node;
@@ -40,6 +46,43 @@ final class KeyspacesEndpoint {
   /** What all nodes say. Empty if this one does not answer. The caller must not change it. */
   Optional<ObjectNode> all() {
     return all.get();
+  }
+
+  /** The history keyspaces. Without a leader: the last known ones, without their states. */
+  List<HistoryState> histories() {
+    return histories.get();
+  }
+
+  private List<HistoryState> askHistories() {
+    Optional<List<HistoryState>> answer = cluster.histories();
+    answer.ifPresent(states -> lastHistories = states);
+    return answer.orElseGet(
+        () ->
+            lastHistories.stream()
+                .map(last -> new HistoryState(last.keyspace(), Optional.empty()))
+                .toList());
+  }
+
+  private void addHistories(ArrayNode json) {
+    List<HistoryState> states = histories();
+    if (states.isEmpty()) {
+      return;
+    }
+    var pending =
+        cluster.members().stream()
+            .map(
+                member ->
+                    CompletableFuture.supplyAsync(
+                        () -> trafficOf(member), Thread::startVirtualThread))
+            .toList();
+    var traffic = pending.stream().flatMap(answer -> answer.join().stream()).toList();
+    states.forEach(state -> json.addPOJO(state.fields(traffic)));
+  }
+
+  private List<HistoryTraffic> trafficOf(Member member) {
+    return member.node() == node.settings().node()
+        ? node.meters().historyTraffic()
+        : new AdminClient(node.dialer(), member.address(), ClusterSurvey.PATIENCE).historyTraffic();
   }
 
   void answer(HttpCall call) throws IOException, HttpRefusal {
@@ -78,6 +121,7 @@ final class KeyspacesEndpoint {
     ArrayNode keyspaces = json.putArray("keyspaces");
     keyspaces.addObject().put("name", KeyspaceSettings.DEFAULT_NAME).put("kind", "linearizable");
     quorums.forEach(one -> describe(keyspaces.addObject(), one, states));
+    addHistories(keyspaces);
     ArrayNode nodes = json.putArray("nodes");
     states.forEach(state -> describe(nodes.addObject(), state, here));
     return json;

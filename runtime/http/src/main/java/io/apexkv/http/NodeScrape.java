@@ -15,6 +15,7 @@ import io.apexkv.server.meter.NodeMeters;
 import io.apexkv.server.meter.RequestKind;
 import io.apexkv.server.meter.RequestTimes;
 import io.apexkv.server.meter.SnapshotTimes;
+import io.apexkv.server.tls.CertificateExpiry;
 import io.apexkv.server.tls.ServerTls;
 import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
@@ -32,8 +33,9 @@ import java.io.File;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
+import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 
 /** The metrics of a node at one moment: from its meters, and from its description. */
@@ -51,9 +53,7 @@ final class NodeScrape {
    * @param keyspaces is asked last, so that its connection is not counted
    */
   static MetricSnapshots of(
-      ServedNode node,
-      Optional<ClusterDescription> description,
-      Supplier<Optional<NodeKeyspaces>> keyspaces) {
+      ServedNode node, Optional<ClusterDescription> description, KeyspacesEndpoint keyspaces) {
     NodeScrape scrape = new NodeScrape();
     scrape.requests(node.meters().requests());
     scrape.disk(node.meters().disk());
@@ -61,11 +61,12 @@ final class NodeScrape {
     scrape.events(node.meters());
     scrape.resources(node);
     scrape.tls(node.settings().tls());
+    scrape.certificates(node.certificates());
     scrape.logins(node.logins());
     description.ifPresent(scrape::state);
     description.map(ClusterDescription::groups).ifPresent(scrape::groups);
     description
-        .flatMap(_ -> keyspaces.get())
+        .flatMap(_ -> keyspaces.own())
         .ifPresent(state -> scrape.metrics.addAll(new KeyspaceScrape(state).metrics()));
     description
         .flatMap(told -> NodeRepairs.own(node).map(report -> new RepairScrape(report, told)))
@@ -74,6 +75,8 @@ final class NodeScrape {
               scrape.metrics.addAll(repairs.metrics());
               scrape.metrics.addAll(new TableScrape(repairs.report().tables()).metrics());
             });
+    scrape.metrics.addAll(
+        new HistoryScrape(keyspaces.histories(), node.meters().historyTraffic()).metrics());
     return new MetricSnapshots(scrape.metrics);
   }
 
@@ -117,6 +120,27 @@ final class NodeScrape {
         "tls_plain_clients",
         "Connections and HTTP requests that were let in without TLS, or a needed certificate.",
         tls.plainClients());
+  }
+
+  private void certificates(List<CertificateExpiry> certificates) {
+    Map<Labels, Long> earliest = new TreeMap<>();
+    for (CertificateExpiry each : certificates) {
+      Labels labels =
+          Labels.of(
+              "kind",
+              each.kind().label(),
+              "subject",
+              each.subject(),
+              "etcd_endpoint",
+              each.endpoint());
+      earliest.merge(labels, each.notAfter().getEpochSecond(), Math::min);
+    }
+    var gauge =
+        GaugeSnapshot.builder()
+            .name(PREFIX + "certificate_expiry_timestamp_seconds")
+            .help("When a certificate on which clients depend expires.");
+    earliest.forEach((labels, seconds) -> gauge.dataPoint(level(labels, seconds.doubleValue())));
+    metrics.add(gauge.build());
   }
 
   private void logins(Logins logins) {
@@ -286,7 +310,7 @@ final class NodeScrape {
     return GaugeDataPointSnapshot.builder().labels(labels).value(value).build();
   }
 
-  private static CounterDataPointSnapshot count(Labels labels, long value) {
+  static CounterDataPointSnapshot count(Labels labels, long value) {
     return CounterDataPointSnapshot.builder().labels(labels).value((double) value).build();
   }
 

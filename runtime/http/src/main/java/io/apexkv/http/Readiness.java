@@ -21,9 +21,6 @@ final class Readiness {
 
   private static final String SILENT = "does not answer on its own port";
 
-  /** A follower learns of a commit only with its leader's next message. */
-  private static final long SECOND_LOOK_NANOS = 200_000_000;
-
   private final ClusterSurvey survey;
   private final KeyspacesEndpoint keyspaces;
 
@@ -71,7 +68,7 @@ final class Readiness {
     if (first.obstacle() == null) {
       return first;
     }
-    LockSupport.parkNanos(SECOND_LOOK_NANOS);
+    LockSupport.parkNanos(ReplicaLag.SECOND_LOOK_NANOS);
     return compareWith(leaders);
   }
 

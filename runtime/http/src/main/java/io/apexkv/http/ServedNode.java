@@ -4,6 +4,8 @@ import io.apexkv.kernel.ClusterId;
 import io.apexkv.server.access.Logins;
 import io.apexkv.server.meter.NodeMeters;
 import io.apexkv.server.node.NodeSettings;
+import io.apexkv.server.tls.CertificateExpiry;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.Supplier;
 import tools.jackson.databind.node.ObjectNode;
@@ -35,6 +37,11 @@ public record ServedNode(
   /** How this process connects to its node, and to other servers. */
   NodeDialer dialer() {
     return NodeDialer.of(settings.tls());
+  }
+
+  /** The certificates on which clients of this node and of its etcd endpoints depend. */
+  List<CertificateExpiry> certificates() {
+    return meters.endpoints().withOwn(settings.tls(), Instant.now());
   }
 
   /** A new JSON object that says which node answers. */

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.apexkv.client.ApexClient;
+import io.apexkv.client.HistoryKeyspace;
 import io.apexkv.client.core.Transaction;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.map.Holding;
@@ -14,6 +15,7 @@ import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.KeyspaceReport;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.quorum.Stamp;
+import io.apexkv.server.tls.CertificateExpiry;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.io.ByteArrayOutputStream;
@@ -21,6 +23,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -30,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class MetricsPageTest {
@@ -37,6 +42,8 @@ class MetricsPageTest {
   private static final Path ROOT = Path.of("../..");
 
   private String text = "";
+  private String keyspaces = "";
+  private String cluster = "";
 
   /** Transactions that made the log long enough for a snapshot. */
   private int fillers;
@@ -55,11 +62,32 @@ class MetricsPageTest {
           client.transact(new Transaction().put("large", "v".repeat(1 << 20)));
           fillers++;
         }
+        HistoryKeyspace config = client.history("config");
+        config.create();
+        config.put("a", "1");
+        config.put("a", "2");
+        for (int i = 0; i < 3; i++) {
+          config.get("a");
+        }
       }
+      var certificate =
+          new CertificateExpiry(
+              CertificateExpiry.Kind.SERVER, Instant.ofEpochSecond(77), "CN=e", "");
+      new AdminClient(NodeDialer.PLAIN, node.served().localAddress(), Duration.ofMinutes(1))
+          .reportEndpoint("host:2379", List.of(certificate, certificate));
+
       // Groups and damages are missing if the node did not answer in time.
-      for (int tries = 0; tries < 20 && !text.contains("apexkv_damages_open{"); tries++) {
+      for (int tries = 0;
+          tries < 20
+              && !(text.contains("apexkv_damages_open{") && text.contains("apexkv_history_keys{"));
+          tries++) {
         text = node.ask("GET /metrics").body();
         Thread.sleep(100L * tries);
+      }
+      while (!keyspaces.contains("revision") || !cluster.contains("reads")) {
+        keyspaces = node.ask("GET /v1/keyspaces").body();
+        cluster = node.ask("GET /v1/cluster").body();
+        Thread.sleep(10);
       }
     }
     assertFalse(text.contains("apexkv_quorum_"), "this cluster has no quorum keyspace");
@@ -135,6 +163,25 @@ class MetricsPageTest {
     assertEquals(24, value("quorum_read_repairs_total"));
     assertEquals(25, value("quorum_failures_total"));
     assertEquals(-0.25, value("peer_clock_ahead_seconds{peer='2'}"));
+  }
+
+  @Test
+  void historyKeyspacesAreReportedWithoutTheRequestsOfMonitoring() {
+    assertEquals(1, value("history_keys{keyspace='config'}"));
+    assertEquals(3, value("history_revision{keyspace='config'}"));
+    assertEquals(3, value("history_reads_total{keyspace='config'}"));
+    assertEquals(2, value("history_writes_total{keyspace='config'}"));
+    JsonNode listed = HttpCall.JSON.readTree(keyspaces).at("/keyspaces/1");
+    assertEquals("history", listed.path("kind").asString());
+    assertEquals(3, listed.path("reads").asInt());
+    assertTrue(listed.path("bytes").asInt() > 0);
+    assertEquals(1 + 3, HttpCall.JSON.readTree(cluster).at("/nodes/0/reads").asInt());
+  }
+
+  @Test
+  void theCertificatesOfEndpointsAreReported() {
+    String labels = "{etcd_endpoint='host:2379',kind='server',subject='CN=e'}";
+    assertEquals(77, value("certificate_expiry_timestamp_seconds" + labels));
   }
 
   @Test

@@ -137,4 +137,35 @@ class ReadinessTest {
         List.of(keyspace),
         new KeyspaceReport(0, 0, List.of(), KeyspaceReport.Counts.NONE, clocks));
   }
+
+  @Test
+  void aNodeThatIsSecondsBehindUnderLoadDoesNotBecomeReady() {
+    assertFalse(isReady(0, 0, 500_000));
+    assertFalse(isReady(2, 500_000, 865_357));
+    assertTrue(isReady(4, 1_190_000, 1_200_000));
+  }
+
+  @Test
+  void rareProbesNoticeALagAtOnce() {
+    assertTrue(isReady(0, 100, 100));
+    assertTrue(isReady(30, 2_900_000, 3_000_000), "one second of writes");
+    assertFalse(isReady(60, 4_000_000, 6_000_000), "twenty seconds of writes");
+  }
+
+  @Test
+  void theDashboardSeesWhichNodeLags() {
+    ClusterLag lag = new ClusterLag();
+    ClusterDescription slow = server(3, replica(1, Role.FOLLOWER, 2, 10));
+    for (long sample = 1; sample <= 2; sample++) {
+      lag.update(
+          sample * ReplicaLag.SECOND_LOOK_NANOS,
+          List.of(
+              server(1, replica(1, Role.FOLLOWER, 2, 9000 * sample - 5000)),
+              server(2, replica(1, Role.LEADER, 2, 9000 * sample)),
+              slow));
+    }
+    assertFalse(lag.isLagging(1));
+    assertTrue(lag.isLagging(3));
+    assertEquals(17_990, lag.behind(slow));
+  }
 }

@@ -26,10 +26,20 @@ const shortages = (node) => [
   node.groups?.some((group) => group.memoryFull) && "The memory is full.",
 ].filter(Boolean);
 
+/** The certificates that expire soon, or have expired. */
+const certificates = (state, node) => detailOf(state, node)?.certificates ?? [];
+
+function certificateWarning({ description, subject, endpoint, notAfter, expired }) {
+  const place = endpoint && ` on etcd endpoint ${endpoint}`;
+  return element("p", expired ? "bad" : "warning",
+    `The ${description} "${subject}"${place} ${expired ? "expired" : "expires"} on ${notAfter.slice(0, 10)}.`);
+}
+
 export function health(state, leaders) {
   if (leaders.size === 0 || [...leaders.values()].includes(0)) return ["no leader", "bad"];
   if (state.quorum?.health === "unavailable") return ["unavailable", "bad"];
-  const isUnwell = (node) => node.state !== "serving" || shortages(node).length + troubles(state, node).length > 0;
+  const isUnwell = (node) => node.state !== "serving" || shortages(node).length + troubles(state, node).length > 0 ||
+    certificates(state, node).some((certificate) => certificate.locksOutAllClients);
   if (state.nodes.some(isUnwell) || state.quorum?.health === "degraded") return ["degraded", "warning"];
   return ["healthy", "good"];
 }
@@ -65,6 +75,7 @@ function nodeCard(state, node, leaders) {
       : element("p", "quiet", `Node ${state.node} gets no answer from it.`),
     ...shortages(node).map((shortage) => element("p", "bad", shortage)),
     ...troubles(state, node),
+    ...certificates(state, node).map(certificateWarning),
     ...upkeep(state, node));
   card.id = `node-${node.node}`;
   card.classList.toggle("leads", led > 0);

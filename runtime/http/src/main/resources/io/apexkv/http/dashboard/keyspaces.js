@@ -1,5 +1,5 @@
-// Shows the quorum keyspaces, if the cluster has any.
-import { byId, count, duration, element, fill, sum, whole } from "./text.js";
+// Shows the history and quorum keyspaces, if the cluster has any.
+import { byId, bytes, count, duration, element, fill, short, sum, whole } from "./text.js";
 
 /** From here on, a clock's distance is marked. A message alone can take a part of it. */
 const SKEWED_MILLIS = 500;
@@ -37,8 +37,24 @@ const nodeRow = (node) => row(
   ...[node.reads, node.writes, node.sloppy, node.readRepairs, node.failed].map((number) => cell(whole(number))),
   clockCell(node.clockAheadMillis));
 
+function historyRow(keyspace) {
+  const isKnown = keyspace.revision !== undefined;
+  const note = keyspace.loading ? ": importing" : isKnown ? "" : ": no answer from the leader";
+  const sizes = isKnown
+    ? [whole(keyspace.keys), bytes(keyspace.bytes), whole(keyspace.revision), keyspace.compacted > 0 ? whole(keyspace.compacted) : "never"]
+    : ["–", "–", "–", "–"];
+  return row(
+    cell(keyspace.name + note, note !== ""),
+    ...[...sizes, short(keyspace.readsPerSecond), short(keyspace.writesPerSecond)].map((text) => cell(text)));
+}
+
 export function showKeyspaces(state) {
   if (!state.quorum) return; // the node did not tell in time
+  const histories = state.quorum.keyspaces.filter((keyspace) => keyspace.kind === "history");
+  byId("histories").hidden = histories.length === 0;
+  fill("history-table", [
+    table(["Keyspace", "Keys", "Size", "Revision", "Compacted at", "Reads/s", "Writes/s"], histories.map(historyRow)),
+  ]);
   const keyspaces = state.quorum.keyspaces.filter((keyspace) => keyspace.kind === "quorum");
   byId("keyspaces").hidden = keyspaces.length === 0;
   byId("keyspaces-told").textContent = `sums over the copies on ${count(state.quorum.nodes.length, "node")}`;

@@ -1,5 +1,5 @@
 // Damage, repairs and scrubs on the card of a node. A node of an earlier release tells nothing of them.
-import { bytes, count, duration, element } from "./text.js";
+import { bytes, count, duration, element, whole } from "./text.js";
 
 const MOST_GROUPS = 6;
 
@@ -25,6 +25,7 @@ export function troubles(state, node) {
     stuck.length > 0 &&
       element("p", "bad", `It can't repair ${places(stuck)}. If nodes are down, start them. See "apex explain".`),
     repairsOf(state, node)?.diskHangs && element("p", "bad", "Its disk hangs, so it stores no writes. Check the device."),
+    node.lagging && element("p", "warning", `It has not caught up with its leader. Entries behind: ${whole(node.behind)}.`),
     lags && element("p", "warning", "It can't keep up with its leader. Check its disk and link."),
   ].filter(Boolean);
 }
