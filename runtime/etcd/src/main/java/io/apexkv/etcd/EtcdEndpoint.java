@@ -41,6 +41,7 @@ public final class EtcdEndpoint implements AutoCloseable {
   private final EventLoopGroup threads;
   private final EtcdServices services;
   private final GrpcPort port;
+  private final CertificateReporter reporter;
   private final @Nullable GatewayPort gateway;
 
   /**
@@ -62,6 +63,7 @@ public final class EtcdEndpoint implements AutoCloseable {
     } catch (IOException refused) {
       throw giveUp(settings.address(), "--port", refused);
     }
+    reporter = new CertificateReporter(link.seeds(), port.url(), settings.tls());
   }
 
   private @Nullable GatewayPort openGateway(Settings settings, EventLoop thread) {
@@ -105,6 +107,7 @@ public final class EtcdEndpoint implements AutoCloseable {
   /** Ends all streams at once, and gives other calls a few seconds. */
   @Override
   public void close() throws InterruptedException {
+    reporter.close();
     port.refuseNewCalls();
     services.stop();
     if (gateway != null) {

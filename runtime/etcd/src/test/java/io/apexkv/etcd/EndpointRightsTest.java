@@ -13,6 +13,8 @@ import com.google.protobuf.StringValue;
 import io.apexkv.cli.tls.CertFolder;
 import io.apexkv.cli.users.UserClient;
 import io.apexkv.etcd.service.NewerProtocol;
+import io.apexkv.http.AdminClient;
+import io.apexkv.http.NodeDialer;
 import io.apexkv.kernel.users.Grant;
 import io.apexkv.kernel.users.Right;
 import io.apexkv.kernel.users.RoleRow;
@@ -31,6 +33,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -57,6 +60,9 @@ class EndpointRightsTest {
   static void start() throws Exception {
     certs = authority("tls");
     own = new NodeWithEndpoint(directory, optionsFor(certs));
+    // The node has no TLS, so the certificates that it publishes are the endpoint's.
+    AdminClient node = new AdminClient(NodeDialer.PLAIN, own.address, Duration.ofMinutes(1));
+    eventually(() -> !node.certificates().isEmpty());
     admin = newUser("root", Grant.of(Right.ADMIN));
     change(users -> users.with(users.users().getFirst().withRoles(List.of())));
     try (RawEtcd stranger = connect(own.endpoint, certs, certs, "stranger")) {

@@ -41,7 +41,7 @@ import picocli.CommandLine.Parameters;
           + " restarted. The etcd endpoint comes last; its clients must connect again."
     },
     exitCodeList = {
-      "0:The nodes run again, and follow the leader.",
+      "0:The nodes run again, follow the leader, and have caught up.",
       "1:A node ended at its start or took too long; the message shows why.",
       ExitCodes.WRONG_USE_TEXT
     },
@@ -160,7 +160,7 @@ public final class RestartCommand extends ApexCommand {
       throw new FailedStart(files, dir, (ended, available) -> untouched)
           .explain(started, result, timeoutSeconds);
     }
-    if (!later.isEmpty()) {
+    if (!later.isEmpty() || result.view().health().isAvailable()) {
       awaitCatchUp(new HealthWait(files, cluster, screen), started, nodes, later);
     }
     for (int node : nodes) {
@@ -182,16 +182,18 @@ public final class RestartCommand extends ApexCommand {
         wait.await(
             started,
             limit,
-            view -> nodes.stream().noneMatch(view::expects) || catchUp.isDone(view.serving()));
+            view ->
+                nodes.stream().noneMatch(view::expects)
+                    || !view.quorums().isMajorityOfAll(view.running())
+                    || catchUp.isDone(view.serving()));
     if (!result.reached()) {
       throw new UserMistake(
           ExitCodes.FAILED,
           Amounts.numbered("node", nodes)
               + " did not catch up within "
               + timeoutSeconds
-              + " s. Not restarted: "
-              + Amounts.numbered("node", later)
-              + ".",
+              + " s."
+              + (later.isEmpty() ? "" : " Not restarted: " + Amounts.numbered("node", later) + "."),
           result
               .hindrance(dir)
               .orElse("Check 'apex status', or try again with a longer --timeout."));

@@ -24,6 +24,7 @@ import io.apexkv.cli.process.NodeStopper;
 import io.apexkv.cli.process.PortList;
 import io.apexkv.cli.process.Rehearsal;
 import io.apexkv.cli.process.Signal;
+import io.apexkv.cli.status.CatchUp;
 import io.apexkv.cli.status.ClusterView;
 import io.apexkv.cli.text.Paragraph;
 import io.apexkv.cli.text.Screen;
@@ -199,6 +200,7 @@ public final class UpCommand extends ApexCommand {
       throws IOException {
     List<Integer> nodes = cluster.ids().stream().filter(files::hasData).toList();
     boolean isComplete = nodes.size() == cluster.nodes();
+    long began = System.nanoTime();
     HealthWait.Result result =
         new HealthWait(files, cluster, Screen.of(spec))
             .await(
@@ -208,7 +210,19 @@ public final class UpCommand extends ApexCommand {
     if (!result.reached()) {
       throw new FailedStart(files, dir, takeBack).explain(started, result, timeoutSeconds);
     }
-    return result.view();
+    if (!result.view().health().isAvailable()) {
+      return result.view();
+    }
+    // A node that still lags at the timeout serves, so the start has not failed. Welcome reports
+    // it.
+    CatchUp catchUp =
+        new CatchUp(started.stream().map(Started::node).filter(result.view()::expects).toList());
+    Duration left = Duration.ofSeconds(timeoutSeconds).minusNanos(System.nanoTime() - began);
+    return catchUp.isDone(result.view().serving())
+        ? result.view()
+        : new HealthWait(files, cluster, Screen.of(spec))
+            .await(started, left, view -> catchUp.isDone(view.serving()))
+            .view();
   }
 
   /** A node that left while it was down may never hear of it, because nobody dials it any more. */

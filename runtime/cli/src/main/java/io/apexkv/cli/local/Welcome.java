@@ -9,8 +9,10 @@ import io.apexkv.cli.process.LocalHttp;
 import io.apexkv.cli.process.LocalTls;
 import io.apexkv.cli.process.NodeProcess;
 import io.apexkv.cli.status.ClusterView;
+import io.apexkv.cli.status.Health;
 import io.apexkv.cli.status.NodeView;
 import io.apexkv.cli.status.StatusRemarks;
+import io.apexkv.cli.status.StatusReport;
 import io.apexkv.cli.status.StatusTable;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.Screen;
@@ -22,6 +24,7 @@ import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.sim.cli.shell.ShellLine;
 import java.io.IOException;
 import java.util.List;
+import java.util.Locale;
 
 /** The last output of {@code up}: which nodes run where, and what to try first. */
 final class Welcome {
@@ -102,13 +105,15 @@ final class Welcome {
   }
 
   private String verdict(ClusterView view) {
-    String refusal = view.health().refusal(view.groups());
+    Health health = StatusReport.collect(view).health();
+    String refusal = health.refusal(view.groups());
     if (!refusal.isEmpty()) {
       return screen.paint(Style.BAD, refusal + " (./apex status)");
     }
-    return view.health().isHealthy()
+    return health.isHealthy()
         ? screen.paint(Style.GOOD, "healthy")
-        : screen.paint(Style.WARNING, "degraded (./apex status)");
+        : screen.paint(
+            Style.WARNING, health.level().name().toLowerCase(Locale.ROOT) + " (./apex status)");
   }
 
   private void paste(String what, String line) {

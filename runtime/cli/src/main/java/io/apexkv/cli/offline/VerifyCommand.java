@@ -130,9 +130,10 @@ public final class VerifyCommand extends ApexCommand {
     if (check.loss() != null) {
       return screen.paint(Style.BAD, node + " would start in doubt: ")
           + check.loss()
-          + ". It would not vote until leaders have sent it what is missing. Without a healthy"
-          + " majority, only 'apex refound' goes on, and may lose writes."
-          + (lost.isEmpty() ? "" : " " + lost);
+          + ". It would not vote until leaders have sent it what is missing. "
+          + (lost.isEmpty()
+              ? "Without a healthy majority, only 'apex refound' goes on, and may lose writes."
+              : lost);
     }
     if (!lost.isEmpty()) {
       return screen.paint(Style.BAD, node + " would start. ") + lost;

@@ -196,7 +196,7 @@ public record LocalCluster(
     } catch (IllegalArgumentException notOurs) {
       throw new UserMistake(
           ClusterFiles.shown(files.cluster()) + " is damaged (" + notOurs.getMessage() + ").",
-          "Restore the file, or delete the cluster with its data: ./apex down --wipe");
+          "Correct or restore the file. It holds only settings; the nodes' data is not affected.");
     }
   }
 

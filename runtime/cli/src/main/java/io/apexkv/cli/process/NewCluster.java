@@ -111,8 +111,6 @@ public final class NewCluster {
                 + node
                 + dir.toPaste()
                 + ", then ./apex up --add"
-                + dir.toPaste()
-                + ". Or begin again without the old data: ./apex down --wipe"
                 + dir.toPaste());
       }
     }

@@ -1,10 +1,9 @@
 package io.apexkv.cli.repl;
 
 import io.apexkv.cli.status.ClusterView;
-import io.apexkv.cli.status.KeyspaceSurvey;
 import io.apexkv.cli.status.MetricsTable;
-import io.apexkv.cli.status.RepairSurvey;
 import io.apexkv.cli.status.StatusJson;
+import io.apexkv.cli.status.StatusReport;
 import io.apexkv.cli.status.StatusTable;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.Screen;
@@ -221,7 +220,7 @@ final class Interpreter {
       return silence();
     }
     if (form == Form.JSON) {
-      screen.say(StatusJson.of(view));
+      screen.say(StatusJson.of(StatusReport.collect(view)));
     } else {
       MetricsTable.of(view).lines(screen.colour(), TerminalWidth.of(screen)).forEach(screen::say);
     }
@@ -233,14 +232,13 @@ final class Interpreter {
     if (view == null) {
       return silence();
     }
-    KeyspaceSurvey survey = view.surveyKeyspacesPatiently();
-    RepairSurvey repairs = view.surveyRepairs();
+    StatusReport report = StatusReport.collect(view);
     if (form == Form.JSON) {
-      screen.say(StatusJson.of(view, survey, repairs));
+      screen.say(StatusJson.of(report));
     } else {
-      new StatusTable(view, target.address() == null, screen).print(survey, repairs);
+      new StatusTable(report.view(), target.address() == null, screen).print(report);
     }
-    return view.health().with(survey).with(repairs).isHealthy() ? Result.FINE : Result.NO;
+    return report.health().isHealthy() ? Result.FINE : Result.NO;
   }
 
   private Result silence() {

@@ -23,9 +23,14 @@ import java.util.stream.Stream;
  *
  * @param connected by server that answers: the servers to which it has a connection
  * @param damaged the servers that have an open damage in the data of this group
+ * @param hasDamagedState whether such damage is in a snapshot or table, and not only in a log
  */
 record GroupStory(
-    Testimony said, ClusterMap map, Map<Integer, List<Integer>> connected, List<Integer> damaged) {
+    Testimony said,
+    ClusterMap map,
+    Map<Integer, List<Integer>> connected,
+    List<Integer> damaged,
+    boolean hasDamagedState) {
 
   static GroupStory of(Testimony said, Census census, RepairSurvey repairs) {
     return new GroupStory(
@@ -37,7 +42,10 @@ record GroupStory(
                     voice -> voice.description().node(),
                     voice -> voice.report().connected(),
                     (one, same) -> one)),
-        repairs.nodesWith(damage -> damage.concerns(said.group())));
+        repairs.nodesWith(damage -> damage.concerns(said.group())),
+        !repairs
+            .nodesWith(damage -> damage.concerns(said.group()) && RepairSurvey.losesReplica(damage))
+            .isEmpty());
   }
 
   List<String> sentences() {
@@ -51,7 +59,10 @@ record GroupStory(
             () -> sentences.add("Group " + said.group() + " has no leader. " + whyNoLeader()));
     trouble(sentences, GroupReport.STALLED, "no memory for the next entry; give more --memory");
     trouble(sentences, GroupReport.LOADING, "a snapshot is being loaded");
-    trouble(sentences, GroupReport.DISK_FULL, "the disk is full; delete keys, or make room");
+    trouble(
+        sentences,
+        GroupReport.DISK_FULL,
+        "the disk is full; delete keys, or free space outside the data directory");
     trouble(sentences, GroupReport.DISK_HANGS, "the disk hangs");
     if (!damaged.isEmpty() && said.leader().isPresent()) {
       sentences.add("On " + Amounts.numbered("server", damaged) + ": a damage is being repaired.");
@@ -125,7 +136,8 @@ record GroupStory(
           + Amounts.numbered("server", voters)
           + ", and there is no answer from "
           + Amounts.numbered("server", silent)
-          + ". Start one again. If they are lost for good, see 'apex refound'.";
+          + ". Start one again. If they are lost for good, "
+          + lastResort("see 'apex refound'.");
     }
     if (voters.stream().noneMatch(this::reachesMajority)) {
       return "Enough voters run, but none is connected to a majority. Check the network between"
@@ -139,16 +151,25 @@ record GroupStory(
           + (silent.isEmpty()
               ? "If that lasts"
               : "Start " + Amounts.numbered("server", silent) + " again. If that is impossible")
-          + ", 'apex refound' goes on, and may lose writes.";
+          + ", "
+          + lastResort("'apex refound' goes on, and may lose writes.");
     }
     if (!said.canElectWithout(silent, map)) {
       return "After a crash with unsafe durability, "
           + Amounts.numbered("server", said.inDoubt())
           + " may lack writes. So an election needs all voters. Start "
           + Amounts.numbered("server", silent)
-          + " again. If that is impossible, see 'apex refound'.";
+          + " again. If that is impossible, "
+          + lastResort("see 'apex refound'.");
     }
     return "A majority is there, so an election is under way. Ask again in a moment.";
+  }
+
+  /** Refounding drops a replica with a damaged state, however few of its keys are damaged. */
+  private String lastResort(String refound) {
+    return hasDamagedState || !said.stateless().isEmpty()
+        ? RepairSurvey.KEEP_FILES + "; see docs/guides/repair.md."
+        : refound;
   }
 
   private boolean reachesMajority(int voter) {

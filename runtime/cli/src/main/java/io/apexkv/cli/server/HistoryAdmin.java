@@ -3,7 +3,6 @@ package io.apexkv.cli.server;
 import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.status.MissingRight;
-import io.apexkv.cli.status.NodeProbe;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.Facts;
 import io.apexkv.cli.tls.NodeAccess;
@@ -15,9 +14,9 @@ import io.apexkv.client.history.HistoryCalls;
 import io.apexkv.client.history.HistoryFailure;
 import io.apexkv.client.history.HistoryName;
 import io.apexkv.client.history.HistoryStatus;
+import io.apexkv.http.HistoryState;
 import io.apexkv.kernel.base.Nullable;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -37,18 +36,8 @@ record HistoryAdmin(Census census) {
   record Listed(HistoryName keyspace, Optional<HistoryStatus> status) {
 
     Facts facts() {
-      Facts facts =
-          new Facts()
-              .add("name", keyspace.name())
-              .add("kind", KIND)
-              .add("loading", keyspace.isLoading());
-      status.ifPresent(
-          told ->
-              facts
-                  .add("keys", told.keys())
-                  .add("revision", told.revision())
-                  .add("compacted", told.floor())
-                  .add("bytes", told.bytes()));
+      Facts facts = new Facts();
+      new HistoryState(keyspace, status).fields().forEach(facts::add);
       return facts;
     }
 
@@ -71,20 +60,10 @@ record HistoryAdmin(Census census) {
       return List.of();
     }
     try (ApexClient client = NodeAccess.client(census.addresses()).build()) {
-      return NodeProbe.atOnce(
-          names.stream().sorted(Comparator.comparing(HistoryName::name)).toList(),
-          each -> new Listed(each, status(client, each)));
+      return HistoryState.ask(client, names).stream()
+          .map(each -> new Listed(each.keyspace(), each.status()))
+          .toList();
     }
-  }
-
-  private static Optional<HistoryStatus> status(ApexClient client, HistoryName keyspace) {
-    CompletableFuture<Optional<HistoryStatus>> told = new CompletableFuture<>();
-    new HistoryCalls(client::submit, keyspace.id())
-        .status(
-            HistoryCallback.of(
-                status -> told.complete(Optional.of(status)),
-                _ -> told.complete(Optional.empty())));
-    return told.join();
   }
 
   /** False if it exists already. */

@@ -1,9 +1,13 @@
 package io.apexkv.cli.server;
 
+import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.command.UserMistake;
+import io.apexkv.cli.status.NodeProbe;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.Facts;
+import io.apexkv.cli.text.ProgressLine;
 import io.apexkv.cli.tls.NodeAccess;
+import io.apexkv.http.AdminClient;
 import io.apexkv.http.NodeConnection;
 import io.apexkv.kernel.map.Assignment;
 import io.apexkv.kernel.map.ClusterMap;
@@ -15,14 +19,19 @@ import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.Configuration.Row;
 import io.apexkv.kernel.wire.GroupReport;
+import io.apexkv.sim.cli.shell.Printable;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -36,11 +45,13 @@ import picocli.CommandLine.Option;
       "Lets groups go on that have lost their majority for good. This can lose acknowledged"
           + " writes.",
       "Without --accept-loss it only says what may be lost. All servers that are not lost must run."
-          + " If it is interrupted, repeat it."
+          + " If it is interrupted, repeat it.",
+      "A server with damaged files first sets a copy of its data directory aside, in the"
+          + " subdirectory set-aside."
     },
     exitCodeList = {
       "0:Every group has a leader again, or there is nothing to refound.",
-      "1:It did not end in time. Repeat it.",
+      "1:It did not end in time, or a server could not set its files aside.",
       MapCommand.NO_ANSWER_TEXT,
       "64:--accept-loss is missing, an option is invalid, or the cluster refuses."
     },
@@ -50,6 +61,8 @@ public final class RefoundCommand extends MapCommand {
   private static final int TIMEOUT_SECONDS = 120;
   private static final int MOST_LINES = 8;
   private static final Duration ANSWER_TIME = Duration.ofSeconds(5);
+  private static final Duration CHECKPOINT_TIMEOUT = Duration.ofMinutes(30);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
   @Option(
       names = "--lost",
@@ -63,12 +76,20 @@ public final class RefoundCommand extends MapCommand {
       description = "Does it. Needs --lost if a server does not answer.")
   private boolean acceptsLoss;
 
+  @Option(
+      names = "--no-set-aside",
+      description = "Discards damaged replicas and logs without a copy. Copy them yourself first.")
+  private boolean skipsSetAside;
+
   private List<Integer> lost = List.of();
 
   /** The groups that this run has refounded. */
   private final Set<Long> done = new HashSet<>();
 
   private String lastRefusal = "";
+
+  /** By server: where it has set its files aside. */
+  private final Map<Integer, String> setAside = new TreeMap<>();
 
   @Override
   void run(Census census) {
@@ -100,6 +121,9 @@ public final class RefoundCommand extends MapCommand {
               : "nothing was changed.",
           "If you are sure: " + pasted("refound" + option + " --accept-loss"));
     }
+    if (!skipsSetAside) {
+      setFilesAside(census, stuck);
+    }
     Census now =
         await(
             census,
@@ -119,15 +143,64 @@ public final class RefoundCommand extends MapCommand {
         next -> partitionsLead(next, ids),
         any -> "refounding partitions " + lastRefusal,
         TIMEOUT_SECONDS);
-    say(
-        facts(stuck, map),
-        List.of(
-            lost.isEmpty()
-                    && (!stateless.isEmpty()
-                        || stuck.stream().anyMatch(said -> !said.damaged().isEmpty()))
-                ? "Every group has a leader again."
-                : "Every group has a leader again. The cluster has fewer copies than before. "
-                    + howToAddServer()));
+    List<String> result = new ArrayList<>();
+    result.add(
+        lost.isEmpty()
+                && (!stateless.isEmpty()
+                    || stuck.stream().anyMatch(said -> !said.damaged().isEmpty()))
+            ? "Every group has a leader again."
+            : "Every group has a leader again. The cluster has fewer copies than before. "
+                + howToAddServer());
+    List<Long> emptied =
+        stuck.stream()
+            .filter(said -> said.group() != ClusterMap.GROUP && said.bestSurvivor(map).isEmpty())
+            .map(Testimony::group)
+            .toList();
+    if (!emptied.isEmpty()) {
+      result.add("Now EMPTY: " + Amounts.numbered("partition", emptied) + ".");
+    }
+    say(facts(stuck, map), result);
+  }
+
+  /** One server at a time: its disk pauses meanwhile, and other groups may still be serving. */
+  private void setFilesAside(Census census, List<Testimony> stuck) {
+    Instant time = Instant.now();
+    for (Census.Voice voice : census.voices()) {
+      int server = voice.description().node();
+      if (stuck.stream()
+          .anyMatch(said -> said.damaged().contains(server) || said.stateless().contains(server))) {
+        String path = awaitCheckpoint(server, NodeProbe.admin(voice.address()), time);
+        setAside.put(server, path);
+        show(
+            List.of("Server " + server + " has set its files aside in", "  " + Printable.of(path)));
+      }
+    }
+  }
+
+  private String awaitCheckpoint(int server, AdminClient node, Instant time) {
+    try (ProgressLine progress = new ProgressLine(screen())) {
+      long deadline = System.nanoTime() + CHECKPOINT_TIMEOUT.toNanos();
+      while (System.nanoTime() - deadline < 0) {
+        Optional<String> path = node.checkpoint(time);
+        if (path.isPresent()) {
+          return path.get();
+        }
+        progress.show("server " + server + " is setting its files aside");
+        LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+      }
+      throw new IOException("not done after " + Amounts.span(CHECKPOINT_TIMEOUT));
+    } catch (IOException failed) {
+      throw new UserMistake(
+          ExitCodes.FAILED,
+          "server "
+              + server
+              + " could not set its files aside ("
+              + failed.getMessage()
+              + "), so nothing was refounded.",
+          "It needs version 0.2.0 or later, and free space for a copy of its log and snapshots. Or"
+              + " copy the data directories while the servers are stopped, and add"
+              + " --no-set-aside.");
+    }
   }
 
   /** A survivor that was down for long has an old map. A later server may have better logs. */
@@ -207,10 +280,17 @@ public final class RefoundCommand extends MapCommand {
         stuck.stream().flatMap(said -> said.stateless().stream()).sorted().distinct().toList();
     if (!stateless.isEmpty()) {
       sentences.add(
-          "A snapshot is damaged on "
+          "A snapshot or table is damaged on "
               + Amounts.numbered("server", stateless)
-              + ". Such a replica is no survivor, and its files are deleted. If they can be read"
-              + " whole again, restart with them instead: it loses nothing.");
+              + ". Such a replica is dropped with ALL its keys, even if only one is damaged. If"
+              + " the files can be read whole again, restart with them instead: it loses nothing.");
+    }
+    if (!damaged.isEmpty() || !stateless.isEmpty()) {
+      sentences.add(
+          skipsSetAside
+              ? "With --no-set-aside, the damaged servers delete that data permanently."
+              : "The damaged servers first set a copy of their files aside, in the subdirectory"
+                  + " set-aside of their data directories.");
     }
     if (partitions.stream().anyMatch(said -> !said.damaged().containsAll(said.inDoubt()))) {
       sentences.add(
@@ -254,6 +334,11 @@ public final class RefoundCommand extends MapCommand {
     return new Facts()
         .add("lost", lost)
         .add("refounded", !done.isEmpty())
+        .add(
+            "setAside",
+            setAside.entrySet().stream()
+                .map(each -> new Facts().add("server", each.getKey()).add("path", each.getValue()))
+                .toList())
         .add("groups", stuck.stream().map(said -> facts(said, map)).toList());
   }
 

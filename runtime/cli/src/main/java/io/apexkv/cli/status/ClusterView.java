@@ -6,6 +6,7 @@ import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.process.LastHalt;
 import io.apexkv.cli.process.LocalCluster;
 import io.apexkv.client.core.ClusterDescription;
+import io.apexkv.client.core.ClusterDescription.GroupStatus;
 import io.apexkv.client.core.ClusterDescription.Member;
 import io.apexkv.client.core.ClusterDescription.Role;
 import io.apexkv.kernel.ClusterId;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
@@ -174,6 +176,42 @@ public record ClusterView(List<NodeView> nodes, @Nullable ClusterMap map, List<L
           "Check that the nodes run, and that these are their addresses.");
     }
     return view;
+  }
+
+  /** The same view after asking the serving nodes again. */
+  ClusterView refreshed() {
+    return new ClusterView(NodeProbe.atOnce(nodes, ClusterView::askAgain), map, halts);
+  }
+
+  private static NodeView askAgain(NodeView node) {
+    ClusterDescription before = node.description();
+    if (before == null || !node.isServing()) {
+      return node;
+    }
+    NodeProbe.Answer answer = ofCluster(idOf(before), NodeProbe.ask(node.address(), PATIENCE));
+    return new NodeView(node.node(), node.address(), node.process(), answer);
+  }
+
+  /** Entries that some node knows to be committed, and this node has not applied. */
+  long behind(ClusterDescription node) {
+    return node.groups().stream().mapToLong(this::behind).sum();
+  }
+
+  /** The same for one replica. */
+  long behind(GroupStatus replica) {
+    return replica.role() == Role.NO_REPLICA
+        ? 0
+        : Math.max(0, commitOf(replica.group()) - replica.applied());
+  }
+
+  /** The highest commit index that a node reports for a group. */
+  long commitOf(long group) {
+    return nodes.stream()
+        .map(NodeView::description)
+        .filter(Objects::nonNull)
+        .mapToLong(told -> Health.statusOf(group, told).commit())
+        .max()
+        .orElse(0);
   }
 
   /** Addresses "host:port" where nodes of the cluster answered. */

@@ -188,9 +188,9 @@ public record Health(
     return new Health(worse, members, serving, whole, shortage, refusing, leaderless);
   }
 
-  /** The same with open damage and peers that lag, which make a healthy cluster degraded. */
-  public Health with(RepairSurvey repairs) {
-    return level != Level.HEALTHY || repairs.isWell()
+  /** The same, but at best degraded if there is a problem. */
+  Health degradedIf(boolean hasProblem) {
+    return level != Level.HEALTHY || !hasProblem
         ? this
         : new Health(Level.DEGRADED, members, serving, whole, shortage, refusing, leaderless);
   }

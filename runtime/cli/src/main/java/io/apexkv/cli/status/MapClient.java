@@ -117,7 +117,7 @@ public final class MapClient {
                   + failed.getMessage()
                   + ".",
               "A change needs a majority of the servers. Check them with 'apex status', then repeat"
-                  + " the command. If the majority is lost for good, see 'apex refound'.");
+                  + " the command. If the majority is lost for good, see 'apex explain'.");
         }
       }
       turn = (turn + 1) % addresses.size();

@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.supplyAsync;
 
 import io.apexkv.cli.tls.NodeAccess;
 import io.apexkv.client.core.ClusterDescription;
+import io.apexkv.http.AdminClient;
 import io.apexkv.http.NodeConnection;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
@@ -95,6 +96,11 @@ public final class NodeProbe {
             .map(node -> supplyAsync(() -> question.apply(node), Thread::startVirtualThread))
             .toList();
     return asked.stream().map(CompletableFuture::join).toList();
+  }
+
+  /** For the APEXKV commands of a node that is known to answer. */
+  public static AdminClient admin(String address) {
+    return new AdminClient(NodeAccess.dialer(address), address, Duration.ofSeconds(5));
   }
 
   /** What a node answers; empty if it does not. */

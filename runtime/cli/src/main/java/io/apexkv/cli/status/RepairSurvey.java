@@ -36,6 +36,11 @@ public record RepairSurvey(SortedMap<Integer, RepairReport> reports) {
   /** Of nodes that were not asked. */
   public static final RepairSurvey NONE = new RepairSurvey(new TreeMap<>());
 
+  /** The advice if a group has no replica whose snapshot and tables are all intact. */
+  public static final String KEEP_FILES =
+      "keep all data directories, which still hold the undamaged keys, and restore a backup into a"
+          + " new cluster";
+
   /** More groups than this are counted, not listed. */
   private static final int MOST_GROUPS = 8;
 
@@ -67,6 +72,14 @@ public record RepairSurvey(SortedMap<Integer, RepairReport> reports) {
         .filter(node -> node.getValue().damages().stream().anyMatch(test))
         .map(Map.Entry::getKey)
         .toList();
+  }
+
+  /** Whether {@code refound} would drop the whole replica, and not only the end of its log. */
+  public static boolean losesReplica(OpenDamage damage) {
+    return switch (damage.place().part()) {
+      case SNAPSHOT, TABLE, STATE, PARKED -> true;
+      case SUPERBLOCK, LOG, LOCAL_GROUP -> false;
+    };
   }
 
   /** The same survey with one node's report alone. */
@@ -151,18 +164,25 @@ public record RepairSurvey(SortedMap<Integer, RepairReport> reports) {
                 + String.join("\n    ", lines));
   }
 
-  private static String advice(List<OpenDamage> stuck, String noun) {
+  private String advice(List<OpenDamage> stuck, String noun) {
     if (stuck.stream().anyMatch(damage -> damage.place().part() == DamagedPart.SUPERBLOCK)) {
       return "its disk is full. Free bytes or inodes outside the data directory";
     }
     boolean onlyCopies = stuck.stream().allMatch(damage -> damage.group() == Config.LOCAL_GROUP);
+    String lastResort;
+    if (onlyCopies) {
+      lastResort =
+          "stop it, keep its data directory, and run 'apex server replace', which may lose writes";
+    } else if (nodesWith(RepairSurvey::losesReplica).isEmpty()) {
+      lastResort = "'apex refound' goes on, and may lose writes";
+    } else {
+      lastResort = KEEP_FILES;
+    }
     return "too few others have intact data. If "
         + noun
         + "s are down, start them. Otherwise "
-        + (onlyCopies
-            ? "stop it and run 'apex server replace', which may lose writes, or drop the keyspace; "
-            : "'apex refound' goes on, and may lose writes; ")
-        + "see docs/guides/repair.md";
+        + lastResort
+        + "; see docs/guides/repair.md";
   }
 
   /** For example {@code its log (wal-0000000000000002) and its snapshot of groups 1 and 2}. */

@@ -30,10 +30,11 @@ import picocli.CommandLine.Parameters;
           + " started. A wider terminal shows more, --json shows everything."
     },
     exitCodeList = {
-      "0:Healthy: every node serves, and every group has a leader that all follow.",
-      "1:Not healthy: a node does not take part, a group has no leader, a keyspace has no quorum,"
-          + " disk, log or memory is full, or a damage is not repaired yet. Or too few nodes answer"
-          + " to tell, or the local etcd endpoint does not listen.",
+      "0:Healthy: every node serves, follows the leader of every group, and has caught up.",
+      "1:Not healthy: a node lags or does not take part, a group has no leader, a keyspace has no"
+          + " quorum, disk, log or memory is full, damage is not repaired yet, or a server"
+          + " certificate has expired. Or too few nodes answer to tell, or the local etcd endpoint"
+          + " does not listen.",
       ExitCodes.WRONG_USE_TEXT
     },
     footer = {
@@ -67,17 +68,17 @@ public final class StatusCommand extends ApexCommand {
   public Integer call() throws IOException {
     Screen screen = Screen.of(spec);
     List<String> given = Stream.concat(addresses.stream(), servers.stream()).toList();
-    ClusterView view = given.isEmpty() ? local() : ClusterView.require(given);
-    KeyspaceSurvey survey = view.surveyKeyspacesPatiently();
-    RepairSurvey repairs = view.surveyRepairs();
+    StatusReport report =
+        StatusReport.collect(given.isEmpty() ? local() : ClusterView.require(given));
+    ClusterView view = report.view();
     List<Integer> exposed = given.isEmpty() ? List.of() : NodeInfo.exposed(view);
     Optional<LocalEtcdView> etcd =
         given.isEmpty() ? LocalEtcdView.of(dir.files()) : Optional.empty();
     if (json) {
-      screen.say(StatusJson.of(view, survey, repairs, exposed, etcd));
+      screen.say(StatusJson.of(report, exposed, etcd));
     } else {
       int columns = TerminalWidth.of(screen);
-      new StatusTable(view, given.isEmpty(), dir.toPaste(), screen, columns).print(survey, repairs);
+      new StatusTable(view, given.isEmpty(), dir.toPaste(), screen, columns).print(report);
       etcd.ifPresent(seen -> Paragraph.lines(seen.sentence(dir), columns).forEach(screen::say));
       if (!exposed.isEmpty()) {
         String warning =
@@ -87,7 +88,7 @@ public final class StatusCommand extends ApexCommand {
         Paragraph.lines(warning, columns).forEach(screen::say);
       }
     }
-    boolean isHealthy = view.health().with(survey).with(repairs).isHealthy();
+    boolean isHealthy = report.health().isHealthy();
     return isHealthy && etcd.stream().allMatch(LocalEtcdView::isListening)
         ? ExitCodes.OK
         : ExitCodes.FAILED;

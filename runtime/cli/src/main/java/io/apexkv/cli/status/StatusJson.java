@@ -17,24 +17,19 @@ public final class StatusJson {
 
   /** The line. */
   public static String of(ClusterView view) {
-    return of(view, view.surveyKeyspaces(), RepairSurvey.NONE);
+    return of(StatusReport.of(view, RepairSurvey.NONE));
   }
 
-  /** The same with what the nodes have said of the quorum keyspaces, and of damage. */
-  public static String of(ClusterView view, KeyspaceSurvey survey, RepairSurvey repairs) {
-    return JsonLine.object(json -> write(view, survey, repairs, json));
+  /** The line for a full report. */
+  public static String of(StatusReport report) {
+    return JsonLine.object(json -> write(report, json));
   }
 
   /** The same with the nodes that strangers could use, and with a local etcd endpoint. */
-  static String of(
-      ClusterView view,
-      KeyspaceSurvey survey,
-      RepairSurvey repairs,
-      List<Integer> exposed,
-      Optional<LocalEtcdView> etcd) {
+  static String of(StatusReport report, List<Integer> exposed, Optional<LocalEtcdView> etcd) {
     return JsonLine.object(
         json -> {
-          write(view, survey, repairs, json);
+          write(report, json);
           json.writeArrayPropertyStart("exposed");
           exposed.forEach(json::writeNumber);
           json.writeEndArray();
@@ -42,9 +37,9 @@ public final class StatusJson {
         });
   }
 
-  private static void write(
-      ClusterView view, KeyspaceSurvey survey, RepairSurvey repairs, JsonGenerator json) {
-    Health health = view.health().with(survey).with(repairs);
+  private static void write(StatusReport report, JsonGenerator json) {
+    ClusterView view = report.view();
+    Health health = report.health();
     json.writeStringProperty("health", word(health));
     json.writeNumberProperty("members", health.members());
     json.writeNumberProperty("serving", health.serving());
@@ -60,13 +55,23 @@ public final class StatusJson {
     for (NodeView node : view.nodes()) {
       json.writeStartObject();
       write(node, json);
-      repairs.addTo(new Facts(), node.node()).write(json);
+      report.repairs().addTo(new Facts(), node.node()).write(json);
+      ClusterDescription told = node.description();
+      if (told != null) {
+        json.writeNumberProperty("behind", view.behind(told));
+        json.writeBooleanProperty("lagging", report.lagging().contains(node.node()));
+      }
       view.haltOf(node.node())
           .ifPresent(halt -> json.writeNumberProperty("exitCode", halt.exitCode()));
       json.writeEndObject();
     }
     json.writeEndArray();
-    survey.addTo(new Facts()).write(json);
+    report
+        .keyspaces()
+        .addTo(new Facts())
+        .add("historyKeyspaces", report.histories().facts())
+        .add("certificates", report.certificates().facts())
+        .write(json);
   }
 
   private static String word(Health health) {

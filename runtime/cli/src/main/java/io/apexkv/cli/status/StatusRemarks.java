@@ -14,6 +14,7 @@ import io.apexkv.server.disk.MemoryFileSystem;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Predicate;
 
 /**
@@ -39,9 +40,15 @@ public record StatusRemarks(ClusterView view, boolean local, String toPaste, Scr
   }
 
   /** The verdict first, then what there is to know or do of each node. */
-  List<String> all(KeyspaceSurvey survey, RepairSurvey repairs) {
+  List<String> all(StatusReport report) {
+    KeyspaceSurvey survey = report.keyspaces();
+    RepairSurvey repairs = report.repairs();
     List<String> remarks = new ArrayList<>();
-    remarks.add(verdict(view.health().with(survey).with(repairs), survey.withoutQuorum()));
+    remarks.add(verdict(report));
+    remarks.addAll(report.certificates().warnings());
+    view.serving().stream()
+        .filter(told -> report.lagging().contains(told.node()))
+        .forEach(told -> remarks.add(lag(told)));
     repairs
         .stoppage(view, local ? toPaste : " --servers HOST:PORT", screen.colour())
         .ifPresent(remarks::add);
@@ -50,6 +57,7 @@ public record StatusRemarks(ClusterView view, boolean local, String toPaste, Scr
     remarks.addAll(durability(view, screen, damaged));
     remarks.addAll(moves(view, local ? toPaste : " --servers HOST:PORT"));
     remarks.addAll(keyspaces(survey));
+    remarks.addAll(report.histories().remarks());
     view.serving().stream()
         .filter(told -> told.snapshotBytes() > 0)
         .max(Comparator.comparingLong(told -> told.logBytes() + told.snapshotBytes()))
@@ -78,6 +86,17 @@ public record StatusRemarks(ClusterView view, boolean local, String toPaste, Scr
       }
     }
     return remarks;
+  }
+
+  private String lag(ClusterDescription told) {
+    long entries = view.behind(told);
+    String gap =
+        String.format(
+            Locale.ROOT, " is %,d %s behind", entries, entries == 1 ? "entry" : "entries");
+    return "node "
+        + told.node()
+        + (entries == 0 ? " has not caught up" : gap)
+        + ": wait for it before you stop another node";
   }
 
   /** How to start the nodes that are down. {@code up} would also start those that have halted. */
@@ -223,7 +242,9 @@ public record StatusRemarks(ClusterView view, boolean local, String toPaste, Scr
     return remarks;
   }
 
-  private String verdict(Health health, List<String> withoutQuorum) {
+  private String verdict(StatusReport report) {
+    Health health = report.health();
+    List<String> withoutQuorum = report.keyspaces().withoutQuorum();
     String serving =
         health.serving() + " of " + Amounts.count(health.members(), "node") + " serving";
     String refusal = health.refusal(view.groups());
@@ -237,10 +258,7 @@ public record StatusRemarks(ClusterView view, boolean local, String toPaste, Scr
               + serving
               + (view.groups() > 1 ? ", " + view.groups() + " groups led" : "");
       case DEGRADED ->
-          screen.paint(Style.WARNING, "degraded")
-              + ": "
-              + serving
-              + "; every key can still be read and written";
+          screen.paint(Style.WARNING, "degraded") + ": " + serving + "; " + effectOnClients(report);
       case UNCLEAR ->
           screen.paint(Style.WARNING, "unclear")
               + ": "
@@ -262,6 +280,20 @@ public record StatusRemarks(ClusterView view, boolean local, String toPaste, Scr
                   ? ""
                   : "; no quorum in keyspace " + String.join(", ", withoutQuorum));
     };
+  }
+
+  private static String effectOnClients(StatusReport report) {
+    if (report.certificates().locksOutClients()) {
+      return "an expired certificate locks TLS clients out";
+    }
+    // The only replica of a group stays its leader, and serves the keys that are intact.
+    List<Integer> withBadTable =
+        report
+            .repairs()
+            .nodesWith(damage -> damage.isStuck() && damage.place().part() == DamagedPart.TABLE);
+    return withBadTable.isEmpty()
+        ? "every key can still be read and written"
+        : "keys in a damaged table may be unreadable";
   }
 
   private String where(List<Long> leaderless) {

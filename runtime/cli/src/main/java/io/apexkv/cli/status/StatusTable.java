@@ -59,11 +59,11 @@ public final class StatusTable {
 
   /** Writes the tables, and remarks about the cluster. */
   public void print() {
-    print(view.surveyKeyspaces(), RepairSurvey.NONE);
+    print(StatusReport.of(view, RepairSurvey.NONE));
   }
 
-  /** The same with what the nodes have said of the quorum keyspaces, and of damage. */
-  public void print(KeyspaceSurvey survey, RepairSurvey repairs) {
+  /** The same with the remarks of a full report on this view. */
+  public void print(StatusReport report) {
     nodes().lines(screen.colour(), columns).forEach(screen::say);
     List<Long> listed = listedGroups();
     if (!listed.isEmpty()) {
@@ -75,7 +75,7 @@ public final class StatusTable {
       }
     }
     screen.say("");
-    for (String remark : new StatusRemarks(view, local, toPaste, screen).all(survey, repairs)) {
+    for (String remark : new StatusRemarks(view, local, toPaste, screen).all(report)) {
       Paragraph.lines(remark, columns).forEach(screen::say);
     }
   }
@@ -153,21 +153,10 @@ public final class StatusTable {
         percent == 1 && told.logBytes() < told.logBudgetBytes() / 100.0 ? "<1%" : percent + "%";
     return List.of(
         new Cell(share, percent >= StatusRemarks.FULL_PERCENT ? Style.BAD : Style.PLAIN),
-        Cell.of(told.groups().stream().mapToLong(this::behind).sum()),
+        Cell.of(view.behind(told)),
         Cell.of(told.metrics().gets()),
         Cell.of(told.metrics().puts()),
         Cell.of(Amounts.span(Duration.ofNanos(told.upNanos()))));
-  }
-
-  /** Entries that some node knows to be committed, and this replica has not applied. */
-  private long behind(GroupStatus replica) {
-    return replica.role() == Role.NO_REPLICA
-        ? 0
-        : Math.max(0, commitOf(replica.group()) - replica.applied());
-  }
-
-  private long commitOf(long group) {
-    return replicas(group).stream().mapToLong(GroupStatus::commit).max().orElse(0);
   }
 
   private static List<Cell> details(NodeView node, ClusterDescription told) {
@@ -210,7 +199,7 @@ public final class StatusTable {
               Cell.of(group),
               leader == 0 ? new Cell("none", Style.BAD) : Cell.of("node " + leader),
               Cell.of(replicas(group).stream().mapToLong(GroupStatus::term).max().orElse(0)),
-              Cell.of(commitOf(group)),
+              Cell.of(view.commitOf(group)),
               Cell.of(String.join(", ", laggards(group)))));
     }
     return table;
@@ -221,8 +210,8 @@ public final class StatusTable {
     for (NodeView node : view.nodes()) {
       ClusterDescription told = node.description();
       GroupStatus replica = told == null ? null : replica(told, group);
-      if (replica != null && behind(replica) > 0) {
-        laggards.add("node " + node.node() + " by " + behind(replica));
+      if (replica != null && view.behind(replica) > 0) {
+        laggards.add("node " + node.node() + " by " + view.behind(replica));
       }
     }
     return laggards;

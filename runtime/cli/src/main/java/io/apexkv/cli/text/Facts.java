@@ -45,6 +45,7 @@ public final class Facts {
     switch (value) {
       case byte[] bytes -> ValueText.write(name, bytes, json);
       case Boolean truth -> json.writeBooleanProperty(name, truth);
+      case Double fraction -> json.writeNumberProperty(name, fraction.doubleValue());
       case Number number -> json.writeNumberProperty(name, number.longValue());
       case List<?> list -> {
         json.writeArrayPropertyStart(name);

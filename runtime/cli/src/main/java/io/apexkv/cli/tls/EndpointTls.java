@@ -1,10 +1,13 @@
 package io.apexkv.cli.tls;
 
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.server.tls.CertificateExpiry;
 import io.apexkv.server.tls.ServerTls;
 import io.apexkv.server.tls.TlsMode;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -26,6 +29,11 @@ public final class EndpointTls {
   /** For the next handshake. It is another one after each renewal. */
   public SSLContext context() {
     return renewed.context();
+  }
+
+  /** The certificates on which the endpoint's clients depend. */
+  public List<CertificateExpiry> certificates() {
+    return renewed.certificates(Instant.now());
   }
 
   /** Whether a handshake must demand the client's certificate. */

@@ -119,6 +119,9 @@ class HttpEndToEndTest {
       awaitText(page, "#node-" + leader, "leader");
       awaitText(page, "#messages", "node " + leader + "LEADER");
       awaitText(page, "#measured", "3 of 3");
+      apex("keyspace create config --kind history");
+      awaitText(page, "#histories:not([hidden])", "config");
+      ApexRun.on(directory, "status").said("history keyspace config: 0 keys");
       type(page, "key", "a/b?");
       type(page, "value", VALUE);
       page.click("put");

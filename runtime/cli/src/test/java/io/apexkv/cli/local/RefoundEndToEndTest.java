@@ -1,7 +1,19 @@
 package io.apexkv.cli.local;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
 import io.apexkv.cli.ApexRun;
+import io.apexkv.client.ApexClient;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -45,6 +57,71 @@ class RefoundEndToEndTest extends LocalClusterFixture {
     apex("refound", "--lost", "3", "--accept-loss").said("Every group has a leader again");
     apex("cli", "GET", "k").said("kept");
     apex("status").said("Copies are missing");
+  }
+
+  @Test
+  void theFilesOfADroppedReplicaAreSetAsideWithAllKeys() throws IOException {
+    apex(
+            "up --segment-bytes 8m --log-budget 32m --memory 128m",
+            "--ports",
+            Ports.someFree(2).toString())
+        .ended(0);
+    int keys = 240;
+    String value = "v".repeat(500_000);
+    try (ApexClient client = connect("apex")) {
+      for (int i = 0; i < keys; i++) {
+        client.put("k" + i, i + value);
+      }
+    }
+    apex("down").ended(0);
+    List<Path> tables = tables();
+    flipOneBitEach(tables);
+    apex("up", "--timeout", "5");
+    awaitSays("2 of 2 nodes serving", "status");
+    apex("scrub");
+    awaitSays("node 1 can't repair its table", "status");
+    awaitSays("node 2 can't repair its table", "status");
+    assertFalse(apex("status").says("refound"));
+    assertFalse(apex("explain").says("refound"));
+
+    Path blocker = Files.createFile(files().data(1).resolve("set-aside"));
+    apex("refound", "--accept-loss").ended(1).said("nothing was refounded");
+    Files.delete(blocker);
+    ApexRun run = apex("refound", "--accept-loss").ended(0).said("Now EMPTY: partition 1");
+    List<String> paths = run.out().lines().filter(line -> line.contains("set-aside")).toList();
+    apex("cli", "PUT", "k0", "new").said("OK");
+    apex("down").ended(0);
+
+    for (int node = 1; node <= 2; node++) {
+      Path aside = Files.move(Path.of(paths.get(node - 1).strip()), directory.resolve("aside"));
+      Files.move(files().data(node), directory.resolve("refounded-" + node));
+      Files.move(aside, files().data(node));
+    }
+    flipOneBitEach(tables); // undoes the damage
+    apex("up").ended(0);
+    try (ApexClient client = connect("apex")) {
+      for (int i = 0; i < keys; i++) {
+        assertEquals(i + value, client.get("k" + i).orElseThrow());
+      }
+    }
+  }
+
+  private List<Path> tables() throws IOException {
+    try (Stream<Path> all = Files.walk(files().root())) {
+      return all.filter(file -> String.valueOf(file.getFileName()).startsWith("table-")).toList();
+    }
+  }
+
+  /** Skips the tables that a start has deleted because no snapshot needed them. */
+  private static void flipOneBitEach(List<Path> tables) throws IOException {
+    for (Path table : tables.stream().filter(Files::exists).toList()) {
+      try (FileChannel file =
+          FileChannel.open(table, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+        ByteBuffer one = ByteBuffer.allocate(1);
+        file.read(one, 5000);
+        file.write(one.put(0, (byte) (one.get(0) ^ 1)).clear(), 5000);
+      }
+    }
   }
 
   /** Repeats a command until it says something, or the test's time is over. */

@@ -31,7 +31,7 @@ final class GroupStoryTest {
       Map<Integer, GroupReport> reports, Map<Integer, List<Integer>> connected) {
     return String.join(
         " ",
-        new GroupStory(new Testimony(1, new TreeMap<>(reports)), MAP, connected, List.of())
+        new GroupStory(new Testimony(1, new TreeMap<>(reports)), MAP, connected, List.of(), false)
             .sentences());
   }
 
@@ -54,7 +54,8 @@ final class GroupStoryTest {
         "Damage on server 1 leaves too few intact voters, and a leader without them could lose"
             + " writes. Start server 3 again. If that is impossible, 'apex refound' goes on, and"
             + " may lose writes.",
-        new GroupStory(said, MAP, Map.of(1, List.of(2), 2, List.of(1)), List.of(1)).whyNoLeader());
+        new GroupStory(said, MAP, Map.of(1, List.of(2), 2, List.of(1)), List.of(1), false)
+            .whyNoLeader());
   }
 
   @Test
@@ -108,5 +109,16 @@ final class GroupStoryTest {
             Map.of(1, report(1, 0, 0, GroupReport.IN_DOUBT), 2, report(2, 0, 0, 0)),
             Map.of(1, List.of(2), 2, List.of(1)));
     assertTrue(story.contains("an election needs all voters. Start server 3 again."), story);
+  }
+
+  @Test
+  void refoundIsNotAdvisedForDamagedTables() {
+    Testimony said = twoOfThreeHave(0);
+    Map<Integer, List<Integer>> all = Map.of(1, List.of(2, 3), 2, List.of(1, 3), 3, List.of(1, 2));
+    for (var connected : List.of(all, Map.of(1, List.<Integer>of()))) {
+      String story = new GroupStory(said, MAP, connected, List.of(1, 2), true).whyNoLeader();
+      assertTrue(story.contains("keep all data directories"), story);
+      assertFalse(story.contains("refound"), story);
+    }
   }
 }

@@ -26,9 +26,14 @@ class CatchUpTest {
   }
 
   private static ClusterDescription told(int node, long index, boolean stalled) {
-    GroupStatus group =
-        new GroupStatus(
-            1, ClusterDescription.Role.FOLLOWER, 3, 1, index, index, index, stalled, false, false);
+    var role = node == 1 ? ClusterDescription.Role.LEADER : ClusterDescription.Role.FOLLOWER;
+    GroupStatus group = new GroupStatus(1, role, 1, 1, index, index, index, stalled, false, false);
     return ExampleDescriptions.of(node, List.of(group));
+  }
+
+  @Test
+  void aFollowerAloneDoesNotShowWhatIsCommitted() {
+    assertFalse(catchUp.isDone(List.of(told(2, 7, false))));
+    assertFalse(catchUp.isDone(List.of(told(2, 7, false))));
   }
 }

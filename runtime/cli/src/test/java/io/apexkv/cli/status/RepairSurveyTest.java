@@ -1,6 +1,7 @@
 package io.apexkv.cli.status;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.cli.text.Screen;
@@ -58,7 +59,7 @@ class RepairSurveyTest {
   private static List<String> remarks(ClusterView view, RepairReport... reports) {
     PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
     return new StatusRemarks(view, true, "", new Screen(nowhere, nowhere, false, false))
-        .all(view.surveyKeyspaces(), survey(reports));
+        .all(StatusReport.of(view, survey(reports)));
   }
 
   @Test
@@ -132,11 +133,24 @@ class RepairSurveyTest {
   @Test
   void programsGetEachDamage() {
     ClusterView view = cluster(1);
-    String json = StatusJson.of(view, view.surveyKeyspaces(), survey(damaged(true)));
+    String json = StatusJson.of(StatusReport.of(view, survey(damaged(true))));
     assertTrue(json.startsWith("{\"health\":\"degraded\""), json);
     String damages =
         "'damages':[{'part':'log','file':'wal-0000000000000002','offset':4096,'ageMillis':3000,"
             + "'stuck':true}]";
     assertTrue(json.contains(damages.replace('\'', '"')), json);
+  }
+
+  @Test
+  void refoundIsNotAdvisedWhileItWouldDropAReplica() {
+    for (DamagedPart part : List.of(DamagedPart.TABLE, DamagedPart.SNAPSHOT)) {
+      OpenDamage damage = new OpenDamage(new DamagePlace(part, null), 1, 0, 3_000, true);
+      RepairReport report = new RepairReport(1, 0, List.of(damage), NEVER, List.of(), false);
+      String text = remarks(cluster(0), report, report, damaged(true)).toString();
+      assertTrue(text.contains("keep all data directories"), text);
+      assertFalse(text.contains("refound"), text);
+      assertEquals(
+          part == DamagedPart.TABLE, remarks(cluster(1), report).getFirst().endsWith("unreadable"));
+    }
   }
 }

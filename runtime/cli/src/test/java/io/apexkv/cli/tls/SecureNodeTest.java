@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.client.core.Address;
+import io.apexkv.http.AdminClient;
 import io.apexkv.http.HttpFront;
 import io.apexkv.http.HttpPort;
 import io.apexkv.http.HttpSettings;
@@ -385,5 +386,13 @@ class SecureNodeTest {
         .ended(1)
         .said("Dial a host that is in the node's certificate");
     apex("server", "list", "--servers", address, authority, certificate, key).ended(0);
+  }
+
+  @Test
+  void theNodeListsItsOwnCertificatesAndThoseOfItsClients() {
+    var listed = new AdminClient(NodeDialer.of(keys.ofClient()), address, PATIENCE).certificates();
+    assertEquals(
+        List.of("client", "server", "server_ca"),
+        listed.stream().map(each -> each.kind().label()).distinct().sorted().toList());
   }
 }

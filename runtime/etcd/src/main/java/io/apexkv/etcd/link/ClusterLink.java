@@ -41,6 +41,7 @@ public final class ClusterLink implements AutoCloseable {
   private static final int MOST_REQUESTS = 65_536;
   private static final long MOST_REQUEST_BYTES = Runtime.getRuntime().maxMemory() / 8;
 
+  private final List<String> seeds;
   private final String name;
   private final LeaderPoll poll;
   private final Thread follower =
@@ -59,6 +60,7 @@ public final class ClusterLink implements AutoCloseable {
   private volatile boolean isFinding;
 
   private ClusterLink(List<String> seeds, String name) {
+    this.seeds = List.copyOf(seeds);
     this.name = name;
     poll = new LeaderPoll(seeds, this::isServed);
     values = clientOf(seeds);
@@ -122,6 +124,11 @@ public final class ClusterLink implements AutoCloseable {
 
   private ApexClient clientFor(ClientRequest request) {
     return request.storesHistory() ? values : request.isWrite() ? writes : reads;
+  }
+
+  /** The addresses of the nodes that the endpoint was started with. */
+  public List<String> seeds() {
+    return seeds;
   }
 
   /** Sends the requests of watches. */

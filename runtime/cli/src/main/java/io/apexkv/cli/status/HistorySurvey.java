@@ -1,0 +1,78 @@
+package io.apexkv.cli.status;
+
+import io.apexkv.cli.text.Amounts;
+import io.apexkv.cli.text.Facts;
+import io.apexkv.cli.tls.NodeAccess;
+import io.apexkv.client.ApexClient;
+import io.apexkv.client.history.HistoryStatus;
+import io.apexkv.http.HistoryState;
+import io.apexkv.kernel.wire.RevisionKeys;
+import io.apexkv.server.meter.HistoryTraffic;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/** The history keyspaces of a cluster, and the requests that its nodes have served for them. */
+public record HistorySurvey(List<HistoryState> keyspaces, List<HistoryTraffic> traffic) {
+
+  static final HistorySurvey NONE = new HistorySurvey(List.of(), List.of());
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+  /** Finds no keyspace while their group has no leader. */
+  static HistorySurvey take(ClusterView view) {
+    NodeView leader = view.node(view.leaderOf(RevisionKeys.GROUP));
+    if (leader == null) {
+      return NONE;
+    }
+    try (ApexClient client =
+        NodeAccess.client(List.of(leader.address())).timeout(TIMEOUT).build()) {
+      List<HistoryState> keyspaces = HistoryState.askAll(client).orElse(List.of());
+      if (keyspaces.isEmpty()) {
+        return NONE;
+      }
+      var answers =
+          NodeProbe.atOnce(view.answering(), address -> NodeProbe.admin(address).historyTraffic());
+      return new HistorySurvey(keyspaces, answers.stream().flatMap(List::stream).toList());
+    }
+  }
+
+  List<String> remarks() {
+    return keyspaces.stream()
+        .map(state -> "history keyspace " + state.keyspace().name() + ": " + summary(state))
+        .toList();
+  }
+
+  private String summary(HistoryState state) {
+    if (state.keyspace().isLoading()) {
+      return "an import is loading it";
+    }
+    HistoryTraffic sum = HistoryTraffic.sum(state.keyspace().id(), traffic);
+    return state.status().map(HistorySurvey::size).orElse("size unknown")
+        + String.format(
+            Locale.ROOT,
+            "; %.1f reads/s, %.1f writes/s",
+            sum.readsPerSecond(),
+            sum.writesPerSecond());
+  }
+
+  private static String size(HistoryStatus status) {
+    return Amounts.count(status.keys(), "key")
+        + ", "
+        + Amounts.bytes(status.bytes())
+        + ", revision "
+        + status.revision()
+        + (status.floor() == 0 ? "" : ", compacted at " + status.floor());
+  }
+
+  List<Facts> facts() {
+    List<Facts> all = new ArrayList<>();
+    for (HistoryState state : keyspaces) {
+      Facts facts = new Facts();
+      state.fields(traffic).forEach(facts::add);
+      all.add(facts);
+    }
+    return all;
+  }
+}

@@ -1,0 +1,71 @@
+package io.apexkv.cli.status;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.UnaryOperator;
+
+/**
+ * Everything that {@code status} learns about a cluster, and the verdict that follows.
+ *
+ * @param lagging the nodes that did not catch up while they were watched
+ */
+public record StatusReport(
+    ClusterView view,
+    KeyspaceSurvey keyspaces,
+    RepairSurvey repairs,
+    List<Integer> lagging,
+    CertificateSurvey certificates,
+    HistorySurvey histories) {
+
+  /** How long a replica may take to catch up. It covers a pause for a flush or a snapshot. */
+  private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(3);
+
+  private static final Duration SAMPLE_INTERVAL = Duration.ofMillis(100);
+
+  /** A report without lag, certificates and history keyspaces. */
+  static StatusReport of(ClusterView view, RepairSurvey repairs) {
+    return new StatusReport(
+        view,
+        view.surveyKeyspaces(),
+        repairs,
+        List.of(),
+        CertificateSurvey.NONE,
+        HistorySurvey.NONE);
+  }
+
+  /** Asks the nodes. If some are behind, it watches whether they catch up. */
+  public static StatusReport collect(ClusterView first) {
+    Watched watched = watch(first, ClusterView::refreshed, CATCH_UP_TIMEOUT);
+    ClusterView view = watched.view();
+    return new StatusReport(
+        view,
+        view.surveyKeyspacesPatiently(),
+        view.surveyRepairs(),
+        watched.lagging(),
+        CertificateSurvey.take(view),
+        HistorySurvey.take(view));
+  }
+
+  /** The last sample, and the nodes that had not caught up by then. */
+  record Watched(ClusterView view, List<Integer> lagging) {}
+
+  static Watched watch(ClusterView first, UnaryOperator<ClusterView> refresh, Duration timeout) {
+    ClusterView view = first;
+    CatchUp catchUp = new CatchUp(view.nodes().stream().map(NodeView::node).toList());
+    List<Integer> lagging = catchUp.lagging(view.serving());
+    long deadline = System.nanoTime() + timeout.toNanos();
+    while (!lagging.isEmpty() && view.health().isAvailable() && System.nanoTime() - deadline < 0) {
+      LockSupport.parkNanos(SAMPLE_INTERVAL.toNanos());
+      view = refresh.apply(view);
+      lagging = catchUp.lagging(view.serving());
+    }
+    return new Watched(view, view.health().isAvailable() ? lagging : List.of());
+  }
+
+  public Health health() {
+    return view.health()
+        .with(keyspaces)
+        .degradedIf(!repairs.isWell() || !lagging.isEmpty() || certificates.locksOutClients());
+  }
+}

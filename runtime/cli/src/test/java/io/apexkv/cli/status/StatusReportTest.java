@@ -1,0 +1,94 @@
+package io.apexkv.cli.status;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.cli.text.Screen;
+import io.apexkv.client.core.ClusterDescription;
+import io.apexkv.client.core.ClusterDescription.GroupStatus;
+import io.apexkv.server.tls.CertificateExpiry;
+import java.io.PrintWriter;
+import java.io.Writer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class StatusReportTest {
+
+  private static final Instant NOW = Instant.parse("2030-01-01T00:00:00Z");
+
+  /** Node 1 leads, node 2 is level with it, and node 3 has applied so many entries. */
+  private static ClusterView cluster(long commit, long applied, boolean inDoubt) {
+    List<NodeView> nodes = new ArrayList<>();
+    for (int node = 1; node <= 3; node++) {
+      var role = node == 1 ? ClusterDescription.Role.LEADER : ClusterDescription.Role.FOLLOWER;
+      long index = node == 3 ? applied : commit;
+      var group =
+          new GroupStatus(1, role, 1, 4, index, index, index, false, false, node == 3 && inDoubt);
+      nodes.add(
+          new NodeView(
+              node,
+              "n:" + node,
+              null,
+              new NodeProbe.Answer.Described(ExampleDescriptions.of(node, List.of(group)))));
+    }
+    return new ClusterView(nodes);
+  }
+
+  private static StatusReport report(ClusterView view, CertificateSurvey certificates) {
+    List<Integer> lagging = StatusReport.watch(view, same -> same, Duration.ofMillis(1)).lagging();
+    return new StatusReport(
+        view, view.surveyKeyspaces(), RepairSurvey.NONE, lagging, certificates, HistorySurvey.NONE);
+  }
+
+  private static List<String> remarks(StatusReport report) {
+    PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
+    return new StatusRemarks(report.view(), true, "", new Screen(nowhere, nowhere, false, false))
+        .all(report);
+  }
+
+  @Test
+  void aNodeThatStaysBehindDegradesTheCluster() {
+    StatusReport report = report(cluster(400_000, 34_643, false), CertificateSurvey.NONE);
+    assertFalse(report.health().isHealthy());
+    assertEquals(
+        "node 3 is 365,357 entries behind: wait for it before you stop another node",
+        remarks(report).get(1));
+    String json = StatusJson.of(report);
+    assertTrue(json.startsWith("{\"health\":\"degraded\""), json);
+    assertTrue(json.contains("\"behind\":365357,\"lagging\":true"), json);
+  }
+
+  @Test
+  void aReplicaInDoubtHasNotCaughtUp() {
+    assertFalse(report(cluster(9, 9, true), CertificateSurvey.NONE).health().isHealthy());
+  }
+
+  @Test
+  void aFollowerThatTrailsByOneSampleDoesNotLag() {
+    ClusterView next = cluster(60_000, 40_000, false);
+    assertEquals(
+        new StatusReport.Watched(next, List.of()),
+        StatusReport.watch(cluster(40_000, 20_000, false), _ -> next, Duration.ofMinutes(1)));
+  }
+
+  @Test
+  void everyCertificateWarnsButOnlyAnExpiredServerChainIsUnhealthy() {
+    for (CertificateExpiry.Kind kind : CertificateExpiry.Kind.values()) {
+      assertEquals(List.of("healthy: 3 of 3 nodes serving"), remarks(expiring(kind, 15)));
+      assertTrue(expiring(kind, 13).health().isHealthy());
+      assertTrue(remarks(expiring(kind, 13)).get(1).contains("'CN=a\\n' on node 2 expires in 13d"));
+      assertEquals(kind.label().startsWith("client"), expiring(kind, -1).health().isHealthy());
+    }
+  }
+
+  private static StatusReport expiring(CertificateExpiry.Kind kind, int days) {
+    var certificate = new CertificateExpiry(kind, NOW.plus(Duration.ofDays(days)), "CN=a\n", "");
+    return report(
+        cluster(9, 9, false), new CertificateSurvey(Map.of(certificate, List.of(2)), NOW));
+  }
+}
