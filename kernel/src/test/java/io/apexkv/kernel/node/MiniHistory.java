@@ -15,17 +15,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A client of one keyspace with history. Each byte of a key or value is one character. */
-final class MiniHistory {
+public final class MiniHistory {
 
   /** The end that stands for no end. */
-  static final String ENDLESS = "\0";
+  public static final String ENDLESS = "\0";
 
-  record Row(
+  public record Row(
       int kind, long revision, long created, long writes, long lease, String key, String value) {}
 
-  record Reply(int status, long revision, long floor, long number, ByteBuffer payload) {
+  public record Reply(int status, long revision, long floor, long number, ByteBuffer payload) {
 
-    List<Row> rows() {
+    public List<Row> rows() {
       List<Row> rows = new ArrayList<>();
       for (ByteBuffer in = payload.position(RevisionAnswer.ROWS_AT); in.hasRemaining(); ) {
         rows.add(
@@ -58,7 +58,7 @@ final class MiniHistory {
     client = new MiniClient(cluster, server, ++connection);
   }
 
-  static String clause(
+  public static String clause(
       int kind,
       int options,
       long number,
@@ -77,23 +77,23 @@ final class MiniHistory {
     return new String(out.array(), StandardCharsets.ISO_8859_1);
   }
 
-  static String clause(int kind, long number, long amount) {
+  public static String clause(int kind, long number, long amount) {
     return clause(kind, 0, number, 0, amount, "", "", "");
   }
 
-  static String transact(String... steps) {
+  public static String transact(String... steps) {
     return clause(RevisionClause.TRANSACT, 0, 0, 0, 0, "", "", String.join("", steps));
   }
 
-  static String put(String key, String value, long lease) {
+  public static String put(String key, String value, long lease) {
     return clause(RevisionClause.PUT, 0, lease, 0, 0, key, "", value);
   }
 
-  static String delete(String key, String end) {
+  public static String delete(String key, String end) {
     return clause(RevisionClause.DELETE, 0, 0, 0, 0, key, end, "");
   }
 
-  static String when(String comparisons, String then, String otherwise) {
+  public static String when(String comparisons, String then, String otherwise) {
     return clause(RevisionClause.IF, 0, 0)
         + comparisons
         + then
@@ -102,7 +102,7 @@ final class MiniHistory {
         + clause(RevisionClause.END, 0, 0);
   }
 
-  static String range(String key, String end, long revision, int options) {
+  public static String range(String key, String end, long revision, int options) {
     return clause(
         RevisionClause.RANGE,
         RevisionClause.DETAILS | options,
@@ -114,7 +114,7 @@ final class MiniHistory {
         "");
   }
 
-  static String changes(String key, long revision, int waitMillis) {
+  public static String changes(String key, long revision, int waitMillis) {
     return clause(RevisionClause.CHANGES, 0, revision, 0, waitMillis, key, "", "");
   }
 

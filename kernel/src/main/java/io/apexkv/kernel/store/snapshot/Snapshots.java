@@ -31,7 +31,7 @@ import java.util.Objects;
  * <p>There is one job at a time, a group to load or to save, and each {@link #flush} does a little
  * of it.
  */
-public final class Snapshots {
+public final class Snapshots implements SnapshotScheduler {
 
   /** Chunks of memory that it takes for good. */
   public static final int CHUNKS = 2;
@@ -266,6 +266,7 @@ public final class Snapshots {
   }
 
   /** Whether the next entry of a group may be applied, as far as its snapshot is concerned. */
+  @Override
   public boolean mayChange(long group) {
     return save == null || save.group() != group || save.mayChange();
   }
@@ -411,6 +412,7 @@ public final class Snapshots {
   }
 
   /** A group is saved next, even without a new entry. */
+  @Override
   public void wantAgain(long group) {
     if (!files.isLost(group)) {
       demand.wantAgain(group);
@@ -419,6 +421,7 @@ public final class Snapshots {
   }
 
   /** The same, though somebody fetches its newest snapshot: the next one is far smaller. */
+  @Override
   public void wantSmaller(long group) {
     if (!files.isLost(group)) {
       demand.outdate(group);
@@ -427,6 +430,7 @@ public final class Snapshots {
   }
 
   /** Whether no snapshot of a group can begin, because an entry is applied in part. */
+  @Override
   public boolean isChanging(long group) {
     for (int i = 0; i < groups.size(); i++) {
       if (groups.get(i).group() == group) {

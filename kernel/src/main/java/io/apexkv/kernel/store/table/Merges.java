@@ -6,7 +6,7 @@ import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.store.snapshot.Snapshots;
+import io.apexkv.kernel.store.snapshot.SnapshotScheduler;
 import java.util.List;
 
 /**
@@ -32,7 +32,7 @@ final class Merges {
   private final TableJob.Tools tools;
   private final BlockReads reads;
   private final Limits limits;
-  private final Snapshots snapshots;
+  private final SnapshotScheduler snapshots;
   private final TraceQueue traces;
   private final int urgentRuns;
 
@@ -52,7 +52,7 @@ final class Merges {
       TableJob.Tools tools,
       BlockReads reads,
       Limits limits,
-      Snapshots snapshots,
+      SnapshotScheduler snapshots,
       TraceQueue traces) {
     knobs = tools.knobs();
     urgentRuns = knobs.get(Knob.COMPACTION_URGENT_RUNS);

@@ -14,8 +14,8 @@ import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.MemoryEngine;
 import io.apexkv.kernel.store.Slabs;
 import io.apexkv.kernel.store.TierRules;
+import io.apexkv.kernel.store.snapshot.SnapshotScheduler;
 import io.apexkv.kernel.store.snapshot.SnapshotWriter;
-import io.apexkv.kernel.store.snapshot.Snapshots;
 import io.apexkv.kernel.store.snapshot.TableKeeper;
 import io.apexkv.kernel.store.wal.Disk;
 import io.apexkv.kernel.store.wal.Halt;
@@ -50,7 +50,7 @@ public final class Tiers implements TableKeeper {
   private final KernelClock clock;
   private final Disk disk;
   private final Slabs slabs;
-  private final Snapshots snapshots;
+  private final SnapshotScheduler snapshots;
   private final Repairs repairs;
   private final Halt halt;
   private final Damages damages;
@@ -80,7 +80,7 @@ public final class Tiers implements TableKeeper {
       KernelClock clock,
       Disk disk,
       Slabs slabs,
-      Snapshots snapshots,
+      SnapshotScheduler snapshots,
       TableRoom room,
       TraceQueue traces,
       Repairs repairs,
