@@ -1,6 +1,7 @@
 package io.apexkv.kernel.revision;
 
 import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.ByteRange;
@@ -192,6 +193,7 @@ final class KeyWriter {
   /** Stores the change, and the head that leads to it. */
   private void chain(ByteRange key, ByteRange inline) {
     int placesBytes = (Long.bitCount(count + 1) - 1) * VersionPlace.BYTES;
+    Check.that(old.place.isBefore(next.place), "the versions of a key ascend", next.place.revision);
     next.previous.set(old.place);
     next.shortcut.set(0, 0);
     if (placesBytes > 0) {

@@ -1,6 +1,7 @@
 package io.apexkv.kernel.revision;
 
 import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.ValueRef;
@@ -182,6 +183,9 @@ final class Ledger {
 
   /** Only then do reads see a new revision. The entry has reached the {@link #key}. */
   void save(Workbench bench) {
+    Check.that(
+        sealed <= sealing && sealing <= floor, "only compacted revisions are collected", sealed);
+    Check.that(floor <= revision, "the compact revision is not in the future", floor);
     ByteBuffer out = bench.beginItem(key());
     out.put((byte) state).put((byte) (isFreeing ? 1 : 0)).putInt(partBytes).putLong(graceMillis);
     out.putLong(revision).putLong(floor).putLong(sealing).putLong(sealed).putLong(sealsAtMillis);

@@ -162,7 +162,7 @@ final class MvccModelTest {
       int count = action.count();
       String from = key(action.first());
       String to = key(action.first() + count);
-      long lease = 1 + action.first() % 4;
+      long lease = 1L + action.first() % 4;
       switch (action.kind()) {
         case PUT -> put(action.first(), count, action.valueBytes(), 0);
         case PUT_LEASED -> {
@@ -195,7 +195,7 @@ final class MvccModelTest {
           lsm.idle(1);
           areReadsStalled = true; // garbage collection overtakes the read
           compact(Math.max(1, model.revision + 1 - count));
-          tick(count);
+          tick(random.nextInt(2 * GRACE_MILLIS));
         }
         case TICK -> tick(count);
         case RANGE -> range(from, to, anyRevision());

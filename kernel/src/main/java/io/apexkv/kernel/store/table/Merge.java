@@ -1,6 +1,8 @@
 package io.apexkv.kernel.store.table;
 
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.GrowingBuffer;
 import io.apexkv.kernel.store.ValueRef;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,6 +32,8 @@ final class Merge implements TableSource {
 
   /** Null while the merge pauses. */
   private @Nullable MergedRuns items;
+
+  private final GrowingBuffer lastKey = new GrowingBuffer();
 
   /** Merges the runs at the places from {@code from} on and below {@code to}. */
   Merge(TieredEngine engine, int from, int to, BlockReads reads, int chunkBytes) {
@@ -96,6 +100,8 @@ final class Merge implements TableSource {
 
   @Override
   public void take(ValueRef item) {
+    lastKey.clear();
+    lastKey.add(item.buffer(), item.keyOffset(), item.keyLength());
     Objects.requireNonNull(items).take();
   }
 
@@ -107,6 +113,11 @@ final class Merge implements TableSource {
       runs = runs.plus(output, runs.placeOf(inputs().getLast().number()) + 1, table);
     }
     tables.change(runs.with(Objects.requireNonNull(items).rests()));
+    for (SortedRun input : inputs()) {
+      Check.that(
+          table == null || input.floor(lastKey.buffer(), 0, lastKey.length(), false) < 0,
+          "the output of a compaction is disjoint from its remaining input");
+    }
     return true;
   }
 }

@@ -13,17 +13,10 @@ import java.util.List;
  * Chooses which runs are merged, and runs one table of that at a time. The smallest merge goes
  * first, so a long one never lets runs pile up.
  *
- * <ul>
- *   <li>A run is merged with all newer ones when these are seven times its size. So an item is
- *       written again once for each eightfold growth of the data.
- *   <li>All runs are merged when a third of their bytes is garbage, or a sixteenth on a full disk.
- *   <li>A scan looks into every run. All are merged when that has cost as much as the merge does.
- *   <li>Each run takes room for the next merge, so a full disk keeps them few.
- * </ul>
+ * <p>{@link CompactionPicker} has the policy.
  */
 final class Merges {
 
-  private static final int GROWTH = 7;
   private static final long SAVE_NANOS = 5_000_000_000L;
   private static final long RETRY_NANOS = 100_000_000;
 
@@ -34,10 +27,7 @@ final class Merges {
   private final Limits limits;
   private final SnapshotScheduler snapshots;
   private final TraceQueue traces;
-  private final int urgentRuns;
-
-  /** At this count of compactable runs, memtable flushes stall. */
-  private final int stallRuns;
+  private final CompactionPicker picker;
 
   private @Nullable Spill spill;
   private @Nullable TieredGroup group;
@@ -55,8 +45,7 @@ final class Merges {
       SnapshotScheduler snapshots,
       TraceQueue traces) {
     knobs = tools.knobs();
-    urgentRuns = knobs.get(Knob.COMPACTION_URGENT_RUNS);
-    stallRuns = urgentRuns * 8 / 5;
+    picker = new CompactionPicker(knobs.get(Knob.COMPACTION_URGENT_RUNS));
     this.groups = groups;
     this.tools = tools;
     this.reads = reads;
@@ -72,7 +61,7 @@ final class Merges {
 
   /** Whether a group has to merge before it spills again. */
   boolean holdsSpill(TieredGroup of) {
-    return mergeableRuns(of) >= stallRuns
+    return picker.stallsFlushes(mergeableRuns(of))
         && firstFree(of) + 1 < endOfFree(of) + of.merges.size() * 2;
   }
 
@@ -81,7 +70,7 @@ final class Merges {
    * writers slow down to what merges can follow, and are not stopped at a limit.
    */
   int mergedPerSpilled(TieredGroup of) {
-    return job == null ? 0 : Math.max(0, mergeableRuns(of) - urgentRuns / 2) / 2;
+    return job == null ? 0 : picker.throttleRatio(mergeableRuns(of));
   }
 
   private int mergeableRuns(TieredGroup of) {
@@ -221,27 +210,17 @@ final class Merges {
     long leastBytes =
         Math.max(TieredGroup.leastBytes(limits) / groups.size(), 4L * SortedTable.PAGE_BYTES);
     long bytes = of.tables.runs().itemBytes() + of.engine.memtable().plainBytes();
-    return tools.files().room().isScarce()
-        ? of.garbageBytes() > Math.max(bytes / 16, SortedTable.PAGE_BYTES)
-        : of.garbageBytes() > Math.max(bytes / 3, leastBytes);
+    return picker.hasTooMuchGarbage(
+        of.garbageBytes(), bytes, leastBytes, tools.files().room().isScarce());
   }
 
   /** Where the runs end that are to be merged for their sizes; {@code from} if none are. */
   private int endOfDue(TieredGroup of, int from, int to) {
-    boolean isScarce = tools.files().room().isScarce();
-    int end = to - from >= urgentRuns ? from + urgentRuns / 2 : from;
-    long newerBytes = 0;
-    for (int place = from; place < to; place++) {
-      long bytes = of.tables.runs().list().get(place).itemBytes();
-      // Spills are of about one size, and eight of them shall be merged.
-      boolean isDue =
-          isScarce
-              ? place > from && (2 * newerBytes >= bytes || bytes <= of.tableBytes(limits))
-              : newerBytes >= GROWTH * bytes - bytes / 2;
-      end = isDue ? Math.max(end, place + 1) : end;
-      newerBytes += bytes;
+    long[] runBytes = new long[to - from];
+    for (int i = 0; i < runBytes.length; i++) {
+      runBytes[i] = of.tables.runs().list().get(from + i).itemBytes();
     }
-    return end;
+    return from + picker.pick(runBytes, tools.files().room().isScarce(), of.tableBytes(limits));
   }
 
   private int firstFree(TieredGroup of) {

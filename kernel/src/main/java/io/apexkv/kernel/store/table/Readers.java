@@ -2,6 +2,7 @@ package io.apexkv.kernel.store.table;
 
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.ColdItems;
@@ -94,6 +95,7 @@ final class Readers {
     pages++;
     ColdItems.PageReader counted =
         page -> {
+          Check.that(pages > 0, "each range read completes once");
           pages--;
           hasRoomAgain = true;
           reader.read(page);
@@ -118,6 +120,7 @@ final class Readers {
 
   void pinned(long moreBytes) {
     pinnedBytes += moreBytes;
+    Check.that(pinnedBytes >= 0, "each pin is released once", pinnedBytes);
   }
 
   void endHeavy(Pins pins) {

@@ -1,5 +1,6 @@
 package io.apexkv.kernel.store.table;
 
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.RunsSummary;
@@ -141,6 +142,7 @@ public final class Runs {
   }
 
   void endRead() {
+    Check.that(readers > 0, "each reference to a version is released once");
     readers--;
   }
 

@@ -1,6 +1,8 @@
 package io.apexkv.kernel.store.table;
 
 import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.base.Check;
+import io.apexkv.kernel.store.KeySpan;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +23,9 @@ public record SortedRun(long number, List<SortedTable> tables, long itemBytes) {
   }
 
   SortedRun plus(SortedTable last) {
+    Check.that(
+        KeySpan.compare(tables.getLast().firstKey(), last.firstKey()) < 0,
+        "the tables of a run ascend");
     List<SortedTable> more = new ArrayList<>(tables);
     more.add(last);
     return of(number, more);

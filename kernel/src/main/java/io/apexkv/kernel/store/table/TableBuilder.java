@@ -4,6 +4,7 @@ import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.store.GrowingBuffer;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.KeySpan;
@@ -99,6 +100,8 @@ final class TableBuilder {
 
   /** Adds an item that {@link #fits}. */
   void add(ValueRef item) {
+    Check.that(
+        item.compareKey(lastKey.buffer(), 0, lastKey.length()) > 0, "the keys of a table ascend");
     int bytes = item.itemBytes();
     if (bytes > pageRest() || offset() - blockOffset >= SortedTable.PAGE_BYTES || isAtPage()) {
       endBlock();
