@@ -82,6 +82,9 @@ func (c *cluster) pursue(ctx context.Context, k *call) error {
 			return last
 		}
 		if ctx.Err() != nil {
+			if message, _ := c.refusedLogin(); message != "" {
+				k.trouble = message
+			}
 			return k.giveUp(interrupted(ctx, k.trouble))
 		}
 		next, err := c.try(ctx, k)

@@ -45,10 +45,12 @@ type cluster struct {
 // A node is an address, and the connection to it if there is one.
 type node struct {
 	address     string
-	isSeed      bool // the user gave the address; the others are what nodes call each other
-	isTrusted   bool // it leads to this cluster as far as is known; behind a forwarded port, told addresses do not
-	hasAnswered bool // ever, for this cluster
-	failures    int  // connections that were lost in a row
+	isSeed      bool   // the user gave the address; the others are what nodes call each other
+	isTrusted   bool   // it leads to this cluster as far as is known; behind a forwarded port, told addresses do not
+	hasAnswered bool   // ever, for this cluster
+	failures    int    // connections that were lost in a row
+	refusals    int    // consecutive connections that the node closed with REFUSED
+	refusal     string // its last message
 	restsUntil  time.Time
 	probeAt     time.Time
 	connection  *connection

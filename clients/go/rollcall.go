@@ -259,7 +259,7 @@ func (c *cluster) adopt(best greeting) {
 func (c *cluster) welcome(g greeting) {
 	c.known.learn(g.identity)
 	c.unsure.heard(g.identity)
-	g.from.isTrusted, g.from.hasAnswered, g.from.failures = true, true, 0
+	g.from.isTrusted, g.from.hasAnswered, g.from.failures, g.from.refusals = true, true, 0, 0
 	if g.description.newestMember() >= c.newestMember { // else the node may be behind; the next refresh tells
 		c.learnMembers(g.description, g.from)
 	}

@@ -7,21 +7,50 @@ import "time"
 //
 // Methods that do not take the cluster's mutex need it.
 
-const probePause = time.Second // between two looks at a node that is out of reach
+const (
+	probePause           = time.Second // between two looks at a node that is out of reach
+	refusedBackoffFactor = 8           // after a refused login; the result stays below the default timeout
+	refusalsOfLockout    = 6           // fewer may come from a node that has not applied a new secret yet
+)
 
 // noteFailure lets a node rest if its connection has failed. It then leads nothing, as far as this client is concerned.
 func (c *cluster) noteFailure(n *node) {
 	if n.connection == nil || n.connection.life.Err() == nil {
 		return
 	}
+	reason := n.connection.err.Error() // constant since the connection failed
 	n.connection = nil
 	n.failures++
-	n.restsUntil = time.Now().Add(backoff(n.failures))
+	pause := backoff(n.failures)
+	if firstWord(reason) == "REFUSED" {
+		n.refusal = reason
+		n.refusals++
+		pause = refusedBackoffFactor * backoff(n.refusals)
+	} else {
+		n.refusals = 0
+	}
+	n.restsUntil = time.Now().Add(pause)
 	for _, g := range c.groups {
 		if g.leader == n {
 			g.leader = nil
 		}
 	}
+}
+
+// refusedLogin returns the message of a node that has refused the login, while no node is connected.
+// It is a lockout if a node that has admitted this client before keeps refusing.
+func (c *cluster) refusedLogin() (message string, isLockout bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, n := range c.nodes {
+		if n.isConnected() {
+			return "", false
+		}
+		if n.isTrusted && n.refusals > 0 && !isLockout {
+			message, isLockout = n.refusal, n.hasAnswered && n.refusals >= refusalsOfLockout
+		}
+	}
+	return message, isLockout
 }
 
 func (n *node) isConnected() bool {

@@ -60,6 +60,9 @@ func (s *stream) run() error {
 			const why = "nodes keep only recent changes, while a group is watched; those of group %d begin after version %d"
 			return historyGone(s.group, *s.goneFloor, why, s.group, *s.goneFloor)
 		default:
+			if message, isLockout := c.refusedLogin(); isLockout {
+				return &FailedError{Message: message}
+			}
 			s.tried = map[string]bool{}
 			sleep(life, s.backoff())
 			c.refresh(life)

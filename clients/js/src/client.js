@@ -271,12 +271,29 @@ function settingsOf(options) {
       check.number(given[name] ?? millis, name, 'more than 0 and finite', (n) => n > 0 && n < Infinity),
     ]),
   );
-  return { ...times, tls: tlsOf(given.tls), login: loginOf(given) };
+  return { ...times, tls: tlsSourceOf(given.tls), login: loginOf(given) };
 }
 
-/** The options of tls.connect, or null for plain text. */
-function tlsOf(given) {
+/**
+ * Supplies the TLS options of each new connection; null for plain text.
+ * @param {unknown} given
+ * @return {(() => import('node:tls').ConnectionOptions) | null}
+ */
+function tlsSourceOf(given) {
   if (given === undefined || given === false) return null;
+  let current = tlsOf(typeof given === 'function' ? given() : given);
+  return () => {
+    try {
+      if (typeof given === 'function') current = tlsOf(given());
+    } catch {
+      // In the middle of a rotation, a key may not match its certificate. The last valid options stay in use.
+    }
+    return current;
+  };
+}
+
+/** The options of tls.connect. */
+function tlsOf(given) {
   if (given !== true && (typeof given !== 'object' || given === null)) {
     throw new TypeError(`tls is true or an object like { ca, cert, key }, not ${typeof given}`);
   }

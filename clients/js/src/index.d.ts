@@ -28,8 +28,11 @@ export interface ClientOptions {
   /**
    * Connects with TLS only: true for Node's authorities, or options like { ca, cert, key }. A node's certificate must be
    * for the host that was dialled, or for `servername`. Default: plain text.
+   *
+   * A synchronous function is called for each new connection, so that it can reload certificates. If it throws or returns
+   * invalid options, the last valid ones stay in use.
    */
-  tls?: boolean | ConnectionOptions;
+  tls?: boolean | ConnectionOptions | (() => ConnectionOptions);
   /** Logs in with it. Nodes take a secret only with TLS, or on loopback. */
   token?: string;
   /** Logs in with `password` instead. A node needs about a second to check that for the first time. */

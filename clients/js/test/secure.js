@@ -8,7 +8,10 @@ const { ApexClient } = require('../src');
 
 async function main(address, ...files) {
   const [ca, cert, key] = files.map((file) => fs.readFileSync(file));
-  const client = new ApexClient(address, { timeoutMillis: 4000, tls: ca && { ca, cert, key }, token: process.env.TOKEN });
+  // As in a rotation: the client starts without the right files, which are then briefly invalid.
+  const earlier = [{}, { key: 'half of a key' }];
+  const tls = cert ? () => earlier.shift() ?? { ca, cert, key } : ca && { ca };
+  const client = new ApexClient(address, { timeoutMillis: 4000, tls, token: process.env.TOKEN });
   try {
     const value = '0123456789'.repeat(100_000);
     await client.put('tls:js', value);

@@ -8,6 +8,8 @@ const { now, backoffMillis, Timer } = require('./time');
 const { Command, Answer, Flag, MalformedFrame, ByteQueue, frame, takeFrame } = require('./wire');
 
 const PROBE_MILLIS = 1000; // how often to look whether an address answers that never did
+const REFUSED_BACKOFF_FACTOR = 8; // after a refused login; the result stays below the default timeout
+const REFUSALS_OF_LOCKOUT = 6; // fewer may come from a node that has not applied a new secret yet
 const FAREWELL_MILLIS = 1000; // how long a closed client waits for the node to close its side
 
 /**
@@ -38,6 +40,12 @@ class Link {
 
   restsUntil = -Infinity;
 
+  /**
+   * The node's message, if it has admitted this client before and now keeps refusing its login.
+   * @type {string | null}
+   */
+  lockout = null;
+
   /** Who gets further answers, by sequence: { further(answer), lost(why) }. */
   followers = new Map();
 
@@ -50,6 +58,7 @@ class Link {
   #sequence = 0;
   #silence = new Timer({ keepsAlive: false });
   #probedAt = -Infinity;
+  #refusals = 0; // consecutive connections that the node closed with REFUSED
 
   /** @param owner has `greeted(link, description)`; and `down(link)` and `gone(link)`, before and after `lost` */
   constructor(address, settings, owner) {
@@ -106,7 +115,11 @@ class Link {
     const unsent = [...this.#waiting];
     this.#socket.destroy();
     this.#reset();
-    this.restsUntil = now() + backoffMillis(++this.failures);
+    this.failures++;
+    this.#refusals = /^REFUSED:/.test(reason) ? this.#refusals + 1 : 0;
+    this.lockout = this.hasAnswered && this.#refusals >= REFUSALS_OF_LOCKOUT ? reason : null;
+    const pause = this.#refusals ? REFUSED_BACKOFF_FACTOR * backoffMillis(this.#refusals) : backoffMillis(this.failures);
+    this.restsUntil = now() + pause;
     this.#owner.down(this);
     for (const sending of sent) sending.lost(`${this.address}: ${reason}`, true);
     for (const sending of unsent) sending.lost(`${this.address}: ${reason}`, false);
@@ -138,7 +151,7 @@ class Link {
     const port = Number(this.address.slice(colon + 1));
     const target = { host, port, noDelay: true, lookup: this.#lookup };
     const socket = this.#settings.tls
-      ? tls.connect({ servername: net.isIP(host) ? undefined : host, ...this.#settings.tls, ...target }).setNoDelay()
+      ? tls.connect({ servername: net.isIP(host) ? undefined : host, ...this.#settings.tls(), ...target }).setNoDelay()
       : net.connect(target);
     socket.unref(); // requests, watches, leases and locks keep the process alive by their timers
     socket.once('connect', () => socket.unref()); // each further address of a name gets a new handle
@@ -169,7 +182,8 @@ class Link {
   admit() {
     this.isHeld = false;
     this.isOpen = this.hasAnswered = true;
-    this.failures = 0;
+    this.failures = this.#refusals = 0;
+    this.lockout = null;
     this.#waiting.forEach((sending) => this.#transmit(sending));
     this.#waiting.clear();
   }

@@ -35,6 +35,15 @@ class Topology {
     return [...new Set([...this.#seeds, ...this.#members.values()])];
   }
 
+  /**
+   * The message of a node that keeps refusing the login, while no node is connected.
+   * @return {string | null}
+   */
+  get lockout() {
+    if (this.links.some((link) => link.isOpen)) return null;
+    return this.nodes.find((link) => link.lockout !== null)?.lockout ?? null;
+  }
+
   linkTo(address) {
     if (!this.#links.has(address)) this.#links.set(address, this.#newLink(address));
     return this.#links.get(address);

@@ -80,7 +80,7 @@ class Stream {
 
   // What its visit tells.
 
-  /** Its user lacks the right. */
+  /** Its user lacks the right, or cannot log in. */
   refused(message) {
     this.#watch.end(new FailedError(message));
   }
@@ -143,7 +143,10 @@ class Stream {
 
   #tryNextNode() {
     const link = this.#nextNode();
-    if (link === undefined && this.#goneFloor !== null) {
+    const { lockout } = this.#core.topology;
+    if (link === undefined && lockout !== null) {
+      this.refused(lockout);
+    } else if (link === undefined && this.#goneFloor !== null) {
       const why =
         'nodes keep only recent changes, while a group is watched; ' +
         `those of group ${this.group} begin after version ${this.#goneFloor}`;

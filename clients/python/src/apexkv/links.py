@@ -13,6 +13,10 @@ if TYPE_CHECKING:
 
 #: How often the client looks whether an address answers that never did.
 PROBE_SECONDS = 1.0
+#: Multiplies the backoff after a refused login. The result stays below the default timeout.
+REFUSED_BACKOFF_FACTOR = 8
+#: Fewer refusals may come from a node that has not applied a new secret yet.
+REFUSALS_OF_LOCKOUT = 6
 
 
 class Links:
@@ -44,6 +48,13 @@ class Links:
     def nodes(self) -> List[Link]:
         """The seeds and members."""
         return [link for link in self._by_address.values() if link.is_seed or link in self.members]
+
+    def lockout(self) -> Optional[str]:
+        """The message of a node that keeps refusing the login, while no node is connected."""
+        if any(link.connected for link in self.all()):
+            return None
+        known = (link for link in self.all() if link.has_answered)
+        return next((link.refusal for link in known if link.refusals >= REFUSALS_OF_LOCKOUT), None)
 
     def connect_all(self) -> List[Link]:
         """Connects to seeds and members at once, so that silent ones are found out together. Returns them all."""
@@ -129,6 +140,7 @@ class Links:
         """A node of the right cluster has answered: what waited for that is sent."""
         if not link.connected:
             link.connected = link.has_answered = True
+            link.refusals = 0
             waiting, link.waiting = link.waiting, []
             for call in waiting:
                 if not call.ended:
@@ -192,7 +204,13 @@ class Links:
         link.connection, link.connected = None, False
         link.waiting, link.in_flight = [], {}
         link.failures += 1
-        link.rests_until = self._timers.after_pause(link.failures)
+        if reason.startswith("REFUSED:"):
+            link.refusal = reason
+            link.refusals += 1
+            link.rests_until = self._timers.after_pause(link.refusals, REFUSED_BACKOFF_FACTOR)
+        else:
+            link.refusals = 0
+            link.rests_until = self._timers.after_pause(link.failures)
         why = "%s: %s" % (link.address, reason)
         self._core.lost(link, calls, why)
         for stream in list(link.streams):

@@ -152,6 +152,8 @@ class Link:
         self.connected = False  # and a node of the right cluster answered
         self.has_answered = False  # whether such a node ever has
         self.failures = 0
+        self.refusals = 0  # consecutive connections that the node closed with REFUSED
+        self.refusal = ""  # its last message
         self.rests_until = -NEVER
         self.probed_at = -NEVER
         self.waiting: List[Call] = []  # until it is connected

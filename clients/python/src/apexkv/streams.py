@@ -187,7 +187,10 @@ class Stream:
                 self.opened()
 
     def _end_vain_round(self) -> None:
-        if self._floors:
+        lockout = self._core.links.lockout()
+        if lockout is not None:
+            self._core.streams.end(self._inbox, FailedError(lockout))
+        elif self._floors:
             floor = min(self._floors)
             self._gone("nodes keep only recent changes; those of group %d begin after %d" % (self.group, floor), floor)
         else:

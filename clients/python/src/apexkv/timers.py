@@ -41,10 +41,10 @@ class Timers:
         if sleeper in self._number_of:
             del self._by_number[self._number_of.pop(sleeper)]
 
-    def after_pause(self, tries: int) -> float:
+    def after_pause(self, tries: int, factor: int = 1) -> float:
         """When the pause after so many failed tries ends. It is about twice as long each time."""
         mean = min(SHORTEST_PAUSE * 2.0 ** min(tries - 1, 16), LONGEST_PAUSE)
-        return self.now + mean * self._luck.uniform(0.5, 1.5)
+        return self.now + factor * mean * self._luck.uniform(0.5, 1.5)
 
     def next_deadline(self) -> Optional[float]:
         while self._heap and self._heap[0][1] not in self._by_number:

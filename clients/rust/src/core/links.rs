@@ -15,6 +15,10 @@ use std::time::{Duration, Instant};
 
 /// How often the client tries an address that is out of reach.
 const PROBE_TIME: Duration = Duration::from_secs(5);
+/// Multiplies the backoff after a refused login. The result stays below the default timeout.
+const REFUSED_BACKOFF_FACTOR: u32 = 8;
+/// Fewer refusals may come from a node that has not applied a new secret yet.
+const REFUSALS_OF_LOCKOUT: u32 = 6;
 
 /// One node's address, and the connection to it if there is one.
 #[derive(Default)]
@@ -30,6 +34,9 @@ pub struct Link {
     pub has_answered: bool,
     /// Connections lost in a row without an answer between.
     pub failures: u32,
+    /// Consecutive connections that the node closed with REFUSED, and its last message.
+    refusals: u32,
+    refusal: String,
     pub rests_until: Option<Instant>,
     probed_at: Option<Instant>,
 
@@ -137,6 +144,13 @@ impl Core {
         }
     }
 
+    /// The message of a node that keeps refusing the login, while no node is connected.
+    pub(super) fn lockout(&self) -> Option<String> {
+        let links = &self.topology.links;
+        let refusing = links.iter().find(|link| link.has_answered && link.refusals >= REFUSALS_OF_LOCKOUT)?;
+        links.iter().all(|link| !link.is_open).then(|| refusing.refusal.clone())
+    }
+
     fn link_of(&self, connection: u64) -> Option<usize> {
         self.topology.links.iter().position(|link| link.connection == Some(connection))
     }
@@ -178,6 +192,7 @@ impl Core {
     pub(super) fn received(&mut self, connection: u64, answer: &Answer) {
         if let Some(link) = self.link_of(connection) {
             self.topology.links[link].failures = 0;
+            self.topology.links[link].refusals = 0;
             let id = if answer.is_further { None } else { self.take_call(link, answer) };
             let fits = match id.filter(|id| self.calls.contains_key(id)) {
                 Some(id) => {
@@ -223,7 +238,15 @@ impl Core {
         failed.outlet = None;
         failed.is_open = false;
         failed.failures += 1;
-        failed.rests_until = Some(self.now + backoff(failed.failures));
+        let pause = if reason.starts_with("REFUSED:") {
+            failed.refusal = reason.into();
+            failed.refusals += 1;
+            REFUSED_BACKOFF_FACTOR * backoff(failed.refusals)
+        } else {
+            failed.refusals = 0;
+            backoff(failed.failures)
+        };
+        failed.rests_until = Some(self.now + pause);
         self.timers.cancel(Timer::Silence(link));
         streams.into_values().for_each(|stream| self.leave(stream, &why));
         sent.iter().for_each(|sending| self.lost(sending.call, true, &why));

@@ -89,6 +89,10 @@ impl Core {
                 );
             }
             (None, None) => {
+                if let Some(message) = self.lockout() {
+                    self.stream(id).inbox.end(Error::Failed(message));
+                    return self.forget_watch(id.watch);
+                }
                 let failures = round.failures + 1;
                 self.stream(id).round = Round { failures, ..Round::default() };
                 self.timers.set(Timer::Stream(id), self.now + backoff(failures));

@@ -92,6 +92,12 @@ public abstract class AbstractApexClient implements ApexClient {
     return new HistoryKeyspace(this, name);
   }
 
+  /** Within a completion: the nodes' message if they keep refusing the login; else null. */
+  @Nullable
+  String lockout() {
+    return null;
+  }
+
   /** Those of all watches on this client's connections. */
   PollTurns pollTurns() {
     return pollTurns;

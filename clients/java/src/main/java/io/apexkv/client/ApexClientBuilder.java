@@ -8,13 +8,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Supplier;
 
 /** Settings of an {@link ApexClient}; only the seeds have no default. */
 public final class ApexClientBuilder {
 
   private ClientSettings settings;
   private @Nullable ClientTls tls;
-  private byte[] login = {};
+  private Supplier<byte[]> login = () -> new byte[0];
 
   ApexClientBuilder(String seeds) {
     settings = ClientSettings.of(split(seeds), ThreadLocalRandom.current().nextLong());
@@ -97,7 +98,20 @@ public final class ApexClientBuilder {
    * Logs in with a password, likewise. A node needs about a second to check it for the first time.
    */
   public ApexClientBuilder password(String user, String password) {
-    login = ClientFrame.login(user, password);
+    byte[] frame = ClientFrame.login(user, password);
+    login = () -> frame;
+    return this;
+  }
+
+  /**
+   * Logs in with a secret that may be rotated while the client runs.
+   *
+   * @param user may be empty if the secret is a token
+   * @param secret asked for the token or password of each new connection; must not block. If it
+   *     throws, the connection fails and is retried.
+   */
+  public ApexClientBuilder login(String user, Supplier<String> secret) {
+    login = () -> ClientFrame.login(user, secret.get());
     return this;
   }
 

@@ -20,6 +20,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ObjLongConsumer;
+import java.util.function.Supplier;
 
 /**
  * The client's only thread. No other thread calls the core or uses the sockets. Other threads put
@@ -40,7 +41,7 @@ final class ClientLoop implements SocketTransport.Events {
   private static final int ACTIONS_A_TURN = 1024;
 
   private final ClientSettings settings;
-  private final ByteBuffer login;
+  private final Supplier<byte[]> login;
   private final Selector selector;
   private final SocketTransport transport;
   private final ClientCore core;
@@ -66,8 +67,8 @@ final class ClientLoop implements SocketTransport.Events {
   /**
    * @param login what each connection begins with; may be empty
    */
-  ClientLoop(ClientSettings settings, @Nullable ClientTls tls, byte[] login) {
-    this.login = ByteBuffer.wrap(login);
+  ClientLoop(ClientSettings settings, @Nullable ClientTls tls, Supplier<byte[]> login) {
+    this.login = login;
     this.settings = settings;
     try {
       selector = Selector.open();
@@ -79,6 +80,12 @@ final class ClientLoop implements SocketTransport.Events {
     watches = new WatchCore(settings, core);
     thread = new Thread(this::run, "apexkv-client");
     thread.setDaemon(true);
+  }
+
+  /** See {@link ClientCore#lockout}. Null on other threads than the loop's. */
+  @Nullable
+  String lockout() {
+    return isCurrentThread() ? core.lockout() : null;
   }
 
   void start() {
@@ -263,7 +270,15 @@ final class ClientLoop implements SocketTransport.Events {
 
   @Override
   public void connected(long connection) {
-    transport.send(connection, login, 0, login.capacity());
+    byte[] frame;
+    try {
+      frame = login.get();
+    } catch (RuntimeException failed) {
+      transport.close(connection);
+      disconnected(connection, "the secret for the login is unavailable: " + failed);
+      return;
+    }
+    transport.send(connection, ByteBuffer.wrap(frame), 0, frame.length);
     core.onConnected(nowNanos, connection);
   }
 

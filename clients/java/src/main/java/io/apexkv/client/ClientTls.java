@@ -4,6 +4,7 @@ import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.NoSuchAlgorithmException;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
@@ -19,10 +20,10 @@ import javax.net.ssl.SSLParameters;
  */
 public final class ClientTls {
 
-  private final SSLContext context;
+  private final Supplier<SSLContext> context;
   private final @Nullable String serverName;
 
-  private ClientTls(SSLContext context, @Nullable String serverName) {
+  private ClientTls(Supplier<SSLContext> context, @Nullable String serverName) {
     this.context = context;
     this.serverName = serverName;
   }
@@ -38,25 +39,31 @@ public final class ClientTls {
 
   /** With any keys and authorities, also those that are renewed while the client runs. */
   public static ClientTls of(SSLContext context) {
+    return from(() -> context);
+  }
+
+  /** Asks for the context of each new connection. The supplier must neither block nor throw. */
+  public static ClientTls from(Supplier<SSLContext> context) {
     return new ClientTls(context, null);
   }
 
   /**
-   * Trusts the authorities in a PEM file, and shows no certificate.
+   * Trusts the authorities in a PEM file, and shows no certificate. New connections reload changed
+   * files. While the files are invalid, the last valid ones stay in use.
    *
    * @throws IOException with a sentence for the user if the file is not usable
    */
   public static ClientTls fromPem(Path authorities) throws IOException {
-    return of(PemContext.of(authorities));
+    return from(PemContext.reloading(authorities));
   }
 
   /**
    * The same with a certificate of the client.
    *
-   * @param key unencrypted, in PKCS #8: {@code BEGIN PRIVATE KEY}
+   * @param key unencrypted, in PKCS #8, PKCS #1 or SEC 1; may be the same file as the certificate
    */
   public static ClientTls fromPem(Path authorities, Path certificate, Path key) throws IOException {
-    return of(PemContext.of(authorities, certificate, key));
+    return from(PemContext.reloading(authorities, certificate, key));
   }
 
   /** The same, if all nodes have a certificate for this name, whatever their addresses are. */
@@ -65,7 +72,7 @@ public final class ClientTls {
   }
 
   SSLEngine engine(String host, int port) {
-    SSLEngine engine = context.createSSLEngine(serverName == null ? host : serverName, port);
+    SSLEngine engine = context.get().createSSLEngine(serverName == null ? host : serverName, port);
     engine.setUseClientMode(true);
     SSLParameters parameters = engine.getSSLParameters();
     parameters.setProtocols(new String[] {"TLSv1.3"});

@@ -60,8 +60,8 @@ public final class HistoryWatch implements AutoCloseable {
    * @param timeout 0 or less does not wait
    * @return empty if none came in time; see also {@link #isCutOff}
    * @throws FailedException with the reason COMPACTED if the next changes are gone, as after a
-   *     restore. Also if the keyspace was dropped, the user has lost its right, the watch or its
-   *     client is closed, or the thread is interrupted
+   *     restore. Also if the keyspace was dropped, the user has lost its right or its login, the
+   *     watch or its client is closed, or the thread is interrupted
    */
   public Optional<ChangeBatch> next(Duration timeout) {
     if (isClosed) {
@@ -129,9 +129,12 @@ public final class HistoryWatch implements AutoCloseable {
   }
 
   private void retryOrEnd(HistoryFailure failure) {
+    String lockout = client.lockout();
     if (failure.reason() != HistoryFailure.Reason.FAILED
         || FINAL_WORDS.stream().anyMatch(failure.message()::startsWith)) {
       coming.completeExceptionally(new FailedException(failure));
+    } else if (lockout != null) {
+      coming.completeExceptionally(new FailedException(lockout));
     } else {
       turns.isCutOff = true;
       var unusedRetry = client.after(RETRY_PAUSE).thenRun(this::poll);

@@ -13,6 +13,7 @@ import io.apexkv.kernel.wire.RevisionRequest;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ObjLongConsumer;
+import java.util.function.Supplier;
 
 /** A client over TCP. */
 final class SocketClient extends AbstractApexClient {
@@ -21,7 +22,7 @@ final class SocketClient extends AbstractApexClient {
   private final ClientLoop loop;
   private final PollTurns turns;
 
-  SocketClient(ClientSettings settings, @Nullable ClientTls tls, byte[] login) {
+  SocketClient(ClientSettings settings, @Nullable ClientTls tls, Supplier<byte[]> login) {
     this(
         settings,
         new ClientLoop(settings, tls, login),
@@ -46,6 +47,12 @@ final class SocketClient extends AbstractApexClient {
   @Override
   Era era() {
     return loop.era();
+  }
+
+  @Override
+  @Nullable
+  String lockout() {
+    return loop.lockout();
   }
 
   @Override

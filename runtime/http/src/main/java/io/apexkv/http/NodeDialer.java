@@ -15,6 +15,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
@@ -27,7 +28,7 @@ public final class NodeDialer {
 
   public static final NodeDialer PLAIN = new NodeDialer(null, null);
 
-  private final @Nullable SSLContext context;
+  private final @Nullable Supplier<SSLContext> context;
 
   /** What the certificate of each node must be for; null for the host that is dialled. */
   private final @Nullable String serverName;
@@ -35,14 +36,17 @@ public final class NodeDialer {
   /** Of its login. Both are empty without one, and the user also with a token. */
   private final String user;
 
-  private final String secret;
+  private final Supplier<String> secret;
 
-  private NodeDialer(@Nullable SSLContext context, @Nullable String serverName) {
-    this(context, serverName, "", "");
+  private NodeDialer(@Nullable Supplier<SSLContext> context, @Nullable String serverName) {
+    this(context, serverName, "", () -> "");
   }
 
   private NodeDialer(
-      @Nullable SSLContext context, @Nullable String serverName, String user, String secret) {
+      @Nullable Supplier<SSLContext> context,
+      @Nullable String serverName,
+      String user,
+      Supplier<String> secret) {
     this.user = user;
     this.secret = secret;
     this.context = context;
@@ -51,12 +55,22 @@ public final class NodeDialer {
 
   /** As a client with TLS. */
   public static NodeDialer of(SSLContext context) {
+    return withTls(() -> context);
+  }
+
+  /** Like {@link #of(SSLContext)}, with the current context for each new connection. */
+  public static NodeDialer withTls(Supplier<SSLContext> context) {
     return new NodeDialer(context, null);
   }
 
   /** As somebody who has the cluster key. */
   public static NodeDialer of(ClusterIdentity cluster) {
-    return new NodeDialer(cluster.dialling(), ClusterIdentity.NAME);
+    return withClusterKey(() -> cluster);
+  }
+
+  /** Like {@link #of(ClusterIdentity)}, with the current key for each new connection. */
+  public static NodeDialer withClusterKey(Supplier<ClusterIdentity> cluster) {
+    return new NodeDialer(() -> cluster.get().dialling(), ClusterIdentity.NAME);
   }
 
   /** As a node, to itself and to other servers. */
@@ -70,21 +84,28 @@ public final class NodeDialer {
    * @param itsUser may be empty if the secret is a token
    */
   public NodeDialer as(String itsUser, String itsSecret) {
+    return as(itsUser, () -> itsSecret);
+  }
+
+  /** Like {@link #as(String, String)}, with the current secret for each new connection. */
+  public NodeDialer as(String itsUser, Supplier<String> itsSecret) {
     return new NodeDialer(context, serverName, itsUser, itsSecret);
   }
 
   /** What a connection in the binary protocol begins with. It gets no answer, and may be empty. */
   public byte[] login() {
-    return secret.isEmpty() ? new byte[0] : ClientFrame.login(user, secret);
+    String current = secret.get();
+    return current.isEmpty() ? new byte[0] : ClientFrame.login(user, current);
   }
 
   /** The same for Redis' protocol, where it gets the answer OK. */
   public byte[] redisLogin() {
+    String current = secret.get();
     StringBuilder command = new StringBuilder("*3\r\n");
-    for (String word : List.of("AUTH", user, secret)) {
+    for (String word : List.of("AUTH", user, current)) {
       command.append("$" + word.getBytes(StandardCharsets.UTF_8).length + "\r\n" + word + "\r\n");
     }
-    return secret.isEmpty() ? new byte[0] : command.toString().getBytes(StandardCharsets.UTF_8);
+    return current.isEmpty() ? new byte[0] : command.toString().getBytes(StandardCharsets.UTF_8);
   }
 
   /** Null for plain text. */
@@ -92,7 +113,7 @@ public final class NodeDialer {
     if (context == null) {
       return null;
     }
-    ClientTls tls = ClientTls.of(context);
+    ClientTls tls = ClientTls.from(context);
     return serverName == null ? tls : tls.withServerName(serverName);
   }
 
@@ -101,7 +122,7 @@ public final class NodeDialer {
     ClientTls tls = tls();
     ApexClientBuilder builder =
         tls == null ? ApexClient.builder(seeds) : ApexClient.builder(seeds).tls(tls);
-    return secret.isEmpty() ? builder : builder.password(user, secret);
+    return secret.get().isEmpty() ? builder : builder.login(user, secret);
   }
 
   /** Connects. It waits {@code limit} at most, now and for each answer. */
@@ -117,7 +138,7 @@ public final class NodeDialer {
     try {
       plain.connect(new InetSocketAddress(parsed.host(), parsed.port()), (int) limit.toMillis());
       plain.setSoTimeout((int) limit.toMillis());
-      return context == null ? plain : secure(context, plain, parsed);
+      return context == null ? plain : secure(context.get(), plain, parsed);
     } catch (IOException failed) {
       plain.close();
       throw failed;

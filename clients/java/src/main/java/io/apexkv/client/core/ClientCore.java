@@ -129,6 +129,11 @@ public final class ClientCore {
     tell();
   }
 
+  /** The nodes' message if they keep refusing this client's login; else null. */
+  public @Nullable String lockout() {
+    return links.lockout();
+  }
+
   /** One whole frame came; the bytes are the caller's again when this returns. */
   public void onFrame(long nowNanos, long connection, ByteBuffer buffer, int offset, int length) {
     begin(nowNanos);

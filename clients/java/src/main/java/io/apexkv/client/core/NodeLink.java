@@ -56,6 +56,11 @@ final class NodeLink {
   /** Connections lost in a row without an answer between. */
   int failures;
 
+  /** Consecutive connections that the node closed with REFUSED, and its last message. */
+  int refusals;
+
+  String refusal = "";
+
   /** While IDLE: not to be connected before. */
   long retryAtNanos = Long.MIN_VALUE;
 

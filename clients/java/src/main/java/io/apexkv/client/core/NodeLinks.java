@@ -4,6 +4,7 @@ import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.TimerQueue;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.ErrorWord;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +32,12 @@ final class NodeLinks {
 
   /** How often it is looked for a leader that can't be reached. */
   private static final long PROBE_NANOS = 5_000_000_000L;
+
+  /** Multiplies the backoff after a refused login. The result stays below the default timeout. */
+  private static final int REFUSED_BACKOFF_FACTOR = 8;
+
+  /** Fewer refusals may come from a node that has not applied a new secret yet. */
+  private static final int REFUSALS_OF_LOCKOUT = 6;
 
   /** Told what becomes of calls. */
   interface Owner {
@@ -132,6 +139,17 @@ final class NodeLinks {
   /** Whether a node of the right cluster is connected. */
   boolean isAnyOpen() {
     return links.stream().anyMatch(link -> link.state == NodeLink.State.CONNECTED);
+  }
+
+  /** The message of a node that keeps refusing the login, while no node is connected; else null. */
+  @Nullable
+  String lockout() {
+    for (NodeLink link : links) {
+      if (link.hasAnswered && link.refusals >= REFUSALS_OF_LOCKOUT && !isAnyOpen()) {
+        return link.refusal;
+      }
+    }
+    return null;
   }
 
   /** For a frame that is no call. */
@@ -275,6 +293,7 @@ final class NodeLinks {
     link.state = NodeLink.State.CONNECTED;
     link.isHeld = false;
     link.hasAnswered = true;
+    link.refusals = 0;
     for (Call call = link.waiting.poll(); call != null; call = link.waiting.poll()) {
       transmit(link, call, nowNanos);
     }
@@ -418,7 +437,15 @@ final class NodeLinks {
     }
     reset(link);
     link.failures++;
-    link.retryAtNanos = nowNanos + backoff.nanos(-link.id - 1, link.failures);
+    long pauseNanos = backoff.nanos(-link.id - 1, link.failures);
+    if (reason.startsWith(ErrorWord.REFUSED + ":")) {
+      link.refusal = reason;
+      link.refusals++;
+      pauseNanos = REFUSED_BACKOFF_FACTOR * backoff.nanos(-link.id - 1, link.refusals);
+    } else {
+      link.refusals = 0;
+    }
+    link.retryAtNanos = nowNanos + pauseNanos;
     String why = link.address + ": " + reason;
     owner.down(link, why);
     if (listener != null) {

@@ -114,7 +114,10 @@ final class WatchStream extends WatchCore.Sleeper {
   private void tryNextNode() {
     long nowNanos = watches.nowNanos();
     NodeLink link = watches.choose(group, tried);
-    if (link == null && goneFloor != UNKNOWN) {
+    String lockout = watches.core.lockout();
+    if (link == null && lockout != null) {
+      subscription.end(new End(lockout));
+    } else if (link == null && goneFloor != UNKNOWN) {
       gone(
           "nodes keep only recent changes, while a group is watched; those of group "
               + group

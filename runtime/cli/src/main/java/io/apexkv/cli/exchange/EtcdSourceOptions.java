@@ -1,6 +1,7 @@
 package io.apexkv.cli.exchange;
 
 import io.apexkv.cli.command.UserMistake;
+import io.apexkv.cli.tls.ClientTlsFiles;
 import io.apexkv.kernel.base.Nullable;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,7 +36,11 @@ final class EtcdSourceOptions {
   }
 
   boolean areGiven() {
-    return authorities != null || certificate != null || key != null;
+    return files().areGiven();
+  }
+
+  private ClientTlsFiles files() {
+    return new ClientTlsFiles("--etcd-", authorities, certificate, key);
   }
 
   EtcdAddress address(String source, Duration timeout) {
@@ -50,10 +55,7 @@ final class EtcdSourceOptions {
           "the address of etcd is invalid.",
           "Give one member, without a user or a path, like etcd://127.0.0.1:2379.");
     }
-    if ((certificate == null) != (key == null)) {
-      throw new UserMistake("--etcd-cert and --etcd-key belong together.", "Give both.");
-    }
     boolean hasTls = areGiven() || !parts.group(1).isEmpty();
-    return new EtcdAddress(parts.group(2), port, hasTls, authorities, certificate, key, timeout);
+    return new EtcdAddress(parts.group(2), port, hasTls, files(), timeout);
   }
 }

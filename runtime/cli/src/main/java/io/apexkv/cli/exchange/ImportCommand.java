@@ -84,6 +84,7 @@ public final class ImportCommand extends ApexCommand {
       description = "Writes a JSON object for each thing that is left out, and one as summary.")
   private boolean json;
 
+  @Mixin private RedisTlsOptions redisTls;
   @Mixin private EtcdSourceOptions etcd;
 
   @Mixin private ClusterOptions cluster;
@@ -92,6 +93,7 @@ public final class ImportCommand extends ApexCommand {
 
   @Override
   public Integer call() throws IOException {
+    redisTls.validate(from);
     if (from != null && EtcdSourceOptions.isEtcd(from)) {
       return copyEtcd(etcd.address(from, cluster.timeout()));
     }
@@ -140,7 +142,7 @@ public final class ImportCommand extends ApexCommand {
   private ImportSource open(Screen screen) throws IOException {
     if (from != null && from.contains("://")) {
       RedisUrl url = RedisUrl.parse(from, passwordFile, System.getenv("REDISCLI_AUTH"));
-      return RedisSource.open(url, keyspace, cluster.timeout());
+      return RedisSource.open(url, redisTls, keyspace, cluster.timeout());
     }
     if (from == null && screen.canAsk()) {
       throw new UserMistake(

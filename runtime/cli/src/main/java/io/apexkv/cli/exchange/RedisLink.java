@@ -55,21 +55,22 @@ final class RedisLink implements Closeable {
   }
 
   /** Connects. It waits {@code timeout} at most, now and for each reply. */
-  static RedisLink connect(RedisUrl url, Duration timeout) throws IOException {
+  static RedisLink connect(RedisUrl url, RedisTlsOptions tls, Duration timeout) throws IOException {
+    SSLSocketFactory factory = url.hasTls() ? tls.sockets() : null;
     Socket socket = new Socket();
     try {
       socket.connect(new InetSocketAddress(url.host(), url.port()), (int) timeout.toMillis());
       socket.setSoTimeout((int) timeout.toMillis());
       socket.setTcpNoDelay(true);
-      return new RedisLink(url.hasTls() ? withTls(socket, url) : socket);
+      return new RedisLink(factory == null ? socket : withTls(factory, socket, url));
     } catch (IOException failed) {
       socket.close();
       throw failed;
     }
   }
 
-  private static Socket withTls(Socket plain, RedisUrl url) throws IOException {
-    SSLSocketFactory factory = (SSLSocketFactory) SSLSocketFactory.getDefault();
+  private static Socket withTls(SSLSocketFactory factory, Socket plain, RedisUrl url)
+      throws IOException {
     SSLSocket socket = (SSLSocket) factory.createSocket(plain, url.host(), url.port(), true);
     SSLParameters parameters = socket.getSSLParameters();
     parameters.setEndpointIdentificationAlgorithm("HTTPS"); // the certificate must name the host

@@ -48,9 +48,9 @@ final class RedisSource implements ImportSource {
    *
    * @throws UserMistake if any of that fails
    */
-  static RedisSource open(RedisUrl url, String keyspace, Duration timeout) {
+  static RedisSource open(RedisUrl url, RedisTlsOptions tls, String keyspace, Duration timeout) {
     try {
-      RedisLink link = RedisLink.connect(url, timeout);
+      RedisLink link = RedisLink.connect(url, tls, timeout);
       try {
         logIn(url, link);
       } catch (IOException | UserMistake failed) {
@@ -65,7 +65,8 @@ final class RedisSource implements ImportSource {
           Reachable.CANNOT_CONNECT,
           "can't read Redis at " + url + ": " + reason + ".",
           url.hasTls()
-              ? "Check the address, and that Java trusts the certificate."
+              ? "Check the address and --redis-cacert. If Redis requires a client certificate, give"
+                  + " --redis-cert and --redis-key."
               : "Check the address. If it needs TLS, write rediss://.");
     }
   }

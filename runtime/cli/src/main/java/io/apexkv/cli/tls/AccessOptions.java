@@ -1,15 +1,16 @@
 package io.apexkv.cli.tls;
 
 import io.apexkv.cli.command.UserMistake;
+import io.apexkv.client.credentials.Reloading;
 import io.apexkv.http.NodeDialer;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.server.tls.TlsContexts;
-import io.apexkv.server.tls.TlsIdentity;
+import io.apexkv.server.tls.ClusterIdentity;
 import io.apexkv.sim.cli.shell.FileName;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import picocli.CommandLine.Option;
 
 /** The options with which a command reaches a cluster that has TLS. They are those of curl. */
@@ -75,7 +76,8 @@ public final class AccessOptions {
 
   /** As a server of the cluster that has this key. */
   public static NodeDialer withClusterKey(Path file) {
-    return NodeDialer.of(ClusterKeyFile.identity(ClusterKeyFile.read(file)));
+    Supplier<ClusterIdentity> read = () -> ClusterKeyFile.identity(ClusterKeyFile.read(file));
+    return NodeDialer.withClusterKey(new Reloading<>(List.of(file), read.get(), read::get));
   }
 
   private boolean hasCertificates() {
@@ -83,23 +85,7 @@ public final class AccessOptions {
   }
 
   private NodeDialer withCertificates() {
-    TlsIdentity identity = null;
-    if (certificate != null) {
-      identity =
-          PemFiles.identity(
-              new PemFiles.Named("--cert", certificate),
-              key == null
-                  ? new PemFiles.Named("--key is missing, and --cert", certificate)
-                  : new PemFiles.Named("--key", key));
-    } else if (key != null) {
-      throw new UserMistake("there is a --key, but no --cert.", "Give its certificate too.");
-    }
-    return NodeDialer.of(
-        TlsContexts.ofClient(
-            authorities == null
-                ? List.of()
-                : PemFiles.certificates(new PemFiles.Named("--cacert", authorities)),
-            identity));
+    return NodeDialer.withTls(new ClientTlsFiles("--", authorities, certificate, key).reloading());
   }
 
   private static @Nullable Path orVariable(

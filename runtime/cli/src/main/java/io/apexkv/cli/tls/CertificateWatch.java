@@ -1,17 +1,13 @@
 package io.apexkv.cli.tls;
 
 import io.apexkv.cli.command.UserMistake;
+import io.apexkv.client.credentials.Reloading;
 import io.apexkv.server.tls.NodeCertificate;
 import io.apexkv.server.tls.ServerTls;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
-import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,8 +21,6 @@ final class CertificateWatch {
   private static final Duration PAUSE = Duration.ofSeconds(1);
   private static final Duration WARNING_TIME = Duration.ofDays(14);
   private static final Duration BETWEEN_WARNINGS = Duration.ofHours(6);
-  private static final int MOST_BYTES = 4 << 20;
-
   private final NodeTlsOptions.NodeFiles files;
   private final ServerTls tls;
 
@@ -34,6 +28,10 @@ final class CertificateWatch {
   private List<Long> seen = List.of();
 
   private List<Long> tried = List.of();
+
+  /** When the new certificate in the files becomes valid, if that is in the future. */
+  private Instant retryAt = Instant.MAX;
+
   private Instant warnAgainAt = Instant.MIN;
 
   CertificateWatch(NodeTlsOptions.NodeFiles files, ServerTls tls) {
@@ -56,8 +54,9 @@ final class CertificateWatch {
 
   /** A change counts when it has stayed for one look: a certificate and its key come one by one. */
   void look(Instant now) {
-    List<Long> present = files.all().stream().map(CertificateWatch::checksum).toList();
-    if (present.equals(seen) && !present.equals(tried)) {
+    List<Long> present = Reloading.checksums(files.all());
+    if (present.equals(seen) && (!present.equals(tried) || now.isAfter(retryAt))) {
+      retryAt = Instant.MAX;
       tried = present;
       renew(now);
     }
@@ -76,7 +75,12 @@ final class CertificateWatch {
   private void renew(Instant now) {
     try {
       NodeCertificate read = files.read();
-      if (read.expiry().isBefore(now) && read.expiry().isBefore(tls.expiry().orElseThrow())) {
+      Instant notBefore = read.identity().certificate().getNotBefore().toInstant();
+      if (now.isBefore(notBefore)) {
+        retryAt = notBefore;
+        LOG.warn("the node keeps its certificate until the new one is valid, at {}", notBefore);
+      } else if (read.expiry().isBefore(now)
+          && read.expiry().isBefore(tls.expiry().orElseThrow())) {
         LOG.warn("the node keeps its certificate: the new one expired at {}", read.expiry());
       } else if (tls.renew(read)) {
         LOG.info(
@@ -84,17 +88,6 @@ final class CertificateWatch {
       }
     } catch (UserMistake invalid) {
       LOG.warn("the node keeps its certificate: {}", invalid.paragraph());
-    }
-  }
-
-  /** Negative if the file can't be read. */
-  private static long checksum(Path file) {
-    try (InputStream in = Files.newInputStream(file)) {
-      CRC32C crc = new CRC32C();
-      crc.update(in.readNBytes(MOST_BYTES));
-      return crc.getValue();
-    } catch (IOException unreadable) {
-      return -1;
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.apexkv.cli.tls;
 
+import io.apexkv.client.credentials.PemFile;
 import io.apexkv.server.tls.ClusterIdentity;
 import io.apexkv.server.tls.TlsIdentity;
 import java.io.IOException;
@@ -140,7 +141,7 @@ final class Certificates {
       purpose.describe(certificate);
       var signed =
           certificate.build(
-              new JcaContentSignerBuilder(PemFiles.signatureOf(signer)).build(signer));
+              new JcaContentSignerBuilder(PemFile.signatureAlgorithm(signer)).build(signer));
       return new TlsIdentity(
           own, List.of(new JcaX509CertificateConverter().getCertificate(signed)));
     } catch (GeneralSecurityException | IOException | OperatorCreationException impossible) {

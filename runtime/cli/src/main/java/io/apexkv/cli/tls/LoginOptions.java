@@ -1,9 +1,11 @@
 package io.apexkv.cli.tls;
 
 import io.apexkv.cli.command.UserMistake;
+import io.apexkv.client.credentials.Reloading;
 import io.apexkv.http.NodeDialer;
 import io.apexkv.kernel.base.Nullable;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import picocli.CommandLine.Option;
@@ -40,14 +42,17 @@ public final class LoginOptions {
       throw new UserMistake(
           "--token-file does not go with --user.", "A token names its user, so leave --user out.");
     }
+    Path file = tokenFile;
+    if (file != null) {
+      var token =
+          new Reloading<>(List.of(file), SecretInput.token(file), () -> SecretInput.token(file));
+      return dialer -> dialer.as("", token);
+    }
     String name = user == null ? "" : user;
     String secret =
         user != null
             ? SecretInput.password("Password of " + user + ": ", environment)
-            : tokenFile != null
-                ? SecretInput.token(tokenFile)
-                : SecretInput.tokenOrNothing(
-                    "APEX_TOKEN", environment.getOrDefault("APEX_TOKEN", ""));
+            : SecretInput.tokenOrNothing("APEX_TOKEN", environment.getOrDefault("APEX_TOKEN", ""));
     return dialer -> dialer.as(name, secret);
   }
 }

@@ -19,7 +19,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "Gives a user another token, password or certificate.",
       "Its other tokens and certificates stay, so that its programs can move to the new one. Then"
-          + " remove them with --keep-newest. A new password replaces the old one."
+          + " remove them with --keep-newest. A new password replaces the old one, unless you"
+          + " give --keep-old."
     },
     sortOptions = false,
     exitCodeList = {
@@ -32,7 +33,7 @@ import picocli.CommandLine.Parameters;
     footer = {
       "  ./apex user secret shop > new.token",
       "  ./apex user secret shop --keep-newest",
-      "  ./apex user secret anna --password"
+      "  ./apex user secret anna --password --keep-old"
     })
 final class UserSecretCommand extends UsersTask {
 
@@ -44,15 +45,20 @@ final class UserSecretCommand extends UsersTask {
       description = "Makes none, but removes all secrets except the newest. Their connections end.")
   private boolean keepsNewest;
 
+  @Option(
+      names = "--keep-old",
+      description = "With --password: old passwords stay valid until --keep-newest.")
+  private boolean keepsOld;
+
   @Mixin private SecretOptions secrets;
 
   private SecretOptions.@Nullable Made made;
 
   @Override
   void checkOptions() throws IOException {
-    if (keepsNewest && secrets.areGiven()) {
+    if (keepsNewest && (keepsOld || secrets.areGiven())) {
       throw new UserMistake(
-          "--keep-newest does not go with --password or --certificate.",
+          "--keep-newest does not go with --password, --certificate or --keep-old.",
           "Add the new secret first.");
     }
     made = keepsNewest ? null : secrets.make();
@@ -83,11 +89,11 @@ final class UserSecretCommand extends UsersTask {
     return user.withSecrets(user.secrets().reversed().stream().limit(1).toList());
   }
 
-  private static UserRow with(UserRow user, Secret secret) {
+  private UserRow with(UserRow user, Secret secret) {
+    boolean replaces = secret.kind() == Secret.Kind.PASSWORD && !keepsOld;
     List<Secret> kept =
         user.secrets().stream()
-            .filter(
-                old -> old.kind() != Secret.Kind.PASSWORD || secret.kind() != Secret.Kind.PASSWORD)
+            .filter(old -> old.kind() != Secret.Kind.PASSWORD || !replaces)
             .toList();
     return user.withSecrets(union(kept, List.of(secret)));
   }

@@ -8,6 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.cli.ApexRun;
+import io.apexkv.cli.local.Ports;
+import io.apexkv.cli.tls.CertFolder;
+import io.apexkv.cli.tls.Keys;
 import io.apexkv.cli.trial.TrialCluster;
 import io.apexkv.cli.trial.TrialSnapshot.State;
 import io.apexkv.client.ApexClient;
@@ -149,6 +152,36 @@ class ExchangeEndToEndTest {
     }
     assertEquals("{\"imported\":1,\"leftOut\":6,\"finished\":true}", said.getLast());
     assertEquals("yes", client.get("good").orElseThrow());
+  }
+
+  @Test
+  @Order(4)
+  void aRedisMayRequireAClientCertificate() throws Exception {
+    CertFolder tls = Keys.make(directory.resolve("tls")).folder();
+    int port = Ports.oneFree();
+    try (SpawnedRedis redis =
+        SpawnedRedis.startOrSkip(
+            directory,
+            "pw",
+            "tls-port " + port,
+            "tls-protocols TLSv1.2",
+            "tls-ca-cert-file tls/ca.pem",
+            "tls-cert-file tls/node.pem",
+            "tls-key-file tls/node-key.pem")) {
+      redis.run("SET", "mutual", "tls");
+      String url = "rediss://:pw@127.0.0.1:" + port;
+      String ca = "--redis-cacert=" + tls.certificate("ca");
+      apex("import", "redis://" + redis.address(), ca).ended(64).said("rediss://");
+      apex("import", url, ca).ended(3).said("--redis-cert");
+      apex(
+              "import",
+              url,
+              ca,
+              "--redis-cert=" + tls.certificate("client"),
+              "--redis-key=" + tls.key("client"))
+          .ended(0);
+      assertEquals("tls", client.get("mutual").orElseThrow());
+    }
   }
 
   @Test

@@ -21,17 +21,18 @@ final class SpawnedRedis implements AutoCloseable {
   private SpawnedRedis(Process process, RedisUrl url) throws IOException {
     this.process = process;
     this.url = url;
-    link = RedisLink.connect(url, Duration.ofMinutes(2));
+    link = RedisLink.connect(url, new RedisTlsOptions(), Duration.ofMinutes(2));
   }
 
   /** Skips the test if the program is not on the PATH. */
-  static SpawnedRedis startOrSkip(Path directory, String password)
+  static SpawnedRedis startOrSkip(Path directory, String password, String... moreSettings)
       throws IOException, InterruptedException {
     int port = Ports.oneFree();
     Path settings =
         Files.writeString(
             directory.resolve("redis.conf"),
-            "bind 127.0.0.1\nport %d\nsave \"\"\nrequirepass %s\n".formatted(port, password));
+            "bind 127.0.0.1\nport %d\nsave \"\"\nrequirepass %s\n".formatted(port, password)
+                + String.join("\n", moreSettings));
     Path log = directory.resolve("redis.log");
     Process process;
     try {

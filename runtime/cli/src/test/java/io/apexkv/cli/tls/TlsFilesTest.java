@@ -3,6 +3,7 @@ package io.apexkv.cli.tls;
 import static io.apexkv.cli.ApexRun.apex;
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -75,10 +76,7 @@ class TlsFilesTest {
       pem.writeObject(new PemObject("EC PRIVATE KEY", withCurve.getEncoded()));
     }
     assertEquals(expected.chain(), keys.identity("node").chain());
-    String said =
-        assertThrows(IOException.class, () -> ClientTls.fromPem(certificate, certificate, key))
-            .toString();
-    assertTrue(said.contains("openssl pkcs8"), said);
+    assertDoesNotThrow(() -> ClientTls.fromPem(certificate, certificate, key));
   }
 
   @Test
@@ -146,6 +144,9 @@ class TlsFilesTest {
     assertEquals(first, tls.expiry().orElseThrow());
 
     Instant renewed = keys.folder().makeNode(List.of("127.0.0.1"), 90);
+    Instant beforeItIsValid = Instant.now().minus(Duration.ofDays(7));
+    List.of(1, 2).forEach(_ -> watch.look(beforeItIsValid));
+    assertEquals(first, tls.expiry().orElseThrow());
     looks.run();
     assertNotEquals(first, renewed);
     assertEquals(renewed, tls.expiry().orElseThrow());

@@ -7,6 +7,7 @@ import io.apexkv.cli.exchange.EtcdAddress;
 import io.apexkv.client.history.KeyVersion;
 import io.apexkv.etcd.service.NewerProtocol;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.server.tls.TlsContexts;
 import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.KeyValue;
@@ -52,30 +53,27 @@ final class EtcdReader implements AutoCloseable {
 
   EtcdReader(EtcdAddress address) {
     this.address = address;
+    ChannelCredentials credentials = credentials(address);
     try {
       channel =
-          QuietChannels.to(address.host(), address.port(), credentials(address))
+          QuietChannels.to(address.host(), address.port(), credentials)
               .maxInboundMessageSize(MOST_MESSAGE_BYTES)
               .build();
-    } catch (IOException | RuntimeException invalid) { // gRPC has no public type for invalid files
+    } catch (IllegalArgumentException invalid) {
       throw new UserMistake(
-          "the address or a file for etcd is invalid: " + invalid.getMessage() + ".",
-          "Give --etcd-cacert, --etcd-cert and --etcd-key the PEM files that etcdctl uses.");
+          "the address of etcd is invalid: " + invalid.getMessage() + ".",
+          "Write it like etcd://127.0.0.1:2379.");
     }
   }
 
-  private static ChannelCredentials credentials(EtcdAddress address) throws IOException {
+  private static ChannelCredentials credentials(EtcdAddress address) {
     if (!address.hasTls()) {
       return InsecureChannelCredentials.create();
     }
-    TlsChannelCredentials.Builder tls = TlsChannelCredentials.newBuilder();
-    if (address.authorities() != null) {
-      tls.trustManager(address.authorities().toFile());
-    }
-    if (address.certificate() != null && address.key() != null) {
-      tls.keyManager(address.certificate().toFile(), address.key().toFile());
-    }
-    return tls.build();
+    return TlsChannelCredentials.newBuilder()
+        .trustManager(TlsContexts.trusting(address.tls().trusted()))
+        .keyManager(TlsContexts.presenting(address.tls().identity()))
+        .build();
   }
 
   /** For a message. */

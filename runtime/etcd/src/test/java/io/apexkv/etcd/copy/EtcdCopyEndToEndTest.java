@@ -13,6 +13,7 @@ import io.apexkv.cli.ApexRun;
 import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.exchange.EtcdAddress;
 import io.apexkv.cli.exchange.EtcdExchange;
+import io.apexkv.cli.tls.ClientTlsFiles;
 import io.apexkv.cli.trial.ScratchCluster;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.FailedException;
@@ -184,7 +185,7 @@ class EtcdCopyEndToEndTest {
         apex("import", "etcd://root:secret@127.0.0.1:" + etcd.port).ended(64).says("secret"));
     load("default").ended(64).complained("'default'");
     load("a b").ended(64).complained("letters");
-    load("a", "--etcd-cert", junk).ended(64).complained("--etcd-key");
+    load("a", "--etcd-key", junk).ended(64).complained("--etcd-cert");
     load("a", "--etcd-cacert", junk).ended(64).complained("PEM");
     load("a", "--etcd-cacert", junk + ".absent").ended(64).complained("junk.pem.absent");
     apex("export", "--etcd-snapshot").ended(64);
@@ -199,7 +200,12 @@ class EtcdCopyEndToEndTest {
   private EtcdExchange.Copied load(String keyspace, HistorySender sender, Runnable meanwhile)
       throws IOException {
     EtcdAddress source =
-        new EtcdAddress("127.0.0.1", etcd.port, false, null, null, null, Duration.ofMinutes(1));
+        new EtcdAddress(
+            "127.0.0.1",
+            etcd.port,
+            false,
+            new ClientTlsFiles("--etcd-", null, null, null),
+            Duration.ofMinutes(1));
     EtcdExchange.CopyProgress progress =
         (step, _, _) -> {
           if (step.equals("copying leases")) {

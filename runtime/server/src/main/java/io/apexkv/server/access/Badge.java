@@ -7,8 +7,11 @@ import io.apexkv.kernel.users.Rights;
 import io.apexkv.kernel.users.Secret;
 import io.apexkv.kernel.users.UserRow;
 import io.apexkv.kernel.users.UserTable;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -24,6 +27,13 @@ public final class Badge {
 
   /** No table has this user. */
   private static final int NOBODY = -1;
+
+  /**
+   * Delays the answer to a wrong secret. This paces clients that reconnect without backoff, each
+   * time with a TLS handshake. It is well below their connect timeouts, so they learn the reason.
+   */
+  private static final Executor FAILURE_DELAY =
+      CompletableFuture.delayedExecutor(250, TimeUnit.MILLISECONDS, Runnable::run);
 
   private record Login(int user, long secret, RemoteCaller caller) {}
 
@@ -172,48 +182,49 @@ public final class Badge {
     if (secret.startsWith(Secrets.TOKEN_PREFIX)) {
       Secret token = Secrets.ofToken(secret);
       UserRow user = known.owners().get(token);
+      boolean isRight = user != null && (!isNamed || user.name().equals(name));
       return new Attempt(
-          token,
-          CompletableFuture.completedFuture(
-              user != null && (!isNamed || user.name().equals(name))));
+          CompletableFuture.completedFuture(isRight ? Optional.of(token) : Optional.empty()));
     }
     return isNamed && !secret.isEmpty() && secret.length() <= Secrets.MOST_BYTES
         ? checkPassword(name, table.userNamed(name), secret)
-        : new Attempt(LoginRefusal.WRONG);
+        : new Attempt(CompletableFuture.completedFuture(Optional.empty()));
   }
 
   /** An unknown user takes as long as a known one. */
   private Attempt checkPassword(String name, @Nullable UserRow user, String password) {
-    Secret stored =
+    List<Secret> stored =
         Stream.ofNullable(user)
             .flatMap(row -> row.secrets().stream())
             .filter(secret -> secret.kind() == Secret.Kind.PASSWORD)
-            .findFirst()
-            .orElseGet(Secrets::noPassword);
-    var isRight = logins.passwords.check(arrival.caller().address(), name, stored, password);
-    return isRight == null ? new Attempt(LoginRefusal.CROWDED) : new Attempt(stored, isRight);
+            .toList();
+    List<Secret> hashes = stored.isEmpty() ? List.of(Secrets.noPassword()) : stored.reversed();
+    var match = logins.passwords.check(arrival.caller().address(), name, hashes, password);
+    return match == null ? new Attempt(LoginRefusal.CROWDED) : new Attempt(match);
   }
 
   /** A login that may have to wait for the check of a password. */
   public final class Attempt {
-    private final @Nullable Secret secret;
-    private final CompletableFuture<Boolean> isRight;
+    private final CompletableFuture<Optional<Secret>> match;
     private final LoginRefusal otherwise;
 
-    private Attempt(Secret secret, CompletableFuture<Boolean> isRight) {
-      this.secret = secret;
-      this.isRight = isRight;
+    private Attempt(CompletableFuture<Optional<Secret>> check) {
+      match =
+          check.thenCompose(
+              found ->
+                  found.isPresent()
+                      ? check
+                      : CompletableFuture.supplyAsync(() -> found, FAILURE_DELAY));
       otherwise = LoginRefusal.WRONG;
     }
 
     private Attempt(LoginRefusal refusal) {
-      secret = null;
-      isRight = CompletableFuture.completedFuture(false);
+      match = CompletableFuture.completedFuture(Optional.empty());
       otherwise = refusal;
     }
 
     public boolean isDone() {
-      return isRight.isDone();
+      return match.isDone();
     }
 
     /**
@@ -222,7 +233,8 @@ public final class Badge {
      * @return null if it has succeeded; else the client stays who it was
      */
     public @Nullable LoginRefusal finish() {
-      UserRow user = isRight.join() && secret != null ? logins.known().owners().get(secret) : null;
+      Secret secret = match.join().orElse(null);
+      UserRow user = secret != null ? logins.known().owners().get(secret) : null;
       if (user != null && secret != null) {
         become(loginOf(user, secret));
         return null;

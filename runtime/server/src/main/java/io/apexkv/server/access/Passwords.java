@@ -6,7 +6,9 @@ import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -15,20 +17,21 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Checks passwords on one thread of its own, because each check takes several election timeouts. A
- * password that was right once is known at once from then on. For any thread.
+ * Checks passwords on one thread of its own, because each check takes several election timeouts.
+ * Results are cached, also negative ones: a client with a revoked password keeps sending it. For
+ * any thread.
  */
 final class Passwords {
 
   static final int MOST_WAITING = 32;
   static final int MOST_OF_ONE_ADDRESS = 4;
 
-  private static final int MOST_PROVEN = 16_384;
+  private static final int MAX_CACHED = 16_384;
 
   /** One guess for one user. It has no password, so a dump of the heap does not either. */
-  private record Guess(String user, Secret secret, String digest) {}
+  private record Guess(Secret secret, String digest) {}
 
-  private record Check(InetAddress from, CompletableFuture<Boolean> isRight) {}
+  private record Check(InetAddress from, CompletableFuture<Optional<Secret>> match) {}
 
   private final String salt = HexFormat.of().formatHex(Secrets.random(16));
   private final Executor worker =
@@ -41,36 +44,46 @@ final class Passwords {
           Thread.ofPlatform().name("passwords").daemon().factory());
 
   // Guarded by this.
-  private final Map<Guess, Check> waiting = new HashMap<>();
+  private final Map<List<Guess>, Check> waiting = new HashMap<>();
   private final SequencedSet<Guess> proven = new LinkedHashSet<>();
 
-  /** Whether it is the password of a user's secret; null if too many checks wait. */
-  synchronized @Nullable CompletableFuture<Boolean> check(
-      InetAddress from, String user, Secret secret, String password) {
-    Guess guess = new Guess(user, secret, Secrets.sha256(salt + password));
-    if (proven.contains(guess)) {
-      return CompletableFuture.completedFuture(true);
+  /** A separate cache, so that wrong guesses never evict a right password. */
+  private final SequencedSet<Guess> disproven = new LinkedHashSet<>();
+
+  /** Which of a user's password hashes matches, if any; null if too many checks wait. */
+  synchronized @Nullable CompletableFuture<Optional<Secret>> check(
+      InetAddress from, String user, List<Secret> hashes, String password) {
+    String digest = Secrets.sha256(salt + Secrets.sha256(user) + password);
+    List<Guess> guesses = hashes.stream().map(hash -> new Guess(hash, digest)).toList();
+    Optional<Secret> cached =
+        guesses.stream().filter(proven::contains).map(Guess::secret).findAny();
+    if (cached.isPresent() || disproven.containsAll(guesses)) {
+      return CompletableFuture.completedFuture(cached);
     }
-    Check same = waiting.get(guess);
+    Check same = waiting.get(guesses);
     if (same != null) {
-      return same.isRight();
+      return same.match();
     }
     long ofAddress = waiting.values().stream().filter(check -> check.from().equals(from)).count();
     if (waiting.size() >= MOST_WAITING || ofAddress >= MOST_OF_ONE_ADDRESS) {
       return null;
     }
-    CompletableFuture<Boolean> isRight =
-        CompletableFuture.supplyAsync(
-            () -> ended(guess, Secrets.isPassword(secret, password)), worker);
-    waiting.put(guess, new Check(from, isRight));
-    return isRight;
+    var match = CompletableFuture.supplyAsync(() -> verify(guesses, password), worker);
+    waiting.put(guesses, new Check(from, match));
+    return match;
   }
 
-  private synchronized boolean ended(Guess guess, boolean isRight) {
-    waiting.remove(guess);
-    if (isRight && proven.add(guess) && proven.size() > MOST_PROVEN) {
-      proven.removeFirst();
+  private Optional<Secret> verify(List<Guess> guesses, String password) {
+    Optional<Guess> right =
+        guesses.stream().filter(guess -> Secrets.isPassword(guess.secret(), password)).findFirst();
+    synchronized (this) {
+      waiting.remove(guesses);
+      SequencedSet<Guess> cache = right.isPresent() ? proven : disproven;
+      cache.addAll(right.map(List::of).orElse(guesses));
+      while (cache.size() > MAX_CACHED) {
+        cache.removeFirst();
+      }
     }
-    return isRight;
+    return right.map(Guess::secret);
   }
 }

@@ -28,7 +28,7 @@ public final class TlsContexts {
    */
   public static SSLContext ofClient(
       List<X509Certificate> authorities, @Nullable TlsIdentity identity) {
-    return of(new ShownIdentity(identity, null), trusting(authorities));
+    return of(presenting(identity), trusting(authorities));
   }
 
   static SSLContext of(KeyManager keys, TrustManager trust) {
@@ -41,7 +41,13 @@ public final class TlsContexts {
     }
   }
 
-  static X509TrustManager trusting(List<X509Certificate> authorities) {
+  /** Presents a client certificate, or none for null. */
+  public static KeyManager presenting(@Nullable TlsIdentity identity) {
+    return new ShownIdentity(identity, null);
+  }
+
+  /** Trusts these CAs, or the platform's if the list is empty. */
+  public static X509TrustManager trusting(List<X509Certificate> authorities) {
     try {
       KeyStore store = KeyStore.getInstance("PKCS12");
       store.load(null, null);
