@@ -1,6 +1,6 @@
-# From the top of the repository (docs/guides/deploy.md):
+# From the top of the repository, or of an unpacked archive for Linux (docs/guides/deploy.md):
 #   docker build -f deploy/Dockerfile -t apexkv .
-#   docker run -p 7001:7001 apexkv --id 1 --port 7001
+#   docker run -p 127.0.0.1:7001:7001 --stop-timeout 15 -v apexkv:/data apexkv --id 1 --port 7001
 
 # Debian or Ubuntu with a JDK 25.
 ARG BUILD_IMAGE=docker.io/library/eclipse-temurin:25-jdk
@@ -9,12 +9,16 @@ FROM ${BUILD_IMAGE} AS build
 RUN apt-get update && apt-get install -y --no-install-recommends busybox curl unzip
 WORKDIR /src
 COPY . .
-RUN ./apex dist --output /apexkv.tar.gz
-RUN deploy/image-root.sh /apexkv.tar.gz /image && mkdir /empty
+RUN if [ -f pom.xml ]; then ./apex dist --output /apexkv.tar.gz; \
+    else tar czf /apexkv.tar.gz ./apex ./bin ./lib ./runtime ./LICENSE ./THIRD-PARTY-NOTICES.txt; fi
+RUN sh deploy/image-root.sh /apexkv.tar.gz /image && mkdir /empty
 
 FROM scratch
 COPY --from=build /image /
 COPY --from=build --chown=10001:10001 /empty /data
+# Mount points for compose.yaml. A new volume takes its owner from the image.
+COPY --from=build --chown=10001:10001 /empty /export/node
+COPY --from=build --chown=10001:10001 /empty /export/prometheus
 # HTTP has a fixed port, so that the health check finds it with any --port.
 ENV PATH=/opt/apexkv/bin:/usr/bin \
     HOME=/data \

@@ -3,9 +3,16 @@
 # Prometheus and Grafana ask for no password, so all ports are published on 127.0.0.1 only.
 name: apexkv
 
-x-node: &node
+x-apex: &apex
   image: apexkv
   pull_policy: never
+  read_only: true
+  tmpfs: [/tmp]
+  cap_drop: [ALL]
+  security_opt: ["no-new-privileges:true"]
+
+x-node: &node
+  <<: *apex
   environment:
     APEX_NODE_PORT: "7001"
     APEX_NODE_PEERS: node1:7001:1,node2:7001:2,node3:7001:3
@@ -21,22 +28,26 @@ x-node: &node
       condition: service_completed_successfully
   restart: unless-stopped
   stop_grace_period: 15s
-  read_only: true
-  tmpfs: [/tmp]
-  cap_drop: [ALL]
-  security_opt: ["no-new-privileges:true"]
 
 services:
-  # Builds the image, and makes the cluster key and the certificates once.
+  # Builds the image, creates the CA and the cluster key once, and renews the certificates at each start.
+  # Only this service sees the CA's private key. The others get copies of the files that they need.
   key:
-    image: apexkv
+    <<: *apex
     pull_policy: build
     build:
       context: ..
       dockerfile: deploy/Dockerfile
-    entrypoint: [sh, -c]
-    command: ["test -s ca.pem || apex certs /data --hosts node1,node2,node3,localhost,127.0.0.1"]
-    volumes: ["key:/data"]
+    network_mode: none
+    entrypoint: [sh, -ec]
+    command:
+      - |
+        apex certs . --hosts node1,node2,node3,localhost,127.0.0.1 --client client --client prometheus
+        cp ca.pem node.pem node-key.pem cluster-key /export/node
+        cp ca.pem prometheus.pem prometheus-key.pem /export/prometheus
+        mkdir -p client
+        cp ca.pem client.pem client-key.pem client
+    volumes: ["key:/data", "node-secrets:/export/node", "prometheus-secrets:/export/prometheus"]
     healthcheck:
       disable: true
 
@@ -44,35 +55,57 @@ services:
     <<: *node
     command: [--id, "1"]
     ports: ["127.0.0.1:7001:7001", "127.0.0.1:9001:9001"]
-    volumes: ["node1:/data", "key:/key:ro"]
+    volumes: ["node1:/data", "node-secrets:/key:ro"]
   node2:
     <<: *node
     command: [--id, "2"]
     ports: ["127.0.0.1:7002:7001", "127.0.0.1:9002:9001"]
-    volumes: ["node2:/data", "key:/key:ro"]
+    volumes: ["node2:/data", "node-secrets:/key:ro"]
   node3:
     <<: *node
     command: [--id, "3"]
     ports: ["127.0.0.1:7003:7001", "127.0.0.1:9003:9001"]
-    volumes: ["node3:/data", "key:/key:ro"]
+    volumes: ["node3:/data", "node-secrets:/key:ro"]
+
+  # Limits Prometheus' certificate to monitoring. Without a user, it could read and write all keys.
+  users:
+    <<: *apex
+    depends_on:
+      node1: {condition: service_healthy}
+      node2: {condition: service_healthy}
+      node3: {condition: service_healthy}
+    environment:
+      APEX_CLUSTER_KEY: /key/cluster-key
+    entrypoint: [sh, -ec]
+    command:
+      - |
+        apex user list --servers node1:7001 --json | grep -q '"prometheus"' ||
+          apex user add prometheus --role monitor --certificate prometheus --servers node1:7001
+    volumes: ["node-secrets:/key:ro"]
+    healthcheck:
+      disable: true
 
   prometheus:
     image: docker.io/prom/prometheus:v3.5.0
     user: "10001:65534" # the owner of the keys, and the group of its own data
+    restart: unless-stopped
     depends_on:
-      key:
+      users:
         condition: service_completed_successfully
     ports: ["127.0.0.1:9090:9090"]
     volumes:
-      - key:/key:ro
+      - prometheus-secrets:/key:ro
       - ./compose/prometheus.yml:/etc/prometheus/prometheus.yml:ro
       - ./alerts.yml:/etc/prometheus/alerts.yml:ro
 
   grafana:
     image: docker.io/grafana/grafana:12.1.0
+    restart: unless-stopped
     ports: ["127.0.0.1:3000:3000"]
     environment:
       GF_AUTH_ANONYMOUS_ENABLED: "true"
+      GF_AUTH_BASIC_ENABLED: "false" # with the next line, disables the default login admin/admin
+      GF_AUTH_DISABLE_LOGIN_FORM: "true"
       GF_DASHBOARDS_DEFAULT_HOME_DASHBOARD_PATH: /etc/grafana/dashboards/apexkv.json
     volumes:
       - ./compose/grafana-datasource.yml:/etc/grafana/provisioning/datasources/apexkv.yml:ro
@@ -81,6 +114,8 @@ services:
 
 volumes:
   key:
+  node-secrets:
+  prometheus-secrets:
   node1:
   node2:
   node3:

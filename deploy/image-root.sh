@@ -9,6 +9,7 @@ mkdir -p "$root/opt/apexkv" "$root/usr/bin" "$root/etc" "$root/tmp"
 chmod 1777 "$root/tmp"
 ln -s usr/bin "$root/bin"
 tar xzf "$release" -C "$root/opt/apexkv" --strip-components 1
+chmod -R a+rX "$root/opt/apexkv" # an archive may have been unpacked under a strict umask
 
 cp /usr/bin/busybox "$root/usr/bin/"
 for command in $(busybox --list); do

@@ -1,7 +1,8 @@
-# Three nodes (docs/guides/deploy.md). It needs Kubernetes 1.28, the image in your registry, and keys:
-#   ./apex certs tls --hosts 'apexkv,*.apexkv-peers.default.svc'
+# Three nodes (docs/guides/deploy.md). It needs Kubernetes 1.28, three machines, the image in your registry, and keys:
+#   ./apex certs tls --hosts 'apexkv,apexkv.default,apexkv.default.svc,apexkv.default.svc.cluster.local,*.apexkv-peers.default.svc'
 #   kubectl create secret generic apexkv --from-file=tls/{cluster-key,ca.pem,node.pem,node-key.pem}
 #   kubectl apply -f deploy/kubernetes.yaml
+# After a change, replace the pods with deploy/kubernetes-restart.sh.
 
 # Gives each pod its name. Pods must find each other before they are ready.
 apiVersion: v1
@@ -46,7 +47,11 @@ spec:
   ordinals:
     start: 1 # pod apexkv-1 is node 1
   podManagementPolicy: Parallel # the first start needs all founders
-  minReadySeconds: 10 # lets a node catch up before an update stops the next one
+  # With Parallel, a RollingUpdate stops a pod even while another is down: it ignores the disruption budget.
+  updateStrategy:
+    type: OnDelete
+    rollingUpdate: null # removes the default from an existing StatefulSet
+  minReadySeconds: 10 # kubernetes-restart.sh waits this long before it stops the next pod
   selector:
     matchLabels: {app.kubernetes.io/name: apexkv}
   template:
@@ -55,7 +60,7 @@ spec:
       annotations:
         prometheus.io/scrape: "true"
         prometheus.io/port: "9001"
-        prometheus.io/scheme: https # Prometheus needs a client certificate
+        prometheus.io/scheme: https # Prometheus needs credentials, and server_name: apexkv
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
@@ -65,15 +70,14 @@ spec:
         runAsUser: 10001
         runAsGroup: 10001
         fsGroup: 10001
+        fsGroupChangePolicy: OnRootMismatch
         seccompProfile: {type: RuntimeDefault}
       affinity:
-        podAntiAffinity:
-          preferredDuringSchedulingIgnoredDuringExecution:
-            - weight: 100
-              podAffinityTerm:
-                topologyKey: kubernetes.io/hostname
-                labelSelector:
-                  matchLabels: {app.kubernetes.io/name: apexkv}
+        podAntiAffinity: # a machine with two pods would take the majority down with it
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels: {app.kubernetes.io/name: apexkv}
       containers:
         - name: apexkv
           image: apexkv # put your registry and version here

@@ -7,6 +7,6 @@ rule_files: [alerts.yml]
 scrape_configs:
   - job_name: apexkv
     scheme: https
-    tls_config: {ca_file: /key/ca.pem, cert_file: /key/client.pem, key_file: /key/client-key.pem}
+    tls_config: {ca_file: /key/ca.pem, cert_file: /key/prometheus.pem, key_file: /key/prometheus-key.pem}
     static_configs:
       - targets: ["node1:9001", "node2:9001", "node3:9001"]
