@@ -130,7 +130,8 @@ func (w *Watch) awaitBeginning(ctx context.Context) error {
 // If it has waited for twice the client's timeout until a deadline, and IsCutOff, a *FailedError with NO_LEADER
 // wraps that error.
 //
-// Other errors are final: a *HistoryGoneError after all events before the gap, or ErrClosed.
+// Other errors are final: a *HistoryGoneError after all events before the gap, ErrClosed, or a *FailedError with
+// REFUSED if the permission or the login was revoked.
 func (w *Watch) Next(ctx context.Context) (WatchEvent, error) {
 	for began := time.Now(); ; {
 		if event, found, err := w.take(); found || err != nil {

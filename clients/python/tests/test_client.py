@@ -216,6 +216,12 @@ class NativeTest(unittest.TestCase):
             threading.Thread(target=close, args=(watch,)).start()
             self.assertEqual([], list(watch))
 
+    def test_the_loop_over_a_watch_raises_when_its_login_is_revoked(self) -> None:
+        watch = self.client.watch("k")
+        self.cluster.refusing = {1, 2, 3}
+        with self.assertRaisesRegex(FailedError, "^REFUSED"):
+            list(watch)
+
     def test_a_watch_refuses_a_start_that_does_not_fit(self):
         for after, error, reason in [
             (3, ValueError, "needs a position"),

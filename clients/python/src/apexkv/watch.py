@@ -9,7 +9,7 @@ import threading
 from typing import TYPE_CHECKING, Deque, Dict, Iterator, List, NamedTuple, Optional, Set, Tuple, Union
 
 from . import arguments, wire
-from .errors import ApexError, FailedError, HistoryGoneError
+from .errors import ApexError, FailedError, HistoryGoneError, word_of
 
 if TYPE_CHECKING:
     from .roll_call import Identity
@@ -156,8 +156,10 @@ class Watch:
         while True:
             try:
                 event = self.next()
-            except FailedError:  # it is closed, or its client is
-                return
+            except FailedError as error:
+                if self._is_closed or word_of(error) == "CLOSED":
+                    return
+                raise
             if event is not None:
                 yield event
 
@@ -165,8 +167,9 @@ class Watch:
         """The next event; None if none comes within ``timeout`` seconds. Default: it waits for ever.
 
         :raises HistoryGoneError: after all events before the gap
-        :raises FailedError: if the watch or its client is closed. Also with NO_LEADER, if it has waited for twice the
-            client's timeout and :meth:`is_cut_off`; then the watch goes on
+        :raises FailedError: if the watch or its client is closed, or with REFUSED if its permission or login was
+            revoked. Also with NO_LEADER, if it has waited for twice the client's timeout and :meth:`is_cut_off`; then
+            the watch goes on
         """
         self._loop.require_other_thread()
         inbox = self._inbox

@@ -112,7 +112,7 @@ public final class Watch implements AutoCloseable, Iterable<WatchEvent> {
           }
           return true;
         } catch (FailedException failed) {
-          if (isClosed || inbox.end() != null) {
+          if (isClosed || String.valueOf(failed.getMessage()).startsWith("CLOSED:")) {
             return false;
           }
           throw failed;

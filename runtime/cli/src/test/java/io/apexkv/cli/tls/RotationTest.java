@@ -120,6 +120,7 @@ class RotationTest {
       admin("user secret shop --keep-newest");
       assertServed(moved);
       assertRefused(() -> watch.next(TIMEOUT));
+      assertRefused(() -> watch.iterator().hasNext());
       assertRefused(() -> history.next(TIMEOUT));
     }
   }
