@@ -186,6 +186,8 @@ public final class ClusterLink implements AutoCloseable {
         Thread.sleep(PAUSE);
       }
     }
+    // Connects all clients now: open connections outlast key files that change before the nodes'.
+    clients.forEach(client -> client.submit(ClientRequest.describe(null), _ -> {}));
     follower.start();
   }
 
