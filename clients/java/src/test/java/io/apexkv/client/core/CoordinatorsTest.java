@@ -116,6 +116,14 @@ final class CoordinatorsTest {
   }
 
   @Test
+  void aNodeThatRefusesAnyRequestAsStoppingGetsNoFurtherWrites() {
+    assertEquals(Set.of(N1, N2, N3), nodesOfManyWrites());
+    world.submit(ClientRequest.ping(N1));
+    world.error(world.sent.remove(), "STOPPING: not now");
+    assertEquals(Set.of(N2, N3), nodesOfManyWrites());
+  }
+
+  @Test
   void aWriteThatMayBeAppliedIsNeverRepeated() {
     Ending unknown = put("k");
     world.error(next(), "UNKNOWN: too few copies");

@@ -116,7 +116,7 @@ public final class EventLoop {
       long now = runBatch();
       if (draining && !wasDrained && isDrained()) {
         wasDrained = true;
-        drainUntilNanos = now + NOTICE_NANOS;
+        drainUntilNanos = clock.nowNanos() + NOTICE_NANOS; // the batch may have taken long
       }
       if (draining && now - drainUntilNanos >= 0) {
         return new Ending.Stopped(wasDrained);
