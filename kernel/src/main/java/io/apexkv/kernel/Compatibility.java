@@ -12,9 +12,9 @@ import io.apexkv.kernel.wire.ClusterLevel;
 public record Compatibility(int heldLevel, boolean oldClients) {
 
   /**
-   * The level of this program. Add 1 when servers begin to write what older ones can't read. A node
-   * reads its log before it has the map. So a level with new kinds of entries must also raise the
-   * disk format's version, before it logs the first one.
+   * The level of this program. Level 2 is released and frozen. Add 1 when servers begin to write
+   * what older ones can't read. A node reads its log before it has the map. So a level with new
+   * kinds of entries must also raise the disk format's version, before it logs the first one.
    *
    * <pre>
    *   1  scans of quorum keyspaces
