@@ -33,10 +33,13 @@ final class CertificateInventory {
 
   private final Map<CertificateExpiry, Instant> lastSeen = new HashMap<>();
 
-  /** Records the verified chain of a client. */
+  /** Records the verified chain of a client, without the root CA, which is configured. */
   void presented(X509Certificate[] chain, Instant now) {
-    for (int i = 0; i < chain.length; i++) {
-      presented(CertificateExpiry.of(i == 0 ? Kind.CLIENT : Kind.CLIENT_CA, chain[i]), now);
+    presented(CertificateExpiry.of(Kind.CLIENT, chain[0]), now);
+    for (int i = 1; i < chain.length; i++) {
+      if (!chain[i].getSubjectX500Principal().equals(chain[i].getIssuerX500Principal())) {
+        presented(CertificateExpiry.of(Kind.CLIENT_CA, chain[i]), now);
+      }
     }
   }
 
