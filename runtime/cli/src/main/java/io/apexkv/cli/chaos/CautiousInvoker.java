@@ -41,7 +41,7 @@ final class CautiousInvoker implements Invoker {
     return outcome;
   }
 
-  private static boolean isAnswered(Outcome outcome) {
+  static boolean isAnswered(Outcome outcome) {
     return !(outcome instanceof Outcome.Unknown || outcome instanceof Outcome.Failed);
   }
 }

@@ -66,8 +66,7 @@ final class ChaosClients {
    *
    * @param over when they are to end
    */
-  List<ChaosClient> all(
-      HistoryRecorder recorder, FailoverMeter meter, long beganNanos, BooleanSupplier over) {
+  List<ChaosClient> all(ChaosRun run, BooleanSupplier over) {
     List<ChaosClient> clients = new ArrayList<>();
     Invoker connection = connection(0);
     for (int client = 0; client < plan.clients(); client++) {
@@ -79,9 +78,9 @@ final class ChaosClients {
           new ChaosClient(
               isBuggy ? buggy(over) : manner.apply(connection),
               script(client),
-              pace(client, beganNanos),
-              recorder,
-              meter,
+              pace(client, run.beganNanos()),
+              run.recorder,
+              run.meter,
               over));
     }
     return clients;

@@ -7,7 +7,6 @@ import io.apexkv.cli.command.OptionRange;
 import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.status.ClusterView;
 import io.apexkv.cli.text.Amounts;
-import io.apexkv.cli.text.ProgressLine;
 import io.apexkv.cli.text.Screen;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.cli.shell.Durations;
@@ -184,71 +183,48 @@ public final class ChaosCommand extends ApexCommand {
     requireCheckable();
     Screen screen = Screen.of(spec);
     long drawn = seed != null ? seed : ThreadLocalRandom.current().nextInt(1, 1_000_000);
-    if (!own) {
-      return witness(new ChaosPlan(seconds, nodes, keys, clients, rate, drawn, null), screen);
-    }
     ChaosPlan plan = new ChaosPlan(seconds, nodes, keys, clients, rate, drawn, bug);
-    if (disks) {
-      return damageDisks(plan, screen);
-    }
-    if (membership) {
-      return changeServers(plan, screen);
-    }
-    RunDirectory directory = RunDirectory.make("chaos", dir, history, plan.diskBytes());
-    ChaosResult result =
-        new OwnCluster(directory, nodes, 1)
-            .runShown(screen, new ChaosRun(plan, directory)::run, one -> wipes(one.problems()));
-    if (json) {
-      screen.say(ChaosJson.of(result, directory));
-    } else {
-      new ChaosTable(result, directory, screen).print();
-    }
-    return result.problems().isEmpty() ? ExitCodes.OK : ExitCodes.FAILED;
-  }
-
-  private int changeServers(ChaosPlan plan, Screen screen)
-      throws IOException, InterruptedException {
-    if (bug != null) {
-      throw new UserMistake(
-          "--client-bug needs the failovers of a run without --membership.",
-          "Leave out one of the two.");
-    }
-    RunDirectory directory =
-        RunDirectory.make("chaos", dir, history, ChaosPlan.diskBytes(nodes + MembershipRun.JOINS));
-    MembershipResult result =
-        new OwnCluster(directory, nodes, MembershipRun.GROUPS)
-            .runShown(
-                screen, new MembershipRun(plan, directory)::run, one -> wipes(one.problems()));
-    MembershipReport report = new MembershipReport(result, directory);
+    ChaosReport report = own ? testOwnCluster(plan, screen) : testServers(plan, screen);
     if (json) {
       screen.say(report.json());
     } else {
       report.print(screen);
     }
-    return result.problems().isEmpty() ? ExitCodes.OK : ExitCodes.FAILED;
+    return report.passed() ? ExitCodes.OK : ExitCodes.FAILED;
   }
 
-  private int damageDisks(ChaosPlan plan, Screen screen) throws IOException, InterruptedException {
-    if (bug != null || membership) {
+  private ChaosReport testOwnCluster(ChaosPlan plan, Screen screen)
+      throws IOException, InterruptedException {
+    if (disks && (bug != null || membership)) {
       throw new UserMistake(
           "--disks does not go with " + (membership ? "--membership." : "--client-bug."),
           "Leave out one of the two.");
     }
-    RunDirectory directory = RunDirectory.make("chaos", dir, history, plan.diskBytes());
-    DiskResult result =
-        new OwnCluster(directory, nodes, DiskRun.GROUPS)
-            .runShown(screen, new DiskRun(plan, directory)::run, one -> wipes(one.problems()));
-    DiskReport report = new DiskReport(result, directory);
-    if (json) {
-      screen.say(report.json());
-    } else {
-      report.print(screen);
+    if (membership && bug != null) {
+      throw new UserMistake(
+          "--client-bug needs the failovers of a run without --membership.",
+          "Leave out one of the two.");
     }
-    return result.problems().isEmpty() ? ExitCodes.OK : ExitCodes.FAILED;
+    long bytes = ChaosPlan.diskBytes(nodes + (membership ? MembershipNemesis.JOINS : 0));
+    ChaosRun run = new ChaosRun(plan, RunDirectory.make("chaos", dir, history, bytes), screen);
+    if (disks) {
+      return test(run, DiskNemesis.GROUPS, cluster -> new DiskNemesis(run, cluster));
+    }
+    if (membership) {
+      return test(run, MembershipNemesis.GROUPS, cluster -> new MembershipNemesis(run, cluster));
+    }
+    return test(run, 1, cluster -> new KillNemesis(run, cluster));
+  }
+
+  private ChaosReport test(ChaosRun run, int groups, OwnCluster.NemesisFactory nemesis)
+      throws IOException, InterruptedException {
+    run.progress.show("starting " + Amounts.count(nodes, "node"));
+    return OwnCluster.test(run, groups, keep, run.progress::close, nemesis);
   }
 
   /** Writes to a cluster that others break. */
-  private int witness(ChaosPlan plan, Screen screen) throws IOException, InterruptedException {
+  private ChaosReport testServers(ChaosPlan plan, Screen screen)
+      throws IOException, InterruptedException {
     for (String option : OF_OWN_CLUSTER) {
       if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
         throw new UserMistake(
@@ -262,28 +238,17 @@ public final class ChaosCommand extends ApexCommand {
         RunDirectory.make(
             "chaos", dir, history, (long) seconds * rate * HISTORY_BYTES_AN_OPERATION);
     String prefix = "chaos-%08x/".formatted(ThreadLocalRandom.current().nextInt());
-    WitnessResult result;
-    try (ProgressLine progress = new ProgressLine(screen)) {
-      progress.say(
-          "Writing for "
-              + seconds
-              + " s to a cluster of "
-              + Amounts.count(view.nodes().size(), "node")
-              + "; break it as you like.");
-      progress.say("Every key begins with '" + prefix + "' and is deleted at the end.");
-      progress.say("Ctrl-C ends this early, with a verdict.");
-      result = new WitnessRun(plan, view.answering(), prefix, directory, progress).run();
+    String aborted =
+        "ended without a verdict; the keys that begin with '" + prefix + "' were not deleted";
+    try (ChaosRun run = new ChaosRun(plan, directory, screen);
+        EndEarly signals = new EndEarly(run::stop, () -> run.progress.say(aborted))) {
+      String size = Amounts.count(view.nodes().size(), "node");
+      run.progress.say(
+          "Writing for " + seconds + " s to a cluster of " + size + "; break it as you like.");
+      run.progress.say("Every key begins with '" + prefix + "' and is deleted at the end.");
+      run.progress.say("Ctrl-C ends this early, with a verdict.");
+      return run.execute(new ManualNemesis(run, view.answering(), prefix));
     }
-    if (json) {
-      screen.say(WitnessJson.of(result, directory, prefix));
-    } else {
-      new WitnessTable(result, directory, prefix, screen).print();
-    }
-    return result.problems().isEmpty() ? ExitCodes.OK : ExitCodes.FAILED;
-  }
-
-  private boolean wipes(List<String> problems) {
-    return problems.isEmpty() && !keep;
   }
 
   private void requireCheckable() {

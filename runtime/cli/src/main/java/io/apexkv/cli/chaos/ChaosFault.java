@@ -1,6 +1,6 @@
 package io.apexkv.cli.chaos;
 
-/** What the {@link Nemesis} does to the cluster. */
+/** What the {@link FaultInjector} does to the cluster. */
 enum ChaosFault {
   /** {@code kill -9} of the leader; a majority is left. */
   KILL_LEADER("kill -9 of the leader", 1, 0, true),

@@ -1,8 +1,5 @@
 package io.apexkv.cli.chaos;
 
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Locale;
 
 /**
  * How much must happen at least in a run of some length: a run in which nothing was killed proves
@@ -29,21 +26,5 @@ record ChaosMinimum(int leaderKills, int pauses, long operations, int keys) {
         Math.max(1, PAUSES_A_MINUTE * seconds / 60),
         OPERATIONS_A_MINUTE * seconds / 60,
         keys);
-  }
-
-  /** What was not reached, a sentence each. */
-  List<String> missed(RunCounts counts) {
-    List<String> missed = new ArrayList<>();
-    miss(missed, counts.leaderKills(), leaderKills, "leaders were killed");
-    miss(missed, counts.pauses(), pauses, "pauses beyond the election timeout were made");
-    miss(missed, counts.acknowledged(), operations, "operations were acknowledged");
-    miss(missed, counts.keysRead(), keys, "keys were read at the end");
-    return missed;
-  }
-
-  static void miss(List<String> missed, long found, long floor, String what) {
-    if (found < floor) {
-      missed.add(String.format(Locale.ROOT, "%,d %s, the floor is %,d", found, what, floor));
-    }
   }
 }

@@ -38,9 +38,8 @@ record ChaosPlan(
     return IntStream.rangeClosed(1, keys).mapToObj(key -> ByteString.of("key-" + key)).toList();
   }
 
-  /** What the run may take of the disk. */
-  long diskBytes() {
-    return diskBytes(nodes);
+  String summary() {
+    return seconds + " seconds, " + nodes + " nodes, " + clients + " clients; seed " + seed;
   }
 
   /** What so many nodes take of the disk. */

@@ -1,105 +1,146 @@
 package io.apexkv.cli.chaos;
 
 import io.apexkv.checker.history.ByteString;
-import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.ProgressLine;
-import io.apexkv.cli.trial.TrialCluster;
-import io.apexkv.cli.trial.TrialCluster.Fall;
-import io.apexkv.kernel.base.Nullable;
+import io.apexkv.cli.text.Screen;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One run: a cluster, clients that write to it, a nemesis that hits it, a last look at every key,
- * and the check of what the clients saw.
+ * The chaos driver: runs clients beside a {@link Nemesis}, records their history, and checks that
+ * it is linearizable. Any thread may read the clock and stop the run.
  */
-final class ChaosRun {
+final class ChaosRun implements AutoCloseable {
 
-  private static final Duration LAST_READ_LIMIT = Duration.ofSeconds(20);
+  /** Timeout of a request that has to outlast a recovery. */
+  static final Duration LONG_TIMEOUT = Duration.ofSeconds(20);
 
-  private final ChaosPlan plan;
-  private final RunDirectory directory;
-  private final FailoverMeter meter = new FailoverMeter();
+  private static final long TICK_MILLIS = 80;
+  private static final long LOG_INTERVAL_SECONDS = 10;
 
-  ChaosRun(ChaosPlan plan, RunDirectory directory) {
+  final ChaosPlan plan;
+  final RunDirectory directory;
+  final ProgressLine progress;
+  final HistoryRecorder recorder;
+  final FailoverMeter meter = new FailoverMeter();
+
+  private final List<ClientPool> pools = new ArrayList<>();
+  private long beganNanos;
+  private long nextLogSeconds;
+  private volatile boolean stopped;
+
+  ChaosRun(ChaosPlan plan, RunDirectory directory, Screen screen) throws IOException {
     this.plan = plan;
     this.directory = directory;
+    progress = new ProgressLine(screen);
+    recorder = directory.newRecorder();
   }
 
-  ChaosResult run(TrialCluster cluster, ProgressLine progress)
-      throws IOException, InterruptedException {
-    List<ByteString> keys = plan.keyNames();
+  /** Starts the clock, and runs all phases. */
+  ChaosReport execute(Nemesis nemesis) throws IOException, InterruptedException {
     RunCounts counts;
-    Fall fall;
-    boolean healed;
-    try (HistoryRecorder recorder = directory.newRecorder();
-        ClientPool clients = new ClientPool(cluster.addresses())) {
-      counts = storm(cluster, new ChaosClients(plan, keys, clients), recorder, progress);
-      progress.show("every node comes back, and every key is read");
-      fall = cluster.fallen();
-      healed = fall == null && cluster.heal(OwnCluster.HEALTH_LIMIT);
-      fall = fall == null ? cluster.fallen() : fall;
-      if (healed) {
-        Invoker reader = new SafeInvoker(clients.withSessions(LAST_READ_LIMIT));
-        counts = counts.withKeysRead(FinalReads.read(keys, reader, recorder, (key, value) -> {}));
-      }
+    try (recorder) {
+      injectUnderLoad(nemesis);
+      long acknowledged = recorder.acknowledged();
+      int keysRead = nemesis.recoverAndRead();
+      counts =
+          new RunCounts(
+              acknowledged, recorder.writes(), recorder.failed(), recorder.unknown(), keysRead);
     }
     progress.show("checking the history");
-    return result(counts, fall, healed);
+    HistoryCheck check = HistoryCheck.of(directory.history(), HistoryCheck.LIMIT);
+    ChaosReport report = new ChaosReport(plan, directory, counts, check);
+    nemesis.report(report);
+    return report;
   }
 
-  /** Clients and nemesis at the same time, until time is over or something is broken. */
-  private RunCounts storm(
-      TrialCluster cluster, ChaosClients clients, HistoryRecorder recorder, ProgressLine progress)
-      throws IOException, InterruptedException {
+  private void injectUnderLoad(Nemesis nemesis) throws InterruptedException {
+    beganNanos = System.nanoTime();
     try (TaskGroup tasks = new TaskGroup()) {
-      Deadline deadline = new Deadline(plan.seconds());
-      long beganNanos = deadline.beganNanos;
-      List<PlannedFault> schedule = Schedule.of(plan.seed(), plan.seconds());
-      Nemesis nemesis =
-          new Nemesis(cluster, meter, recorder, schedule, beganNanos, deadline::isOver);
-      clients.all(recorder, meter, beganNanos, deadline::isOver).forEach(tasks::start);
-      tasks.start(nemesis);
-      for (long look = 0; !deadline.isOver(); look++) {
-        if (Deadline.isLineDue(progress, look)) {
-          progress.show(describe(recorder, nemesis));
-        }
-        TimeUnit.MILLISECONDS.sleep(Deadline.LOOK_MILLIS);
-        if (tasks.hasFailed() || cluster.fallen() != null) {
-          deadline.endNow();
-        }
+      nemesis.clients().forEach(tasks::start);
+      tasks.start(
+          () -> {
+            nemesis.inject();
+            stop();
+            return null;
+          });
+      while (!stopped && !tasks.hasFailed()) {
+        nemesis.showProgress();
+        tick();
       }
+      stop();
       tasks.join();
-      return new RunCounts(
-          nemesis.leaderKills(),
-          nemesis.pauses(),
-          nemesis.otherKills(),
-          recorder.acknowledged(),
-          recorder.writes(),
-          recorder.failed(),
-          recorder.unknown(),
-          0);
     }
   }
 
-  private String describe(HistoryRecorder recorder, Nemesis nemesis) {
-    return String.format(
-        Locale.ROOT,
-        "%,d operations acknowledged, %s, %s of %d s",
-        recorder.acknowledged(),
-        Amounts.count(nemesis.leaderKills(), "leader kill"),
-        Amounts.count(nemesis.pauses(), "pause"),
-        plan.seconds());
+  /** A pool of connections that is closed with the run. */
+  ClientPool connect(List<String> addresses) {
+    pools.add(new ClientPool(addresses));
+    return pools.getLast();
   }
 
-  private ChaosResult result(RunCounts counts, @Nullable Fall fall, boolean healed)
-      throws IOException {
-    double load = ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage();
-    HistoryCheck check = HistoryCheck.of(directory.history(), HistoryCheck.LIMIT);
-    return new ChaosResult(plan, counts, meter.failovers(), check, fall, healed, load);
+  /** Reads keys into the history, and returns how many reads succeeded. */
+  int read(List<ByteString> keys, Invoker reader) throws InterruptedException {
+    return FinalReads.read(keys, reader, recorder, (_, _) -> {});
+  }
+
+  /** Redraws the progress line on a terminal. Otherwise logs a line every ten seconds. */
+  void showProgress(String detail) {
+    long seconds = elapsedSeconds();
+    if (progress.moves() || seconds >= nextLogSeconds) {
+      nextLogSeconds = seconds + LOG_INTERVAL_SECONDS;
+      String operations = ChaosReport.number(recorder.acknowledged()) + " operations acknowledged";
+      progress.showTimed(seconds + " of " + plan.seconds() + " s: " + operations + ", " + detail);
+    }
+  }
+
+  long beganNanos() {
+    return beganNanos;
+  }
+
+  long elapsedNanos() {
+    return System.nanoTime() - beganNanos;
+  }
+
+  long elapsedSeconds() {
+    return TimeUnit.NANOSECONDS.toSeconds(elapsedNanos());
+  }
+
+  void stop() {
+    stopped = true;
+  }
+
+  boolean isStopped() {
+    return stopped;
+  }
+
+  /** Whether the planned time has passed, or the run was stopped early. */
+  boolean isTimeUp() {
+    return stopped || elapsedSeconds() >= plan.seconds();
+  }
+
+  void awaitTimeUp() throws InterruptedException {
+    while (!isTimeUp()) {
+      tick();
+    }
+  }
+
+  /** Sleeps for one polling interval. */
+  static void tick() throws InterruptedException {
+    TimeUnit.MILLISECONDS.sleep(TICK_MILLIS);
+  }
+
+  @Override
+  public void close() throws IOException {
+    pools.forEach(ClientPool::close);
+    progress.close();
+    recorder.close();
+    if (beganNanos == 0) { // the cluster did not start, so a retry may use the same --history
+      Files.deleteIfExists(directory.history());
+    }
   }
 }

@@ -2,7 +2,6 @@ package io.apexkv.cli.chaos;
 
 import io.apexkv.cli.command.ApexCommand;
 import io.apexkv.cli.command.ExitCodes;
-import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.Screen;
 import io.apexkv.cli.text.Style;
@@ -10,6 +9,7 @@ import io.apexkv.sim.cli.shell.ShellLine;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 
 /** {@code apex demo}: shows in half a minute that a cluster loses leaders, but no write. */
@@ -35,79 +35,66 @@ public final class DemoCommand extends ApexCommand {
   @Override
   public Integer call() throws IOException, InterruptedException {
     Screen screen = Screen.of(spec);
-    RunDirectory directory = RunDirectory.make("demo", null, null, DemoRun.DISK_BYTES);
+    ChaosPlan plan = DemoNemesis.PLAN;
+    RunDirectory directory =
+        RunDirectory.make("demo", null, null, ChaosPlan.diskBytes(plan.nodes()));
     screen.say("Starting three nodes; this takes a moment.");
-    DemoRun.Result result =
-        screen.terminal() ? runOnTerminal(directory, screen) : runInLines(directory, screen);
-    summary(result, directory, screen);
-    return result.passed() ? ExitCodes.OK : ExitCodes.FAILED;
+    ChaosRun run = new ChaosRun(plan, directory, screen);
+    ChaosReport report = screen.terminal() ? runOnTerminal(run, screen) : runInLines(run, screen);
+    screen.say("");
+    List<PlannedFault> skipped =
+        DemoNemesis.SCHEDULE.stream().skip(run.meter.faults().size()).toList();
+    if (!skipped.isEmpty()) {
+      String why =
+          report.passed()
+              ? "The nodes were too slow for all steps in " + plan.seconds() + " s."
+              : "The demo ended early.";
+      screen.say(screen.paint(Style.WARNING, why) + " It left out:");
+      skipped.forEach(fault -> screen.say("  " + fault.kind().words()));
+    }
+    if (!report.passed()) {
+      report.printVerdict(screen);
+      return ExitCodes.FAILED;
+    }
+    summary(report, directory, screen);
+    return ExitCodes.OK;
   }
 
-  private static DemoRun.Result runOnTerminal(RunDirectory directory, Screen screen)
+  private static ChaosReport runOnTerminal(ChaosRun run, Screen screen)
       throws IOException, InterruptedException {
     boolean fine = screen.unicode();
     try (Canvas canvas = new Canvas(screen)) {
-      DemoRun.Show show =
+      Consumer<Picture.Scene> display =
           scene -> canvas.draw(new Picture(canvas.width(), screen.colour(), fine).lines(scene));
-      return new DemoRun(directory, show).run(canvas::showCursor);
+      return OwnCluster.test(
+          run, 1, false, canvas::showCursor, cluster -> new DemoNemesis(run, cluster, display));
     }
   }
 
-  private static DemoRun.Result runInLines(RunDirectory directory, Screen screen)
+  private static ChaosReport runInLines(ChaosRun run, Screen screen)
       throws IOException, InterruptedException {
     int[] told = {0};
-    DemoRun.Show show =
+    Consumer<Picture.Scene> display =
         scene -> {
           List<String> story = scene.story();
           while (told[0] < story.size()) {
             screen.say(story.get(told[0]++));
           }
         };
-    return new DemoRun(directory, show).run(() -> {});
+    return OwnCluster.test(
+        run, 1, false, () -> {}, cluster -> new DemoNemesis(run, cluster, display));
   }
 
-  private static void summary(DemoRun.Result result, RunDirectory directory, Screen screen) {
-    screen.say("");
-    if (!result.leftOut().isEmpty()) {
-      String why =
-          result.fall() == null
-              ? "The nodes were too slow for all steps in " + DemoRun.MOST_SECONDS + " s."
-              : "The demo ended early.";
-      screen.say(screen.paint(Style.WARNING, why) + " It left out:");
-      result.leftOut().forEach(step -> screen.say("  " + step));
-    }
+  private static void summary(ChaosReport report, RunDirectory directory, Screen screen) {
     screen.say(
-        String.format(Locale.ROOT, "%,d writes were acknowledged, ", result.acknowledged())
-            + (result.passed()
-                ? screen.paint(Style.GOOD, "and all of them are there: nothing was lost.")
-                : screen.paint(
-                    Style.BAD,
-                    String.format(
-                        Locale.ROOT,
-                        "%,d could be read back, and %,d were lost.",
-                        result.readBack(),
-                        result.lost()))));
+        String.format(Locale.ROOT, "%,d writes were acknowledged, ", report.counts.writes())
+            + screen.paint(Style.GOOD, "and all of them are there: nothing was lost."));
     screen.say(
         String.format(
             Locale.ROOT,
-            "What the clients saw is %s: %,d operations, checked in %s.",
-            result.check().verdictWords(),
-            result.check().operations(),
-            Amounts.took(result.check().tookNanos())));
-    result.check().explanation().forEach(line -> screen.say("  " + line));
-    if (result.fall() != null) {
-      screen.say(
-          "Node "
-              + result.fall().node()
-              + " ended by itself, with exit code "
-              + result.fall().exitCode()
-              + ":");
-      result.fall().lastWords().forEach(line -> screen.say("  " + line));
-    }
-    if (!result.passed()) {
-      screen.say("History and logs: " + ClusterFiles.shown(directory.root()));
-      return;
-    }
+            "What the clients saw is linearizable: %,d operations, checked in %s.",
+            report.check.operations(),
+            Amounts.took(report.check.tookNanos())));
     screen.say("");
     next(screen, "check it yourself", ShellLine.apex("check", ShellLine.file(directory.history())));
     next(screen, "a minute of chaos", ShellLine.apex("chaos"));

@@ -1,249 +1,26 @@
 package io.apexkv.cli.chaos;
 
-import io.apexkv.cli.trial.TrialCluster;
-import io.apexkv.cli.trial.TrialSnapshot;
-import io.apexkv.cli.trial.TrialSnapshot.State;
-import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 
 /**
- * Carries out the faults of a schedule, one after another: each brings its victims back before the
- * next one comes.
- *
- * <p>A fault waits until writes are acknowledged again after the one before, so that each failover
- * is measured alone. Then it waits a while for all nodes to be back. Other threads may read the
- * counts.
+ * One kind of fault, with the workload and the checks that belong to it. The term is Jepsen's. A
+ * {@link ChaosRun} calls the methods in the order in which they are declared.
  */
-final class Nemesis implements Callable<Void> {
+interface Nemesis {
 
-  private static final long POLL_MILLIS = 15;
+  /** The clients that run during the faults. */
+  List<ChaosClient> clients();
 
-  /** How long after its time a fault waits for nodes that are not back yet. */
-  private static final long PATIENCE_MILLIS = 1_500;
+  /** Injects the faults, on its own thread. The run stops when this method returns. */
+  void inject() throws IOException, InterruptedException;
 
-  /**
-   * It waits longer on a slow machine, as long as there is still a fault in this time on average: a
-   * half more than the floors ask for.
-   */
-  private static final long SLOWEST_PACE_MILLIS = 2_500;
+  /** Called many times a second, concurrently with {@link #inject}. */
+  void showProgress();
 
-  private final TrialCluster cluster;
-  private final FailoverMeter meter;
-  private final HistoryRecorder recorder;
-  private final List<PlannedFault> schedule;
-  private final long beganNanos;
-  private final BooleanSupplier over;
+  /** Recovers the cluster after the clients have stopped, and returns how many keys it read. */
+  int recoverAndRead() throws IOException, InterruptedException;
 
-  private final AtomicInteger leaderKills = new AtomicInteger();
-  private final AtomicInteger otherKills = new AtomicInteger();
-  private final AtomicInteger pauses = new AtomicInteger();
-
-  /** Whether it waits for all nodes as long as it takes, and leaves out no fault for being late. */
-  private boolean isThorough;
-
-  private volatile boolean isDone;
-
-  /** Faults so far that floors count on. */
-  private int needed;
-
-  /** When a leader was seen for the first time after the last fault; 0 until then. */
-  private long ledSinceNanos;
-
-  Nemesis(
-      TrialCluster cluster,
-      FailoverMeter meter,
-      HistoryRecorder recorder,
-      List<PlannedFault> schedule,
-      long beganNanos,
-      BooleanSupplier over) {
-    this.cluster = cluster;
-    this.meter = meter;
-    this.recorder = recorder;
-    this.schedule = List.copyOf(schedule);
-    this.beganNanos = beganNanos;
-    this.over = over;
-  }
-
-  /** Makes it carry out every fault, however late. Call this before it starts. */
-  void beThorough() {
-    isThorough = true;
-  }
-
-  /** Whether the last fault is over. */
-  boolean isDone() {
-    return isDone;
-  }
-
-  int leaderKills() {
-    return leaderKills.get();
-  }
-
-  int otherKills() {
-    return otherKills.get();
-  }
-
-  int pauses() {
-    return pauses.get();
-  }
-
-  /** Ends after the last fault, when it is over, or when a node has fallen by itself. */
-  @Override
-  public Void call() throws IOException, InterruptedException {
-    for (PlannedFault fault : schedule) {
-      TrialSnapshot ready = awaitReady(fault);
-      if (ready == null) {
-        return null;
-      }
-      boolean late = !isThorough && millis() > fault.atMillis() + Schedule.SLOT_MILLIS;
-      if (!late || fault.kind().isNeeded()) {
-        needed += fault.kind().isNeeded() ? 1 : 0;
-        carryOut(fault, ready);
-      }
-    }
-    isDone = true;
-    return null;
-  }
-
-  /** Null if it is over before the cluster is ready for the fault. */
-  private @Nullable TrialSnapshot awaitReady(PlannedFault fault)
-      throws IOException, InterruptedException {
-    while (!isOver()) {
-      TrialSnapshot now = cluster.look();
-      // With two nodes of three away, nobody could write for as long as an absence lasts.
-      boolean patient =
-          isThorough || fault.kind() == ChaosFault.ABSENCE || millis() < patienceEndMillis(fault);
-      if (isServing(now) && millis() >= fault.atMillis() && (now.whole() || !patient)) {
-        return now;
-      }
-      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-    }
-    return null;
-  }
-
-  /** Null if it is over before writes are acknowledged again. */
-  private @Nullable TrialSnapshot awaitServing() throws IOException, InterruptedException {
-    while (!isOver()) {
-      TrialSnapshot now = cluster.look();
-      if (isServing(now)) {
-        return now;
-      }
-      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-    }
-    return null;
-  }
-
-  /** Whether there is a leader, and a write was acknowledged since one was seen. */
-  private boolean isServing(TrialSnapshot now) {
-    if (now.leader() != 0 && ledSinceNanos == 0) {
-      ledSinceNanos = System.nanoTime();
-    }
-    return now.leader() != 0 && ledSinceNanos != 0 && meter.lastWriteNanos() > ledSinceNanos;
-  }
-
-  private long patienceEndMillis(PlannedFault fault) {
-    return Math.max(fault.atMillis() + PATIENCE_MILLIS, (needed + 1) * SLOWEST_PACE_MILLIS);
-  }
-
-  private void carryOut(PlannedFault fault, TrialSnapshot now)
-      throws IOException, InterruptedException {
-    List<Integer> dead = new ArrayList<>();
-    switch (fault.kind()) {
-      case KILL_LEADER -> dead.add(kill(fault, now, now.leader()));
-      case KILL_TWO_LEADERS -> {
-        dead.add(kill(fault, now, now.leader()));
-        TrialSnapshot next = awaitServing();
-        if (next != null) {
-          dead.add(kill(fault, next, next.leader()));
-        }
-      }
-      case KILL_FOLLOWER, ABSENCE -> {
-        int follower = followerOf(now);
-        if (follower != 0) {
-          dead.add(kill(fault, now, follower));
-        }
-      }
-      case KILL_ALL -> {
-        inject(fault, now, 0);
-        for (int node = 1; node <= cluster.nodes(); node++) {
-          cluster.kill(node);
-          dead.add(node);
-        }
-        leaderKills.incrementAndGet();
-        otherKills.addAndGet(cluster.nodes() - 1);
-      }
-      case PAUSE_LEADER -> pause(fault, now, now.leader());
-      case PAUSE_FOLLOWER -> pause(fault, now, followerOf(now));
-    }
-    hold(dead.isEmpty() ? 0 : fault.holdMillis());
-    for (int node : dead) {
-      cluster.start(node);
-      recorder.nemesis("start", "node " + node);
-    }
-  }
-
-  private int kill(PlannedFault fault, TrialSnapshot now, int node) {
-    inject(fault, now, node);
-    cluster.kill(node);
-    if (node == now.leader()) {
-      leaderKills.incrementAndGet();
-    } else {
-      otherKills.incrementAndGet();
-    }
-    return node;
-  }
-
-  private void pause(PlannedFault fault, TrialSnapshot now, int node)
-      throws IOException, InterruptedException {
-    if (node == 0) {
-      return;
-    }
-    inject(fault, now, node);
-    cluster.pause(node);
-    long pausedNanos = System.nanoTime();
-    hold(fault.holdMillis());
-    long tookMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - pausedNanos);
-    cluster.resume(node);
-    recorder.nemesis("resume", "node " + node);
-    if (tookMillis >= ChaosMinimum.LEAST_PAUSE_MILLIS) {
-      pauses.incrementAndGet();
-    }
-  }
-
-  private void inject(PlannedFault fault, TrialSnapshot now, int node) {
-    long serving = now.nodes().stream().filter(Nemesis::takesPart).count();
-    long left = node == 0 ? 0 : serving - 1;
-    String victim = node == 0 ? "all nodes" : "node " + node;
-    recorder.nemesis(fault.kind().name().toLowerCase(Locale.ROOT), victim + ", term " + now.term());
-    meter.injected(
-        new InjectedFault(
-            fault.kind(), System.nanoTime(), node, now.term(), 2 * left > cluster.nodes()));
-    ledSinceNanos = 0;
-  }
-
-  private static boolean takesPart(State state) {
-    return state == State.LEADER || state == State.FOLLOWER;
-  }
-
-  private static int followerOf(TrialSnapshot now) {
-    return now.nodes().indexOf(State.FOLLOWER) + 1;
-  }
-
-  private void hold(long millis) throws InterruptedException {
-    TimeUnit.MILLISECONDS.sleep(millis);
-  }
-
-  private boolean isOver() throws IOException {
-    return over.getAsBoolean() || cluster.fallen() != null;
-  }
-
-  private long millis() {
-    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos);
-  }
+  /** Adds this nemesis's counts, floors and problems. */
+  void report(ChaosReport report);
 }

@@ -1,13 +1,9 @@
 package io.apexkv.cli.chaos;
 
 import io.apexkv.cli.process.ClusterFiles;
-import io.apexkv.cli.text.Amounts;
-import io.apexkv.cli.text.ProgressLine;
-import io.apexkv.cli.text.Screen;
 import io.apexkv.cli.trial.TrialCluster;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.function.Predicate;
 
 /** The life of a cluster that a run starts itself. No node outlives the run, also after Ctrl-C. */
 final class OwnCluster {
@@ -15,41 +11,35 @@ final class OwnCluster {
   /** How long nodes may take to follow one leader. */
   static final Duration HEALTH_LIMIT = Duration.ofMinutes(1);
 
-  /** What a run does with its healthy cluster. */
-  interface Trial<R> {
-    R run(TrialCluster cluster) throws IOException, InterruptedException;
+  /** Creates the nemesis once the cluster is healthy. */
+  interface NemesisFactory {
+    Nemesis create(TrialCluster cluster) throws IOException, InterruptedException;
   }
 
-  /** One that shows its progress. */
-  interface ShownTrial<R> {
-    R run(TrialCluster cluster, ProgressLine progress) throws IOException, InterruptedException;
-  }
-
-  private final RunDirectory directory;
-  private final TrialCluster cluster;
-
-  /** Makes the data directories. */
-  OwnCluster(RunDirectory directory, int nodes, int groups) throws IOException {
-    this.directory = directory;
-    cluster = TrialCluster.make(directory.cluster(), nodes, groups, ChaosPlan.NODE_OPTIONS);
-  }
+  private OwnCluster() {}
 
   /**
-   * Starts the nodes, runs a trial, and kills them.
+   * Starts the nodes, executes and closes the run, and kills the nodes.
    *
-   * @param onInterrupt what to do to the terminal if the user ends it
-   * @param wipes whether the nodes' data and logs are deleted after this result
+   * @param keep whether to keep the nodes' data and logs even if the run passes
+   * @param onInterrupt restores the terminal after Ctrl-C
    */
-  <R> R run(Runnable onInterrupt, Trial<R> trial, Predicate<R> wipes)
+  static ChaosReport test(
+      ChaosRun run, int groups, boolean keep, Runnable onInterrupt, NemesisFactory nemesis)
       throws IOException, InterruptedException {
-    Thread hook = new Thread(() -> interrupted(onInterrupt), "on-interrupt");
+    RunDirectory directory = run.directory;
+    TrialCluster cluster =
+        TrialCluster.make(directory.cluster(), run.plan.nodes(), groups, ChaosPlan.NODE_OPTIONS);
+    Thread hook = new Thread(() -> interrupted(cluster, directory, onInterrupt), "on-interrupt");
     Runtime.getRuntime().addShutdownHook(hook);
-    R result;
-    try (cluster) {
+    ChaosReport report;
+    try (cluster;
+        run) {
       if (!cluster.heal(HEALTH_LIMIT)) {
         throw cluster.failedStart();
       }
-      result = trial.run(cluster);
+      report = run.execute(nemesis.create(cluster));
+      report.ranOnOwnCluster(cluster.fallen());
     } finally {
       try {
         Runtime.getRuntime().removeShutdownHook(hook);
@@ -57,22 +47,13 @@ final class OwnCluster {
         // The hook is running: the process ends with it.
       }
     }
-    if (wipes.test(result)) {
+    if (report.passed() && !keep) {
       cluster.wipe();
     }
-    return result;
+    return report;
   }
 
-  /** The same with a line of progress, which the trial is given. */
-  <R> R runShown(Screen screen, ShownTrial<R> trial, Predicate<R> wipes)
-      throws IOException, InterruptedException {
-    try (ProgressLine progress = new ProgressLine(screen)) {
-      progress.show("starting " + Amounts.count(cluster.nodes(), "node"));
-      return run(progress::close, healthy -> trial.run(healthy, progress), wipes);
-    }
-  }
-
-  private void interrupted(Runnable last) {
+  private static void interrupted(TrialCluster cluster, RunDirectory directory, Runnable last) {
     last.run();
     try {
       cluster.close();

@@ -1,35 +1,12 @@
 package io.apexkv.cli.chaos;
 
 /**
- * What happened in a run.
+ * The outcomes of a run's operations.
  *
- * @param leaderKills leaders that were killed, with or without others
- * @param pauses nodes that stood still for {@link ChaosMinimum#LEAST_PAUSE_MILLIS} or more
- * @param otherKills kills of nodes that did not lead
- * @param acknowledged operations with the outcome OK
- * @param writes those of them that were writes
- * @param failed operations with the outcome FAILED
+ * @param acknowledged operations with the outcome OK, without the final reads
+ * @param writes acknowledged writes
+ * @param failed operations that were certainly not applied
  * @param unknown operations without a definite outcome, left open in the history
- * @param keysRead keys that were read at the end
+ * @param keysRead final reads that succeeded
  */
-record RunCounts(
-    int leaderKills,
-    int pauses,
-    int otherKills,
-    long acknowledged,
-    long writes,
-    long failed,
-    long unknown,
-    int keysRead) {
-
-  /** Of a run without a nemesis. */
-  static RunCounts of(HistoryRecorder recorder, long acknowledged, int read) {
-    return new RunCounts(
-        0, 0, 0, acknowledged, recorder.writes(), recorder.failed(), recorder.unknown(), read);
-  }
-
-  RunCounts withKeysRead(int read) {
-    return new RunCounts(
-        leaderKills, pauses, otherKills, acknowledged, writes, failed, unknown, read);
-  }
-}
+record RunCounts(long acknowledged, long writes, long failed, long unknown, int keysRead) {}

@@ -2,10 +2,10 @@
  * Faults on a real cluster: {@code chaos}, and {@code demo} to watch.
  *
  * <ul>
- *   <li><em>Faults</em>: a {@link io.apexkv.cli.chaos.Schedule} is a list of {@link
- *       io.apexkv.cli.chaos.PlannedFault}s, drawn from a seed. The {@link
- *       io.apexkv.cli.chaos.Nemesis} carries them out (Jepsen calls the process that breaks things
- *       so). Each fault that was carried out is a {@link io.apexkv.cli.chaos.InjectedFault}.
+ *   <li><em>The driver</em>: {@link io.apexkv.cli.chaos.ChaosRun} executes a {@link
+ *       io.apexkv.cli.chaos.ChaosPlan}, and returns a {@link io.apexkv.cli.chaos.ChaosReport}.
+ *   <li><em>Faults</em>: each mode is a {@link io.apexkv.cli.chaos.Nemesis}. To add a kind of
+ *       fault, implement that interface, and select it in {@link io.apexkv.cli.chaos.ChaosCommand}.
  *   <li><em>Clients</em>: a {@link io.apexkv.cli.chaos.ChaosClients} has {@link
  *       io.apexkv.cli.chaos.ChaosClient}s. Each has a script of {@link
  *       io.apexkv.cli.chaos.Invocation}s, a {@link io.apexkv.cli.chaos.OperationPace} and an {@link
@@ -15,11 +15,8 @@
  *       the {@link io.apexkv.cli.chaos.FailoverMeter} measures how long nothing is acknowledged. A
  *       {@link io.apexkv.cli.chaos.HistoryCheck} is the result of checking the history. {@link
  *       io.apexkv.cli.chaos.ChaosMinimum} says how much must happen at least.
- *   <li><em>The run</em>: {@link io.apexkv.cli.chaos.ChaosRun} carries out a {@link
- *       io.apexkv.cli.chaos.ChaosPlan}. Its {@link io.apexkv.cli.chaos.ChaosResult} is shown by a
- *       {@link io.apexkv.cli.chaos.ChaosTable}.
- *   <li><em>The demo</em>: {@link io.apexkv.cli.chaos.DemoRun} writes every key once and reads all
- *       of them afterwards. A {@link io.apexkv.cli.chaos.Picture} of {@link
+ *   <li><em>The demo</em>: {@link io.apexkv.cli.chaos.DemoNemesis} writes every key once and reads
+ *       all of them afterwards. A {@link io.apexkv.cli.chaos.Picture} of {@link
  *       io.apexkv.cli.chaos.BarChart} and a {@link io.apexkv.cli.chaos.FaultLog} is drawn on a
  *       {@link io.apexkv.cli.chaos.Canvas}.
  * </ul>

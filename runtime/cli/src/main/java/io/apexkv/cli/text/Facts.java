@@ -31,6 +31,13 @@ public final class Facts {
     return this;
   }
 
+  /** Adds an empty nested object, and returns that object. */
+  public Facts object(String name) {
+    Facts nested = new Facts();
+    add(name, nested);
+    return nested;
+  }
+
   /** As one line of JSON. */
   public String json() {
     return JsonLine.object(this::write);
@@ -52,6 +59,7 @@ public final class Facts {
         list.forEach(element -> writeElement(element, json));
         json.writeEndArray();
       }
+      case Facts nested -> writeElement(nested, json.writeName(name));
       default -> json.writeStringProperty(name, value.toString());
     }
   }

@@ -2,6 +2,7 @@ package io.apexkv.cli.text;
 
 import io.apexkv.sim.cli.shell.Printable;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -44,9 +45,9 @@ public final class Table {
     return this;
   }
 
-  /** Adds a column whose cells end at its right edge, as numbers do. */
-  public Table right(String name) {
-    columns.add(new Column(name, true));
+  /** Adds columns whose cells end at their right edge, as numbers do. */
+  public Table right(String... names) {
+    Arrays.stream(names).forEach(name -> columns.add(new Column(name, true)));
     return this;
   }
 
@@ -66,6 +67,11 @@ public final class Table {
           cells.size() + " cells for " + columns.size() + " columns");
     }
     rows.add(cells.stream().map(one -> new Cell(Printable.of(one.text()), one.style())).toList());
+  }
+
+  /** Adds a row of unstyled cells. */
+  public void row(String... texts) {
+    row(Arrays.stream(texts).map(Cell::of).toList());
   }
 
   /** Rows so far. */

@@ -14,12 +14,33 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class ChaosResultTest {
+class ChaosReportTest {
 
   private static final long MILLI = 1_000_000;
-  private static final RunCounts ENOUGH = new RunCounts(18, 6, 5, 48_000, 30_000, 2, 37, 100);
-  private static final RunCounts TOO_LITTLE = new RunCounts(11, 6, 5, 48_000, 30_000, 2, 37, 100);
+  private static final Activity ENOUGH = new Activity(18, 6, 48_000, 100);
+  private static final Activity TOO_LITTLE = new Activity(11, 6, 48_000, 100);
   private static final RunDirectory DIRECTORY = new RunDirectory(Path.of("run"), Path.of("h"));
+
+  private record Activity(int leaderKills, int pauses, long acknowledged, int keysRead) {}
+
+  @Test
+  void aFloorThatIsExactlyReachedIsNotMissed() {
+    assertTrue(result(new Activity(12, 4, 20_000, 100), Verdict.LINEARIZABLE, null, true).passed());
+  }
+
+  @Test
+  void missedFloorsFollowAllOtherProblems() {
+    ChaosReport report = result(new Activity(11, 3, 19_999, 99), Verdict.LINEARIZABLE, null, true);
+    report.fail("a key is lost");
+    assertEquals(
+        List.of(
+            "a key is lost",
+            "11 leaders were killed, the floor is 12",
+            "3 pauses beyond the election timeout were made, the floor is 4",
+            "19,999 operations were acknowledged, the floor is 20,000",
+            "99 keys were read at the end, the floor is 100"),
+        report.problems());
+  }
 
   @Test
   void enoughAndLinearizableHasPassed() {
@@ -91,7 +112,8 @@ class ChaosResultTest {
 
   @Test
   void programsGetTheSameAsOneObject() {
-    String json = ChaosJson.of(result(TOO_LITTLE, Verdict.LINEARIZABLE, null, true), DIRECTORY);
+    String json = result(TOO_LITTLE, Verdict.LINEARIZABLE, null, true).json();
+    assertTrue(json.contains("\"floors\":{\"leaderKills\":12,\"pauses\":4,"), json);
     assertTrue(json.startsWith("{\"passed\":false,\"verdict\":\"linearizable\""), json);
     assertTrue(json.contains("\"problems\":[\"11 leaders were killed"), json);
     assertTrue(json.contains("\"leaderKills\":11"), json);
@@ -100,35 +122,40 @@ class ChaosResultTest {
         json);
   }
 
-  private static ChaosResult result(
-      RunCounts counts, Verdict verdict, @Nullable Fall fall, boolean healed) {
+  private static ChaosReport result(
+      Activity activity, Verdict verdict, @Nullable Fall fall, boolean healed) {
     List<String> explanation =
         verdict == Verdict.LINEARIZABLE
             ? List.of()
             : List.of(
                 "key k: read of 1 has no place in any valid order",
                 "no other operation ran at that time");
-    return new ChaosResult(
-        new ChaosPlan(60, 3, 100, 16, 800, 42, null),
-        counts,
+    ChaosReport report =
+        new ChaosReport(
+            new ChaosPlan(60, 3, 100, 16, 800, 42, null),
+            DIRECTORY,
+            new RunCounts(activity.acknowledged(), 10_000, 2, 37, activity.keysRead()),
+            new HistoryCheck(verdict, 48_100, 100, 400 * MILLI, explanation));
+    KillNemesis.reportFaults(report, activity.leaderKills(), activity.pauses(), 5, healed);
+    KillNemesis.reportFailovers(
+        report,
         List.of(
             failover(ChaosFault.KILL_LEADER, true, 170),
             failover(ChaosFault.KILL_LEADER, true, 190),
-            failover(ChaosFault.KILL_ALL, false, 1_200)),
-        new HistoryCheck(verdict, 48_100, 100, 400 * MILLI, explanation),
-        fall,
-        healed,
-        -1);
+            failover(ChaosFault.KILL_ALL, false, 1_200)));
+    KillNemesis.reportSetup(report, -1);
+    report.ranOnOwnCluster(fall);
+    return report;
   }
 
   private static Failover failover(ChaosFault kind, boolean majorityLeft, long millis) {
     return new Failover(new InjectedFault(kind, 0, 1, 3, majorityLeft), millis * MILLI);
   }
 
-  private static String table(ChaosResult result) {
+  private static String table(ChaosReport result) {
     StringWriter text = new StringWriter();
     PrintWriter out = new PrintWriter(text);
-    new ChaosTable(result, DIRECTORY, new Screen(out, out, false, false)).print();
+    result.print(new Screen(out, out, false, false));
     return text.toString().replace(System.lineSeparator(), "\n").replaceAll("\\d+ cores", "CORES");
   }
 }
