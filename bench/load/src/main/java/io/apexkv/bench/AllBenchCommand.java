@@ -73,7 +73,7 @@ final class AllBenchCommand extends ApexCommand {
         failed.add(command);
         continue;
       }
-      Figure.table(figures, screen.colour()).forEach(screen::sayUnchanged);
+      ReportTables.figures(figures).lines(screen.colour()).forEach(screen::sayUnchanged);
       if (updates) {
         page.update(command, figures);
         new SpeedPage(home.resolve("README.md")).updateExcerpt(command, figures);
@@ -115,6 +115,6 @@ final class AllBenchCommand extends ApexCommand {
         new ProcessBuilder(line).redirectError(ProcessBuilder.Redirect.INHERIT).start();
     Runtime.getRuntime().addShutdownHook(new Thread(process::destroy));
     String report = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    return process.waitFor() == ExitCodes.OK ? FigureJson.read(report) : List.of();
+    return process.waitFor() == ExitCodes.OK ? ReportJson.readFigures(report) : List.of();
   }
 }

@@ -3,7 +3,6 @@ package io.apexkv.bench;
 import io.apexkv.bench.load.Load;
 import io.apexkv.bench.rivals.Fio;
 import io.apexkv.cli.command.ByteSize;
-import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.command.OptionRange;
 import io.apexkv.cli.command.UserMistake;
 import io.apexkv.sim.cli.shell.Durations;
@@ -23,12 +22,6 @@ import picocli.CommandLine.Option;
           + " restart, p99 of hot keys beside spills and merges, and how fast a node catches up.",
       "It starts its own nodes and removes them afterwards. Two figures need fio. To compare with"
           + " RocksDB and etcd: apex bench compare --memory SIZE."
-    },
-    exitCodeList = {
-      FigureCommand.OK_TEXT,
-      FigureCommand.FAILED_TEXT,
-      ExitCodes.WRONG_USE_TEXT,
-      ExitCodes.BUG_TEXT
     },
     footer = {"  ./apex bench cold", "  ./apex bench cold --memory 1g --rounds 5 --json"})
 final class ColdBenchCommand extends FigureCommand {

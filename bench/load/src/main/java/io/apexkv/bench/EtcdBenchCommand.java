@@ -30,12 +30,6 @@ import picocli.CommandLine.Parameters;
       "It starts its own servers and removes them afterwards. The part 'history' needs no etcd: it"
           + " writes a history beyond memory, kills all nodes, reads the past, and compacts it."
     },
-    exitCodeList = {
-      FigureCommand.OK_TEXT,
-      FigureCommand.FAILED_TEXT,
-      ExitCodes.WRONG_USE_TEXT,
-      ExitCodes.BUG_TEXT
-    },
     footer = {
       "  ./apex bench etcd",
       "  ./apex bench etcd put txn --rounds 5 --json",

@@ -1,6 +1,5 @@
 package io.apexkv.bench;
 
-import io.apexkv.cli.command.ExitCodes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -14,12 +13,6 @@ import picocli.CommandLine.Command;
       "Measures transactions, the protocol of Redis and a quorum keyspace against plain requests."
           + " Then it measures PUTs beside scans, scrubs, repairs and watchers.",
       "It starts its own nodes and removes them afterwards."
-    },
-    exitCodeList = {
-      FigureCommand.OK_TEXT,
-      FigureCommand.FAILED_TEXT,
-      ExitCodes.WRONG_USE_TEXT,
-      ExitCodes.BUG_TEXT
     },
     footer = {"  ./apex bench features", "  ./apex bench features --rounds 5 --json"})
 final class FeaturesBenchCommand extends FigureCommand {

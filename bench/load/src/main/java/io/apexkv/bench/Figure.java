@@ -1,7 +1,6 @@
 package io.apexkv.bench;
 
 import io.apexkv.bench.load.Measurement;
-import io.apexkv.cli.text.Table;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -65,26 +64,6 @@ record Figure(
 
   boolean isReached() {
     return isLowerBetter ? ratio() <= aim : ratio() >= aim;
-  }
-
-  static List<String> table(List<Figure> figures, boolean colour) {
-    Table table = new Table().left("WHAT").right("OURS").left("AGAINST").right("RATIO").left("AIM");
-    for (Figure one : figures) {
-      table.row(
-          List.of(
-              Table.Cell.of(one.name),
-              Table.Cell.of(amount(one.ours) + " " + one.unit),
-              Table.Cell.of(amount(one.other) + " " + one.against),
-              Table.Cell.of(String.format(Locale.ROOT, "%.2f", one.ratio())),
-              Table.Cell.of(one.aimWords())));
-    }
-    return table.lines(colour);
-  }
-
-  private String aimWords() {
-    return aim == NO_AIM
-        ? ""
-        : (isLowerBetter ? "<= " : ">= ") + aim + (isReached() ? "" : " missed");
   }
 
   static String amount(double value) {

@@ -10,15 +10,19 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** A benchmark that starts its own nodes, and shows {@link Figure}s with their aims. */
+@Command(
+    exitCodeList = {
+      "0:Every request was answered correctly. An aim that is missed does not count.",
+      "1:A request failed.",
+      ExitCodes.WRONG_USE_TEXT,
+      ExitCodes.BUG_TEXT
+    })
 abstract class FigureCommand extends ApexCommand {
-
-  static final String OK_TEXT =
-      "0:Every request was answered correctly. An aim that is missed does not count.";
-  static final String FAILED_TEXT = "1:A request failed.";
 
   @Option(
       names = "--rounds",
@@ -47,9 +51,9 @@ abstract class FigureCommand extends ApexCommand {
       measure(place, new BenchCommand.Said(progress));
     }
     if (json) {
-      screen.sayUnchanged(FigureJson.of(figures));
+      screen.sayUnchanged(ReportJson.of(figures));
     } else {
-      Figure.table(figures, screen.colour()).forEach(screen::sayUnchanged);
+      ReportTables.figures(figures).lines(screen.colour()).forEach(screen::sayUnchanged);
     }
     return ExitCodes.OK;
   }

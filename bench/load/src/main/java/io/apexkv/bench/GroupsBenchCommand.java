@@ -1,6 +1,5 @@
 package io.apexkv.bench;
 
-import io.apexkv.cli.command.ExitCodes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.Consumer;
@@ -13,12 +12,6 @@ import picocli.CommandLine.Command;
       "Measures PUTs and a restart with many groups against one group, and the CPU time of 1,000"
           + " idle groups.",
       "It starts its own nodes and removes them afterwards."
-    },
-    exitCodeList = {
-      FigureCommand.OK_TEXT,
-      FigureCommand.FAILED_TEXT,
-      ExitCodes.WRONG_USE_TEXT,
-      ExitCodes.BUG_TEXT
     },
     footer = {"  ./apex bench groups", "  ./apex bench groups --rounds 5 --json"})
 final class GroupsBenchCommand extends FigureCommand {

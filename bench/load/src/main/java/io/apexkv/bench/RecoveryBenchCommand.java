@@ -2,7 +2,6 @@ package io.apexkv.bench;
 
 import io.apexkv.bench.load.Load;
 import io.apexkv.bench.load.Target;
-import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.trial.TrialChanges;
 import io.apexkv.cli.trial.TrialCluster;
 import io.apexkv.client.ApexClient;
@@ -24,12 +23,6 @@ import picocli.CommandLine.Command;
       "Measures how long the Java client waits when a leader is killed or stands still, how fast"
           + " nodes are just after a restart, and p99 while a server joins.",
       "It starts its own nodes and removes them afterwards."
-    },
-    exitCodeList = {
-      FigureCommand.OK_TEXT,
-      FigureCommand.FAILED_TEXT,
-      ExitCodes.WRONG_USE_TEXT,
-      ExitCodes.BUG_TEXT
     },
     footer = {"  ./apex bench recovery", "  ./apex bench recovery --rounds 5 --json"})
 final class RecoveryBenchCommand extends FigureCommand {

@@ -19,12 +19,6 @@ import picocli.CommandLine.Command;
           + " They take turns at SET and GET, with and without pipelines.",
       "It starts its own servers and removes them afterwards."
     },
-    exitCodeList = {
-      FigureCommand.OK_TEXT,
-      FigureCommand.FAILED_TEXT,
-      ExitCodes.WRONG_USE_TEXT,
-      ExitCodes.BUG_TEXT
-    },
     footer = {"  ./apex bench redis", "  ./apex bench redis --rounds 5 --json"})
 final class RedisBenchCommand extends FigureCommand {
 

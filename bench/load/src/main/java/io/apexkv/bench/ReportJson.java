@@ -3,134 +3,175 @@ package io.apexkv.bench;
 import io.apexkv.bench.load.Load;
 import io.apexkv.bench.load.Measurement;
 import io.apexkv.bench.load.ReadBack;
+import io.apexkv.cli.text.Facts;
 import io.apexkv.cli.text.JsonLine;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import org.HdrHistogram.Histogram;
-import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 
 /**
- * Results for a program: one object with {@code machine}, {@code results}, and of a comparison its
- * {@link FigureJson figures} and {@code absent}: why a system is not, or not everywhere, in the
- * results. Times are in nanoseconds, CPU time in microseconds an operation, unless their names say
- * otherwise.
+ * The JSON of every benchmark: one object with {@code figures}. A load test adds {@code machine},
+ * {@code results}, and {@code absent}, which says why a system lacks results. Times are in
+ * nanoseconds and CPU time in microseconds per operation, unless a name says otherwise.
  */
 final class ReportJson {
 
   private static final double[] PERCENTILES = {50, 90, 99, 99.9, 99.99};
   private static final int OVER_TIME = 50;
   private static final double SECOND = 1e9;
+  private static final String FIGURES = "figures";
+  private static final String ABSENT = "absent";
 
   private ReportJson() {}
 
-  static String of(Machine machine, List<BenchResult> results, Map<String, String> absent) {
-    return JsonLine.object(
-        json -> {
-          json.writeObjectPropertyStart("machine");
-          json.writeStringProperty("cpu", machine.cpu());
-          json.writeNumberProperty("cores", machine.cores());
-          json.writeStringProperty("system", machine.system());
-          json.writeStringProperty("java", machine.java());
-          json.writeNumberProperty("loadAverage", machine.loadAverage());
-          json.writeBooleanProperty("quiet", machine.isQuiet());
-          json.writeEndObject();
-          json.writeArrayPropertyStart("results");
-          results.forEach(result -> write(json, result));
-          json.writeEndArray();
-          FigureJson.write(json, Figure.ofComparison(results));
-          if (!absent.isEmpty()) {
-            json.writeObjectPropertyStart("absent");
-            absent.forEach(json::writeStringProperty);
-            json.writeEndObject();
-          }
-        });
+  static String of(List<Figure> figures) {
+    return addFigures(new Facts(), figures).json();
   }
 
-  private static void write(JsonGenerator json, BenchResult result) {
+  static String of(Machine machine, List<BenchResult> results, Map<String, String> absent) {
+    Facts json = new Facts();
+    json.object("machine")
+        .add("cpu", machine.cpu())
+        .add("cores", machine.cores())
+        .add("system", machine.system())
+        .add("java", machine.java())
+        .add("loadAverage", machine.loadAverage())
+        .add("quiet", machine.isQuiet());
+    json.add("results", results.stream().map(ReportJson::result).toList());
+    addFigures(json, Figure.ofComparison(results));
+    if (!absent.isEmpty()) {
+      absent.forEach(json.object(ABSENT)::add);
+    }
+    return json.json();
+  }
+
+  private static Facts addFigures(Facts json, List<Figure> figures) {
+    return json.add(FIGURES, figures.stream().map(ReportJson::figure).toList());
+  }
+
+  private static Facts figure(Figure one) {
+    Facts json = new Facts().add("name", one.name()).add("ours", one.ours());
+    json.add("against", one.against()).add("other", one.other()).add("unit", one.unit());
+    json.add("lowerIsBetter", one.isLowerBetter()).add("ratio", one.ratio());
+    if (one.aim() != Figure.NO_AIM) {
+      json.add("aim", one.aim()).add("reached", one.isReached());
+    }
+    return json;
+  }
+
+  private static Facts result(BenchResult result) {
     Measurement measured = result.measured();
-    json.writeStartObject();
-    json.writeStringProperty("system", result.system());
-    json.writeStringProperty("load", measured.name());
-    writeLoad(json, measured.load());
-    writeMeasurement(json, measured);
+    Facts json = new Facts().add("system", result.system()).add("load", measured.name());
+    addLoad(json, measured.load());
+    addMeasurement(json, measured);
     String error = measured.firstError();
     if (error != null) {
-      json.writeStringProperty("firstError", error);
+      json.add("firstError", error);
     }
     ReadBack read = result.readBack();
     if (read != null) {
-      json.writeObjectPropertyStart("readBack");
-      json.writeNumberProperty("keys", read.keys());
-      json.writeNumberProperty("lost", read.lost());
+      Facts readBack = json.object("readBack").add("keys", read.keys()).add("lost", read.lost());
       if (read.trouble() != null) {
-        json.writeStringProperty("trouble", read.trouble());
+        readBack.add("trouble", read.trouble());
       }
-      json.writeEndObject();
     }
     Floors floors = result.floors();
     if (floors != null) {
-      json.writeObjectPropertyStart("echo");
-      writeMeasurement(json, floors.echo());
-      json.writeEndObject();
-      json.writeNumberProperty("ofEcho", result.ofEcho());
+      addMeasurement(json.object("echo"), floors.echo());
+      json.add("ofEcho", result.ofEcho());
       Floors.Writes writes = floors.writes();
       if (writes != null) {
-        json.writeObjectPropertyStart("syncedWrites");
-        json.writeStringProperty("mode", writes.mode());
-        json.writeNumberProperty("batchBytes", writes.batchBytes());
-        json.writeNumberProperty("putsPerBatch", writes.puts());
-        json.writeNumberProperty("perSecond", writes.perSecond());
-        json.writeNumberProperty("slowestNanos", writes.slowestNanos());
-        json.writeNumberProperty("cpuMicrosPerPut", writes.cpuMicrosPerPut());
-        json.writeEndObject();
-        json.writeNumberProperty("ofSyncedWrites", result.ofWrites());
+        json.object("syncedWrites")
+            .add("mode", writes.mode())
+            .add("batchBytes", writes.batchBytes())
+            .add("putsPerBatch", writes.puts())
+            .add("perSecond", writes.perSecond())
+            .add("slowestNanos", writes.slowestNanos())
+            .add("cpuMicrosPerPut", writes.cpuMicrosPerPut());
+        json.add("ofSyncedWrites", result.ofWrites());
       }
     }
-    json.writeEndObject();
+    return json;
   }
 
-  private static void writeLoad(JsonGenerator json, Load load) {
-    json.writeNumberProperty("connections", load.connections());
-    json.writeNumberProperty("depth", load.depth());
-    json.writeNumberProperty("keys", load.keys());
-    json.writeNumberProperty("valueBytes", load.valueBytes());
-    json.writeNumberProperty("readPercent", load.readPercent());
-    json.writeNumberProperty("zipf", load.zipf());
-    json.writeBooleanProperty("sessions", load.sessions());
-    json.writeNumberProperty("rate", load.rate());
-    json.writeNumberProperty("threads", load.threads());
-    json.writeNumberProperty("warmUpSeconds", load.warmUpNanos() / SECOND);
-    json.writeNumberProperty("seconds", load.nanos() / SECOND);
+  private static void addLoad(Facts json, Load load) {
+    json.add("connections", load.connections())
+        .add("depth", load.depth())
+        .add("keys", load.keys())
+        .add("valueBytes", load.valueBytes())
+        .add("readPercent", load.readPercent())
+        .add("zipf", load.zipf())
+        .add("sessions", load.sessions())
+        .add("rate", load.rate())
+        .add("threads", load.threads())
+        .add("warmUpSeconds", load.warmUpNanos() / SECOND)
+        .add("seconds", load.nanos() / SECOND);
   }
 
-  private static void writeMeasurement(JsonGenerator json, Measurement measured) {
-    json.writeNumberProperty("operations", measured.operations());
-    json.writeNumberProperty("perSecond", measured.perSecond());
-    json.writeNumberProperty("errors", measured.errors());
-    json.writeNumberProperty("longestPauseMillis", measured.longestPauseMillis());
-    writeLatency(json, "latencyNanos", measured.latency());
-    writeLatency(json, "correctedLatencyNanos", measured.corrected());
-    json.writeObjectPropertyStart("cpuMicrosPerOperation");
+  private static void addMeasurement(Facts json, Measurement measured) {
+    json.add("operations", measured.operations()).add("perSecond", measured.perSecond());
+    json.add("errors", measured.errors()).add("longestPauseMillis", measured.longestPauseMillis());
+    json.add("latencyNanos", latency(measured.latency()));
+    json.add("correctedLatencyNanos", latency(measured.corrected()));
+    Facts cpuMicros = json.object("cpuMicrosPerOperation");
     int process = 0;
     for (Measurement.Cpu cpu : measured.cpu()) {
-      json.writeNumberProperty(++process + " " + cpu.process(), cpu.microsPerOperation());
+      cpuMicros.add(++process + " " + cpu.process(), cpu.microsPerOperation());
     }
-    json.writeEndObject();
-    json.writeNumberProperty("writtenBytesPerOperation", measured.writtenBytesPerOperation());
-    json.writeArrayPropertyStart("perSecondOverTime");
-    for (double part : measured.overTime(OVER_TIME)) {
-      json.writeNumber(Math.round(part));
-    }
-    json.writeEndArray();
+    json.add("writtenBytesPerOperation", measured.writtenBytesPerOperation());
+    double[] rates = measured.overTime(OVER_TIME);
+    json.add("perSecondOverTime", Arrays.stream(rates).mapToObj(Math::round).toList());
   }
 
-  private static void writeLatency(JsonGenerator json, String name, Histogram latency) {
-    json.writeObjectPropertyStart(name);
+  private static Facts latency(Histogram latency) {
+    Facts json = new Facts();
     for (double percentile : PERCENTILES) {
-      json.writeNumberProperty("p" + percentile, latency.getValueAtPercentile(percentile));
+      json.add("p" + percentile, latency.getValueAtPercentile(percentile));
     }
-    json.writeNumberProperty("max", latency.getMaxValue());
-    json.writeNumberProperty("mean", latency.getMean());
-    json.writeEndObject();
+    return json.add("max", latency.getMaxValue()).add("mean", latency.getMean());
+  }
+
+  /** The figures of a report; none if a system was absent from it. */
+  static List<Figure> readFigures(String report) {
+    List<Figure> figures = new ArrayList<>();
+    try (JsonParser json = JsonLine.parser(report)) {
+      json.nextToken();
+      for (String name = json.nextName(); name != null; name = json.nextName()) {
+        json.nextToken();
+        if (name.equals(ABSENT)) {
+          return List.of();
+        }
+        while (name.equals(FIGURES) && json.nextToken() == JsonToken.START_OBJECT) {
+          figures.add(readFigure(json));
+        }
+        json.skipChildren();
+      }
+    }
+    return figures;
+  }
+
+  private static Figure readFigure(JsonParser json) {
+    Properties fields = new Properties();
+    for (String name = json.nextName(); name != null; name = json.nextName()) {
+      json.nextToken();
+      fields.setProperty(name, json.getString());
+    }
+    return new Figure(
+        fields.getProperty("name", ""),
+        number(fields, "ours"),
+        fields.getProperty("against", ""),
+        number(fields, "other"),
+        fields.getProperty("unit", ""),
+        number(fields, "aim"),
+        Boolean.parseBoolean(fields.getProperty("lowerIsBetter")));
+  }
+
+  private static double number(Properties fields, String name) {
+    return Double.parseDouble(fields.getProperty(name, "0"));
   }
 }

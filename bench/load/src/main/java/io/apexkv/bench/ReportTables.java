@@ -2,7 +2,6 @@ package io.apexkv.bench;
 
 import io.apexkv.bench.load.Measurement;
 import io.apexkv.cli.text.Table;
-import io.apexkv.cli.text.Table.Cell;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -26,30 +25,42 @@ final class ReportTables {
     Table table =
         new Table()
             .left("LOAD")
-            .right("OP/S")
-            .right("P50 MS")
-            .right("P99 MS")
-            .right("P99.9 MS")
-            .right("MAX MS")
-            .right("PAUSE MS")
-            .right("ERRORS")
+            .right("OP/S", "P50 MS", "P99 MS", "P99.9 MS", "MAX MS", "PAUSE MS", "ERRORS")
             .left("CPU US/OP");
     for (BenchResult result : results) {
       Measurement measured = result.measured();
       Histogram latency = measured.corrected();
       table.row(
-          List.of(
-              Cell.of(label(result)),
-              Cell.of(perSecond(measured.perSecond())),
-              Cell.of(millis(latency.getValueAtPercentile(50))),
-              Cell.of(millis(latency.getValueAtPercentile(99))),
-              Cell.of(millis(latency.getValueAtPercentile(99.9))),
-              Cell.of(millis(latency.getMaxValue())),
-              Cell.of(measured.longestPauseMillis()),
-              Cell.of(measured.errors()),
-              Cell.of(cpu(measured))));
+          label(result),
+          perSecond(measured.perSecond()),
+          millis(latency.getValueAtPercentile(50)),
+          millis(latency.getValueAtPercentile(99)),
+          millis(latency.getValueAtPercentile(99.9)),
+          millis(latency.getMaxValue()),
+          Long.toString(measured.longestPauseMillis()),
+          Long.toString(measured.errors()),
+          cpu(measured));
     }
     return table;
+  }
+
+  /** Figures beside their aims. */
+  static Table figures(List<Figure> figures) {
+    Table table = new Table().left("WHAT").right("OURS").left("AGAINST").right("RATIO").left("AIM");
+    for (Figure one : figures) {
+      table.row(
+          one.name(),
+          Figure.amount(one.ours()) + " " + one.unit(),
+          Figure.amount(one.other()) + " " + one.against(),
+          String.format(Locale.ROOT, "%.2f", one.ratio()),
+          aim(one));
+    }
+    return table;
+  }
+
+  private static String aim(Figure figure) {
+    String bound = (figure.isLowerBetter() ? "<= " : ">= ") + figure.aim();
+    return figure.aim() == Figure.NO_AIM ? "" : bound + (figure.isReached() ? "" : " missed");
   }
 
   /** Floors, and the share of each that was reached. */
@@ -57,11 +68,7 @@ final class ReportTables {
     Table table =
         new Table()
             .left("LOAD")
-            .right("OP/S")
-            .right("ECHO/S")
-            .right("OF ECHO")
-            .right("SYNCED PUTS/S")
-            .right("OF THOSE")
+            .right("OP/S", "ECHO/S", "OF ECHO", "SYNCED PUTS/S", "OF THOSE")
             .left("FLOORS' CPU AND BATCH");
     for (BenchResult result : results) {
       Floors floors = result.floors();
@@ -70,25 +77,23 @@ final class ReportTables {
       }
       Floors.Writes writes = floors.writes();
       table.row(
-          List.of(
-              Cell.of(label(result)),
-              Cell.of(perSecond(result.measured().perSecond())),
-              Cell.of(perSecond(floors.echo().perSecond())),
-              Cell.of(share(result.ofEcho())),
-              Cell.of(writes == null ? "" : perSecond(writes.putsPerSecond())),
-              Cell.of(share(result.ofWrites())),
-              Cell.of(
-                  cpu(floors.echo())
-                      + (writes == null
-                          ? ""
-                          : String.format(
-                              Locale.ROOT,
-                              "; writes %.2f; %,.0f/s of %d KiB, %d PUTs each, slowest %s ms",
-                              writes.cpuMicrosPerPut(),
-                              writes.perSecond(),
-                              writes.batchBytes() >> 10,
-                              writes.puts(),
-                              millis(writes.slowestNanos()))))));
+          label(result),
+          perSecond(result.measured().perSecond()),
+          perSecond(floors.echo().perSecond()),
+          share(result.ofEcho()),
+          writes == null ? "" : perSecond(writes.putsPerSecond()),
+          share(result.ofWrites()),
+          cpu(floors.echo())
+              + (writes == null
+                  ? ""
+                  : String.format(
+                      Locale.ROOT,
+                      "; writes %.2f; %,.0f/s of %d KiB, %d PUTs each, slowest %s ms",
+                      writes.cpuMicrosPerPut(),
+                      writes.perSecond(),
+                      writes.batchBytes() >> 10,
+                      writes.puts(),
+                      millis(writes.slowestNanos()))));
     }
     return table;
   }
@@ -99,11 +104,7 @@ final class ReportTables {
         new Table()
             .left("LOAD")
             .left(headline + " AGAINST")
-            .right("OP/S")
-            .right("MEDIAN LATENCY")
-            .right("99 % LATENCY")
-            .right("CPU")
-            .right("DISK");
+            .right("OP/S", "MEDIAN LATENCY", "99 % LATENCY", "CPU", "DISK");
     BenchResult ours = null;
     for (BenchResult result : results) {
       if (result.system().equals(BenchRun.NAME)) {
@@ -112,14 +113,13 @@ final class ReportTables {
         Measurement own = ours.measured();
         Measurement other = result.measured();
         table.row(
-            List.of(
-                Cell.of(other.name()),
-                Cell.of(result.system()),
-                Cell.of(times(own.perSecond() / other.perSecond())),
-                Cell.of(times(percentile(other, 50) / percentile(own, 50))),
-                Cell.of(times(percentile(other, 99) / percentile(own, 99))),
-                Cell.of(times(serversCpu(other) / serversCpu(own))),
-                Cell.of(fewerBytes(own, other))));
+            other.name(),
+            result.system(),
+            times(own.perSecond() / other.perSecond()),
+            times(percentile(other, 50) / percentile(own, 50)),
+            times(percentile(other, 99) / percentile(own, 99)),
+            times(serversCpu(other) / serversCpu(own)),
+            fewerBytes(own, other));
       }
     }
     return table;

@@ -49,7 +49,7 @@ record SpeedPage(Path file) {
             file,
             text.substring(0, block.start("table")) + table + text.substring(block.end("table")));
         if (block.group("picture") != null) {
-          FigurePng.write(file.resolveSibling(block.group("picture")), shown);
+          ReportPng.write(file.resolveSibling(block.group("picture")), shown);
         }
         return;
       }

@@ -23,7 +23,7 @@ class EtcdBenchCommandTest {
         bench(place, "list watch --keys 1200 --watchers 15 --seconds 1 --rounds 1 --json")
             .ended(0)
             .out();
-    List<Figure> figures = FigureJson.read(report);
+    List<Figure> figures = ReportJson.readFigures(report);
     assertEquals(
         List.of("event to 15 watchers", "list, pages of 10,000", "list, pages of 500"),
         figures.stream().map(Figure::name).toList());

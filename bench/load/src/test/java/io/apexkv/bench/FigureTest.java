@@ -17,11 +17,11 @@ class FigureTest {
     assertEquals(new Figure.Pair(5, 20), pair);
     List<Figure> figures =
         List.of(pair.atLeast(0.6, "reads", "fio", "/s"), pair.atMost(1.2, "restart", "less", "s"));
-    List<String> lines = Figure.table(figures, false);
+    List<String> lines = ReportTables.figures(figures).lines(false);
     assertTrue(
         lines.get(1).matches("reads +5.0 /s +20.0 fio +0.25 +>= 0.6 missed"), lines::toString);
     assertTrue(lines.get(2).endsWith("<= 1.2"), lines::toString);
-    assertEquals(figures, FigureJson.read(FigureJson.of(figures)));
-    assertTrue(FigureJson.of(figures).contains("\"ratio\":0.25,\"aim\":0.6,\"reached\":false"));
+    assertEquals(figures, ReportJson.readFigures(ReportJson.of(figures)));
+    assertTrue(ReportJson.of(figures).contains("\"ratio\":0.25,\"aim\":0.6,\"reached\":false"));
   }
 }

@@ -85,10 +85,11 @@ class SpeedPageTest {
 
   @Test
   void aReportThatLacksASystemGivesNoFigures() {
-    String whole = FigureJson.of(RESULTS).replaceFirst("\\{", "{\"results\":[{\"a\":[1]}],");
-    assertEquals(RESULTS, FigureJson.read(whole));
+    String whole = ReportJson.of(RESULTS).replaceFirst("\\{", "{\"results\":[{\"a\":[1]}],");
+    assertEquals(RESULTS, ReportJson.readFigures(whole));
     assertEquals(
-        List.of(), FigureJson.read(whole.replaceFirst("}$", ",\"absent\":{\"etcd\":\"no\"}}")));
+        List.of(),
+        ReportJson.readFigures(whole.replaceFirst("}$", ",\"absent\":{\"etcd\":\"no\"}}")));
   }
 
   @Test

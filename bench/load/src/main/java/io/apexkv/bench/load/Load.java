@@ -49,50 +49,17 @@ public record Load(
 
   /** The same load for other times. */
   public Load during(long otherWarmUpNanos, long otherNanos) {
-    return new Load(
-        connections,
-        depth,
-        keys,
-        valueBytes,
-        readPercent,
-        zipf,
-        sessions,
-        rate,
-        threads,
-        otherWarmUpNanos,
-        otherNanos);
+    return with(keys, sessions, rate, otherWarmUpNanos, otherNanos);
   }
 
   /** The same requests, at so many a second. */
   public Load at(long otherRate) {
-    return new Load(
-        connections,
-        depth,
-        keys,
-        valueBytes,
-        readPercent,
-        zipf,
-        sessions,
-        otherRate,
-        threads,
-        warmUpNanos,
-        nanos);
+    return with(keys, sessions, otherRate, warmUpNanos, nanos);
   }
 
   /** The same load on other keys. */
   public Load on(int otherKeys) {
-    return new Load(
-        connections,
-        depth,
-        otherKeys,
-        valueBytes,
-        readPercent,
-        zipf,
-        sessions,
-        rate,
-        threads,
-        warmUpNanos,
-        nanos);
+    return with(otherKeys, sessions, rate, warmUpNanos, nanos);
   }
 
   /** A closed load of both kinds of request that fills servers fast, for what comes before. */
@@ -113,6 +80,10 @@ public record Load(
 
   /** The same load as a closed loop without sessions, as fast as it goes. */
   public Load closed() {
+    return with(keys, false, 0, warmUpNanos, nanos);
+  }
+
+  private Load with(int keys, boolean sessions, long rate, long warmUpNanos, long nanos) {
     return new Load(
         connections,
         depth,
@@ -120,8 +91,8 @@ public record Load(
         valueBytes,
         readPercent,
         zipf,
-        false,
-        0,
+        sessions,
+        rate,
         threads,
         warmUpNanos,
         nanos);

@@ -1,6 +1,5 @@
 package io.apexkv.cli.chaos;
 
-
 /**
  * How much must happen at least in a run of some length: a run in which nothing was killed proves
  * nothing.
