@@ -28,6 +28,7 @@ class CertificateInventoryTest {
     CertificateExpiry renewed = client("a", 200);
     inventory.presented(old, day(0));
     assertEquals(List.of(old), inventory.inUse(day(90)), "its connection may still be open");
+    inventory.presented(old, day(90));
     inventory.presented(renewed, day(90));
     assertEquals(List.of(renewed), inventory.inUse(day(90)));
     inventory.presented(old, day(91));
