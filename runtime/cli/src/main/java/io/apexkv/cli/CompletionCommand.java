@@ -33,6 +33,8 @@ final class CompletionCommand extends ApexCommand {
     CommandSpec apex = spec.root();
     AutoComplete.bash(apex.name(), apex.commandLine())
         .lines()
+        // Keep the fallback to file names: the operand of import may be a file or a URL.
+        .filter(line -> !line.endsWith("compopt +o default"))
         .forEach(spec.commandLine().getOut()::println);
     return ExitCodes.OK;
   }
