@@ -10,6 +10,7 @@ import io.apexkv.cli.command.OptionRange;
 import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.text.ProgressLine;
 import io.apexkv.cli.text.Screen;
+import io.apexkv.sim.cli.shell.Durations;
 import io.apexkv.sim.cli.shell.Installation;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -72,6 +73,7 @@ final class YcsbCommand extends ApexCommand {
   @Option(
       names = "--seconds",
       paramLabel = "N",
+      converter = Durations.InSeconds.class,
       defaultValue = "5",
       description = "Length of each measurement. Default: ${DEFAULT-VALUE}.")
   private int seconds;
@@ -79,6 +81,7 @@ final class YcsbCommand extends ApexCommand {
   @Option(
       names = "--warm-up",
       paramLabel = "SECONDS",
+      converter = Durations.InSeconds.class,
       defaultValue = "3",
       description = "Length of the warm-up before each measurement. Default: ${DEFAULT-VALUE}.")
   private int warmUpSeconds;
@@ -95,6 +98,7 @@ final class YcsbCommand extends ApexCommand {
   @Option(
       names = "--settle",
       paramLabel = "SECONDS",
+      converter = Durations.InSeconds.class,
       defaultValue = "0",
       description =
           "ApexKV runs workload C so long after it has taken the records. Scans of data on the"
