@@ -85,6 +85,10 @@ enum RedisCommand {
 
   static final List<RedisCommand> ALL = List.of(values());
 
+  private static final List<String> SCRIPTING =
+      List.of(
+          "EVAL", "EVALSHA", "EVAL_RO", "EVALSHA_RO", "SCRIPT", "FCALL", "FCALL_RO", "FUNCTION");
+
   /** So many bytes of a client's words are repeated in an error, as in Redis. */
   static final int QUOTED_BYTES = 128;
 
@@ -133,6 +137,16 @@ enum RedisCommand {
   }
 
   private static RedisError unknown(RedisWords words) {
+    for (String command : SCRIPTING) {
+      if (words.is(0, command)) {
+        // Not "unknown command": Redisson retries a script forever after that reply.
+        return RedisError.failed(
+            "UNSUPPORTED: "
+                + command
+                + " needs Lua scripting, which ApexKV does not have. Use WATCH and MULTI, or the"
+                + " locks of ApexKV's clients; see docs/reference/redis.md");
+      }
+    }
     StringBuilder arguments = new StringBuilder();
     for (int i = 1; i < words.count() && arguments.length() < QUOTED_BYTES; i++) {
       String argument = words.text(i, QUOTED_BYTES - arguments.length());

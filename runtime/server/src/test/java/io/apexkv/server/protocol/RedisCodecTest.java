@@ -260,6 +260,15 @@ class RedisCodecTest {
     assertEquals("Protocol error: too big inline request", client.ending);
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"eval", "EVALSHA", "EVAL_RO", "EVALSHA_RO", "SCRIPT", "FCALL", "FUNCTION"})
+  void scriptsGetAnErrorThatRedissonDoesNotRetry(String command) {
+    client.receive(array(command, "x", "0"));
+    String reply = client.replies();
+    assertTrue(reply.startsWith("-ERR UNSUPPORTED: ") && reply.contains("Lua"), reply);
+  }
+
   @Test
   void anErrorThatRepeatsAClientsBytesIsOneLine() {
     client.receive(array("x\r\n+OK"));
