@@ -91,6 +91,6 @@ public final class AccessOptions {
   private static @Nullable Path orVariable(
       @Nullable Path given, String variable, Map<String, String> environment) {
     String text = environment.getOrDefault(variable, "");
-    return given != null || text.isEmpty() ? given : FileName.of(text);
+    return given != null || text.isEmpty() ? given : FileName.expanded(text);
   }
 }
