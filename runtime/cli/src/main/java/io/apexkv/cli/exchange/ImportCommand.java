@@ -67,6 +67,15 @@ public final class ImportCommand extends ApexCommand {
   private String keyspace;
 
   @Option(
+      names = "--format",
+      paramLabel = "FORMAT",
+      description =
+          "The file's format: apexkv (text), etcd (etcdctl get -w json) or consul (consul kv"
+              + " export). Default: auto, which decodes a whole response of etcd, and stops at"
+              + " other encoded dumps.")
+  private ImportFormat format = ImportFormat.AUTO;
+
+  @Option(
       names = "--ignore-fields",
       split = ",",
       paramLabel = "NAME",
@@ -93,6 +102,9 @@ public final class ImportCommand extends ApexCommand {
 
   @Override
   public Integer call() throws IOException {
+    if (from != null && from.contains("://") && format != ImportFormat.AUTO) {
+      throw new UserMistake("--format is only for a file.", "Leave it out.");
+    }
     redisTls.validate(from);
     if (from != null && EtcdSourceOptions.isEtcd(from)) {
       return copyEtcd(etcd.address(from, cluster.timeout()));
@@ -152,6 +164,6 @@ public final class ImportCommand extends ApexCommand {
         from == null || from.equals("-")
             ? SavedText.of(System.in, "standard input", 0)
             : SavedText.of(FileName.expanded(from));
-    return new JsonSource(text, keyspace, Set.copyOf(ignored));
+    return new JsonSource(text, keyspace, Set.copyOf(ignored), format);
   }
 }

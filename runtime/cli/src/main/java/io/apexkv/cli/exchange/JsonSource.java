@@ -15,13 +15,16 @@ import java.util.zip.ZipException;
 
 /**
  * Reads the lines of {@link ExportFormat}. The marks are optional, so that other programs can write
- * the keys. But an export that begins must end.
+ * the keys. But an export that begins must end. Also reads the other {@link ImportFormat}s.
  */
 final class JsonSource implements ImportSource {
 
   private final SavedText text;
   private final String usualKeyspace;
   private final Set<String> ignored;
+  private final DumpDetector detector = new DumpDetector();
+  private ImportFormat inputFormat;
+  private long omittedValues;
   private long begins;
   private long ends;
   private long keysOfEnds;
@@ -31,7 +34,8 @@ final class JsonSource implements ImportSource {
    * @param usualKeyspace for lines that name none
    * @param ignored unknown fields that do no harm
    */
-  JsonSource(SavedText text, String usualKeyspace, Set<String> ignored) {
+  JsonSource(SavedText text, String usualKeyspace, Set<String> ignored, ImportFormat inputFormat) {
+    this.inputFormat = inputFormat;
     this.text = text;
     this.usualKeyspace = usualKeyspace;
     this.ignored = ignored;
@@ -50,6 +54,10 @@ final class JsonSource implements ImportSource {
       throw new IOException("the gzip file is damaged, so imported keys may be wrong", damaged);
     }
     checkEnd(splitter.lineOfOpenArray(), receiver);
+    detector.warning().ifPresent(receiver::note);
+    if (omittedValues > 0 && omittedValues == keyLines) {
+      receiver.note("all values are empty; was the dump made with --keys-only?");
+    }
   }
 
   private void read(TextPiece piece, Receiver receiver) throws IOException {
@@ -57,6 +65,7 @@ final class JsonSource implements ImportSource {
     try {
       switch (piece.shape()) {
         case OBJECT -> readObject(place, new LineFields(piece.text()), receiver);
+        case ETCD_ENVELOPE -> readEtcdEnvelope(place, new LineFields(piece.text()), receiver);
         case UNCLOSED ->
             throw new InvalidLine("the object is cut off, or lacks a quote or its closing brace");
         case OTHER_TEXT ->
@@ -77,7 +86,13 @@ final class JsonSource implements ImportSource {
       throws InvalidLine, IOException {
     String mark = fields.text(ExportFormat.MARK);
     switch (mark) {
-      case null -> readKey(place, fields, receiver);
+      case null -> {
+        if (fields.remaining().equals(Set.of("header"))) { // an empty range
+          readEtcdEnvelope(place, fields, receiver);
+        } else {
+          readKey(place, fields, receiver);
+        }
+      }
       case "begin" -> readBegin(fields);
       case "keyspace" -> receiver.keyspace(place, settings(fields));
       case "end" -> {
@@ -88,6 +103,18 @@ final class JsonSource implements ImportSource {
     }
     if (mark != null) {
       requireKnown(place, fields, receiver);
+    }
+  }
+
+  private void readEtcdEnvelope(String place, LineFields fields, Receiver receiver) {
+    if (inputFormat == ImportFormat.AUTO && fields.hasAny("header")) {
+      inputFormat = ImportFormat.ETCD;
+      receiver.note(
+          "decoding a response of etcd; to keep revisions and leases, import from etcd://");
+    }
+    if (fields.peek("more").equals("true")) {
+      String problem = "etcd has more keys than this response; dump them without a limit";
+      receiver.leftOut(new LeftOut(Cause.CUT_OFF, place, null, problem));
     }
   }
 
@@ -118,8 +145,19 @@ final class JsonSource implements ImportSource {
 
   private void readKey(String place, LineFields fields, Receiver receiver) throws InvalidLine {
     keyLines++;
+    ImportFormat format = begins > ends ? ImportFormat.APEXKV : inputFormat;
+    if (format == ImportFormat.AUTO) {
+      detector.inspect(place, fields);
+    }
+    format.translate(fields);
     byte[] key = fields.bytes("key");
-    byte[] value = fields.bytes("value");
+    byte[] value = {};
+    if (format.omitsEmptyValues() && fields.peek("valueBase64").isEmpty()) {
+      fields.drop("valueBase64");
+      omittedValues++;
+    } else {
+      value = fields.bytes("value");
+    }
     Instant expiry = fields.time("expiry");
     String keyspace = Objects.requireNonNullElse(fields.text("keyspace"), usualKeyspace);
     if (!requireKnown(place, fields, receiver)) {

@@ -3,6 +3,7 @@ package io.apexkv.cli.exchange;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.io.Reader;
+import java.util.regex.Pattern;
 
 /**
  * Cuts text into JSON objects, so that one invalid object does not cost the others. A parser could
@@ -11,6 +12,9 @@ import java.io.Reader;
  *
  * <p>An object ends at its closing brace. A broken one ends at the end of a line inside a string,
  * or before a line that begins with an opening brace. Other text counts up to the end of its line.
+ *
+ * <p>A range response of etcd is one object of any size. It is cut into its head, the elements of
+ * its array "kvs", and its tail.
  */
 final class JsonSplitter {
 
@@ -20,9 +24,14 @@ final class JsonSplitter {
   private static final int END = -1;
   private static final char BYTE_ORDER_MARK = 0xFEFF;
   private static final char RECORD_SEPARATOR = 0x1E;
+  private static final Pattern ETCD_HEAD =
+      Pattern.compile(
+          "\\{\\s*(\"(header|count|more)\"\\s*:\\s*(\\{[^{}]*}|[\\w\"]+)\\s*,\\s*){0,3}\"kvs\"\\s*:\\s*");
 
   enum Shape {
     OBJECT,
+    /** The fields of an etcd response before or after "kvs", completed to an object. */
+    ETCD_ENVELOPE,
     UNCLOSED,
     TOO_LONG,
     OTHER_TEXT
@@ -44,6 +53,7 @@ final class JsonSplitter {
   private long column = 1;
   private long lineOfLastPiece;
   private long lineOfOpenArray;
+  private boolean isInEtcdResponse;
 
   JsonSplitter(Reader reader) {
     this.reader = reader;
@@ -59,7 +69,12 @@ final class JsonSplitter {
     String place = "line " + line + (line == lineOfLastPiece ? ", column " + column : "");
     lineOfLastPiece = line;
     text.setLength(0);
-    Shape shape = peek() == '{' ? readObject() : readOtherText();
+    Shape shape =
+        switch (peek()) {
+          case '{' -> readObject(0);
+          case ']' -> readEtcdTail();
+          default -> readOtherText();
+        };
     return new TextPiece(
         text.length() == MOST_CHARS ? Shape.TOO_LONG : shape, place, text.toString());
   }
@@ -75,7 +90,7 @@ final class JsonSplitter {
   }
 
   private void skipSeparators() throws IOException {
-    while (true) {
+    while (!(isInEtcdResponse && peek() == ']')) {
       switch (peek()) {
         case '[' -> lineOfOpenArray = line;
         case ']' -> lineOfOpenArray = 0;
@@ -88,14 +103,26 @@ final class JsonSplitter {
     }
   }
 
-  private Shape readObject() throws IOException {
-    int depth = 0;
+  private Shape readEtcdTail() throws IOException {
+    isInEtcdResponse = false;
+    lineOfOpenArray = 0;
+    text.append("{\"kvs\":[");
+    return readObject(1) == Shape.OBJECT ? Shape.ETCD_ENVELOPE : Shape.UNCLOSED;
+  }
+
+  private Shape readObject(int openBraces) throws IOException {
+    int depth = openBraces;
     boolean isInString = false;
     boolean isEscaped = false;
     do {
       int c = peek();
       if (c == END || (isInString && isLineEnd(c)) || (depth > 0 && c == '{' && column == 1)) {
         return Shape.UNCLOSED;
+      }
+      if (c == '[' && depth == 1 && !isInString && ETCD_HEAD.matcher(text).matches()) {
+        isInEtcdResponse = true;
+        text.append("[]}");
+        return Shape.ETCD_ENVELOPE;
       }
       keep();
       if (isEscaped) {

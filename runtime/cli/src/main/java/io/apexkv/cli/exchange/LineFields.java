@@ -7,6 +7,7 @@ import io.apexkv.kernel.base.Nullable;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -66,6 +67,34 @@ final class LineFields {
   /** The fields that nobody has taken. */
   Set<String> remaining() {
     return fields.keySet();
+  }
+
+  boolean hasAny(String... names) {
+    return Arrays.stream(names).anyMatch(fields::containsKey);
+  }
+
+  /** A field's text without taking it; empty if the field is absent or null. */
+  String peek(String name) {
+    FieldValue field = fields.get(name);
+    return field == null || field.token() == JsonToken.VALUE_NULL ? "" : field.text();
+  }
+
+  /** Renames a field, unless the new name is taken. */
+  void rename(String from, String to) {
+    if (hasAny(from) && !hasAny(to)) {
+      fields.put(to, fields.remove(from));
+    }
+  }
+
+  void drop(String... names) {
+    Arrays.stream(names).forEach(fields::remove);
+  }
+
+  /** Drops those of these fields that carry no information. */
+  void dropIfDefault(String... names) {
+    Arrays.stream(names)
+        .filter(name -> Set.of("", "0", "default").contains(peek(name)))
+        .forEach(fields::remove);
   }
 
   /** A string; a number, true or false as it is written; null if the field is absent or null. */

@@ -89,6 +89,11 @@ final class SavedText {
       throw new UserMistake(
           name + " is a backup, not an export.", "Make a cluster from it with 'apex restore'.");
     }
+    if (head.startsWith("\0\0\4\0")) { // the header of bbolt's first meta page, read as UTF-32
+      throw new UserMistake(
+          name + " is a bbolt database, such as a snapshot of etcd.",
+          "Restore it, and start etcd on it. Then run: ./apex import etcd://127.0.0.1:2379");
+    }
     if (head.matches("(?s)(REDIS\\d{4}|VALKEY\\d{3}|\\*\\d+\r\n\\$).*")) {
       throw new UserMistake(
           name + " is a file of Redis (RDB or AOF), not JSON lines.",

@@ -218,14 +218,91 @@ class JsonSourceTest {
             });
   }
 
+  @Test
+  void aResponseOfEtcdIsDecodedWhateverItsSize() throws IOException {
+    String large = "{'key':'Yg==','mod_revision':'2','value':'" + "eHh4".repeat(250_000) + "'},";
+    Received read =
+        dump(
+            "{'header':{'revision':'4'},'kvs':["
+                + large.repeat(8)
+                + "{'key':'YQ==','version':1}],'count':'9'}",
+            ImportFormat.AUTO);
+    assertEquals(9, read.keys.size());
+    assertEquals("b=" + "x".repeat(750_000), read.texts().getFirst());
+    assertEquals("a=", read.texts().getLast());
+    read.assertSaidOnly("decoding", "etcd://");
+  }
+
+  @Test
+  void whatADumpOfEtcdLacksOrLosesIsReported() throws IOException {
+    String head = "{'header':{},'kvs':[{'key':'YQ==','value':'Yg=='}";
+    dump(head + "],'more':true}", ImportFormat.ETCD).assertSaidOnly("CUT_OFF", "more keys");
+    dump(head, ImportFormat.ETCD).assertSaidOnly("CUT_OFF", "does not end");
+    dump(head + ",{'key':'Yw==','lease':7}]}", ImportFormat.ETCD)
+        .assertSaidOnly("UNKNOWN", "lease");
+  }
+
+  @Test
+  void aSnapshotOfEtcdIsNamed() {
+    byte[] metaPage = new byte[4096];
+    metaPage[8] = 4;
+    assertTrue(
+        assertThrows(UserMistake.class, () -> read(metaPage)).paragraph().contains("etcd://"));
+  }
+
+  @Test
+  void dumpsOfConsulAreDecoded() throws IOException {
+    Received read =
+        dump(
+            "[{'key':'a','flags':0,'value':'Yg=='},{'Key':'d/','Flags':0,'LockIndex':0,'Value':null}]",
+            ImportFormat.CONSUL);
+    assertEquals(List.of("a=b", "d/="), read.texts());
+    assertEquals(List.of(), read.said);
+  }
+
+  @Test
+  void anEncodedRecordStopsTheImportAndNamesItsFormat() {
+    Map.of(
+            "{'key':'YQ==','mod_revision':2,'value':'Yg=='}", "--format etcd",
+            "{'key':'a','flags':0,'value':'Yg=='}", "--format consul",
+            "{'Key':'a','Flags':0,'Value':'Yg=='}", "--format consul",
+            "{'key':'a','ttl':-1,'value':'AAFiCgABAgMEBQYHCA=='}", "DUMP",
+            "{'key':'a','base64':true,'value':'Yg=='}", "valueBase64")
+        .forEach(
+            (record, advice) -> {
+              UserMistake refused =
+                  assertThrows(UserMistake.class, () -> dump(record, ImportFormat.AUTO));
+              assertTrue(refused.paragraph().contains(advice), refused::paragraph);
+            });
+  }
+
+  @Test
+  void textThatOnlyLooksEncodedIsStoredWithAWarning() throws IOException {
+    String record = "{'key':'YQ==','value':'Yg=='}";
+    Received read = dump(record, ImportFormat.AUTO);
+    assertEquals(List.of("YQ===Yg=="), read.texts());
+    read.assertSaidOnly("every key looks like Base64", "--format apexkv");
+    assertEquals(List.of(), dump(record, ImportFormat.APEXKV).said);
+    assertEquals(List.of(), dump(record + A, ImportFormat.AUTO).said);
+    assertEquals(List.of(), dump("{'key':'name','value':'blue'}", ImportFormat.AUTO).said);
+  }
+
+  private static Received dump(String singleQuoted, ImportFormat format) throws IOException {
+    return read(singleQuoted.replace('\'', '"').getBytes(UTF_8), format);
+  }
+
   private static Received read(String text) throws IOException {
     return read(text.getBytes(UTF_8));
   }
 
   private static Received read(byte[] bytes) throws IOException {
+    return read(bytes, ImportFormat.AUTO);
+  }
+
+  private static Received read(byte[] bytes, ImportFormat format) throws IOException {
     Received received = new Received();
     SavedText text = SavedText.of(new ByteArrayInputStream(bytes), "the file", bytes.length);
-    try (JsonSource source = new JsonSource(text, "default", Set.of("version"))) {
+    try (JsonSource source = new JsonSource(text, "default", Set.of("version"), format)) {
       source.read(received);
     }
     return received;
