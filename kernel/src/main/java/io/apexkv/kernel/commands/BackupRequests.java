@@ -121,7 +121,7 @@ public final class BackupRequests implements CommandHandler {
       answers.error(request, "BUSY: this node has not applied entry " + version + " yet");
     } else if (!takesTables
         && !service.raft().view().isLoading()
-        && (tables.hasRows(group) || service.state().engine().cold() != null)) {
+        && (tables.hasRows(group) || service.state().engine().mayWait())) {
       flat.save(request, service, version);
     } else if (snapshots.request(clock.nowNanos(), group)) {
       answers.empty(request, ClientAnswer.NOT_FOUND);

@@ -17,8 +17,8 @@ import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.replica.GroupService;
 import io.apexkv.kernel.replica.Histories;
 import io.apexkv.kernel.route.Routes;
-import io.apexkv.kernel.store.ColdItems;
 import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.Presence;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.watch.GroupHistory;
 import io.apexkv.kernel.watch.WatchCursor;
@@ -183,10 +183,14 @@ public final class WatchService implements CommandHandler {
     if (after < group.version()) {
       if ((options & WatchFrames.FROM_NOW) != 0) {
         after = group.version();
-      } else if (!isPrefix && isAtHand(group.state().engine(), key)) {
-        after = isUnchanged(group, key, after) ? group.version() : after;
-      } else if (!isPrefix && after < history.floor()) {
-        return "BUSY: the key is being fetched; watch again";
+      } else if (!isPrefix) {
+        Engine engine = group.state().engine();
+        Presence presence =
+            engine.peek(engine.hash(key, 0, key.limit()), key, 0, key.limit(), item);
+        if (presence == Presence.UNKNOWN && after < history.floor()) {
+          return "BUSY: the key is being fetched; watch again";
+        }
+        after = presence == Presence.PRESENT && isUnchanged(group, after) ? group.version() : after;
       }
     }
     if (after < history.floor()) {
@@ -202,30 +206,13 @@ public final class WatchService implements CommandHandler {
     return null;
   }
 
-  private boolean isAtHand(Engine engine, ByteBuffer key) {
-    ColdItems cold = engine.cold();
-    return cold == null
-        ? engine.prefetch(key, 0, key.limit()) == Engine.READY
-        : peek(engine, cold, key) != ColdItems.Presence.UNKNOWN;
-  }
-
-  private ColdItems.Presence peek(Engine engine, ColdItems cold, ByteBuffer key) {
-    return cold.peek(engine.hash(key, 0, key.limit()), key, 0, key.limit(), item);
-  }
-
   /**
    * A key that is present proves by its version that no history is needed. But a place from before
    * a jump may be in a lost history, where the key had a later value.
    */
-  private boolean isUnchanged(GroupService group, ByteBuffer key, long since) {
-    Engine engine = group.state().engine();
+  private boolean isUnchanged(GroupService group, long since) {
     boolean mayBeLost = since <= group.version() - group.applied();
-    ColdItems cold = engine.cold();
-    boolean isPresent =
-        cold == null
-            ? engine.get(engine.hash(key, 0, key.limit()), key, 0, key.limit(), item)
-            : peek(engine, cold, key) == ColdItems.Presence.PRESENT;
-    return isPresent && (mayBeLost ? item.changed() == since : item.changed() <= since);
+    return mayBeLost ? item.changed() == since : item.changed() <= since;
   }
 
   /** Why this node takes no watch now; null if it does. */

@@ -8,7 +8,7 @@ import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.base.TimerQueue;
-import io.apexkv.kernel.store.ColdItems.Next;
+import io.apexkv.kernel.store.Cursor.State;
 import io.apexkv.kernel.store.ValueRef;
 import java.nio.ByteBuffer;
 
@@ -126,8 +126,10 @@ final class Cleaner {
   }
 
   private void step(Shelf shelf) {
-    Next next = walk.first(item);
-    for (int i = 0; knobs.allows(Knob.QUORUM_GC_ITEMS, i) && next == Next.ITEM && isOfWalk(); i++) {
+    State next = walk.first(item);
+    for (int i = 0;
+        knobs.allows(Knob.QUORUM_GC_ITEMS, i) && next == State.ITEM && isOfWalk();
+        i++) {
       boolean isTombstone = Stamp.isTombstone(RegisterOp.origin(item));
       boolean isForgotten = isTombstone && item.changed() <= note.horizons().forgotten();
       long partition = 1L << StoredKey.partition(item.buffer(), item.keyOffset());
@@ -142,8 +144,8 @@ final class Cleaner {
       }
       next = walk.step(item);
     }
-    isAtEnd = next == Next.END || (next == Next.ITEM && !isOfWalk());
-    if (next == Next.FAILED) {
+    isAtEnd = next == State.END || (next == State.ITEM && !isOfWalk());
+    if (next == State.FAILED) {
       end();
     }
   }

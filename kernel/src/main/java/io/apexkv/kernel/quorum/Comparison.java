@@ -6,9 +6,9 @@ import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.Keyspace;
-import io.apexkv.kernel.store.ColdItems.Next;
-import io.apexkv.kernel.store.ColdItems.Presence;
+import io.apexkv.kernel.store.Cursor.State;
 import io.apexkv.kernel.store.KeySpan;
+import io.apexkv.kernel.store.Presence;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.PeerFrame;
 import java.nio.ByteBuffer;
@@ -165,37 +165,37 @@ final class Comparison {
     ByteBuffer asked = Objects.requireNonNull(waiting.get(peer));
     CopyWalk walk = walkOf(peer);
     Shelf shelf = shelf(asked, 0);
-    Next first = shelf == null ? Next.FAILED : seek(shelf, asked, walk);
-    if (first != Next.WAIT) {
+    State first = shelf == null ? State.FAILED : seek(shelf, asked, walk);
+    if (first != State.WAIT) {
       waiting.remove(peer);
       answer(peer, asked, 0, () -> shelf == null ? -1 : list(shelf, asked, walk, first));
     }
   }
 
-  private long list(Shelf shelf, ByteBuffer asked, CopyWalk walk, Next first) {
-    Next next = first;
-    while (next == Next.ITEM && add(false)) {
+  private long list(Shelf shelf, ByteBuffer asked, CopyWalk walk, State first) {
+    State next = first;
+    while (next == State.ITEM && add(false)) {
       next = walk.step(item);
-      next = next == Next.ITEM && !isInLeafOf(walk.cursor) ? seek(shelf, asked, walk) : next;
+      next = next == State.ITEM && !isInLeafOf(walk.cursor) ? seek(shelf, asked, walk) : next;
     }
-    return next == Next.END ? 0 : out.usedBytes() > REST_AT ? 1 : -1;
+    return next == State.END ? 0 : out.usedBytes() > REST_AT ? 1 : -1;
   }
 
   /** Points at the next item in a leaf of the asked partition that differs. */
-  private Next seek(Shelf shelf, ByteBuffer asked, CopyWalk walk) {
+  private State seek(Shelf shelf, ByteBuffer asked, CopyWalk walk) {
     int key = QUESTION_AT + LEAVES_BYTES;
     int firstLeaf = StoredKey.partition(asked, key) * StoredKey.LEAVES_OF_PARTITION;
     int leaf = StoredKey.leaf(walk.cursor.key(), 0);
     while (leaf < firstLeaf + StoredKey.LEAVES_OF_PARTITION) {
       if (asked.getLong(QUESTION_AT + (leaf - firstLeaf) * Long.BYTES) != shelf.leafDigest(leaf)) {
-        Next next = walk.first(item);
-        if (next != Next.ITEM || isInLeafOf(walk.cursor)) {
+        State next = walk.first(item);
+        if (next != State.ITEM || isInLeafOf(walk.cursor)) {
           return next;
         }
       }
       walk.cursor.moveTo(StoredKey.keyspace(asked, key), StoredKey.COPY, ++leaf);
     }
-    return Next.END;
+    return State.END;
   }
 
   private boolean isInLeafOf(KeyCursor cursor) {

@@ -5,14 +5,12 @@ import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.store.ColdItems;
-import io.apexkv.kernel.store.ColdItems.Presence;
+import io.apexkv.kernel.store.Presence;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.PeerFrame;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 
 /** This server's side of scans as a copy: it answers the questions of {@link Listing}. */
 final class Lister {
@@ -143,9 +141,11 @@ final class Lister {
 
   /** Of the value that only the disk knows. The scan will read its key, even if that is absent. */
   private int guessedBytes() {
-    ColdItems cold = Objects.requireNonNull(registers.engine().cold());
+
     int keyLength = RegisterOp.keyLength(scratch, 0);
-    return Math.min(MOST_GUESSED_BYTES, cold.mostValueBytes(scratch, RegisterOp.key(0), keyLength));
+    return Math.min(
+        MOST_GUESSED_BYTES,
+        registers.engine().maxValueBytes(scratch, RegisterOp.key(0), keyLength));
   }
 
   /** The keys of a window from the start of a range on. */

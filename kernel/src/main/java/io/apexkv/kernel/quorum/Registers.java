@@ -2,15 +2,13 @@ package io.apexkv.kernel.quorum;
 
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.Ahead;
-import io.apexkv.kernel.store.ColdItems;
-import io.apexkv.kernel.store.ColdItems.Presence;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.ForwardingEngine;
 import io.apexkv.kernel.store.Items;
+import io.apexkv.kernel.store.Presence;
 import io.apexkv.kernel.store.TierRules;
 import io.apexkv.kernel.store.ValueRef;
 import java.nio.ByteBuffer;
-import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -160,13 +158,7 @@ final class Registers {
   Presence find(ByteBuffer buffer, int op, ValueRef found) {
     int key = RegisterOp.key(op);
     int keyLength = RegisterOp.keyLength(buffer, op);
-    ColdItems cold = engine.cold();
-    if (cold != null) {
-      return cold.peek(hash(buffer, op), buffer, key, keyLength, found);
-    }
-    return engine.get(hash(buffer, op), buffer, key, keyLength, found)
-        ? Presence.PRESENT
-        : Presence.ABSENT;
+    return engine.peek(hash(buffer, op), buffer, key, keyLength, found);
   }
 
   /**
@@ -176,8 +168,8 @@ final class Registers {
    * @param failed hears that a table is damaged
    */
   void read(ByteBuffer buffer, int op, Consumer<@Nullable ValueRef> found, Runnable failed) {
-    ColdItems.Reader reader =
-        new ColdItems.Reader() {
+    Engine.ReadCallback reader =
+        new Engine.ReadCallback() {
           @Override
           public void found(int cookie, @Nullable ValueRef result) {
             found.accept(result);
@@ -189,8 +181,7 @@ final class Registers {
           }
         };
     int keyLength = RegisterOp.keyLength(buffer, op);
-    Objects.requireNonNull(engine.cold())
-        .read(buffer, RegisterOp.key(op), keyLength, Long.MIN_VALUE, reader, 0);
+    engine.read(buffer, RegisterOp.key(op), keyLength, Long.MIN_VALUE, reader, 0);
   }
 
   /** Whether an operation's key has a value here, or may have one on disk. */

@@ -6,7 +6,6 @@ import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.store.ColdItems;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.KeyspaceFrames;
@@ -113,11 +112,8 @@ final class SortedKeys {
         knobs.allows(Knob.QUORUM_SORT_KEYS, seen) && walk.nextLeaf < StoredKey.LEAVES; ) {
       seen += collectLeaf(walk);
     }
-    ColdItems cold = registers.engine().cold();
-    if (!isWalking() && cold == null) {
-      end(walk, true);
-    } else if (!isWalking() && cold != null) {
-      cold.readLists(walk.window.range().isBackwards(), new Listed(walk));
+    if (!isWalking()) {
+      registers.engine().scanIndex(walk.window.range().isBackwards(), new Listed(walk));
     }
   }
 
@@ -133,7 +129,7 @@ final class SortedKeys {
   }
 
   /** Takes the keys of a walk from the tables. */
-  private final class Listed implements ColdItems.ListReader {
+  private final class Listed implements Engine.IndexVisitor {
     private final Walk walk;
 
     Listed(Walk walk) {

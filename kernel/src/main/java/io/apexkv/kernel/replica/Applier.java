@@ -7,7 +7,6 @@ import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.state.EntryMachine;
 import io.apexkv.kernel.state.EntryMachine.Outcome;
 import io.apexkv.kernel.store.Ahead;
-import io.apexkv.kernel.store.ColdItems;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Slabs;
 import io.apexkv.kernel.store.SnapshotRoom;
@@ -22,7 +21,7 @@ import java.nio.ByteBuffer;
  *
  * <p>While the engine fetches a key for an entry, nothing behind it moves, so results never depend
  * on the order in which a disk answers. A read of a key on disk holds nothing up ({@link
- * ColdReads}).
+ * AsyncReads}).
  */
 final class Applier implements SnapshotRoom {
 
@@ -132,7 +131,7 @@ final class Applier implements SnapshotRoom {
         boolean wasChanging = machine.isChanging();
         boolean isApplied = applyEntry(budgetBytes - usedBytes, writes);
         usedBytes +=
-            machine.workBytes() + (machine.engine().cold() == null ? 0 : ColdItems.WORK_BYTES);
+            machine.workBytes() + (machine.engine().mayWait() ? Engine.LOOKUP_WORK_BYTES : 0);
         if (!isApplied || wasChanging) { // a snapshot can begin only between such entries
           break;
         }
@@ -146,8 +145,7 @@ final class Applier implements SnapshotRoom {
 
   /** Points {@link #entry} at the next one, if it may be applied and is in memory. */
   private boolean findEntry(@Nullable Reads reads) {
-    ColdItems cold = machine.engine().cold();
-    if (cold != null && cold.isFrozen()) {
+    if (machine.engine().isFrozen()) {
       return false;
     }
     ByteBuffer begun = machine.begun();
@@ -176,16 +174,14 @@ final class Applier implements SnapshotRoom {
     if (outcome == Outcome.READY) {
       outcome = machine.apply(index, entry.buffer(), entry.offset());
     }
-    ColdItems cold = machine.engine().cold();
-    if (cold != null && outcome != Outcome.WAITS) {
-      cold.unpin();
-    }
+
     if (outcome == Outcome.WAITS) {
       if (machine.begun() != null) {
         entryRun.release(); // the machine has a copy
       }
       return false;
     }
+    machine.engine().unpin();
     applied = index;
     group.applied(index, EntryCodec.bytes(entry.buffer(), entry.offset()));
     writes.applied(index, outcome, entry.buffer(), entry.offset());

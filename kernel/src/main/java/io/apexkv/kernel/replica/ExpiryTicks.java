@@ -11,7 +11,6 @@ import io.apexkv.kernel.revision.Revisions;
 import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.state.FreshTime;
 import io.apexkv.kernel.state.StateMachine;
-import io.apexkv.kernel.store.ColdItems;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.ValueRef;
@@ -157,23 +156,14 @@ final class ExpiryTicks {
       return nowMillis; // any key may be on its page
     }
     long hash = engine.hash(key, offset, length);
-    ColdItems cold = engine.cold();
-    if (cold != null && cold.isCold(hash, key, offset, length)) {
-      if (cold.firstExpiryMillis() > nowMillis) {
-        return 0;
-      }
-      ColdItems.Presence presence = cold.peek(hash, key, offset, length, value);
-      return presence == ColdItems.Presence.UNKNOWN
-          ? nowMillis
-          : dueMillis(presence == ColdItems.Presence.PRESENT, nowMillis);
+    if (engine.minExpiryMillis(hash, key, offset, length) > nowMillis) {
+      return 0;
     }
-    return engine.prefetch(key, offset, length) == Engine.READY
-        ? dueMillis(engine.get(hash, key, offset, length, value), nowMillis)
-        : nowMillis;
-  }
-
-  private long dueMillis(boolean isPresent, long nowMillis) {
-    return isPresent && value.expiresAtMillis() <= nowMillis ? value.expiresAtMillis() : 0;
+    return switch (engine.peek(hash, key, offset, length, value)) {
+      case PRESENT -> value.expiresAtMillis() <= nowMillis ? value.expiresAtMillis() : 0;
+      case ABSENT -> 0;
+      case UNKNOWN -> nowMillis;
+    };
   }
 
   /** After entries were applied: appends a tick if one is due, or sets the timer for the next. */

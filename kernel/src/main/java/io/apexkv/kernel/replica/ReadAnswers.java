@@ -9,7 +9,6 @@ import io.apexkv.kernel.clients.Answers;
 import io.apexkv.kernel.clients.PendingReads;
 import io.apexkv.kernel.clients.Request;
 import io.apexkv.kernel.state.EntryMachine;
-import io.apexkv.kernel.store.ColdItems;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.ClientAnswer;
@@ -24,8 +23,7 @@ final class ReadAnswers {
   private final Admission admission;
   private final Answers answers;
   private final Histories histories;
-  private final Scans scans;
-  private final ColdReads coldReads;
+  private final AsyncReads asyncReads;
   final RevisionReads revisionReads;
   final Knobs knobs;
   private final Request answering = new Request();
@@ -44,22 +42,19 @@ final class ReadAnswers {
     this.admission = admission;
     this.answers = answers;
     this.histories = histories;
-    scans = new Scans(answers, reads, limits, knobs);
-    coldReads = new ColdReads(reads, admission, answers, scans);
+    Scans scans = new Scans(answers, reads, limits, knobs);
+    asyncReads = new AsyncReads(reads, admission, answers, scans);
     revisionReads = new RevisionReads(limits, clock, reads, admission, answers, knobs);
   }
 
   /** {@link Engine#READY} if a read can be answered or begun; else a ticket. */
   long prefetch(int slot, Engine engine) {
-    ColdItems cold = engine.cold();
-    if (cold == null) {
-      return engine.prefetch(reads.key(slot), 0, reads.keyLength(slot));
-    }
-    return reads.request(slot).command == ClientCommand.SCAN ? cold.prefetchPage() : Engine.READY;
+    boolean isScan = reads.request(slot).command == ClientCommand.SCAN;
+    return engine.admitRead(reads.key(slot), 0, reads.keyLength(slot), isScan);
   }
 
-  private boolean isCold(int slot, Engine engine) {
-    return engine.isCold(reads.hash(slot), reads.key(slot), 0, reads.keyLength(slot));
+  private boolean mayWait(int slot, Engine engine) {
+    return engine.mayWait(reads.hash(slot), reads.key(slot), 0, reads.keyLength(slot));
   }
 
   /** About how long the answer would be. A page counts as the longest value. */
@@ -69,26 +64,24 @@ final class ReadAnswers {
       return limits.maxValueBytes();
     }
     boolean hasValue =
-        command != ClientCommand.READ_INDEX && !isCold(slot, state.engine()) && find(slot, state);
+        command != ClientCommand.READ_INDEX && !mayWait(slot, state.engine()) && find(slot, state);
     return ClientFrame.HEADER_BYTES + (hasValue ? value.length() : 0);
   }
 
   /** Answers a read whose key is resident, and frees its slot; returns the answer's bytes. */
   int answer(int slot, Applier applier) {
     EntryMachine state = applier.machine();
-    ColdItems cold = state.engine().cold();
     int command = reads.request(slot).command;
     if (command == ClientCommand.HISTORY_READ) {
       revisionReads.add(slot, applier);
       return ClientFrame.HEADER_BYTES;
     }
-    scans.hasRevisions = command == ClientCommand.SCAN && state.hasRevisions();
-    if (cold != null && command == ClientCommand.SCAN) {
+    if (command == ClientCommand.SCAN) {
       histories.scanned(applier.raft().view().group());
-      return coldReads.scan(slot, cold, applier.version(), state.sessions().logTimeMillis());
+      return asyncReads.scan(slot, state, applier.version());
     }
-    if (cold != null && command != ClientCommand.READ_INDEX && isCold(slot, state.engine())) {
-      return coldReads.get(slot, cold, state.sessions().logTimeMillis());
+    if (command != ClientCommand.READ_INDEX && mayWait(slot, state.engine())) {
+      return asyncReads.get(slot, state.engine(), state.sessions().logTimeMillis());
     }
     reads.request(slot).copyTo(answering);
     admission.finish(answering);
@@ -96,11 +89,6 @@ final class ReadAnswers {
       answers.index(answering, answering.isQuestion() ? applier.applied() : applier.version());
       reads.remove(slot);
       return ClientFrame.HEADER_BYTES;
-    }
-    if (answering.command == ClientCommand.SCAN) {
-      histories.scanned(applier.raft().view().group());
-      long logTimeMillis = state.sessions().logTimeMillis();
-      return scans.answer(answering, slot, state.engine(), applier.version(), logTimeMillis);
     }
     admission.metrics().got(answering);
     if (find(slot, state)) {

@@ -13,8 +13,8 @@ import io.apexkv.kernel.clients.PendingReads;
 import io.apexkv.kernel.clients.Request;
 import io.apexkv.kernel.revision.RevisionReader;
 import io.apexkv.kernel.revision.Revisions;
-import io.apexkv.kernel.store.ColdItems;
-import io.apexkv.kernel.store.ColdItems.Next;
+import io.apexkv.kernel.store.Cursor.State;
+import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientFrame;
 import java.util.ArrayDeque;
@@ -109,7 +109,7 @@ public final class RevisionReads {
       isTurnOfWoken = fresh.isEmpty() || (!isTurnOfWoken && !woken.isEmpty());
       next.slot = (int) (isTurnOfWoken ? woken : fresh).removeFirst();
       next.reader.take(reads.key(next.slot), reads.keyLength(next.slot));
-      leftBytes -= ColdItems.WORK_BYTES;
+      leftBytes -= Engine.LOOKUP_WORK_BYTES;
       goOn(next, nowMillis);
     }
     return mayBegin();
@@ -167,14 +167,14 @@ public final class RevisionReads {
 
   private void goOn(Active read, long nowMillis) {
     int doneBytes = read.reader.workBytes();
-    Next state = read.reader.goOn(nowMillis);
+    State state = read.reader.goOn(nowMillis);
     leftBytes -= read.reader.workBytes() - doneBytes;
-    if (state == Next.WAIT) {
+    if (state == State.WAIT) {
       active.addLast(read);
       return;
     }
-    if (state == Next.FAILED) {
-      fail(read.slot, ColdReads.FAILED);
+    if (state == State.FAILED) {
+      fail(read.slot, AsyncReads.FAILED);
     } else {
       answerOrPark(read.slot, read.reader);
     }

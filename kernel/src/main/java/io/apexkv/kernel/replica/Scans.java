@@ -9,9 +9,8 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.clients.Answers;
 import io.apexkv.kernel.clients.PendingReads;
 import io.apexkv.kernel.clients.Request;
-import io.apexkv.kernel.store.ColdItems;
-import io.apexkv.kernel.store.ColdPage;
-import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.state.EntryMachine;
+import io.apexkv.kernel.store.ItemPage;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.ClientAnswer;
@@ -19,7 +18,7 @@ import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.RevisionKeys;
 import io.apexkv.kernel.wire.ScanRange;
 import java.nio.ByteBuffer;
-import java.util.Objects;
+import java.util.function.Consumer;
 
 /**
  * Answers SCAN. A page is made in one step between two entries, so it shows one state of its group.
@@ -52,15 +51,6 @@ final class Scans {
   /** The key that was looked at last. */
   private final ValueRef last = new ValueRef();
 
-  /** Has the keys of the answer in place of the engine, if any are on disk. */
-  private @Nullable ColdPage page;
-
-  /** Whether the group of the scan at hand has keyspaces with history, whose items it must pass. */
-  boolean hasRevisions;
-
-  /** Where that scan goes on behind them; empty if it does not. */
-  private ByteBuffer behindRevisions = KeySpan.OPEN;
-
   /** Where the next field of the answer goes. */
   private int at;
 
@@ -75,58 +65,46 @@ final class Scans {
     longestAnswerBytes = KEYS + HISTORY_BYTES + strings;
   }
 
-  /**
-   * Answers a SCAN that is well formed.
-   *
-   * @param slot among the {@link PendingReads}, with the payload for a key; it is given back
-   * @param index of the last entry that the engine has
-   * @param logTimeMillis of that entry: keys that are due by then are absent
-   * @return the work, in bytes of entries that would take as long
-   */
-  int answer(Request to, int slot, Engine engine, long index, long logTimeMillis) {
-    page = null;
-    parse(slot);
-    return answer(to, slot, engine, seek(engine), index, logTimeMillis);
-  }
-
-  /** Reads the keys of a SCAN from a group that has some on disk. */
-  void read(int slot, ColdItems cold, long logTimeMillis, ColdItems.PageReader reader) {
-    parse(slot);
+  /** Reads the keys of a SCAN that is well formed. */
+  void read(int slot, EntryMachine state, Consumer<@Nullable ItemPage> reader) {
+    parse(slot, state.hasRevisions());
+    long logTimeMillis = state.sessions().logTimeMillis();
     KeySpan span =
         new KeySpan(
             KeySpan.copyOf(range.lower(), 0, range.lowerLength()),
             KeySpan.copyOf(range.upper(), 0, range.upperLength()),
             range.isBackwards());
-    cold.read(
-        span,
-        range.limit(),
-        knobs.get(Knob.SCAN_PAGE_BYTES),
-        logTimeMillis,
-        range.wantsValues(),
-        reader);
+    state
+        .engine()
+        .scan(
+            span,
+            range.limit(),
+            knobs.get(Knob.SCAN_PAGE_BYTES),
+            logTimeMillis,
+            range.wantsValues(),
+            reader);
   }
 
-  /** Answers with them. */
-  int answer(Request to, int slot, ColdPage keys, long index, long logTimeMillis) {
-    page = keys;
-    parse(slot);
-    return answer(to, slot, null, keys.first(item), index, logTimeMillis);
-  }
-
-  private void parse(int slot) {
+  /** Returns where the scan continues after the reserved MVCC keys; empty if it does not. */
+  private ByteBuffer parse(int slot, boolean hasRevisions) {
     String problem = range.parse(reads.key(slot), 0, reads.keyLength(slot));
     Check.that(problem == null, "a SCAN that waits is well formed");
-    behindRevisions =
-        hasRevisions ? range.leaveOut(RevisionKeys.prefix(), RevisionKeys.behind()) : KeySpan.OPEN;
+    return hasRevisions
+        ? range.leaveOut(RevisionKeys.prefix(), RevisionKeys.behind())
+        : KeySpan.OPEN;
   }
 
-  private int answer(
-      Request to,
-      int slot,
-      @Nullable Engine engine,
-      boolean hasFirst,
-      long index,
-      long logTimeMillis) {
+  /**
+   * Answers with these keys.
+   *
+   * @param slot among the {@link PendingReads}, with the payload for a key; it is given back
+   * @param index of the last entry that the page reflects
+   * @param logTimeMillis of that entry: keys that are due by then are absent
+   * @return the work, in bytes of entries that would take as long
+   */
+  int answer(
+      Request to, int slot, ItemPage page, boolean hasRevisions, long index, long logTimeMillis) {
+    ByteBuffer behindRevisions = parse(slot, hasRevisions);
     int length = reads.keyLength(slot);
     reads.remove(slot);
     if (!answers.begin(to, longestAnswerBytes)) {
@@ -136,7 +114,7 @@ final class Scans {
     at = first;
     int count = 0;
     int seen = 0;
-    boolean hasMore = hasFirst && isInRange();
+    boolean hasMore = page.first(item);
     while (hasMore && count < range.limit() && seen < ScanRange.MOST_KEYS) {
       if (item.expiresAtMillis() > logTimeMillis) {
         if (count > 0 && at - first + itemBytes() > keysBytes) {
@@ -148,14 +126,13 @@ final class Scans {
       }
       seen++;
       last.set(item);
-      hasMore = step(engine) && isInRange();
+      hasMore = page.step(item);
     }
     ValueRef rest = range.isBackwards() ? last : item;
     if (hasMore) {
       putString(rest.buffer(), rest.keyOffset(), rest.keyLength());
     } else {
-      ByteBuffer bound =
-          page == null || page.rest().capacity() == 0 ? behindRevisions : page.rest();
+      ByteBuffer bound = page.rest().capacity() == 0 ? behindRevisions : page.rest();
       putString(bound, 0, bound.capacity());
     }
 
@@ -166,25 +143,6 @@ final class Scans {
     answers.buffer().putInt(head + Long.BYTES + 1, count);
     answers.endRead(to, ClientAnswer.PAGE, payloadBytes);
     return ClientFrame.HEADER_BYTES + length + payloadBytes + seen * KEY_WORK_BYTES;
-  }
-
-  private boolean step(@Nullable Engine engine) {
-    return engine == null
-        ? Objects.requireNonNull(page).step(item)
-        : engine.step(range.isBackwards(), item);
-  }
-
-  private boolean seek(Engine engine) {
-    return range.isBackwards()
-        ? engine.lastBefore(range.upper(), 0, range.upperLength(), item)
-        : engine.firstFrom(range.lower(), 0, range.lowerLength(), item);
-  }
-
-  /** The walk begins at one end of the range, so only the other one matters. */
-  private boolean isInRange() {
-    return range.isBackwards()
-        ? !range.isBelow(item.buffer(), item.keyOffset(), item.keyLength())
-        : !range.isAbove(item.buffer(), item.keyOffset(), item.keyLength());
   }
 
   private int itemBytes() {

@@ -1,6 +1,6 @@
 package io.apexkv.kernel.revision;
 
-import io.apexkv.kernel.store.ColdItems.Next;
+import io.apexkv.kernel.store.Cursor.State;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.ByteRange;
 import io.apexkv.kernel.wire.RevisionAnswer;
@@ -49,7 +49,7 @@ final class ChangesRead {
 
   /** Whether the page is done. */
   boolean goOn(RevisionClause wanted) {
-    for (; peek() == Next.ITEM; cursor.take()) {
+    for (; peek() == State.ITEM; cursor.advance()) {
       change.read(cursor.item());
       isFull = !page.mayVisit();
       boolean isWanted = wanted.covers(StoredVersion.keyOfChange(cursor.item(), key));
@@ -64,7 +64,7 @@ final class ChangesRead {
       page.visit();
     }
     page.setNumbers(nextRevision(wanted), 0);
-    return peek() == Next.END;
+    return peek() == State.END;
   }
 
   /**
@@ -79,8 +79,8 @@ final class ChangesRead {
   }
 
   /** No change is freed that a read can ask for, so a pause is none. */
-  private Next peek() {
-    while (cursor.peek() == Next.WAIT && cursor.isPaused()) {
+  private State peek() {
+    while (cursor.peek() == State.WAIT && cursor.isPaused()) {
       cursor.resume();
     }
     return cursor.peek();

@@ -23,7 +23,7 @@ final class Clearing {
 
   /** Whether this tick's part has ended. */
   boolean goOn() {
-    for (; left > 0 && bench.hasItem(); bench.cursor.take(), left--) {
+    for (; left > 0 && bench.hasItem(); bench.cursor.advance(), left--) {
       if (!bench.reach(ledger.cleared.set(bench.cursor.item()))) {
         return false;
       }

@@ -46,7 +46,7 @@ final class ComparisonRun {
   }
 
   private boolean judgeAll(RevisionClause comparison) {
-    for (; holds && bench.hasItem(); bench.cursor.take()) {
+    for (; holds && bench.hasItem(); bench.cursor.advance()) {
       version.read(bench.cursor.item());
       if (!judge(comparison, version)) {
         return false;

@@ -39,7 +39,7 @@ final class Freeing {
 
   /** Whether this tick's part has ended. */
   boolean goOn() {
-    for (; bench.hasItem(); bench.cursor.take(), left--) {
+    for (; bench.hasItem(); bench.cursor.advance(), left--) {
       change.read(bench.cursor.item());
       StoredVersion.keyOfChange(bench.cursor.item(), key);
       ledger.freed.set(change.place);

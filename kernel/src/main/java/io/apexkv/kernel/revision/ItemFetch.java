@@ -2,14 +2,13 @@ package io.apexkv.kernel.revision;
 
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.Ahead;
-import io.apexkv.kernel.store.ColdItems;
-import io.apexkv.kernel.store.ColdItems.Next;
+import io.apexkv.kernel.store.Cursor.State;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.GrowingBuffer;
 import io.apexkv.kernel.store.ValueRef;
 
 /** Gets one item at a time for a read, from memory or from the disk. */
-final class ItemFetch implements ColdItems.Reader {
+final class ItemFetch implements Engine.ReadCallback {
 
   private final Engine engine;
   private final Ahead ahead;
@@ -20,7 +19,7 @@ final class ItemFetch implements ColdItems.Reader {
   private int asked;
 
   /** What the last lookup has brought; null if it was taken. */
-  private @Nullable Next state;
+  private @Nullable State state;
 
   private boolean isPresent;
 
@@ -40,15 +39,14 @@ final class ItemFetch implements ColdItems.Reader {
   boolean fetch(ItemKey key) {
     if (state == null) {
       long hash = key.hash(engine);
-      ColdItems cold = engine.cold();
-      if (cold == null || !cold.isCold(hash, key.buffer(), 0, key.length())) {
+      if (!engine.mayWait(hash, key.buffer(), 0, key.length())) {
         isPresent = engine.get(hash, key.buffer(), 0, key.length(), item);
         return true;
       }
-      state = Next.WAIT;
-      cold.read(key.buffer(), 0, key.length(), Long.MIN_VALUE, this, ++asked);
+      state = State.WAIT;
+      engine.read(key.buffer(), 0, key.length(), Long.MIN_VALUE, this, ++asked);
     }
-    boolean isKnown = state == Next.END;
+    boolean isKnown = state == State.END;
     state = isKnown ? null : state;
     return isKnown;
   }
@@ -71,17 +69,17 @@ final class ItemFetch implements ColdItems.Reader {
 
   /** An item is absent that must exist. */
   void fail() {
-    state = Next.FAILED;
+    state = State.FAILED;
   }
 
   boolean hasFailed() {
-    return state == Next.FAILED;
+    return state == State.FAILED;
   }
 
   @Override
   public void found(int cookie, @Nullable ValueRef read) {
     if (cookie == asked) {
-      state = Next.END;
+      state = State.END;
       isPresent = read != null;
       if (read != null) {
         copy.clear();

@@ -128,10 +128,6 @@ final class ItemKey {
     return buffer.get(RevisionKeys.PREFIX_BYTES);
   }
 
-  int compare(ItemKey other) {
-    return Bytes.compare(buffer, 0, length(), other.buffer, 0, other.length());
-  }
-
   long hash(Engine engine) {
     return engine.hash(buffer, 0, length());
   }

@@ -1,6 +1,6 @@
 package io.apexkv.kernel.revision;
 
-import io.apexkv.kernel.store.ColdItems.Next;
+import io.apexkv.kernel.store.Cursor.State;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.wire.ByteRange;
 import io.apexkv.kernel.wire.RevisionAnswer;
@@ -42,7 +42,7 @@ final class LeaseRead {
 
   /** Whether the page is done. */
   boolean addMembers() {
-    for (; cursor.peek() == Next.ITEM; cursor.take()) {
+    for (; cursor.peek() == State.ITEM; cursor.advance()) {
       ItemKey.keyOfMember(cursor.item(), key);
       if (hasMember && !page.takes(key.length())) {
         page.add(RevisionRow.REST, key);
@@ -52,9 +52,9 @@ final class LeaseRead {
       hasMember = true;
     }
     if (cursor.isPaused()) {
-      page.add(RevisionRow.REST, cursor.lower.usersKey(key));
+      page.add(RevisionRow.REST, cursor.resumeUserKey(key));
     }
-    return cursor.isPaused() || cursor.peek() == Next.END;
+    return cursor.isPaused() || cursor.peek() == State.END;
   }
 
   /** All of LEASES. The id -1 is the last one. */

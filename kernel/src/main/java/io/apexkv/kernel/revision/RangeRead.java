@@ -1,6 +1,6 @@
 package io.apexkv.kernel.revision;
 
-import io.apexkv.kernel.store.ColdItems.Next;
+import io.apexkv.kernel.store.Cursor.State;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.ByteRange;
 import io.apexkv.kernel.wire.RevisionAnswer;
@@ -71,7 +71,7 @@ final class RangeRead {
   }
 
   private boolean readAll(RevisionClause range) {
-    for (; !isFull && cursor.peek() == Next.ITEM; cursor.take()) {
+    for (; !isFull && cursor.peek() == State.ITEM; cursor.advance()) {
       ByteRange key = ItemKey.keyOfHead(cursor.item(), walked);
       if (!hasHead && !page.mayVisit()) {
         return endBefore(key);
@@ -90,8 +90,8 @@ final class RangeRead {
       }
     }
     return isFull
-        || cursor.peek() == Next.END
-        || (cursor.isPaused() && endBefore(cursor.lower.usersKey(walked)));
+        || cursor.peek() == State.END
+        || (cursor.isPaused() && endBefore(cursor.resumeUserKey(walked)));
   }
 
   /** Only a deletion is freed while a read can need it, so a missing version is none. */

@@ -41,7 +41,7 @@ final class RevisionJump {
     if (sureVersion == Long.MAX_VALUE) {
       return true;
     }
-    for (; bench.hasItem(); bench.cursor.take()) {
+    for (; bench.hasItem(); bench.cursor.advance()) {
       ValueRef head = bench.cursor.item();
       newest.read(head);
       boolean isDoubtful = newest.isLive() && KeyWriter.entryOf(head) > sureVersion;

@@ -2,7 +2,7 @@ package io.apexkv.kernel.revision;
 
 import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Check;
-import io.apexkv.kernel.store.ColdItems.Next;
+import io.apexkv.kernel.store.Cursor.State;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.wire.RevisionAnswer;
 import io.apexkv.kernel.wire.RevisionClause;
@@ -51,19 +51,19 @@ public final class RevisionReader {
     hasBegun = false;
   }
 
-  /** {@link Next#END} if it has its {@link #answer}; else it waits, or a table is damaged. */
-  public Next goOn(long nowMillis) {
+  /** {@link State#END} if it has its {@link #answer}; else it waits, or a table is damaged. */
+  public State goOn(long nowMillis) {
     if (!hasBegun || isOutdated()) {
       if (awaitsEntry()) {
         hasBegun = false;
-        return Next.WAIT;
+        return State.WAIT;
       }
       begin(nowMillis);
     }
     if (status != RevisionAnswer.OK || fill()) {
-      return Next.END;
+      return State.END;
     }
-    return fetch.hasFailed() || cursor.hasFailed() ? Next.FAILED : Next.WAIT;
+    return fetch.hasFailed() || cursor.hasFailed() ? State.FAILED : State.WAIT;
   }
 
   /** The payload of ROWS, from 0 to the position. */
@@ -97,7 +97,7 @@ public final class RevisionReader {
   public void clear() {
     page.clear();
     fetch.forget();
-    cursor.forget();
+    cursor.close();
   }
 
   /** Leases have no history. One that ends is gone before the revision that removes its keys. */

@@ -30,7 +30,7 @@ final class Revocation {
   /** Whether it has ended. The lease goes first, so that no read finds it with half of its keys. */
   boolean goOn() {
     isRemoved = isRemoved || lease.remove(bench);
-    for (; isRemoved && bench.hasItem(); bench.cursor.take()) {
+    for (; isRemoved && bench.hasItem(); bench.cursor.advance()) {
       bench.trustCursor();
       if (!writer.delete(ItemKey.keyOfMember(bench.cursor.item(), key))) {
         bench.cursor.lookAhead(

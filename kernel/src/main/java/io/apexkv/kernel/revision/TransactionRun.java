@@ -172,7 +172,7 @@ final class TransactionRun {
     if (!isWalking) {
       bench.cursor.beginHeads(ledger.id, step);
     }
-    for (; bench.hasItem(); bench.cursor.take()) {
+    for (; bench.hasItem(); bench.cursor.advance()) {
       bench.trustCursor();
       if (!writer.delete(ItemKey.keyOfHead(bench.cursor.item(), key))) {
         bench.cursor.lookAhead(this::readMemberAhead);

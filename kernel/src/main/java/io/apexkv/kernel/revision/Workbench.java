@@ -4,8 +4,7 @@ import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.Ahead;
-import io.apexkv.kernel.store.ColdItems;
-import io.apexkv.kernel.store.ColdItems.Next;
+import io.apexkv.kernel.store.Cursor.State;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.SnapshotRoom;
@@ -62,8 +61,7 @@ final class Workbench {
     if (workBytes >= budgetBytes) {
       return false;
     }
-    ColdItems cold = engine.cold();
-    ticket = cold == null ? Engine.READY : cold.pin(key.buffer(), 0, key.length());
+    ticket = engine.pin(key.buffer(), 0, key.length());
     return ticket == Engine.READY;
   }
 
@@ -80,20 +78,14 @@ final class Workbench {
 
   /** Lets it create an item at a place that no version has had. */
   boolean reachNew(ItemKey key) {
-    ColdItems cold = engine.cold();
-    if (cold != null) {
-      cold.pinAs(key.buffer(), 0, key.length(), null);
-    }
+    engine.pinAs(key.buffer(), 0, key.length(), null);
     return workBytes < budgetBytes && room.mayChange();
   }
 
   /** Spares this step the disk for the item of the {@link #cursor}, which has not changed since. */
   void trustCursor() {
-    ColdItems cold = engine.cold();
-    if (cold != null) {
-      ValueRef known = cursor.item();
-      cold.pinAs(known.buffer(), known.keyOffset(), known.keyLength(), known);
-    }
+    ValueRef known = cursor.item();
+    engine.pinAs(known.buffer(), known.keyOffset(), known.keyLength(), known);
   }
 
   /** A later step will need this item. */
@@ -103,17 +95,13 @@ final class Workbench {
 
   /** Whether the {@link #cursor} has an item for the next step. If not, ask {@link #isAtEnd}. */
   boolean hasItem() {
-    Next next = cursor.peek();
-    ColdItems cold = engine.cold();
-    if (next == Next.FAILED && cold != null) {
-      cold.block();
-    }
-    ticket = next == Next.WAIT ? cursor.ticket() : Engine.READY;
-    return next == Next.ITEM && workBytes < budgetBytes;
+    State next = cursor.peek();
+    ticket = next == State.WAIT || next == State.FAILED ? cursor.suspend() : Engine.READY;
+    return next == State.ITEM && workBytes < budgetBytes;
   }
 
   boolean isAtEnd() {
-    return cursor.peek() == Next.END;
+    return cursor.peek() == State.END;
   }
 
   /** Valid until the next call or change; null if the item is absent. */
@@ -152,10 +140,7 @@ final class Workbench {
   }
 
   void endStep() {
-    ColdItems cold = engine.cold();
-    if (cold != null) {
-      cold.unpin();
-    }
-    workBytes += cold == null ? STEP_BYTES : ColdItems.WORK_BYTES;
+    engine.unpin();
+    workBytes += engine.mayWait() ? Engine.LOOKUP_WORK_BYTES : STEP_BYTES;
   }
 }

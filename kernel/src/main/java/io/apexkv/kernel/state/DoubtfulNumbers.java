@@ -1,12 +1,11 @@
 package io.apexkv.kernel.state;
 
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Bytes;
-import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.store.ColdItems;
-import io.apexkv.kernel.store.ColdItems.Next;
+import io.apexkv.kernel.store.Cursor.State;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
-import io.apexkv.kernel.store.KeySpan;
+import io.apexkv.kernel.store.RangeCursor;
 import io.apexkv.kernel.store.SnapshotRoom;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.LockQueue;
@@ -27,8 +26,7 @@ final class DoubtfulNumbers {
   private final long sureVersion;
   private final long newVersion;
   private final LockQueue queue = new LockQueue();
-  private @Nullable ColdItems cold;
-  private @Nullable PageWalk walk;
+  private final RangeCursor cursor;
   private int workBytes;
   private long ticket = Engine.READY;
 
@@ -36,38 +34,33 @@ final class DoubtfulNumbers {
    * @param sureVersion all numbers above it are doubtful
    * @param newVersion that of the jump
    */
-  DoubtfulNumbers(Engine engine, long sureVersion, long newVersion) {
+  DoubtfulNumbers(Engine engine, long sureVersion, long newVersion, Knobs knobs) {
     this.engine = engine;
     this.sureVersion = sureVersion;
     this.newVersion = newVersion;
+    cursor = new RangeCursor(engine, knobs);
+    cursor.open();
   }
 
-  /** Goes on with the keys, if any may be on disk. {@link #takeBack} has to follow. */
-  EntryMachine.Outcome takeBackCold(int budgetBytes, SnapshotRoom snapshot) {
-    cold = cold == null ? engine.cold() : cold;
+  /** Continues with the next keys; READY when all are done. */
+  EntryMachine.Outcome takeBack(int budgetBytes, SnapshotRoom snapshot) {
     workBytes = 0;
-    ticket = Engine.READY;
-    if (cold == null) {
-      return EntryMachine.Outcome.READY;
-    }
-    walk = walk == null ? new PageWalk(cold, KeySpan.OPEN) : walk;
-    for (; walk.peek() == Next.ITEM && workBytes < budgetBytes; walk.take()) {
-      ValueRef item = walk.item();
+    cursor.resume();
+    for (; cursor.peek() == State.ITEM && workBytes < budgetBytes; cursor.advance()) {
+      ValueRef item = cursor.item();
       if (isDoubtful(item)) {
-        ticket = cold.pin(item.buffer(), item.keyOffset(), item.keyLength());
+        ticket = engine.pin(item.buffer(), item.keyOffset(), item.keyLength());
         if (ticket != Engine.READY || !snapshot.mayChange()) {
           return EntryMachine.Outcome.WAITS;
         }
         change(copyOf(item), item.keyLength());
-        cold.unpin();
+        engine.unpin();
       }
       workBytes += item.itemBytes() + PageDigest.KEY_WORK_BYTES;
     }
-    ticket = walk.peek() == Next.WAIT ? walk.ticket() : Engine.READY;
-    if (walk.peek() == Next.FAILED) {
-      cold.block();
-    }
-    return walk.peek() == Next.END ? EntryMachine.Outcome.READY : EntryMachine.Outcome.WAITS;
+    State state = cursor.peek();
+    ticket = state == State.WAIT || state == State.FAILED ? cursor.suspend() : Engine.READY;
+    return state == State.END ? EntryMachine.Outcome.READY : EntryMachine.Outcome.WAITS;
   }
 
   /** What the last such call waits for, or {@link Engine#READY}. */
@@ -78,26 +71,6 @@ final class DoubtfulNumbers {
   /** The work of the last such call, in bytes of entries that would take as long. */
   int workBytes() {
     return workBytes;
-  }
-
-  /** Whether it has begun to change keys before the jump is applied. */
-  boolean hasBegun() {
-    return walk != null;
-  }
-
-  /** Looks at every key once, unless that is done. No snapshot may be under way. */
-  void takeBack() {
-    ValueRef item = new ValueRef();
-    boolean isFound = !hasBegun() && engine.firstFrom(ByteBuffer.allocate(0), 0, 0, item);
-    while (isFound) {
-      if (isDoubtful(item)) {
-        ByteBuffer copy = copyOf(item);
-        int keyLength = item.keyLength();
-        change(copy, keyLength);
-        engine.firstFrom(copy, Items.HEADER_BYTES, keyLength, item);
-      }
-      isFound = engine.step(false, item);
-    }
   }
 
   private boolean isDoubtful(ValueRef item) {

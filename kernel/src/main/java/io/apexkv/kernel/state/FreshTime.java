@@ -1,15 +1,12 @@
 package io.apexkv.kernel.state;
 
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.store.ColdItems;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.LeaseEnd;
-import io.apexkv.kernel.store.SnapshotRoom;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.LockQueue;
 import java.nio.ByteBuffer;
-import java.util.function.Consumer;
 
 /**
  * What an entry does that ends an outage: each lease and each ticket of a lock that was alive at
@@ -20,15 +17,12 @@ import java.util.function.Consumer;
  */
 public final class FreshTime {
 
-  /** To renew a key takes about as long as to apply an entry of this size. */
-  private static final int WORK_BYTES = 128;
-
   /** An outage of this length is worth a warning: it may be the error of clocks. */
   private static final long LONG_MILLIS = 600_000;
 
   private final Engine engine;
   private final ValueRef item = new ValueRef();
-  private final ValueRef next = new ValueRef();
+
   private @Nullable LockQueue queue;
 
   // The last long outage in which any key was to expire: the entry that ended it, and its length.
@@ -37,18 +31,6 @@ public final class FreshTime {
 
   FreshTime(Engine engine) {
     this.engine = engine;
-  }
-
-  /** Gives a snapshot what {@link #give} may change; false if it has no room for all of it yet. */
-  boolean giveToSnapshot(SnapshotRoom snapshot) {
-    boolean isFound = engine.isSweeping() && engine.firstRenewable(item);
-    for (; isFound; isFound = engine.nextRenewable(item)) {
-      if (!snapshot.mayChange()) {
-        return false;
-      }
-      engine.giveToSweep(engine.hash(item), item.buffer(), item.keyOffset(), item.keyLength());
-    }
-    return true;
   }
 
   /** Notes such an entry, with the log times before and after it. */
@@ -64,32 +46,15 @@ public final class FreshTime {
    *
    * @param version what a lock gets, because its value changes
    * @param beforeMillis the log time of the entry before
-   * @return the work, in bytes of entries that would take as long
    */
-  int give(long version, long beforeMillis, long nowMillis) {
-    long workBytes = 0;
-    for (boolean isFound = engine.firstRenewable(next); isFound; workBytes += WORK_BYTES) {
-      item.set(next);
-      isFound = engine.nextRenewable(next);
-      if (item.expiresAtMillis() > beforeMillis) { // else it had ended, and waits to be removed
-        renew(version, beforeMillis, nowMillis);
-      }
-    }
-    return (int) Math.min(workBytes, Integer.MAX_VALUE / 2);
-  }
-
-  /** Steps that do the same; null if no living lease or lock is on disk. */
-  @Nullable
-  KeySteps coldRenewals(long version, long beforeMillis, long nowMillis) {
-    ColdItems cold = engine.cold();
-    ColdItems.Walk walk =
-        cold == null ? null : cold.renewables(Items.NO_LEASE, beforeMillis + 1, Items.NEVER);
-    Consumer<ValueRef> step =
+  KeySteps give(long version, long beforeMillis, long nowMillis) {
+    KeySteps steps = new KeySteps(engine);
+    steps.cursor.openRenewable(beforeMillis); // earlier ones had ended, and wait to be removed
+    return steps.begin(
         key -> {
           item.set(key);
           renew(version, beforeMillis, nowMillis);
-        };
-    return walk == null ? null : new KeySteps(walk, Integer.MAX_VALUE, step);
+        });
   }
 
   private void renew(long version, long beforeMillis, long nowMillis) {

@@ -1,57 +1,70 @@
 package io.apexkv.kernel.state;
 
-import io.apexkv.kernel.store.ColdItems;
+import io.apexkv.kernel.store.Cursor;
 import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.ExpiryCursor;
 import io.apexkv.kernel.store.SnapshotRoom;
 import io.apexkv.kernel.store.ValueRef;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 
 /**
- * The part of an entry that needs many keys, of which some are on disk. It takes them one by one,
- * because all of them together may not fit into memory.
+ * The part of an entry that changes many expiring keys. It takes them one by one, and yields to the
+ * disk, a snapshot or the work budget. One instance is reused.
  */
 final class KeySteps {
 
-  private final ColdItems.Walk walk;
-  private final int mostKeys;
-  private final Consumer<ValueRef> step;
-  private final ValueRef item = new ValueRef();
+  /** Open it before {@link #begin}. */
+  final ExpiryCursor cursor;
+
+  /** The step that deletes its key. */
+  final Consumer<ValueRef> delete;
+
+  private Consumer<ValueRef> step;
+  private final IntPredicate allowsMore;
   private int keys;
   private int workBytes;
   private long ticket = Engine.READY;
 
-  KeySteps(ColdItems.Walk walk, int mostKeys, Consumer<ValueRef> step) {
-    this.walk = walk;
-    this.mostKeys = mostKeys;
-    this.step = step;
+  KeySteps(Engine engine) {
+    this(engine, _ -> true);
   }
 
-  /** Removes the keys of a walk. */
-  static KeySteps removing(Engine engine, ColdItems.Walk walk, int mostKeys) {
-    return new KeySteps(
-        walk,
-        mostKeys,
-        item ->
-            engine.delete(engine.hash(item), item.buffer(), item.keyOffset(), item.keyLength()));
+  /**
+   * @param allowsMore whether another key may follow so many
+   */
+  KeySteps(Engine engine, IntPredicate allowsMore) {
+    this.allowsMore = allowsMore;
+    cursor = new ExpiryCursor(engine);
+    delete =
+        item -> engine.delete(engine.hash(item), item.buffer(), item.keyOffset(), item.keyLength());
+    step = delete;
   }
 
-  /** Goes on; READY at the end. */
+  KeySteps begin(Consumer<ValueRef> newStep) {
+    step = newStep;
+    keys = 0;
+    return this;
+  }
+
+  /** Continues; READY at the end. */
   EntryMachine.Outcome goOn(int budgetBytes, SnapshotRoom snapshot) {
     ticket = Engine.READY;
-    for (workBytes = 0; keys < mostKeys; keys++) {
+    for (workBytes = 0; allowsMore.test(keys); keys++) {
       if (workBytes >= budgetBytes || !snapshot.mayChange()) {
         return EntryMachine.Outcome.WAITS;
       }
-      ticket = walk.pinNext();
-      if (ticket != Engine.READY) {
-        return EntryMachine.Outcome.WAITS;
-      }
-      if (!walk.next(item)) {
+      Cursor.State state = cursor.peek();
+      if (state == Cursor.State.END) {
         break;
       }
-      workBytes += ColdItems.WORK_BYTES / 4 + item.itemBytes();
-      step.accept(item);
-      walk.take();
+      if (state != Cursor.State.ITEM) {
+        ticket = cursor.suspend();
+        return EntryMachine.Outcome.WAITS;
+      }
+      workBytes += cursor.workBytes();
+      step.accept(cursor.item());
+      cursor.advance();
     }
     return EntryMachine.Outcome.READY;
   }

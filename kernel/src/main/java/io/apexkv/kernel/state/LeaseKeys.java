@@ -1,12 +1,9 @@
 package io.apexkv.kernel.state;
 
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.store.ColdItems;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.LeaseEnd;
-import io.apexkv.kernel.store.SnapshotRoom;
 import io.apexkv.kernel.store.ValueRef;
-import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
 /**
@@ -20,14 +17,19 @@ final class LeaseKeys {
    */
   private static final int WORK_BYTES = 128;
 
-  private final Engine engine;
-  private final ValueRef item = new ValueRef();
+  private final KeySteps steps;
+  private final Consumer<ValueRef> renew;
+  private long newEnd;
 
   LeaseKeys(Engine engine) {
-    this.engine = engine;
+    steps = new KeySteps(engine);
+    renew =
+        key ->
+            engine.replaceExpiry(
+                engine.hash(key), key.buffer(), key.keyOffset(), key.keyLength(), newEnd);
   }
 
-  /** What {@link #renew} would return now. It moves {@code item}. */
+  /** Estimates the work of a renewal, from the keys in memory. It moves {@code item}. */
   static int workBytes(Engine engine, long lease, ValueRef item) {
     int workBytes = 0;
     boolean isFound = engine.firstOfLease(lease, item);
@@ -37,69 +39,21 @@ final class LeaseKeys {
     return workBytes;
   }
 
-  /** Gives a snapshot the keys of a lease; false if it has no room for all of them yet. */
-  boolean giveToSnapshot(long lease, SnapshotRoom snapshot) {
-    boolean isFound = engine.isSweeping() && engine.firstOfLease(lease, item);
-    for (; isFound; isFound = engine.nextOfLease(item)) {
-      if (!snapshot.mayChange()) {
-        return false;
-      }
-      engine.giveToSweep(engine.hash(item), item.buffer(), item.keyOffset(), item.keyLength());
-    }
-    return true;
-  }
-
-  /** Returns the work, in bytes of entries that would take as long. */
-  int renew(long lease, long expiresAtMillis) {
-    int workBytes = 0;
-    boolean isFound = engine.firstOfLease(lease, item);
-    for (; isFound; isFound = engine.nextOfLease(item)) {
-      workBytes += WORK_BYTES + item.keyLength();
-      ByteBuffer key = item.buffer();
-      engine.replaceExpiry(
-          engine.hash(item), key, item.keyOffset(), item.keyLength(), expiresAtMillis);
-    }
-    return workBytes;
-  }
-
-  /** Returns the work, like {@link #renew}. */
-  int revoke(long lease) {
-    int workBytes = 0;
-    while (engine.firstOfLease(lease, item)) {
-      workBytes += WORK_BYTES + item.keyLength();
-      engine.delete(engine.hash(item), item.buffer(), item.keyOffset(), item.keyLength());
-    }
-    return workBytes;
-  }
-
   /**
-   * Steps that do the same as {@link #renew} or {@link #revoke}; null if no key of the lease is on
-   * disk.
+   * Steps that renew or revoke a lease.
    *
-   * @param newEnd {@link DraftLeases#REVOKED}, or a {@link LeaseEnd}
+   * @param end {@link DraftLeases#REVOKED}, or the new {@link LeaseEnd}
    */
-  @Nullable
-  KeySteps coldChange(long lease, long expiresAtMillis, long newEnd) {
-    ColdItems.Walk walk = coldWalk(lease, expiresAtMillis);
-    if (walk == null || newEnd == DraftLeases.REVOKED) {
-      return walk == null ? null : KeySteps.removing(engine, walk, Integer.MAX_VALUE);
-    }
-    Consumer<ValueRef> renew =
-        key ->
-            engine.replaceExpiry(
-                engine.hash(key), key.buffer(), key.keyOffset(), key.keyLength(), newEnd);
-    return new KeySteps(walk, Integer.MAX_VALUE, renew);
+  KeySteps change(long lease, long expiresAtMillis, long end) {
+    newEnd = end;
+    steps.cursor.openLease(lease, expiresAtMillis);
+    return steps.begin(end == DraftLeases.REVOKED ? steps.delete : renew);
   }
 
-  /** Steps that count its keys, in the same case. */
+  /** Steps that count the keys of a lease; null if {@link Engine#keysOfLease} has counted all. */
   @Nullable
-  KeySteps coldCount(long lease, long expiresAtMillis) {
-    ColdItems.Walk walk = coldWalk(lease, expiresAtMillis);
-    return walk == null ? null : new KeySteps(walk, Integer.MAX_VALUE, key -> {});
-  }
-
-  private ColdItems.@Nullable Walk coldWalk(long lease, long expiresAtMillis) {
-    ColdItems cold = engine.cold();
-    return cold == null ? null : cold.renewables(lease, expiresAtMillis, expiresAtMillis);
+  KeySteps count(long lease, long expiresAtMillis) {
+    steps.cursor.openLease(lease, expiresAtMillis);
+    return steps.cursor.mayWait() ? steps.begin(_ -> {}) : null;
   }
 }

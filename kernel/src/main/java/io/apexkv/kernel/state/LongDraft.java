@@ -2,7 +2,6 @@ package io.apexkv.kernel.state;
 
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.store.ColdItems;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.ValueRef;
@@ -190,20 +189,13 @@ final class LongDraft {
 
   /** Brings a clause's key within reach again; false if that has to wait for a {@link #ticket}. */
   boolean pin(int clause) {
-    ColdItems cold = engine.cold();
-    ticket =
-        cold == null
-            ? Engine.READY
-            : cold.pin(text, clauses.keyOffset(clause), clauses.keyLength(clause));
+    ticket = engine.pin(text, clauses.keyOffset(clause), clauses.keyLength(clause));
     return ticket == Engine.READY;
   }
 
   /** All keys together may be larger than memory, so each is let go at once. */
   void unpin() {
-    ColdItems cold = engine.cold();
-    if (cold != null) {
-      cold.unpin();
-    }
+    engine.unpin();
   }
 
   /**

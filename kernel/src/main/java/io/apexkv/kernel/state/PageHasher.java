@@ -6,15 +6,13 @@ import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Crc;
 import io.apexkv.kernel.base.Mix;
-import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.store.ColdItems;
-import io.apexkv.kernel.store.ColdItems.Next;
+import io.apexkv.kernel.store.Cursor.State;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.KeySpan;
+import io.apexkv.kernel.store.RangeCursor;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
-import java.util.Objects;
 
 /** Makes the {@link PageDigest} of a CHECK entry. If keys are on disk, that takes some flushes. */
 final class PageHasher {
@@ -24,13 +22,13 @@ final class PageHasher {
   private final boolean isDemanded;
   private final ByteBuffer firstKey;
   private final Crc crc = new Crc();
-  private @Nullable PageWalk walk;
+  private final RangeCursor cursor;
   private long digest;
   private int keys;
   private int bytes;
   private ByteBuffer nextKey = PageDigest.NO_KEY;
 
-  PageHasher(long index, ByteBuffer buffer, int entry, Knobs knobs) {
+  PageHasher(Engine engine, long index, ByteBuffer buffer, int entry, Knobs knobs) {
     this.knobs = knobs;
     int payload = entry + EntryCodec.HEADER_BYTES;
     int keyBytes = Math.min(EntryCodec.payloadBytes(buffer, entry) - 1, Limits.MAX_KEY_BYTES);
@@ -38,31 +36,27 @@ final class PageHasher {
     term = EntryCodec.term(buffer, entry);
     isDemanded = isDemanded(buffer, entry);
     firstKey = KeySpan.copyOf(buffer, payload + 1, keyBytes);
+    // One page of the cursor usually covers the digest, its item headers, and the next key.
+    cursor =
+        RangeCursor.zeroCopy(
+            engine,
+            knobs.get(Knob.DIGEST_PAGE_KEYS) + 1,
+            knobs.get(Knob.DIGEST_PAGE_BYTES) * 3 / 2);
+    cursor.open(firstKey, keyBytes, KeySpan.OPEN, 0, true);
   }
 
   static boolean isDemanded(ByteBuffer buffer, int entry) {
     return buffer.get(entry + EntryCodec.HEADER_BYTES) != 0;
   }
 
-  /** Goes on; {@link Next#END} if the page is hashed. */
-  Next hash(Engine engine) {
-    ColdItems cold = engine.cold();
-    walk = walk == null && cold != null ? new PageWalk(cold, firstKey) : walk;
-    if (walk == null) {
-      ValueRef item = new ValueRef();
-      boolean hasItem = engine.firstFrom(firstKey, 0, firstKey.capacity(), item);
-      while (hasItem && add(item)) {
-        hasItem = engine.step(false, item);
+  /** Goes on; {@link State#END} if the page is hashed. */
+  State hash() {
+    for (cursor.resume(); cursor.peek() == State.ITEM; cursor.advance()) {
+      if (!add(cursor.item())) {
+        return State.END;
       }
-      return Next.END;
     }
-    while (walk.peek() == Next.ITEM) {
-      if (!add(walk.item())) {
-        return Next.END;
-      }
-      walk.take();
-    }
-    return walk.peek();
+    return cursor.peek();
   }
 
   /**
@@ -86,7 +80,7 @@ final class PageHasher {
 
   /** What to wait for if {@link #hash} says so. */
   long ticket() {
-    return Objects.requireNonNull(walk).ticket();
+    return cursor.suspend();
   }
 
   PageDigest page() {

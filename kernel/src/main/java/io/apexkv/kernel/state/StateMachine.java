@@ -1,5 +1,6 @@
 package io.apexkv.kernel.state;
 
+import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Check;
@@ -8,7 +9,7 @@ import io.apexkv.kernel.revision.Revisions;
 import io.apexkv.kernel.session.KeptResults;
 import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.store.Ahead;
-import io.apexkv.kernel.store.ColdItems.Next;
+import io.apexkv.kernel.store.Cursor.State;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.KeySpan;
@@ -54,9 +55,7 @@ public final class StateMachine implements EntryMachine {
 
   private @Nullable DoubtfulNumbers doubtful;
 
-  /**
-   * What is left of the next entry, which is applied but for some keys on disk; and its results.
-   */
+  /** What is left of the next entry, which is applied but for some keys; and its results. */
   private @Nullable KeySteps rest;
 
   private ByteBuffer resultsOfRest = KeySpan.OPEN;
@@ -74,6 +73,7 @@ public final class StateMachine implements EntryMachine {
   private long askedSession;
   private long askedNumber;
   private long askedLowest;
+  private SnapshotRoom askedSnapshot = () -> true;
 
   /** The engine's hash of the key of the command at hand. */
   private long keyHash;
@@ -171,7 +171,7 @@ public final class StateMachine implements EntryMachine {
     int key = payload + LogEntry.OPERATION_PARTS;
     ahead.add(buffer, key + 4, buffer.getInt(key));
     // Keys on disk would push each other out of the cache, so those wait for their transaction.
-    if (LogEntry.operation(buffer, payload) == ClientCommand.TXN && engine.cold() == null) {
+    if (LogEntry.operation(buffer, payload) == ClientCommand.TXN && !engine.mayWait()) {
       int end =
           key + TransactionEntry.clausesBytes(buffer, entry + EntryCodec.bytes(buffer, entry));
       for (int at = Clauses.after(buffer, key); at < end; at = Clauses.after(buffer, at)) {
@@ -191,6 +191,7 @@ public final class StateMachine implements EntryMachine {
     if (rest != null) {
       return goOn(rest, budgetBytes, snapshot);
     }
+    askedSnapshot = snapshot;
     askedKind = EntryCodec.kind(buffer, entry);
     int code = askedKind == EntryCodec.COMMAND ? LogEntry.operation(buffer, payload) : 0;
     isTransaction = code == ClientCommand.TXN;
@@ -213,7 +214,9 @@ public final class StateMachine implements EntryMachine {
       parse(buffer, payload, EntryCodec.payloadBytes(buffer, entry));
       ticket = engine.prefetch(buffer, operation.keyOffset(), operation.keyLength());
     }
-    boolean isReady = ticket == Engine.READY && giveToSnapshot(buffer, entry, snapshot);
+    // A jump may change any key, so it waits for a snapshot to end.
+    boolean isReady =
+        ticket == Engine.READY && !(askedKind == EntryCodec.JUMP && engine.isSweeping());
     boolean isUpkeep =
         history != null && (askedKind == EntryCodec.NOOP || askedKind == EntryCodec.JUMP);
     if (!isReady || (isUpkeep && !runHistory(index, buffer, entry, budgetBytes, snapshot))) {
@@ -231,16 +234,15 @@ public final class StateMachine implements EntryMachine {
    * that lags passes pages on disk, because a slow disk would never catch up with the scrub.
    */
   private Outcome prepareCheck(long index, ByteBuffer buffer, int entry) {
-    boolean mayPass =
-        hasher == null && engine.cold() != null && !PageHasher.isDemanded(buffer, entry);
+    boolean mayPass = hasher == null && engine.mayWait() && !PageHasher.isDemanded(buffer, entry);
     if (mayPass && isOvertaken.test(index)) {
       return Outcome.READY;
     }
-    hasher = hasher == null ? new PageHasher(index, buffer, entry, knobs) : hasher;
-    Next end = hasher.hash(engine);
-    ticket = end == Next.WAIT ? hasher.ticket() : Engine.READY;
-    hasher = end == Next.FAILED ? null : hasher;
-    return end == Next.WAIT ? Outcome.WAITS : Outcome.READY;
+    hasher = hasher == null ? new PageHasher(engine, index, buffer, entry, knobs) : hasher;
+    State end = hasher.hash();
+    ticket = end == State.WAIT ? hasher.ticket() : Engine.READY;
+    hasher = end == State.FAILED ? null : hasher;
+    return end == State.WAIT ? Outcome.WAITS : Outcome.READY;
   }
 
   private Outcome prepareJump(
@@ -250,8 +252,9 @@ public final class StateMachine implements EntryMachine {
       return Outcome.READY;
     }
     long newVersion = index + versions.offsetAfter(index, payload.getLong(offset));
-    doubtful = doubtful == null ? new DoubtfulNumbers(engine, sureVersion, newVersion) : doubtful;
-    Outcome outcome = doubtful.takeBackCold(budgetBytes, snapshot);
+    doubtful =
+        doubtful == null ? new DoubtfulNumbers(engine, sureVersion, newVersion, knobs) : doubtful;
+    Outcome outcome = doubtful.takeBack(budgetBytes, snapshot);
     workBytes = doubtful.workBytes();
     ticket = doubtful.ticket();
     return outcome;
@@ -304,18 +307,6 @@ public final class StateMachine implements EntryMachine {
     return running.isDone() ? Outcome.READY : Outcome.WAITS;
   }
 
-  /** For entries that change many keys; false if the snapshot has no room for all of them yet. */
-  private boolean giveToSnapshot(ByteBuffer buffer, int entry, SnapshotRoom snapshot) {
-    if (askedKind == EntryCodec.JUMP) {
-      return !engine.isSweeping(); // it may change any key
-    }
-    if (EntryCodec.flags(buffer, entry) == EntryCodec.ENDS_OUTAGE) {
-      return freshTime.giveToSnapshot(snapshot);
-    }
-    return askedKind != EntryCodec.NOOP
-        || dueKeys.giveToSnapshot(EntryCodec.logTimeMillis(buffer, entry), snapshot);
-  }
-
   @Override
   public @Nullable ByteBuffer begun() {
     return running == null ? null : running.entry();
@@ -324,7 +315,7 @@ public final class StateMachine implements EntryMachine {
   @Override
   public boolean isChanging() {
     return (running != null && running.isChanging())
-        || (doubtful != null && doubtful.hasBegun())
+        || doubtful != null
         || (history != null && history.revisions.isUnderWay())
         || rest != null;
   }
@@ -373,8 +364,7 @@ public final class StateMachine implements EntryMachine {
     if (!isTransaction && EntryCodec.flags(buffer, entry) == EntryCodec.ENDS_OUTAGE) {
       giveFreshTime(index, buffer, payload, beforeMillis); // it leaves due keys to the next entry
     } else if (askedKind == EntryCodec.NOOP) {
-      rest = dueKeys.coldRemovals(logTimeMillis);
-      workBytes += rest == null ? dueKeys.removeSome(logTimeMillis) : 0;
+      start(dueKeys.removeSome(logTimeMillis));
     }
     if (rest != null) {
       return Outcome.WAITS;
@@ -411,6 +401,15 @@ public final class StateMachine implements EntryMachine {
     return Outcome.NONE;
   }
 
+  /** Runs the steps of an entry at once. If they have to wait, they become its {@link #rest}. */
+  private void start(@Nullable KeySteps steps) {
+    if (steps != null) {
+      int budgetBytes = knobs.get(Knob.APPLY_BYTES) / 4; // enough to split few entries
+      rest = steps.goOn(budgetBytes, askedSnapshot) == Outcome.READY ? null : steps;
+      workBytes += steps.workBytes();
+    }
+  }
+
   private Outcome endRest(long index, ByteBuffer payload, int offset) {
     rest = null;
     if (isTransaction) {
@@ -427,8 +426,7 @@ public final class StateMachine implements EntryMachine {
             ? index + versions.offsetAfter(index, payload.getLong(offset))
             : versions.at(index);
     freshTime.note(index, beforeMillis, nowMillis);
-    rest = freshTime.coldRenewals(version, beforeMillis, nowMillis);
-    workBytes += rest == null ? freshTime.give(version, beforeMillis, nowMillis) : 0;
+    start(freshTime.give(version, beforeMillis, nowMillis));
   }
 
   private Outcome jump(long index, ByteBuffer payload, int offset) {
@@ -438,7 +436,6 @@ public final class StateMachine implements EntryMachine {
 
   private void takeBackNumbers() {
     if (doubtful != null) {
-      doubtful.takeBack();
       doubtful = null;
       sessions.clear(); // they keep answers with such numbers
     }
@@ -472,7 +469,7 @@ public final class StateMachine implements EntryMachine {
       outcome = notApplied(admission);
     }
     workBytes += transactions.workBytes();
-    rest = transactions.end();
+    start(transactions.end());
     if (rest != null) { // other groups will use the draft
       int bytes = drafts.results.position();
       resultsOfRest = KeySpan.copyOf(drafts.results, 0, bytes).position(bytes);

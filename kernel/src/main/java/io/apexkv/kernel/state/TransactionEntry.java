@@ -5,10 +5,10 @@ import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.raft.Proposal;
 import io.apexkv.kernel.session.KeptResults;
-import io.apexkv.kernel.store.ColdItems;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Growth;
 import io.apexkv.kernel.store.Items;
+import io.apexkv.kernel.store.Presence;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.ClauseKind;
 import io.apexkv.kernel.wire.Clauses;
@@ -224,17 +224,12 @@ public final class TransactionEntry {
     ByteBuffer frame = clauses.buffer();
     int key = clauses.keyOffset(clause);
     int keyLength = clauses.keyLength(clause);
-    ColdItems cold = engine.cold();
-    if (cold != null) {
-      ColdItems.Presence presence = cold.peek(hashes[clause], frame, key, keyLength, value);
-      if (presence == ColdItems.Presence.UNKNOWN) {
-        guessedLengths[clause] =
-            Math.clamp(cold.mostValueBytes(frame, key, keyLength), 1, MOST_GUESSED_BYTES);
-      }
-      return presence == ColdItems.Presence.PRESENT;
+    Presence presence = engine.peek(hashes[clause], frame, key, keyLength, value);
+    if (presence == Presence.UNKNOWN) {
+      guessedLengths[clause] =
+          Math.clamp(engine.maxValueBytes(frame, key, keyLength), 1, MOST_GUESSED_BYTES);
     }
-    return engine.prefetch(frame, key, keyLength) == Engine.READY
-        && engine.get(hashes[clause], frame, key, keyLength, value);
+    return presence == Presence.PRESENT;
   }
 
   /** Sets the bounds; returns the bytes of all keys and values that are stored or returned. */

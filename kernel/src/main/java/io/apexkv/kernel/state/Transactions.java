@@ -4,7 +4,6 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.state.EntryMachine.Outcome;
 import io.apexkv.kernel.store.Ahead;
-import io.apexkv.kernel.store.ColdItems;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.LeaseEnd;
@@ -47,7 +46,6 @@ final class Transactions {
   // Of the last draft.
   private long session;
   private long number;
-  private int leaseWorkBytes;
 
   Transactions(Engine engine, SessionTable sessions, Draft draft) {
     this.engine = engine;
@@ -75,7 +73,7 @@ final class Transactions {
       return false;
     }
     counting =
-        leaseKeys.coldCount(leases.guarded(), LeaseEnd.expiresAtMillis(leases.guardedEndMillis()));
+        leaseKeys.count(leases.guarded(), LeaseEnd.expiresAtMillis(leases.guardedEndMillis()));
     return counting != null;
   }
 
@@ -105,22 +103,21 @@ final class Transactions {
         return ticket;
       }
     }
-    return pinAll(clauses);
+    return engine.mayWait() ? pinAll(clauses) : Engine.READY;
   }
 
   /** The keys of one transaction wait for the disk together. */
   private void beginReads(Clauses clauses) {
-    for (int i = 1; engine.cold() != null && i < clauses.count(); i++) {
+    for (int i = 1; engine.mayWait() && i < clauses.count(); i++) {
       ahead.add(clauses.buffer(), clauses.keyOffset(i), clauses.keyLength(i));
     }
   }
 
   /** A key may have left memory while the entry waited for later ones. */
   private long pinAll(Clauses clauses) {
-    ColdItems cold = engine.cold();
     long ticket = Engine.READY;
-    for (int i = 0; cold != null && ticket == Engine.READY && i < clauses.count(); i++) {
-      ticket = cold.pin(clauses.buffer(), clauses.keyOffset(i), clauses.keyLength(i));
+    for (int i = 0; ticket == Engine.READY && i < clauses.count(); i++) {
+      ticket = engine.pin(clauses.buffer(), clauses.keyOffset(i), clauses.keyLength(i));
     }
     return ticket;
   }
@@ -128,7 +125,6 @@ final class Transactions {
   /** Computes what the entry would do. */
   void draft(long version, long logTimeMillis) {
     draft.make(engine, version, logTimeMillis);
-    leaseWorkBytes = 0;
   }
 
   /** Gives a snapshot the items that will change; false if it has no room for all of them yet. */
@@ -143,8 +139,7 @@ final class Transactions {
             draft.hash(i), clauses.buffer(), clauses.keyOffset(i), clauses.keyLength(i));
       }
     }
-    long lease = draft.leases().changed();
-    return lease == Items.NO_LEASE || leaseKeys.giveToSnapshot(lease, snapshot);
+    return true;
   }
 
   /** Makes the draft the state. One that is outgrown leaves no trace, so that it can be retried. */
@@ -175,18 +170,12 @@ final class Transactions {
   private void changeLease(long lease, long endMillis) {
     if (lease != Items.NO_LEASE) {
       long oldMillis = LeaseEnd.expiresAtMillis(draft.leases().changedOldEndMillis());
-      rest = leaseKeys.coldChange(lease, oldMillis, endMillis);
-    }
-    if (lease != Items.NO_LEASE && rest == null) {
-      leaseWorkBytes =
-          endMillis == DraftLeases.REVOKED
-              ? leaseKeys.revoke(lease)
-              : leaseKeys.renew(lease, endMillis);
+      rest = leaseKeys.change(lease, oldMillis, endMillis);
     }
   }
 
   /** The work of the last transaction, in bytes of entries that would take as long. */
   int workBytes() {
-    return draft.workBytes() + leaseWorkBytes;
+    return draft.workBytes();
   }
 }

@@ -31,7 +31,7 @@ public final class Ahead {
   /** Adds a key. If it is on disk, its read begins. */
   public void add(ByteBuffer buffer, int key, int keyLength) {
     long hash = engine.hash(buffer, key, keyLength);
-    ColdItems cold = engine.cold();
+    DiskTier cold = engine.diskTier();
     if (cold == null) {
       add(hash);
     } else {
@@ -41,7 +41,7 @@ public final class Ahead {
 
   /** How many keys are worth being added at a time. */
   public int keys() {
-    return engine.cold() == null ? KEYS : COLD_KEYS;
+    return engine.diskTier() == null ? KEYS : COLD_KEYS;
   }
 
   /** Touches what was added since. */

@@ -2,6 +2,7 @@ package io.apexkv.kernel.store;
 
 import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
+import java.util.function.Consumer;
 
 /**
  * The contents of one Raft group: a map from keys to values, as the applied entries have made it.
@@ -10,6 +11,9 @@ import java.nio.ByteBuffer;
  * are synchronous steps. So its owner first asks {@link #prefetch} for the key, waits for the
  * ticket if there is one, and then calls {@link #get}, {@link #put} or {@link #delete}, which never
  * wait. Tickets may complete in any order; results depend on the order of the calls alone.
+ *
+ * <p><b>Iteration.</b> {@link Cursor}s and {@link #scan} see all keys. {@link #firstFrom}, {@link
+ * #firstToExpire} and their like see only the memtable.
  *
  * <p>No change fails for want of memory: see {@link Slabs}.
  *
@@ -20,6 +24,30 @@ public interface Engine {
 
   /** What {@link #prefetch} answers if there is nothing to wait for. */
   long READY = 0;
+
+  /** A lookup that {@link #mayWait} costs about as much CPU time as an entry of this size. */
+  int LOOKUP_WORK_BYTES = 2048;
+
+  /** Receives the result of {@link #read}. */
+  interface ReadCallback {
+    /** The item is null if the key is absent, and valid during the call. */
+    void found(int cookie, @Nullable ValueRef item);
+
+    /** A table is corrupt. */
+    void failed(int cookie);
+  }
+
+  /** Receives the entries of {@link #scanIndex}, which are items without their values. */
+  interface IndexVisitor {
+    /** Negative if an entry is before the range, and positive if after it. The range may shrink. */
+    int place(ValueRef entry);
+
+    /** Entries come in any order, and may be repeated or stale. */
+    void take(ValueRef entry);
+
+    /** The scan has ended. It is incomplete if a table is corrupt. */
+    void end(boolean isComplete);
+  }
 
   /** Hears of prefetches that were not ready at once. */
   interface ReadyListener {
@@ -39,23 +67,144 @@ public interface Engine {
    */
   long prefetch(ByteBuffer key, int keyOffset, int keyLength);
 
-  /**
-   * The keys that have left memory; null if none has. While there are such, {@link #prefetch} pins
-   * its key, and {@link #firstFrom} and its like see only the keys in memory.
-   */
-  default @Nullable ColdItems cold() {
+  /** Internal to the store: the tables under the memtable; null while all keys are in memory. */
+  default @Nullable DiskTier diskTier() {
     return null;
   }
 
-  /** Whether only tables know a key. */
-  default boolean isCold(long hash, ByteBuffer key, int keyOffset, int keyLength) {
-    ColdItems cold = cold();
-    return cold != null && cold.isCold(hash, key, keyOffset, keyLength);
+  /** Whether any read may have to wait for the disk. */
+  default boolean mayWait() {
+    return diskTier() != null;
   }
 
-  /** The same for the key of an item. */
-  default boolean isCold(ValueRef item) {
-    return isCold(hash(item), item.buffer(), item.keyOffset(), item.keyLength());
+  /** Whether a read of this key may have to wait. If not, {@link #get} needs no pin. */
+  default boolean mayWait(long hash, ByteBuffer key, int keyOffset, int keyLength) {
+    DiskTier tables = diskTier();
+    return tables != null && tables.isCold(hash, key, keyOffset, keyLength);
+  }
+
+  /**
+   * Like {@link #prefetch}, but may be repeated. A flush can evict a key that was ready at once, so
+   * pin all keys again after a wait.
+   */
+  default long pin(ByteBuffer key, int keyOffset, int keyLength) {
+    DiskTier tables = diskTier();
+    return tables == null ? READY : tables.pin(key, keyOffset, keyLength);
+  }
+
+  /** Pins a key without a lookup, because the caller knows its item; null if it is absent. */
+  default void pinAs(ByteBuffer key, int keyOffset, int keyLength, @Nullable ValueRef item) {
+    DiskTier tables = diskTier();
+    if (tables != null) {
+      tables.pinAs(key, keyOffset, keyLength, item);
+    }
+  }
+
+  /** Releases all prefetched and pinned keys. */
+  default void unpin() {
+    DiskTier tables = diskTier();
+    if (tables != null) {
+      tables.unpin();
+    }
+  }
+
+  /** Whether entries must wait, because a backup is capturing the contents. */
+  default boolean isFrozen() {
+    return false;
+  }
+
+  /** Looks a key up without waiting. If it is unknown, starts to fetch it for a later call. */
+  default Presence peek(long hash, ByteBuffer key, int keyOffset, int keyLength, ValueRef value) {
+    DiskTier tables = diskTier();
+    if (tables != null) {
+      return tables.peek(hash, key, keyOffset, keyLength, value);
+    }
+    if (prefetch(key, keyOffset, keyLength) != READY) {
+      return Presence.UNKNOWN;
+    }
+    return get(hash, key, keyOffset, keyLength, value) ? Presence.PRESENT : Presence.ABSENT;
+  }
+
+  /** An upper bound for the value of a key that {@link #peek} does not know. */
+  default int maxValueBytes(ByteBuffer key, int keyOffset, int keyLength) {
+    DiskTier tables = diskTier();
+    return tables == null ? 0 : tables.maxValueBytes(key, keyOffset, keyLength);
+  }
+
+  /** A lower bound for the expiry time of a key. It needs no disk read. */
+  default long minExpiryMillis(long hash, ByteBuffer key, int keyOffset, int keyLength) {
+    DiskTier tables = diskTier();
+    return tables != null && tables.isCold(hash, key, keyOffset, keyLength)
+        ? tables.firstExpiryMillis()
+        : firstExpiryMillis();
+  }
+
+  /** {@link #READY} if a client's read or scan may start; else a ticket. */
+  default long admitRead(ByteBuffer key, int keyOffset, int keyLength, boolean isScan) {
+    DiskTier tables = diskTier();
+    return tables == null
+        ? prefetch(key, keyOffset, keyLength)
+        : isScan ? tables.admitScan() : READY;
+  }
+
+  /**
+   * Reads a key as of this call, however long the disk takes. The callback runs during the call or
+   * in a later flush.
+   *
+   * @param dueMillis a key that expires by then is absent
+   */
+  default void read(
+      ByteBuffer key,
+      int keyOffset,
+      int keyLength,
+      long dueMillis,
+      ReadCallback callback,
+      int cookie) {
+    long hash = hash(key, keyOffset, keyLength);
+    DiskTier tables = diskTier();
+    if (tables != null && tables.isCold(hash, key, keyOffset, keyLength)) {
+      tables.read(key, keyOffset, keyLength, dueMillis, callback, cookie);
+    } else {
+      ValueRef item = new ValueRef();
+      boolean isLive =
+          get(hash, key, keyOffset, keyLength, item) && item.expiresAtMillis() > dueMillis;
+      callback.found(cookie, isLive ? item : null);
+    }
+  }
+
+  /**
+   * Like {@link #read}, for the first page of a range. The limits only save work: the page may also
+   * have more items, due keys, and values.
+   *
+   * @param callback gets null if a table is corrupt. The page is valid during the call
+   */
+  default void scan(
+      KeySpan span,
+      int maxKeys,
+      int maxBytes,
+      long dueMillis,
+      boolean withValues,
+      Consumer<@Nullable ItemPage> callback) {
+    DiskTier tables = diskTier();
+    if (tables == null) {
+      callback.accept(new MemtablePage(this, span));
+    } else {
+      tables.scan(span, maxKeys, maxBytes, dueMillis, withValues, callback::accept);
+    }
+  }
+
+  /**
+   * Visits a range of the secondary index, which has the keys that {@link #firstFrom} does not see.
+   *
+   * @param isBackwards whether a shrinking range keeps its end, and not its start
+   */
+  default void scanIndex(boolean isBackwards, IndexVisitor visitor) {
+    DiskTier tables = diskTier();
+    if (tables == null) {
+      visitor.end(true);
+    } else {
+      tables.scanIndex(isBackwards, visitor);
+    }
   }
 
   /** The hash of a key, which the operations on it want. */
@@ -117,12 +266,6 @@ public interface Engine {
 
   /** Points {@code value} at the item that expires first; false if none expires. */
   boolean firstToExpire(ValueRef value);
-
-  /**
-   * Moves {@code value} on to the item that expires next; false if there is none. Equal contents
-   * have the same order.
-   */
-  boolean nextToExpire(ValueRef value);
 
   /**
    * Points {@code value} at the first item that is in a lease, or expires and may be a lock; false

@@ -25,8 +25,13 @@ public abstract class ForwardingEngine implements Engine {
   }
 
   @Override
-  public @Nullable ColdItems cold() {
-    return engine.cold();
+  public @Nullable DiskTier diskTier() {
+    return engine.diskTier();
+  }
+
+  @Override
+  public boolean isFrozen() {
+    return engine.isFrozen();
   }
 
   @Override
@@ -80,11 +85,6 @@ public abstract class ForwardingEngine implements Engine {
   @Override
   public boolean firstToExpire(ValueRef value) {
     return engine.firstToExpire(value);
-  }
-
-  @Override
-  public boolean nextToExpire(ValueRef value) {
-    return engine.nextToExpire(value);
   }
 
   @Override

@@ -49,6 +49,22 @@ public final class GrowingBuffer {
     add(item.buffer(), item.item(), item.itemBytes());
   }
 
+  /** Adds an item without its value. Its {@code created} field is 1 if it is renewable, else 0. */
+  public void addWithoutValue(ValueRef item) {
+    int keyBytes = Items.bytes(item.keyLength(), 0);
+    int at = length();
+    add(item.buffer(), item.item(), keyBytes);
+    add(item.buffer(), item.offset() + item.length(), item.itemBytes() - keyBytes - item.length());
+    Items.dropValue(buffer, at);
+    Items.setHistory(buffer, at, item.isRenewable() ? 1 : 0, item.changed());
+  }
+
+  /** Replaces the contents. */
+  public void set(ByteBuffer source, int offset, int bytes) {
+    clear();
+    add(source, offset, bytes);
+  }
+
   public void addInt(int value) {
     int at = extend(Integer.BYTES);
     buffer.putInt(at, value);

@@ -218,8 +218,8 @@ public final class MemoryEngine implements Engine {
     return pointAt(expiring.first(), value);
   }
 
-  @Override
-  public boolean nextToExpire(ValueRef value) {
+  /** For tests of the expiry order. */
+  boolean nextToExpire(ValueRef value) {
     return pointAt(expiring.after(value.buffer(), value.item()), value);
   }
 

@@ -8,7 +8,7 @@
  *   <li>{@link io.apexkv.kernel.store.Engine}: get, put, delete; <em>prefetch</em> before them.
  *       {@link io.apexkv.kernel.store.ValueRef} points at a value where it lies.
  *   <li>{@link io.apexkv.kernel.store.MemoryEngine}: the engine that keeps everything in memory.
- *   <li>{@link io.apexkv.kernel.store.ColdItems}: the keys that have left memory for the tables of
+ *   <li>{@link io.apexkv.kernel.store.DiskTier}: the keys that have left memory for the tables of
  *       the package {@code table}.
  *   <li>{@code HashTable}: from the hash of a key to the address of its <em>item</em> (key and
  *       value, {@code Items}). Extendible hashing: a <em>directory</em> of pages that are split and

@@ -11,7 +11,7 @@ import io.apexkv.kernel.node.MiniHistory;
 import io.apexkv.kernel.node.MiniHistory.Reply;
 import io.apexkv.kernel.node.MiniHistory.Row;
 import io.apexkv.kernel.revision.MvccModel.Event;
-import io.apexkv.kernel.store.ColdItems.Next;
+import io.apexkv.kernel.store.Cursor.State;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.table.LsmFixture;
 import io.apexkv.kernel.store.table.LsmFixture.Setup;
@@ -285,7 +285,7 @@ final class MvccModelTest {
         store.resume(1 << random.nextInt(22), () -> lsm.mayChange() && random.nextInt(50) > 0);
         if (entry.getAsBoolean()) {
           store.end();
-          lsm.unpin();
+          lsm.engine().unpin();
           return;
         }
         lsm.awaitTicket(store.ticket());
@@ -385,10 +385,10 @@ final class MvccModelTest {
     public void step() {
       for (int left = reads.size(); left > 0; left--) {
         Read read = reads.remove();
-        Next state = areReadsStalled ? Next.WAIT : read.reader().goOn(nowMillis);
-        if (state == Next.WAIT) {
+        State state = areReadsStalled ? State.WAIT : read.reader().goOn(nowMillis);
+        if (state == State.WAIT) {
           reads.add(read);
-        } else if (state == Next.END) {
+        } else if (state == State.END) {
           read.then().accept(reply(read.reader().answer()));
         } else {
           assertTrue(lsm.isCorrupt(), "only corruption fails a read");

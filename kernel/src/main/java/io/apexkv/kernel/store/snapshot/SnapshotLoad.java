@@ -3,7 +3,7 @@ package io.apexkv.kernel.store.snapshot;
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.session.SavedSession;
-import io.apexkv.kernel.store.ColdItems;
+import io.apexkv.kernel.store.DiskTier;
 import io.apexkv.kernel.store.Items;
 
 /** Makes a group's state what a snapshot holds, while the node runs. */
@@ -77,7 +77,7 @@ final class SnapshotLoad {
     if (!isEmpty) {
       return Progress.LOADING;
     }
-    ColdItems cold = state.engine().cold();
+    DiskTier cold = state.engine().diskTier();
     problem = cold == null || !problem.isEmpty() ? problem : cold.problem();
     isWrong |= !problem.isEmpty();
     isGivenUp |= reader.isDamaged() || isWrong;
@@ -158,7 +158,7 @@ final class SnapshotLoad {
   }
 
   private boolean isWhole() {
-    ColdItems cold = state.engine().cold();
+    DiskTier cold = state.engine().diskTier();
     problem = cold == null ? "" : cold.problem();
     return problem.isEmpty()
         && reader.crc() == header.crc()

@@ -4,7 +4,7 @@ import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.session.SessionSweep;
-import io.apexkv.kernel.store.ColdItems;
+import io.apexkv.kernel.store.DiskTier;
 import io.apexkv.kernel.store.ItemSink;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.wire.Configuration;
@@ -75,13 +75,13 @@ final class SnapshotSave implements ItemSink, SessionSweep.Output {
   }
 
   private static long items(GroupState state) {
-    ColdItems cold = state.engine().cold();
+    DiskTier cold = state.engine().diskTier();
     return cold == null ? state.engine().size() : cold.savedItems();
   }
 
   /** Bytes of the items that a group's snapshot would have. */
   static long itemBytes(GroupState state) {
-    ColdItems cold = state.engine().cold();
+    DiskTier cold = state.engine().diskTier();
     return cold != null
         ? cold.savedBytes()
         : state.engine().bytes() + state.engine().size() * Items.HEADER_BYTES;
@@ -121,7 +121,7 @@ final class SnapshotSave implements ItemSink, SessionSweep.Output {
   }
 
   private boolean owesRows() {
-    ColdItems cold = state.engine().cold();
+    DiskTier cold = state.engine().diskTier();
     return cold != null && cold.owesRows();
   }
 

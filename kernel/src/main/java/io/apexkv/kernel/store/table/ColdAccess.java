@@ -1,17 +1,21 @@
 package io.apexkv.kernel.store.table;
 
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.store.ColdItems;
+import io.apexkv.kernel.store.CopiedPage;
+import io.apexkv.kernel.store.Cursor;
+import io.apexkv.kernel.store.DiskTier;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.LazyTicket;
 import io.apexkv.kernel.store.MemoryEngine;
+import io.apexkv.kernel.store.Presence;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.HiddenKeys;
 import java.nio.ByteBuffer;
+import java.util.function.Consumer;
 
 /** The way from a {@link TieredEngine} to its tables. */
-final class ColdAccess implements ColdItems, ColdItems.Reader {
+final class ColdAccess implements DiskTier, Engine.ReadCallback {
   private final TieredEngine engine;
   private final MemoryEngine memtable;
   private final GroupTables tables;
@@ -59,7 +63,12 @@ final class ColdAccess implements ColdItems, ColdItems.Reader {
 
   @Override
   public void read(
-      ByteBuffer key, int keyOffset, int keyLength, long dueMillis, Reader reader, int cookie) {
+      ByteBuffer key,
+      int keyOffset,
+      int keyLength,
+      long dueMillis,
+      Engine.ReadCallback reader,
+      int cookie) {
     readers
         .lookup(key, keyOffset, keyLength)
         .asOf(dueMillis)
@@ -67,7 +76,7 @@ final class ColdAccess implements ColdItems, ColdItems.Reader {
   }
 
   @Override
-  public void readLists(boolean isBackwards, ListReader reader) {
+  public void scanIndex(boolean isBackwards, Engine.IndexVisitor reader) {
     new ListsRead(readers, tables.runs(), list -> true, isBackwards, reader).goOn();
   }
 
@@ -117,7 +126,7 @@ final class ColdAccess implements ColdItems, ColdItems.Reader {
   }
 
   @Override
-  public int mostValueBytes(ByteBuffer key, int keyOffset, int keyLength) {
+  public int maxValueBytes(ByteBuffer key, int keyOffset, int keyLength) {
     int bytes = 0;
     for (SortedRun run : tables.runs().list()) {
       int place = run.floor(key, keyOffset, keyLength, false);
@@ -149,12 +158,12 @@ final class ColdAccess implements ColdItems, ColdItems.Reader {
   }
 
   @Override
-  public Walk dueKeys(long dueMillis) {
-    return expiry.walk(dueMillis);
+  public @Nullable Cursor dueKeys(long dueMillis) {
+    return firstExpiryMillis() > dueMillis ? null : expiry.walk(dueMillis);
   }
 
   @Override
-  public @Nullable Walk renewables(long lease, long fromMillis, long toMillis) {
+  public @Nullable Cursor renewables(long lease, long fromMillis, long toMillis) {
     if (!tables.runs().mayHaveRenewables(fromMillis, toMillis)) {
       return null;
     }
@@ -163,23 +172,23 @@ final class ColdAccess implements ColdItems, ColdItems.Reader {
   }
 
   @Override
-  public boolean takesPage() {
+  public boolean admitsScan() {
     return readers.takesPage();
   }
 
   @Override
-  public long prefetchPage() {
-    return takesPage() ? Engine.READY : tickets.after(readers::await);
+  public long admitScan() {
+    return admitsScan() ? Engine.READY : tickets.after(readers::await);
   }
 
   @Override
-  public void read(
+  public void scan(
       KeySpan span,
       int mostKeys,
       int mostBytes,
       long dueMillis,
       boolean withValues,
-      PageReader reader) {
+      Consumer<@Nullable CopiedPage> reader) {
     PageList newest =
         new PageList(span, mostKeys, mostBytes, dueMillis, withValues, readers.reads().knobs());
     boolean hasItem =
@@ -201,11 +210,6 @@ final class ColdAccess implements ColdItems, ColdItems.Reader {
   @Override
   public LazyTicket newTicket() {
     return tickets.lazy();
-  }
-
-  @Override
-  public boolean isFrozen() {
-    return engine.isFrozen();
   }
 
   @Override

@@ -3,7 +3,8 @@ package io.apexkv.kernel.store.table;
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.store.ColdItems;
+import io.apexkv.kernel.store.Cursor;
+import io.apexkv.kernel.store.DiskTier;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.LazyTicket;
@@ -15,7 +16,7 @@ import java.util.function.Consumer;
  * Finds the key of a group that expires next, in memory or in tables. Between entries it passes
  * outdated heads, so that no entry has to wait for many of them.
  */
-final class ColdExpiry implements ColdItems.Reader {
+final class ColdExpiry implements Engine.ReadCallback {
 
   /** Nobody tells it when a write outdates the first head. */
   private static final long RECHECK_NANOS = 1_000_000_000;
@@ -55,22 +56,33 @@ final class ColdExpiry implements ColdItems.Reader {
     return fronts;
   }
 
-  /** As {@link ColdItems#dueKeys}. */
-  ColdItems.Walk walk(long dueMillis) {
-    return new ColdItems.Walk() {
+  /** As {@link DiskTier#dueKeys}. */
+  Cursor walk(long dueMillis) {
+    return new Cursor() {
+      private final ValueRef first = new ValueRef();
+      private long awaited;
+
       @Override
-      public long pinNext() {
-        return pinFirstDue(dueMillis);
+      public State peek() {
+        awaited = pinFirstDue(dueMillis);
+        return awaited != Engine.READY
+            ? State.WAIT
+            : firstDue(dueMillis, first) ? State.ITEM : State.END;
       }
 
       @Override
-      public boolean next(ValueRef first) {
-        return firstDue(dueMillis, first);
+      public ValueRef item() {
+        return first;
       }
 
       @Override
-      public void take() {
+      public void advance() {
         cold.unpin();
+      }
+
+      @Override
+      public long suspend() {
+        return awaited;
       }
     };
   }
@@ -150,7 +162,7 @@ final class ColdExpiry implements ColdItems.Reader {
     checked = front;
     checkedAt = front.at();
     ValueRef head = front.head();
-    if (!engine.isCold(head)) {
+    if (!cold.isCold(engine.hash(head), head.buffer(), head.keyOffset(), head.keyLength())) {
       found(0, cold.get(head, item) ? item : null);
       return;
     }

@@ -51,7 +51,7 @@ final class ListWriter {
       return;
     }
     int head = heads.length();
-    TableList.putHead(heads, item);
+    heads.addWithoutValue(item);
     if (item.isRenewable()) {
       renewFromMillis = Math.min(renewFromMillis, item.expiresAtMillis());
       renewToMillis = Math.max(renewToMillis, item.expiresAtMillis());

@@ -2,7 +2,7 @@ package io.apexkv.kernel.store.table;
 
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
-import io.apexkv.kernel.store.ColdItems;
+import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.ValueRef;
 import java.nio.ByteBuffer;
@@ -18,7 +18,7 @@ final class ListsRead {
   private final Runs runs;
   private final Predicate<TableList> isWanted;
   private final boolean isBackwards;
-  private final ColdItems.ListReader reader;
+  private final Engine.IndexVisitor reader;
   private final ValueRef head = new ValueRef();
 
   /** Those that wait for no disk. */
@@ -34,7 +34,7 @@ final class ListsRead {
       Runs runs,
       Predicate<TableList> isWanted,
       boolean isBackwards,
-      ColdItems.ListReader reader) {
+      Engine.IndexVisitor reader) {
     knobs = readers.reads().knobs();
     this.readers = readers;
     this.runs = runs;

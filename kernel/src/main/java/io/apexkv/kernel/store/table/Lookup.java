@@ -1,7 +1,7 @@
 package io.apexkv.kernel.store.table;
 
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.store.ColdItems;
+import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.GrowingBuffer;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.ValueRef;
@@ -24,7 +24,7 @@ final class Lookup extends TableDescent {
   private final GrowingBuffer key = new GrowingBuffer();
   private final ValueRef item = new ValueRef();
   private @Nullable Runs runs;
-  private ColdItems.@Nullable Reader reader;
+  private Engine.@Nullable ReadCallback reader;
   private Effort effort = Effort.DISK;
   private int cookie;
   private long dueMillis;
@@ -44,8 +44,7 @@ final class Lookup extends TableDescent {
 
   /** Sets what is looked for. */
   Lookup of(ByteBuffer buffer, int keyOffset, int keyLength) {
-    key.clear();
-    key.add(buffer, keyOffset, keyLength);
+    key.set(buffer, keyOffset, keyLength);
     hash = KeyFilter.hash(buffer, keyOffset, keyLength);
     dueMillis = Long.MIN_VALUE;
     return this;
@@ -57,7 +56,7 @@ final class Lookup extends TableDescent {
     return this;
   }
 
-  void begin(Runs in, Effort newEffort, ColdItems.Reader newReader, int newCookie) {
+  void begin(Runs in, Effort newEffort, Engine.ReadCallback newReader, int newCookie) {
     runs = in;
     effort = newEffort;
     reader = newReader;

@@ -100,8 +100,7 @@ final class Merge implements TableSource {
 
   @Override
   public void take(ValueRef item) {
-    lastKey.clear();
-    lastKey.add(item.buffer(), item.keyOffset(), item.keyLength());
+    lastKey.set(item.buffer(), item.keyOffset(), item.keyLength());
     Objects.requireNonNull(items).take();
   }
 

@@ -2,8 +2,9 @@ package io.apexkv.kernel.store.table;
 
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
-import io.apexkv.kernel.store.ColdPage;
+import io.apexkv.kernel.store.CopiedPage;
 import io.apexkv.kernel.store.GrowingBuffer;
+import io.apexkv.kernel.store.ItemPage;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.ValueRef;
 import java.nio.ByteBuffer;
@@ -72,7 +73,7 @@ final class PageList {
     if (withValues || item.isTombstone()) {
       items.add(item);
     } else {
-      TableList.putHead(items, item);
+      items.addWithoutValue(item);
     }
     if (item.isTombstone()) {
       tombstoneBytes += item.itemBytes();
@@ -85,8 +86,8 @@ final class PageList {
 
   /** Takes what two lists leave of each key. The older one has no tombstones, nor has this one. */
   PageList merge(PageList older, PageList newer) {
-    ColdPage olds = older.page(KeySpan.OPEN);
-    ColdPage news = newer.page(KeySpan.OPEN);
+    ItemPage olds = older.page(KeySpan.OPEN);
+    ItemPage news = newer.page(KeySpan.OPEN);
     ValueRef old = new ValueRef();
     ValueRef next = new ValueRef();
     boolean hasOld = olds.first(old);
@@ -106,7 +107,7 @@ final class PageList {
 
   /** Takes the items of a later part of the span; false if it has no room for all. */
   boolean takeAll(PageList later) {
-    ColdPage page = later.page(KeySpan.OPEN);
+    ItemPage page = later.page(KeySpan.OPEN);
     ValueRef item = new ValueRef();
     boolean hasItem = page.first(item);
     while (hasItem && offer(item)) {
@@ -120,7 +121,7 @@ final class PageList {
     return span.isBackwards() ? -order : order;
   }
 
-  ColdPage page(ByteBuffer rest) {
-    return new ColdPage(items.buffer(), rest);
+  CopiedPage page(ByteBuffer rest) {
+    return new CopiedPage(items.buffer(), rest);
   }
 }

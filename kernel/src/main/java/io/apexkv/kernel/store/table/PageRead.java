@@ -3,7 +3,7 @@ package io.apexkv.kernel.store.table;
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.store.ColdItems;
+import io.apexkv.kernel.store.CopiedPage;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.ValueRef;
@@ -32,7 +32,7 @@ final class PageRead extends TableDescent {
   private final PageList newest;
   private final PageList page;
   private final int mostBytes;
-  private final ColdItems.PageReader reader;
+  private final Consumer<@Nullable CopiedPage> reader;
   private final Consumer<Runnable> later;
   private final ValueRef item = new ValueRef();
   private int mostKeys;
@@ -62,7 +62,7 @@ final class PageRead extends TableDescent {
       PageList newest,
       int mostKeys,
       int mostBytes,
-      ColdItems.PageReader reader,
+      Consumer<@Nullable CopiedPage> reader,
       Consumer<Runnable> later) {
     super(reads);
     knobs = reads.knobs();
@@ -207,7 +207,7 @@ final class PageRead extends TableDescent {
     } else {
       ByteBuffer rest = wantsMore ? passed : page.span().end();
       runs.endRead();
-      reader.read(page.page(rest.equals(whole.end()) ? KeySpan.OPEN : rest));
+      reader.accept(page.page(rest.equals(whole.end()) ? KeySpan.OPEN : rest));
     }
   }
 
@@ -215,7 +215,7 @@ final class PageRead extends TableDescent {
   public void failed() {
     end();
     runs.endRead();
-    reader.read(null);
+    reader.accept(null);
   }
 
   private boolean isBack() {

@@ -3,7 +3,7 @@ package io.apexkv.kernel.store.table;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.store.ColdItems;
+import io.apexkv.kernel.store.DiskTier;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.GrowingBuffer;
 import io.apexkv.kernel.store.Items;
@@ -15,7 +15,7 @@ import java.nio.ByteBuffer;
  * Copies of the cold items that a group's next entry needs. So the entry can be applied in one
  * step, whatever the cache has lost while it waited for its other keys.
  */
-final class Pins implements ColdItems.Reader {
+final class Pins implements Engine.ReadCallback {
 
   private static final int ABSENT = -1;
 
@@ -52,7 +52,7 @@ final class Pins implements ColdItems.Reader {
     this.blocked = blocked;
   }
 
-  /** As {@link ColdItems#pin}, for a key that the memtable lacks. */
+  /** As {@link DiskTier#pin}, for a key that the memtable lacks. */
   long pin(ByteBuffer key, int keyOffset, int keyLength) {
     if (placeOf(key, keyOffset, keyLength) >= 0) {
       return Engine.READY;
@@ -64,8 +64,7 @@ final class Pins implements ColdItems.Reader {
     if (!isLooking) {
       isLooking = true;
       hold(mostBytes);
-      wanted.clear();
-      wanted.add(key, keyOffset, keyLength);
+      wanted.set(key, keyOffset, keyLength);
       readers
           .lookup(key, keyOffset, keyLength)
           .begin(tables.runs(), Lookup.Effort.DISK, this, ++asked);
@@ -82,7 +81,7 @@ final class Pins implements ColdItems.Reader {
     endLookup();
   }
 
-  /** See {@link ColdItems#pinAs}. */
+  /** See {@link DiskTier#pinAs}. */
   void pinAs(ByteBuffer key, int keyOffset, int keyLength, @Nullable ValueRef item) {
     if (placeOf(key, keyOffset, keyLength) < 0) {
       keys.addInt(keyLength);

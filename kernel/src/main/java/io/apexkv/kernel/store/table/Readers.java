@@ -5,10 +5,12 @@ import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.store.ColdItems;
+import io.apexkv.kernel.store.CopiedPage;
+import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.KeySpan;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.function.Consumer;
 
 /** The lookups, pages and pins of all groups of a node. Their bounds keep the heap small. */
 final class Readers {
@@ -91,14 +93,14 @@ final class Readers {
       PageList newest,
       int mostKeys,
       int mostBytes,
-      ColdItems.PageReader reader) {
+      Consumer<@Nullable CopiedPage> reader) {
     pages++;
-    ColdItems.PageReader counted =
+    Consumer<@Nullable CopiedPage> counted =
         page -> {
           Check.that(pages > 0, "each range read completes once");
           pages--;
           hasRoomAgain = true;
-          reader.read(page);
+          reader.accept(page);
         };
     new PageRead(reads, tables, span, newest, mostKeys, mostBytes, counted, this::later).pass();
   }
@@ -142,7 +144,7 @@ final class Readers {
     reads.flush();
     for (int left = knobs.get(Knob.LOOKUP_BYTES);
         !due.isEmpty() && knobs.hasLeft(Knob.LOOKUP_BYTES, left); ) {
-      left -= ColdItems.WORK_BYTES + due.removeFirst().look();
+      left -= Engine.LOOKUP_WORK_BYTES + due.removeFirst().look();
     }
     for (int left = hasRoomAgain ? waiting.size() : 0; left > 0; left--) {
       waiting.removeFirst().run();

@@ -3,7 +3,8 @@ package io.apexkv.kernel.store.table;
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.store.ColdItems;
+import io.apexkv.kernel.store.Cursor;
+import io.apexkv.kernel.store.DiskTier;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.GrowingBuffer;
 import io.apexkv.kernel.store.Items;
@@ -21,9 +22,9 @@ import java.util.function.Predicate;
  * <p>It collects some heads at a time, from the memtable and the runs of one moment. So it misses
  * no key that leaves memory meanwhile.
  */
-final class RenewableWalk implements ColdItems.Walk, ColdItems.ListReader {
+final class RenewableWalk implements Cursor, Engine.IndexVisitor {
 
-  /** See {@link ColdItems#renewables}. */
+  /** See {@link DiskTier#renewables}. */
   record Wanted(long lease, long fromMillis, long toMillis) {}
 
   private static final int KEYS_AHEAD = 128;
@@ -46,6 +47,7 @@ final class RenewableWalk implements ColdItems.Walk, ColdItems.ListReader {
   private boolean isReading;
 
   private int keysAhead;
+  private long awaited;
 
   RenewableWalk(
       TieredEngine engine, ColdAccess cold, Readers readers, Tickets tickets, Wanted wanted) {
@@ -58,7 +60,12 @@ final class RenewableWalk implements ColdItems.Walk, ColdItems.ListReader {
   }
 
   @Override
-  public long pinNext() {
+  public State peek() {
+    awaited = pinNext();
+    return awaited != Engine.READY ? State.WAIT : heads.isEmpty() ? State.END : State.ITEM;
+  }
+
+  private long pinNext() {
     while (!isReading && (isCut || !heads.isEmpty())) {
       if (heads.isEmpty()) {
         collect();
@@ -72,7 +79,7 @@ final class RenewableWalk implements ColdItems.Walk, ColdItems.ListReader {
       if (cold.get(heads.first(), item) && isPresent(heads.first())) {
         break;
       }
-      take();
+      advance();
     }
     return isReading ? ticket.take() : Engine.READY;
   }
@@ -96,13 +103,17 @@ final class RenewableWalk implements ColdItems.Walk, ColdItems.ListReader {
   }
 
   @Override
-  public boolean next(ValueRef next) {
-    next.set(item);
-    return !heads.isEmpty();
+  public ValueRef item() {
+    return item;
   }
 
   @Override
-  public void take() {
+  public long suspend() {
+    return awaited;
+  }
+
+  @Override
+  public void advance() {
     last = heads.removeFirst();
     keysAhead--;
     cold.unpin();
@@ -151,7 +162,7 @@ final class RenewableWalk implements ColdItems.Walk, ColdItems.ListReader {
 
   private void add(ValueRef of) {
     GrowingBuffer bytes = new GrowingBuffer();
-    TableList.putHead(bytes, of);
+    bytes.addWithoutValue(of);
     ValueRef head = new ValueRef();
     head.set(bytes.buffer(), 0);
     heads.add(head);

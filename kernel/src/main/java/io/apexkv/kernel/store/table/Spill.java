@@ -3,7 +3,6 @@ package io.apexkv.kernel.store.table;
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.store.ColdItems.Next;
 import io.apexkv.kernel.store.GrowingBuffer;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.MemoryEngine;
@@ -154,8 +153,7 @@ final class Spill implements TableSource {
   }
 
   private void note(GrowingBuffer key) {
-    key.clear();
-    key.add(next.buffer(), next.keyOffset(), next.keyLength());
+    key.set(next.buffer(), next.keyOffset(), next.keyLength());
   }
 
   private boolean firstBehind(GrowingBuffer key) {

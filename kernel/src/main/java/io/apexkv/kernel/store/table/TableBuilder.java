@@ -112,8 +112,7 @@ final class TableBuilder {
     out.add(item);
     listed.add(item);
     hashes[sectionKeys++] = KeyFilter.hash(item.buffer(), item.keyOffset(), item.keyLength());
-    lastKey.clear();
-    lastKey.add(item.buffer(), item.keyOffset(), item.keyLength());
+    lastKey.set(item.buffer(), item.keyOffset(), item.keyLength());
     itemBytes += bytes;
     mostValueBytes = Math.max(mostValueBytes, item.length());
   }

@@ -1,6 +1,5 @@
 package io.apexkv.kernel.store.table;
 
-import io.apexkv.kernel.store.GrowingBuffer;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.TierRules;
 import io.apexkv.kernel.store.ValueRef;
@@ -52,19 +51,6 @@ public record TableList(
 
   boolean mayHaveRenewables(long fromMillis, long toMillis) {
     return Math.max(fromMillis, renewFromMillis) <= Math.min(toMillis, renewToMillis);
-  }
-
-  /**
-   * Writes an item without its value. In the place of its creation it says whether it is renewable.
-   */
-  static void putHead(GrowingBuffer out, ValueRef item) {
-    int keyBytes = Items.bytes(item.keyLength(), 0);
-    int head = out.length();
-    out.add(item.buffer(), item.item(), keyBytes);
-    out.add(
-        item.buffer(), item.offset() + item.length(), item.itemBytes() - keyBytes - item.length());
-    Items.dropValue(out.buffer(), head);
-    Items.setHistory(out.buffer(), head, item.isRenewable() ? 1 : 0, item.changed());
   }
 
   static boolean isRenewable(ValueRef head) {

@@ -1,7 +1,7 @@
 package io.apexkv.kernel.store.table;
 
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.store.ColdItems;
+import io.apexkv.kernel.store.DiskTier;
 import io.apexkv.kernel.store.ForwardingEngine;
 import io.apexkv.kernel.store.ItemSink;
 import io.apexkv.kernel.store.Items;
@@ -63,7 +63,7 @@ final class TieredEngine extends ForwardingEngine {
   }
 
   @Override
-  public @Nullable ColdItems cold() {
+  public @Nullable DiskTier diskTier() {
     return isTiered ? cold : null;
   }
 
@@ -184,7 +184,7 @@ final class TieredEngine extends ForwardingEngine {
     return isTiered ? Math.min(millis, cold.firstExpiryMillis()) : millis;
   }
 
-  // The order of the keys in memory. All keys are in pages of ColdItems.
+  // The order of the keys in memory. All keys are in pages of DiskTier.
 
   @Override
   public boolean firstFrom(ByteBuffer key, int keyOffset, int keyLength, ValueRef value) {
@@ -351,13 +351,14 @@ final class TieredEngine extends ForwardingEngine {
     memtable.forgetSlack();
   }
 
-  /** See {@link ColdItems#isFrozen}. */
+  /** See {@link Engine#isFrozen}. */
   void setFrozen(boolean freezes) {
     isFrozen = freezes;
   }
 
-  boolean isFrozen() {
-    return isFrozen;
+  @Override
+  public boolean isFrozen() {
+    return isTiered && isFrozen;
   }
 
   void endSpill() {

@@ -17,7 +17,7 @@ import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.kit.Configs;
 import io.apexkv.kernel.kit.HeapMemory;
-import io.apexkv.kernel.store.ColdItems;
+import io.apexkv.kernel.store.DiskTier;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.MemoryEngine;
@@ -169,7 +169,7 @@ public final class LsmFixture implements SnapshotScheduler, TableRoom, Tiers.Dam
     disk.list(listing, 0, listing.capacity(), (_, _, _) -> store.recovered());
     device.settle(disk);
     durable.items().forEach(item -> engine.load(item, 0, item.capacity()));
-    ColdItems tables = engine.cold();
+    DiskTier tables = engine.diskTier();
     assertEquals("", tables == null ? "" : tables.problem());
     store.loaded(GROUP);
   }
@@ -210,17 +210,10 @@ public final class LsmFixture implements SnapshotScheduler, TableRoom, Tiers.Dam
     isInEntry = true;
     await(this::mayChange);
     entry.run();
-    unpin();
+    engine.unpin();
     isInEntry = false;
     if (random.nextInt(8) == 0) {
       step();
-    }
-  }
-
-  public void unpin() {
-    ColdItems tables = engine.cold();
-    if (tables != null) {
-      tables.unpin();
     }
   }
 
@@ -297,7 +290,7 @@ public final class LsmFixture implements SnapshotScheduler, TableRoom, Tiers.Dam
 
   @Override
   public boolean mayChange(long group) {
-    ColdItems tables = engine.cold();
+    DiskTier tables = engine.diskTier();
     return tables == null || !tables.owesRows();
   }
 

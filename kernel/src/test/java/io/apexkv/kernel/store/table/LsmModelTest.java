@@ -8,8 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.store.ColdItems;
+import io.apexkv.kernel.store.Cursor;
 import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.ExpiryCursor;
+import io.apexkv.kernel.store.ItemPage;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.ValueRef;
@@ -258,29 +260,23 @@ final class LsmModelTest {
 
     private void expire(long millis) {
       Engine engine = lsm.engine();
-      ColdItems tables = engine.cold();
-      if (tables == null) {
-        return;
-      }
+      ExpiryCursor keys = new ExpiryCursor(engine);
+      keys.openDue(millis);
       nowMillis = millis;
       visit(
-          tables.dueKeys(millis),
+          keys,
           item -> item.expiresAtMillis() <= millis,
           item -> {
             assertTrue(engine.firstExpiryMillis() <= item.expiresAtMillis());
-            engine.delete(engine.hash(found), bytes(item.key()), 0, item.key().length());
+            engine.delete(engine.hash(keys.item()), bytes(item.key()), 0, item.key().length());
             model.remove(item.key());
           });
     }
 
     private void renew(int lease) {
       Engine engine = lsm.engine();
-      ColdItems tables = engine.cold();
-      ColdItems.Walk keys =
-          tables == null ? null : tables.renewables(lease, leaseEnds[lease], leaseEnds[lease]);
-      if (keys == null) {
-        return;
-      }
+      ExpiryCursor keys = new ExpiryCursor(engine);
+      keys.openLease(lease, leaseEnds[lease]);
       leaseEnds[lease] += 1000;
       long end = leaseEnds[lease];
       visit(
@@ -288,41 +284,38 @@ final class LsmModelTest {
           item -> item.lease() == lease,
           item -> {
             String key = item.key();
-            engine.replaceExpiry(engine.hash(found), bytes(key), 0, key.length(), end);
+            engine.replaceExpiry(engine.hash(keys.item()), bytes(key), 0, key.length(), end);
             model.put(key, new Item(key, item.value(), item.created(), item.changed(), end, lease));
           });
     }
 
     /** The cursor must return exactly the matching items, in expiry order. */
-    private void visit(ColdItems.Walk cursor, Predicate<Item> filter, Consumer<Item> change) {
+    private void visit(Cursor cursor, Predicate<Item> filter, Consumer<Item> change) {
       Comparator<Item> order =
           Comparator.comparingLong(Item::expiresAtMillis).thenComparingLong(Item::changed);
       for (Item expected : model.values().stream().filter(filter).sorted(order).toList()) {
         lsm.idle(expected.changed() % 8 == 0 ? 1 : 0);
         assertEquals(expected, next(cursor));
         change.accept(expected);
-        cursor.take();
+        cursor.advance();
       }
       assertEquals(null, next(cursor));
     }
 
-    private @Nullable Item next(ColdItems.Walk cursor) {
-      awaitReady(cursor::pinNext);
-      return cursor.next(found) ? Item.of(found) : null;
+    private @Nullable Item next(Cursor cursor) {
+      while (cursor.peek() == Cursor.State.WAIT) {
+        lsm.awaitTicket(cursor.suspend());
+      }
+      return cursor.peek() == Cursor.State.ITEM ? Item.of(cursor.item()) : null;
     }
 
     /** Starts a point read, which may end during later actions. */
     private void get(String key) {
       Engine engine = lsm.engine();
-      long hash = engine.hash(bytes(key), 0, key.length());
-      ColdItems tables = engine.cold();
-      if (tables == null || !tables.isCold(hash, bytes(key), 0, key.length())) {
-        return;
-      }
       Item stored = model.get(key);
       Item expected = stored != null && stored.expiresAtMillis() > nowMillis ? stored : null;
-      ColdItems.Reader reader =
-          new ColdItems.Reader() {
+      Engine.ReadCallback reader =
+          new Engine.ReadCallback() {
             @Override
             public void found(int cookie, @Nullable ValueRef item) {
               pendingReads--;
@@ -335,20 +328,19 @@ final class LsmModelTest {
             }
           };
       pendingReads++;
-      tables.read(bytes(key), 0, key.length(), nowMillis, reader, 0);
+      engine.read(bytes(key), 0, key.length(), nowMillis, reader, 0);
     }
 
     /** Starts to read a page. It may end anywhere, but must have all keys up to its end. */
     private void scan(KeySpan span, int maxKeys, Consumer<ByteBuffer> then) {
-      ColdItems tables = lsm.engine().cold();
-      if (tables == null) {
-        return;
-      }
-      awaitReady(tables::prefetchPage);
+      Engine engine = lsm.engine();
+      awaitReady(() -> engine.admitRead(KeySpan.OPEN, 0, 0, true));
+      long dueMillis = nowMillis;
+      boolean isBounded = engine.mayWait();
       NavigableMap<String, Item> before = new TreeMap<>(slice(model, span));
       before.values().removeIf(item -> item.expiresAtMillis() <= nowMillis);
       pendingReads++;
-      ColdItems.PageReader reader =
+      Consumer<@Nullable ItemPage> reader =
           page -> {
             if (page == null) {
               readFailed();
@@ -360,13 +352,14 @@ final class LsmModelTest {
             for (boolean has = page.first(item); has; has = page.step(item)) {
               items.add(Item.of(item));
             }
+            items.removeIf(each -> !isBounded && each.expiresAtMillis() <= dueMillis);
             KeySpan covered = page.rest().capacity() == 0 ? span : span.until(page.rest());
             List<Item> expected = List.copyOf(slice(before, covered).values());
             assertIterableEquals(span.isBackwards() ? expected.reversed() : expected, items);
-            assertTrue(items.size() <= maxKeys);
+            assertTrue(!isBounded || items.size() <= maxKeys);
             then.accept(page.rest());
           };
-      tables.read(span, maxKeys, 256 << 10, nowMillis, true, reader);
+      engine.scan(span, maxKeys, 256 << 10, nowMillis, true, reader);
     }
 
     private void readFailed() {

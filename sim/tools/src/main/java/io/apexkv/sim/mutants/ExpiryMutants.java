@@ -120,8 +120,8 @@ final class ExpiryMutants {
               List.of(
                   new Edit(
                       "io.apexkv.kernel.state.FreshTime",
-                      "item.expiresAtMillis() > beforeMillis",
-                      "false")),
+                      "renew(version, beforeMillis, nowMillis);",
+                      "")),
               Set.of(FaultFamily.POWER_LOSS),
               Checker.TIME_TO_LIVE)
           .alsoIn("keys-expire-in-a-downtime");

@@ -65,8 +65,8 @@ final class LockMutants {
           List.of(
               new Edit(
                   LEASE,
-                  "item.keyLength(), expiresAtMillis);\n",
-                  "item.keyLength(), expiresAtMillis); if (workBytes > 0) { break; }\n")),
+                  "key.keyLength(), newEnd)",
+                  "key.keyLength(), steps.keys() == 0 ? newEnd : key.expiryField())")),
           Set.of(),
           Checker.SERIALIZABLE);
 

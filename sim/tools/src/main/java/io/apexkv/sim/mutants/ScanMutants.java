@@ -15,8 +15,8 @@ final class ScanMutants {
           List.of(
               new Edit(
                   "io.apexkv.kernel.replica.ReadAnswers",
-                  "applier.version(), logTimeMillis",
-                  "applier.raft().view().lastIndex(), logTimeMillis")),
+                  "state, applier.version()",
+                  "state, applier.raft().view().lastIndex()")),
           Set.of(),
           Checker.SCAN_PAGES);
 

@@ -143,9 +143,9 @@ final class TableMutants {
           "A lease finds its keys in the lists (tables.md, Expiry, leases and locks).",
           List.of(
               new Edit(
-                  "io.apexkv.kernel.state.LeaseKeys",
-                  "return cold == null ? null",
-                  "return true ? null")),
+                  STORE + "ExpiryCursor",
+                  "merged == null && tables != null",
+                  "merged == null && tables != null && lease == Items.NO_LEASE")),
           Set.of(),
           Checker.STATE_DIGEST);
 

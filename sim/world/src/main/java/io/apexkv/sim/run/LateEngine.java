@@ -41,7 +41,7 @@ final class LateEngine extends ForwardingEngine {
   public long prefetch(ByteBuffer key, int keyOffset, int keyLength) {
     asked++;
     long late = lateness.delayNanos(Bytes.hash64(key, keyOffset, keyLength, 0), asked);
-    if (late == 0 || cold() != null) { // tables are late by themselves
+    if (late == 0 || mayWait()) { // tables are late by themselves
 
       return super.prefetch(key, keyOffset, keyLength);
     }

@@ -3,7 +3,7 @@ package io.apexkv.sim.run;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.apexkv.kernel.Config;
-import io.apexkv.kernel.store.ColdItems;
+import io.apexkv.kernel.store.DiskTier;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.ForwardingEngine;
 import io.apexkv.kernel.store.Items;
@@ -56,7 +56,7 @@ final class LocalEngine extends ForwardingEngine {
 
   /** See {@link io.apexkv.sim.world.Subject#writes}. */
   List<StoredWrite> writes(Consumer<TableImage> tables) {
-    ColdItems cold = engine.cold();
+    DiskTier cold = engine.diskTier();
     ByteBuffer rows = cold == null ? ByteBuffer.allocate(0) : cold.rows();
     long bytes = rows.capacity() + memtable.bytes() + memtable.size() * Items.HEADER_BYTES;
     ByteBuffer saved = ByteBuffer.allocate((int) bytes).put(rows);

@@ -5,15 +5,16 @@ import io.apexkv.kernel.clients.Admission;
 import io.apexkv.kernel.clients.Answers;
 import io.apexkv.kernel.clients.PendingReads;
 import io.apexkv.kernel.clients.Request;
-import io.apexkv.kernel.store.ColdItems;
+import io.apexkv.kernel.state.EntryMachine;
+import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.ClientAnswer;
 
 /**
- * Answers the reads of a group that need the disk. Such a read leaves the group's queue at its
- * turn, and gets the state of that moment. So neither entries nor other reads wait for it.
+ * Answers the GETs and SCANs that may wait for the disk. Such a read leaves the group's queue at
+ * its turn, and gets the state of that moment. So neither entries nor other reads wait for it.
  */
-final class ColdReads implements ColdItems.Reader {
+final class AsyncReads implements Engine.ReadCallback {
   static final String FAILED =
       "BUSY: a table of this node is damaged, and the key may be in it; read again";
 
@@ -26,7 +27,7 @@ final class ColdReads implements ColdItems.Reader {
   /** The work of the answers that were given since the last read began. */
   private int answeredBytes;
 
-  ColdReads(PendingReads reads, Admission admission, Answers answers, Scans scans) {
+  AsyncReads(PendingReads reads, Admission admission, Answers answers, Scans scans) {
     this.reads = reads;
     this.admission = admission;
     this.answers = answers;
@@ -34,9 +35,9 @@ final class ColdReads implements ColdItems.Reader {
   }
 
   /** Begins a GET; returns its work so far, in bytes. */
-  int get(int slot, ColdItems cold, long logTimeMillis) {
-    answeredBytes = ColdItems.WORK_BYTES;
-    cold.read(reads.key(slot), 0, reads.keyLength(slot), logTimeMillis, this, slot);
+  int get(int slot, Engine engine, long logTimeMillis) {
+    answeredBytes = Engine.LOOKUP_WORK_BYTES;
+    engine.read(reads.key(slot), 0, reads.keyLength(slot), logTimeMillis, this, slot);
     return answeredBytes;
   }
 
@@ -60,21 +61,21 @@ final class ColdReads implements ColdItems.Reader {
     reads.remove(slot);
   }
 
-  /** The same for a SCAN. The parameters are those of {@link Scans#answer}. */
-  int scan(int slot, ColdItems cold, long index, long logTimeMillis) {
-    boolean hasRevisions = scans.hasRevisions;
-    answeredBytes = ColdItems.WORK_BYTES;
+  /** Begins a SCAN of the state at a version; returns its work so far, in bytes. */
+  int scan(int slot, EntryMachine state, long version) {
+    boolean hasRevisions = state.hasRevisions();
+    long logTimeMillis = state.sessions().logTimeMillis();
+    answeredBytes = state.engine().mayWait() ? Engine.LOOKUP_WORK_BYTES : 0;
     scans.read(
         slot,
-        cold,
-        logTimeMillis,
+        state,
         page -> {
           if (page == null) {
             failed(slot);
           } else {
             finish(slot);
-            scans.hasRevisions = hasRevisions;
-            answeredBytes += scans.answer(answering, slot, page, index, logTimeMillis);
+            answeredBytes +=
+                scans.answer(answering, slot, page, hasRevisions, version, logTimeMillis);
           }
         });
     return answeredBytes;

@@ -1,0 +1,56 @@
+package io.apexkv.rules;
+
+import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.target;
+import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.targetOwner;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+
+import com.tngtech.archunit.lang.syntax.elements.GivenClassesConjunction;
+import org.junit.jupiter.api.Test;
+
+/** Only the store knows whether a key is in the memtable or in a table. */
+class StoreBoundaryTest {
+
+  private static final String STORE = "io.apexkv.kernel.store.";
+
+  @Test
+  void nothingOutsideTheStoreUsesItsDiskTier() {
+    callers()
+        .should()
+        .dependOnClassesThat()
+        .haveFullyQualifiedName(STORE + "DiskTier")
+        .orShould()
+        .accessTargetWhere(target(nameMatching("diskTier")))
+        .check(Modules.ALL);
+  }
+
+  /** Code that iterates over the memtable works only until the data outgrows it. */
+  @Test
+  void iterationUsesCursors() {
+    callers()
+        .and()
+        .doNotHaveSimpleName("HidingEngine") // forwards the calls
+        .and()
+        .doNotHaveSimpleName("ItemKey") // MVCC metadata and leases are never flushed
+        .and()
+        .doNotHaveSimpleName("KeyCursor") // nor are hints
+        .and()
+        .doNotHaveSimpleName("SortedKeys") // continues with the secondary index
+        .and()
+        .doNotHaveSimpleName("LeaseKeys") // only estimates work
+        .should()
+        .accessTargetWhere(
+            targetOwner(assignableTo(STORE + "Engine"))
+                .and(target(nameMatching("first(From|ToExpire|Renewable|OfLease)|lastBefore"))))
+        .check(Modules.ALL);
+  }
+
+  private static GivenClassesConjunction callers() {
+    return noClasses()
+        .that()
+        .resideInAPackage("io.apexkv.kernel..")
+        .and()
+        .resideOutsideOfPackage(STORE + ".");
+  }
+}
