@@ -1,6 +1,7 @@
 package io.apexkv.kernel;
 
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.ErrorCause;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -93,13 +94,13 @@ public record Claim(
           + " that have joined them";
     }
     if (knowsLostBoot(other)) {
-      return "node "
-          + other.node
-          + " runs on an older copy of its data directory: node "
-          + node
-          + " has heard its boot "
-          + BootId.counter(heard(other.node))
-          + ", which this copy never had";
+      return ErrorCause.STALE_DIRECTORY.message(
+          other.node,
+          "node "
+              + node
+              + " has heard its boot "
+              + BootId.counter(heard(other.node))
+              + ", which this copy never had");
     }
     if (knowsAnotherDirectory(other)) {
       return "node "

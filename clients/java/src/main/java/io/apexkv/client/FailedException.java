@@ -2,6 +2,7 @@ package io.apexkv.client;
 
 import io.apexkv.client.history.HistoryFailure;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.ErrorCause;
 import java.util.Optional;
 
 /** The request was certainly not applied and never will be. */
@@ -36,7 +37,8 @@ public sealed class FailedException extends ApexException permits FencedExceptio
 
   /** The exception for the message of a request that has failed. */
   static FailedException of(String message) {
-    boolean isFenced = message.startsWith("FENCED:") || message.startsWith("LEASE_ENDED:");
+    boolean isFenced =
+        ErrorCause.FENCED.matches(message) || ErrorCause.LEASE_ENDED.matches(message);
     return isFenced ? new FencedException(message) : new FailedException(message);
   }
 }

@@ -4,6 +4,8 @@ import io.apexkv.client.history.ChangeBatch;
 import io.apexkv.client.history.ChangeFeed;
 import io.apexkv.client.history.HistoryCallback;
 import io.apexkv.client.history.HistoryFailure;
+import io.apexkv.kernel.wire.ErrorCause;
+import io.apexkv.kernel.wire.ErrorWord;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -26,8 +28,8 @@ public final class HistoryWatch implements AutoCloseable {
   private static final long LONGEST_NANOS = TimeUnit.DAYS.toNanos(36_500);
 
   /** To ask again does not help after these. */
-  private static final List<String> FINAL_WORDS =
-      List.of("CLOSED", "REFUSED", "MALFORMED", "TOO_LARGE", "UNSUPPORTED");
+  private static final List<ErrorWord> FINAL_WORDS =
+      List.of(ErrorWord.REFUSED, ErrorWord.MALFORMED, ErrorWord.TOO_LARGE, ErrorWord.UNSUPPORTED);
 
   private final AbstractApexClient client;
   private final ChangeFeed feed;
@@ -131,7 +133,8 @@ public final class HistoryWatch implements AutoCloseable {
   private void retryOrEnd(HistoryFailure failure) {
     String lockout = client.lockout();
     if (failure.reason() != HistoryFailure.Reason.FAILED
-        || FINAL_WORDS.stream().anyMatch(failure.message()::startsWith)) {
+        || ErrorCause.CLOSED.matches(failure.message())
+        || FINAL_WORDS.stream().anyMatch(word -> word.matches(failure.message()))) {
       coming.completeExceptionally(new FailedException(failure));
     } else if (lockout != null) {
       coming.completeExceptionally(new FailedException(lockout));
@@ -142,6 +145,6 @@ public final class HistoryWatch implements AutoCloseable {
   }
 
   private static FailedException closed() {
-    return new FailedException("CLOSED: this watch was closed");
+    return new FailedException(ErrorCause.CLOSED.message("this watch was closed"));
   }
 }

@@ -3,6 +3,7 @@ package io.apexkv.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.apexkv.client.core.Transaction;
+import io.apexkv.kernel.wire.ErrorCause;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -35,7 +36,8 @@ public final class Lease implements AutoCloseable {
     renewals.begin(transaction().renew(name, timeToLive), result -> {});
     if (renewals.lost().isDone()) {
       throw new FencedException(
-          "LEASE_ENDED: the cluster took longer to answer than the lease lives; try again");
+          ErrorCause.LEASE_ENDED.message(
+              "the cluster took longer to answer than the lease lives; try again"));
     }
   }
 

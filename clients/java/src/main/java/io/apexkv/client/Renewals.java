@@ -5,6 +5,7 @@ import io.apexkv.client.core.OperationResult;
 import io.apexkv.client.core.Transaction;
 import io.apexkv.client.core.TransactionResult;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.ErrorCause;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -111,7 +112,7 @@ final class Renewals {
               boolean isFinal =
                   error == null
                       || error instanceof FencedException
-                      || String.valueOf(error.getMessage()).startsWith("CLOSED");
+                      || ErrorCause.CLOSED.matches(error.getMessage());
               if (!isFinal && retries > 0) {
                 var unusedStage =
                     client.after(RELEASE_PAUSE).thenCompose(over -> release(ending, retries - 1));

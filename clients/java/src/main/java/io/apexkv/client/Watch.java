@@ -5,6 +5,7 @@ import io.apexkv.client.core.WatchInbox;
 import io.apexkv.client.core.WatchPosition;
 import io.apexkv.client.core.WatchRequest;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.ErrorCause;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
@@ -112,7 +113,7 @@ public final class Watch implements AutoCloseable, Iterable<WatchEvent> {
           }
           return true;
         } catch (FailedException failed) {
-          if (isClosed || String.valueOf(failed.getMessage()).startsWith("CLOSED:")) {
+          if (isClosed || ErrorCause.CLOSED.matches(failed.getMessage())) {
             return false;
           }
           throw failed;
@@ -148,7 +149,7 @@ public final class Watch implements AutoCloseable, Iterable<WatchEvent> {
 
   private boolean hasEvent() {
     if (isClosed) {
-      throw new FailedException("CLOSED: this watch was closed");
+      throw new FailedException(ErrorCause.CLOSED.message("this watch was closed"));
     }
     if (inbox.hasEvent()) {
       return true;

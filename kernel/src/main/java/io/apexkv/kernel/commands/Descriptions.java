@@ -20,6 +20,7 @@ import io.apexkv.kernel.store.snapshot.Snapshots;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.Placement;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -170,7 +171,7 @@ public final class Descriptions implements CommandHandler {
 
   private String disk() {
     String mode = config.diskMode();
-    return log.isFull() ? "full (" + mode + ")" : mode;
+    return log.isFull() ? ErrorCause.DISK_FULL.message(mode) : mode;
   }
 
   private void partitions(ByteBuffer buffer) {

@@ -18,6 +18,7 @@ import io.apexkv.kernel.wire.ClauseKind;
 import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.HiddenKeys;
 import io.apexkv.kernel.wire.Operation;
 import io.apexkv.kernel.wire.RevisionRequest;
@@ -31,8 +32,6 @@ import java.nio.ByteBuffer;
  * handlers, and a command that it does not name needs an admin.
  */
 public final class Guard {
-
-  static final String READS_USERS = "RECOVERING: this node still reads the cluster's users";
 
   private static final int PAYLOAD = ClientFrame.HEADER_BYTES;
 
@@ -86,12 +85,12 @@ public final class Guard {
   private @Nullable String withoutRights(int command) {
     UserTable table = users.table();
     if (table == null || !users.isSure()) {
-      return READS_USERS;
+      return ErrorCause.USERS_LOADING.message();
     }
     boolean isKnown = who.user() != Principal.DEFAULT_USER && table.knows(who);
     return isKnown && command == ClientCommand.DESCRIBE
         ? null
-        : Rights.NOT_ALLOWED + "this user has no rights";
+        : ErrorCause.NOT_ALLOWED.message("this user has no rights");
   }
 
   /** A copy of that request with its user as the owner of leases; null if it needs none. */
@@ -193,7 +192,7 @@ public final class Guard {
   private @Nullable String ofOpening(int payload) {
     return ofSession(payload + SessionRequests.CHOSEN_ID) == null
         ? needs(Right.READ)
-        : Rights.NOT_ALLOWED + "this user may not choose the id of a session";
+        : ErrorCause.NOT_ALLOWED.message("this user may not choose the id of a session");
   }
 
   private @Nullable String ofScan(int keyspace, int parts) {

@@ -18,6 +18,7 @@ import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.EntryCodec;
+import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.RevisionClause;
 import io.apexkv.kernel.wire.RevisionKeys;
 import io.apexkv.kernel.wire.RevisionRequest;
@@ -138,7 +139,7 @@ public final class RevisionRequests implements CommandHandler {
     ByteRange name = parsed.clause().key();
     if (parsed.clause().kind() == RevisionClause.CREATE
         && maps.map().keyspaces().named(name.buffer(), name.offset(), name.length()) != null) {
-      return "REFUSED: a quorum keyspace has this name; choose another";
+      return ErrorCause.QUORUM_KEYSPACE_EXISTS.message();
     }
     long session = LogEntry.session(head, 0);
     int mostMarks = parsed.clause().body().length() / RevisionClause.FIXED_BYTES;

@@ -18,6 +18,7 @@ import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.ErrorCause;
 import java.nio.ByteBuffer;
 
 /** GET_USERS and SET_USERS. */
@@ -65,7 +66,7 @@ public final class UserRequests implements CommandHandler {
     } else if (!life.isServing()) {
       answers.error(request, life.refusal());
     } else if (maps.isReplaying()) {
-      answers.error(request, Guard.READS_USERS);
+      answers.error(request, ErrorCause.USERS_LOADING.message());
     } else {
       answers.whole(request, ClientAnswer.USERS, UserCodec.encode(users.report()));
     }

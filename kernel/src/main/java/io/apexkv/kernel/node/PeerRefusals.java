@@ -201,7 +201,7 @@ final class PeerRefusals implements PeerReceiver {
       String doubt =
           ". Most servers refuse this node. If they may be of another cluster, correct --peers and"
               + " start it again: its directory is not marked.";
-      String advice = kind == HaltReason.DAMAGE ? " Otherwise: " + Damage.ADVICE : "";
+      String advice = kind == HaltReason.DAMAGE ? Damage.OTHERWISE : "";
       ending.begin(kind, sentence + doubt + advice);
     }
   }

@@ -14,6 +14,7 @@ import io.apexkv.kernel.peer.PeerGate;
 import io.apexkv.kernel.replica.MapService;
 import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.kernel.store.wal.Wal;
+import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.Refusal;
 import java.util.ArrayList;
 import java.util.List;
@@ -188,12 +189,8 @@ final class RollbackGuard implements PeerGate {
 
   private void refuse(HeardPeer peer) {
     String sentence =
-        "node "
-            + peer.node()
-            + " runs on an older copy of its data directory: node "
-            + node
-            + " has heard "
-            + peer.loss();
+        ErrorCause.STALE_DIRECTORY.message(
+            peer.node(), "node " + node + " has heard " + peer.loss());
     outbox.refuse(node, peer.node(), peer.bootId(), new Refusal(Refusal.OLDER_DISK, sentence));
   }
 

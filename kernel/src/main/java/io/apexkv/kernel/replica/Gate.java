@@ -11,6 +11,7 @@ import io.apexkv.kernel.raft.Proposal;
 import io.apexkv.kernel.store.Growth;
 import io.apexkv.kernel.store.MemoryRelief;
 import io.apexkv.kernel.store.Slabs;
+import io.apexkv.kernel.wire.ErrorCause;
 import java.util.List;
 
 /**
@@ -227,14 +228,12 @@ public final class Gate {
       case LOG_FULL -> budgets.explainFullLog();
       case DISKS_FULL -> explainDisks(raft.fullDisks(clock.nowNanos(), isLong(proposal, growth)));
       case MAJORITY_SHORT ->
-          "BUSY: most nodes have no memory left for values of group "
-              + group
-              + (slabs.relief().isInUse() ? ", or their disks lag. If this lasts," : ";")
-              + " delete some, or restart these nodes with more --memory";
+          ErrorCause.MAJORITY_MEMORY_FULL.message(
+              group + (slabs.relief().isInUse() ? ", or their disks lag. If this lasts," : ";"));
       case TOO_MANY_VALUES -> "BUSY: too many values wait to be replicated";
       case NO_MEMORY ->
           growth.kind() == Growth.Kind.VALUE
-              ? "BUSY: the memory for values is used up"
+              ? ErrorCause.LEADER_MEMORY_FULL.message()
               : NewSessions.NO_MEMORY;
       case SPILLS_LAG -> "BUSY: writes come faster than the disk takes keys from memory; try again";
       case TOO_MANY_ENTRIES -> "BUSY: too many entries wait to be replicated";

@@ -11,6 +11,7 @@ import io.apexkv.kernel.raft.ReadSlot;
 import io.apexkv.kernel.store.Ahead;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.RevisionRequest;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -182,7 +183,7 @@ public final class GroupReads implements Applier.Reads {
       heirs.adopt(reads.request(slot), raft.view().group(), reads.frame(slot));
       reads.remove(slot);
     } else {
-      fail(slot, "NO_LEADER: leadership was lost; read again");
+      fail(slot, ErrorCause.LEADERSHIP_LOST.message());
     }
   }
 

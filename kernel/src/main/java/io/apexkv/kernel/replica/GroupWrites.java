@@ -13,6 +13,7 @@ import io.apexkv.kernel.state.StateMachine;
 import io.apexkv.kernel.store.Growth;
 import io.apexkv.kernel.watch.GroupHistory;
 import io.apexkv.kernel.wire.EntryCodec;
+import io.apexkv.kernel.wire.ErrorCause;
 import java.nio.ByteBuffer;
 
 /** The writes of a group's leader: each waits from the {@link Gate} until its entry is applied. */
@@ -124,8 +125,7 @@ public final class GroupWrites implements Applier.Writes {
                   .sessions()
                   .results(LogEntry.session(buffer, payload), LogEntry.number(buffer, payload)));
       case REFUSED -> answers.error(request, machine.refusal());
-      case OUTGROWN ->
-          answers.error(request, "BUSY: values grew while the transaction waited; send it again");
+      case OUTGROWN -> answers.error(request, ErrorCause.VALUES_GREW.message());
       case OPENED ->
           answers.session(
               request,
@@ -136,8 +136,7 @@ public final class GroupWrites implements Applier.Writes {
       case SESSION_EXPIRED -> answers.error(request, NO_SESSION);
       case ALREADY_ANSWERED ->
           answers.error(request, "ALREADY_ANSWERED: the number is below the lowest unanswered one");
-      case BEYOND_WINDOW ->
-          answers.error(request, "BUSY: the number is beyond the session's window");
+      case BEYOND_WINDOW -> answers.error(request, ErrorCause.BEYOND_SESSION_WINDOW.message());
       case READY, WAITS, NONE, JUMPED ->
           throw new IllegalStateException("nobody waits for " + outcome + " at " + index);
     }

@@ -15,6 +15,7 @@ import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.state.LogEntry;
 import io.apexkv.kernel.store.Growth;
 import io.apexkv.kernel.store.Slabs;
+import io.apexkv.kernel.wire.ErrorCause;
 
 /** Whether a group has a place for a new session, and memory: what its leader decides. */
 public final class NewSessions {
@@ -162,8 +163,7 @@ public final class NewSessions {
     }
     traces.add(Trace.SESSION_REFUSED, raft.view().group(), sessions.size(), 0);
     if (hasItsShare) {
-      return "BUSY: this caller has its share of the group's sessions, and they are in use; close"
-          + " some";
+      return ErrorCause.SESSION_QUOTA.message();
     }
     return hasMemory ? tooMany() : NO_MEMORY;
   }

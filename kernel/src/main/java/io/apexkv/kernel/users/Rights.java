@@ -2,6 +2,7 @@ package io.apexkv.kernel.users;
 
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.wire.ByteRange;
+import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.HiddenKeys;
 import io.apexkv.kernel.wire.RevisionClause;
 import io.apexkv.kernel.wire.ScanRange;
@@ -12,9 +13,6 @@ import java.util.List;
 
 /** What one user may do. There are only grants, and no denials. Asking allocates nothing. */
 public final class Rights {
-
-  /** How the kernel's error begins for a request that lacks a right. */
-  public static final String NOT_ALLOWED = "REFUSED: not allowed: ";
 
   public static final Rights NONE = new Rights(List.of());
   public static final Rights ALL = new Rights(List.of(Grant.of(Right.ADMIN)));
@@ -169,7 +167,7 @@ public final class Rights {
   /** The error for a request that lacks a right. It names no key, so a log may have it. */
   public static String lack(Right right, String what) {
     String verb = right == Right.WRITE ? "write " : "read ";
-    return NOT_ALLOWED + "this user may not " + verb + what;
+    return ErrorCause.NOT_ALLOWED.message("this user may not " + verb + what);
   }
 
   /** The same for a right to the whole cluster. */
@@ -182,6 +180,6 @@ public final class Rights {
           case BACKUP -> "backup";
           case ADMIN -> "admin";
         };
-    return NOT_ALLOWED + "this needs the right '" + word + "'";
+    return ErrorCause.NOT_ALLOWED.message("this needs the right '" + word + "'");
   }
 }

@@ -51,6 +51,16 @@ public enum ErrorWord {
     return failed;
   }
 
+  /** Whether a message begins with this word. */
+  public boolean matches(@Nullable String message) {
+    return message != null && of(message) == this;
+  }
+
+  /** A message without its leading {@code WORD: }, which may also be a client's own word. */
+  public static String sentence(String message) {
+    return message.replaceFirst("^[A-Z_]+: ", "");
+  }
+
   /** The word with which the message between two offsets begins, or null. */
   public static @Nullable ErrorWord of(ByteBuffer buffer, int offset, int end) {
     StringBuilder word = new StringBuilder();

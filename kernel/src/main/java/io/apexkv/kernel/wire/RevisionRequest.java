@@ -178,7 +178,7 @@ public final class RevisionRequest {
         elses >>>= 1;
       }
       if (count > MOST_STEPS || depth > MOST_DEPTH) {
-        return "TOO_LARGE: a transaction has at most 512 steps, and 63 IFs within each other";
+        return ErrorCause.TOO_MANY_STEPS.message();
       }
       mayCompare = kind == RevisionClause.IF || step.compares();
       done += step.bytes();

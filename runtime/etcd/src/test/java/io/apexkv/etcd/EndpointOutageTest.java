@@ -4,10 +4,12 @@ import static io.apexkv.etcd.RawEtcd.eventually;
 import static io.apexkv.etcd.RawEtcd.statusOf;
 import static io.apexkv.etcd.RawEtcd.watching;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.StringValue;
 import io.apexkv.cli.ApexRun;
+import io.apexkv.cli.command.UserMistake;
 import io.apexkv.client.history.HistoryCallback;
 import io.apexkv.client.history.HistoryCalls;
 import io.apexkv.etcd.link.ClusterLink;
@@ -94,6 +96,18 @@ class EndpointOutageTest {
       RawWatches fresh = client.watch(watching("a"));
       assertEquals(2, client.put("a", ""));
       assertEquals(2, fresh.next().getHeader().getRevision());
+    }
+  }
+
+  @Test
+  void itDoesNotWaitForAKeyspaceThatCannotBeCreated() throws Exception {
+    try (NodeWithEndpoint own = new NodeWithEndpoint(directory)) {
+      for (int i = 1; i < 32; i++) {
+        ClusterLink.await(List.of(own.address), "k" + i).close();
+      }
+      UserMistake refusal =
+          assertThrows(UserMistake.class, () -> ClusterLink.await(List.of(own.address), "extra"));
+      assertTrue(refusal.paragraph().contains("TOO_MANY_KEYSPACES"), refusal.paragraph());
     }
   }
 

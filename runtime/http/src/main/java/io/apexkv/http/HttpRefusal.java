@@ -4,6 +4,7 @@ import io.apexkv.client.ApexException;
 import io.apexkv.client.HistoryGoneException;
 import io.apexkv.client.core.Outcome;
 import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.wire.ErrorWord;
 import java.io.IOException;
 import tools.jackson.databind.JsonNode;
 
@@ -46,7 +47,7 @@ final class HttpRefusal extends Exception {
     if (failed instanceof HistoryGoneException) {
       return told(410, message, "Leave out after and Last-Event-ID.");
     }
-    return message.startsWith("MALFORMED")
+    return ErrorWord.MALFORMED.matches(message)
         ? told(400, message, "Send an id of the same key or prefix.")
         : of(new Outcome.Failed(message));
   }

@@ -5,6 +5,7 @@ import io.apexkv.kernel.users.Grant;
 import io.apexkv.kernel.users.Right;
 import io.apexkv.kernel.users.Rights;
 import io.apexkv.kernel.users.UserTable;
+import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.ScanRange;
 import io.apexkv.server.access.Badge;
 import io.apexkv.server.access.LoginRefusal;
@@ -154,7 +155,7 @@ final class HttpRights {
       throw notNow(LoginRefusal.TOO_EARLY);
     }
     if (!allows.test(rights)) {
-      String sentence = lack.substring(Rights.NOT_ALLOWED.length());
+      String sentence = ErrorCause.NOT_ALLOWED.detail(lack);
       badge.refused(sentence);
       throw badge.isAnonymous()
           ? challenge(sentence)

@@ -5,6 +5,7 @@ import io.apexkv.kernel.base.TimerQueue;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.Placement;
 import java.nio.ByteBuffer;
 
@@ -101,7 +102,7 @@ public final class ClientCore {
 
   private @Nullable String refusal(ClientRequest request) {
     if (closed) {
-      return "CLOSED: this client was closed";
+      return ErrorCause.CLOSED.message("this client was closed");
     }
     if (request.isOutdated()) {
       return Era.OVER;
@@ -204,7 +205,7 @@ public final class ClientCore {
     }
     closed = true;
     for (Call call : calls.open()) {
-      giveUp(call, "CLOSED: this client was closed");
+      giveUp(call, ErrorCause.CLOSED.message("this client was closed"));
     }
     writes.forEachSession(
         (group, session) -> {
@@ -296,7 +297,7 @@ public final class ClientCore {
     if (call == describing) {
       describing = null;
     }
-    end(call, new Outcome.Failed("CLOSED: nobody waits for it"));
+    end(call, new Outcome.Failed(ErrorCause.CLOSED.message("nobody waits for it")));
   }
 
   private void pause(Call call, String why) {
@@ -333,8 +334,8 @@ public final class ClientCore {
     giveUp(
         call,
         call.inFlight
-            ? "TIMEOUT: no answer came in time"
-            : "TIMEOUT: it could not be done in time (" + trouble + ")");
+            ? ErrorCause.TIMEOUT.message("no answer came in time")
+            : ErrorCause.RETRIES_TIMED_OUT.message(trouble));
   }
 
   /** Ends a call without a definite answer: UNKNOWN if it may be applied, else FAILED. */

@@ -1,5 +1,6 @@
 package io.apexkv.client.core;
 
+import io.apexkv.kernel.wire.ErrorCause;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -10,7 +11,8 @@ import java.util.List;
 public final class Era {
 
   /** The outcome of a request whose era is over. */
-  static final String OVER = "FENCED: the lock or lease is of a cluster that has been replaced";
+  static final String OVER =
+      ErrorCause.FENCED.message("the lock or lease is of a cluster that has been replaced");
 
   private final List<Runnable> listeners = new ArrayList<>();
   private boolean isOver;

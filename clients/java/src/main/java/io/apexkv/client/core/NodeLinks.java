@@ -438,7 +438,7 @@ final class NodeLinks {
     reset(link);
     link.failures++;
     long pauseNanos = backoff.nanos(-link.id - 1, link.failures);
-    if (reason.startsWith(ErrorWord.REFUSED + ":")) {
+    if (ErrorWord.REFUSED.matches(reason)) {
       link.refusal = reason;
       link.refusals++;
       pauseNanos = REFUSED_BACKOFF_FACTOR * backoff.nanos(-link.id - 1, link.refusals);

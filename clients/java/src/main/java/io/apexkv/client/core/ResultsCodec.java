@@ -1,6 +1,7 @@
 package io.apexkv.client.core;
 
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.ResultCodes;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -24,11 +25,16 @@ final class ResultsCodec {
           aborted("NOT_A_NUMBER: INCR needs a decimal number of 64 bits, such as -12", payload);
       case ResultCodes.OVERFLOW ->
           aborted("OVERFLOW: the sum of INCR does not fit into 64 bits", payload);
-      case ResultCodes.FENCED -> aborted("FENCED: the token does not hold the lock", payload);
+      case ResultCodes.FENCED ->
+          aborted(ErrorCause.FENCED.message("the token does not hold the lock"), payload);
       case ResultCodes.LEASE_ENDED ->
-          aborted("LEASE_ENDED: the lease has expired, was revoked, or never began", payload);
+          aborted(
+              ErrorCause.LEASE_ENDED.message("the lease has expired, was revoked, or never began"),
+              payload);
       case ResultCodes.LEASE_FULL ->
-          aborted("LEASE_FULL: a lease has at most 1,024 keys; begin another one", payload);
+          aborted(
+              ErrorCause.LEASE_FULL.message("a lease has at most 1,024 keys; begin another one"),
+              payload);
       case ResultCodes.NOT_A_LOCK ->
           aborted(
               "NOT_A_LOCK: a key with this name has another value; choose a free name", payload);

@@ -6,6 +6,7 @@ import io.apexkv.kernel.base.LongQueue;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.TimerQueue;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.ErrorCause;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,7 +91,7 @@ public final class WatchCore {
     inbox.subscription = subscription;
     subscription.wakeAt(nowNanos());
     if (isClosed) {
-      subscription.end(new End("CLOSED: this client was closed"));
+      subscription.end(new End(ErrorCause.CLOSED.message("this client was closed")));
     }
   }
 
@@ -106,7 +107,7 @@ public final class WatchCore {
   public void cancel(long nowNanos, WatchInbox inbox) {
     advance(nowNanos);
     if (inbox.subscription != null) {
-      inbox.subscription.end(new End("CLOSED: this watch was closed"));
+      inbox.subscription.end(new End(ErrorCause.CLOSED.message("this watch was closed")));
     }
   }
 
@@ -131,7 +132,7 @@ public final class WatchCore {
     advance(nowNanos);
     isClosed = true;
     for (Subscription subscription : all(Subscription.class)) {
-      subscription.end(new End("CLOSED: this client was closed"));
+      subscription.end(new End(ErrorCause.CLOSED.message("this client was closed")));
     }
     all(LagCheck.class).forEach(Sleeper::retire);
   }

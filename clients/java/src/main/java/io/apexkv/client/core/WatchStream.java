@@ -6,6 +6,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.WatchFrames;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -24,9 +25,6 @@ final class WatchStream extends WatchCore.Sleeper {
 
   /** A node may lag for this part of the time of an attempt: with the usual settings, 500 ms. */
   private static final int LAGS_AN_ATTEMPT = 3;
-
-  /** No other node would take the watch either. */
-  private static final String NOT_ALLOWED = "REFUSED: not allowed";
 
   private static final int PAYLOAD = ClientFrame.HEADER_BYTES;
 
@@ -278,7 +276,7 @@ final class WatchStream extends WatchCore.Sleeper {
     if (answer == ClientAnswer.ERROR) {
       String message = AnswerCodec.text(frame, payload, length - PAYLOAD);
       leave(at, link.address + ": " + message);
-      if (message != null && message.startsWith(NOT_ALLOWED)) {
+      if (message != null && ErrorCause.NOT_ALLOWED.matches(message)) {
         subscription.end(new End(message));
       }
       return message != null;

@@ -1,5 +1,6 @@
 package io.apexkv.client.history;
 
+import io.apexkv.kernel.wire.ErrorWord;
 import java.util.TreeSet;
 
 /**
@@ -94,7 +95,7 @@ final class LateWatches {
   private void fail(HubWatch watch, ChangeFeed feed, HistoryFailure failure) {
     // Bounds that are too long stay so. Their retries would keep this feed from all other watches.
     if (failure.reason() == HistoryFailure.Reason.COMPACTED
-        || failure.message().startsWith("TOO_LARGE")) {
+        || ErrorWord.TOO_LARGE.matches(failure.message())) {
       watch.end(failure);
       endTurn();
     } else {

@@ -25,5 +25,13 @@ public final class Damage {
   /** Behind what was found, where recovery or a read found it. */
   static final String WHAT_TO_DO = "nothing was changed. " + ADVICE;
 
+  /** Follows advice for the case that the directory is not damaged. */
+  public static final String OTHERWISE = " Otherwise: " + ADVICE;
+
   private Damage() {}
+
+  /** Removes the advice from a message, for a caller that gives its own. */
+  public static String withoutAdvice(String message) {
+    return message.replace(OTHERWISE, "").replace(ADVICE, "").replace(WAY_BACK, "");
+  }
 }

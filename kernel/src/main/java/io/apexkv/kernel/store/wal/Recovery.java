@@ -7,6 +7,7 @@ import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.Repairs;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.ErrorCause;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -108,12 +109,8 @@ final class Recovery {
     } else {
       halt.halt(
           HaltReason.DAMAGE,
-          "this data directory is an older copy: another node refused it in boot "
-              + found.bootCounter()
-              + "; "
-              + Damage.WHAT_TO_DO
-              + " "
-              + Damage.WAY_BACK);
+          ErrorCause.MARKED_DIRECTORY.message(
+              found.bootCounter() + "; " + Damage.WHAT_TO_DO + " " + Damage.WAY_BACK));
     }
   }
 

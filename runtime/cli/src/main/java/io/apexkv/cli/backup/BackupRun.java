@@ -11,6 +11,7 @@ import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.wal.Sectors;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.kernel.wire.Placement;
 import io.apexkv.kernel.wire.SnapshotOffer;
 import io.apexkv.server.backup.BackupHeader;
@@ -130,7 +131,7 @@ final class BackupRun {
     try {
       return sources.ask(ClientCommand.SAVE_SNAPSHOT, ClientAnswer.SNAPSHOT, group, index, 1);
     } catch (SourceFailed failed) {
-      if (!String.valueOf(failed.getMessage()).startsWith("MALFORMED")) {
+      if (!ErrorWord.MALFORMED.matches(failed.getMessage())) {
         throw failed;
       }
       return sources.ask(ClientCommand.SAVE_SNAPSHOT, ClientAnswer.SNAPSHOT, group, index);

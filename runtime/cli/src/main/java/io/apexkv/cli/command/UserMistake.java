@@ -6,6 +6,9 @@ package io.apexkv.cli.command;
  */
 public final class UserMistake extends RuntimeException {
 
+  /** The remedy after a refused change. */
+  public static final String UNCHANGED = "Nothing was changed.";
+
   private final int exitCode;
   private final String paragraph;
 

@@ -128,7 +128,9 @@ final class ImportRun implements ImportSource.Receiver {
           ExitCodes.FAILED,
           "the import has stopped at %s, because it can't create the keyspace %s: %s"
               .formatted(
-                  place, settings.name(), refused.paragraph().replace(" Nothing was changed.", "")),
+                  place,
+                  settings.name(),
+                  refused.paragraph().replace(" " + UserMistake.UNCHANGED, "")),
           "To choose other settings, run 'apex keyspace create', and then the same import again.");
     }
     keyspaces.put(settings.name(), settings);

@@ -7,6 +7,7 @@ import io.apexkv.http.NodeConnection;
 import io.apexkv.http.NodeConnection.AnswerFrame;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ErrorWord;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -87,8 +88,8 @@ final class LeaderMoves {
     String refusal =
         StandardCharsets.US_ASCII.decode(answer.payload().position(Integer.BYTES)).toString();
     MissingRight.endsCommand(refusal);
-    if (!move.wasBegun || !refusal.startsWith("BUSY")) {
-      move.problem = refusal.replaceFirst("^[A-Z_]+: ", "");
+    if (!move.wasBegun || !ErrorWord.BUSY.matches(refusal)) {
+      move.problem = ErrorWord.sentence(refusal);
     }
   }
 

@@ -17,6 +17,7 @@ import io.apexkv.cli.text.ProgressLine;
 import io.apexkv.cli.text.Screen;
 import io.apexkv.cli.text.TerminalWidth;
 import io.apexkv.kernel.RepairReport;
+import io.apexkv.kernel.wire.ErrorWord;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -118,7 +119,7 @@ public final class ScrubCommand extends ApexCommand {
       scrubs.put(node.node(), NodeScrub.begin(node.address()));
     } catch (IOException refused) {
       String reason = String.valueOf(refused.getMessage());
-      boolean isOld = reason.startsWith("UNSUPPORTED");
+      boolean isOld = ErrorWord.UNSUPPORTED.matches(reason);
       failures.put(node.node(), isOld ? "its release has no scrub; upgrade it" : reason);
     }
   }

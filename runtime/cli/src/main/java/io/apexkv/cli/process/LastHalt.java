@@ -2,6 +2,7 @@ package io.apexkv.cli.process;
 
 import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.kernel.store.wal.Damage;
+import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.sim.cli.shell.Printable;
 import io.apexkv.sim.cli.shell.ShellLine;
 import java.io.IOException;
@@ -66,18 +67,14 @@ public record LastHalt(int node, int exitCode, String why, Path data) {
    * @param toPaste what makes a command mean this cluster
    */
   public String remark(String toPaste) {
-    String cause =
-        Printable.of(
-                why.replace(Damage.ADVICE, "")
-                    .replace(Damage.WAY_BACK, "")
-                    .replace(" Otherwise: ", ""))
-            .replaceFirst("[. ]+$", "");
+    String cause = Printable.of(Damage.withoutAdvice(why)).replaceFirst("[. ]+$", "");
     return "halted with exit code " + exitCode + ": " + cause + ". " + advice(toPaste) + wayBack();
   }
 
   /** A release does not name the way back, so this goes by the cause. */
   private String wayBack() {
-    boolean isMarked = why.contains("older copy of its data") || why.contains("node refused it");
+    boolean isMarked =
+        ErrorCause.STALE_DIRECTORY.matches(why) || ErrorCause.MARKED_DIRECTORY.matches(why);
     return isMarked
         ? ". If this is its latest directory, and a node of another cluster has refused it: stop"
             + " that node, and run "

@@ -6,6 +6,7 @@ import io.apexkv.client.core.Outcome;
 import io.apexkv.client.core.ReadFrom;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.KeyspaceSettings;
+import io.apexkv.kernel.wire.ErrorWord;
 import java.io.IOException;
 import java.util.Objects;
 
@@ -37,7 +38,7 @@ record ChosenKeyspace(String name) {
     }
     // A busy node may not have told its map in time. So its answer to a read decides.
     Outcome read = target.ask(ClientRequest.getIn(name, new byte[1]));
-    return read instanceof Outcome.Failed failed && failed.message().startsWith("REFUSED")
+    return read instanceof Outcome.Failed failed && ErrorWord.REFUSED.matches(failed.message())
         ? new Outcome.Failed(failed.message() + ". Commands fail until the next USE")
         : new Outcome.Done();
   }

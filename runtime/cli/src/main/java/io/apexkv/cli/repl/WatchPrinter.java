@@ -10,6 +10,8 @@ import io.apexkv.client.FailedException;
 import io.apexkv.client.Watch;
 import io.apexkv.client.core.Outcome;
 import io.apexkv.client.core.WatchEvent;
+import io.apexkv.kernel.wire.ErrorCause;
+import io.apexkv.kernel.wire.ErrorWord;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -39,7 +41,9 @@ final class WatchPrinter {
       return Result.FINE;
     } catch (ApexException ended) {
       String message = String.valueOf(ended.getMessage());
-      return Thread.interrupted() || message.startsWith("CLOSED") ? Result.FINE : failed(message);
+      return Thread.interrupted() || ErrorCause.CLOSED.matches(message)
+          ? Result.FINE
+          : failed(message);
     }
   }
 
@@ -50,7 +54,7 @@ final class WatchPrinter {
       try {
         event = watch.next(LOOK_AGAIN);
       } catch (FailedException failed) {
-        if (!String.valueOf(failed.getMessage()).startsWith("NO_LEADER")) {
+        if (!ErrorWord.NO_LEADER.matches(failed.getMessage())) {
           throw failed;
         }
       }

@@ -16,6 +16,7 @@ import io.apexkv.client.history.HistoryName;
 import io.apexkv.client.history.HistoryStatus;
 import io.apexkv.http.HistoryState;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.ErrorWord;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -103,8 +104,7 @@ record HistoryAdmin(Census census) {
     MissingRight.endsCommand(message);
     return isRefusal
         ? new UserMistake(
-            "the cluster refuses: " + message.replaceFirst("^[A-Z_]+: ", "") + ".",
-            "Nothing was changed.")
+            "the cluster refuses: " + ErrorWord.sentence(message) + ".", UserMistake.UNCHANGED)
         : new UserMistake(
             ExitCodes.FAILED,
             "group 1 did not confirm the change (" + message + ").",

@@ -139,12 +139,7 @@ final class Outlook {
   /** What keeps the cluster from its goals. */
   List<String> obstacles() {
     List<String> obstacles = new ArrayList<>();
-    for (ServerRow server : map.servers()) {
-      String obstacle = obstacle(server);
-      if (!obstacle.isEmpty()) {
-        obstacles.add("Server " + server.id() + " " + obstacle);
-      }
-    }
+    map.servers().forEach(server -> obstacleOf(server).ifPresent(obstacles::add));
     List<Long> stuck =
         map.partitions().stream().filter(this::lacksMajority).map(Assignment::group).toList();
     if (!stuck.isEmpty()) {
@@ -159,6 +154,11 @@ final class Outlook {
       obstacles.add("No move begins while a third of the members do not answer.");
     }
     return obstacles;
+  }
+
+  Optional<String> obstacleOf(ServerRow server) {
+    String text = obstacle(server);
+    return text.isEmpty() ? Optional.empty() : Optional.of("Server " + server.id() + " " + text);
   }
 
   private String obstacle(ServerRow server) {

@@ -54,10 +54,7 @@ record ServerStory(int server, Census census) {
     if (!miss.isEmpty()) {
       sentences.add("It is not connected to " + Amounts.numbered("server", miss) + ".");
     }
-    new Outlook(census)
-        .obstacles().stream()
-            .filter(one -> one.startsWith("Server " + server + " "))
-            .forEach(sentences::add);
+    new Outlook(census).obstacleOf(row).ifPresent(sentences::add);
     return sentences;
   }
 

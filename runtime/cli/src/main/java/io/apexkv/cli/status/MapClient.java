@@ -56,8 +56,8 @@ public final class MapClient {
   public void change(MapChange change) {
     AnswerFrame answer = repeat("change the cluster's map", node -> send(node, change));
     if (answer.code() != ClientAnswer.OK) {
-      String sentence = answer.message().replaceFirst("^[A-Z_]+: ", "");
-      throw new UserMistake("the cluster refuses: " + sentence + ".", "Nothing was changed.");
+      String sentence = ErrorWord.sentence(answer.message());
+      throw new UserMistake("the cluster refuses: " + sentence + ".", UserMistake.UNCHANGED);
     }
   }
 

@@ -1,15 +1,12 @@
 package io.apexkv.cli.status;
 
 import io.apexkv.cli.command.UserMistake;
+import io.apexkv.kernel.wire.ErrorCause;
+import io.apexkv.kernel.wire.ErrorWord;
 import java.util.List;
 
 /** Tells a node that does not let a command in from one that does not answer. */
 final class NoAnswer {
-
-  /** How the reason of a {@link NodeProbe.Answer.Silent} begins if TLS has failed. */
-  static final String TLS_FAILED = "TLS failed: ";
-
-  private static final String REFUSED = "REFUSED: ";
 
   private NoAnswer() {}
 
@@ -22,19 +19,21 @@ final class NoAnswer {
       List<String> addresses, List<NodeProbe.Answer> answers, int exitCode) {
     for (int i = 0; i < answers.size(); i++) {
       if (answers.get(i) instanceof NodeProbe.Answer.Silent(String reason)
-          && (reason.startsWith(REFUSED) || reason.startsWith(TLS_FAILED))) {
+          && (ErrorWord.REFUSED.matches(reason) || ErrorCause.TLS_FAILED.matches(reason))) {
         throw new UserMistake(exitCode, addresses.get(i) + ": " + reason + ".", remedy(reason));
       }
     }
   }
 
   private static String remedy(String reason) {
-    if (reason.startsWith(REFUSED) && !reason.contains("this node requires")) {
-      return "Give a valid --token-file, --user or --cluster-key; see docs/guides/users.md.";
-    }
-    if (reason.startsWith(REFUSED)) {
+    if (ErrorCause.TLS_REQUIRED.matches(reason)
+        || ErrorCause.CERTIFICATE_REQUIRED.matches(reason)) {
       return "Give --cacert, --cert and --key, or --cluster-key; see docs/guides/tls.md.";
     }
+    if (ErrorWord.REFUSED.matches(reason)) {
+      return "Give a valid --token-file, --user or --cluster-key; see docs/guides/users.md.";
+    }
+    // The JDK distinguishes TLS failures only by their messages.
     if (reason.contains("unrecognized SSL message")) {
       return "That node has no TLS. Leave out the options for it, and variables like APEX_CACERT.";
     }

@@ -10,6 +10,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.KeyspaceReport;
 import io.apexkv.kernel.map.MapReport;
+import io.apexkv.kernel.wire.ErrorCause;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;
@@ -121,7 +122,7 @@ public final class NodeProbe {
     } catch (ConnectException refused) {
       return new Answer.Refused();
     } catch (SSLException failed) {
-      return new Answer.Silent(NoAnswer.TLS_FAILED + failed.getMessage());
+      return new Answer.Silent(ErrorCause.TLS_FAILED.message(String.valueOf(failed.getMessage())));
     } catch (IOException failed) {
       return new Answer.Silent(String.valueOf(failed.getMessage()));
     }

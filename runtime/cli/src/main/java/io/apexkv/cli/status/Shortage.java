@@ -3,6 +3,7 @@ package io.apexkv.cli.status;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.ErrorCause;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
@@ -15,9 +16,6 @@ enum Shortage {
   DISK,
   /** The leader found no memory for a value, or a majority has none for the next entry. */
   MEMORY;
-
-  /** How a node begins what it says of its disk if that is full. */
-  private static final String FULL = "full (";
 
   /** {@code disk}. */
   String word() {
@@ -62,7 +60,7 @@ enum Shortage {
 
   /** Whether a node can add nothing to its log because its disk is full. */
   static boolean isDiskFull(ClusterDescription one) {
-    return one.diskMode().startsWith(FULL);
+    return ErrorCause.DISK_FULL.matches(one.diskMode());
   }
 
   /** Whether a node takes no more entries, or applies none, in some group. */
@@ -72,7 +70,6 @@ enum Shortage {
 
   /** How a node writes, also if its disk is full. */
   static String diskMode(ClusterDescription one) {
-    String told = one.diskMode();
-    return isDiskFull(one) ? told.substring(FULL.length(), told.length() - 1) : told;
+    return ErrorCause.DISK_FULL.detail(one.diskMode());
   }
 }

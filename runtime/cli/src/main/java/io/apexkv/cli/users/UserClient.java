@@ -123,8 +123,7 @@ public final class UserClient {
   }
 
   private static UserMistake refusal(String message, String remedy) {
-    return new UserMistake(
-        "the cluster refuses: " + message.replaceFirst("^[A-Z_]+: ", "") + ".", remedy);
+    return new UserMistake("the cluster refuses: " + ErrorWord.sentence(message) + ".", remedy);
   }
 
   private static void pause(long beganNanos, String what, String trouble) {

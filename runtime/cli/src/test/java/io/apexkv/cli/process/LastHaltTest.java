@@ -61,6 +61,12 @@ class LastHaltTest {
   }
 
   @Test
+  void aDirectoryNameDoesNotChangeTheAdvice() {
+    String why = "'/node refused it/superblock' is damaged.";
+    assertFalse(new LastHalt(2, ExitCodes.DAMAGE, why, root).remark("").contains("readmit"));
+  }
+
+  @Test
   void aServerThatIsOutWouldNotStart() throws IOException {
     assertEquals(ExitCodes.OK, verify(1).exitCode());
     files().noteOut(1);

@@ -11,6 +11,7 @@ import io.apexkv.client.history.HistorySender;
 import io.apexkv.client.history.KeyVersion;
 import io.apexkv.client.history.LeaseState;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.kernel.wire.RevisionRequest;
 import io.apexkv.kernel.wire.RevisionRow;
 import io.grpc.Status;
@@ -135,7 +136,8 @@ final class EtcdImport {
       CopiedKeyspace.<Long>await(then -> target.load(batch, then));
     } catch (CopiedKeyspace.CallFailed failed) {
       String why = String.valueOf(failed.getMessage());
-      if (why.startsWith("TOO_LARGE") && batch.size() == 1) { // a long value is alone in its batch
+      if (ErrorWord.TOO_LARGE.matches(why)
+          && batch.size() == 1) { // a long value is alone in its batch
         throw unfit(batch.getFirst(), why);
       }
       throw failed;

@@ -17,13 +17,12 @@ import io.apexkv.client.history.HistoryFailure;
 import io.apexkv.client.history.HistoryName;
 import io.apexkv.client.history.HistorySender;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.users.Rights;
+import io.apexkv.kernel.wire.ErrorCause;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -192,15 +191,10 @@ public final class ClusterLink implements AutoCloseable {
   }
 
   private static void requireNoRefusal(String trouble) {
-    if (trouble.contains(Rights.NOT_ALLOWED)) {
+    if (ErrorCause.NOT_ALLOWED.matches(ErrorCause.unwrap(trouble))) {
       throw new UserMistake(
           "the cluster refuses the endpoint: " + trouble + ".",
           "Log in as an admin: --token-file FILE, or --cluster-key FILE.");
-    }
-    if (trouble.startsWith(HistoryFailure.Reason.TOO_MANY_KEYSPACES.name())
-        || trouble.startsWith("REFUSED: a quorum keyspace")) {
-      throw new UserMistake(
-          "can't create the keyspace: " + trouble + ".", "Or name another with --keyspace.");
     }
   }
 
@@ -225,16 +219,18 @@ public final class ClusterLink implements AutoCloseable {
 
   private static <T> T resultOf(Consumer<HistoryCallback<T>> call) throws IOException {
     CompletableFuture<T> result = new CompletableFuture<>();
-    call.accept(
-        HistoryCallback.of(
-            result::complete,
-            failure ->
-                result.completeExceptionally(new CompletionException(failure.message(), null))));
-    try {
+    CompletableFuture<HistoryFailure> failed = new CompletableFuture<>();
+    call.accept(HistoryCallback.of(result::complete, failed::complete));
+    if (!(CompletableFuture.anyOf(result, failed).join() instanceof HistoryFailure failure)) {
       return result.join();
-    } catch (CompletionException failed) {
-      throw new IOException(failed.getMessage(), failed);
     }
+    if (failure.reason() == HistoryFailure.Reason.TOO_MANY_KEYSPACES
+        || ErrorCause.QUORUM_KEYSPACE_EXISTS.matches(failure.message())) {
+      throw new UserMistake(
+          "can't create the keyspace: " + failure.message() + ".",
+          "Or name another with --keyspace.");
+    }
+    throw new IOException(failure.message());
   }
 
   private void follow() {

@@ -2,6 +2,8 @@ package io.apexkv.etcd.service;
 
 import io.apexkv.client.history.HistoryFailure;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.ErrorCause;
+import io.apexkv.kernel.wire.ErrorWord;
 import io.grpc.Status;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,21 +70,24 @@ final class EtcdErrors {
     };
   }
 
-  /** The client tries again after BUSY, and names the last refusal in its TIMEOUT. */
+  /** The client retries after BUSY and NO_LEADER, so a timeout is reported by its last error. */
   private static Status ofFailed(String message) {
-    if (message.startsWith("TOO_LARGE:")) {
-      return message.contains(" steps") ? TOO_MANY_OPERATIONS : TOO_LARGE;
+    if (ErrorWord.TOO_LARGE.matches(message)) {
+      return ErrorCause.TOO_MANY_STEPS.matches(message) ? TOO_MANY_OPERATIONS : TOO_LARGE;
     }
-    if (message.contains("LOG_FULL:") || message.contains(" for values")) {
+    String last = ErrorCause.unwrap(message);
+    if (ErrorWord.LOG_FULL.matches(last)
+        || ErrorCause.LEADER_MEMORY_FULL.matches(last)
+        || ErrorCause.MAJORITY_MEMORY_FULL.matches(last)) {
       return NO_SPACE;
     }
-    if (message.startsWith("BUSY:")) {
+    if (ErrorWord.BUSY.matches(message)) {
       return TOO_MANY_REQUESTS;
     }
-    if (message.contains("NO_LEADER:")) {
+    if (ErrorWord.NO_LEADER.matches(last)) {
       return NO_LEADER;
     }
-    return message.startsWith("TIMEOUT:") ? TIMEOUT : unavailable(message);
+    return ErrorCause.TIMEOUT.matches(message) ? TIMEOUT : unavailable(message);
   }
 
   /** etcd's texts have no room for the reason. */

@@ -7,6 +7,8 @@ import io.apexkv.kernel.users.Rights;
 import io.apexkv.kernel.users.Secret;
 import io.apexkv.kernel.users.UserRow;
 import io.apexkv.kernel.users.UserTable;
+import io.apexkv.kernel.wire.ErrorCause;
+import io.apexkv.kernel.wire.ErrorWord;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -248,7 +250,7 @@ public final class Badge {
   /** Why it can't get in even by a login; empty if it may. */
   public Optional<String> refusal() {
     return arrival.needsLogin() && logins.known().lacksLogins()
-        ? Optional.of("this node requires a client certificate")
+        ? Optional.of(ErrorWord.sentence(ErrorCause.CERTIFICATE_REQUIRED.message()))
         : Optional.empty();
   }
 }

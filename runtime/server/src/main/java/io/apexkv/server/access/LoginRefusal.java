@@ -1,11 +1,14 @@
 package io.apexkv.server.access;
 
+import io.apexkv.kernel.wire.ErrorCause;
+import io.apexkv.kernel.wire.ErrorWord;
+
 /** Why a login has failed. Its sentence tells nothing that a stranger should not know. */
 public enum LoginRefusal {
   WRONG("the token, or the name and password, are wrong"),
   NO_USERS("this cluster has no users and no passwords; connect without them"),
   IN_PLAIN_TEXT("a secret needs TLS, and this one has come in plain text; replace it"),
-  TOO_EARLY("this node still reads the cluster's users"),
+  TOO_EARLY(ErrorWord.sentence(ErrorCause.USERS_LOADING.message())),
   CROWDED("too many passwords wait to be checked; try again, or use a token");
 
   private final String sentence;

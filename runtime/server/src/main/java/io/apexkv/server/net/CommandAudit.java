@@ -9,6 +9,7 @@ import io.apexkv.kernel.users.UserTable;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.RevisionAnswer;
 import io.apexkv.kernel.wire.RevisionClause;
 import io.apexkv.kernel.wire.RevisionRequest;
@@ -129,8 +130,8 @@ final class CommandAudit {
   static void noteLackOfRights(Badge badge, ByteBuffer frame, int offset, int length) {
     Rights rights = badge.rights();
     String message = rights == null || rights.isUnlimited() ? "" : outcome(frame, offset, length);
-    if (message.startsWith(Rights.NOT_ALLOWED)) {
-      badge.refused(message.substring(Rights.NOT_ALLOWED.length()));
+    if (ErrorCause.NOT_ALLOWED.matches(message)) {
+      badge.refused(ErrorCause.NOT_ALLOWED.detail(message));
     }
   }
 

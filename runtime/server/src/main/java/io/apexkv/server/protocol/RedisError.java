@@ -1,6 +1,6 @@
 package io.apexkv.server.protocol;
 
-import io.apexkv.kernel.users.Rights;
+import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.ErrorWord;
 
 /** Ends a command with an error reply. It has no stack trace: clients can cause many. */
@@ -46,19 +46,19 @@ final class RedisError extends RuntimeException {
    * again": some clients then repeat a whole pipeline, with its commands that have succeeded.
    */
   static RedisError ofKernel(String message) {
-    if (message.startsWith(Rights.NOT_ALLOWED)) {
-      return new RedisError(NOPERM + message.substring(Rights.NOT_ALLOWED.length()));
+    if (ErrorCause.NOT_ALLOWED.matches(message)) {
+      return new RedisError(NOPERM + ErrorCause.NOT_ALLOWED.detail(message));
     }
     ErrorWord word = ErrorWord.of(message);
     if (word == ErrorWord.UNKNOWN) {
-      return unknown(message.substring(message.indexOf(':') + 1).strip());
+      return unknown(ErrorWord.sentence(message));
     }
     return word != null && word.failed() ? failed(message) : unknown(message);
   }
 
   /** Whether it has changed nothing, for the reason that this word of the kernel stands for. */
   boolean is(ErrorWord word) {
-    return line.startsWith(FAILED + word + ":");
+    return line.startsWith(FAILED) && word.matches(sentence());
   }
 
   /** The same for a request that can't have changed anything that clients see. */

@@ -1,6 +1,8 @@
 package io.apexkv.server.tls;
 
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.ErrorCause;
+import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.server.access.AuditEvent;
 import io.apexkv.server.access.Badge;
 import io.apexkv.server.access.RemoteCaller;
@@ -200,7 +202,9 @@ public final class ServerTls {
   /** Why a caller must not be a client; empty if it may. */
   public Optional<String> refusalOfClient(@Nullable SSLSession session) {
     if (session == null) {
-      return clients == TlsMode.REQUIRE ? Optional.of("this node requires TLS") : Optional.empty();
+      return clients == TlsMode.REQUIRE
+          ? Optional.of(ErrorWord.sentence(ErrorCause.TLS_REQUIRED.message()))
+          : Optional.empty();
     }
     if (!isClosed() || hasClusterKey(session)) {
       return Optional.empty();

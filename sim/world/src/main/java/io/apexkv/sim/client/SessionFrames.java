@@ -4,6 +4,7 @@ import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.sim.marks.RarePath;
 import io.apexkv.sim.oracle.SessionsInUse;
@@ -48,7 +49,7 @@ final class SessionFrames {
       case ClientAnswer.OK, ClientAnswer.NOT_FOUND, ClientAnswer.CAS_FAILED, ClientAnswer.RESULTS ->
           oracle.applied(command.group, command.session, command.number);
       case ClientAnswer.ERROR -> {
-        if (RawFrames.text(answer).startsWith("BUSY: values grew")) {
+        if (ErrorCause.VALUES_GREW.matches(RawFrames.text(answer))) {
           world.mark(RarePath.TRANSACTION_OUTGROWN);
         }
         if (ErrorWord.of(RawFrames.text(answer)) == ErrorWord.SESSION_EXPIRED) {

@@ -9,6 +9,7 @@ import io.apexkv.client.core.ReadFrom;
 import io.apexkv.client.core.Transaction;
 import io.apexkv.client.core.TransactionResult;
 import io.apexkv.kernel.base.Prng;
+import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.sim.client.CoreDriver;
 import io.apexkv.sim.client.SimClient;
 import io.apexkv.sim.client.TransactionJournal;
@@ -108,7 +109,8 @@ final class LockClient extends SimClient {
             token = choice == 0 ? result.get(0).version() : token;
           } else if (outcome instanceof TransactionResult) {
             world.mark(LockFeature.WRITE_UNDER_LOCK);
-          } else if (outcome instanceof Outcome.Failed(String why) && why.startsWith("FENCED")) {
+          } else if (outcome instanceof Outcome.Failed(String why)
+              && ErrorCause.FENCED.matches(why)) {
             world.mark(LockFeature.WRITE_FENCED);
           }
           think(this::useLock);
@@ -124,7 +126,8 @@ final class LockClient extends SimClient {
         outcome -> {
           if (outcome instanceof TransactionResult result && choice == 0) {
             lease = result.get(0).version();
-          } else if (outcome instanceof Outcome.Failed(String why) && why.startsWith("LEASE_")) {
+          } else if (outcome instanceof Outcome.Failed(String why)
+              && (ErrorCause.LEASE_ENDED.matches(why) || ErrorCause.LEASE_FULL.matches(why))) {
             world.mark(LockFeature.LEASE_ENDED);
             lease = 0;
           }

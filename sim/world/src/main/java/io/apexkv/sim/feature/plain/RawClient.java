@@ -2,6 +2,7 @@ package io.apexkv.sim.feature.plain;
 
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.kernel.wire.Placement;
 import io.apexkv.sim.client.Journal;
@@ -39,9 +40,6 @@ final class RawClient extends SimClient implements ClientPort {
   private static final long LONG_PATIENCE_NANOS = 3_000 * MILLI;
 
   private static final int PRIVATE_KEY_USES = 24;
-
-  /** What a server says to a read that waited for a majority when the server ceased to lead. */
-  private static final String LEADERSHIP_LOST = "NO_LEADER: leadership was lost";
 
   /**
    * A request under way.
@@ -324,7 +322,7 @@ final class RawClient extends SimClient implements ClientPort {
 
   private void error(Pending pending, String message) {
     ErrorWord word = RawFrames.errorWord(message);
-    if (message.startsWith(LEADERSHIP_LOST)) {
+    if (ErrorCause.LEADERSHIP_LOST.matches(message)) {
       world.mark(PlainFeature.READ_WAITED_FOR_DEPOSED_LEADER);
     }
     if (!word.failed()) {

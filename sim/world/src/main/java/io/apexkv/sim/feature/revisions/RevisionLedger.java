@@ -2,6 +2,7 @@ package io.apexkv.sim.feature.revisions;
 
 import io.apexkv.client.history.HistoryFailure;
 import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.sim.feature.Scene;
 import io.apexkv.sim.world.Violation;
 import java.util.ArrayList;
@@ -153,7 +154,7 @@ final class RevisionLedger {
   /** Judges what any request may be told. True if the keyspace gave a reason that is its own. */
   boolean refused(Asked asked, HistoryFailure failure) {
     switch (failure.reason()) {
-      case FAILED, UNKNOWN -> expect(failure, !failure.message().startsWith("MALFORMED"));
+      case FAILED, UNKNOWN -> expect(failure, !ErrorWord.MALFORMED.matches(failure.message()));
       case NO_KEYSPACE -> expect(failure, mayBeDropped);
       case NAME_TAKEN, TOO_MANY_KEYSPACES, LOADING, NOT_LOADING -> expect(failure, false);
       default -> {

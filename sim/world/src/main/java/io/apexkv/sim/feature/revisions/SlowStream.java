@@ -9,6 +9,7 @@ import io.apexkv.client.history.WatchHub;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.Prng;
+import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.sim.feature.Scene;
 import java.util.ArrayList;
 import java.util.List;
@@ -194,7 +195,7 @@ final class SlowStream implements HubStream.Listener {
         boolean hasLongBounds =
             query.keys().key().length + query.keys().end().length > Limits.MAX_KEY_BYTES;
         ledger.expect(
-            failure, (isNarrow || hasLongBounds) && failure.message().startsWith("TOO_LARGE"));
+            failure, (isNarrow || hasLongBounds) && ErrorWord.TOO_LARGE.matches(failure.message()));
       }
       forget();
     }

@@ -5,6 +5,8 @@ import io.apexkv.kernel.base.Prng;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.ErrorCause;
+import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.sim.client.RawFrames;
 import io.apexkv.sim.client.SimClient;
 import io.apexkv.sim.event.Purpose;
@@ -68,7 +70,7 @@ final class GreedyUser extends SimClient {
         answer -> {
           if (ClientFrame.command(answer, 0) == ClientAnswer.SESSION) {
             opened.add(answer.getLong(ClientFrame.HEADER_BYTES));
-          } else if (RawFrames.text(answer).contains("has its share")) {
+          } else if (ErrorCause.SESSION_QUOTA.matches(RawFrames.text(answer))) {
             world.mark(UserFeature.SHARE_REACHED);
           }
           if (opened.size() > sessions()) {
@@ -96,11 +98,11 @@ final class GreedyUser extends SimClient {
         answer -> {
           String error =
               RawFrames.text(answer); // its number is beyond the window, so it only renews
-          if (error.contains("the session's window")) {
+          if (ErrorCause.BEYOND_SESSION_WINDOW.matches(error)) {
             use(place + 1);
             return;
           }
-          if (error.startsWith("SESSION_EXPIRED")) {
+          if (ErrorWord.SESSION_EXPIRED.matches(error)) {
             opened.remove(place);
           }
           start();

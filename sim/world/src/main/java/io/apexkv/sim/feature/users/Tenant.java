@@ -5,6 +5,8 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.Prng;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.ErrorCause;
+import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.kernel.wire.ResultCodes;
 import io.apexkv.kernel.wire.RevisionAnswer;
 import io.apexkv.sim.client.RawFrames;
@@ -171,14 +173,16 @@ final class Tenant extends SimClient implements ClientPort {
   private void judge(Wish wish, ByteBuffer answer) {
     int code = ClientFrame.command(answer, 0);
     String error = code == ClientAnswer.ERROR ? RawFrames.text(answer) : "";
-    if (error.startsWith("REFUSED: not allowed")) {
+    if (ErrorCause.NOT_ALLOWED.matches(error)) {
       regimes.refused(visit, floor, wish.words(), wish.needs());
-    } else if (error.isEmpty() || error.startsWith("MALFORMED") || error.startsWith("REFUSED")) {
+    } else if (error.isEmpty()
+        || ErrorWord.MALFORMED.matches(error)
+        || ErrorWord.REFUSED.matches(error)) {
       regimes.served(visit, floor, wish.words(), wish.needs());
       follow(wish, code, answer);
-    } else if (error.endsWith("the cluster's users")) {
+    } else if (ErrorCause.USERS_LOADING.matches(error)) {
       world.mark(UserFeature.AWAITED);
-    } else if (error.startsWith("SESSION_EXPIRED")) {
+    } else if (ErrorWord.SESSION_EXPIRED.matches(error)) {
       newSession = 0;
       if (wish.purport() == Purport.FOREIGN_SESSION) {
         world.mark(UserFeature.FOREIGN_SESSION);

@@ -1,0 +1,82 @@
+package io.apexkv.rules;
+
+import static java.util.stream.Collectors.joining;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.apexkv.kernel.wire.ErrorCause;
+import io.apexkv.kernel.wire.ErrorWord;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Production code classifies our errors with {@link ErrorWord} and {@link ErrorCause}. This rule
+ * finds comparisons with a literal error word or phrase. It does not follow constants.
+ */
+class ErrorMatchingTest {
+
+  private static final Pattern COMPARISON =
+      Pattern.compile("\\.(?:contains|startsWith|endsWith|indexOf|equals)\\(\\s*\"([^\"]*)\"");
+
+  private static final Pattern WORDING =
+      Pattern.compile(
+          Stream.concat(Stream.of(ErrorWord.values()), Stream.of(ErrorCause.values()))
+              .map(Object::toString)
+              .collect(joining("|", " [a-z]{3}|^(", ")")));
+
+  /** Texts of the JDK and the operating system, which offer no types for them. */
+  private static final Set<String> FOREIGN =
+      Set.of(
+          "Broken pipe",
+          "Connection reset",
+          "No name matching",
+          "No space left",
+          "ermission denied",
+          "fatal alert",
+          "model name",
+          "quota exceeded",
+          "subject alternative",
+          "unrecognized SSL message");
+
+  @Test
+  void productionCodeDoesNotMatchOurWording() throws IOException {
+    List<Path> sources = new ArrayList<>();
+    try (Stream<Path> folders = Files.walk(Path.of(".."), 2)) {
+      for (Path root : folders.map(f -> f.resolve("src/main")).filter(Files::exists).toList()) {
+        try (Stream<Path> files = Files.walk(root)) {
+          files.filter(file -> file.toString().endsWith(".java")).forEach(sources::add);
+        }
+      }
+    }
+    assertFalse(sources.isEmpty());
+    List<String> found = new ArrayList<>();
+    for (Path file : sources) {
+      violations(Files.readString(file)).forEach(text -> found.add(file + ": " + text));
+    }
+    assertEquals(List.of(), found, "use ErrorWord or ErrorCause");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {" for values", " steps", "TOO_LARGE:", "CLOSED", "node refused it"})
+  void reportsAComparisonWithOurWording(String text) {
+    assertEquals(List.of(text), violations("message.contains(\n\"" + text + "\")"));
+  }
+
+  private static List<String> violations(String source) {
+    return COMPARISON
+        .matcher(source)
+        .results()
+        .map(match -> match.group(1))
+        .filter(text -> WORDING.matcher(text).find() && !FOREIGN.contains(text))
+        .toList();
+  }
+}
