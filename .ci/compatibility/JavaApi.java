@@ -39,14 +39,16 @@ public final class JavaApi {
 
   public static void main(String[] args) throws Exception {
     Set<String> breaks = new TreeSet<>();
+    Set<String> releases = new TreeSet<>();
     List<File> today = jars(args[1]);
     for (String folder : Arrays.asList(args).subList(2, args.length)) {
       JavaApi api = new JavaApi(Path.of(folder).getFileName().toString());
       api.compare(jars(folder), today);
       breaks.addAll(api.breaks);
+      releases.add(api.release);
     }
     Set<String> exceptions = new TreeSet<>(Files.readAllLines(Path.of(args[0])));
-    exceptions.removeIf(line -> line.isBlank() || line.startsWith("#"));
+    exceptions.removeIf(line -> !releases.contains(line.split(" ")[0]));
     List<String> faults = new ArrayList<>();
     for (String line : breaks) {
       if (exceptions.stream().noneMatch(exception -> covers(exception, line))) {
