@@ -90,7 +90,7 @@ public final class GroupService implements Appliers.Hosted {
     if (history.hasWatches() && raft().mayJump()) {
       history.endWatches();
     }
-    if (!reads.turns().isEmpty()) {
+    if (reads.turns().hasWork()) {
       raft().visitAgain();
     }
     applier.endFlush(reads);
@@ -114,6 +114,7 @@ public final class GroupService implements Appliers.Hosted {
   void ready(long ticket) {
     if (!dropped) {
       applier.ready(ticket);
+      reads.turns().ready(ticket);
       raft().visitAgain();
     }
   }

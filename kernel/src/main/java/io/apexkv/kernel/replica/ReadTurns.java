@@ -2,6 +2,7 @@ package io.apexkv.kernel.replica;
 
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
+import io.apexkv.kernel.base.LongLongMap;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.LongQueue;
 import io.apexkv.kernel.clients.Admission;
@@ -45,6 +46,12 @@ final class ReadTurns {
 
   /** Of the answers that were given at once in this flush. */
   private int directBytes;
+
+  /** By connection: the ticket of a read that the store cannot start yet. It gets no turn. */
+  private LongLongMap blocked = new LongLongMap(Engine.READY);
+
+  /** The first of those tickets. When it completes, all blocked connections try again. */
+  private long awaitedTicket = Engine.READY;
 
   ReadTurns(
       Applier applier,
@@ -125,32 +132,63 @@ final class ReadTurns {
     }
     int leftBytes = Math.max(budgetBytes - usedBytes, budgetBytes / LEAST_PART);
     if (holdsUp(raft.view().appliedIndex() + 1)) {
-      answer(line(writes.firstOrigin()), leftBytes);
-      return Math.max(budgetBytes, usedBytes);
+      long origin = writes.firstOrigin();
+      usedBytes += answer(origin, leftBytes);
+      if (!isBlocked(origin)) {
+        return Math.max(budgetBytes, usedBytes);
+      }
     }
-    while (leftBytes > 0 && !isEmpty()) {
+    while (leftBytes > 0 && hasWork()) {
       long origin = order.removeFirst();
       LongQueue line = Objects.requireNonNull(lines.get(origin));
-      int bytes = answer(line, knobs.get(Knob.READ_TURN_BYTES));
+      int bytes = answer(origin, knobs.get(Knob.READ_TURN_BYTES));
       leftBytes -= bytes;
       usedBytes += bytes;
       if (line.isEmpty()) {
         lines.remove(origin);
         free.addLast(line);
       } else {
-        knobs.reached(Knob.READ_TURN_BYTES);
+
         order.addLast(origin);
       }
     }
-    return isEmpty() ? usedBytes : Math.max(budgetBytes, usedBytes);
+    return hasWork() ? Math.max(budgetBytes, usedBytes) : usedBytes;
   }
 
-  /** Returns the bytes used. A key that has left memory meanwhile uses up the turn. */
-  private int answer(LongQueue line, int mostBytes) {
+  /** Whether any connection can take a turn now. */
+  boolean hasWork() {
+    return order.size() > blocked.size();
+  }
+
+  /** The store has completed a ticket. */
+  void ready(long ticket) {
+    if (ticket == awaitedTicket) {
+      unblockAll();
+    }
+  }
+
+  private void unblockAll() {
+    awaitedTicket = Engine.READY;
+    blocked = new LongLongMap(Engine.READY);
+  }
+
+  private boolean isBlocked(long origin) {
+    return blocked.get(origin) != Engine.READY;
+  }
+
+  /** Returns the bytes used. */
+  private int answer(long origin, int maxBytes) {
+    if (isBlocked(origin)) {
+      return 0;
+    }
+    LongQueue line = line(origin);
     int bytes = 0;
-    while (bytes < mostBytes && !line.isEmpty()) {
-      if (answers.prefetch((int) line.first(), applier.machine().engine()) != Engine.READY) {
-        return mostBytes;
+    while (!line.isEmpty() && knobs.hasLeft(Knob.READ_TURN_BYTES, maxBytes - bytes)) {
+      long ticket = answers.prefetch((int) line.first(), applier.machine().engine());
+      if (ticket != Engine.READY) {
+        blocked.put(origin, ticket);
+        awaitedTicket = awaitedTicket == Engine.READY ? ticket : awaitedTicket;
+        break;
       }
       bytes += answers.answer((int) line.removeFirst(), applier);
     }
@@ -159,6 +197,7 @@ final class ReadTurns {
 
   /** This node leads no more: all reads wait as if they had not been due. */
   void giveBack(WaitingReads waiting) {
+    unblockAll();
     while (!isEmpty()) {
       LongQueue line = Objects.requireNonNull(lines.remove(order.removeFirst()));
       while (!line.isEmpty()) {
