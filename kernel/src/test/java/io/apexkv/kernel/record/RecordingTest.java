@@ -7,6 +7,8 @@ import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.GossipTiming;
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.Memory;
@@ -137,5 +139,17 @@ final class RecordingTest {
     recorder.end();
     assertEquals(whole, hex());
     assertEquals(List.of(17L), full);
+  }
+
+  @Test
+  void aHeadKeepsLoweredKnobs() {
+    Knobs knobs = Knobs.DEFAULT.with(Knob.APPLY_BYTES, 3).with(Knob.INFLIGHT_HINTS, 2);
+    ByteBuffer head = Recording.head(CONFIG.with(knobs), 1);
+    Config read =
+        Recording.readHead(InputsInBytesTest.source(head), RecordingTest::memory).config();
+    for (Knob knob : Knob.values()) {
+      assertEquals(knobs.get(knob), read.knobs().get(knob), knob.name());
+    }
+    assertEquals(CONFIG, read.with(Knobs.DEFAULT));
   }
 }

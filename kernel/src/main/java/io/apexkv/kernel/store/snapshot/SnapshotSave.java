@@ -148,8 +148,9 @@ final class SnapshotSave implements ItemSink, SessionSweep.Output {
         state.engine().beginSweep(this);
       }
     } else if (hasMore()) {
-      isSwept = state.engine().sweep(sweepBytes());
-      if (hasMore()) {
+      int stepBytes = sweepBytes();
+      isSwept = state.engine().sweep(stepBytes);
+      if (!isSwept && stepBytes == knobs.get(Knob.SNAPSHOT_SAVE_BYTES)) {
         knobs.reached(Knob.SNAPSHOT_SAVE_BYTES);
       }
     }

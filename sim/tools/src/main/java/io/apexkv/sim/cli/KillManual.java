@@ -93,6 +93,6 @@ final class KillManual {
     if (!verdict.isAsExpected()) {
       return UNPROVEN;
     }
-    return verdict.isKilledBySeeds() ? Long.toString(verdict.median().seeds()) : "scenario";
+    return verdict.isKilledBySeeds() ? "seeds" : "scenario";
   }
 }

@@ -2,6 +2,7 @@ package io.apexkv.sim.cli;
 
 import io.apexkv.sim.campaign.CampaignMinimum;
 import io.apexkv.sim.campaign.MarkTally;
+import io.apexkv.sim.marks.KnobMark;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Locale;
@@ -35,6 +36,15 @@ final class MarkTable {
     if (seeds < CampaignMinimum.SEEDS_FOR_MARKS) {
       out.println(
           "Rare paths are required only from " + CampaignMinimum.SEEDS_FOR_MARKS + " seeds on.");
+    }
+    List<String> unreached =
+        marks.stream()
+            .filter(tally -> tally.hits() == 0)
+            .flatMap(tally -> KnobMark.knobLabel(tally.label()).stream())
+            .sorted()
+            .toList();
+    if (!unreached.isEmpty()) {
+      out.println(PairLines.wrapped("limits never reached: ", unreached));
     }
   }
 

@@ -61,7 +61,7 @@ final class PairLines {
   }
 
   /** All items, in as many lines as they need. */
-  private static String wrapped(String head, List<String> items) {
+  static String wrapped(String head, List<String> items) {
     StringBuilder text = new StringBuilder(head + items.getFirst());
     for (String item : items.subList(1, items.size())) {
       int used = text.length() - text.lastIndexOf("\n") - 1;

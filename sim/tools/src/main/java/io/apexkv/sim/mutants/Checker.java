@@ -18,6 +18,7 @@ public enum Checker {
    * is committed.
    */
   DURABILITY("durability", false, Set.of("canonical-history"), Set.of(FaultFamily.POWER_LOSS)),
+  CORRUPT_BYTES("corrupt-bytes", false, Set.of(), Set.of()),
   NEVER_BACK("never-back", false, Set.of(), Set.of()),
   SESSIONS_IN_USE("sessions-in-use", false, Set.of(), Set.of()),
   /**

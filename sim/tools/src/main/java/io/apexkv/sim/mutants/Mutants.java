@@ -30,6 +30,7 @@ public final class Mutants {
               ScrubMutants.ALL,
               RoomMutants.ALL,
               TableMutants.ALL,
+              ChecksumMutants.ALL,
               UserMutants.ALL,
               MembershipMutants.ALL,
               GossipMutants.ALL,

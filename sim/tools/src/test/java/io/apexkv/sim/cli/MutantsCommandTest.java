@@ -299,7 +299,7 @@ class MutantsCommandTest {
     String text = Files.readString(page);
     assertTrue(text.startsWith("Before\n") && text.endsWith("\nAfter\n"), text);
     assertTrue(text.contains("`one-leader-a-term` | 1 vote-before-durable (15), "), text);
-    assertTrue(text.contains("10 ack-before-sync (7), 11 leader-counts-unsynced (?)"), text);
+    assertTrue(text.contains("10 ack-before-sync (seeds), 11 leader-counts-unsynced (?)"), text);
 
     Files.writeString(page, "Another page\n");
     assertEquals(64, run(NOBODY, "--manual", page.toString()));

@@ -41,6 +41,7 @@ public final class SimDisk implements DurableImage {
   private final List<SimDiskOperation> inFlight = new ArrayList<>();
   private final DiskErrors errors = new DiskErrors();
   private final DiskDamage damage = new DiskDamage(files);
+  private final CorruptReads corruptReads = new CorruptReads();
 
   private @Nullable DiskListener listener;
   private long crashes;
@@ -131,6 +132,11 @@ public final class SimDisk implements DurableImage {
   /** The damage of its files. The {@link DurableImage} does not show it. */
   public DiskDamage damage() {
     return damage;
+  }
+
+  /** The corrupt sectors that the current process has read. */
+  public CorruptReads corruptReads() {
+    return corruptReads;
   }
 
   /** Lifts every fault, but mends no damage. */
@@ -229,6 +235,7 @@ public final class SimDisk implements DurableImage {
     writesInFlight = 0;
     listener = null;
     errors.processEnded();
+    corruptReads.processEnded();
     files.values().forEach(file -> file.formerBytes = -1);
   }
 
@@ -480,9 +487,12 @@ public final class SimDisk implements DurableImage {
     if (!file.damage.spoil(operation.argument, buffer, operation.bufferOffset, operation.length)) {
       return DiskStatus.IO_ERROR;
     }
-    if (errors.misreads(operation.file)) {
+    boolean isMisread = errors.misreads(operation.file);
+    if (isMisread) {
       buffer.put(operation.bufferOffset, (byte) (buffer.get(operation.bufferOffset) ^ 1));
     }
+    corruptReads.record(
+        operation, file, isMisread || file.damage.touches(operation.argument, operation.length));
     return DiskStatus.OK;
   }
 

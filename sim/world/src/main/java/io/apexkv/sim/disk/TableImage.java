@@ -48,6 +48,11 @@ public final class TableImage {
     }
   }
 
+  /** The group that a table file belongs to. */
+  public static long group(FileId table) {
+    return table.id() >>> GROUP_SHIFT;
+  }
+
   /** Whether the items of a snapshot begin with a summary. */
   public static boolean hasRows(ByteBuffer items) {
     return items.limit() > 0 && isRow(items, 0);

@@ -50,6 +50,7 @@ public final class Oracles implements WorldObserver {
   private final ConfigurationChain configurations;
   private final ReplicaLives lives;
   private final EqualMaps maps = new EqualMaps();
+  private final CorruptBytes corruptBytes = new CorruptBytes();
   private final SettledPlacement placement = new SettledPlacement();
 
   /** By node: the version of its map that was judged last. */
@@ -112,7 +113,7 @@ public final class Oracles implements WorldObserver {
       replicas[i] = new Replica();
     }
     turnOff(off, oneLeader, neverBack, matching, canonical, completeness, digests, soleLease);
-    turnOff(off, durability, snapshots, configurations, lives, maps, placement);
+    turnOff(off, durability, snapshots, configurations, lives, maps, placement, corruptBytes);
   }
 
   private static void turnOff(Set<String> names, Oracle... oracles) {
@@ -532,6 +533,9 @@ public final class Oracles implements WorldObserver {
 
   @Override
   public void booted(SimNode node) {
+    if (corruptBytes.isOn) {
+      corruptBytes.watch(node);
+    }
     if (durability.isOn && node.wasDamaged() && !node.isOutdated()) {
       durability.boots(node.id(), node.disk().damage());
     }

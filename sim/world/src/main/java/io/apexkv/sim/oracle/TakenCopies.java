@@ -2,6 +2,7 @@ package io.apexkv.sim.oracle;
 
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.sim.disk.TableImage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
@@ -32,6 +33,8 @@ final class TakenCopies {
         groupsWithoutBase.add((int) DiskParked.group(file));
       } else if (file.kind() == FileId.Kind.WAL) {
         groupsWithoutBase.addAll(log.relocated());
+      } else if (file.kind() == FileId.Kind.TABLE) {
+        groupsWithoutBase.add((int) TableImage.group(file));
       } else if (file.kind() != FileId.Kind.SUPERBLOCK) {
         groupsWithoutBase.add((int) (file.id() >>> 8));
       }

@@ -2,11 +2,14 @@ package io.apexkv.sim.plan;
 
 import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.GossipTiming;
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.MemoryPools;
 import io.apexkv.kernel.Spilling;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.wire.Placement;
+import java.util.List;
 
 /**
  * The cluster of a run and its configuration.
@@ -22,6 +25,7 @@ import io.apexkv.kernel.wire.Placement;
  *     joined
  * @param level the servers hold the cluster at this level; see {@link Plan#level}
  * @param spilling when keys leave the memory of a node
+ * @param knobs the kernel's internal limits that are lowered
  */
 public record Cluster(
     int nodes,
@@ -33,7 +37,43 @@ public record Cluster(
     DurabilityMode durability,
     int spares,
     int level,
-    Spilling spilling) {
+    Spilling spilling,
+    List<KnobOverride> knobs) {
+
+  public Cluster {
+    knobs = List.copyOf(knobs);
+    for (KnobOverride each : knobs) {
+      if (each.nodes() >>> nodes != 0) {
+        throw new IllegalArgumentException("a knob names nodes from 1 to " + nodes);
+      }
+    }
+  }
+
+  /** A cluster with the default knobs. */
+  public Cluster(
+      int nodes,
+      int groups,
+      Timing timing,
+      Limits limits,
+      int chunkBytes,
+      int memoryChunks,
+      DurabilityMode durability,
+      int spares,
+      int level,
+      Spilling spilling) {
+    this(
+        nodes,
+        groups,
+        timing,
+        limits,
+        chunkBytes,
+        memoryChunks,
+        durability,
+        spares,
+        level,
+        spilling,
+        List.of());
+  }
 
   /** A cluster whose keys all stay in memory. */
   public Cluster(
@@ -68,13 +108,33 @@ public record Cluster(
   /** The same cluster with another durability. */
   public Cluster with(DurabilityMode other) {
     return new Cluster(
-        nodes, groups, timing, limits, chunkBytes, memoryChunks, other, spares, level, spilling);
+        nodes,
+        groups,
+        timing,
+        limits,
+        chunkBytes,
+        memoryChunks,
+        other,
+        spares,
+        level,
+        spilling,
+        knobs);
   }
 
   /** The same cluster with another rule for when keys leave memory. */
   public Cluster with(Spilling other) {
     return new Cluster(
-        nodes, groups, timing, limits, chunkBytes, memoryChunks, durability, spares, level, other);
+        nodes,
+        groups,
+        timing,
+        limits,
+        chunkBytes,
+        memoryChunks,
+        durability,
+        spares,
+        level,
+        other,
+        knobs);
   }
 
   /** The same cluster with other servers. */
@@ -89,7 +149,8 @@ public record Cluster(
         durability,
         newSpares,
         level,
-        spilling);
+        spilling,
+        knobs.stream().map(each -> each.resized(newNodes)).toList());
   }
 
   /** The same cluster with other limits. */
@@ -104,14 +165,25 @@ public record Cluster(
         durability,
         spares,
         level,
-        spilling);
+        spilling,
+        knobs);
   }
 
   /** The same cluster with a memory that no run fills. */
   public Cluster withLargeMemory() {
     int chunks = Math.max(memoryChunks, Planner.MEMORY_CHUNKS);
     return new Cluster(
-        nodes, groups, timing, limits, chunkBytes, chunks, durability, spares, level, spilling);
+        nodes,
+        groups,
+        timing,
+        limits,
+        chunkBytes,
+        chunks,
+        durability,
+        spares,
+        level,
+        spilling,
+        knobs);
   }
 
   /** The same cluster with other clocks of gossip. */
@@ -131,7 +203,8 @@ public record Cluster(
         durability,
         spares,
         level,
-        spilling);
+        spilling,
+        knobs);
   }
 
   /** The same cluster, which rises to another level. */
@@ -146,7 +219,38 @@ public record Cluster(
         durability,
         spares,
         other,
-        spilling);
+        spilling,
+        knobs);
+  }
+
+  /** The same cluster with other lowered knobs. */
+  public Cluster withKnobs(List<KnobOverride> other) {
+    return new Cluster(
+        nodes,
+        groups,
+        timing,
+        limits,
+        chunkBytes,
+        memoryChunks,
+        durability,
+        spares,
+        level,
+        spilling,
+        other);
+  }
+
+  /** Whether any node overrides this knob. */
+  public boolean lowers(Knob knob) {
+    return knobs.stream().anyMatch(each -> each.knob() == knob);
+  }
+
+  /** The knobs of one node. */
+  public Knobs knobsOf(int node) {
+    Knobs values = Knobs.DEFAULT;
+    for (KnobOverride each : knobs) {
+      values = each.appliesTo(node) ? values.with(each.knob(), each.value()) : values;
+    }
+    return values;
   }
 
   /** How many servers the cluster begins with. They have the lowest ids. */

@@ -3,7 +3,7 @@ package io.apexkv.sim.plan;
 /** What a seed may have or lack. Each is drawn by itself, so seeds have all kinds of subsets. */
 public enum Ingredient {
   /** The cluster rises as a new one does. Others are held back, as before an upgrade. */
-  LEVEL_2(60),
+  LEVEL_2(80),
   /** It rises only under load, when its founders have restarted one after another. */
   UPGRADE(15),
   /** Servers join, leave and die for good. */
@@ -35,15 +35,17 @@ public enum Ingredient {
    */
   RUSH(5),
   /** Sectors and files go bad. */
-  DAMAGE(46),
+  DAMAGE(35),
   /** Disks have a fixed size, and run full. */
   SMALL_DISKS(10),
   /** Keys leave memory for tables. */
-  TABLES(35),
+  TABLES(75),
   /** Leaders answer reads under a lease. */
   READ_LEASES(30),
   /** Keyspaces with history. */
-  HISTORY(25);
+  HISTORY(20),
+  /** Some of the kernel's batch sizes and budgets are tiny. */
+  TINY_KNOBS(70);
 
   private final int percent;
 

@@ -264,6 +264,7 @@ public record Plan(
     }
     PlanText sections = new PlanText(text);
     sections.limits(cluster.limits());
+    cluster.knobs().forEach(knob -> line(text, "knob", knob));
     sections.shapes(shapes);
     sections.workload(workload);
     keyspaces().forEach(keyspace -> line(text, "keyspace", keyspace));

@@ -52,7 +52,9 @@ public final class Planner {
     Luck luck = new Luck(seed);
     Cluster cluster = cluster(section(luck, 1), recipe);
     Prng phases = section(luck, 4);
-    long safetyNanos = (5 + phases.below(7)) * SECOND;
+    // A second with tables costs about twice the CPU time, so those runs are shorter and lighter.
+    boolean hasTables = recipe.has(Ingredient.TABLES);
+    long safetyNanos = (5 + phases.below(hasTables ? 4 : 7)) * SECOND;
     boolean changes = recipe.changesCluster();
     List<Fault> story = List.of();
     if (changes) {
@@ -82,7 +84,8 @@ public final class Planner {
       workload = ChosenKeys.workload(section(luck, 14), workload);
     }
     if (!recipe.has(Ingredient.RUSH)) {
-      workload = workload.atMost(USUAL_OPERATIONS_A_SECOND);
+      workload =
+          workload.atMost(hasTables ? USUAL_OPERATIONS_A_SECOND / 2 : USUAL_OPERATIONS_A_SECOND);
     }
     Prng messages = section(luck, 15);
     if (messages.chance(1, 8)) {

@@ -21,10 +21,12 @@ import io.apexkv.sim.feature.tables.TableFeature;
 import io.apexkv.sim.feature.transactions.TransactionFeature;
 import io.apexkv.sim.feature.users.UserFeature;
 import io.apexkv.sim.feature.watches.WatchFeature;
+import io.apexkv.sim.marks.KnobMark;
 import io.apexkv.sim.marks.Mark;
 import io.apexkv.sim.marks.RarePath;
 import io.apexkv.sim.plan.Exclusions;
 import io.apexkv.sim.plan.Ingredient;
+import io.apexkv.sim.plan.KnobPlanner;
 import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.plan.Planner;
 import io.apexkv.sim.plan.Recipe;
@@ -69,8 +71,11 @@ public final class Features {
 
   /** All marks. */
   public static final List<Mark> MARKS =
-      Stream.concat(
-              Stream.of(RarePath.values()), ALL.stream().flatMap(kind -> kind.marks().stream()))
+      Stream.of(
+              Stream.of(RarePath.values()),
+              ALL.stream().flatMap(kind -> kind.marks().stream()),
+              KnobMark.ALL.stream())
+          .<Mark>flatMap(marks -> marks)
           .toList();
 
   private Features() {}
@@ -94,7 +99,10 @@ public final class Features {
     for (FeatureKind kind : ALL) {
       plan = kind.draw(plan, recipe);
     }
-    return Exclusions.fit(plan);
+    Plan fitted = Exclusions.fit(plan);
+    return recipe.has(Ingredient.TINY_KNOBS)
+        ? KnobPlanner.addTo(fitted, knob -> new KnobMark(knob).isUsedIn(fitted))
+        : fitted;
   }
 
   /** Whether a check has anything to judge in a plan. Those that are never off always have. */

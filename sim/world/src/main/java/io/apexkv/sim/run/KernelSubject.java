@@ -5,6 +5,7 @@ import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Host;
 import io.apexkv.kernel.Inputs;
 import io.apexkv.kernel.Repairs;
+import io.apexkv.kernel.SectorListener;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.node.Kernel;
@@ -190,6 +191,11 @@ public final class KernelSubject implements Subject {
   @Override
   public long mapVersion() {
     return kernel.mapVersion();
+  }
+
+  @Override
+  public void onSectorsAccepted(SectorListener listener) {
+    kernel.onSectorsAccepted(listener);
   }
 
   @Override

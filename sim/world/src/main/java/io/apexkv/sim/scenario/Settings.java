@@ -3,6 +3,7 @@ package io.apexkv.sim.scenario;
 import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.GossipTiming;
+import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.ReadLeases;
 import io.apexkv.kernel.Spilling;
@@ -16,6 +17,7 @@ import io.apexkv.sim.plan.ExtraWork;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.KeyShape;
+import io.apexkv.sim.plan.KnobOverride;
 import io.apexkv.sim.plan.LossShape;
 import io.apexkv.sim.plan.Outsiders;
 import io.apexkv.sim.plan.Plan;
@@ -30,6 +32,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * All settings of a scenario, and the plan that they make. For a new component of a plan, add one
@@ -270,6 +273,7 @@ final class Settings {
   static List<String> names() {
     List<String> names = new ArrayList<>();
     ALL.forEach(setting -> names.add(setting.name()));
+    names.add(KnobLine.WORD);
     names.add(CORE);
     names.add(KINDS);
     return names;
@@ -277,11 +281,13 @@ final class Settings {
 
   /** Sets one, of {@link #names}, from the words behind its name. */
   void set(String name, WordReader words) {
-    WordReader before = lines.put(name, words);
+    KnobOverride override = name.equals(KnobLine.WORD) ? KnobLine.read(words) : null;
+    String key = override == null ? name : KnobLine.key(override.knob());
+    WordReader before = lines.put(key, words);
     if (before != null) {
-      throw words.wrong(name, "each setting only once, but line " + before.line() + " sets it");
+      throw words.wrong(key, "each setting only once, but line " + before.line() + " sets it");
     }
-    values.put(name, unit(name).read(words));
+    values.put(key, override == null ? unit(name).read(words) : override);
     words.end();
   }
 
@@ -432,7 +438,8 @@ final class Settings {
             get(DURABILITY),
             get(SPARES),
             get(LEVEL),
-            new Spilling(get(SPILLS), get(MEMTABLE)));
+            new Spilling(get(SPILLS), get(MEMTABLE)),
+            knobs());
     Shapes shapes =
         new Shapes(
             get(PEER_LINK),
@@ -484,6 +491,13 @@ final class Settings {
     return plan;
   }
 
+  private List<KnobOverride> knobs() {
+    return Stream.of(Knob.values())
+        .map(knob -> (KnobOverride) values.get(KnobLine.key(knob)))
+        .filter(Objects::nonNull)
+        .toList();
+  }
+
   @SuppressWarnings("unchecked") // put in by their own unit
   private List<FaultKind> kinds(List<Fault> faults, List<Strike> strikes) {
     Object set = values.get(KINDS);
@@ -505,6 +519,7 @@ final class Settings {
   static String write(Plan plan) {
     StringBuilder text = new StringBuilder();
     ALL.forEach(setting -> text.append(setting.line(plan)));
+    plan.cluster().knobs().forEach(knob -> text.append(KnobLine.write(knob)));
     if (plan.core() != plan.cluster().everyNode()) {
       text.append(CORE).append(' ').append(ValueFormats.NODES.write(plan.core())).append('\n');
     }

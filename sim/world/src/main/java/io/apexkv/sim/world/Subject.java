@@ -3,6 +3,7 @@ package io.apexkv.sim.world;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Inputs;
 import io.apexkv.kernel.Repairs;
+import io.apexkv.kernel.SectorListener;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.swim.Opinion;
@@ -90,4 +91,7 @@ public interface Subject {
   default long logBytes() {
     return 0;
   }
+
+  /** Sets the observer of the disk sectors that it uses. */
+  default void onSectorsAccepted(SectorListener listener) {}
 }

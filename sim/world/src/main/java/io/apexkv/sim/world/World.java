@@ -13,6 +13,7 @@ import io.apexkv.sim.event.Event;
 import io.apexkv.sim.event.EventQueue;
 import io.apexkv.sim.event.Luck;
 import io.apexkv.sim.event.Purpose;
+import io.apexkv.sim.marks.KnobMark;
 import io.apexkv.sim.marks.Mark;
 import io.apexkv.sim.marks.RarePath;
 import io.apexkv.sim.network.ClientNetwork;
@@ -63,6 +64,7 @@ public final class World {
   private final Wounds wounds;
   private final long[] traces = new long[Trace.values().length];
   private final long[] rarePaths = new long[RarePath.values().length];
+  private final long[] reachedKnobs = new long[KnobMark.ALL.size()];
   private final SortedMap<String, Long> marks = new TreeMap<>();
 
   /** Formats the nodes' disks and schedules their first boot and the plan's faults. */
@@ -269,6 +271,13 @@ public final class World {
   /** By label: the marks that were hit, and how often. Each event that kernels report is one. */
   public SortedMap<String, Long> marks() {
     SortedMap<String, Long> hits = new TreeMap<>(marks);
+    for (KnobMark mark : KnobMark.ALL) {
+      long count = reachedKnobs[mark.knob().ordinal()];
+      // Only lowered knobs count, because stored scenario traces list their marks.
+      if (count > 0 && plan.cluster().lowers(mark.knob())) {
+        hits.put(mark.label(), count);
+      }
+    }
     for (RarePath path : RarePath.values()) {
       if (rarePaths[path.ordinal()] > 0) {
         hits.put(path.label(), rarePaths[path.ordinal()]);
@@ -352,7 +361,8 @@ public final class World {
         "simulated",
         node.id() > cluster.founders(),
         new Compatibility(node.holdsLevel ? plan.leastLevel() : plan.level(), false),
-        cluster.spilling());
+        cluster.spilling(),
+        cluster.knobsOf(node.id()).onReached(knob -> reachedKnobs[knob.ordinal()]++));
   }
 
   void traced(SimNode node, Trace event, long group, long first, long second) {

@@ -4,8 +4,10 @@ import static io.apexkv.sim.shrink.ToyRunner.has;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.kernel.Knob;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
+import io.apexkv.sim.plan.KnobOverride;
 import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.plan.Recipe;
 import io.apexkv.sim.run.Features;
@@ -37,7 +39,11 @@ class ShrinkerTest {
     faults.add(new Fault(FaultKind.PARTITION, SECOND, 2 * SECOND, 3, 1, 0, 1));
     faults.add(new Fault(FaultKind.STOP, SECOND, 2 * SECOND, 1, 0, 0, 0));
     faults.add(new Fault(FaultKind.DROP, SECOND, 2 * SECOND, 3, 0, 0, 10_000));
-    return plan.withFaults(faults);
+    List<KnobOverride> knobs =
+        List.of(
+            new KnobOverride(Knob.APPLY_BYTES, 9, 0b10000),
+            new KnobOverride(Knob.EXPIRY_BATCH_KEYS, 1, KnobOverride.ALL_NODES));
+    return plan.withFaults(faults).with(plan.cluster().withKnobs(knobs), plan.workload());
   }
 
   private static Shrunk shrink(Function<Plan, String> verdict) {
@@ -67,6 +73,15 @@ class ShrinkerTest {
     lines.removeIf(line -> line.startsWith("seed ") || line.startsWith("fault "));
     assertEquals(List.of("nodes 1", "safety 2.1s", "liveness 0s"), lines);
     assertTrue(shrunk.linesBefore() > 40, shrunk.linesBefore() + " lines");
+  }
+
+  @Test
+  void onlyTheKnobThatIsNeededStays() {
+    Shrunk shrunk = shrink(plan -> plan.cluster().lowers(Knob.APPLY_BYTES) ? "wanted" : "");
+    assertEquals(
+        List.of(new KnobOverride(Knob.APPLY_BYTES, 9, KnobOverride.ALL_NODES)),
+        shrunk.after().cluster().knobs());
+    assertEquals(1, shrunk.after().cluster().nodes());
   }
 
   @Test

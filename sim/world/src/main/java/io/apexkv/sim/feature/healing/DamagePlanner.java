@@ -106,8 +106,26 @@ final class DamagePlanner {
     } else {
       episodes(damageParked());
     }
+    if (Needs.TABLES.test(plan) && canLoseLog()) {
+      corruptTables();
+    }
     faults.removeIf(fault -> fault.atNanos() >= plan.safetyNanos());
     return base.plus(faults);
+  }
+
+  /** Compaction soon replaces a table, so it takes several tries until a read meets the damage. */
+  private void corruptTables() {
+    int node =
+        faults.stream()
+            .filter(fault -> fault.kind() == FaultKind.DAMAGE && fault.nodes() != 0)
+            .mapToInt(fault -> Integer.lowestOneBit(fault.nodes()))
+            .findFirst()
+            .orElseGet(this::founder);
+    for (long left = 2 + prng.below(6); left > 0; left--) {
+      long atNanos = BEGIN_NANOS + prng.below(plan.safetyNanos() - BEGIN_NANOS);
+      damage(
+          node, atNanos, atNanos, Cue.NONE, Site.TABLE, prng.chance(1, 2) ? Harm.FLIPPED : harm());
+    }
   }
 
   /** A hole that a snapshot covers needs no fill. */

@@ -1,6 +1,7 @@
 package io.apexkv.sim.feature.healing;
 
 import io.apexkv.kernel.FileId;
+import io.apexkv.sim.disk.TableImage;
 import io.apexkv.sim.world.SimNode;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +30,7 @@ final class Injuries {
     switch (file.kind()) {
       case WAL -> hit.get(node.id()).add(LOG);
       case SNAPSHOT -> hit.get(node.id()).add(file.id() >>> 8);
-      case TABLE -> hit.get(node.id()).add(file.id() >>> 37);
+      case TABLE -> hit.get(node.id()).add(TableImage.group(file));
       case PARKED -> hit.get(node.id()).add(file.id() >>> 32);
       case SUPERBLOCK, BALLAST -> {}
     }

@@ -6,6 +6,7 @@ import io.apexkv.sim.feature.FeatureKind;
 import io.apexkv.sim.feature.Scene;
 import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.marks.RarePath;
+import io.apexkv.sim.oracle.CorruptBytes;
 import io.apexkv.sim.oracle.HeldLevel;
 import io.apexkv.sim.oracle.Oracles;
 import io.apexkv.sim.world.ReplicaView;
@@ -42,6 +43,7 @@ public final class RaftFeature implements Feature {
           RaftFeature::new,
           "canonical-history",
           "convergence",
+          CorruptBytes.NAME,
           "durability",
           HeldLevel.NAME,
           "leader-completeness",

@@ -1,14 +1,23 @@
 package io.apexkv.sim.feature.scans;
 
+import io.apexkv.kernel.Knob;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
 import io.apexkv.sim.feature.Scene;
 import io.apexkv.sim.marks.Mark;
 import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.plan.ExtraWork;
+import java.util.List;
 
 /** Scans of keys that change meanwhile. */
 public final class ScanFeature implements Feature {
+
+  private static final List<Knob> RANGE_BUDGETS =
+      List.of(
+          Knob.RANGE_PAGE_BLOCKS,
+          Knob.RANGE_PAGE_PASSES,
+          Knob.RANGE_PAGE_KEYS,
+          Knob.RANGE_TOMBSTONE_BYTES);
 
   public static final FeatureKind KIND =
       new FeatureKind(Needs.clients(ExtraWork.SCANS), ScanFeature::new, "scan-pages");
@@ -23,9 +32,10 @@ public final class ScanFeature implements Feature {
           "a scan read a group whose ordered keys take several pages of their tree");
 
   private final Scene scene;
-  private final ScanPages pages = new ScanPages();
+  private final ScanPages pages;
 
   private ScanFeature(Scene scene) {
+    pages = new ScanPages(RANGE_BUDGETS.stream().anyMatch(scene.plan().cluster()::lowers));
     this.scene = scene;
     scene.add(new ScanClient(scene.world(), pages, scene.transactions()));
   }

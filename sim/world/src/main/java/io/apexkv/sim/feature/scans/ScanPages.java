@@ -51,10 +51,17 @@ final class ScanPages extends Oracle {
   private final List<Long> indexes = new ArrayList<>();
 
   private final List<Seen> pages = new ArrayList<>();
+  private final boolean allowsShortPages;
   private long toldIndex;
 
-  ScanPages() {
+  /**
+   * @param allowsShortPages whether a page may end before it has found the next key. The protocol
+   *     always allows that, but these small scans exhaust a range read's budget only if it is
+   *     lowered
+   */
+  ScanPages(boolean allowsShortPages) {
     super("scan-pages");
+    this.allowsShortPages = allowsShortPages;
   }
 
   /** The client begins its next write. It sets at least one key, which no later write removes. */
@@ -124,7 +131,7 @@ final class ScanPages extends Oracle {
   }
 
   /** What is wrong with a page if it is to show this state; null if nothing is. */
-  private static @Nullable String problem(
+  private @Nullable String problem(
       Question question, Answer answer, NavigableMap<String, Row> state) {
     String rest = answer.rest();
     List<Row> expected = new ArrayList<>();
@@ -149,8 +156,17 @@ final class ScanPages extends Oracle {
     if (rows.size() > question.limit()) {
       return "has " + rows.size() + " keys";
     }
+    if (allowsShortPages) {
+      return rest.isEmpty() || advances(question, rest) ? null : "makes no progress";
+    }
     boolean goesOnInVain = !rest.isEmpty() && (rows.isEmpty() || !hasMore);
     return goesOnInVain ? "goes on at '" + rest + "', but has no key or leaves none" : null;
+  }
+
+  private static boolean advances(Question question, String rest) {
+    return question.backwards()
+        ? question.to().isEmpty() || rest.compareTo(question.to()) < 0
+        : rest.compareTo(question.from()) > 0;
   }
 
   private static boolean isAskedFor(String key, Question question) {

@@ -11,6 +11,7 @@ import io.apexkv.sim.feature.FeatureKind;
 import io.apexkv.sim.feature.Scene;
 import io.apexkv.sim.marks.Mark;
 import io.apexkv.sim.marks.Needs;
+import io.apexkv.sim.plan.ChosenKeys;
 import io.apexkv.sim.plan.Cluster;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.Ingredient;
@@ -69,9 +70,18 @@ public final class TableFeature implements Feature, WorldObserver {
   private static Plan draw(Plan plan) {
     Prng prng = Planner.section(plan, SECTION);
     Spilling ofSmall = prng.chance(1, 4) ? Spilling.MEMORY_ONLY : Spilling.ALWAYS;
-    Spilling ofLarge = new Spilling(Spilling.Mode.ALWAYS, 256L << prng.below(8));
+    Spilling ofLarge =
+        new Spilling(Spilling.Mode.ALWAYS, Math.max(256L << prng.below(8), minMemtableBytes(plan)));
     Cluster cluster = plan.cluster();
     return plan.with(cluster.with(cluster.hasFewChunks() ? ofSmall : ofLarge), plan.workload());
+  }
+
+  /** A flush after every write is too slow for the workloads that write most. */
+  private static long minMemtableBytes(Plan plan) {
+    if (ChosenKeys.isIn(plan.workload())) {
+      return 16 << 10;
+    }
+    return plan.cluster().limits().maxValueBytes() * (Needs.TRANSACTIONS.test(plan) ? 4L : 1L);
   }
 
   @Override
@@ -87,7 +97,9 @@ public final class TableFeature implements Feature, WorldObserver {
   @Override
   public void settle() {
     int overflowChunks = world.mostOverflowChunks();
-    if (canAlwaysSpill() && overflowChunks > scene.plan().cluster().memoryChunks() / 2) {
+    if (scene.isOn(NAME)
+        && canAlwaysSpill()
+        && overflowChunks > scene.plan().cluster().memoryChunks() / 2) {
       throw new Violation(
           NAME, "a node that can spill held " + overflowChunks + " chunks beyond its memory");
     }

@@ -20,7 +20,7 @@ class RevisionRunTest {
   @Test
   void historyChangesNothingElseInAPlan() {
     for (long seed = 1; seed <= 20; seed++) {
-      Recipe recipe = Recipe.drawn(seed).with(Ingredient.LEVEL_2);
+      Recipe recipe = Recipe.drawn(seed).with(Ingredient.LEVEL_2).without(Ingredient.TINY_KNOBS);
       Plan with = Features.plan(recipe.with(Ingredient.HISTORY));
       Plan without = Features.plan(recipe.without(Ingredient.HISTORY));
       assertTrue(RevisionFeature.KIND.isIn(with) && !RevisionFeature.KIND.isIn(without));

@@ -22,9 +22,10 @@ class ScanPagesTest {
   private static final Row C = new Row("c", "1", 5, 5);
   private static final Row NEW_A = new Row("a", "2", 8, 5);
 
-  private static void judge(
-      Question question, boolean isTold, long index, String rest, Row... rows) {
-    ScanPages oracle = new ScanPages();
+  private boolean allowsShortPages;
+
+  private void judge(Question question, boolean isTold, long index, String rest, Row... rows) {
+    ScanPages oracle = new ScanPages(allowsShortPages);
     oracle.writes(new TreeMap<>(Map.of("a", "1", "b", "1", "c", "1")));
     oracle.wrote(5);
     ScanPages.Asked asked = oracle.asks(question);
@@ -79,5 +80,17 @@ class ScanPagesTest {
     assertFound(
         "state has no key",
         () -> judge(new Question("a", "", "", false, true, 9), true, 7, "", A, B));
+  }
+
+  @Test
+  void aShortPageMustAdvanceAndSkipNoKey() {
+    allowsShortPages = true;
+    Question forwards = new Question("", "a1", "", false, true, 9);
+    Question backwards = new Question("", "", "e", true, true, 9);
+    judge(forwards, true, 7, "a2");
+    judge(backwards, true, 7, "d");
+    assertFound("no progress", () -> judge(forwards, true, 7, "a1"));
+    assertFound("no progress", () -> judge(backwards, true, 7, "e"));
+    assertFound("in place 0", () -> judge(forwards, true, 7, "c"));
   }
 }

@@ -1,0 +1,120 @@
+package io.apexkv.sim.marks;
+
+import io.apexkv.kernel.Knob;
+import io.apexkv.sim.plan.FaultKind;
+import io.apexkv.sim.plan.KnobOverride;
+import io.apexkv.sim.plan.Plan;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** The mark that a run hits when a kernel reaches the limit of a lowered {@link Knob}. */
+public record KnobMark(Knob knob) implements Mark {
+
+  public static final List<KnobMark> ALL = Stream.of(Knob.values()).map(KnobMark::new).toList();
+
+  private static final String PREFIX = "limit ";
+
+  /** The knob that a mark's label names, if any. A stored campaign may name a removed knob. */
+  public static Optional<String> knobLabel(String markLabel) {
+    return markLabel.startsWith(PREFIX)
+        ? Optional.of(markLabel.substring(PREFIX.length()))
+        : Optional.empty();
+  }
+
+  @Override
+  public String label() {
+    return PREFIX + KnobOverride.label(knob);
+  }
+
+  @Override
+  public String story() {
+    return "a node reached this lowered limit; its default is " + knob.defaultValue();
+  }
+
+  @Override
+  public boolean isEnabledBy(Plan plan) {
+    return isUsedIn(plan) && plan.cluster().lowers(knob);
+  }
+
+  @Override
+  public int withinSeeds() {
+    return switch (knob) {
+      case BACKUP_BYTES,
+          QUORUM_CONCURRENT_SCANS,
+          QUORUM_LIST_QUEUE,
+          QUORUM_DISK_READS,
+          ANTI_ENTROPY_FETCH_BYTES,
+          REPAIR_ROUND_GROUPS,
+          INDEX_SEARCH_TABLES,
+          INDEX_SEARCH_BLOCKS,
+          LEASE_BATCH_KEYS ->
+          300;
+      default -> 50;
+    };
+  }
+
+  /** Whether a plan runs the code that the knob limits. */
+  public boolean isUsedIn(Plan plan) {
+    return needs().test(plan);
+  }
+
+  private Predicate<Plan> needs() {
+    Predicate<Plan> quorum = plan -> plan.workload().keyspaceClients() > 0;
+    return switch (knob) {
+      case APPLY_BYTES,
+          APPLY_READ_BYTES,
+          READ_BURST_BYTES,
+          READ_TURN_BYTES,
+          SNAPSHOT_SAVE_BYTES,
+          SNAPSHOT_LOAD_BYTES ->
+          Needs.NOTHING;
+      case INFLIGHT_APPENDS, SNAPSHOT_FETCH_QUEUE -> Needs.PEERS;
+      case EXPIRY_BATCH_KEYS, WATCH_FLUSH_BYTES, WATCH_TURN_BYTES -> Needs.TRANSACTIONS;
+      case SCAN_PAGE_BYTES -> Needs.TRANSACTIONS.or(quorum);
+      case DIGEST_PAGE_KEYS, DIGEST_PAGE_BYTES, SCRUB_READ_BLOCKS, REPAIR_ROUND_GROUPS ->
+          Needs.any(FaultKind.DAMAGE, FaultKind.ALTER);
+      case MEMTABLE_FLUSH_BYTES,
+          MEMTABLE_EVICTIONS,
+          COMPACTION_BYTES,
+          COMPACTION_URGENT_RUNS,
+          TABLE_SECTION_KEYS,
+          TABLE_SECTION_BLOCKS,
+          INFLIGHT_BLOCK_READS,
+          BLOCK_DELIVERY_BYTES,
+          LOOKUP_BYTES,
+          PINNED_BYTES,
+          CONCURRENT_RANGE_READS,
+          RANGE_PAGE_KEYS,
+          RANGE_PAGE_BLOCKS,
+          RANGE_PAGE_PASSES,
+          RANGE_TOMBSTONE_BYTES,
+          BACKUP_BYTES ->
+          Needs.TABLES;
+      case INDEX_SEARCH_TABLES, INDEX_SEARCH_BLOCKS ->
+          Needs.TABLES.and(Needs.TRANSACTIONS.or(quorum));
+      case EXPIRY_CHECK_KEYS, LEASE_BATCH_KEYS -> Needs.TABLES.and(Needs.TRANSACTIONS);
+      case MVCC_CONCURRENT_READS,
+          MVCC_PAGE_BYTES,
+          MVCC_PAGE_VISITS,
+          MVCC_CURSOR_BYTES,
+          MVCC_GC_CHANGES,
+          MVCC_DROP_ITEMS,
+          MVCC_EXPIRED_LEASES ->
+          Needs.HISTORY;
+      case QUORUM_DISK_READS -> Needs.TABLES.and(quorum);
+      case QUORUM_READ_BYTES,
+          QUORUM_CONCURRENT_SCANS,
+          QUORUM_LIST_QUEUE,
+          QUORUM_SORT_KEYS,
+          QUORUM_SORTED_WINDOWS,
+          QUORUM_GC_ITEMS,
+          INFLIGHT_HINTS,
+          INFLIGHT_HINT_BYTES,
+          ANTI_ENTROPY_LIST_BYTES,
+          ANTI_ENTROPY_FETCH_BYTES ->
+          quorum;
+    };
+  }
+}

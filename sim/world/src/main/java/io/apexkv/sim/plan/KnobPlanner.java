@@ -1,0 +1,57 @@
+package io.apexkv.sim.plan;
+
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.base.Mix;
+import io.apexkv.kernel.base.Prng;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * Lowers a random subset of the kernel's knobs. Some values apply to only some nodes, so replicas
+ * diverge if a node-local limit influences what an entry does.
+ */
+public final class KnobPlanner {
+
+  private static final int SECTION = 700;
+
+  private KnobPlanner() {}
+
+  /** Adds overrides for the knobs that {@code isUsed} accepts. */
+  public static Plan addTo(Plan plan, Predicate<Knob> isUsed) {
+    Prng swarm = Planner.section(plan, SECTION);
+    int onOfFour = 1 + (int) swarm.below(3);
+    long salt = swarm.next();
+    List<KnobOverride> overrides = new ArrayList<>();
+    for (Knob knob : Knob.values()) {
+      // Seeded by name, so that adding a knob does not change the others.
+      Prng prng = new Prng(Mix.mix64(salt + knob.name().hashCode()));
+      if (isUsed.test(knob) && prng.chance(onOfFour, 4)) {
+        boolean isUneven = knob.scope() == Knob.Scope.NODE && prng.chance(1, 4);
+        int nodes =
+            isUneven ? (int) prng.below(plan.cluster().everyNode()) : KnobOverride.ALL_NODES;
+        overrides.add(new KnobOverride(knob, value(knob, prng), nodes));
+      }
+    }
+    return plan.with(plan.cluster().withKnobs(overrides), plan.workload());
+  }
+
+  /** The floor, plus a log-uniform part of up to about the square root of the default. */
+  private static int value(Knob knob, Prng prng) {
+    int bits = (Integer.SIZE - Integer.numberOfLeadingZeros(knob.defaultValue())) / 2;
+    return floor(knob) + (int) prng.below(1L << prng.below(bits + 1));
+  }
+
+  /**
+   * These knobs limit the work per network round trip or per frame. At their minimum, a run would
+   * take millions of events, and a scrub would miss its deadline.
+   */
+  private static int floor(Knob knob) {
+    return switch (knob) {
+      case DIGEST_PAGE_KEYS -> 16;
+      case DIGEST_PAGE_BYTES -> 16 << 10;
+      case WATCH_TURN_BYTES -> 128;
+      default -> knob.minValue();
+    };
+  }
+}
