@@ -35,11 +35,14 @@
     <module>sim/checker</module>
     <module>sim/world</module>
     <module>sim/junit</module>
+    <module>runtime/console</module>
     <module>sim/tools</module>
     <module>runtime/server</module>
+    <module>runtime/admin</module>
     <module>runtime/http</module>
-    <module>runtime/cli</module>
     <module>runtime/etcd</module>
+    <module>runtime/cli</module>
+    <module>runtime/tools</module>
     <module>bench/load</module>
     <module>bench/parts</module>
     <module>maelstrom</module>
@@ -147,7 +150,22 @@
       </dependency>
       <dependency>
         <groupId>io.apexkv</groupId>
+        <artifactId>apexkv-console</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.apexkv</groupId>
+        <artifactId>apexkv-admin</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.apexkv</groupId>
         <artifactId>apexkv-cli</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.apexkv</groupId>
+        <artifactId>apexkv-tools</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

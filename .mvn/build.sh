@@ -10,7 +10,8 @@ log=$home/target/apex-build.log
 under_way=$home/target/apex-build.began
 
 # What the jars are made of.
-modules='kernel clients/java sim/checker sim/world sim/tools runtime/server runtime/http runtime/cli runtime/etcd bench/load maelstrom'
+modules='kernel clients/java sim/checker sim/world runtime/console sim/tools
+  runtime/server runtime/admin runtime/http runtime/etcd runtime/cli runtime/tools bench/load maelstrom'
 
 all_well='[INFO] ALL WELL' # the last line of the log then
 training_seconds=90

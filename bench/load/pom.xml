@@ -33,6 +33,10 @@
       <artifactId>apexkv-etcd</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.apexkv</groupId>
+      <artifactId>apexkv-tools</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>

@@ -13,12 +13,26 @@
 
   <artifactId>apexkv-cli</artifactId>
   <name>ApexKV command line</name>
-  <description>./apex: nodes, local clusters, a client, and the simulator's commands</description>
+  <description>./apex: nodes, local clusters, a client, and an operator's commands</description>
 
   <properties>
+    <netty.version>4.2.17.Final</netty.version>
     <!-- As ./apex runs its short commands. -->
-    <test-java.more>-XX:TieredStopAtLevel=1</test-java.more>
+    <test-java.more>-XX:TieredStopAtLevel=1 --sun-misc-unsafe-memory-access=allow</test-java.more>
   </properties>
+
+  <!-- The tests' Vert.x must not replace the Netty that gRPC brings. -->
+  <dependencyManagement>
+    <dependencies>
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-bom</artifactId>
+        <version>${netty.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
 
   <dependencies>
     <dependency>
@@ -31,15 +45,15 @@
     </dependency>
     <dependency>
       <groupId>io.apexkv</groupId>
-      <artifactId>apexkv-checker</artifactId>
+      <artifactId>apexkv-console</artifactId>
     </dependency>
     <dependency>
       <groupId>io.apexkv</groupId>
-      <artifactId>apexkv-sim</artifactId>
+      <artifactId>apexkv-admin</artifactId>
     </dependency>
     <dependency>
       <groupId>io.apexkv</groupId>
-      <artifactId>apexkv-sim-tools</artifactId>
+      <artifactId>apexkv-etcd</artifactId>
     </dependency>
     <dependency>
       <groupId>io.apexkv</groupId>
@@ -78,10 +92,6 @@
       <artifactId>logstash-logback-encoder</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.apache.commons</groupId>
-      <artifactId>commons-compress</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.yaml</groupId>
       <artifactId>snakeyaml</artifactId>
     </dependency>
@@ -92,7 +102,7 @@
   </dependencies>
 
   <profiles>
-    <!-- What runs a node or a browser in a test; -Dfast compiles no tests and so makes no jar of them. -->
+    <!-- What runs a node or jetcd in a test; -Dfast compiles no tests and so makes no jar of them. -->
     <profile>
       <id>contract</id>
       <activation>
@@ -109,11 +119,22 @@
           <scope>test</scope>
         </dependency>
         <dependency>
-          <groupId>io.apexkv</groupId>
-          <artifactId>apexkv-sim</artifactId>
-          <version>${project.version}</version>
-          <type>test-jar</type>
+          <groupId>io.etcd</groupId>
+          <artifactId>jetcd-core</artifactId>
+          <version>${jetcd.version}</version>
           <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.vertx</groupId>
+          <artifactId>vertx-grpc</artifactId>
+          <version>${vertx.version}</version>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>io.grpc</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
         </dependency>
       </dependencies>
     </profile>
@@ -123,7 +144,6 @@
     <resources>
       <resource>
         <directory>src/main/resources</directory>
-        <filtering>true</filtering>
       </resource>
     </resources>
     <plugins>
@@ -138,6 +158,10 @@
             <configuration>
               <includes>
                 <include>io/apexkv/cli/ApexRun*</include>
+                <include>io/apexkv/cli/local/ReleasedArchive*</include>
+                <include>io/apexkv/cli/node/SpawnedNode*</include>
+                <include>io/apexkv/cli/status/ExampleDescriptions*</include>
+                <include>io/apexkv/cli/tls/Keys*</include>
               </includes>
             </configuration>
           </execution>

@@ -16,28 +16,14 @@
   <description>./apex etcd: serves a keyspace with history in etcd's protocol. No node loads it.</description>
 
   <properties>
-    <netty.version>4.2.17.Final</netty.version>
     <test-java.count>1</test-java.count>
     <test-java.more>-XX:TieredStopAtLevel=1 --sun-misc-unsafe-memory-access=allow</test-java.more>
   </properties>
 
-  <!-- The tests' Vert.x must not replace the Netty that gRPC brings. -->
-  <dependencyManagement>
-    <dependencies>
-      <dependency>
-        <groupId>io.netty</groupId>
-        <artifactId>netty-bom</artifactId>
-        <version>${netty.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-    </dependencies>
-  </dependencyManagement>
-
   <dependencies>
     <dependency>
       <groupId>io.apexkv</groupId>
-      <artifactId>apexkv-cli</artifactId>
+      <artifactId>apexkv-admin</artifactId>
     </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
@@ -111,7 +97,7 @@
   </dependencies>
 
   <profiles>
-    <!-- Tests run nodes and jetcd; -Dfast compiles no tests, and so need not fetch these. -->
+    <!-- Tests run nodes; -Dfast compiles no tests, and so makes no jar of them. -->
     <profile>
       <id>contract</id>
       <activation>
@@ -122,35 +108,15 @@
       <dependencies>
         <dependency>
           <groupId>io.apexkv</groupId>
-          <artifactId>apexkv-cli</artifactId>
-          <version>${project.version}</version>
-          <type>test-jar</type>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>io.apexkv</groupId>
           <artifactId>apexkv-server</artifactId>
           <version>${project.version}</version>
           <type>test-jar</type>
           <scope>test</scope>
         </dependency>
         <dependency>
-          <groupId>io.etcd</groupId>
-          <artifactId>jetcd-core</artifactId>
-          <version>${jetcd.version}</version>
+          <groupId>org.slf4j</groupId>
+          <artifactId>slf4j-nop</artifactId>
           <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>io.vertx</groupId>
-          <artifactId>vertx-grpc</artifactId>
-          <version>${vertx.version}</version>
-          <scope>test</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>io.grpc</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
         </dependency>
       </dependencies>
     </profile>

@@ -29,6 +29,10 @@
       <artifactId>apexkv-server</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.apexkv</groupId>
+      <artifactId>apexkv-admin</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>

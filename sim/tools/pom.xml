@@ -38,6 +38,10 @@
       <artifactId>apexkv-sim</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.apexkv</groupId>
+      <artifactId>apexkv-console</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>

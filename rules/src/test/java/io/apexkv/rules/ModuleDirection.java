@@ -13,11 +13,14 @@ import java.util.Map;
  *
  * <pre>
  *   bench      loads, and other systems          knows all but maelstrom
- *   etcd       etcd's protocol, with gRPC        knows all below but the checker
- *   cli        ./apex                            knows all below
- *   http       keys, metrics, the dashboard      knows kernel, client and server
+ *   tools      chaos, demo, dist                 knows all below but etcd and junit
+ *   cli        ./apex                            knows etcd, http, and what they know
+ *   etcd       etcd's protocol, with gRPC        knows admin, and what it knows
+ *   http       keys, metrics, the dashboard      knows kernel, client, server and admin
+ *   admin      the admin client, credentials     knows kernel, client, console and server
  *   server     a node: sockets, files, a clock   knows the kernel
- *   sim, junit the simulator                     know kernel, client and checker
+ *   sim, junit the simulator                     know kernel, client, checker; sim also console
+ *   console    text input and output             knows the kernel
  *   checker    histories of any store            knows nobody
  *   client                                       knows the kernel
  *   kernel                                       knows nobody
@@ -34,16 +37,27 @@ final class ModuleDirection {
     KNOWN.put("kernel", new String[] {});
     KNOWN.put("client", new String[] {"kernel"});
     KNOWN.put("checker", new String[] {});
-    KNOWN.put("sim", new String[] {"kernel", "client", "checker"});
+    KNOWN.put("console", new String[] {"kernel"});
+    KNOWN.put("sim", new String[] {"kernel", "client", "checker", "console"});
     KNOWN.put("junit", new String[] {"kernel", "client", "checker", "sim"});
     KNOWN.put("server", new String[] {"kernel"});
     KNOWN.put("maelstrom", new String[] {"kernel", "server"});
-    KNOWN.put("http", new String[] {"kernel", "client", "server"});
-    KNOWN.put("cli", new String[] {"kernel", "client", "checker", "sim", "server", "http"});
-    KNOWN.put("etcd", new String[] {"kernel", "client", "sim", "server", "http", "cli"});
+    KNOWN.put("admin", new String[] {"kernel", "client", "console", "server"});
+    KNOWN.put("http", new String[] {"kernel", "client", "server", "admin"});
+    KNOWN.put("etcd", new String[] {"kernel", "client", "console", "server", "admin"});
+    KNOWN.put(
+        "cli", new String[] {"kernel", "client", "console", "server", "admin", "http", "etcd"});
+    KNOWN.put(
+        "tools",
+        new String[] {
+          "kernel", "client", "console", "server", "admin", "http", "cli", "checker", "sim"
+        });
     KNOWN.put(
         "bench",
-        new String[] {"kernel", "client", "checker", "sim", "server", "http", "cli", "etcd"});
+        new String[] {
+          "kernel", "client", "console", "server", "admin", "http", "etcd", "cli", "checker", "sim",
+          "tools"
+        });
   }
 
   private ModuleDirection() {}

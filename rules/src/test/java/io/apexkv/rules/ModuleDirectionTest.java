@@ -32,8 +32,10 @@ class ModuleDirectionTest {
         List.of(
             "CheckerKnowsKernel",
             "CliKnowsBench",
+            "CliKnowsSim",
             "ClientKnowsServer",
             "ClientKnowsSim",
+            "EtcdKnowsCli",
             "KernelKnowsClient",
             "MaelstromKnowsSim",
             "ServerKnowsCli",

@@ -1,6 +1,6 @@
 package io.apexkv.bench;
 
-import io.apexkv.cli.MoreCommands;
+import io.apexkv.console.command.MoreCommands;
 import java.util.List;
 
 /** Brings {@code apex bench} to the command line. */

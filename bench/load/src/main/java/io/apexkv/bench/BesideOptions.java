@@ -1,7 +1,7 @@
 package io.apexkv.bench;
 
 import io.apexkv.bench.load.Load;
-import io.apexkv.cli.command.UserMistake;
+import io.apexkv.console.command.UserMistake;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;

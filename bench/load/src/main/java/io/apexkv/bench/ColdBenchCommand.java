@@ -2,10 +2,10 @@ package io.apexkv.bench;
 
 import io.apexkv.bench.load.Load;
 import io.apexkv.bench.rivals.Fio;
-import io.apexkv.cli.command.ByteSize;
-import io.apexkv.cli.command.OptionRange;
-import io.apexkv.cli.command.UserMistake;
-import io.apexkv.sim.cli.shell.Durations;
+import io.apexkv.console.command.ByteSize;
+import io.apexkv.console.command.OptionRange;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.shell.Durations;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.apexkv.bench;
 
+import io.apexkv.admin.NodeAccess;
 import io.apexkv.bench.load.Load;
-import io.apexkv.cli.tls.NodeAccess;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.ApexException;
 import io.apexkv.client.Watch;

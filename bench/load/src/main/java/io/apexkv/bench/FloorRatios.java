@@ -1,6 +1,6 @@
 package io.apexkv.bench;
 
-import io.apexkv.cli.command.UserMistake;
+import io.apexkv.console.command.UserMistake;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package io.apexkv.bench;
 import io.apexkv.bench.etcd.LongHistory;
 import io.apexkv.bench.rivals.OwnEndpoint;
 import io.apexkv.bench.rivals.Rival;
-import io.apexkv.cli.text.Amounts;
+import io.apexkv.console.text.Amounts;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

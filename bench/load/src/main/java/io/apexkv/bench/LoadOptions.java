@@ -1,10 +1,10 @@
 package io.apexkv.bench;
 
 import io.apexkv.bench.load.Load;
-import io.apexkv.cli.command.OptionRange;
-import io.apexkv.cli.command.UserMistake;
+import io.apexkv.console.command.OptionRange;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.shell.Durations;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.sim.cli.shell.Durations;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

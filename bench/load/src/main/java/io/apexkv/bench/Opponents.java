@@ -2,12 +2,12 @@ package io.apexkv.bench;
 
 import io.apexkv.bench.load.Load;
 import io.apexkv.bench.rivals.Rival;
-import io.apexkv.cli.command.OptionRange;
-import io.apexkv.cli.command.UserMistake;
-import io.apexkv.cli.text.ProgressLine;
-import io.apexkv.cli.text.Screen;
+import io.apexkv.console.command.OptionRange;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.shell.Durations;
+import io.apexkv.console.text.ProgressLine;
+import io.apexkv.console.text.Screen;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.sim.cli.shell.Durations;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.apexkv.bench;
 
-import io.apexkv.cli.command.ApexCommand;
-import io.apexkv.cli.command.ExitCodes;
-import io.apexkv.sim.cli.shell.Installation;
+import io.apexkv.console.command.ApexCommand;
+import io.apexkv.console.command.ExitCodes;
+import io.apexkv.console.shell.Installation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package io.apexkv.bench;
 
 import io.apexkv.bench.load.Load;
-import io.apexkv.cli.command.ApexCommand;
-import io.apexkv.cli.command.ExitCodes;
-import io.apexkv.cli.command.OptionRange;
-import io.apexkv.cli.text.ProgressLine;
-import io.apexkv.cli.text.Screen;
+import io.apexkv.console.command.ApexCommand;
+import io.apexkv.console.command.ExitCodes;
+import io.apexkv.console.command.OptionRange;
+import io.apexkv.console.text.ProgressLine;
+import io.apexkv.console.text.Screen;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,11 +2,11 @@ package io.apexkv.bench;
 
 import io.apexkv.bench.load.Load;
 import io.apexkv.bench.load.Target;
-import io.apexkv.cli.trial.TrialChanges;
-import io.apexkv.cli.trial.TrialCluster;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.ApexException;
 import io.apexkv.kernel.Timing;
+import io.apexkv.tools.trial.TrialChanges;
+import io.apexkv.tools.trial.TrialCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;

@@ -2,8 +2,8 @@ package io.apexkv.bench;
 
 import io.apexkv.bench.rivals.RedisBenchmark;
 import io.apexkv.bench.rivals.Rival;
-import io.apexkv.cli.command.ExitCodes;
-import io.apexkv.cli.command.UserMistake;
+import io.apexkv.console.command.ExitCodes;
+import io.apexkv.console.command.UserMistake;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.apexkv.bench;
 
 import io.apexkv.cli.status.NodeScrub;
-import io.apexkv.cli.text.Amounts;
-import io.apexkv.cli.trial.ScratchCluster;
+import io.apexkv.console.text.Amounts;
 import io.apexkv.kernel.FileId;
 import io.apexkv.server.disk.FileNames;
+import io.apexkv.tools.trial.ScratchCluster;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -2,10 +2,10 @@ package io.apexkv.bench;
 
 import io.apexkv.bench.load.Measurement;
 import io.apexkv.bench.load.ReadBack;
-import io.apexkv.cli.text.Screen;
-import io.apexkv.cli.text.Style;
-import io.apexkv.cli.text.Table;
-import io.apexkv.cli.text.TerminalWidth;
+import io.apexkv.console.text.Screen;
+import io.apexkv.console.text.Style;
+import io.apexkv.console.text.Table;
+import io.apexkv.console.text.TerminalWidth;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.cli.OutputFile;
 import java.io.IOException;

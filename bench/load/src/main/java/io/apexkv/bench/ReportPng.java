@@ -1,8 +1,8 @@
 package io.apexkv.bench;
 
 import io.apexkv.bench.load.Measurement;
-import io.apexkv.cli.command.ExitCodes;
-import io.apexkv.cli.command.UserMistake;
+import io.apexkv.console.command.ExitCodes;
+import io.apexkv.console.command.UserMistake;
 import io.apexkv.sim.cli.OutputFile;
 import java.awt.Color;
 import java.awt.Graphics2D;

@@ -1,7 +1,7 @@
 package io.apexkv.bench;
 
 import io.apexkv.bench.load.Measurement;
-import io.apexkv.cli.text.Table;
+import io.apexkv.console.text.Table;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;

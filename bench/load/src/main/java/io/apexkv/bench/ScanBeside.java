@@ -1,6 +1,6 @@
 package io.apexkv.bench;
 
-import io.apexkv.cli.tls.NodeAccess;
+import io.apexkv.admin.NodeAccess;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.core.KeyValue;
 import io.apexkv.client.core.Scan;

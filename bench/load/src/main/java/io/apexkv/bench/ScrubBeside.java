@@ -1,7 +1,7 @@
 package io.apexkv.bench;
 
 import io.apexkv.cli.status.NodeScrub;
-import io.apexkv.cli.text.Amounts;
+import io.apexkv.console.text.Amounts;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -1,9 +1,9 @@
 package io.apexkv.bench;
 
+import io.apexkv.admin.NodeAccess;
+import io.apexkv.admin.NodeDialer;
 import io.apexkv.cli.process.ClusterFiles;
-import io.apexkv.cli.tls.NodeAccess;
 import io.apexkv.cli.users.UserClient;
-import io.apexkv.http.NodeDialer;
 import io.apexkv.server.access.Secrets;
 import java.io.IOException;
 import java.nio.file.Path;

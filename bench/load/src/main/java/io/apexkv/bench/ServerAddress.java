@@ -1,7 +1,7 @@
 package io.apexkv.bench;
 
-import io.apexkv.cli.command.UserMistake;
 import io.apexkv.client.core.Address;
+import io.apexkv.console.command.UserMistake;
 import java.net.InetSocketAddress;
 
 /** Addresses "host:port" that the user gave, or a cluster's members have. */

@@ -1,6 +1,6 @@
 package io.apexkv.bench;
 
-import io.apexkv.cli.command.UserMistake;
+import io.apexkv.console.command.UserMistake;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.cli.OutputFile;
 import java.io.IOException;

@@ -1,12 +1,12 @@
 package io.apexkv.bench;
 
 import io.apexkv.bench.load.Load;
-import io.apexkv.cli.command.ApexCommand;
-import io.apexkv.cli.command.ExitCodes;
-import io.apexkv.cli.command.OptionRange;
-import io.apexkv.cli.text.Amounts;
-import io.apexkv.cli.text.ProgressLine;
-import io.apexkv.cli.text.Screen;
+import io.apexkv.console.command.ApexCommand;
+import io.apexkv.console.command.ExitCodes;
+import io.apexkv.console.command.OptionRange;
+import io.apexkv.console.text.Amounts;
+import io.apexkv.console.text.ProgressLine;
+import io.apexkv.console.text.Screen;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;

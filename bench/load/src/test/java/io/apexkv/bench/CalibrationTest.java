@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apexkv.cli.command.ExitCodes;
-import io.apexkv.cli.command.UserMistake;
+import io.apexkv.console.command.ExitCodes;
+import io.apexkv.console.command.UserMistake;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.cli.ApexRun;
-import io.apexkv.cli.trial.ScratchCluster;
 import io.apexkv.client.ApexClient;
+import io.apexkv.tools.trial.ScratchCluster;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Map;

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.apexkv.bench.rivals.Rival;
 import io.apexkv.bench.ycsb.YcsbWorkload;
-import io.apexkv.cli.trial.ScratchCluster;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.tools.trial.ScratchCluster;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;

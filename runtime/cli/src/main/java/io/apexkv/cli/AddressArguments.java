@@ -1,7 +1,7 @@
 package io.apexkv.cli;
 
-import io.apexkv.cli.command.UserMistake;
-import io.apexkv.cli.text.Paragraph;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.text.Paragraph;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

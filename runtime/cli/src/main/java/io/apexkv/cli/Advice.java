@@ -1,7 +1,7 @@
 package io.apexkv.cli;
 
 import io.apexkv.cli.process.DirOption;
-import io.apexkv.sim.cli.shell.ShellLine;
+import io.apexkv.console.shell.ShellLine;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine;

@@ -1,11 +1,11 @@
 package io.apexkv.cli;
 
+import io.apexkv.admin.NodeAccess;
+import io.apexkv.admin.NodeDialer;
 import io.apexkv.cli.process.DirOption;
 import io.apexkv.cli.process.LocalTls;
 import io.apexkv.cli.tls.AccessOptions;
 import io.apexkv.cli.tls.LoginOptions;
-import io.apexkv.cli.tls.NodeAccess;
-import io.apexkv.http.NodeDialer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

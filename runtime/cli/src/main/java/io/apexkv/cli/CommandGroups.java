@@ -36,7 +36,9 @@ final class CommandGroups {
       // Commands of optional modules may be absent.
       List<Help> commands =
           group.commands.stream().map(remaining::remove).filter(Objects::nonNull).toList();
-      text.append(section(help, group.heading, commands, nameWidth));
+      if (!commands.isEmpty()) {
+        text.append(section(help, group.heading, commands, nameWidth));
+      }
     }
     return text + section(help, "Other commands", List.copyOf(remaining.values()), nameWidth);
   }

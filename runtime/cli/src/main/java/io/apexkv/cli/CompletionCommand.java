@@ -1,8 +1,8 @@
 package io.apexkv.cli;
 
-import io.apexkv.cli.command.ApexCommand;
-import io.apexkv.cli.command.ExitCodes;
-import io.apexkv.cli.command.UserMistake;
+import io.apexkv.console.command.ApexCommand;
+import io.apexkv.console.command.ExitCodes;
+import io.apexkv.console.command.UserMistake;
 import java.util.List;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;

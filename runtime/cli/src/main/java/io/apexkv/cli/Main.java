@@ -3,14 +3,7 @@ package io.apexkv.cli;
 import io.apexkv.cli.backup.BackupCommand;
 import io.apexkv.cli.backup.MigrateCommand;
 import io.apexkv.cli.backup.RestoreCommand;
-import io.apexkv.cli.chaos.ChaosCommand;
-import io.apexkv.cli.chaos.DemoCommand;
-import io.apexkv.cli.command.ApexCommand;
-import io.apexkv.cli.command.BooleanConverter;
-import io.apexkv.cli.command.ExitCodes;
-import io.apexkv.cli.command.UserMistake;
-import io.apexkv.cli.command.Version;
-import io.apexkv.cli.dist.DistCommand;
+import io.apexkv.cli.etcd.EtcdCommand;
 import io.apexkv.cli.exchange.ExportCommand;
 import io.apexkv.cli.exchange.ImportCommand;
 import io.apexkv.cli.local.DownCommand;
@@ -34,23 +27,23 @@ import io.apexkv.cli.server.RefoundCommand;
 import io.apexkv.cli.server.RingCommand;
 import io.apexkv.cli.server.ServerCommand;
 import io.apexkv.cli.status.StatusCommand;
-import io.apexkv.cli.text.ByteWriter;
-import io.apexkv.cli.text.ControlFilter;
-import io.apexkv.cli.text.Paragraph;
-import io.apexkv.cli.text.TerminalWidth;
 import io.apexkv.cli.tls.CertsCommand;
 import io.apexkv.cli.users.RoleCommand;
 import io.apexkv.cli.users.UserCommand;
-import io.apexkv.sim.cli.CheckCommand;
-import io.apexkv.sim.cli.MutantsCommand;
-import io.apexkv.sim.cli.ReplayCommand;
-import io.apexkv.sim.cli.ScenarioCommand;
-import io.apexkv.sim.cli.SimCommand;
-import io.apexkv.sim.cli.StandardError;
-import io.apexkv.sim.cli.shell.Arguments;
-import io.apexkv.sim.cli.shell.FileName;
-import io.apexkv.sim.cli.shell.FileProblem;
-import io.apexkv.sim.mutants.NoCompilerException;
+import io.apexkv.console.command.ApexCommand;
+import io.apexkv.console.command.BooleanConverter;
+import io.apexkv.console.command.ExitCodes;
+import io.apexkv.console.command.MoreCommands;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.command.Version;
+import io.apexkv.console.shell.Arguments;
+import io.apexkv.console.shell.FileName;
+import io.apexkv.console.shell.FileProblem;
+import io.apexkv.console.text.ByteWriter;
+import io.apexkv.console.text.ControlFilter;
+import io.apexkv.console.text.Paragraph;
+import io.apexkv.console.text.StandardError;
+import io.apexkv.console.text.TerminalWidth;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -142,14 +135,7 @@ public final class Main {
           KillCommand.class,
           RestartCommand.class,
           LogsCommand.class,
-          DownCommand.class,
-          DemoCommand.class,
-          ChaosCommand.class,
-          SimCommand.class,
-          ScenarioCommand.class,
-          MutantsCommand.class,
-          CheckCommand.class,
-          ReplayCommand.class);
+          DownCommand.class);
 
   /** Listed last, after those of {@link MoreCommands}. */
   private static final List<Class<?>> LAST =
@@ -171,11 +157,11 @@ public final class Main {
           VerifyCommand.class,
           ReadmitCommand.class,
           InspectCommand.class,
-          DistCommand.class,
           TrainCommand.class,
           CertsCommand.class,
           FormatCommand.class,
           NodeCommand.class,
+          EtcdCommand.class,
           CompletionCommand.class,
           Version.class,
           CommandLine.HelpCommand.class);
@@ -330,10 +316,6 @@ public final class Main {
     if (cause instanceof UserMistake mistake) { // also of a thread that asked a node
       complain(command, Advice.completed(mistake.paragraph(), command));
       return mistake.exitCode();
-    }
-    if (thrown instanceof NoCompilerException jre) {
-      complain(command, String.valueOf(jre.getMessage()));
-      return ExitCodes.WRONG_USE;
     }
     if (thrown instanceof IOException failed) {
       complain(command, asSentence(failed));

@@ -1,6 +1,6 @@
 package io.apexkv.cli;
 
-import io.apexkv.cli.command.ExitCodes;
+import io.apexkv.console.command.ExitCodes;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.io.OutputStream;

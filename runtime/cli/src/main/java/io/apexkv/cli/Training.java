@@ -2,9 +2,9 @@ package io.apexkv.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.local.Ports;
 import io.apexkv.cli.log.Logs;
+import io.apexkv.console.command.ExitCodes;
 import io.apexkv.http.HttpFront;
 import io.apexkv.http.HttpPort;
 import io.apexkv.http.HttpProbe;

@@ -2,10 +2,10 @@ package io.apexkv.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.apexkv.admin.NodeDialer;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.core.Scan;
 import io.apexkv.client.core.Transaction;
-import io.apexkv.http.NodeDialer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import java.io.BufferedInputStream;

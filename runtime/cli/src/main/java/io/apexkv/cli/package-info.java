@@ -6,16 +6,14 @@
  * <p>The packages, from the bottom. None uses one of a later row, or this one:
  *
  * <ol>
- *   <li>{@code text}, {@code log}, {@code command}: output, a node's messages, and what all
- *       commands share.
+ *   <li>{@code log}: a node's messages.
  *   <li>{@code config}, {@code tls}: the options of a node, and keys and certificates.
  *   <li>{@code process}: the files and processes of a cluster on this machine.
  *   <li>{@code status}: what the nodes of a cluster say.
  *   <li>{@code bootstrap}: how a node gets its data directory.
  *   <li>{@code local}: {@code up} and the other commands for a cluster on this machine.
- *   <li>{@code trial}: a cluster that belongs to one command.
  *   <li>The other commands: {@code node}, {@code repl}, {@code server}, {@code backup}, {@code
- *       exchange}, {@code offline}, {@code chaos}, {@code dist}.
+ *       exchange}, {@code offline}, {@code etcd}.
  * </ol>
  */
 package io.apexkv.cli;

@@ -1,8 +1,8 @@
 package io.apexkv.etcd;
 
-import io.apexkv.cli.tls.EndpointTls;
-import io.apexkv.cli.tls.NodeAccess;
-import io.apexkv.http.AdminClient;
+import io.apexkv.admin.AdminClient;
+import io.apexkv.admin.NodeAccess;
+import io.apexkv.admin.tls.EndpointTls;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.meter.EndpointCertificates;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.apexkv.etcd;
 
-import io.apexkv.cli.command.UserMistake;
-import io.apexkv.cli.tls.EndpointTls;
+import io.apexkv.admin.tls.EndpointTls;
+import io.apexkv.console.command.UserMistake;
 import io.apexkv.etcd.gateway.GatewayPort;
 import io.apexkv.etcd.link.ClusterLink;
 import io.apexkv.etcd.service.EtcdServices;

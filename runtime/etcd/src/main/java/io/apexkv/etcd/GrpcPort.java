@@ -1,7 +1,7 @@
 package io.apexkv.etcd;
 
 import com.google.protobuf.Message;
-import io.apexkv.cli.tls.EndpointTls;
+import io.apexkv.admin.tls.EndpointTls;
 import io.apexkv.etcd.service.EtcdCaller;
 import io.apexkv.etcd.service.EtcdServices;
 import io.apexkv.kernel.base.Nullable;

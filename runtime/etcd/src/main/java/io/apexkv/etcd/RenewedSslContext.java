@@ -1,6 +1,6 @@
 package io.apexkv.etcd;
 
-import io.apexkv.cli.tls.EndpointTls;
+import io.apexkv.admin.tls.EndpointTls;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.codec.http2.Http2SecurityUtil;
 import io.netty.handler.ssl.ApplicationProtocolConfig;

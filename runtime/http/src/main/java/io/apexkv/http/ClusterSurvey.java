@@ -1,5 +1,6 @@
 package io.apexkv.http;
 
+import io.apexkv.admin.NodeConnection;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;

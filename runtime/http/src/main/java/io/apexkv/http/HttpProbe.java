@@ -2,6 +2,7 @@ package io.apexkv.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.apexkv.admin.NodeDialer;
 import io.apexkv.kernel.ClusterId;
 import java.io.IOException;
 import java.net.Socket;

@@ -1,5 +1,7 @@
 package io.apexkv.http;
 
+import io.apexkv.admin.AdminClient;
+import io.apexkv.admin.NodeConnection;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.Holding;

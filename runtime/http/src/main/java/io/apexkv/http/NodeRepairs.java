@@ -1,5 +1,6 @@
 package io.apexkv.http;
 
+import io.apexkv.admin.NodeConnection;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.RepairReport;
 import io.apexkv.kernel.RepairReport.OpenDamage;

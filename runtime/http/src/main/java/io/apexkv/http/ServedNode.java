@@ -1,5 +1,6 @@
 package io.apexkv.http;
 
+import io.apexkv.admin.NodeDialer;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.server.access.Logins;
 import io.apexkv.server.meter.NodeMeters;

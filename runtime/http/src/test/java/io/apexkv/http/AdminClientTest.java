@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.admin.AdminClient;
+import io.apexkv.admin.NodeDialer;
 import io.apexkv.client.ApexClient;
 import java.io.IOException;
 import java.net.ProtocolException;

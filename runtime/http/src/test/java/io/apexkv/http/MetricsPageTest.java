@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.apexkv.admin.AdminClient;
+import io.apexkv.admin.NodeDialer;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.HistoryKeyspace;
 import io.apexkv.client.core.Transaction;

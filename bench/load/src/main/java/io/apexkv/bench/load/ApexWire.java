@@ -1,6 +1,6 @@
 package io.apexkv.bench.load;
 
-import io.apexkv.http.NodeDialer;
+import io.apexkv.admin.NodeDialer;
 import io.apexkv.kernel.base.LongQueue;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.clients.Answers;

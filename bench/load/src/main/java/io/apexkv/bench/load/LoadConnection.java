@@ -1,8 +1,8 @@
 package io.apexkv.bench.load;
 
+import io.apexkv.admin.NodeDialer;
 import io.apexkv.client.ClientTls;
 import io.apexkv.client.LoadTls;
-import io.apexkv.http.NodeDialer;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.net.ConnectException;

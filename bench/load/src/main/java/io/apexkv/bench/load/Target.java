@@ -1,7 +1,7 @@
 package io.apexkv.bench.load;
 
-import io.apexkv.cli.tls.NodeAccess;
-import io.apexkv.http.NodeDialer;
+import io.apexkv.admin.NodeAccess;
+import io.apexkv.admin.NodeDialer;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -1,6 +1,6 @@
 package io.apexkv.bench.load;
 
-import io.apexkv.http.NodeDialer;
+import io.apexkv.admin.NodeDialer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ByteChannel;

@@ -1,9 +1,9 @@
 package io.apexkv.bench.rivals;
 
+import io.apexkv.admin.NodeDialer;
 import io.apexkv.bench.load.Load;
 import io.apexkv.bench.load.Wire;
 import io.apexkv.cli.tls.CertFolder;
-import io.apexkv.http.NodeDialer;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.net.ConnectException;

@@ -1,7 +1,7 @@
 package io.apexkv.bench.rivals;
 
+import io.apexkv.console.shell.Installation;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.sim.cli.shell.Installation;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Proxy;

@@ -1,7 +1,7 @@
 package io.apexkv.cli.backup;
 
-import io.apexkv.cli.text.Amounts;
-import io.apexkv.cli.text.Facts;
+import io.apexkv.console.text.Amounts;
+import io.apexkv.console.text.Facts;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.wire.RevisionKeys;

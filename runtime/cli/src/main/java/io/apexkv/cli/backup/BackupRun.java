@@ -1,10 +1,10 @@
 package io.apexkv.cli.backup;
 
 import io.apexkv.cli.backup.BackupSources.SourceFailed;
-import io.apexkv.cli.command.UserMistake;
-import io.apexkv.cli.text.Amounts;
-import io.apexkv.cli.text.ProgressLine;
 import io.apexkv.client.core.ClusterDescription;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.text.Amounts;
+import io.apexkv.console.text.ProgressLine;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;

@@ -1,14 +1,14 @@
 package io.apexkv.cli.backup;
 
-import io.apexkv.cli.command.ExitCodes;
-import io.apexkv.cli.command.UserMistake;
+import io.apexkv.admin.NodeAccess;
+import io.apexkv.admin.NodeConnection;
+import io.apexkv.admin.NodeConnection.AnswerFrame;
 import io.apexkv.cli.status.MissingRight;
-import io.apexkv.cli.tls.NodeAccess;
 import io.apexkv.client.core.Address;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ToldIdentity;
-import io.apexkv.http.NodeConnection;
-import io.apexkv.http.NodeConnection.AnswerFrame;
+import io.apexkv.console.command.ExitCodes;
+import io.apexkv.console.command.UserMistake;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.wire.ClientAnswer;

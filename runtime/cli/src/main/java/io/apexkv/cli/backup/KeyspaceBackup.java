@@ -1,13 +1,13 @@
 package io.apexkv.cli.backup;
 
+import io.apexkv.admin.NodeAccess;
 import io.apexkv.cli.status.Reachable;
-import io.apexkv.cli.text.Amounts;
-import io.apexkv.cli.text.ProgressLine;
-import io.apexkv.cli.tls.NodeAccess;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.ApexException;
 import io.apexkv.client.core.KeyValue;
 import io.apexkv.client.core.Scan;
+import io.apexkv.console.text.Amounts;
+import io.apexkv.console.text.ProgressLine;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.wire.KeyspaceFrames;

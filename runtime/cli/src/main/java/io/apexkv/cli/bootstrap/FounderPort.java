@@ -1,6 +1,6 @@
 package io.apexkv.cli.bootstrap;
 
-import io.apexkv.cli.tls.NodeAccess;
+import io.apexkv.admin.NodeAccess;
 import io.apexkv.kernel.base.Crc;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.Hello;

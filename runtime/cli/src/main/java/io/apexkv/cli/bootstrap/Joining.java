@@ -1,12 +1,12 @@
 package io.apexkv.cli.bootstrap;
 
-import io.apexkv.cli.command.UserMistake;
+import io.apexkv.admin.NodeAccess;
+import io.apexkv.admin.NodeConnection;
 import io.apexkv.cli.config.LabelOptions.Labels;
 import io.apexkv.cli.status.MapClient;
-import io.apexkv.cli.tls.NodeAccess;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ToldIdentity;
-import io.apexkv.http.NodeConnection;
+import io.apexkv.console.command.UserMistake;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.map.ClusterMap;

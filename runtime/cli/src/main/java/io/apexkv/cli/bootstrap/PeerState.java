@@ -1,8 +1,8 @@
 package io.apexkv.cli.bootstrap;
 
-import io.apexkv.cli.tls.NodeAccess;
+import io.apexkv.admin.NodeAccess;
+import io.apexkv.admin.NodeConnection;
 import io.apexkv.client.core.ClusterDescription;
-import io.apexkv.http.NodeConnection;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.base.Nullable;

@@ -1,6 +1,6 @@
 package io.apexkv.cli.config;
 
-import io.apexkv.cli.command.UserMistake;
+import io.apexkv.console.command.UserMistake;
 import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.base.Nullable;
 import picocli.CommandLine.Option;

@@ -1,9 +1,9 @@
 package io.apexkv.cli.config;
 
-import io.apexkv.cli.command.UserMistake;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.shell.FileProblem;
+import io.apexkv.console.shell.TextInput;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.sim.cli.shell.FileProblem;
-import io.apexkv.sim.cli.shell.TextInput;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Path;

@@ -1,10 +1,10 @@
 package io.apexkv.cli.config;
 
-import io.apexkv.cli.command.OptionRange;
-import io.apexkv.cli.command.UserMistake;
+import io.apexkv.console.command.OptionRange;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.shell.Durations;
 import io.apexkv.kernel.GossipTiming;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.sim.cli.shell.Durations;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Option;
 

@@ -1,6 +1,6 @@
 package io.apexkv.cli.config;
 
-import io.apexkv.cli.command.UserMistake;
+import io.apexkv.console.command.UserMistake;
 import io.apexkv.http.HttpPort;
 import io.apexkv.http.HttpSettings;
 import io.apexkv.kernel.base.Nullable;

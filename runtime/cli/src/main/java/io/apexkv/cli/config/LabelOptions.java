@@ -1,6 +1,6 @@
 package io.apexkv.cli.config;
 
-import io.apexkv.cli.command.OptionRange;
+import io.apexkv.console.command.OptionRange;
 import io.apexkv.kernel.map.ServerRow;
 import picocli.CommandLine.Option;
 

@@ -1,6 +1,6 @@
 package io.apexkv.cli.config;
 
-import io.apexkv.cli.text.Amounts;
+import io.apexkv.console.text.Amounts;
 import java.lang.management.ManagementFactory;
 import java.util.Optional;
 

@@ -1,11 +1,11 @@
 package io.apexkv.cli.config;
 
-import io.apexkv.cli.command.UserMistake;
-import io.apexkv.cli.text.Paragraph;
-import io.apexkv.cli.text.Table;
-import io.apexkv.cli.text.Table.Cell;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.shell.FileName;
+import io.apexkv.console.text.Paragraph;
+import io.apexkv.console.text.Table;
+import io.apexkv.console.text.Table.Cell;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.sim.cli.shell.FileName;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,8 @@
 package io.apexkv.cli.config;
 
-import io.apexkv.cli.command.ByteSize;
-import io.apexkv.cli.command.UserMistake;
+import io.apexkv.console.command.ByteSize;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.shell.Durations;
 import io.apexkv.http.HttpSettings;
 import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.Limits;
@@ -12,7 +13,6 @@ import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.node.NodeSettings;
 import io.apexkv.server.tls.ServerTls;
-import io.apexkv.sim.cli.shell.Durations;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

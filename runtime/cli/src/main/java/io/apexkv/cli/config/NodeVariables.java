@@ -1,6 +1,6 @@
 package io.apexkv.cli.config;
 
-import io.apexkv.cli.command.UserMistake;
+import io.apexkv.console.command.UserMistake;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;

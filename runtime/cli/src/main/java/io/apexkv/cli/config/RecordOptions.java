@@ -1,7 +1,7 @@
 package io.apexkv.cli.config;
 
-import io.apexkv.cli.command.ByteSize;
-import io.apexkv.cli.command.UserMistake;
+import io.apexkv.console.command.ByteSize;
+import io.apexkv.console.command.UserMistake;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.node.NodeSettings;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.apexkv.cli.config;
 
-import io.apexkv.cli.command.UserMistake;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.shell.FileName;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.sim.cli.shell.FileName;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,15 +1,15 @@
 package io.apexkv.cli.exchange;
 
+import io.apexkv.admin.NodeAccess;
 import io.apexkv.cli.backup.SloppyWrites;
-import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.status.ClusterView;
 import io.apexkv.cli.status.HistoryCatalog;
 import io.apexkv.cli.status.MapClient;
 import io.apexkv.cli.status.NodeProbe;
 import io.apexkv.cli.status.Reachable;
-import io.apexkv.cli.text.ProgressLine;
-import io.apexkv.cli.tls.NodeAccess;
 import io.apexkv.client.ApexClient;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.text.ProgressLine;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Keyspace;

@@ -1,9 +1,9 @@
 package io.apexkv.cli.exchange;
 
-import io.apexkv.cli.command.OptionRange;
 import io.apexkv.cli.process.DirOption;
 import io.apexkv.cli.status.ServersOption;
-import io.apexkv.sim.cli.shell.Durations;
+import io.apexkv.console.command.OptionRange;
+import io.apexkv.console.shell.Durations;
 import java.io.IOException;
 import java.time.Duration;
 import picocli.CommandLine.Mixin;

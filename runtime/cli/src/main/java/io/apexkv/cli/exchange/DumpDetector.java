@@ -2,7 +2,7 @@ package io.apexkv.cli.exchange;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.apexkv.cli.command.UserMistake;
+import io.apexkv.console.command.UserMistake;
 import io.apexkv.kernel.base.Nullable;
 import java.util.Base64;
 import java.util.Optional;

@@ -1,20 +1,22 @@
 package io.apexkv.cli.exchange;
 
-import io.apexkv.cli.command.ExitCodes;
-import io.apexkv.cli.command.UserMistake;
-import io.apexkv.cli.text.Amounts;
-import io.apexkv.cli.text.Facts;
-import io.apexkv.cli.text.Paragraph;
-import io.apexkv.cli.text.ProgressLine;
-import io.apexkv.cli.text.Screen;
-import io.apexkv.cli.text.TerminalWidth;
+import io.apexkv.console.command.ExitCodes;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.text.Amounts;
+import io.apexkv.console.text.Facts;
+import io.apexkv.console.text.Paragraph;
+import io.apexkv.console.text.ProgressLine;
+import io.apexkv.console.text.Screen;
+import io.apexkv.console.text.TerminalWidth;
+import io.apexkv.console.text.ValueText;
+import io.apexkv.etcd.copy.EtcdAddress;
+import io.apexkv.etcd.copy.EtcdCopier;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ServiceLoader;
 
-/** Runs an {@link EtcdExchange} for a command: shows its progress, and returns the exit code. */
+/** Runs an {@link EtcdCopier} for a command: shows its progress, and returns the exit code. */
 final class EtcdMove {
 
   static final String USUAL_KEYSPACE = "etcd";
@@ -25,20 +27,11 @@ final class EtcdMove {
   private final Screen screen;
   private final boolean json;
   private final String keyspace;
-  private final EtcdExchange exchange;
 
   EtcdMove(Screen screen, boolean json, String keyspace) {
     this.screen = screen;
     this.json = json;
     this.keyspace = keyspace;
-    exchange =
-        ServiceLoader.load(EtcdExchange.class)
-            .findFirst()
-            .orElseThrow(
-                () ->
-                    new UserMistake(
-                        "this program lacks the module for etcd.",
-                        "Use ./apex of a checkout, or a whole release."));
   }
 
   int load(EtcdAddress source, ClusterAccess access) throws IOException {
@@ -52,9 +45,9 @@ final class EtcdMove {
       throw new UserMistake(
           "'" + keyspace + "' is a keyspace without history.", "Give --keyspace a new name.");
     }
-    EtcdExchange.Copied copied;
+    EtcdCopier.Copied copied;
     try (ProgressLine line = new ProgressLine(screen)) {
-      copied = exchange.load(source, access.client()::submit, keyspace, progress(line));
+      copied = EtcdCopier.load(source, access.client()::submit, keyspace, progress(line));
     }
     return sumUp(
         copied,
@@ -65,10 +58,10 @@ final class EtcdMove {
   }
 
   int save(ClusterAccess access, Path file) throws IOException {
-    EtcdExchange.Copied copied;
+    EtcdCopier.Copied copied;
     Path temporary = ExportOutput.temporaryFor(file);
     try (ProgressLine line = new ProgressLine(screen)) {
-      copied = exchange.save(access.client()::submit, keyspace, temporary, progress(line));
+      copied = EtcdCopier.save(access.client()::submit, keyspace, temporary, progress(line));
       ExportOutput.publish(temporary, file);
     } finally {
       Files.deleteIfExists(temporary);
@@ -81,7 +74,7 @@ final class EtcdMove {
         "and export again.");
   }
 
-  private static EtcdExchange.CopyProgress progress(ProgressLine line) {
+  private static EtcdCopier.CopyProgress progress(ProgressLine line) {
     return (step, keys, allKeys) -> {
       if (line.moves() && allKeys > 0) {
         line.showBar(keys, allKeys, step + ": " + Amounts.count(keys, "key"));
@@ -92,7 +85,7 @@ final class EtcdMove {
   }
 
   private int sumUp(
-      EtcdExchange.Copied copied, Facts facts, String verb, String note, String remedy) {
+      EtcdCopier.Copied copied, Facts facts, String verb, String note, String remedy) {
     byte[] changed = copied.changedKey();
     if (json) {
       facts.add("keyspace", keyspace).add("revision", copied.revision());
@@ -114,7 +107,7 @@ final class EtcdMove {
       if (changed != null) {
         String warning =
             "The source has changed since, first at the key %s. The copy lacks these changes. Before you use it in place of the source, stop the writers, %s"
-                .formatted(EtcdExchange.shown(changed), remedy);
+                .formatted(ValueText.excerpt(changed), remedy);
         Paragraph.lines(warning, TerminalWidth.ofErrors()).forEach(screen.err()::println);
       }
     }

@@ -1,7 +1,8 @@
 package io.apexkv.cli.exchange;
 
-import io.apexkv.cli.command.UserMistake;
-import io.apexkv.cli.tls.ClientTlsFiles;
+import io.apexkv.admin.tls.ClientTlsFiles;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.etcd.copy.EtcdAddress;
 import io.apexkv.kernel.base.Nullable;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.apexkv.cli.exchange;
 
-import io.apexkv.cli.text.Facts;
-import io.apexkv.cli.text.JsonLine;
-import io.apexkv.cli.text.ValueText;
+import io.apexkv.console.text.Facts;
+import io.apexkv.console.text.JsonLine;
+import io.apexkv.console.text.ValueText;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import java.time.Instant;
 import java.util.HexFormat;

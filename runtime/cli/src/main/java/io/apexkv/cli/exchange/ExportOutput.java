@@ -2,9 +2,9 @@ package io.apexkv.cli.exchange;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.apexkv.cli.command.NewFile;
-import io.apexkv.cli.command.UserMistake;
-import io.apexkv.cli.text.Screen;
+import io.apexkv.console.command.NewFile;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.text.Screen;
 import io.apexkv.server.disk.FileWrites;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;

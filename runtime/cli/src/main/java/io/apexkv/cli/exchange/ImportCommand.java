@@ -1,14 +1,15 @@
 package io.apexkv.cli.exchange;
 
-import io.apexkv.cli.command.ApexCommand;
-import io.apexkv.cli.command.ExitCodes;
-import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.process.DirOption;
-import io.apexkv.cli.text.ProgressLine;
-import io.apexkv.cli.text.Screen;
+import io.apexkv.console.command.ApexCommand;
+import io.apexkv.console.command.ExitCodes;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.shell.FileName;
+import io.apexkv.console.text.ProgressLine;
+import io.apexkv.console.text.Screen;
+import io.apexkv.etcd.copy.EtcdAddress;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.KeyspaceSettings;
-import io.apexkv.sim.cli.shell.FileName;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

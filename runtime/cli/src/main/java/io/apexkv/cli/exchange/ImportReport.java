@@ -1,14 +1,13 @@
 package io.apexkv.cli.exchange;
 
-import io.apexkv.cli.text.Amounts;
-import io.apexkv.cli.text.Facts;
-import io.apexkv.cli.text.Paragraph;
-import io.apexkv.cli.text.ProgressLine;
-import io.apexkv.cli.text.Screen;
-import io.apexkv.cli.text.TerminalWidth;
-import io.apexkv.cli.text.ValueText;
+import io.apexkv.console.text.Amounts;
+import io.apexkv.console.text.Facts;
+import io.apexkv.console.text.Paragraph;
+import io.apexkv.console.text.ProgressLine;
+import io.apexkv.console.text.Screen;
+import io.apexkv.console.text.TerminalWidth;
+import io.apexkv.console.text.ValueText;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -19,8 +18,6 @@ final class ImportReport {
   /** A terminal shows so many of each cause. A file or a pipe gets all. */
   private static final int MOST_ON_TERMINAL = 20;
 
-  private static final int MOST_SHOWN_BYTES = 200;
-
   private final Screen screen;
   private final ProgressLine line;
   private final boolean json;
@@ -30,13 +27,6 @@ final class ImportReport {
     this.screen = screen;
     this.line = line;
     this.json = json;
-  }
-
-  /** Bytes of the input for a message: not too long, and harmless on a terminal. */
-  static String shown(byte[] bytes) {
-    int length = Math.min(bytes.length, MOST_SHOWN_BYTES);
-    String text = ValueText.shown(Arrays.copyOf(bytes, length), true);
-    return (text.startsWith("\"") ? text : "'" + text + "'") + (length < bytes.length ? "..." : "");
   }
 
   void leftOut(LeftOut what) {
@@ -98,7 +88,7 @@ final class ImportReport {
 
   private static String sentence(LeftOut what) {
     String place = what.place().isEmpty() ? "" : what.place() + ": ";
-    String key = what.key() == null ? "" : "key " + shown(what.key()) + ": ";
+    String key = what.key() == null ? "" : "key " + ValueText.excerpt(what.key()) + ": ";
     return place + key + what.problem();
   }
 

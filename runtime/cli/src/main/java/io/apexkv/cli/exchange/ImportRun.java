@@ -1,15 +1,16 @@
 package io.apexkv.cli.exchange;
 
-import io.apexkv.cli.command.ExitCodes;
-import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.exchange.LeftOut.Cause;
 import io.apexkv.client.core.ClientRequest;
+import io.apexkv.console.command.ExitCodes;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.shell.ByteText;
+import io.apexkv.console.text.ValueText;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.wire.ClauseKind;
 import io.apexkv.kernel.wire.KeyspaceFrames;
-import io.apexkv.sim.cli.shell.ByteText;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -92,7 +93,7 @@ final class ImportRun implements ImportSource.Receiver {
           place, name, "value", key.value().length, ClientRequest.MAX_VALUE_BYTES);
     }
     if (!has(key.keyspace())) {
-      String keyspace = ImportReport.shown(ByteText.bytes(key.keyspace()));
+      String keyspace = ValueText.excerpt(ByteText.bytes(key.keyspace()));
       String problem = "there is no keyspace " + keyspace + "; see 'apex keyspace create'";
       return new LeftOut(Cause.KEYSPACE, place, name, problem);
     }

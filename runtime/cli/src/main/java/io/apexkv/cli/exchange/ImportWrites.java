@@ -1,11 +1,12 @@
 package io.apexkv.cli.exchange;
 
-import io.apexkv.cli.command.ExitCodes;
-import io.apexkv.cli.command.UserMistake;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Completion;
 import io.apexkv.client.core.Outcome;
 import io.apexkv.client.core.Transaction;
+import io.apexkv.console.command.ExitCodes;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.text.ValueText;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -147,7 +148,7 @@ final class ImportWrites {
           ExitCodes.FAILED,
           "the import has stopped, because the key %s%s was not written within %d s: %s."
               .formatted(
-                  ImportReport.shown(write.key().key()),
+                  ValueText.excerpt(write.key().key()),
                   write.place().isEmpty() ? "" : " of " + write.place(),
                   timeout.toSeconds(),
                   message),

@@ -3,7 +3,7 @@ package io.apexkv.cli.exchange;
 import io.apexkv.cli.exchange.JsonSplitter.TextPiece;
 import io.apexkv.cli.exchange.LeftOut.Cause;
 import io.apexkv.cli.exchange.LineFields.InvalidLine;
-import io.apexkv.cli.text.Amounts;
+import io.apexkv.console.text.Amounts;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import java.io.EOFException;

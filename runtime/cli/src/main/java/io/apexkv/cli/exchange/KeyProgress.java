@@ -1,7 +1,7 @@
 package io.apexkv.cli.exchange;
 
-import io.apexkv.cli.text.Amounts;
-import io.apexkv.cli.text.ProgressLine;
+import io.apexkv.console.text.Amounts;
+import io.apexkv.console.text.ProgressLine;
 
 /** Shows on a terminal how many keys are done, with a bar if the total is known. */
 final class KeyProgress {

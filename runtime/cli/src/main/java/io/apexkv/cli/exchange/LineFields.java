@@ -2,7 +2,8 @@ package io.apexkv.cli.exchange;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.apexkv.cli.text.JsonLine;
+import io.apexkv.console.text.JsonLine;
+import io.apexkv.console.text.ValueText;
 import io.apexkv.kernel.base.Nullable;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -50,7 +51,7 @@ final class LineFields {
   }
 
   static String shown(String text) {
-    return ImportReport.shown(text.getBytes(UTF_8));
+    return ValueText.excerpt(text.getBytes(UTF_8));
   }
 
   /** Whether it has no lone surrogate. Java would store a question mark for that. */

@@ -3,7 +3,7 @@ package io.apexkv.cli.exchange;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.apexkv.sim.cli.shell.ByteText;
+import io.apexkv.console.shell.ByteText;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;

@@ -1,11 +1,12 @@
 package io.apexkv.cli.exchange;
 
-import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.exchange.LeftOut.Cause;
 import io.apexkv.cli.exchange.RedisLink.RedisReply;
 import io.apexkv.cli.status.Reachable;
-import io.apexkv.cli.text.Amounts;
 import io.apexkv.client.core.ClientRequest;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.text.Amounts;
+import io.apexkv.console.text.ValueText;
 import io.apexkv.kernel.Limits;
 import java.io.IOException;
 import java.net.UnknownHostException;
@@ -104,7 +105,7 @@ final class RedisSource implements ImportSource {
   }
 
   private static String shown(RedisReply reply) {
-    return ImportReport.shown(reply.bytes());
+    return ValueText.excerpt(reply.bytes());
   }
 
   @Override

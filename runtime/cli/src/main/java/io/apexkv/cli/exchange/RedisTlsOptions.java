@@ -1,7 +1,7 @@
 package io.apexkv.cli.exchange;
 
-import io.apexkv.cli.command.UserMistake;
-import io.apexkv.cli.tls.ClientTlsFiles;
+import io.apexkv.admin.tls.ClientTlsFiles;
+import io.apexkv.console.command.UserMistake;
 import io.apexkv.kernel.base.Nullable;
 import java.nio.file.Path;
 import java.util.Locale;

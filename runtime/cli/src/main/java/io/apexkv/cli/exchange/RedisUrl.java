@@ -1,8 +1,8 @@
 package io.apexkv.cli.exchange;
 
-import io.apexkv.cli.command.UserMistake;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.shell.TextInput;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.sim.cli.shell.TextInput;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;

@@ -1,8 +1,9 @@
 package io.apexkv.cli.exchange;
 
-import io.apexkv.cli.command.UserMistake;
-import io.apexkv.sim.cli.shell.ByteText;
-import io.apexkv.sim.cli.shell.TextInput;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.shell.ByteText;
+import io.apexkv.console.shell.TextInput;
+import io.apexkv.console.text.ValueText;
 import java.io.BufferedReader;
 import java.io.EOFException;
 import java.io.IOException;
@@ -107,7 +108,7 @@ final class SavedText {
       throw new UserMistake(
           name
               + " has no JSON objects: it begins with "
-              + ImportReport.shown(ByteText.bytes(first))
+              + ValueText.excerpt(ByteText.bytes(first))
               + ".",
           "Expected lines like {\"key\":\"a\",\"value\":\"b\"}. Convert CSV and other formats"
               + " first.");

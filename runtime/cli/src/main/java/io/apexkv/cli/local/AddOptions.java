@@ -1,11 +1,11 @@
 package io.apexkv.cli.local;
 
-import io.apexkv.cli.command.OptionRange;
-import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.config.LabelOptions;
 import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.process.LocalCluster;
 import io.apexkv.cli.status.ClusterView;
+import io.apexkv.console.command.OptionRange;
+import io.apexkv.console.command.UserMistake;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;

@@ -1,12 +1,12 @@
 package io.apexkv.cli.local;
 
-import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.process.EtcdPorts;
 import io.apexkv.cli.process.LocalCluster;
 import io.apexkv.cli.process.LocalEtcd;
 import io.apexkv.cli.process.NodeProcess;
-import io.apexkv.cli.text.ProgressLine;
-import io.apexkv.cli.text.Screen;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.text.ProgressLine;
+import io.apexkv.console.text.Screen;
 import io.apexkv.kernel.wire.ClusterLevel;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,12 +1,12 @@
 package io.apexkv.cli.local;
 
-import io.apexkv.cli.command.ExitCodes;
-import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.process.DirOption;
 import io.apexkv.cli.process.LastWords;
 import io.apexkv.cli.process.NodeStarter.Started;
 import io.apexkv.cli.process.NodeStopper;
+import io.apexkv.console.command.ExitCodes;
+import io.apexkv.console.command.UserMistake;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

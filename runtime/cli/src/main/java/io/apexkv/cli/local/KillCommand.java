@@ -1,8 +1,5 @@
 package io.apexkv.cli.local;
 
-import io.apexkv.cli.command.ApexCommand;
-import io.apexkv.cli.command.ExitCodes;
-import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.process.DirOption;
 import io.apexkv.cli.process.LocalCluster;
@@ -11,12 +8,15 @@ import io.apexkv.cli.process.Signal;
 import io.apexkv.cli.process.Users;
 import io.apexkv.cli.status.ClusterView;
 import io.apexkv.cli.status.NodeView;
-import io.apexkv.cli.text.Amounts;
-import io.apexkv.cli.text.Screen;
-import io.apexkv.cli.text.Style;
 import io.apexkv.client.core.ClusterDescription;
+import io.apexkv.console.command.ApexCommand;
+import io.apexkv.console.command.ExitCodes;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.shell.ShellLine;
+import io.apexkv.console.text.Amounts;
+import io.apexkv.console.text.Screen;
+import io.apexkv.console.text.Style;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.sim.cli.shell.ShellLine;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

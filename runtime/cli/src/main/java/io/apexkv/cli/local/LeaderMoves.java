@@ -1,10 +1,10 @@
 package io.apexkv.cli.local;
 
+import io.apexkv.admin.NodeAccess;
+import io.apexkv.admin.NodeConnection;
+import io.apexkv.admin.NodeConnection.AnswerFrame;
 import io.apexkv.cli.status.MissingRight;
-import io.apexkv.cli.tls.NodeAccess;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
-import io.apexkv.http.NodeConnection;
-import io.apexkv.http.NodeConnection.AnswerFrame;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ErrorWord;

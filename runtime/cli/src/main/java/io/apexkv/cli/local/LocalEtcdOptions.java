@@ -1,8 +1,8 @@
 package io.apexkv.cli.local;
 
-import io.apexkv.cli.command.OptionRange;
-import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.process.EtcdPorts;
+import io.apexkv.console.command.OptionRange;
+import io.apexkv.console.command.UserMistake;
 import io.apexkv.kernel.base.Nullable;
 import java.util.Objects;
 import java.util.Optional;

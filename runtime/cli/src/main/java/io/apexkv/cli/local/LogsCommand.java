@@ -1,16 +1,16 @@
 package io.apexkv.cli.local;
 
-import io.apexkv.cli.command.ApexCommand;
-import io.apexkv.cli.command.ExitCodes;
-import io.apexkv.cli.command.OptionRange;
 import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.process.DirOption;
 import io.apexkv.cli.process.LocalCluster;
 import io.apexkv.cli.process.LocalEtcd;
 import io.apexkv.cli.process.LogLine;
 import io.apexkv.cli.process.LogTail;
-import io.apexkv.cli.text.Screen;
-import io.apexkv.cli.text.Style;
+import io.apexkv.console.command.ApexCommand;
+import io.apexkv.console.command.ExitCodes;
+import io.apexkv.console.command.OptionRange;
+import io.apexkv.console.text.Screen;
+import io.apexkv.console.text.Style;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,13 +1,13 @@
 package io.apexkv.cli.local;
 
 import io.apexkv.cli.bootstrap.Joining;
-import io.apexkv.cli.command.OptionRange;
-import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.config.LabelOptions.Labels;
 import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.process.LocalCluster;
 import io.apexkv.cli.process.LocalHttp;
 import io.apexkv.client.core.Address;
+import io.apexkv.console.command.OptionRange;
+import io.apexkv.console.command.UserMistake;
 import io.apexkv.kernel.Member;
 import io.apexkv.server.node.JoinFiles;
 import io.apexkv.server.node.StartRefused;

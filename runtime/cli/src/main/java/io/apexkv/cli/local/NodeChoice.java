@@ -1,12 +1,12 @@
 package io.apexkv.cli.local;
 
-import io.apexkv.cli.command.ExitCodes;
-import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.process.LocalCluster;
 import io.apexkv.cli.process.LocalEtcd;
 import io.apexkv.cli.status.ClusterView;
-import io.apexkv.cli.text.Amounts;
+import io.apexkv.console.command.ExitCodes;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.text.Amounts;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;

@@ -1,12 +1,12 @@
 package io.apexkv.cli.local;
 
-import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.process.LocalCluster;
 import io.apexkv.cli.process.PortList;
 import io.apexkv.cli.status.ClusterView;
 import io.apexkv.cli.status.NodeProbe;
 import io.apexkv.client.core.ClusterDescription;
+import io.apexkv.console.command.UserMistake;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,9 +1,5 @@
 package io.apexkv.cli.local;
 
-import io.apexkv.cli.command.ApexCommand;
-import io.apexkv.cli.command.ExitCodes;
-import io.apexkv.cli.command.OptionRange;
-import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.process.ClusterLock;
 import io.apexkv.cli.process.DirOption;
@@ -17,9 +13,13 @@ import io.apexkv.cli.process.NodeStopper;
 import io.apexkv.cli.process.Rehearsal;
 import io.apexkv.cli.status.CatchUp;
 import io.apexkv.cli.status.ClusterView;
-import io.apexkv.cli.text.Amounts;
-import io.apexkv.cli.text.Screen;
-import io.apexkv.sim.cli.shell.Durations;
+import io.apexkv.console.command.ApexCommand;
+import io.apexkv.console.command.ExitCodes;
+import io.apexkv.console.command.OptionRange;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.shell.Durations;
+import io.apexkv.console.text.Amounts;
+import io.apexkv.console.text.Screen;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package io.apexkv.cli.node;
 
-import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.log.AuditFile;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.shell.FileProblem;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.node.NodeSettings;
-import io.apexkv.sim.cli.shell.FileProblem;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.apexkv.cli.node;
 
-import io.apexkv.cli.command.OptionRange;
-import io.apexkv.cli.command.UserMistake;
+import io.apexkv.console.command.OptionRange;
+import io.apexkv.console.command.UserMistake;
 import io.apexkv.kernel.Config;
 import picocli.CommandLine.Option;
 

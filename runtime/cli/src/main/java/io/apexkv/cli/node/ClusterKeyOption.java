@@ -1,7 +1,7 @@
 package io.apexkv.cli.node;
 
-import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.tls.ClusterKeyFile;
+import io.apexkv.console.command.UserMistake;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.net.ClusterKeys;
 import java.nio.file.Path;

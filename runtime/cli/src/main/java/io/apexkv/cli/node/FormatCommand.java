@@ -1,17 +1,17 @@
 package io.apexkv.cli.node;
 
 import io.apexkv.cli.bootstrap.Joining;
-import io.apexkv.cli.command.AddressConverter;
-import io.apexkv.cli.command.ApexCommand;
-import io.apexkv.cli.command.ClusterIdConverter;
-import io.apexkv.cli.command.ExitCodes;
-import io.apexkv.cli.command.OptionRange;
-import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.config.LabelOptions;
 import io.apexkv.cli.config.PartitionsOption;
 import io.apexkv.cli.status.Reachable;
-import io.apexkv.cli.text.Amounts;
 import io.apexkv.client.core.Address;
+import io.apexkv.console.command.AddressConverter;
+import io.apexkv.console.command.ApexCommand;
+import io.apexkv.console.command.ClusterIdConverter;
+import io.apexkv.console.command.ExitCodes;
+import io.apexkv.console.command.OptionRange;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.text.Amounts;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.base.Nullable;

@@ -1,8 +1,8 @@
 package io.apexkv.cli.node;
 
-import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.config.HttpOptions;
 import io.apexkv.cli.log.Logs;
+import io.apexkv.console.command.ExitCodes;
 import io.apexkv.http.HttpFront;
 import io.apexkv.http.HttpPort;
 import io.apexkv.http.HttpSettings;

@@ -1,6 +1,6 @@
 package io.apexkv.cli.node;
 
-import io.apexkv.cli.command.AddressConverter;
+import io.apexkv.console.command.AddressConverter;
 import io.apexkv.kernel.Member;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;

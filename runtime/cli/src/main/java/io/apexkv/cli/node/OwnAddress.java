@@ -1,10 +1,10 @@
 package io.apexkv.cli.node;
 
-import io.apexkv.cli.tls.NodeAccess;
+import io.apexkv.admin.NodeAccess;
+import io.apexkv.admin.NodeConnection;
 import io.apexkv.client.core.Address;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ToldIdentity;
-import io.apexkv.http.NodeConnection;
 import io.apexkv.kernel.Claim;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.base.Nullable;

@@ -1,7 +1,7 @@
 package io.apexkv.cli.node;
 
-import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.log.Logs;
+import io.apexkv.console.command.ExitCodes;
 import io.apexkv.server.node.Node;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;

@@ -1,8 +1,8 @@
 package io.apexkv.cli.node;
 
+import io.apexkv.admin.NodeAccess;
 import io.apexkv.cli.status.NodeInfo;
-import io.apexkv.cli.tls.NodeAccess;
-import io.apexkv.sim.cli.shell.ShellLine;
+import io.apexkv.console.shell.ShellLine;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

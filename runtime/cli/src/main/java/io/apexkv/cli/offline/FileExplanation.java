@@ -1,9 +1,9 @@
 package io.apexkv.cli.offline;
 
 import io.apexkv.cli.backup.BackupFacts;
-import io.apexkv.cli.command.ExitCodes;
-import io.apexkv.cli.command.UserMistake;
-import io.apexkv.cli.text.Facts;
+import io.apexkv.console.command.ExitCodes;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.text.Facts;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.Nullable;

@@ -1,18 +1,18 @@
 package io.apexkv.cli.offline;
 
-import io.apexkv.cli.command.ApexCommand;
-import io.apexkv.cli.command.ExitCodes;
-import io.apexkv.cli.command.UserMistake;
-import io.apexkv.cli.text.Facts;
-import io.apexkv.cli.text.Screen;
-import io.apexkv.cli.text.TerminalWidth;
+import io.apexkv.console.command.ApexCommand;
+import io.apexkv.console.command.ExitCodes;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.shell.ShellLine;
+import io.apexkv.console.text.Facts;
+import io.apexkv.console.text.Screen;
+import io.apexkv.console.text.TerminalWidth;
 import io.apexkv.kernel.FileId;
 import io.apexkv.server.backup.BackupFile;
 import io.apexkv.server.disk.FileNames;
 import io.apexkv.server.node.StartRefused;
 import io.apexkv.server.node.SuperblockPaths;
 import io.apexkv.server.offline.StoppedFiles;
-import io.apexkv.sim.cli.shell.ShellLine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,11 +1,11 @@
 package io.apexkv.cli.offline;
 
-import io.apexkv.cli.command.ApexCommand;
-import io.apexkv.cli.command.ExitCodes;
-import io.apexkv.cli.command.UserMistake;
-import io.apexkv.cli.text.Paragraph;
-import io.apexkv.cli.text.Screen;
-import io.apexkv.cli.text.TerminalWidth;
+import io.apexkv.console.command.ApexCommand;
+import io.apexkv.console.command.ExitCodes;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.text.Paragraph;
+import io.apexkv.console.text.Screen;
+import io.apexkv.console.text.TerminalWidth;
 import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.server.node.Readmission;
 import io.apexkv.server.node.StartRefused;

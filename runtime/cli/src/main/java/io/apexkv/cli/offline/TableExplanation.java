@@ -1,6 +1,6 @@
 package io.apexkv.cli.offline;
 
-import io.apexkv.cli.text.Facts;
+import io.apexkv.console.text.Facts;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.snapshot.SnapshotFiles;

@@ -1,16 +1,16 @@
 package io.apexkv.cli.offline;
 
-import io.apexkv.cli.command.ApexCommand;
-import io.apexkv.cli.command.ExitCodes;
-import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.process.ClusterFiles;
-import io.apexkv.cli.text.Amounts;
-import io.apexkv.cli.text.Facts;
-import io.apexkv.cli.text.Paragraph;
-import io.apexkv.cli.text.ProgressLine;
-import io.apexkv.cli.text.Screen;
-import io.apexkv.cli.text.Style;
-import io.apexkv.cli.text.TerminalWidth;
+import io.apexkv.console.command.ApexCommand;
+import io.apexkv.console.command.ExitCodes;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.text.Amounts;
+import io.apexkv.console.text.Facts;
+import io.apexkv.console.text.Paragraph;
+import io.apexkv.console.text.ProgressLine;
+import io.apexkv.console.text.Screen;
+import io.apexkv.console.text.Style;
+import io.apexkv.console.text.TerminalWidth;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;

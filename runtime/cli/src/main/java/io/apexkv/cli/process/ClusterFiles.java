@@ -1,7 +1,7 @@
 package io.apexkv.cli.process;
 
 import io.apexkv.cli.tls.CertFolder;
-import io.apexkv.sim.cli.shell.FileName;
+import io.apexkv.console.shell.FileName;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;

@@ -1,9 +1,9 @@
 package io.apexkv.cli.process;
 
-import io.apexkv.cli.command.UserMistake;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.shell.FileName;
+import io.apexkv.console.shell.ShellLine;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.sim.cli.shell.FileName;
-import io.apexkv.sim.cli.shell.ShellLine;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import picocli.CommandLine.Option;

@@ -1,10 +1,10 @@
 package io.apexkv.cli.process;
 
-import io.apexkv.cli.command.ExitCodes;
+import io.apexkv.console.command.ExitCodes;
+import io.apexkv.console.shell.Printable;
+import io.apexkv.console.shell.ShellLine;
 import io.apexkv.kernel.store.wal.Damage;
 import io.apexkv.kernel.wire.ErrorCause;
-import io.apexkv.sim.cli.shell.Printable;
-import io.apexkv.sim.cli.shell.ShellLine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

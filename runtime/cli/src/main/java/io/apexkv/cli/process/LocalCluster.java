@@ -1,9 +1,9 @@
 package io.apexkv.cli.process;
 
-import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.config.NodeOptions;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.shell.TextInput;
 import io.apexkv.kernel.Member;
-import io.apexkv.sim.cli.shell.TextInput;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.apexkv.cli.process;
 
-import io.apexkv.cli.command.ExitCodes;
-import io.apexkv.cli.command.UserMistake;
+import io.apexkv.console.command.ExitCodes;
+import io.apexkv.console.command.UserMistake;
 import io.apexkv.kernel.base.Nullable;
 import java.io.File;
 import java.io.IOException;

@@ -1,16 +1,16 @@
 package io.apexkv.cli.process;
 
-import io.apexkv.cli.command.ExitCodes;
-import io.apexkv.cli.command.UserMistake;
+import io.apexkv.admin.NodeAccess;
+import io.apexkv.admin.NodeDialer;
 import io.apexkv.cli.config.HttpOptions;
 import io.apexkv.cli.config.NodeOptions;
-import io.apexkv.cli.tls.NodeAccess;
+import io.apexkv.console.command.ExitCodes;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.shell.ShellLine;
 import io.apexkv.http.HttpPort;
 import io.apexkv.http.HttpProbe;
-import io.apexkv.http.NodeDialer;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.Member;
-import io.apexkv.sim.cli.shell.ShellLine;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

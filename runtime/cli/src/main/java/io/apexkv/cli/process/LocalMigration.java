@@ -1,11 +1,12 @@
 package io.apexkv.cli.process;
 
-import io.apexkv.cli.command.UserMistake;
-import io.apexkv.cli.text.Amounts;
-import io.apexkv.cli.text.Paragraph;
-import io.apexkv.cli.text.ProgressLine;
-import io.apexkv.cli.text.Screen;
-import io.apexkv.cli.text.TerminalWidth;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.shell.ShellLine;
+import io.apexkv.console.text.Amounts;
+import io.apexkv.console.text.Paragraph;
+import io.apexkv.console.text.ProgressLine;
+import io.apexkv.console.text.Screen;
+import io.apexkv.console.text.TerminalWidth;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.base.Crc;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
@@ -17,7 +18,6 @@ import io.apexkv.server.disk.FileNames;
 import io.apexkv.server.disk.FileWrites;
 import io.apexkv.server.migration.Migration;
 import io.apexkv.server.node.StartRefused;
-import io.apexkv.sim.cli.shell.ShellLine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

@@ -1,13 +1,13 @@
 package io.apexkv.cli.process;
 
-import io.apexkv.cli.command.UserMistake;
+import io.apexkv.admin.NodeDialer;
 import io.apexkv.cli.tls.AccessOptions;
 import io.apexkv.cli.tls.CertFolder;
 import io.apexkv.cli.tls.SecretInput;
-import io.apexkv.http.NodeDialer;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.shell.ShellLine;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.access.Secrets;
-import io.apexkv.sim.cli.shell.ShellLine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.apexkv.cli.process;
 
-import io.apexkv.cli.text.JsonLine;
-import io.apexkv.cli.text.Style;
-import io.apexkv.sim.cli.shell.Printable;
+import io.apexkv.console.shell.Printable;
+import io.apexkv.console.text.JsonLine;
+import io.apexkv.console.text.Style;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZoneId;

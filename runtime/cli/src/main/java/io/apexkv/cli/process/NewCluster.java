@@ -1,6 +1,6 @@
 package io.apexkv.cli.process;
 
-import io.apexkv.cli.command.UserMistake;
+import io.apexkv.console.command.UserMistake;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.node.DataDirectory;

@@ -1,10 +1,10 @@
 package io.apexkv.cli.process;
 
-import io.apexkv.cli.command.ExitCodes;
-import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.config.NodeOptions;
 import io.apexkv.cli.config.NodeVariables;
 import io.apexkv.cli.config.RecordOptions;
+import io.apexkv.console.command.ExitCodes;
+import io.apexkv.console.command.UserMistake;
 import io.apexkv.server.node.MutantInFront;
 import java.io.File;
 import java.io.IOException;

@@ -27,7 +27,7 @@ public final class NodeStopper {
    * Asks nodes to end, all at once, and kills those that have not ended after {@code limit}. Nodes
    * that do not run are passed over.
    *
-   * @throws io.apexkv.cli.command.UserMistake if one belongs to another user
+   * @throws io.apexkv.console.command.UserMistake if one belongs to another user
    */
   public List<Stopped> stop(List<Integer> nodes, Duration limit) throws IOException {
     long end = System.nanoTime() + limit.toNanos();

@@ -1,9 +1,9 @@
 package io.apexkv.cli.process;
 
-import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.config.MachineMemory;
 import io.apexkv.cli.config.NodeOptions;
-import io.apexkv.cli.text.Amounts;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.text.Amounts;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Member;

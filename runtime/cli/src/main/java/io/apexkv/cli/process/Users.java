@@ -1,6 +1,6 @@
 package io.apexkv.cli.process;
 
-import io.apexkv.cli.command.UserMistake;
+import io.apexkv.console.command.UserMistake;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.apexkv.cli.repl;
 
-import io.apexkv.sim.cli.shell.Printable;
+import io.apexkv.console.shell.Printable;
 
 /** A line that is not a valid command. The message is a sentence for the user. */
 final class BadLine extends Exception {

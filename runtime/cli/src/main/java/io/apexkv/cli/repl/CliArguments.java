@@ -1,10 +1,10 @@
 package io.apexkv.cli.repl;
 
-import io.apexkv.cli.command.UserMistake;
 import io.apexkv.client.core.Address;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.shell.ByteText;
+import io.apexkv.console.shell.ShellLine;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.sim.cli.shell.ByteText;
-import io.apexkv.sim.cli.shell.ShellLine;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

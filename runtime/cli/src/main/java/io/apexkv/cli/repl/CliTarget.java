@@ -1,11 +1,11 @@
 package io.apexkv.cli.repl;
 
+import io.apexkv.admin.NodeAccess;
 import io.apexkv.cli.process.DirOption;
 import io.apexkv.cli.status.ClusterView;
 import io.apexkv.cli.status.HistoryCatalog;
 import io.apexkv.cli.status.NodeProbe;
 import io.apexkv.cli.status.Reachable;
-import io.apexkv.cli.tls.NodeAccess;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.HistoryKeyspace;
 import io.apexkv.client.Watch;

@@ -2,8 +2,8 @@ package io.apexkv.cli.repl;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.apexkv.console.shell.ByteText;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.sim.cli.shell.ByteText;
 import java.util.Arrays;
 import java.util.Set;
 

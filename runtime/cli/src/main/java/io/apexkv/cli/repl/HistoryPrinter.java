@@ -1,12 +1,6 @@
 package io.apexkv.cli.repl;
 
 import io.apexkv.cli.repl.Interpreter.Form;
-import io.apexkv.cli.text.Amounts;
-import io.apexkv.cli.text.Facts;
-import io.apexkv.cli.text.JsonLine;
-import io.apexkv.cli.text.Screen;
-import io.apexkv.cli.text.Style;
-import io.apexkv.cli.text.ValueText;
 import io.apexkv.client.ApexException;
 import io.apexkv.client.FailedException;
 import io.apexkv.client.core.Outcome;
@@ -16,7 +10,13 @@ import io.apexkv.client.history.KeyChange;
 import io.apexkv.client.history.KeyVersion;
 import io.apexkv.client.history.LeaseState;
 import io.apexkv.client.history.StepResult;
-import io.apexkv.sim.cli.shell.Printable;
+import io.apexkv.console.shell.Printable;
+import io.apexkv.console.text.Amounts;
+import io.apexkv.console.text.Facts;
+import io.apexkv.console.text.JsonLine;
+import io.apexkv.console.text.Screen;
+import io.apexkv.console.text.Style;
+import io.apexkv.console.text.ValueText;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;

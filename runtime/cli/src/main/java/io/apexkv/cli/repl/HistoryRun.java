@@ -1,6 +1,5 @@
 package io.apexkv.cli.repl;
 
-import io.apexkv.cli.text.Facts;
 import io.apexkv.client.ApexException;
 import io.apexkv.client.HistoryKeyspace;
 import io.apexkv.client.HistoryWatch;
@@ -9,6 +8,7 @@ import io.apexkv.client.history.KeyChange;
 import io.apexkv.client.history.KeyInterval;
 import io.apexkv.client.history.RangeQuery;
 import io.apexkv.client.history.RangeResult;
+import io.apexkv.console.text.Facts;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;

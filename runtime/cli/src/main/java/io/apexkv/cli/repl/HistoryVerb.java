@@ -1,6 +1,6 @@
 package io.apexkv.cli.repl;
 
-import io.apexkv.cli.text.Screen;
+import io.apexkv.console.text.Screen;
 import io.apexkv.kernel.base.Nullable;
 import java.util.Arrays;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.apexkv.cli.repl;
 
-import io.apexkv.sim.cli.shell.TextInput;
+import io.apexkv.console.shell.TextInput;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 

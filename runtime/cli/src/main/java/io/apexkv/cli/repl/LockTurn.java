@@ -2,11 +2,11 @@ package io.apexkv.cli.repl;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.apexkv.cli.text.Screen;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Outcome;
 import io.apexkv.client.core.Transaction;
 import io.apexkv.client.core.TransactionResult;
+import io.apexkv.console.text.Screen;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 

@@ -1,13 +1,13 @@
 package io.apexkv.cli.repl;
 
-import io.apexkv.cli.text.JsonLine;
-import io.apexkv.cli.text.Style;
-import io.apexkv.cli.text.ValueText;
 import io.apexkv.client.core.Outcome;
 import io.apexkv.client.core.Page;
 import io.apexkv.client.core.QuorumStamp;
 import io.apexkv.client.core.Stamped;
 import io.apexkv.client.core.TransactionResult;
+import io.apexkv.console.text.JsonLine;
+import io.apexkv.console.text.Style;
+import io.apexkv.console.text.ValueText;
 import tools.jackson.core.JsonGenerator;
 
 /**

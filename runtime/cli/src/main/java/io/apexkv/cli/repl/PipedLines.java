@@ -1,8 +1,8 @@
 package io.apexkv.cli.repl;
 
+import io.apexkv.console.shell.ByteText;
+import io.apexkv.console.shell.TextInput;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.sim.cli.shell.ByteText;
-import io.apexkv.sim.cli.shell.TextInput;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,8 +1,8 @@
 package io.apexkv.cli.repl;
 
-import io.apexkv.cli.text.Screen;
-import io.apexkv.cli.text.Style;
-import io.apexkv.sim.cli.shell.ByteText;
+import io.apexkv.console.shell.ByteText;
+import io.apexkv.console.text.Screen;
+import io.apexkv.console.text.Style;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

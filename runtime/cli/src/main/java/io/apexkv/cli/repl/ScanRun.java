@@ -1,14 +1,14 @@
 package io.apexkv.cli.repl;
 
-import io.apexkv.cli.text.JsonLine;
-import io.apexkv.cli.text.Screen;
-import io.apexkv.cli.text.Style;
-import io.apexkv.cli.text.ValueText;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.KeyValue;
 import io.apexkv.client.core.MergedScan;
 import io.apexkv.client.core.Outcome;
 import io.apexkv.client.core.Page;
+import io.apexkv.console.text.JsonLine;
+import io.apexkv.console.text.Screen;
+import io.apexkv.console.text.Style;
+import io.apexkv.console.text.ValueText;
 import java.util.Iterator;
 import java.util.List;
 import tools.jackson.core.JsonGenerator;

@@ -1,7 +1,7 @@
 package io.apexkv.cli.repl;
 
+import io.apexkv.console.shell.ByteText;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.sim.cli.shell.ByteText;
 import java.util.List;
 import java.util.Set;
 

@@ -1,8 +1,8 @@
 package io.apexkv.cli.repl;
 
-import io.apexkv.cli.text.Paragraph;
-import io.apexkv.cli.text.Screen;
 import io.apexkv.client.HistoryKeyspace;
+import io.apexkv.console.text.Paragraph;
+import io.apexkv.console.text.Screen;
 import io.apexkv.kernel.base.Nullable;
 import java.util.EnumMap;
 import java.util.Map;

@@ -1,12 +1,12 @@
 package io.apexkv.cli.repl;
 
-import io.apexkv.cli.text.JsonLine;
-import io.apexkv.cli.text.Style;
-import io.apexkv.cli.text.ValueText;
 import io.apexkv.client.core.OperationResult;
 import io.apexkv.client.core.Outcome;
 import io.apexkv.client.core.Transaction;
 import io.apexkv.client.core.TransactionResult;
+import io.apexkv.console.text.JsonLine;
+import io.apexkv.console.text.Style;
+import io.apexkv.console.text.ValueText;
 import io.apexkv.kernel.wire.ClauseKind;
 import io.apexkv.kernel.wire.Clauses;
 import java.math.BigDecimal;

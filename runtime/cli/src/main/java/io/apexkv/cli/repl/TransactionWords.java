@@ -2,8 +2,8 @@ package io.apexkv.cli.repl;
 
 import io.apexkv.cli.repl.CommandWords.Word;
 import io.apexkv.client.core.Transaction;
+import io.apexkv.console.shell.Durations;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.sim.cli.shell.Durations;
 import java.time.Duration;
 import java.util.Locale;
 import picocli.CommandLine.TypeConversionException;

@@ -1,15 +1,15 @@
 package io.apexkv.cli.repl;
 
 import io.apexkv.cli.repl.Interpreter.Form;
-import io.apexkv.cli.text.JsonLine;
-import io.apexkv.cli.text.Screen;
-import io.apexkv.cli.text.Style;
-import io.apexkv.cli.text.ValueText;
 import io.apexkv.client.ApexException;
 import io.apexkv.client.FailedException;
 import io.apexkv.client.Watch;
 import io.apexkv.client.core.Outcome;
 import io.apexkv.client.core.WatchEvent;
+import io.apexkv.console.text.JsonLine;
+import io.apexkv.console.text.Screen;
+import io.apexkv.console.text.Style;
+import io.apexkv.console.text.ValueText;
 import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.ErrorWord;
 import java.time.Duration;

@@ -1,6 +1,7 @@
 package io.apexkv.cli.server;
 
-import io.apexkv.cli.command.UserMistake;
+import io.apexkv.admin.NodeAccess;
+import io.apexkv.admin.NodeConnection;
 import io.apexkv.cli.status.HistoryCatalog;
 import io.apexkv.cli.status.KeyspaceState;
 import io.apexkv.cli.status.KeyspaceSurvey;
@@ -9,10 +10,9 @@ import io.apexkv.cli.status.NodeOrigin;
 import io.apexkv.cli.status.NodeProbe;
 import io.apexkv.cli.status.Reachable;
 import io.apexkv.cli.status.RepairSurvey;
-import io.apexkv.cli.tls.NodeAccess;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
-import io.apexkv.http.NodeConnection;
+import io.apexkv.console.command.UserMistake;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.Assignment;
 import io.apexkv.kernel.map.ClusterMap;

@@ -1,8 +1,8 @@
 package io.apexkv.cli.server;
 
-import io.apexkv.cli.command.ApexCommand;
-import io.apexkv.cli.command.ExitCodes;
-import io.apexkv.cli.command.UserMistake;
+import io.apexkv.console.command.ApexCommand;
+import io.apexkv.console.command.ExitCodes;
+import io.apexkv.console.command.UserMistake;
 import picocli.CommandLine.Command;
 
 /** {@code apex keyspace}: only holds its commands. */

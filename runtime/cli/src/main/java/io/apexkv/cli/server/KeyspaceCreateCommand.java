@@ -1,10 +1,10 @@
 package io.apexkv.cli.server;
 
-import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.status.HistoryCatalog;
 import io.apexkv.cli.status.KeyspaceState;
-import io.apexkv.cli.text.Amounts;
-import io.apexkv.cli.text.Facts;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.text.Amounts;
+import io.apexkv.console.text.Facts;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.map.MapChange;

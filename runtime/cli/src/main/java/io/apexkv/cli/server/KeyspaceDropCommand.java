@@ -1,12 +1,12 @@
 package io.apexkv.cli.server;
 
-import io.apexkv.cli.command.ExitCodes;
-import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.status.KeyspaceState;
-import io.apexkv.cli.text.Amounts;
-import io.apexkv.cli.text.Facts;
 import io.apexkv.client.history.HistoryName;
 import io.apexkv.client.history.HistoryStatus;
+import io.apexkv.console.command.ExitCodes;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.text.Amounts;
+import io.apexkv.console.text.Facts;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.map.MapChange;
 import java.util.List;

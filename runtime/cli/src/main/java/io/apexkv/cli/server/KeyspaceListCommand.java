@@ -1,7 +1,7 @@
 package io.apexkv.cli.server;
 
-import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.status.HistoryCatalog;
+import io.apexkv.console.command.ExitCodes;
 import picocli.CommandLine.Command;
 
 /** {@code apex keyspace list}. */

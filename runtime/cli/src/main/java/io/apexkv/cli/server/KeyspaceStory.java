@@ -1,8 +1,8 @@
 package io.apexkv.cli.server;
 
 import io.apexkv.cli.status.KeyspaceState;
-import io.apexkv.cli.text.Amounts;
-import io.apexkv.cli.text.Facts;
+import io.apexkv.console.text.Amounts;
+import io.apexkv.console.text.Facts;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import java.util.ArrayList;

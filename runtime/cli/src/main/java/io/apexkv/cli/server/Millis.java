@@ -1,6 +1,6 @@
 package io.apexkv.cli.server;
 
-import io.apexkv.sim.cli.shell.Durations;
+import io.apexkv.console.shell.Durations;
 import java.util.List;
 import picocli.CommandLine.ITypeConverter;
 

@@ -2,7 +2,7 @@ package io.apexkv.cli.server;
 
 import io.apexkv.cli.status.KeyspaceSurvey;
 import io.apexkv.cli.status.MissingCopies;
-import io.apexkv.cli.text.Amounts;
+import io.apexkv.console.text.Amounts;
 import io.apexkv.kernel.map.Assignment;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Keyspace;

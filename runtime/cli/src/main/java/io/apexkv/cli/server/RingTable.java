@@ -2,10 +2,10 @@ package io.apexkv.cli.server;
 
 import io.apexkv.cli.status.KeyspaceState;
 import io.apexkv.cli.status.KeyspaceSurvey;
-import io.apexkv.cli.text.Facts;
-import io.apexkv.cli.text.Style;
-import io.apexkv.cli.text.Table;
-import io.apexkv.cli.text.Table.Cell;
+import io.apexkv.console.text.Facts;
+import io.apexkv.console.text.Style;
+import io.apexkv.console.text.Table;
+import io.apexkv.console.text.Table.Cell;
 import io.apexkv.kernel.map.Assignment;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.ServerRow;

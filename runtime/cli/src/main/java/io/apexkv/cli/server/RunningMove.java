@@ -1,8 +1,8 @@
 package io.apexkv.cli.server;
 
-import io.apexkv.cli.text.Amounts;
-import io.apexkv.cli.text.Facts;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
+import io.apexkv.console.text.Amounts;
+import io.apexkv.console.text.Facts;
 import io.apexkv.kernel.map.Assignment;
 import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.Configuration.Row;

@@ -1,6 +1,6 @@
 package io.apexkv.cli.server;
 
-import io.apexkv.cli.command.ExitCodes;
+import io.apexkv.console.command.ExitCodes;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;

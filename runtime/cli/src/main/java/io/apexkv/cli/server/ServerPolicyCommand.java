@@ -1,7 +1,7 @@
 package io.apexkv.cli.server;
 
-import io.apexkv.cli.command.ExitCodes;
-import io.apexkv.cli.command.OptionRange;
+import io.apexkv.console.command.ExitCodes;
+import io.apexkv.console.command.OptionRange;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap.Policy;
 import io.apexkv.kernel.map.MapChange;

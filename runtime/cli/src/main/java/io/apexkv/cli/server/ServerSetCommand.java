@@ -1,10 +1,10 @@
 package io.apexkv.cli.server;
 
-import io.apexkv.cli.command.ExitCodes;
-import io.apexkv.cli.command.OptionRange;
-import io.apexkv.cli.command.UserMistake;
-import io.apexkv.cli.text.Amounts;
-import io.apexkv.cli.text.Facts;
+import io.apexkv.console.command.ExitCodes;
+import io.apexkv.console.command.OptionRange;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.text.Amounts;
+import io.apexkv.console.text.Facts;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.MapChange;

@@ -1,10 +1,10 @@
 package io.apexkv.cli.server;
 
-import io.apexkv.cli.text.Amounts;
-import io.apexkv.cli.text.Facts;
-import io.apexkv.cli.text.Style;
-import io.apexkv.cli.text.Table;
-import io.apexkv.cli.text.Table.Cell;
+import io.apexkv.console.text.Amounts;
+import io.apexkv.console.text.Facts;
+import io.apexkv.console.text.Style;
+import io.apexkv.console.text.Table;
+import io.apexkv.console.text.Table.Cell;
 import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;

@@ -1,9 +1,9 @@
 package io.apexkv.cli.status;
 
-import io.apexkv.cli.text.Amounts;
-import io.apexkv.cli.text.Facts;
+import io.apexkv.console.shell.Printable;
+import io.apexkv.console.text.Amounts;
+import io.apexkv.console.text.Facts;
 import io.apexkv.server.tls.CertificateExpiry;
-import io.apexkv.sim.cli.shell.Printable;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

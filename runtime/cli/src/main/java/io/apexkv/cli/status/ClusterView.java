@@ -1,7 +1,5 @@
 package io.apexkv.cli.status;
 
-import io.apexkv.cli.command.ExitCodes;
-import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.process.LastHalt;
 import io.apexkv.cli.process.LocalCluster;
@@ -9,6 +7,8 @@ import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
 import io.apexkv.client.core.ClusterDescription.Member;
 import io.apexkv.client.core.ClusterDescription.Role;
+import io.apexkv.console.command.ExitCodes;
+import io.apexkv.console.command.UserMistake;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;

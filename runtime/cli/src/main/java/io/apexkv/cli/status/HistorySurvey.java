@@ -1,10 +1,10 @@
 package io.apexkv.cli.status;
 
-import io.apexkv.cli.text.Amounts;
-import io.apexkv.cli.text.Facts;
-import io.apexkv.cli.tls.NodeAccess;
+import io.apexkv.admin.NodeAccess;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.history.HistoryStatus;
+import io.apexkv.console.text.Amounts;
+import io.apexkv.console.text.Facts;
 import io.apexkv.http.HistoryState;
 import io.apexkv.kernel.wire.RevisionKeys;
 import io.apexkv.server.meter.HistoryTraffic;

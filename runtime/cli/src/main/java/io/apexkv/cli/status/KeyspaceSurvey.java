@@ -1,7 +1,7 @@
 package io.apexkv.cli.status;
 
-import io.apexkv.cli.text.Amounts;
-import io.apexkv.cli.text.Facts;
+import io.apexkv.console.text.Amounts;
+import io.apexkv.console.text.Facts;
 import io.apexkv.http.ServerClocks;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Holding;

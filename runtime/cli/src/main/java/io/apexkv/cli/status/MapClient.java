@@ -1,11 +1,11 @@
 package io.apexkv.cli.status;
 
-import io.apexkv.cli.command.ExitCodes;
-import io.apexkv.cli.command.UserMistake;
-import io.apexkv.cli.tls.NodeAccess;
+import io.apexkv.admin.NodeAccess;
+import io.apexkv.admin.NodeConnection;
+import io.apexkv.admin.NodeConnection.AnswerFrame;
 import io.apexkv.client.core.ClusterDescription;
-import io.apexkv.http.NodeConnection;
-import io.apexkv.http.NodeConnection.AnswerFrame;
+import io.apexkv.console.command.ExitCodes;
+import io.apexkv.console.command.UserMistake;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.MapChange;

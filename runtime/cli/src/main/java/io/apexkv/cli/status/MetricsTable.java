@@ -1,9 +1,9 @@
 package io.apexkv.cli.status;
 
-import io.apexkv.cli.text.Table;
-import io.apexkv.cli.text.Table.Cell;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.NodeMetrics;
+import io.apexkv.console.text.Table;
+import io.apexkv.console.text.Table.Cell;
 import java.util.List;
 
 /** What each node has counted since it started. */

@@ -1,6 +1,6 @@
 package io.apexkv.cli.status;
 
-import io.apexkv.cli.text.Amounts;
+import io.apexkv.console.text.Amounts;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.ServerRow;
 import java.util.Optional;

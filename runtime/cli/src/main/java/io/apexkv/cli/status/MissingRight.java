@@ -1,6 +1,6 @@
 package io.apexkv.cli.status;
 
-import io.apexkv.cli.command.UserMistake;
+import io.apexkv.console.command.UserMistake;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ErrorCause;
 

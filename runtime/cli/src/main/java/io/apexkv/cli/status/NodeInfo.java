@@ -2,8 +2,8 @@ package io.apexkv.cli.status;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.apexkv.cli.tls.NodeAccess;
-import io.apexkv.http.NodeDialer;
+import io.apexkv.admin.NodeAccess;
+import io.apexkv.admin.NodeDialer;
 import java.io.IOException;
 import java.net.Socket;
 import java.time.Duration;

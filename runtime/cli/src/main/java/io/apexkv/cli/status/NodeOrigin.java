@@ -1,10 +1,10 @@
 package io.apexkv.cli.status;
 
-import io.apexkv.cli.command.UserMistake;
+import io.apexkv.admin.NodeConnection;
 import io.apexkv.client.core.Address;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ToldIdentity;
-import io.apexkv.http.NodeConnection;
+import io.apexkv.console.command.UserMistake;
 import io.apexkv.kernel.map.ClusterMap;
 import java.time.Duration;
 import java.util.ArrayList;

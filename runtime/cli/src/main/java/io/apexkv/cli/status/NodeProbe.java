@@ -2,10 +2,10 @@ package io.apexkv.cli.status;
 
 import static java.util.concurrent.CompletableFuture.supplyAsync;
 
-import io.apexkv.cli.tls.NodeAccess;
+import io.apexkv.admin.AdminClient;
+import io.apexkv.admin.NodeAccess;
+import io.apexkv.admin.NodeConnection;
 import io.apexkv.client.core.ClusterDescription;
-import io.apexkv.http.AdminClient;
-import io.apexkv.http.NodeConnection;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.KeyspaceReport;

@@ -1,7 +1,7 @@
 package io.apexkv.cli.status;
 
-import io.apexkv.cli.tls.NodeAccess;
-import io.apexkv.http.NodeConnection;
+import io.apexkv.admin.NodeAccess;
+import io.apexkv.admin.NodeConnection;
 import io.apexkv.kernel.RepairReport;
 import java.io.IOException;
 import java.time.Duration;

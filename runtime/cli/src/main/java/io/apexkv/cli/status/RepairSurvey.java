@@ -1,10 +1,10 @@
 package io.apexkv.cli.status;
 
-import io.apexkv.cli.text.Amounts;
-import io.apexkv.cli.text.Facts;
-import io.apexkv.cli.text.Style;
+import io.apexkv.admin.NodeConnection;
 import io.apexkv.client.core.ClusterDescription;
-import io.apexkv.http.NodeConnection;
+import io.apexkv.console.text.Amounts;
+import io.apexkv.console.text.Facts;
+import io.apexkv.console.text.Style;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DamagePlace;
 import io.apexkv.kernel.DamagedPart;

@@ -1,8 +1,8 @@
 package io.apexkv.cli.status;
 
-import io.apexkv.cli.command.AddressConverter;
-import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.process.DirOption;
+import io.apexkv.console.command.AddressConverter;
+import io.apexkv.console.command.UserMistake;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Option;

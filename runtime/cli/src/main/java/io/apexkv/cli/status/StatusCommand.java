@@ -1,15 +1,15 @@
 package io.apexkv.cli.status;
 
-import io.apexkv.cli.command.AddressConverter;
-import io.apexkv.cli.command.ApexCommand;
-import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.process.DirOption;
 import io.apexkv.cli.process.LocalCluster;
-import io.apexkv.cli.text.Amounts;
-import io.apexkv.cli.text.Paragraph;
-import io.apexkv.cli.text.Screen;
-import io.apexkv.cli.text.TerminalWidth;
+import io.apexkv.console.command.AddressConverter;
+import io.apexkv.console.command.ApexCommand;
+import io.apexkv.console.command.ExitCodes;
+import io.apexkv.console.text.Amounts;
+import io.apexkv.console.text.Paragraph;
+import io.apexkv.console.text.Screen;
+import io.apexkv.console.text.TerminalWidth;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package io.apexkv.cli.status;
 
 import io.apexkv.cli.process.NodeProcess;
-import io.apexkv.cli.text.Facts;
-import io.apexkv.cli.text.JsonLine;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
+import io.apexkv.console.text.Facts;
+import io.apexkv.console.text.JsonLine;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;

@@ -2,11 +2,11 @@ package io.apexkv.cli.status;
 
 import io.apexkv.cli.process.DirOption;
 import io.apexkv.cli.status.NodeView.Condition;
-import io.apexkv.cli.text.Amounts;
-import io.apexkv.cli.text.Screen;
-import io.apexkv.cli.text.Style;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
+import io.apexkv.console.text.Amounts;
+import io.apexkv.console.text.Screen;
+import io.apexkv.console.text.Style;
 import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.ServerRow;

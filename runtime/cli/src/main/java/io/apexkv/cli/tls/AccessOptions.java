@@ -1,11 +1,12 @@
 package io.apexkv.cli.tls;
 
-import io.apexkv.cli.command.UserMistake;
+import io.apexkv.admin.NodeDialer;
+import io.apexkv.admin.tls.ClientTlsFiles;
 import io.apexkv.client.credentials.Reloading;
-import io.apexkv.http.NodeDialer;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.shell.FileName;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.tls.ClusterIdentity;
-import io.apexkv.sim.cli.shell.FileName;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

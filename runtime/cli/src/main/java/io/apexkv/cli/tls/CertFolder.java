@@ -2,8 +2,9 @@ package io.apexkv.cli.tls;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.apexkv.cli.command.UserMistake;
-import io.apexkv.http.NodeDialer;
+import io.apexkv.admin.NodeDialer;
+import io.apexkv.admin.tls.PemFiles;
+import io.apexkv.console.command.UserMistake;
 import io.apexkv.server.net.ClusterKeys;
 import io.apexkv.server.tls.TlsContexts;
 import io.apexkv.server.tls.TlsIdentity;

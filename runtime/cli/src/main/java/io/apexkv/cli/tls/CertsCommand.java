@@ -1,10 +1,10 @@
 package io.apexkv.cli.tls;
 
-import io.apexkv.cli.command.ApexCommand;
-import io.apexkv.cli.command.ExitCodes;
-import io.apexkv.cli.command.OptionRange;
-import io.apexkv.cli.command.UserMistake;
-import io.apexkv.cli.text.Screen;
+import io.apexkv.console.command.ApexCommand;
+import io.apexkv.console.command.ExitCodes;
+import io.apexkv.console.command.OptionRange;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.text.Screen;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;

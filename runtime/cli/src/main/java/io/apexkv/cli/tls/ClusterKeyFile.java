@@ -1,10 +1,10 @@
 package io.apexkv.cli.tls;
 
-import io.apexkv.cli.command.UserMistake;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.shell.FileProblem;
+import io.apexkv.console.shell.TextInput;
 import io.apexkv.server.net.ClusterKeys;
 import io.apexkv.server.tls.ClusterIdentity;
-import io.apexkv.sim.cli.shell.FileProblem;
-import io.apexkv.sim.cli.shell.TextInput;
 import java.io.IOException;
 import java.nio.file.Path;
 

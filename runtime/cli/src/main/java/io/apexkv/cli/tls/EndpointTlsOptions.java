@@ -1,5 +1,7 @@
 package io.apexkv.cli.tls;
 
+import io.apexkv.admin.tls.EndpointTls;
+import io.apexkv.admin.tls.NodeFiles;
 import io.apexkv.kernel.base.Nullable;
 import java.nio.file.Path;
 import picocli.CommandLine.Option;
@@ -35,6 +37,6 @@ public final class EndpointTlsOptions {
     if (certificate == null && key == null && clientAuthorities == null) {
       return null;
     }
-    return new EndpointTls(NodeTlsOptions.NodeFiles.of(certificate, key, clientAuthorities));
+    return new EndpointTls(NodeFiles.of(certificate, key, clientAuthorities));
   }
 }

@@ -1,8 +1,8 @@
 package io.apexkv.cli.tls;
 
-import io.apexkv.cli.command.UserMistake;
+import io.apexkv.admin.NodeDialer;
 import io.apexkv.client.credentials.Reloading;
-import io.apexkv.http.NodeDialer;
+import io.apexkv.console.command.UserMistake;
 import io.apexkv.kernel.base.Nullable;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,14 +1,13 @@
 package io.apexkv.cli.tls;
 
-import io.apexkv.cli.command.UserMistake;
+import io.apexkv.admin.tls.NodeFiles;
+import io.apexkv.console.command.UserMistake;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.net.ClusterKeys;
 import io.apexkv.server.tls.NodeCertificate;
 import io.apexkv.server.tls.ServerTls;
 import io.apexkv.server.tls.TlsMode;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import picocli.CommandLine.Option;
 
 /** The options of {@code node} about TLS. */
@@ -95,41 +94,5 @@ public final class NodeTlsOptions {
     }
     throw new UserMistake(
         option + " is '" + given + "', expected off, prefer or require.", "Choose one of these.");
-  }
-
-  /** A node's PEM files. */
-  record NodeFiles(Path certificate, Path key, @Nullable Path clientAuthorities) {
-
-    static NodeFiles of(
-        @Nullable Path certificate, @Nullable Path key, @Nullable Path clientAuthorities) {
-      if (certificate == null || key == null) {
-        throw new UserMistake(
-            "TLS for clients needs both --tls-cert and --tls-key.",
-            "To make them: ./apex certs tls --hosts HOST,...");
-      }
-      return new NodeFiles(certificate, key, clientAuthorities);
-    }
-
-    void watch(ServerTls tls) {
-      // A pipe can be read only once.
-      if (all().stream().allMatch(Files::isRegularFile)) {
-        new CertificateWatch(this, tls).start();
-      }
-    }
-
-    List<Path> all() {
-      return clientAuthorities == null
-          ? List.of(certificate, key)
-          : List.of(certificate, key, clientAuthorities);
-    }
-
-    NodeCertificate read() {
-      return new NodeCertificate(
-          PemFiles.identity(
-              new PemFiles.Named("--tls-cert", certificate), new PemFiles.Named("--tls-key", key)),
-          clientAuthorities == null
-              ? List.of()
-              : PemFiles.certificates(new PemFiles.Named("--tls-client-ca", clientAuthorities)));
-    }
   }
 }

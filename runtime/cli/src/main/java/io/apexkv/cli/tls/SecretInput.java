@@ -1,9 +1,9 @@
 package io.apexkv.cli.tls;
 
-import io.apexkv.cli.command.UserMistake;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.shell.FileProblem;
+import io.apexkv.console.shell.TextInput;
 import io.apexkv.server.access.Secrets;
-import io.apexkv.sim.cli.shell.FileProblem;
-import io.apexkv.sim.cli.shell.TextInput;
 import java.io.Console;
 import java.io.IOException;
 import java.nio.file.Path;

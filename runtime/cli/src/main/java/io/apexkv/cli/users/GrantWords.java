@@ -1,6 +1,6 @@
 package io.apexkv.cli.users;
 
-import io.apexkv.cli.command.UserMistake;
+import io.apexkv.console.command.UserMistake;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.users.Grant;
 import io.apexkv.kernel.users.Right;

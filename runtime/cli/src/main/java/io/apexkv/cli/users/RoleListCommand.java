@@ -1,10 +1,10 @@
 package io.apexkv.cli.users;
 
-import io.apexkv.cli.command.ExitCodes;
-import io.apexkv.cli.text.Facts;
-import io.apexkv.cli.text.Table;
-import io.apexkv.cli.text.Table.Cell;
-import io.apexkv.cli.text.ValueText;
+import io.apexkv.console.command.ExitCodes;
+import io.apexkv.console.text.Facts;
+import io.apexkv.console.text.Table;
+import io.apexkv.console.text.Table.Cell;
+import io.apexkv.console.text.ValueText;
 import io.apexkv.kernel.users.Grant;
 import io.apexkv.kernel.users.RoleRow;
 import io.apexkv.server.access.UserWords;

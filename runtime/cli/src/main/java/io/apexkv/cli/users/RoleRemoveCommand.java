@@ -1,8 +1,8 @@
 package io.apexkv.cli.users;
 
-import io.apexkv.cli.command.ExitCodes;
-import io.apexkv.cli.command.UserMistake;
-import io.apexkv.cli.text.Facts;
+import io.apexkv.console.command.ExitCodes;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.text.Facts;
 import io.apexkv.kernel.users.UserRow;
 import io.apexkv.kernel.users.UserTable;
 import picocli.CommandLine.Command;

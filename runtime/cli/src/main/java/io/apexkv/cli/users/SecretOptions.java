@@ -1,11 +1,11 @@
 package io.apexkv.cli.users;
 
-import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.tls.SecretInput;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.shell.TextInput;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.users.Secret;
 import io.apexkv.server.access.Secrets;
-import io.apexkv.sim.cli.shell.TextInput;
 import java.io.IOException;
 import picocli.CommandLine.Option;
 

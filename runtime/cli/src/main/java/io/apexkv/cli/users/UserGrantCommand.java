@@ -1,7 +1,7 @@
 package io.apexkv.cli.users;
 
-import io.apexkv.cli.command.ExitCodes;
-import io.apexkv.cli.text.Facts;
+import io.apexkv.console.command.ExitCodes;
+import io.apexkv.console.text.Facts;
 import io.apexkv.kernel.users.UserRow;
 import io.apexkv.kernel.users.UserTable;
 import java.util.List;

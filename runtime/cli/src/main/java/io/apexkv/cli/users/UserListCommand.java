@@ -1,9 +1,9 @@
 package io.apexkv.cli.users;
 
-import io.apexkv.cli.command.ExitCodes;
-import io.apexkv.cli.text.Facts;
-import io.apexkv.cli.text.Table;
-import io.apexkv.cli.text.Table.Cell;
+import io.apexkv.console.command.ExitCodes;
+import io.apexkv.console.text.Facts;
+import io.apexkv.console.text.Table;
+import io.apexkv.console.text.Table.Cell;
 import io.apexkv.kernel.Principal;
 import io.apexkv.kernel.users.Secret;
 import io.apexkv.kernel.users.UserRow;

@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apexkv.cli.command.UserMistake;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Completion;
 import io.apexkv.client.core.Outcome;
 import io.apexkv.client.core.Transaction;
+import io.apexkv.console.command.UserMistake;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -7,13 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.cli.ApexRun;
-import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.process.LocalCluster;
 import io.apexkv.cli.status.MapClient;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.FailedException;
 import io.apexkv.client.QuorumKeyspace;
 import io.apexkv.client.core.QuorumStamp;
+import io.apexkv.console.command.ExitCodes;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.server.node.JoinFiles;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.config.NodeOptions;
+import io.apexkv.console.command.UserMistake;
 import io.apexkv.kernel.GossipTiming;
 import io.apexkv.server.node.NodeSettings;
 import java.io.IOException;

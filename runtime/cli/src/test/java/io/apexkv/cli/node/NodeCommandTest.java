@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.cli.ApexRun;
-import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.local.Ports;
+import io.apexkv.console.command.ExitCodes;
 import io.apexkv.kernel.HaltReason;
 import io.apexkv.server.loop.Ending;
 import java.io.ByteArrayOutputStream;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.cli.ApexRun;
-import io.apexkv.cli.command.ExitCodes;
+import io.apexkv.console.command.ExitCodes;
 import io.apexkv.kernel.FileId;
 import io.apexkv.server.disk.CheckedText;
 import io.apexkv.server.disk.FileNames;

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.cli.repl.CommandWords.Word;
-import io.apexkv.cli.text.ValueText;
+import io.apexkv.console.text.ValueText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

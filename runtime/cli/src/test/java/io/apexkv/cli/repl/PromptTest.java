@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.apexkv.cli.status.ClusterView;
-import io.apexkv.cli.text.Screen;
 import io.apexkv.client.Watch;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Outcome;
 import io.apexkv.client.core.WatchRequest;
+import io.apexkv.console.text.Screen;
 import io.apexkv.kernel.base.Nullable;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apexkv.cli.text.Screen;
-import io.apexkv.sim.cli.shell.ByteText;
+import io.apexkv.console.shell.ByteText;
+import io.apexkv.console.text.Screen;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.Writer;

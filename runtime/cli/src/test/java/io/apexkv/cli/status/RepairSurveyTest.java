@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apexkv.cli.text.Screen;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
 import io.apexkv.client.core.ClusterDescription.Role;
+import io.apexkv.console.text.Screen;
 import io.apexkv.kernel.DamagePlace;
 import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.FileId;

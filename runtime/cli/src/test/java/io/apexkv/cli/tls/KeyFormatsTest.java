@@ -6,8 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.abort;
 
-import io.apexkv.cli.command.UserMistake;
+import io.apexkv.admin.tls.ClientTlsFiles;
 import io.apexkv.client.ClientTls;
+import io.apexkv.console.command.UserMistake;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

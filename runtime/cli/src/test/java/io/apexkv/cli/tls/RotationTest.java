@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static picocli.CommandLine.populateCommand;
 
+import io.apexkv.admin.NodeAccess;
+import io.apexkv.admin.NodeDialer;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.ApexClientBuilder;
 import io.apexkv.client.ClientTls;
@@ -14,7 +16,6 @@ import io.apexkv.client.FailedException;
 import io.apexkv.client.HistoryWatch;
 import io.apexkv.client.Watch;
 import io.apexkv.client.history.KeyInterval;
-import io.apexkv.http.NodeDialer;
 import io.apexkv.kernel.Member;
 import io.apexkv.server.access.LoginRefusal;
 import io.apexkv.server.access.Secrets;

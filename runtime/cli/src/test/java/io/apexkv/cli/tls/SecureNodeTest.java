@@ -7,12 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.admin.AdminClient;
+import io.apexkv.admin.NodeAccess;
+import io.apexkv.admin.NodeDialer;
 import io.apexkv.client.core.Address;
-import io.apexkv.http.AdminClient;
 import io.apexkv.http.HttpFront;
 import io.apexkv.http.HttpPort;
 import io.apexkv.http.HttpSettings;
-import io.apexkv.http.NodeDialer;
 import io.apexkv.http.ServedNode;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.wire.ClientCommand;

@@ -9,8 +9,10 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apexkv.cli.command.UserMistake;
+import io.apexkv.admin.tls.CertificateWatch;
+import io.apexkv.admin.tls.NodeFiles;
 import io.apexkv.client.ClientTls;
+import io.apexkv.console.command.UserMistake;
 import io.apexkv.server.net.ClusterKeys;
 import io.apexkv.server.tls.ServerTls;
 import io.apexkv.server.tls.TlsIdentity;
@@ -130,7 +132,7 @@ class TlsFilesTest {
   void onlyAWholeNewPairReplacesTheCertificate() throws IOException {
     ServerTls tls = keys.ofNode();
     Instant first = tls.expiry().orElseThrow();
-    var files = new NodeTlsOptions.NodeFiles(certificate, key, keys.folder().certificate("ca"));
+    var files = new NodeFiles(certificate, key, keys.folder().certificate("ca"));
     CertificateWatch watch = new CertificateWatch(files, tls);
     Runnable looks = () -> List.of(1, 2).forEach(_ -> watch.look(Instant.now()));
 

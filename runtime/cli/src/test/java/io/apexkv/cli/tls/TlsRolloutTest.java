@@ -4,10 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.admin.NodeAccess;
+import io.apexkv.admin.NodeDialer;
 import io.apexkv.cli.ApexRun;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.core.ClusterDescription;
-import io.apexkv.http.NodeDialer;
 import io.apexkv.kernel.Member;
 import io.apexkv.server.net.ClusterKeys;
 import io.apexkv.server.node.RunningNode;

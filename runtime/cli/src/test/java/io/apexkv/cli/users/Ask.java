@@ -3,7 +3,7 @@ package io.apexkv.cli.users;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.apexkv.http.NodeDialer;
+import io.apexkv.admin.NodeDialer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.server.protocol.RedisSocket;

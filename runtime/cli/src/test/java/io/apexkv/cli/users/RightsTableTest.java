@@ -7,14 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.admin.NodeAccess;
+import io.apexkv.admin.NodeDialer;
 import io.apexkv.cli.tls.Keys;
-import io.apexkv.cli.tls.NodeAccess;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.ApexException;
 import io.apexkv.http.HttpFront;
 import io.apexkv.http.HttpPort;
 import io.apexkv.http.HttpSettings;
-import io.apexkv.http.NodeDialer;
 import io.apexkv.http.ServedNode;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.users.Secret;

@@ -1,19 +1,34 @@
 package io.apexkv.etcd.copy;
 
-import io.apexkv.cli.command.ExitCodes;
-import io.apexkv.cli.command.UserMistake;
-import io.apexkv.cli.exchange.EtcdAddress;
-import io.apexkv.cli.exchange.EtcdExchange;
 import io.apexkv.client.history.HistoryFailure;
 import io.apexkv.client.history.HistorySender;
+import io.apexkv.console.command.ExitCodes;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.nio.file.Path;
 
 /** Brings etcd to {@code apex import} and {@code apex export}. */
-public final class EtcdCopier implements EtcdExchange {
+public final class EtcdCopier {
 
-  @Override
-  public Copied load(
+  /**
+   * What was copied.
+   *
+   * @param changedKey the first key that the source has changed after the revision, or null. The
+   *     end of a lease does not count, because the copy's lease ends too
+   */
+  public record Copied(long revision, long keys, long leases, byte @Nullable [] changedKey) {}
+
+  /** Hears how far a copy is. */
+  @FunctionalInterface
+  public interface CopyProgress {
+    void show(String step, long keys, long allKeys);
+  }
+
+  private EtcdCopier() {}
+
+  /** Copies a running etcd into a new keyspace, and compares the two. */
+  public static Copied load(
       EtcdAddress source, HistorySender cluster, String keyspace, CopyProgress progress)
       throws IOException {
     try (EtcdReader reader = new EtcdReader(source)) {
@@ -21,9 +36,9 @@ public final class EtcdCopier implements EtcdExchange {
     }
   }
 
-  @Override
-  public Copied save(HistorySender cluster, String keyspace, Path file, CopyProgress progress)
-      throws IOException {
+  /** Writes a keyspace into an empty file, as a snapshot that etcd can restore. */
+  public static Copied save(
+      HistorySender cluster, String keyspace, Path file, CopyProgress progress) throws IOException {
     try {
       return new EtcdExport(CopiedKeyspace.find(cluster, keyspace), progress).writeTo(file);
     } catch (CopiedKeyspace.CallFailed failed) {

@@ -1,15 +1,14 @@
 package io.apexkv.etcd.copy;
 
-import io.apexkv.cli.exchange.EtcdExchange;
 import io.apexkv.client.history.HistoryStatus;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 
 /** One export of a keyspace's newest revision as a snapshot of etcd. */
-record EtcdExport(CopiedKeyspace source, EtcdExchange.CopyProgress progress) {
+record EtcdExport(CopiedKeyspace source, EtcdCopier.CopyProgress progress) {
 
-  EtcdExchange.Copied writeTo(Path file) throws IOException {
+  EtcdCopier.Copied writeTo(Path file) throws IOException {
     HistoryStatus status = CopiedKeyspace.await(source.calls()::status);
     Map<Long, Long> leaseSeconds = source.leaseSeconds();
     try (EtcdSnapshotFile snapshot = new EtcdSnapshotFile(file)) {
@@ -23,7 +22,7 @@ record EtcdExport(CopiedKeyspace source, EtcdExchange.CopyProgress progress) {
             progress.show("reading keys", snapshot.keys(), status.keys());
           });
       snapshot.write(status.revision(), leaseSeconds, progress);
-      return new EtcdExchange.Copied(
+      return new EtcdCopier.Copied(
           status.revision(),
           snapshot.keys(),
           leaseSeconds.size(),

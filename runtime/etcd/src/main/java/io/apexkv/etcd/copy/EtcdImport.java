@@ -2,14 +2,14 @@ package io.apexkv.etcd.copy;
 
 import static io.apexkv.etcd.copy.CopiedKeyspace.await;
 
-import io.apexkv.cli.command.ExitCodes;
-import io.apexkv.cli.command.UserMistake;
-import io.apexkv.cli.exchange.EtcdExchange;
 import io.apexkv.client.history.HistoryCalls;
 import io.apexkv.client.history.HistoryName;
 import io.apexkv.client.history.HistorySender;
 import io.apexkv.client.history.KeyVersion;
 import io.apexkv.client.history.LeaseState;
+import io.apexkv.console.command.ExitCodes;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.text.ValueText;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.kernel.wire.RevisionRequest;
@@ -35,7 +35,7 @@ final class EtcdImport {
   private final EtcdReader source;
   private final HistorySender cluster;
   private final String name;
-  private final EtcdExchange.CopyProgress progress;
+  private final EtcdCopier.CopyProgress progress;
 
   private final Set<Long> leases = new HashSet<>();
   private final KeyDigest sent = new KeyDigest();
@@ -44,14 +44,14 @@ final class EtcdImport {
   private boolean mayBeOpen;
 
   EtcdImport(
-      EtcdReader source, HistorySender cluster, String name, EtcdExchange.CopyProgress progress) {
+      EtcdReader source, HistorySender cluster, String name, EtcdCopier.CopyProgress progress) {
     this.source = source;
     this.cluster = cluster;
     this.name = name;
     this.progress = progress;
   }
 
-  EtcdExchange.Copied run() throws IOException {
+  EtcdCopier.Copied run() throws IOException {
     try {
       EtcdReader.Moment moment = source.now();
       HistoryCalls target = create();
@@ -60,7 +60,7 @@ final class EtcdImport {
       mayBeOpen = true;
       CopiedKeyspace.<Long>await(then -> target.open(moment.revision(), then));
       compare(new CopiedKeyspace(target), moment);
-      return new EtcdExchange.Copied(moment.revision(), sent.keys(), leases.size(), changedKey);
+      return new EtcdCopier.Copied(moment.revision(), sent.keys(), leases.size(), changedKey);
     } catch (StatusRuntimeException failed) {
       throw ofSource(failed.getStatus());
     } catch (CopiedKeyspace.CallFailed failed) {
@@ -163,14 +163,14 @@ final class EtcdImport {
 
   private UserMistake unfit(KeyVersion version, String why) {
     return stopped(
-        "the key " + EtcdExchange.shown(version.key()) + " does not fit: " + why,
+        "the key " + ValueText.excerpt(version.key()) + " does not fit: " + why,
         "Delete or shorten it in etcd. ");
   }
 
   private UserMistake ofSource(Status status) {
     String words =
         status.getCause() == null ? status.getDescription() : status.getCause().getMessage();
-    String why = EtcdExchange.shown(String.valueOf(words).getBytes(StandardCharsets.UTF_8));
+    String why = ValueText.excerpt(String.valueOf(words).getBytes(StandardCharsets.UTF_8));
     return switch (status.getCode()) {
       case OUT_OF_RANGE ->
           stopped(

@@ -2,9 +2,8 @@ package io.apexkv.etcd.copy;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Empty;
-import io.apexkv.cli.command.UserMistake;
-import io.apexkv.cli.exchange.EtcdAddress;
 import io.apexkv.client.history.KeyVersion;
+import io.apexkv.console.command.UserMistake;
 import io.apexkv.etcd.service.NewerProtocol;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.tls.TlsContexts;

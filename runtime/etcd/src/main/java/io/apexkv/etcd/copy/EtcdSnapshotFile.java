@@ -2,7 +2,6 @@ package io.apexkv.etcd.copy;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
-import io.apexkv.cli.exchange.EtcdExchange;
 import io.apexkv.client.history.KeyVersion;
 import io.etcd.jetcd.api.KeyValue;
 import java.io.BufferedOutputStream;
@@ -86,7 +85,7 @@ final class EtcdSnapshotFile implements Closeable {
     return waiting.size();
   }
 
-  void write(long revision, Map<Long, Long> leaseSeconds, EtcdExchange.CopyProgress progress)
+  void write(long revision, Map<Long, Long> leaseSeconds, EtcdCopier.CopyProgress progress)
       throws IOException {
     try (BoltFile bolt = new BoltFile(file)) {
       writeKeys(bolt, progress);
@@ -107,7 +106,7 @@ final class EtcdSnapshotFile implements Closeable {
     Files.write(file, digest.digest(), StandardOpenOption.APPEND);
   }
 
-  private void writeKeys(BoltFile bolt, EtcdExchange.CopyProgress progress) throws IOException {
+  private void writeKeys(BoltFile bolt, EtcdCopier.CopyProgress progress) throws IOException {
     spooled.flush();
     waiting.sort(Comparator.comparingLong(Waiting::revision));
     InputStream messages = Channels.newInputStream(spool);

@@ -1,6 +1,6 @@
 package io.apexkv.etcd.gateway;
 
-import io.apexkv.cli.text.JsonLine;
+import io.apexkv.console.text.JsonLine;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.netty.handler.codec.http.HttpResponseStatus;

@@ -6,7 +6,7 @@ import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
-import io.apexkv.cli.text.JsonLine;
+import io.apexkv.console.text.JsonLine;
 import io.apexkv.etcd.service.NewerProtocol;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;

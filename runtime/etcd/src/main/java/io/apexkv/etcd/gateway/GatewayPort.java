@@ -1,6 +1,6 @@
 package io.apexkv.etcd.gateway;
 
-import io.apexkv.cli.tls.EndpointTls;
+import io.apexkv.admin.tls.EndpointTls;
 import io.apexkv.etcd.service.EtcdCaller;
 import io.apexkv.etcd.service.EtcdServices;
 import io.apexkv.kernel.base.Nullable;

@@ -3,7 +3,7 @@ package io.apexkv.etcd.gateway;
 import com.google.protobuf.Int32Value;
 import com.google.protobuf.Message;
 import com.google.protobuf.StringValue;
-import io.apexkv.cli.text.Facts;
+import io.apexkv.console.text.Facts;
 import io.apexkv.etcd.service.EtcdCaller;
 import io.apexkv.etcd.service.EtcdServices;
 import io.apexkv.etcd.service.NewerProtocol;

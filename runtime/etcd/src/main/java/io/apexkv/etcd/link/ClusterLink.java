@@ -1,10 +1,6 @@
 package io.apexkv.etcd.link;
 
-import io.apexkv.cli.command.UserMistake;
-import io.apexkv.cli.process.DirOption;
-import io.apexkv.cli.status.Reachable;
-import io.apexkv.cli.status.ServersOption;
-import io.apexkv.cli.tls.NodeAccess;
+import io.apexkv.admin.NodeAccess;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.FailedException;
 import io.apexkv.client.core.ClientRequest;
@@ -16,6 +12,7 @@ import io.apexkv.client.history.HistoryCalls;
 import io.apexkv.client.history.HistoryFailure;
 import io.apexkv.client.history.HistoryName;
 import io.apexkv.client.history.HistorySender;
+import io.apexkv.console.command.UserMistake;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ErrorCause;
 import java.io.IOException;
@@ -67,26 +64,6 @@ public final class ClusterLink implements AutoCloseable {
     reads = clientOf(seeds);
     watches = clientOf(seeds);
     clients = List.of(values, writes, reads, watches);
-  }
-
-  /** Like {@link #await(List, String)}, for the cluster that a command's options name. */
-  public static ClusterLink await(ServersOption servers, DirOption dir, String name)
-      throws IOException, InterruptedException {
-    boolean isLocal = servers.given().isEmpty();
-    TroubleLog troubles = new TroubleLog();
-    while (true) {
-      try {
-        List<String> answering = servers.reach(dir).addresses();
-        return await(isLocal ? answering : servers.given(), name);
-      } catch (UserMistake mistake) {
-        if (mistake.exitCode() != Reachable.CANNOT_CONNECT
-            || (isLocal && !dir.files().hasCluster())) {
-          throw mistake;
-        }
-        troubles.note(mistake.paragraph());
-        Thread.sleep(PAUSE);
-      }
-    }
   }
 
   /**

@@ -1,9 +1,9 @@
 package io.apexkv.etcd.link;
 
-import io.apexkv.cli.tls.NodeAccess;
+import io.apexkv.admin.NodeAccess;
+import io.apexkv.admin.NodeConnection;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ToldIdentity;
-import io.apexkv.http.NodeConnection;
 import io.apexkv.kernel.base.Mix;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.users.UserReport;

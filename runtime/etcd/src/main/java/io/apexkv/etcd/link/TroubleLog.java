@@ -6,14 +6,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Logs each reason for which the cluster can't be used once, until it can be used again. */
-final class TroubleLog {
+public final class TroubleLog {
 
   private static final Logger LOG = LoggerFactory.getLogger(TroubleLog.class);
   private static final int MOST_REASONS = 64;
 
   private final Set<String> told = new HashSet<>();
 
-  void note(String trouble) {
+  public void note(String trouble) {
     if (told.size() < MOST_REASONS && told.add(trouble)) {
       LOG.warn("waits for the cluster: {}", trouble);
     }

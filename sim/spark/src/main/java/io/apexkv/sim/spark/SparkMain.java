@@ -1,8 +1,8 @@
 package io.apexkv.sim.spark;
 
+import io.apexkv.console.shell.FileProblem;
+import io.apexkv.console.shell.Printable;
 import io.apexkv.sim.cli.SimCommand;
-import io.apexkv.sim.cli.shell.FileProblem;
-import io.apexkv.sim.cli.shell.Printable;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.util.Locale;

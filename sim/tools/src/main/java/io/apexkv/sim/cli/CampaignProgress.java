@@ -1,5 +1,7 @@
 package io.apexkv.sim.cli;
 
+import io.apexkv.console.text.StandardError;
+import io.apexkv.console.text.StatusLine;
 import io.apexkv.sim.campaign.FailedSeed;
 import io.apexkv.sim.campaign.SeedQueue;
 import io.apexkv.sim.campaign.Totals;

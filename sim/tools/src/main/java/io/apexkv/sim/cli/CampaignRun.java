@@ -1,5 +1,6 @@
 package io.apexkv.sim.cli;
 
+import io.apexkv.console.shell.ShellLine;
 import io.apexkv.sim.campaign.Campaign;
 import io.apexkv.sim.campaign.CampaignAborted;
 import io.apexkv.sim.campaign.CampaignFolder;
@@ -10,7 +11,6 @@ import io.apexkv.sim.campaign.SeedQueue;
 import io.apexkv.sim.campaign.SeedSet;
 import io.apexkv.sim.campaign.Totals;
 import io.apexkv.sim.campaign.Workers;
-import io.apexkv.sim.cli.shell.ShellLine;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;

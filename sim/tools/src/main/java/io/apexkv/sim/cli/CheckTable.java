@@ -2,11 +2,12 @@ package io.apexkv.sim.cli;
 
 import io.apexkv.checker.linearizability.Explanation;
 import io.apexkv.checker.linearizability.Verdict;
+import io.apexkv.console.shell.Printable;
+import io.apexkv.console.text.StatusLine;
 import io.apexkv.sim.cli.FileReport.Checked;
 import io.apexkv.sim.cli.FileReport.Skipped;
 import io.apexkv.sim.cli.FileReport.Unreadable;
 import io.apexkv.sim.cli.HistoryFiles.Argument;
-import io.apexkv.sim.cli.shell.Printable;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.apexkv.sim.cli;
 
-import io.apexkv.sim.cli.shell.FileName;
-import io.apexkv.sim.cli.shell.FileProblem;
+import io.apexkv.console.shell.FileName;
+import io.apexkv.console.shell.FileProblem;
 import io.apexkv.sim.scenario.Scenario;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.apexkv.sim.cli;
 
-import io.apexkv.sim.cli.shell.FileName;
-import io.apexkv.sim.cli.shell.ShellLine;
+import io.apexkv.console.shell.FileName;
+import io.apexkv.console.shell.ShellLine;
 import io.apexkv.sim.mutants.Emission;
 import io.apexkv.sim.mutants.Mutant;
 import io.apexkv.sim.mutants.MutantCompiler;

@@ -2,9 +2,9 @@ package io.apexkv.sim.cli;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.apexkv.sim.cli.shell.ByteText;
-import io.apexkv.sim.cli.shell.FileProblem;
-import io.apexkv.sim.cli.shell.TextInput;
+import io.apexkv.console.shell.ByteText;
+import io.apexkv.console.shell.FileProblem;
+import io.apexkv.console.shell.TextInput;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;

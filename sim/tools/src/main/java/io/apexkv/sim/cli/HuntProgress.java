@@ -1,5 +1,6 @@
 package io.apexkv.sim.cli;
 
+import io.apexkv.console.text.StatusLine;
 import io.apexkv.sim.mutants.Hunt;
 import io.apexkv.sim.mutants.Mutant;
 import java.io.PrintWriter;

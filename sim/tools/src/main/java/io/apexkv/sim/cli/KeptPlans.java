@@ -1,10 +1,10 @@
 package io.apexkv.sim.cli;
 
+import io.apexkv.console.shell.ShellLine;
 import io.apexkv.sim.campaign.CampaignFolder;
 import io.apexkv.sim.campaign.CampaignSummary;
 import io.apexkv.sim.campaign.KernelWork;
 import io.apexkv.sim.campaign.PlanOptions;
-import io.apexkv.sim.cli.shell.ShellLine;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

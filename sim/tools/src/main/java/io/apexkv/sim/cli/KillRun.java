@@ -1,6 +1,6 @@
 package io.apexkv.sim.cli;
 
-import io.apexkv.sim.cli.shell.Installation;
+import io.apexkv.console.shell.Installation;
 import io.apexkv.sim.mutants.Ranges;
 import java.util.Locale;
 

@@ -1,6 +1,6 @@
 package io.apexkv.sim.cli;
 
-import io.apexkv.sim.cli.shell.ShellLine;
+import io.apexkv.console.shell.ShellLine;
 import io.apexkv.sim.mutants.Mutant;
 import io.apexkv.sim.mutants.MutantCompiler;
 import io.apexkv.sim.mutants.MutantRecording;

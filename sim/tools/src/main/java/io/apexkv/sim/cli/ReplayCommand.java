@@ -1,7 +1,8 @@
 package io.apexkv.sim.cli;
 
+import io.apexkv.console.shell.ShellLine;
+import io.apexkv.console.text.StatusLine;
 import io.apexkv.kernel.record.Recording;
-import io.apexkv.sim.cli.shell.ShellLine;
 import io.apexkv.sim.replay.Replay;
 import java.io.BufferedInputStream;
 import java.io.IOException;

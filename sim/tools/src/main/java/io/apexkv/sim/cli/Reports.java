@@ -1,10 +1,10 @@
 package io.apexkv.sim.cli;
 
+import io.apexkv.console.shell.Printable;
+import io.apexkv.console.shell.ShellLine;
 import io.apexkv.sim.campaign.Determinism;
 import io.apexkv.sim.campaign.FailedSeed;
 import io.apexkv.sim.campaign.GuestWork;
-import io.apexkv.sim.cli.shell.Printable;
-import io.apexkv.sim.cli.shell.ShellLine;
 import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.run.RunResult;
 import io.apexkv.sim.world.TraceHash;

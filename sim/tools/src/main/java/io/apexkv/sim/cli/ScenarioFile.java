@@ -1,7 +1,7 @@
 package io.apexkv.sim.cli;
 
-import io.apexkv.sim.cli.shell.FileProblem;
-import io.apexkv.sim.cli.shell.TextInput;
+import io.apexkv.console.shell.FileProblem;
+import io.apexkv.console.shell.TextInput;
 import io.apexkv.sim.scenario.Scenario;
 import io.apexkv.sim.scenario.ScenarioError;
 import io.apexkv.sim.scenario.ScenarioReader;

@@ -1,6 +1,6 @@
 package io.apexkv.sim.cli;
 
-import io.apexkv.sim.cli.shell.TextInput;
+import io.apexkv.console.shell.TextInput;
 import io.apexkv.sim.scenario.Scenario;
 import java.io.IOException;
 import java.io.InputStream;

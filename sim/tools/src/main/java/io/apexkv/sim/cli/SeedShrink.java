@@ -1,9 +1,9 @@
 package io.apexkv.sim.cli;
 
+import io.apexkv.console.shell.ShellLine;
 import io.apexkv.sim.campaign.Determinism;
 import io.apexkv.sim.campaign.KernelWork;
 import io.apexkv.sim.campaign.PlanOptions;
-import io.apexkv.sim.cli.shell.ShellLine;
 import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.run.RunResult;
 import io.apexkv.sim.scenario.Scenario;

@@ -1,5 +1,6 @@
 package io.apexkv.sim.cli;
 
+import io.apexkv.console.text.StatusLine;
 import io.apexkv.sim.shrink.Trials;
 import java.io.PrintWriter;
 

@@ -1,6 +1,6 @@
 package io.apexkv.sim.cli;
 
-import io.apexkv.sim.cli.shell.ShellLine;
+import io.apexkv.console.shell.ShellLine;
 import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.scenario.ScenarioWriter;
 import io.apexkv.sim.shrink.Attempt;

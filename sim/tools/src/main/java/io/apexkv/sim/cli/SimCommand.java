@@ -14,6 +14,8 @@ import static io.apexkv.sim.cli.CampaignOptions.SPARK;
 import static io.apexkv.sim.cli.PageOptions.MUTANT;
 import static io.apexkv.sim.cli.ShrinkOptions.SHRINK;
 
+import io.apexkv.console.shell.Installation;
+import io.apexkv.console.shell.ShellLine;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.campaign.Build;
 import io.apexkv.sim.campaign.CampaignRefused;
@@ -24,8 +26,6 @@ import io.apexkv.sim.campaign.LocalWorkers;
 import io.apexkv.sim.campaign.PlanOptions;
 import io.apexkv.sim.campaign.SeedWork;
 import io.apexkv.sim.campaign.Workers;
-import io.apexkv.sim.cli.shell.Installation;
-import io.apexkv.sim.cli.shell.ShellLine;
 import io.apexkv.sim.page.Origin;
 import io.apexkv.sim.page.RecordedRun;
 import io.apexkv.sim.plan.Plan;

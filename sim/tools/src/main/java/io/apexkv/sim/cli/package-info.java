@@ -14,10 +14,8 @@
  *   <li>{@link io.apexkv.sim.cli.CampaignRun} runs or merges a campaign, {@link
  *       io.apexkv.sim.cli.CampaignWatch} follows it, and {@link io.apexkv.sim.cli.CampaignReport}
  *       prints its result.
- *   <li>{@link io.apexkv.sim.cli.StandardError} says whether standard error is a terminal. {@link
- *       io.apexkv.sim.cli.StatusLine} draws a line there; {@link
- *       io.apexkv.sim.cli.CampaignProgress}, {@link io.apexkv.sim.cli.HuntProgress} and {@link
- *       io.apexkv.sim.cli.ShrinkProgress} write its text.
+ *   <li>{@link io.apexkv.sim.cli.CampaignProgress}, {@link io.apexkv.sim.cli.HuntProgress} and
+ *       {@link io.apexkv.sim.cli.ShrinkProgress} write the status line.
  *   <li>{@link io.apexkv.sim.cli.WrongUse} makes the error messages about invalid options. {@link
  *       io.apexkv.sim.cli.OutputFile} checks output files before the work begins, and writes them
  *       at the end.

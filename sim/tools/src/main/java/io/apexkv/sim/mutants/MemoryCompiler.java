@@ -1,5 +1,6 @@
 package io.apexkv.sim.mutants;
 
+import io.apexkv.console.command.UserMistake;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -35,12 +36,16 @@ final class MemoryCompiler {
   /**
    * Finds the compiler.
    *
-   * @throws NoCompilerException in a Java without one
+   * @throws UserMistake in a Java without one
    */
   MemoryCompiler() {
     JavaCompiler found = ToolProvider.getSystemJavaCompiler();
     if (found == null) {
-      throw new NoCompilerException();
+      throw new UserMistake(
+          "mutants are compiled, and the Java in '"
+              + System.getProperty("java.home")
+              + "' has no compiler.",
+          "Set JAVA_HOME to a whole JDK 25.");
     }
     compiler = found;
   }

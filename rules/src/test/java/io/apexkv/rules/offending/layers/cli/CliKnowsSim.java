@@ -2,5 +2,5 @@ package io.apexkv.rules.offending.layers.cli;
 
 import io.apexkv.rules.offending.layers.sim.Sim;
 
-/** Allowed. */
+/** An offender. */
 public record CliKnowsSim(Sim ref) {}

@@ -1,0 +1,48 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.apexkv</groupId>
+    <artifactId>apexkv</artifactId>
+    <version>0.2.0</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>apexkv-admin</artifactId>
+  <name>ApexKV admin client</name>
+  <description>Administrative connections to nodes, and their credentials</description>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.apexkv</groupId>
+      <artifactId>apexkv-kernel</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.apexkv</groupId>
+      <artifactId>apexkv-client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.apexkv</groupId>
+      <artifactId>apexkv-console</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.apexkv</groupId>
+      <artifactId>apexkv-server</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+    </resources>
+  </build>
+</project>

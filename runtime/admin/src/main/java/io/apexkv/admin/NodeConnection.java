@@ -1,0 +1,181 @@
+package io.apexkv.admin;
+
+import io.apexkv.client.core.ClusterDescription;
+import io.apexkv.client.core.DescriptionCodec;
+import io.apexkv.kernel.Claim;
+import io.apexkv.kernel.RepairReport;
+import io.apexkv.kernel.map.KeyspaceCodec;
+import io.apexkv.kernel.map.KeyspaceReport;
+import io.apexkv.kernel.map.MapCodec;
+import io.apexkv.kernel.map.MapReport;
+import io.apexkv.kernel.users.UserCodec;
+import io.apexkv.kernel.users.UserReport;
+import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClientFrame;
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.ProtocolException;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+
+/** A blocking connection to one node, for one request at a time. */
+public final class NodeConnection implements AutoCloseable {
+
+  /**
+   * What the node answered.
+   *
+   * @param code one of {@link ClientAnswer}
+   */
+  public record AnswerFrame(int code, ByteBuffer payload) {
+
+    /** The message if this is an ERROR; else what it is. */
+    public String message() {
+      return code == ClientAnswer.ERROR
+          ? StandardCharsets.US_ASCII.decode(payload.duplicate().position(Integer.BYTES)).toString()
+          : "this version does not understand the node's answer";
+    }
+  }
+
+  private final Socket socket;
+  private int sequence;
+
+  /** It goes before the first request. */
+  private final byte[] login;
+
+  /** Connects in plain text. It waits {@code limit} at most, now and for each answer. */
+  public NodeConnection(String address, Duration limit) throws IOException {
+    this(NodeDialer.PLAIN.socket(address, limit), new byte[0]);
+  }
+
+  NodeConnection(Socket socket, byte[] login) {
+    this.login = login;
+    this.socket = socket;
+  }
+
+  /** Sends a command whose payload is a row of u64, and waits for the answer. */
+  public AnswerFrame ask(int command, long... fields) throws IOException {
+    ByteBuffer payload = ByteBuffer.allocate(fields.length * Long.BYTES);
+    payload.asLongBuffer().put(fields);
+    return ask(command, payload);
+  }
+
+  /** Sends a command with the remaining bytes of a buffer, and waits for the answer. */
+  public AnswerFrame ask(int command, ByteBuffer payload) throws IOException {
+    ByteBuffer request = ByteBuffer.allocate(ClientFrame.HEADER_BYTES + payload.remaining());
+    // Without a flag, a node with --old-clients would give version 1 of its description.
+    int flags = command == ClientCommand.DESCRIBE ? ClientFrame.FLAG_REDIRECT : 0;
+    ClientFrame.header(request, 0, command, flags, 0, payload.remaining(), ++sequence);
+    request.position(ClientFrame.HEADER_BYTES).put(payload.duplicate());
+    if (sequence == 1) {
+      socket.getOutputStream().write(login);
+    }
+    socket.getOutputStream().write(request.array());
+
+    ByteBuffer header = read(ClientFrame.HEADER_BYTES);
+    int bytes = ClientFrame.lengthOf(header, 0, header.limit());
+    if (bytes < ClientFrame.HEADER_BYTES) {
+      throw new ProtocolException("the program that listens there is not an ApexKV node");
+    }
+    return new AnswerFrame(ClientFrame.command(header, 0), read(bytes - ClientFrame.HEADER_BYTES));
+  }
+
+  /** Asks what the node knows of itself and its cluster. */
+  public ClusterDescription describe() throws IOException {
+    AnswerFrame answer = ask(ClientCommand.DESCRIBE);
+    ClusterDescription description =
+        answer.code() == ClientAnswer.DESCRIPTION
+            ? DescriptionCodec.decode(answer.payload(), 0, answer.payload().limit())
+            : null;
+    if (description == null) {
+      throw new ProtocolException(answer.message());
+    }
+    return description;
+  }
+
+  /** Asks for the newest map that the node has. */
+  public MapReport map() throws IOException {
+    AnswerFrame answer = ask(ClientCommand.GET_MAP);
+    MapReport report =
+        answer.code() == ClientAnswer.MAP
+            ? MapCodec.decodeReport(answer.payload(), 0, answer.payload().limit())
+            : null;
+    if (report == null) {
+      throw new ProtocolException(answer.message());
+    }
+    return report;
+  }
+
+  /** Asks what the node would say of itself in a handshake. A release does not know this. */
+  public Claim claim() throws IOException {
+    AnswerFrame answer = ask(ClientCommand.GET_CLAIM);
+    Claim claim =
+        answer.code() == ClientAnswer.CLAIM
+            ? Claim.decode(answer.payload(), 0, answer.payload().limit())
+            : null;
+    if (claim == null) {
+      throw new ProtocolException(answer.message());
+    }
+    return claim;
+  }
+
+  /** Asks what the node has of the quorum keyspaces. */
+  public KeyspaceReport keyspaces() throws IOException {
+    AnswerFrame answer = ask(ClientCommand.GET_KEYSPACES);
+    KeyspaceReport report =
+        answer.code() == ClientAnswer.KEYSPACES
+            ? KeyspaceCodec.decodeReport(answer.payload(), 0, answer.payload().limit())
+            : null;
+    if (report == null) {
+      throw new ProtocolException(answer.message());
+    }
+    return report;
+  }
+
+  /** Asks for the newest users that the node has. A release does not know this. */
+  public UserReport users() throws IOException {
+    AnswerFrame answer = ask(ClientCommand.GET_USERS);
+    UserReport report =
+        answer.code() == ClientAnswer.USERS
+            ? UserCodec.decodeReport(answer.payload(), 0, answer.payload().limit())
+            : null;
+    if (report == null) {
+      throw new ProtocolException(answer.message());
+    }
+    return report;
+  }
+
+  /** Asks about the node's damage, repairs and scrubs. A release does not know this. */
+  public RepairReport repairs() throws IOException {
+    return repairsIn(ask(ClientCommand.GET_REPAIRS));
+  }
+
+  /** Begins a scrub: the next one that the node ends. Returns the report of this moment. */
+  public RepairReport scrub() throws IOException {
+    return repairsIn(ask(ClientCommand.SCRUB));
+  }
+
+  private static RepairReport repairsIn(AnswerFrame answer) throws ProtocolException {
+    RepairReport report =
+        answer.code() == ClientAnswer.REPAIRS ? RepairReport.decode(answer.payload()) : null;
+    if (report == null) {
+      throw new ProtocolException(answer.message());
+    }
+    return report;
+  }
+
+  private ByteBuffer read(int length) throws IOException {
+    byte[] bytes = new byte[length];
+    if (socket.getInputStream().readNBytes(bytes, 0, length) < length) {
+      throw new EOFException("the program that listens there closed the connection");
+    }
+    return ByteBuffer.wrap(bytes);
+  }
+
+  @Override
+  public void close() throws IOException {
+    socket.close();
+  }
+}

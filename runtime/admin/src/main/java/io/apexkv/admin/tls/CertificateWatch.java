@@ -1,0 +1,93 @@
+package io.apexkv.admin.tls;
+
+import io.apexkv.client.credentials.Reloading;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.server.tls.NodeCertificate;
+import io.apexkv.server.tls.ServerTls;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gives a node its PEM files again when they have changed. It compares their content, because tools
+ * that swap links or keep a file's time are common. Invalid files change nothing.
+ */
+public final class CertificateWatch {
+
+  private static final Logger LOG = LoggerFactory.getLogger("io.apexkv.cli.tls.CertificateWatch");
+  private static final Duration PAUSE = Duration.ofSeconds(1);
+  private static final Duration WARNING_TIME = Duration.ofDays(14);
+  private static final Duration BETWEEN_WARNINGS = Duration.ofHours(6);
+  private final NodeFiles files;
+  private final ServerTls tls;
+
+  /** Checksums of the files at the last look, and of those that were last tried. */
+  private List<Long> seen = List.of();
+
+  private List<Long> tried = List.of();
+
+  /** When the new certificate in the files becomes valid, if that is in the future. */
+  private Instant retryAt = Instant.MAX;
+
+  private Instant warnAgainAt = Instant.MIN;
+
+  public CertificateWatch(NodeFiles files, ServerTls tls) {
+    this.files = files;
+    this.tls = tls;
+  }
+
+  void start() {
+    Thread.ofPlatform()
+        .daemon()
+        .name("certificates")
+        .start(
+            () -> {
+              while (true) {
+                look(Instant.now());
+                LockSupport.parkNanos(PAUSE.toNanos());
+              }
+            });
+  }
+
+  /** A change counts when it has stayed for one look: a certificate and its key come one by one. */
+  public void look(Instant now) {
+    List<Long> present = Reloading.checksums(files.all());
+    if (present.equals(seen) && (!present.equals(tried) || now.isAfter(retryAt))) {
+      retryAt = Instant.MAX;
+      tried = present;
+      renew(now);
+    }
+    seen = present;
+    Instant expiry = tls.expiry().orElseThrow();
+    if (now.plus(WARNING_TIME).isAfter(expiry) && !now.isBefore(warnAgainAt)) {
+      warnAgainAt = now.plus(BETWEEN_WARNINGS);
+      LOG.warn(
+          "the certificate in '{}' {} at {}; clients refuse it from then on",
+          files.certificate(),
+          now.isAfter(expiry) ? "expired" : "expires",
+          expiry);
+    }
+  }
+
+  private void renew(Instant now) {
+    try {
+      NodeCertificate read = files.read();
+      Instant notBefore = read.identity().certificate().getNotBefore().toInstant();
+      if (now.isBefore(notBefore)) {
+        retryAt = notBefore;
+        LOG.warn("the node keeps its certificate until the new one is valid, at {}", notBefore);
+      } else if (read.expiry().isBefore(now)
+          && read.expiry().isBefore(tls.expiry().orElseThrow())) {
+        LOG.warn("the node keeps its certificate: the new one expired at {}", read.expiry());
+      } else if (tls.renew(read)) {
+        LOG.info(
+            "the node has read its TLS files again; its certificate lasts until {}", read.expiry());
+      }
+    } catch (UserMistake invalid) {
+      LOG.warn("the node keeps its certificate: {}", invalid.paragraph());
+    }
+  }
+}

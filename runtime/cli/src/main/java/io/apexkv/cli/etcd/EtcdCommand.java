@@ -1,0 +1,231 @@
+package io.apexkv.cli.etcd;
+
+import io.apexkv.admin.tls.EndpointTls;
+import io.apexkv.cli.log.Logs;
+import io.apexkv.cli.process.DirOption;
+import io.apexkv.cli.status.Reachable;
+import io.apexkv.cli.status.ServersOption;
+import io.apexkv.cli.tls.EndpointTlsOptions;
+import io.apexkv.client.core.Address;
+import io.apexkv.console.command.ApexCommand;
+import io.apexkv.console.command.ByteSize;
+import io.apexkv.console.command.ExitCodes;
+import io.apexkv.console.command.OptionRange;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.shell.Durations;
+import io.apexkv.etcd.EtcdEndpoint;
+import io.apexkv.etcd.gateway.GatewayPort;
+import io.apexkv.etcd.link.ClusterLink;
+import io.apexkv.etcd.link.TroubleLog;
+import io.apexkv.etcd.service.EtcdServices;
+import io.apexkv.kernel.base.Nullable;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code apex etcd}. Every command loads this class, so it names no class of gRPC. */
+@Command(
+    name = "etcd",
+    description = {
+      "Serves etcd's protocol, for Kubernetes, etcdctl and others.",
+      "It keeps nothing itself, so you can run several. It waits for the cluster, opens its port,"
+          + " and runs until Ctrl-C or SIGTERM. It logs JSON lines to standard output."
+    },
+    exitCodeList = {
+      "0:It was told to stop.",
+      "3:There is no local cluster, and no --servers.",
+      ExitCodes.WRONG_USE_TEXT
+    },
+    footer = {
+      "  ./apex etcd",
+      "  ./apex etcd --servers 10.0.0.1:7001 --cluster-key tls/cluster-key \\",
+      "      --bind 10.0.0.1 --tls-cert tls/node.pem --tls-key tls/node-key.pem \\",
+      "      --tls-client-ca tls/ca.pem"
+    })
+public final class EtcdCommand extends ApexCommand {
+
+  private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
+  private static final int MOST_PORT = 65_535;
+  private static final int MOST_SECONDS = 86_400;
+  private static final long LEAST_MEMORY_BYTES = 8 << 20;
+
+  /** In the heap, short keys take several times the bytes that are counted for them. */
+  private static final long MOST_MEMORY_BYTES = Runtime.getRuntime().maxMemory() / 8;
+
+  @Mixin private ServersOption servers;
+  @Mixin private DirOption dir;
+  @Mixin private EndpointTlsOptions tlsOptions;
+
+  @Option(
+      names = "--keyspace",
+      paramLabel = "NAME",
+      defaultValue = "etcd",
+      description =
+          "The keyspace with history. It is created if it is missing at the start. Default:"
+              + " ${DEFAULT-VALUE}.")
+  private String keyspace;
+
+  @Option(
+      names = "--bind",
+      paramLabel = "ADDRESS",
+      defaultValue = "127.0.0.1",
+      description = "The address to listen on. Default: ${DEFAULT-VALUE}.")
+  private String bind;
+
+  @Option(
+      names = "--port",
+      paramLabel = "PORT",
+      defaultValue = "2379",
+      description = "The port for gRPC; 0 takes a free one. Default: ${DEFAULT-VALUE}.")
+  private int port;
+
+  @Option(
+      names = "--allow-plain-text",
+      description = "Allows a --bind other than loopback without TLS.")
+  private boolean allowsPlainText;
+
+  @Option(
+      names = "--advertise",
+      split = ",",
+      paramLabel = "URL",
+      description =
+          "The URLs of all endpoints, for the list of members. Default: the one that the client"
+              + " has called.")
+  private List<String> advertised = List.of();
+
+  @Option(
+      names = "--gateway-port",
+      paramLabel = "PORT",
+      description = "A port for etcd's JSON over HTTP, which Patroni uses. Default: none.")
+  private @Nullable Integer gatewayPort;
+
+  @Option(
+      names = "--gateway-advertise",
+      split = ",",
+      paramLabel = "URL",
+      description = "Like --advertise, for the callers of that port.")
+  private List<String> advertisedGateways = List.of();
+
+  @Option(
+      names = "--progress-interval",
+      paramLabel = "SECONDS",
+      converter = Durations.InSeconds.class,
+      defaultValue = "5",
+      description = "Between reports to a quiet watch that wants them. Default: ${DEFAULT-VALUE}.")
+  private int progressSeconds;
+
+  @Option(
+      names = "--call-memory",
+      paramLabel = "SIZE",
+      converter = ByteSize.class,
+      description = "For all requests and answers under way. Default: an eighth of Java's heap.")
+  private long memoryBytes = MOST_MEMORY_BYTES;
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    Logs.start("info");
+    try {
+      EtcdEndpoint.Settings settings = settings();
+      try (CleanStop stop = new CleanStop();
+          ClusterLink link = awaitCluster();
+          EtcdEndpoint endpoint = new EtcdEndpoint(link, settings)) {
+        LoggerFactory.getLogger("io.apexkv.etcd.EtcdCommand")
+            .info(
+                "serves the keyspace '{}' at {}",
+                keyspace,
+                endpoint.url() + endpoint.gatewayUrl().map(", and as JSON at "::concat).orElse(""));
+        stop.await();
+      }
+      return ExitCodes.OK;
+    } finally {
+      Logs.end();
+    }
+  }
+
+  /** Waits until the cluster that the options name serves the keyspace. */
+  private ClusterLink awaitCluster() throws IOException, InterruptedException {
+    boolean isLocal = servers.given().isEmpty();
+    TroubleLog troubles = new TroubleLog();
+    while (true) {
+      try {
+        List<String> answering = servers.reach(dir).addresses();
+        return ClusterLink.await(isLocal ? answering : servers.given(), keyspace);
+      } catch (UserMistake mistake) {
+        if (mistake.exitCode() != Reachable.CANNOT_CONNECT
+            || (isLocal && !dir.files().hasCluster())) {
+          throw mistake;
+        }
+        troubles.note(mistake.paragraph());
+        Thread.sleep(RETRY_INTERVAL);
+      }
+    }
+  }
+
+  EtcdEndpoint.Settings settings() {
+    OptionRange.require("--port", port, 0, MOST_PORT);
+    OptionRange.require("--progress-interval", progressSeconds, 1, MOST_SECONDS);
+    if (!keyspace.matches("[\\w-]{1,32}")) {
+      throw new UserMistake(
+          "--keyspace is '" + keyspace + "', expected 1 to 32 letters, digits, '-' and '_'.",
+          "Choose another name.");
+    }
+    requireUrls("--advertise", advertised);
+    EndpointTls tls = tlsOptions.open();
+    if (memoryBytes < LEAST_MEMORY_BYTES || memoryBytes > MOST_MEMORY_BYTES) {
+      throw new UserMistake(
+          "--call-memory is "
+              + memoryBytes
+              + " bytes, expected 8m to "
+              + (MOST_MEMORY_BYTES >> 20)
+              + "m.",
+          "For more, give Java 8 times as much heap, for example APEX_JAVA_OPTS=-Xmx8g.");
+    }
+    return new EtcdEndpoint.Settings(
+        address(tls != null),
+        tls,
+        new EtcdServices.Settings(advertised, Duration.ofSeconds(progressSeconds), memoryBytes),
+        gateway(memoryBytes));
+  }
+
+  private GatewayPort.@Nullable Settings gateway(long callBytes) {
+    if (gatewayPort == null) {
+      if (!advertisedGateways.isEmpty()) {
+        throw new UserMistake("--gateway-advertise needs a gateway.", "Give --gateway-port too.");
+      }
+      return null;
+    }
+    OptionRange.require("--gateway-port", gatewayPort, 0, MOST_PORT);
+    requireUrls("--gateway-advertise", advertisedGateways);
+    return new GatewayPort.Settings(
+        new InetSocketAddress(bind, gatewayPort), advertisedGateways, callBytes / 2);
+  }
+
+  private static void requireUrls(String option, List<String> urls) {
+    for (String url : urls) {
+      if (!url.matches("https?://[^/]+") || Address.problem(url.split("//")[1]) != null) {
+        throw new UserMistake(
+            option + " has '" + url + "', expected a URL with a port.",
+            "Write it like https://10.0.0.1:2379.");
+      }
+    }
+  }
+
+  private InetSocketAddress address(boolean hasTls) {
+    InetSocketAddress address = new InetSocketAddress(bind, port);
+    if (address.isUnresolved()) {
+      throw new UserMistake(
+          "--bind is '" + bind + "', which is no known host.", "Give an address of this machine.");
+    }
+    if (!hasTls && !allowsPlainText && !address.getAddress().isLoopbackAddress()) {
+      throw new UserMistake(
+          "--bind is '" + bind + "', so other machines could use the keys without TLS.",
+          "Give --tls-cert, --tls-key and --tls-client-ca, or else --allow-plain-text.");
+    }
+    return address;
+  }
+}

@@ -1,0 +1,72 @@
+package io.apexkv.cli.etcd;
+
+import io.apexkv.admin.NodeAccess;
+import io.apexkv.admin.NodeDialer;
+import io.apexkv.cli.tls.ClusterKeyFile;
+import io.apexkv.etcd.EtcdEndpoint;
+import io.apexkv.etcd.link.ClusterLink;
+import io.apexkv.server.net.ClusterKeys;
+import io.apexkv.server.node.NodeSettings;
+import io.apexkv.server.node.RunningNode;
+import io.apexkv.server.tls.ServerTls;
+import io.apexkv.server.tls.TlsMode;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+
+/** A node and its endpoint in this process. */
+final class NodeWithEndpoint implements AutoCloseable {
+
+  final String address;
+  final ClusterLink link;
+  final EtcdEndpoint endpoint;
+
+  private final NodeSettings settings;
+  private RunningNode node;
+
+  /** The endpoint has the cluster key, and these options of {@code apex etcd}. */
+  NodeWithEndpoint(Path directory, String... options) throws Exception {
+    var members = RunningNode.members(1);
+    address = members.getFirst().address();
+    ClusterKeys keys = ClusterKeys.parse(ClusterKeys.generate());
+    ServerTls tls =
+        new ServerTls(TlsMode.REQUIRE, ClusterKeyFile.identity(keys), TlsMode.OFF, null);
+    settings =
+        RunningNode.formatted(directory.resolve("data"), 1, members, 1).withKeys(keys).withTls(tls);
+    node = RunningNode.start(settings);
+    NodeAccess.choose(_ -> NodeDialer.of(tls));
+    link = ClusterLink.await(List.of(address), "etcd");
+    endpoint = anotherEndpoint(options);
+  }
+
+  EtcdEndpoint anotherEndpoint(String... options) {
+    String[] all = Stream.concat(Stream.of("--port=0"), Stream.of(options)).toArray(String[]::new);
+    return new EtcdEndpoint(link, CommandLine.populateCommand(new EtcdCommand(), all).settings());
+  }
+
+  void stopNode() throws Exception {
+    node.close();
+  }
+
+  /** A node of another cluster takes its address. */
+  void startNode(Path data) throws Exception {
+    node =
+        RunningNode.start(
+            RunningNode.settings(1, settings.members(), data)
+                .withKeys(settings.keys())
+                .withTls(settings.tls()));
+  }
+
+  void startNode() throws Exception {
+    node = RunningNode.start(settings);
+  }
+
+  @Override
+  public void close() throws Exception {
+    endpoint.close();
+    link.close();
+    node.close();
+    NodeAccess.choose(_ -> NodeDialer.PLAIN);
+  }
+}

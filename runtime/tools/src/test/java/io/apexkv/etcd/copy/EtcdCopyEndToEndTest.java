@@ -1,0 +1,226 @@
+package io.apexkv.etcd.copy;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.apexkv.admin.tls.ClientTlsFiles;
+import io.apexkv.cli.ApexRun;
+import io.apexkv.client.ApexClient;
+import io.apexkv.client.FailedException;
+import io.apexkv.client.history.HistorySender;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.kernel.wire.RevisionClause;
+import io.apexkv.kernel.wire.RevisionRequest;
+import io.apexkv.tools.trial.ScratchCluster;
+import io.etcd.jetcd.api.RangeResponse;
+import io.etcd.jetcd.api.TxnRequest;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Copies between a real etcd and a real node. {@code .ci/etcd move} has TLS and Kubernetes. */
+@Tag("full")
+@Timeout(300)
+@SuppressWarnings("NullAway.Init") // JUnit fills the fields
+class EtcdCopyEndToEndTest {
+
+  @TempDir private static Path home;
+  private static ScratchCluster cluster;
+  private static ApexClient client;
+
+  @TempDir private Path place;
+  private LoneEtcd etcd;
+
+  @BeforeAll
+  static void startCluster() throws IOException {
+    assumeTrue(LoneEtcd.isOnPath("etcd") && LoneEtcd.isOnPath("etcdctl"), "etcd is not installed");
+    cluster = ScratchCluster.start(home, 1, Map.of("memory", "512m"));
+    client =
+        ApexClient.builder(cluster.addresses().getFirst()).timeout(Duration.ofMinutes(1)).build();
+  }
+
+  @AfterAll
+  static void stopCluster() throws IOException {
+    if (cluster != null) {
+      client.close();
+      cluster.close();
+    }
+  }
+
+  @BeforeEach
+  void startEtcd() throws Exception {
+    etcd = new LoneEtcd(place.resolve("source"), null);
+    etcd.put("first", 1, 0);
+  }
+
+  @AfterEach
+  void stopEtcd() {
+    etcd.close();
+  }
+
+  @Test
+  void keysLeasesAndTheRevisionGoThereAndBack() throws Exception {
+    etcd.grant(7, 3000);
+    etcd.grant(8, 4000);
+    for (int revision = 0; revision < 30; revision++) { // enough for two levels of branches
+      TxnRequest.Builder puts = TxnRequest.newBuilder();
+      for (int key = 0; key < 100; key++) {
+        puts.addSuccessBuilder()
+            .setRequestPut(LoneEtcd.putOf(key + "/" + revision % 25, 30 * key, 7));
+      }
+      etcd.keys.txn(puts.build());
+    }
+    etcd.put("\0", 0, 0);
+    etcd.put("k".repeat(3072), 3 << 19, 0);
+    etcd.delete("first"); // so no key has the newest revision
+    RangeResponse before = etcd.all();
+
+    load("trip", "--json").ended(0).printed("\"imported\":2502", "\"leases\":2", "\"revision\":35");
+    load("trip").ended(64).complained("exists");
+    Path file = place.resolve("back.db");
+    apex("export", "--etcd-snapshot", "--keyspace", "trip", file.toString()).ended(0);
+
+    // This checks every page.
+    assertEquals(
+        0, new ProcessBuilder("etcdctl", "snapshot", "status", file.toString()).start().waitFor());
+    try (LoneEtcd back = new LoneEtcd(place.resolve("back"), file)) {
+      assertTrue(before.getKvsList().equals(back.all().getKvsList()), "the keys differ");
+      assertEquals(List.of(3000L, 4000L), List.of(back.leaseSeconds(7), back.leaseSeconds(8)));
+      assertEquals(36, back.put("next", 1, 0));
+      back.revoke(7);
+      back.compact(37);
+      assertEquals(3, back.all().getCount());
+    }
+  }
+
+  @Test
+  void whatDoesNotFitIsNamedAndTheNextImportBeginsAnew() {
+    String longKey = "\u001b[2J" + "k".repeat(3069);
+    etcd.put(longKey, 1, 0);
+    assertFalse(load("unfit").ended(1).complained("3073", "kkk").err().contains("\u001b"));
+    etcd.delete(longKey);
+    etcd.put("huge", (3 << 19) + 1, 0);
+    load("unfit").ended(1).complained("'huge'", "TOO_LARGE");
+    assertThrows(FailedException.class, () -> client.history("unfit").get("first"));
+    etcd.delete("huge");
+    etcd.delete("first");
+    load("unfit").ended(0).printed("imported 0 keys");
+  }
+
+  @Test
+  void aWriteDuringTheImportIsToldButNotTheEndOfALease() throws Exception {
+    etcd.grant(7, 3000);
+    etcd.put("leased", 1, 7);
+    EtcdCopier.Copied copied = load("ended", client::submit, () -> etcd.revoke(7));
+    assertEquals(2, copied.keys());
+    assertNull(copied.changedKey());
+    while (client.history("ended").get("leased").isPresent()) {
+      Thread.sleep(50);
+    }
+
+    copied = load("changed", client::submit, () -> etcd.put("late", 1, 0));
+    assertEquals(1, copied.keys());
+    assertArrayEquals("late".getBytes(UTF_8), copied.changedKey());
+
+    Runnable compacts = () -> etcd.compact(etcd.put("later", 1, 0));
+    UserMistake stop =
+        assertThrows(UserMistake.class, () -> load("compacted", client::submit, compacts));
+    assertTrue(stop.paragraph().contains("compacted meanwhile"), stop.paragraph());
+  }
+
+  @Test
+  void aWriteDuringTheExportIsTold() throws Exception {
+    load("busy").ended(0);
+    EtcdCopier.Copied copied =
+        EtcdCopier.save(
+            client::submit,
+            "busy",
+            Files.createFile(place.resolve("busy.db")),
+            (_, _, _) -> client.history("busy").put("late", "1"));
+    assertEquals(1, copied.keys());
+    assertArrayEquals("late".getBytes(UTF_8), copied.changedKey());
+  }
+
+  @Test
+  void theComparisonFindsOneWrongByte() {
+    HistorySender damaging =
+        (request, completion) -> {
+          ByteBuffer payload = request.historyPayload();
+          int last = payload.capacity() - 1;
+          if (payload.get(RevisionRequest.CLAUSE_AT) == RevisionClause.LOAD) {
+            payload.put(last, (byte) ~payload.get(last));
+          }
+          client.submit(request, completion);
+        };
+    UserMistake stop = assertThrows(UserMistake.class, () -> load("damaged", damaging, () -> {}));
+    assertTrue(stop.paragraph().contains("differs"), stop.paragraph());
+  }
+
+  @Test
+  void mistakesAreExplained() throws IOException {
+    String junk = Files.writeString(place.resolve("junk.pem"), "junk").toString();
+    assertFalse(
+        apex("import", "etcd://root:secret@127.0.0.1:" + etcd.port).ended(64).says("secret"));
+    load("default").ended(64).complained("'default'");
+    load("a b").ended(64).complained("letters");
+    load("a", "--etcd-key", junk).ended(64).complained("--etcd-cert");
+    load("a", "--etcd-cacert", junk).ended(64).complained("PEM");
+    load("a", "--etcd-cacert", junk + ".absent").ended(64).complained("junk.pem.absent");
+    apex("export", "--etcd-snapshot").ended(64);
+    Path file = place.resolve("none.db");
+    apex("export", "--etcd-snapshot", file.toString()).ended(1).complained("NO_KEYSPACE");
+    assertFalse(Files.exists(file));
+    etcd.close();
+    load("a").ended(3).complained("does not answer");
+  }
+
+  /** Does something when the revision is chosen, and nothing is read yet. */
+  private EtcdCopier.Copied load(String keyspace, HistorySender sender, Runnable meanwhile)
+      throws IOException {
+    EtcdAddress source =
+        new EtcdAddress(
+            "127.0.0.1",
+            etcd.port,
+            false,
+            new ClientTlsFiles("--etcd-", null, null, null),
+            Duration.ofMinutes(1));
+    EtcdCopier.CopyProgress progress =
+        (step, _, _) -> {
+          if (step.equals("copying leases")) {
+            meanwhile.run();
+          }
+        };
+    return EtcdCopier.load(source, sender, keyspace, progress);
+  }
+
+  private ApexRun load(String keyspace, String... more) {
+    Stream<String> words =
+        Stream.of("import", "etcd://127.0.0.1:" + etcd.port, "--keyspace", keyspace);
+    return apex(Stream.concat(words, Stream.of(more)).toArray(String[]::new));
+  }
+
+  private static ApexRun apex(String... words) {
+    return ApexRun.of(
+        Stream.concat(Stream.of(words), Stream.of("--servers", cluster.addresses().getFirst()))
+            .toList());
+  }
+}
