@@ -32,7 +32,7 @@ class StoreBoundaryTest {
         .and()
         .doNotHaveSimpleName("HidingEngine") // forwards the calls
         .and()
-        .doNotHaveSimpleName("ItemKey") // MVCC metadata and leases are never flushed
+        .doNotHaveSimpleName("MvccKey") // MVCC metadata and leases are never flushed
         .and()
         .doNotHaveSimpleName("KeyCursor") // nor are hints
         .and()

@@ -8,10 +8,10 @@ import io.apexkv.kernel.clients.Answers;
 import io.apexkv.kernel.clients.Request;
 import io.apexkv.kernel.replica.GroupService;
 import io.apexkv.kernel.route.Routes;
+import io.apexkv.kernel.store.lsm.LegacyBackup;
+import io.apexkv.kernel.store.lsm.TableTransfers;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.snapshot.Snapshots;
-import io.apexkv.kernel.store.table.FlatCopy;
-import io.apexkv.kernel.store.table.TableExchange;
 import io.apexkv.kernel.store.wal.Sectors;
 import io.apexkv.kernel.transfer.Transfers;
 import io.apexkv.kernel.wire.ClientAnswer;
@@ -38,7 +38,7 @@ public final class BackupRequests implements CommandHandler {
   private final Snapshots snapshots;
   private final Answers answers;
   private final Transfers transfers;
-  private final TableExchange tables;
+  private final TableTransfers tables;
   private final FlatBackups flat;
   private final Admission admission;
 
@@ -52,7 +52,7 @@ public final class BackupRequests implements CommandHandler {
       Answers answers,
       Routes routes,
       Snapshots snapshots,
-      TableExchange tables,
+      TableTransfers tables,
       FlatBackups flat,
       Transfers transfers) {
     this.tables = tables;
@@ -110,7 +110,7 @@ public final class BackupRequests implements CommandHandler {
     long group = service.number();
     SnapshotHeader newest = snapshots.newest(group);
     // A client that knows no tables would take their rows for all the data.
-    boolean mayHaveRows = tables.saved(group) == null || tables.hasRows(group);
+    boolean mayHaveRows = tables.saved(group) == null || tables.hasManifest(group);
     boolean isSaved =
         newest != null && newest.version() >= version && !snapshots.files().isDamaged(group);
     if (isSaved && (takesTables || !mayHaveRows)) {
@@ -121,7 +121,7 @@ public final class BackupRequests implements CommandHandler {
       answers.error(request, "BUSY: this node has not applied entry " + version + " yet");
     } else if (!takesTables
         && !service.raft().view().isLoading()
-        && (tables.hasRows(group) || service.state().engine().mayWait())) {
+        && (tables.hasManifest(group) || service.state().engine().mayWait())) {
       flat.save(request, service, version);
     } else if (snapshots.request(clock.nowNanos(), group)) {
       answers.empty(request, ClientAnswer.NOT_FOUND);
@@ -145,7 +145,7 @@ public final class BackupRequests implements CommandHandler {
     if (!serves(request)) {
       return;
     }
-    if (FlatCopy.isSequence(Fetch.sequence(frame, body))) {
+    if (LegacyBackup.isSequence(Fetch.sequence(frame, body))) {
       flat.fetch(request, frame, body);
       return;
     }

@@ -8,9 +8,9 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.clients.Answers;
 import io.apexkv.kernel.clients.Request;
 import io.apexkv.kernel.replica.GroupService;
+import io.apexkv.kernel.store.lsm.LegacyBackup;
+import io.apexkv.kernel.store.lsm.LegacyBackups;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
-import io.apexkv.kernel.store.table.FlatCopies;
-import io.apexkv.kernel.store.table.FlatCopy;
 import io.apexkv.kernel.transfer.Transfers;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.Configuration;
@@ -29,7 +29,7 @@ public final class FlatBackups {
   private static final int TURN_TIMEOUTS = 8;
 
   private final Answers answers;
-  private final FlatCopies copies;
+  private final LegacyBackups copies;
   private final KernelClock clock;
   private final long turnNanos;
 
@@ -38,7 +38,7 @@ public final class FlatBackups {
 
   private final LongLongMap ownedUntilNanos = new LongLongMap(Long.MIN_VALUE);
 
-  public FlatBackups(Timing timing, KernelClock clock, Answers answers, FlatCopies copies) {
+  public FlatBackups(Timing timing, KernelClock clock, Answers answers, LegacyBackups copies) {
     this.clock = clock;
     turnNanos = TURN_TIMEOUTS * timing.electionTimeoutNanos();
     this.answers = answers;
@@ -53,7 +53,7 @@ public final class FlatBackups {
           "UNSUPPORTED: a keyspace with history needs the 'apex backup' of the nodes' version");
       return;
     }
-    FlatCopy copy = copies.find(service.number());
+    LegacyBackup copy = copies.find(service.number());
     SnapshotHeader header = copy == null ? null : copy.header();
     boolean isTaken =
         copy != null
@@ -87,7 +87,7 @@ public final class FlatBackups {
     return owners.get(group) != request.origin && clock.nowNanos() < ownedUntilNanos.get(group);
   }
 
-  private void give(Request request, long group, FlatCopy copy) {
+  private void give(Request request, long group, LegacyBackup copy) {
     copies.keep(copy);
     owners.put(group, request.origin);
     ownedUntilNanos.put(group, clock.nowNanos() + turnNanos);
@@ -116,7 +116,7 @@ public final class FlatBackups {
 
   /** Answers a FETCH_SNAPSHOT that names a copy. */
   void fetch(Request request, ByteBuffer frame, int body) {
-    FlatCopy copy = copies.find(Fetch.group(frame, body));
+    LegacyBackup copy = copies.find(Fetch.group(frame, body));
     if (copy == null || copy.header() == null || copy.sequence() != Fetch.sequence(frame, body)) {
       answers.empty(request, ClientAnswer.NOT_FOUND);
       return;

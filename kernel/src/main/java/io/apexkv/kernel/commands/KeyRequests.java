@@ -17,7 +17,7 @@ import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.state.LogEntry;
 import io.apexkv.kernel.state.LongTransaction;
 import io.apexkv.kernel.state.TransactionEntry;
-import io.apexkv.kernel.store.Growth;
+import io.apexkv.kernel.store.MemoryDemand;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.EntryCodec;
@@ -52,7 +52,7 @@ public final class KeyRequests implements CommandHandler {
   private final ByteBuffer head = ByteBuffer.allocate(LogEntry.OPERATION_PARTS);
 
   private final Proposal proposal = new Proposal();
-  private final Growth growth = new Growth();
+  private final MemoryDemand growth = new MemoryDemand();
 
   public KeyRequests(
       Config config,
@@ -278,9 +278,9 @@ public final class KeyRequests implements CommandHandler {
     return placement.groupOf(request.keyHash);
   }
 
-  private Growth growthOfOperation() {
+  private MemoryDemand growthOfOperation() {
     return operation.stores()
-        ? growth.item(Growth.Kind.VALUE, operation.keyLength(), operation.valueLength())
+        ? growth.item(MemoryDemand.Kind.VALUE, operation.keyLength(), operation.valueLength())
         : growth.none();
   }
 }

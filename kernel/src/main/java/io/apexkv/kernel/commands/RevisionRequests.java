@@ -5,14 +5,14 @@ import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.clients.Answers;
 import io.apexkv.kernel.clients.Request;
+import io.apexkv.kernel.mvcc.MvccStore;
 import io.apexkv.kernel.raft.Proposal;
 import io.apexkv.kernel.replica.GroupService;
 import io.apexkv.kernel.replica.MapService;
-import io.apexkv.kernel.revision.Revisions;
 import io.apexkv.kernel.route.Routes;
 import io.apexkv.kernel.state.LogEntry;
-import io.apexkv.kernel.store.Growth;
 import io.apexkv.kernel.store.KeySpan;
+import io.apexkv.kernel.store.MemoryDemand;
 import io.apexkv.kernel.wire.ByteRange;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
@@ -30,7 +30,7 @@ public final class RevisionRequests implements CommandHandler {
   private static final int PAYLOAD = ClientFrame.HEADER_BYTES;
 
   /** A version and its deletion, besides the value and four copies of the key. */
-  private static final int VERSION_BYTES = 2 * Revisions.VERSION_BYTES;
+  private static final int VERSION_BYTES = 2 * MvccStore.VERSION_BYTES;
 
   private final Answers answers;
   private final MapService maps;
@@ -41,7 +41,7 @@ public final class RevisionRequests implements CommandHandler {
   private final RevisionClause step = new RevisionClause();
   private final ByteBuffer head = ByteBuffer.allocate(LogEntry.OPERATION_PARTS);
   private final Proposal proposal = new Proposal();
-  private final Growth growth = new Growth();
+  private final MemoryDemand growth = new MemoryDemand();
 
   public RevisionRequests(
       Limits limits, Answers answers, MapService maps, Routes routes, KeyRequests keys) {
@@ -159,7 +159,7 @@ public final class RevisionRequests implements CommandHandler {
    * A deletion takes room too, but counts as none: it is the only way out of a full store. No more
    * than a usual value counts, because leaders may never accept more at once.
    */
-  private Growth growth() {
+  private MemoryDemand growth() {
     RevisionClause clause = parsed.clause();
     long bytes =
         switch (clause.kind()) {
@@ -170,7 +170,7 @@ public final class RevisionRequests implements CommandHandler {
         };
     return bytes == 0
         ? growth.none()
-        : growth.item(Growth.Kind.VALUE, 0, (int) Math.min(bytes, maxValueBytes));
+        : growth.item(MemoryDemand.Kind.VALUE, 0, (int) Math.min(bytes, maxValueBytes));
   }
 
   private long bytesOfPuts(ByteRange steps) {

@@ -14,7 +14,7 @@ import io.apexkv.kernel.replica.GroupService;
 import io.apexkv.kernel.replica.UserService;
 import io.apexkv.kernel.route.Routes;
 import io.apexkv.kernel.state.LogEntry;
-import io.apexkv.kernel.store.Growth;
+import io.apexkv.kernel.store.MemoryDemand;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.EntryCodec;
@@ -142,7 +142,7 @@ public final class SessionRequests implements CommandHandler {
     GroupService group = routes.leadNamed(request, false, frame, offset, length);
     if (group != null) {
       proposal.set(EntryCodec.CLOSE_SESSION, frame, offset + PAYLOAD + 8, LogEntry.CLOSE_BYTES);
-      group.writes().add(request, proposal, new Growth());
+      group.writes().add(request, proposal, new MemoryDemand());
     }
   }
 }

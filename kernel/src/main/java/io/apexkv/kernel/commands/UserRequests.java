@@ -10,7 +10,7 @@ import io.apexkv.kernel.replica.GroupService;
 import io.apexkv.kernel.replica.MapService;
 import io.apexkv.kernel.replica.UserService;
 import io.apexkv.kernel.route.Routes;
-import io.apexkv.kernel.store.Growth;
+import io.apexkv.kernel.store.MemoryDemand;
 import io.apexkv.kernel.users.UserCodec;
 import io.apexkv.kernel.users.UserRules;
 import io.apexkv.kernel.users.UserTable;
@@ -98,7 +98,7 @@ public final class UserRequests implements CommandHandler {
     }
     String problem = UserRules.problem(users.report().table(), next);
     if (problem.isEmpty()) {
-      leader.writes().add(request, users.proposal(frame, table, bytes), new Growth());
+      leader.writes().add(request, users.proposal(frame, table, bytes), new MemoryDemand());
     } else {
       answers.error(request, "REFUSED: " + problem);
     }

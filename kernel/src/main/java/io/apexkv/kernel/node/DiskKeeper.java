@@ -7,11 +7,11 @@ import io.apexkv.kernel.Lifecycle;
 import io.apexkv.kernel.Memory;
 import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.raft.Groups;
-import io.apexkv.kernel.store.snapshot.FileRoom;
+import io.apexkv.kernel.store.lsm.LsmStore;
+import io.apexkv.kernel.store.lsm.TableSpaceBudget;
 import io.apexkv.kernel.store.snapshot.SnapshotFiles;
 import io.apexkv.kernel.store.snapshot.SnapshotSpace;
-import io.apexkv.kernel.store.table.TableRoom;
-import io.apexkv.kernel.store.table.Tiers;
+import io.apexkv.kernel.store.snapshot.SnapshotSpaceBudget;
 import io.apexkv.kernel.store.wal.Disk;
 import io.apexkv.kernel.store.wal.DiskSpace;
 import io.apexkv.kernel.store.wal.Halt;
@@ -25,7 +25,7 @@ import java.util.function.Supplier;
  * Keeps the node's files to the {@link DiskPlan}: it limits the log, holds the {@link Ballast}, and
  * clears room for new snapshot files. It makes or deletes one file at a time.
  */
-final class DiskKeeper implements FileRoom, TableRoom {
+final class DiskKeeper implements SnapshotSpaceBudget, TableSpaceBudget {
   /** The data is measured so often, and sooner if it may outgrow the disk. */
   private static final long PEAK_NANOS = 600_000_000_000L;
 
@@ -56,7 +56,7 @@ final class DiskKeeper implements FileRoom, TableRoom {
   private final Ballast ballast;
   private final ExpectedGrowth growth;
   private final Supplier<Groups> groups;
-  private final Supplier<Tiers> tiers;
+  private final Supplier<LsmStore> tiers;
   private final Halt halt;
   private final long segmentBytes;
   private final long electionTimeoutNanos;
@@ -105,7 +105,7 @@ final class DiskKeeper implements FileRoom, TableRoom {
       Wal wal,
       SnapshotSpace snapshots,
       Supplier<Groups> groups,
-      Supplier<Tiers> tiers,
+      Supplier<LsmStore> tiers,
       Halt halt) {
     this.tiers = tiers;
     this.life = life;
@@ -150,7 +150,7 @@ final class DiskKeeper implements FileRoom, TableRoom {
 
   /** This looks at all groups. */
   private void measure() {
-    measureAtNanos = nowNanos + Math.max(MEASURE_NANOS, tiers.get().lookNanos());
+    measureAtNanos = nowNanos + Math.max(MEASURE_NANOS, tiers.get().scheduleNanos());
     unmeasuredBytes = 0;
     if (nowNanos >= sessionsAtNanos) {
       sessionsAtNanos = nowNanos + electionTimeoutNanos;
@@ -226,7 +226,7 @@ final class DiskKeeper implements FileRoom, TableRoom {
     LogLimit limit = wal.limit();
     if (limit.budgetBytes() != plan.budgetBytes()
         || limit.wantedFiles() != plan.wantedFiles()
-        || limit.mostFiles() != mostFiles) {
+        || limit.maxFiles() != mostFiles) {
       wal.limit(new LogLimit(plan.budgetBytes(), plan.wantedFiles(), mostFiles));
     }
   }
@@ -273,7 +273,7 @@ final class DiskKeeper implements FileRoom, TableRoom {
 
   /** The log's files do not count: it may take two rounds of snapshots to free the last one. */
   private void addBallast() {
-    long neededBytes = snapshots.leastBytes() + workBytes;
+    long neededBytes = snapshots.minBytes() + workBytes;
     long freeBytes = freeBytes() - Math.max(0, plan.leastLogBytes() - logBytes());
     long bytes = Math.min(usualBytes() - heldBytes(), freeBytes);
     if (heldBytes() < neededBytes && bytes >= Memory.ALIGNMENT_BYTES) {
@@ -293,7 +293,7 @@ final class DiskKeeper implements FileRoom, TableRoom {
   }
 
   @Override
-  public long mostBytes(long group, long payloadBytes) {
+  public long maxBytes(long group, long payloadBytes) {
     if (!space.isKnown()) {
       return Long.MAX_VALUE;
     }
@@ -339,7 +339,7 @@ final class DiskKeeper implements FileRoom, TableRoom {
   }
 
   @Override
-  public void clear(long bytes, Runnable then) {
+  public void reclaim(long bytes, Runnable then) {
     wishes.addLast(new Wish(bytes, then));
     grantWishes();
   }
@@ -360,7 +360,7 @@ final class DiskKeeper implements FileRoom, TableRoom {
   /** Whether another file may take so much. The next snapshot must still find its room. */
   @Override
   public boolean canSpare(long bytes) {
-    return !space.isKnown() || heldBytes() + freeBytes() - bytes >= snapshots.leastBytes();
+    return !space.isKnown() || heldBytes() + freeBytes() - bytes >= snapshots.minBytes();
   }
 
   /**
@@ -373,7 +373,7 @@ final class DiskKeeper implements FileRoom, TableRoom {
   }
 
   @Override
-  public boolean isScarce() {
+  public boolean isLow() {
     return plan.isScarce();
   }
 }

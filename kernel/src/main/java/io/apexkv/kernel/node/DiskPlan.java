@@ -55,13 +55,13 @@ final class DiskPlan {
     graceBytes = Math.clamp(segments * segmentBytes / 2 * 3 - budgetBytes, 0, budgetBytes);
     long beyondRoundBytes = roomBytes - logBytes - snapshots.roundBytes();
     missingBytes = Math.max(0, Math.max(leastLogBytes() - restBytes, -beyondRoundBytes));
-    long tightBytes = (snapshots.usualBytes() + snapshots.leastBytes()) / 2;
+    long tightBytes = (snapshots.usualBytes() + snapshots.minBytes()) / 2;
     isLogInTheWay = logBytes + tightBytes + dueBytes > roomBytes;
     isScarce = restBytes - Math.max(logBytes, leastLogBytes()) < snapshots.usualBytes() / 4;
   }
 
   long leastLogBytes() {
-    return LogLimit.LEAST_FILES * segmentBytes;
+    return LogLimit.MIN_FILES * segmentBytes;
   }
 
   long roomBytes() {
@@ -131,10 +131,10 @@ final class DiskPlan {
    */
   int mostFiles(long unappliedBytes) {
     long leftBytes = restBytes - BYTES_PER_VALUE_BYTE * unappliedBytes;
-    return Math.max(LogLimit.LEAST_FILES, files(Math.min(leftBytes, limits.mostLogFileBytes())));
+    return Math.max(LogLimit.MIN_FILES, files(Math.min(leftBytes, limits.mostLogFileBytes())));
   }
 
   private int files(long bytes) {
-    return Math.clamp(bytes / segmentBytes, 0, LogLimit.NONE.mostFiles());
+    return Math.clamp(bytes / segmentBytes, 0, LogLimit.NONE.maxFiles());
   }
 }

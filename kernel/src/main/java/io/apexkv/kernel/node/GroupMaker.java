@@ -11,9 +11,9 @@ import io.apexkv.kernel.raft.Groups;
 import io.apexkv.kernel.replica.GroupServices;
 import io.apexkv.kernel.replica.KeyspaceService;
 import io.apexkv.kernel.store.EngineFactory;
+import io.apexkv.kernel.store.KeySchema;
 import io.apexkv.kernel.store.Slabs;
-import io.apexkv.kernel.store.TierRules;
-import io.apexkv.kernel.store.table.Tiers;
+import io.apexkv.kernel.store.lsm.LsmStore;
 
 /** Makes the groups of a node, each with an empty engine, and drops their replicas. */
 final class GroupMaker {
@@ -26,7 +26,7 @@ final class GroupMaker {
   private final KernelClock clock;
   private final Slabs slabs;
   private final EngineFactory engines;
-  private final Tiers tiers;
+  private final LsmStore tiers;
   private final Groups groups;
   private final int maxValueBytes;
   private boolean hasVacated;
@@ -37,7 +37,7 @@ final class GroupMaker {
       KernelClock clock,
       Slabs slabs,
       EngineFactory engines,
-      Tiers tiers,
+      LsmStore tiers,
       Groups groups,
       GroupServices services,
       KeyspaceService keyspaces) {
@@ -94,7 +94,7 @@ final class GroupMaker {
               slabs,
               maxValueBytes,
               hashSeed,
-              memtable -> tiers.engine(id, memtable, TierRules.OF_PARTITION)));
+              memtable -> tiers.engine(id, memtable, KeySchema.OF_PARTITION)));
     }
     return group;
   }

@@ -73,12 +73,12 @@ import io.apexkv.kernel.route.ReplicaReads;
 import io.apexkv.kernel.route.Routes;
 import io.apexkv.kernel.store.EngineFactory;
 import io.apexkv.kernel.store.Slabs;
-import io.apexkv.kernel.store.scrub.Scrub;
+import io.apexkv.kernel.store.lsm.LsmStore;
+import io.apexkv.kernel.store.scrub.Scrubber;
 import io.apexkv.kernel.store.snapshot.Snapshots;
-import io.apexkv.kernel.store.table.Tiers;
 import io.apexkv.kernel.store.wal.Damage;
 import io.apexkv.kernel.store.wal.Disk;
-import io.apexkv.kernel.store.wal.Loss;
+import io.apexkv.kernel.store.wal.LogLoss;
 import io.apexkv.kernel.store.wal.Wal;
 import io.apexkv.kernel.store.wal.WalListener;
 import io.apexkv.kernel.swim.Gossip;
@@ -130,7 +130,7 @@ public final class Kernel implements Inputs {
   private final Disk disk = new Disk();
   private final Wal wal;
   private final Snapshots snapshots;
-  private final Tiers tiers;
+  private final LsmStore tiers;
   private final DiskWatch diskWatch;
   private final DiskKeeper diskKeeper;
   private final LogAccess log;
@@ -209,13 +209,13 @@ public final class Kernel implements Inputs {
             config, life, plan, disk, wal, snapshots.space(), this::groups, this::tiers, news);
     snapshots.files().getRoomFrom(diskKeeper);
     tiers =
-        new Tiers(
+        new LsmStore(
             config, seed, clock, disk, slabs, snapshots, diskKeeper, traces, repairs, news, news);
     snapshots.keepTablesIn(tiers);
     diskWatch = new DiskWatch(config.limits(), plan, life, traces, wal, snapshots, this::groups);
     lags = new LaggingPeers(config, outbox, traces, wal::bytesBehind);
     SnapshotExchange exchange =
-        new SnapshotExchange(clock, wal, snapshots, tiers.exchange(), lags, this::groups);
+        new SnapshotExchange(clock, wal, snapshots, tiers.transfers(), lags, this::groups);
     transfers = new Transfers(config, disk, wal, snapshots.files(), outbox, traces, news, exchange);
     log = new LogAccess(config, clock, traces, wal, diskWatch, this::groups);
     groups = new Groups(config, pools, seed, outbox, log, transfers, diskWatch, news);
@@ -266,7 +266,7 @@ public final class Kernel implements Inputs {
     scrubs =
         new Scrubs(
             clock,
-            new Scrub(config, disk, wal, snapshots.files(), tiers, repairs),
+            new Scrubber(config, disk, wal, snapshots.files(), tiers, repairs),
             new LogMending(config.timing(), groups, wal, snapshots, healing, repairs, news),
             passes,
             new Digests(config, groups, outbox, healing, repairs, passes));
@@ -302,8 +302,8 @@ public final class Kernel implements Inputs {
                 answers,
                 routes,
                 snapshots,
-                tiers.exchange(),
-                new FlatBackups(config.timing(), clock, answers, tiers.flatCopies()),
+                tiers.transfers(),
+                new FlatBackups(config.timing(), clock, answers, tiers.legacyBackups()),
                 transfers),
             new ClusterRequests(
                 clock,
@@ -516,7 +516,7 @@ public final class Kernel implements Inputs {
     diskKeeper.flush(nowNanos);
     slabs.setUnloadedBytes(snapshots.unloadedBytes());
     wal.dataBytes((long) slabs.heldChunks() * config.memory().chunkBytes());
-    groups.setMemoryIsShort(tiers.isShort());
+    groups.setMemoryIsShort(tiers.isMemoryLow());
     noteOverflow(nowNanos);
     clocks.flush(nowNanos);
     boolean isDrained =
@@ -560,7 +560,7 @@ public final class Kernel implements Inputs {
   private boolean serve() {
     replies.beginFlush(host);
     forwardAnswers.flush();
-    tiers.flush(clock.nowNanos(), wal.notes().isDurablyAtLevel2());
+    tiers.poll(clock.nowNanos(), wal.notes().isDurablyAtLevel2());
     appliers.beginFlush();
     held.flush(requests);
     replicaReads.flush(requests);
@@ -739,7 +739,7 @@ public final class Kernel implements Inputs {
   }
 
   /** Why the log waits to be cut; null if it does not. */
-  public @Nullable Loss logLoss() {
+  public @Nullable LogLoss logLoss() {
     return wal.loss();
   }
 
@@ -771,7 +771,7 @@ public final class Kernel implements Inputs {
     return wal;
   }
 
-  Tiers tiers() {
+  LsmStore tiers() {
     return tiers;
   }
 
@@ -789,7 +789,11 @@ public final class Kernel implements Inputs {
 
   /** What the lower parts tell, given to those that act on it. */
   private final class News
-      implements RaftListener, WalListener, LogRecovery.Owner, Snapshots.Losses, Tiers.Damages {
+      implements RaftListener,
+          WalListener,
+          LogRecovery.Owner,
+          Snapshots.Losses,
+          LsmStore.CorruptionListener {
 
     /** Keeps the first reason to stop; the next flush tells the host. */
     @Override

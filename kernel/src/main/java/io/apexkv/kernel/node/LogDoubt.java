@@ -10,8 +10,8 @@ import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.raft.GroupSet;
 import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.raft.Groups;
-import io.apexkv.kernel.store.wal.EndedDoubts;
-import io.apexkv.kernel.store.wal.Loss;
+import io.apexkv.kernel.store.wal.LogLoss;
+import io.apexkv.kernel.store.wal.RecoveredGroups;
 import io.apexkv.kernel.store.wal.SuperblockNotes;
 import io.apexkv.kernel.store.wal.Wal;
 import java.util.ArrayList;
@@ -63,8 +63,8 @@ final class LogDoubt {
       mapCommitIndex = mapCommitIndex(ofMap.view());
       ofMap.recovery().committed(mapCommitIndex);
     }
-    EndedDoubts ended = wal.notes().endedDoubts();
-    Loss loss = wal.loss();
+    RecoveredGroups ended = wal.notes().endedDoubts();
+    LogLoss loss = wal.loss();
     if (loss != null) {
       damage = repairs.own(DamagedPart.LOG, 0, loss.file(), loss.offset());
       groups.recoverDamaged(List.of());

@@ -16,7 +16,7 @@ import io.apexkv.kernel.store.snapshot.Snapshots;
 import io.apexkv.kernel.store.wal.Damage;
 import io.apexkv.kernel.store.wal.Halt;
 import io.apexkv.kernel.store.wal.Life;
-import io.apexkv.kernel.store.wal.ParkedRun;
+import io.apexkv.kernel.store.wal.ParkedFileIndex;
 import io.apexkv.kernel.store.wal.RecoverySink;
 import io.apexkv.kernel.store.wal.Wal;
 import io.apexkv.kernel.wire.EntryCodec;
@@ -154,11 +154,11 @@ final class LogRecovery implements RecoverySink {
   }
 
   @Override
-  public void parked(long group, ParkedRun run) {
+  public void parked(long group, ParkedFileIndex run) {
     GroupRecovery recovery = groups.group(group).recovery();
     run.backwards(recovery::parked);
     recovery.parkedFile(run.header().bytes(), run.logTimeMillis());
-    for (ParkedRun.Notable notable : run.notables().reversed()) {
+    for (ParkedFileIndex.Notable notable : run.notables().reversed()) {
       recovery.parkedEntry(notable.index(), notable.entry());
     }
   }

@@ -170,7 +170,7 @@ final class Parking implements ParkedFiles.Listener {
 
   @Override
   public void clear(long fileBytes, Runnable then) {
-    room.clear(fileBytes, then);
+    room.reclaim(fileBytes, then);
   }
 
   /** A full log can't take a leader's entries in the place of its own, but a snapshot fits. */

@@ -13,8 +13,8 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.peer.PeerReceiver;
 import io.apexkv.kernel.replica.MapService;
+import io.apexkv.kernel.store.wal.BootRecord;
 import io.apexkv.kernel.store.wal.Damage;
-import io.apexkv.kernel.store.wal.OwnRow;
 import io.apexkv.kernel.store.wal.Wal;
 import io.apexkv.kernel.wire.FrameError;
 import io.apexkv.kernel.wire.PeerFrame;
@@ -76,7 +76,7 @@ final class PeerRefusals implements PeerReceiver {
         others.add(peer.told());
       }
     }
-    OwnRow own = wal.notes().own();
+    BootRecord own = wal.notes().own();
     long sinceBoot = BootId.counter(own.firstBootId());
     return new Claim(
         node,

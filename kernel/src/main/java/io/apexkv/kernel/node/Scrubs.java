@@ -1,10 +1,11 @@
 package io.apexkv.kernel.node;
 
 import io.apexkv.kernel.KernelClock;
-import io.apexkv.kernel.store.scrub.Scrub;
+import io.apexkv.kernel.store.scrub.Scrubber;
 
 /** The search for damage in a running node: in its files, and by comparing replicas. */
-record Scrubs(KernelClock clock, Scrub files, LogMending log, CheckPasses passes, Digests digests) {
+record Scrubs(
+    KernelClock clock, Scrubber files, LogMending log, CheckPasses passes, Digests digests) {
 
   void recovered(int node) {
     files.recovered(clock.nowNanos(), node);

@@ -4,10 +4,10 @@ import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.raft.Groups;
 import io.apexkv.kernel.raft.LaggingPeers;
+import io.apexkv.kernel.store.lsm.LsmVersion;
+import io.apexkv.kernel.store.lsm.TableTransfers;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.snapshot.Snapshots;
-import io.apexkv.kernel.store.table.Runs;
-import io.apexkv.kernel.store.table.TableExchange;
 import io.apexkv.kernel.store.wal.Wal;
 import io.apexkv.kernel.transfer.TransferOwner;
 import java.util.function.Supplier;
@@ -18,7 +18,7 @@ final class SnapshotExchange implements TransferOwner {
   private final KernelClock clock;
   private final Wal wal;
   private final Snapshots snapshots;
-  private final TableExchange tables;
+  private final TableTransfers tables;
   private final LaggingPeers lags;
   private final Supplier<Groups> groups;
 
@@ -29,7 +29,7 @@ final class SnapshotExchange implements TransferOwner {
       KernelClock clock,
       Wal wal,
       Snapshots snapshots,
-      TableExchange tables,
+      TableTransfers tables,
       LaggingPeers lags,
       Supplier<Groups> groups) {
     this.clock = clock;
@@ -99,12 +99,12 @@ final class SnapshotExchange implements TransferOwner {
   }
 
   @Override
-  public TableExchange tables() {
+  public TableTransfers tables() {
     return tables;
   }
 
   @Override
-  public void tablesArrived(long group, Runs runs) {
+  public void tablesArrived(long group, LsmVersion runs) {
     tables.arrived(group, runs);
   }
 

@@ -17,8 +17,8 @@ import io.apexkv.kernel.map.Liveness;
 import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.ring.CopyMoves;
 import io.apexkv.kernel.store.Engine;
-import io.apexkv.kernel.store.Growth;
-import io.apexkv.kernel.store.TierRules;
+import io.apexkv.kernel.store.KeySchema;
+import io.apexkv.kernel.store.MemoryDemand;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.Operation;
@@ -79,7 +79,7 @@ public final class QuorumNode {
       Config config,
       KernelClock clock,
       LocalLog log,
-      Function<TierRules, Engine> engine,
+      Function<KeySchema, Engine> engine,
       Outbox outbox,
       TraceQueue traces,
       KeptFrames kept,
@@ -133,16 +133,18 @@ public final class QuorumNode {
    * How much memory must be left for an operation. Tombstones free memory only when hints are
    * delivered and copies are equal, so what helps with that comes before new values.
    */
-  public Growth.Kind growthKind(ByteBuffer buffer, int op) {
+  public MemoryDemand.Kind growthKind(ByteBuffer buffer, int op) {
     boolean isTombstone = Stamp.isTombstone(RegisterOp.origin(buffer, op));
     return switch (RegisterOp.kind(buffer, op)) {
-      case NOTE, REMOVE -> Growth.Kind.UPKEEP;
-      case DELIVERY, REPAIR -> isTombstone ? Growth.Kind.UPKEEP : Growth.Kind.HELP;
+      case NOTE, REMOVE -> MemoryDemand.Kind.UPKEEP;
+      case DELIVERY, REPAIR -> isTombstone ? MemoryDemand.Kind.UPKEEP : MemoryDemand.Kind.HELP;
       case WRITE ->
           !isTombstone
-              ? Growth.Kind.VALUE
-              : registers.mayHaveValue(buffer, op) ? Growth.Kind.UPKEEP : Growth.Kind.HELP;
-      default -> Growth.Kind.VALUE;
+              ? MemoryDemand.Kind.VALUE
+              : registers.mayHaveValue(buffer, op)
+                  ? MemoryDemand.Kind.UPKEEP
+                  : MemoryDemand.Kind.HELP;
+      default -> MemoryDemand.Kind.VALUE;
     };
   }
 

@@ -5,8 +5,8 @@ import io.apexkv.kernel.store.Ahead;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.ForwardingEngine;
 import io.apexkv.kernel.store.Items;
+import io.apexkv.kernel.store.KeySchema;
 import io.apexkv.kernel.store.Presence;
-import io.apexkv.kernel.store.TierRules;
 import io.apexkv.kernel.store.ValueRef;
 import java.nio.ByteBuffer;
 import java.util.function.BooleanSupplier;
@@ -46,7 +46,7 @@ final class Registers {
   /** Whether the snapshot that is loaded has rows, which have counted all copies. */
   private boolean areCopiesCounted;
 
-  Registers(Function<TierRules, Engine> empty, LongConsumer times, BooleanSupplier isReady) {
+  Registers(Function<KeySchema, Engine> empty, LongConsumer times, BooleanSupplier isReady) {
     this.isReady = isReady;
     this.times = times;
     engine =

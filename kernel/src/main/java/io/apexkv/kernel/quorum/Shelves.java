@@ -4,7 +4,7 @@ import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.Items;
-import io.apexkv.kernel.store.TierRules;
+import io.apexkv.kernel.store.KeySchema;
 import io.apexkv.kernel.store.ValueRef;
 import java.nio.ByteBuffer;
 
@@ -12,7 +12,7 @@ import java.nio.ByteBuffer;
  * The {@link Shelf} of each keyspace, and the rules for the tables of the local group. Only copies
  * leave memory. Each table lists them in the order that clients know, for {@link SortedKeys}.
  */
-final class Shelves implements TierRules {
+final class Shelves implements KeySchema {
 
   /** By keyspace. */
   private final LongMap<Shelf> shelves = new LongMap<>();
@@ -52,12 +52,12 @@ final class Shelves implements TierRules {
   }
 
   @Override
-  public boolean isListed(ValueRef item) {
+  public boolean isIndexed(ValueRef item) {
     return !item.isTombstone();
   }
 
   @Override
-  public int compareListed(ValueRef one, ValueRef other) {
+  public int compareIndexed(ValueRef one, ValueRef other) {
     int order =
         StoredKey.keyspace(one.buffer(), one.keyOffset())
             - StoredKey.keyspace(other.buffer(), other.keyOffset());

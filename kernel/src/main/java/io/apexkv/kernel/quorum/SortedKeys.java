@@ -137,7 +137,7 @@ final class SortedKeys {
     }
 
     @Override
-    public int place(ValueRef head) {
+    public int position(ValueRef head) {
       int order = StoredKey.keyspace(head.buffer(), head.keyOffset()) - walk.question.keyspace();
       if (order != 0) {
         return order;

@@ -9,7 +9,7 @@ import io.apexkv.kernel.state.EntryMachine.Outcome;
 import io.apexkv.kernel.store.Ahead;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Slabs;
-import io.apexkv.kernel.store.SnapshotRoom;
+import io.apexkv.kernel.store.WriteBackpressure;
 import io.apexkv.kernel.store.snapshot.Snapshots;
 import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
@@ -23,7 +23,7 @@ import java.nio.ByteBuffer;
  * on the order in which a disk answers. A read of a key on disk holds nothing up ({@link
  * AsyncReads}).
  */
-final class Applier implements SnapshotRoom {
+final class Applier implements WriteBackpressure {
 
   /** Who waits for entries. */
   interface Writes {

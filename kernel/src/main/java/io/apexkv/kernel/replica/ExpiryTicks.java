@@ -5,9 +5,9 @@ import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.base.TimerQueue;
 import io.apexkv.kernel.clients.Request;
+import io.apexkv.kernel.mvcc.MvccStore;
 import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.raft.Proposal;
-import io.apexkv.kernel.revision.Revisions;
 import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.state.FreshTime;
 import io.apexkv.kernel.state.StateMachine;
@@ -195,8 +195,8 @@ final class ExpiryTicks {
 
   /** A large deletion may take longer than a lease lives, and no renewal is answered meanwhile. */
   private void noteLongEntry(long index) {
-    Revisions revisions = machine.revisions();
-    if (revisions == null || !revisions.isUnderWay() || !raft.isLeader()) {
+    MvccStore revisions = machine.revisions();
+    if (revisions == null || !revisions.isApplying() || !raft.isLeader()) {
       longIndex = 0;
     } else if (index != longIndex
         || raft.time().outage().missed(clock.nowNanos(), clock.nowNanos() - longSinceNanos)) {

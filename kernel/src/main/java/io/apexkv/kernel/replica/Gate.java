@@ -8,8 +8,8 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.raft.Proposal;
-import io.apexkv.kernel.store.Growth;
-import io.apexkv.kernel.store.MemoryRelief;
+import io.apexkv.kernel.store.MemoryDemand;
+import io.apexkv.kernel.store.MemoryReclaimer;
 import io.apexkv.kernel.store.Slabs;
 import io.apexkv.kernel.wire.ErrorCause;
 import java.util.List;
@@ -66,7 +66,7 @@ public final class Gate {
   private long holdsUntilNanos = HAS_ROOM;
 
   /** What was last refused for want of memory. */
-  private final Growth refused = new Growth();
+  private final MemoryDemand refused = new MemoryDemand();
 
   Gate(Config config, KernelClock clock, Lifecycle life, Group raft, Budgets budgets, Slabs slabs) {
     this.slabs = slabs;
@@ -108,7 +108,8 @@ public final class Gate {
 
   /** Followers that spill are short of memory only while they lag. */
   private boolean awaitsMemory(int bytes) {
-    return slabs.relief().holdsWrite(bytes) || (slabs.relief().isInUse() && raft.majorityIsShort());
+    return slabs.relief().stallsWrite(bytes)
+        || (slabs.relief().hasTables() && raft.majorityIsShort());
   }
 
   /**
@@ -116,15 +117,15 @@ public final class Gate {
    *
    * @param canWait whether its client's later writes wait in its socket
    */
-  Verdict append(Proposal proposal, Growth growth, boolean canWait) {
+  Verdict append(Proposal proposal, MemoryDemand growth, boolean canWait) {
     Verdict obstacle = obstacle(growth, isLong(proposal, growth));
     if (obstacle == null) {
       return propose(proposal, growth, canWait);
     }
-    MemoryRelief relief = slabs.relief();
+    MemoryReclaimer relief = slabs.relief();
     if (obstacle == Verdict.NO_MEMORY
-        && relief.isInUse()
-        && relief.holdsWrite(proposal.payloadBytes())) {
+        && relief.hasTables()
+        && relief.stallsWrite(proposal.payloadBytes())) {
       return Verdict.SPILLS_LAG;
     }
     if (obstacle == Verdict.MAJORITY_SHORT || obstacle == Verdict.NO_MEMORY) {
@@ -134,7 +135,7 @@ public final class Gate {
   }
 
   /** The same for an operation of the local group; false if it is refused. */
-  boolean appendLocal(Proposal proposal, Growth growth, boolean hasValue) {
+  boolean appendLocal(Proposal proposal, MemoryDemand growth, boolean hasValue) {
     return obstacle(growth, hasValue) == null
         && propose(proposal, growth, false) == Verdict.APPENDED;
   }
@@ -162,11 +163,12 @@ public final class Gate {
   }
 
   /** The log's last room is for deletions. A transaction can be long though it stores nothing. */
-  private static boolean isLong(Proposal proposal, Growth growth) {
-    return growth.kind() == Growth.Kind.VALUE || proposal.payloadBytes() > 2 * Limits.MAX_KEY_BYTES;
+  private static boolean isLong(Proposal proposal, MemoryDemand growth) {
+    return growth.kind() == MemoryDemand.Kind.VALUE
+        || proposal.payloadBytes() > 2 * Limits.MAX_KEY_BYTES;
   }
 
-  private @Nullable Verdict obstacle(Growth growth, boolean isLong) {
+  private @Nullable Verdict obstacle(MemoryDemand growth, boolean isLong) {
     Verdict obstacle = logObstacle(isLong);
     if (obstacle != null) {
       return obstacle;
@@ -174,19 +176,19 @@ public final class Gate {
     return budgets.mayAccept(growth.bytes()) ? memoryObstacle(growth) : Verdict.TOO_MANY_VALUES;
   }
 
-  private @Nullable Verdict memoryObstacle(Growth growth) {
-    if (growth.kind() == Growth.Kind.VALUE && slabs.relief().refusesValues()) {
+  private @Nullable Verdict memoryObstacle(MemoryDemand growth) {
+    if (growth.kind() == MemoryDemand.Kind.VALUE && slabs.relief().refusesValues()) {
       return Verdict.NO_MEMORY;
     }
-    if (growth.kind() != Growth.Kind.UPKEEP && raft.majorityIsShort()) {
+    if (growth.kind() != MemoryDemand.Kind.UPKEEP && raft.majorityIsShort()) {
       return Verdict.MAJORITY_SHORT;
     }
     return hasRoomFor(growth) ? null : Verdict.NO_MEMORY;
   }
 
   /** A new leader may have a long log to apply. It does not count if keys go to the disk. */
-  private boolean hasRoomFor(Growth growth) {
-    boolean counts = !raft.leadsUpToDate() && !slabs.relief().isInUse();
+  private boolean hasRoomFor(MemoryDemand growth) {
+    boolean counts = !raft.leadsUpToDate() && !slabs.relief().hasTables();
     return slabs.hasRoomFor(growth, counts ? raft.inheritedBytes() : 0);
   }
 
@@ -197,7 +199,7 @@ public final class Gate {
     return raft.fullDisks(clock.nowNanos(), isLong).isEmpty() ? null : Verdict.DISKS_FULL;
   }
 
-  private Verdict propose(Proposal proposal, Growth growth, boolean canWait) {
+  private Verdict propose(Proposal proposal, MemoryDemand growth, boolean canWait) {
     if (!propose(proposal)) {
       return Verdict.TOO_MANY_ENTRIES;
     }
@@ -223,16 +225,16 @@ public final class Gate {
   // What clients are told.
 
   /** The error for the client of an entry that was refused just now. */
-  String explain(Verdict verdict, Proposal proposal, Growth growth) {
+  String explain(Verdict verdict, Proposal proposal, MemoryDemand growth) {
     return switch (verdict) {
       case LOG_FULL -> budgets.explainFullLog();
       case DISKS_FULL -> explainDisks(raft.fullDisks(clock.nowNanos(), isLong(proposal, growth)));
       case MAJORITY_SHORT ->
           ErrorCause.MAJORITY_MEMORY_FULL.message(
-              group + (slabs.relief().isInUse() ? ", or their disks lag. If this lasts," : ";"));
+              group + (slabs.relief().hasTables() ? ", or their disks lag. If this lasts," : ";"));
       case TOO_MANY_VALUES -> "BUSY: too many values wait to be replicated";
       case NO_MEMORY ->
-          growth.kind() == Growth.Kind.VALUE
+          growth.kind() == MemoryDemand.Kind.VALUE
               ? ErrorCause.LEADER_MEMORY_FULL.message()
               : NewSessions.NO_MEMORY;
       case SPILLS_LAG -> "BUSY: writes come faster than the disk takes keys from memory; try again";

@@ -1,8 +1,8 @@
 package io.apexkv.kernel.replica;
 
 import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.mvcc.MvccStore;
 import io.apexkv.kernel.raft.Group;
-import io.apexkv.kernel.revision.Revisions;
 import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.state.EntryMachine;
 import io.apexkv.kernel.store.Engine;
@@ -43,8 +43,8 @@ final class GroupContents implements GroupState {
 
   @Override
   public long promisedBytes() {
-    Revisions revisions = machine.revisions();
-    return revisions == null ? 0 : revisions.promisedBytes();
+    MvccStore revisions = machine.revisions();
+    return revisions == null ? 0 : revisions.reservedBytes();
   }
 
   @Override

@@ -9,10 +9,10 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.clients.Admission;
 import io.apexkv.kernel.clients.Answers;
 import io.apexkv.kernel.clients.PendingReads;
+import io.apexkv.kernel.mvcc.MvccStore;
 import io.apexkv.kernel.quorum.LocalLog;
 import io.apexkv.kernel.quorum.QuorumNode;
 import io.apexkv.kernel.raft.Group;
-import io.apexkv.kernel.revision.Revisions;
 import io.apexkv.kernel.session.ResultShares;
 import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.state.Drafts;
@@ -89,7 +89,7 @@ public final class GroupServices {
     StateMachine machine = new StateMachine(number, engine, sessions, drafts, config.knobs());
     machine.onCheck(page -> checks.hashed(number, page), raft::hasCheckBehind);
     if (number == RevisionKeys.GROUP) {
-      machine.keep(new Revisions(contents, config.knobs()));
+      machine.keep(new MvccStore(contents, config.knobs()));
     }
     Applier applier = appliers.create(raft, machine);
     Gate gate = gates.of(raft);

@@ -10,7 +10,7 @@ import io.apexkv.kernel.raft.Proposal;
 import io.apexkv.kernel.state.EntryMachine.Outcome;
 import io.apexkv.kernel.state.LogEntry;
 import io.apexkv.kernel.state.StateMachine;
-import io.apexkv.kernel.store.Growth;
+import io.apexkv.kernel.store.MemoryDemand;
 import io.apexkv.kernel.watch.GroupHistory;
 import io.apexkv.kernel.wire.EntryCodec;
 import io.apexkv.kernel.wire.ErrorCause;
@@ -65,7 +65,7 @@ public final class GroupWrites implements Applier.Writes {
    * @param growth the memory that the entry may take
    * @return whether the entry is in the log
    */
-  public boolean add(Request request, Proposal proposal, Growth growth) {
+  public boolean add(Request request, Proposal proposal, MemoryDemand growth) {
     Gate.Verdict verdict = gate.append(proposal, growth, request.ordered());
     switch (verdict) {
       case APPENDED -> {

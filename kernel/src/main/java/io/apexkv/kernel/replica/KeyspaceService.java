@@ -14,7 +14,7 @@ import io.apexkv.kernel.peer.PeerReceiver;
 import io.apexkv.kernel.quorum.QuorumNode;
 import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.store.Engine;
-import io.apexkv.kernel.store.TierRules;
+import io.apexkv.kernel.store.KeySchema;
 import io.apexkv.kernel.wire.FrameError;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -63,7 +63,7 @@ public final class KeyspaceService implements PeerReceiver {
   }
 
   /** The node has its local group from now on, with an empty engine. */
-  public void began(Group raft, Function<TierRules, Engine> engine) {
+  public void began(Group raft, Function<KeySchema, Engine> engine) {
     node =
         groups.createLocal(
             raft, log -> new QuorumNode(config, clock, log, engine, outbox, traces, kept, scratch));

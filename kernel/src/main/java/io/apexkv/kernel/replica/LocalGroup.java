@@ -10,7 +10,7 @@ import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.raft.Proposal;
 import io.apexkv.kernel.state.EntryMachine;
 import io.apexkv.kernel.state.RegisterMachine;
-import io.apexkv.kernel.store.Growth;
+import io.apexkv.kernel.store.MemoryDemand;
 import io.apexkv.kernel.store.Slabs;
 import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
@@ -28,7 +28,7 @@ final class LocalGroup implements LocalLog, Appliers.Hosted, Applier.Writes {
   private final Applier applier;
   private final Gate gate;
   private final Proposal proposal = new Proposal();
-  private final Growth growth = new Growth();
+  private final MemoryDemand growth = new MemoryDemand();
 
   /** The entries of this boot that are not applied: index and bytes of growth of each. */
   private final LongQueue pending = new LongQueue();
@@ -87,7 +87,7 @@ final class LocalGroup implements LocalLog, Appliers.Hosted, Applier.Writes {
 
   @Override
   public boolean awaitsMemory(int bytes) {
-    return slabs.relief().holdsWrite(bytes);
+    return slabs.relief().stallsWrite(bytes);
   }
 
   @Override

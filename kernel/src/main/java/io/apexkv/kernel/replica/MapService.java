@@ -20,7 +20,7 @@ import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.raft.Proposal;
 import io.apexkv.kernel.state.LogEntry;
 import io.apexkv.kernel.store.Engine;
-import io.apexkv.kernel.store.Growth;
+import io.apexkv.kernel.store.MemoryDemand;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.swim.Opinion;
 import io.apexkv.kernel.wire.ClientCommand;
@@ -270,7 +270,7 @@ public final class MapService {
     if (proposal == null) {
       return "TOO_LARGE: the map would be longer than a value may be";
     }
-    if (leader.writes().add(request, proposal, new Growth())) {
+    if (leader.writes().add(request, proposal, new MemoryDemand())) {
       wrote(leader, next);
     }
     return null;

@@ -13,7 +13,7 @@ import io.apexkv.kernel.clients.Connection;
 import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.state.LogEntry;
-import io.apexkv.kernel.store.Growth;
+import io.apexkv.kernel.store.MemoryDemand;
 import io.apexkv.kernel.store.Slabs;
 import io.apexkv.kernel.wire.ErrorCause;
 
@@ -52,7 +52,7 @@ public final class NewSessions {
   private final TraceQueue traces;
   private final Slabs slabs;
   private final long firstSessionsBytes;
-  private final Growth growth = new Growth();
+  private final MemoryDemand growth = new MemoryDemand();
 
   /** Those that this leader has appended and not applied. */
   private int opening;
@@ -129,12 +129,12 @@ public final class NewSessions {
     return isFirst() || (!raft.majorityIsShort() && slabs.hasRoomFor(ofOne()));
   }
 
-  private Growth ofOne() {
+  private MemoryDemand ofOne() {
     return growth.none().andSession(SessionTable.NEW_SESSION_BYTES);
   }
 
   /** That of a new session. Without memory it takes that of the one it replaces. */
-  public Growth growth() {
+  public MemoryDemand growth() {
     return isFirst() || !hasMemory() ? growth.none() : ofOne();
   }
 

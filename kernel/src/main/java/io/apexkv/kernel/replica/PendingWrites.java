@@ -4,7 +4,7 @@ import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongLongMap;
 import io.apexkv.kernel.base.LongQueue;
 import io.apexkv.kernel.clients.Request;
-import io.apexkv.kernel.store.Growth;
+import io.apexkv.kernel.store.MemoryDemand;
 
 /**
  * The entries that this leader appended for somebody who waits, in log order, until they are
@@ -32,7 +32,7 @@ final class PendingWrites {
   }
 
   /**
-   * @param growthBytes of its {@link Growth}
+   * @param growthBytes of its {@link MemoryDemand}
    */
   void add(long index, Request request, int growthBytes) {
     Check.that(isEmpty() || index > lastIndex(), "writes wait in log order", index);

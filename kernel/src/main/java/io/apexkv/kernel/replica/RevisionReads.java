@@ -11,8 +11,8 @@ import io.apexkv.kernel.clients.Admission;
 import io.apexkv.kernel.clients.Answers;
 import io.apexkv.kernel.clients.PendingReads;
 import io.apexkv.kernel.clients.Request;
-import io.apexkv.kernel.revision.RevisionReader;
-import io.apexkv.kernel.revision.Revisions;
+import io.apexkv.kernel.mvcc.MvccReader;
+import io.apexkv.kernel.mvcc.MvccStore;
 import io.apexkv.kernel.store.Cursor.State;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.wire.ClientAnswer;
@@ -30,10 +30,10 @@ public final class RevisionReads {
   private static final long MILLI = 1_000_000;
 
   private static final class Active {
-    final RevisionReader reader;
+    final MvccReader reader;
     int slot;
 
-    Active(RevisionReader reader) {
+    Active(MvccReader reader) {
       this.reader = reader;
     }
   }
@@ -96,7 +96,7 @@ public final class RevisionReads {
       refuseAll(from);
       return false;
     }
-    Revisions revisions = Objects.requireNonNull(from.machine().revisions());
+    MvccStore revisions = Objects.requireNonNull(from.machine().revisions());
     long nowMillis = from.raft().time().stamp(clock.nowNanos(), clock.wallMillis());
     wake(revisions.entries());
     leftBytes = knobs.get(Knob.APPLY_BYTES);
@@ -108,7 +108,7 @@ public final class RevisionReads {
           unused.isEmpty() ? new Active(revisions.newReader(pageBytes)) : unused.removeLast();
       isTurnOfWoken = fresh.isEmpty() || (!isTurnOfWoken && !woken.isEmpty());
       next.slot = (int) (isTurnOfWoken ? woken : fresh).removeFirst();
-      next.reader.take(reads.key(next.slot), reads.keyLength(next.slot));
+      next.reader.start(reads.key(next.slot), reads.keyLength(next.slot));
       leftBytes -= Engine.LOOKUP_WORK_BYTES;
       goOn(next, nowMillis);
     }
@@ -167,7 +167,7 @@ public final class RevisionReads {
 
   private void goOn(Active read, long nowMillis) {
     int doneBytes = read.reader.workBytes();
-    State state = read.reader.goOn(nowMillis);
+    State state = read.reader.resume(nowMillis);
     leftBytes -= read.reader.workBytes() - doneBytes;
     if (state == State.WAIT) {
       active.addLast(read);
@@ -182,7 +182,7 @@ public final class RevisionReads {
     unused.addLast(read);
   }
 
-  private void answerOrPark(int slot, RevisionReader reader) {
+  private void answerOrPark(int slot, MvccReader reader) {
     Request request = reads.request(slot);
     long endNanos = request.startedNanos + reader.postpone() * MILLI;
     if (endNanos > clock.nowNanos()) {

@@ -6,8 +6,8 @@ import io.apexkv.kernel.store.Cursor.State;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.RangeCursor;
-import io.apexkv.kernel.store.SnapshotRoom;
 import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.store.WriteBackpressure;
 import io.apexkv.kernel.wire.LockQueue;
 import java.nio.ByteBuffer;
 
@@ -43,7 +43,7 @@ final class DoubtfulNumbers {
   }
 
   /** Continues with the next keys; READY when all are done. */
-  EntryMachine.Outcome takeBack(int budgetBytes, SnapshotRoom snapshot) {
+  EntryMachine.Outcome takeBack(int budgetBytes, WriteBackpressure snapshot) {
     workBytes = 0;
     cursor.resume();
     for (; cursor.peek() == State.ITEM && workBytes < budgetBytes; cursor.advance()) {

@@ -1,11 +1,11 @@
 package io.apexkv.kernel.state;
 
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.revision.Revisions;
+import io.apexkv.kernel.mvcc.MvccStore;
 import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.store.Ahead;
 import io.apexkv.kernel.store.Engine;
-import io.apexkv.kernel.store.SnapshotRoom;
+import io.apexkv.kernel.store.WriteBackpressure;
 import java.nio.ByteBuffer;
 
 /**
@@ -52,13 +52,13 @@ public interface EntryMachine {
   Versions versions();
 
   /** The keyspaces with history; null unless this is their group. */
-  default @Nullable Revisions revisions() {
+  default @Nullable MvccStore revisions() {
     return null;
   }
 
   /** Whether the engine has any item of theirs. */
   default boolean hasRevisions() {
-    Revisions revisions = revisions();
+    MvccStore revisions = revisions();
     return revisions != null && revisions.hasAny();
   }
 
@@ -71,7 +71,8 @@ public interface EntryMachine {
    * @param budgetBytes the work after which a long transaction pauses
    * @return {@link Outcome#READY} or {@link Outcome#WAITS}
    */
-  Outcome prepare(long index, ByteBuffer buffer, int entry, int budgetBytes, SnapshotRoom snapshot);
+  Outcome prepare(
+      long index, ByteBuffer buffer, int entry, int budgetBytes, WriteBackpressure snapshot);
 
   /** Applies a prepared entry. */
   Outcome apply(long index, ByteBuffer buffer, int entry);

@@ -3,8 +3,8 @@ package io.apexkv.kernel.state;
 import io.apexkv.kernel.store.Cursor;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.ExpiryCursor;
-import io.apexkv.kernel.store.SnapshotRoom;
 import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.store.WriteBackpressure;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 
@@ -48,7 +48,7 @@ final class KeySteps {
   }
 
   /** Continues; READY at the end. */
-  EntryMachine.Outcome goOn(int budgetBytes, SnapshotRoom snapshot) {
+  EntryMachine.Outcome goOn(int budgetBytes, WriteBackpressure snapshot) {
     ticket = Engine.READY;
     for (workBytes = 0; allowsMore.test(keys); keys++) {
       if (workBytes >= budgetBytes || !snapshot.mayChange()) {

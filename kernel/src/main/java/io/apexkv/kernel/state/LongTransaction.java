@@ -5,7 +5,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
-import io.apexkv.kernel.store.SnapshotRoom;
+import io.apexkv.kernel.store.WriteBackpressure;
 import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.EntryCodec;
@@ -83,7 +83,7 @@ public final class LongTransaction {
   }
 
   /** Goes on until it is done, has to wait, or has used the budget; returns the bytes used. */
-  int run(int budgetBytes, SnapshotRoom snapshot) {
+  int run(int budgetBytes, WriteBackpressure snapshot) {
     LongTransaction holder = drafts.holder;
     if (made == null) {
       if (holder != null) {
@@ -105,7 +105,7 @@ public final class LongTransaction {
   }
 
   /** Changes at most one key; returns the work, or 0 if it has to wait. */
-  private int change(LongDraft decided, SnapshotRoom snapshot) {
+  private int change(LongDraft decided, WriteBackpressure snapshot) {
     if (!snapshot.mayChange()) {
       return 0;
     }

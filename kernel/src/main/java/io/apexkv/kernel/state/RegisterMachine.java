@@ -6,7 +6,7 @@ import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.store.Ahead;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Slabs;
-import io.apexkv.kernel.store.SnapshotRoom;
+import io.apexkv.kernel.store.WriteBackpressure;
 import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
 
@@ -49,7 +49,7 @@ public final class RegisterMachine implements EntryMachine {
 
   @Override
   public Outcome prepare(
-      long index, ByteBuffer buffer, int entry, int budgetBytes, SnapshotRoom snapshot) {
+      long index, ByteBuffer buffer, int entry, int budgetBytes, WriteBackpressure snapshot) {
     int op = entry + EntryCodec.HEADER_BYTES;
     workBytes = 0;
     ticket = Engine.READY;

@@ -1,23 +1,23 @@
 package io.apexkv.kernel.state;
 
-import io.apexkv.kernel.revision.Revisions;
+import io.apexkv.kernel.mvcc.MvccStore;
 import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.store.Ahead;
 import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
 
-/** Gives {@link Revisions} its part of a group's entries, and each write of a session only once. */
+/** Gives {@link MvccStore} its part of a group's entries, and each write of a session only once. */
 final class RevisionEntries {
 
   private static final int PARTS = EntryCodec.HEADER_BYTES + LogEntry.OPERATION_PARTS;
 
-  final Revisions revisions;
+  final MvccStore revisions;
 
   private final SessionTable sessions;
   private final Versions versions;
   private int admission;
 
-  RevisionEntries(Revisions revisions, SessionTable sessions, Versions versions) {
+  RevisionEntries(MvccStore revisions, SessionTable sessions, Versions versions) {
     this.revisions = revisions;
     this.sessions = sessions;
     this.versions = versions;
@@ -51,7 +51,7 @@ final class RevisionEntries {
   }
 
   private boolean isNew(long millis, ByteBuffer buffer, int payload) {
-    if (!revisions.isUnderWay()) {
+    if (!revisions.isApplying()) {
       long session = LogEntry.session(buffer, payload);
       long lowest = LogEntry.lowestUnanswered(buffer, payload);
       sessions.expire(millis);

@@ -5,7 +5,7 @@ import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.revision.Revisions;
+import io.apexkv.kernel.mvcc.MvccStore;
 import io.apexkv.kernel.session.KeptResults;
 import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.store.Ahead;
@@ -13,8 +13,8 @@ import io.apexkv.kernel.store.Cursor.State;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.KeySpan;
-import io.apexkv.kernel.store.SnapshotRoom;
 import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.store.WriteBackpressure;
 import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
@@ -73,7 +73,7 @@ public final class StateMachine implements EntryMachine {
   private long askedSession;
   private long askedNumber;
   private long askedLowest;
-  private SnapshotRoom askedSnapshot = () -> true;
+  private WriteBackpressure askedSnapshot = () -> true;
 
   /** The engine's hash of the key of the command at hand. */
   private long keyHash;
@@ -106,12 +106,12 @@ public final class StateMachine implements EntryMachine {
   }
 
   /** This group has the keyspaces with history. */
-  public void keep(Revisions revisions) {
+  public void keep(MvccStore revisions) {
     history = new RevisionEntries(revisions, sessions, versions);
   }
 
   @Override
-  public @Nullable Revisions revisions() {
+  public @Nullable MvccStore revisions() {
     return history == null ? null : history.revisions;
   }
 
@@ -184,7 +184,7 @@ public final class StateMachine implements EntryMachine {
 
   @Override
   public Outcome prepare(
-      long index, ByteBuffer buffer, int entry, int budgetBytes, SnapshotRoom snapshot) {
+      long index, ByteBuffer buffer, int entry, int budgetBytes, WriteBackpressure snapshot) {
     int payload = entry + EntryCodec.HEADER_BYTES;
     ticket = Engine.READY;
     workBytes = 0;
@@ -246,7 +246,7 @@ public final class StateMachine implements EntryMachine {
   }
 
   private Outcome prepareJump(
-      long index, ByteBuffer payload, int offset, int budgetBytes, SnapshotRoom snapshot) {
+      long index, ByteBuffer payload, int offset, int budgetBytes, WriteBackpressure snapshot) {
     long sureVersion = payload.getLong(offset + Long.BYTES);
     if (sureVersion >= versions.at(index - 1)) {
       return Outcome.READY;
@@ -260,7 +260,7 @@ public final class StateMachine implements EntryMachine {
     return outcome;
   }
 
-  private Outcome goOn(KeySteps steps, int budgetBytes, SnapshotRoom snapshot) {
+  private Outcome goOn(KeySteps steps, int budgetBytes, WriteBackpressure snapshot) {
     Outcome outcome = steps.goOn(budgetBytes, snapshot);
     ticket = steps.ticket();
     workBytes = steps.workBytes();
@@ -268,7 +268,7 @@ public final class StateMachine implements EntryMachine {
   }
 
   private Outcome prepareTransaction(
-      long index, ByteBuffer buffer, int entry, int budgetBytes, SnapshotRoom snapshot) {
+      long index, ByteBuffer buffer, int entry, int budgetBytes, WriteBackpressure snapshot) {
     KeySteps counting = transactions.counting();
     if (counting != null && goOn(counting, budgetBytes, snapshot) != Outcome.READY) {
       return Outcome.WAITS;
@@ -287,7 +287,7 @@ public final class StateMachine implements EntryMachine {
 
   /** Keyspaces with history make their changes here; false if some are left. */
   private boolean runHistory(
-      long index, ByteBuffer buffer, int entry, int budgetBytes, SnapshotRoom snapshot) {
+      long index, ByteBuffer buffer, int entry, int budgetBytes, WriteBackpressure snapshot) {
     RevisionEntries entries = Objects.requireNonNull(history);
     entries.revisions.resume(budgetBytes, snapshot);
     boolean isDone = entries.goOn(index, buffer, entry);
@@ -298,7 +298,7 @@ public final class StateMachine implements EntryMachine {
 
   /** A long transaction makes its changes here. It is ready when only its answer is left. */
   private Outcome runLong(
-      long index, ByteBuffer buffer, int entry, int budgetBytes, SnapshotRoom snapshot) {
+      long index, ByteBuffer buffer, int entry, int budgetBytes, WriteBackpressure snapshot) {
     if (running == null) {
       running = new LongTransaction(target, versions.at(index), buffer, entry);
     }
@@ -316,7 +316,7 @@ public final class StateMachine implements EntryMachine {
   public boolean isChanging() {
     return (running != null && running.isChanging())
         || doubtful != null
-        || (history != null && history.revisions.isUnderWay())
+        || (history != null && history.revisions.isApplying())
         || rest != null;
   }
 
@@ -348,7 +348,7 @@ public final class StateMachine implements EntryMachine {
       return endRest(index, buffer, payload);
     }
     workBytes = EntryCodec.bytes(buffer, entry);
-    if (history != null && history.revisions.isUnderWay()) {
+    if (history != null && history.revisions.isApplying()) {
       workBytes += history.revisions.workBytes();
       history.revisions.end();
     }

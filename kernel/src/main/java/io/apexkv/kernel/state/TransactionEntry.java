@@ -6,8 +6,8 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.raft.Proposal;
 import io.apexkv.kernel.session.KeptResults;
 import io.apexkv.kernel.store.Engine;
-import io.apexkv.kernel.store.Growth;
 import io.apexkv.kernel.store.Items;
+import io.apexkv.kernel.store.MemoryDemand;
 import io.apexkv.kernel.store.Presence;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.ClauseKind;
@@ -300,14 +300,15 @@ public final class TransactionEntry {
   }
 
   /** Sets the memory that it may need. */
-  public Growth growth(Growth out) {
+  public MemoryDemand growth(MemoryDemand out) {
     int bytes = 0;
     int largestBytes = 0;
     for (int i = 0; i < slots; i++) {
       bytes += slotBytes[i] + (i == 0 ? 0 : KEY_BYTES);
       largestBytes = Math.max(largestBytes, slotBytes[i]);
     }
-    Growth.Kind kind = slots == 0 || isUpkeep ? Growth.Kind.UPKEEP : Growth.Kind.VALUE;
+    MemoryDemand.Kind kind =
+        slots == 0 || isUpkeep ? MemoryDemand.Kind.UPKEEP : MemoryDemand.Kind.VALUE;
     return out.set(kind, Math.min(bytes, mostBytes()), largestBytes);
   }
 

@@ -7,7 +7,7 @@ import io.apexkv.kernel.store.Ahead;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.LeaseEnd;
-import io.apexkv.kernel.store.SnapshotRoom;
+import io.apexkv.kernel.store.WriteBackpressure;
 import io.apexkv.kernel.wire.Clauses;
 import java.nio.ByteBuffer;
 
@@ -128,7 +128,7 @@ final class Transactions {
   }
 
   /** Gives a snapshot the items that will change; false if it has no room for all of them yet. */
-  boolean giveToSnapshot(SnapshotRoom snapshot) {
+  boolean giveToSnapshot(WriteBackpressure snapshot) {
     Clauses clauses = draft.clauses();
     for (int i = 0; engine.isSweeping() && i < clauses.count(); i++) {
       if (draft.changes(i)) {

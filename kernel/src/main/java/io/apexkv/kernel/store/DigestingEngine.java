@@ -75,8 +75,8 @@ public final class DigestingEngine extends ForwardingEngine {
   @Override
   public void load(ByteBuffer buffer, int offset, int length) {
     engine.load(buffer, offset, length);
-    if (RunsSummary.is(buffer, offset)) {
-      digest = RunsSummary.digest(buffer, offset);
+    if (ManifestHeader.is(buffer, offset)) {
+      digest = ManifestHeader.digest(buffer, offset);
       hasSummary = true;
     }
     digest += !hasSummary ? Items.digest(buffer, offset) : 0;
@@ -88,8 +88,8 @@ public final class DigestingEngine extends ForwardingEngine {
     long swept = digest;
     engine.beginSweep(
         (buffer, offset, length) -> {
-          if (RunsSummary.is(buffer, offset)) {
-            RunsSummary.setDigest(buffer, offset, swept);
+          if (ManifestHeader.is(buffer, offset)) {
+            ManifestHeader.setDigest(buffer, offset, swept);
           }
           sink.item(buffer, offset, length);
         });

@@ -72,7 +72,7 @@ public interface DiskTier {
   // Snapshots.
 
   /** The manifest that a snapshot would start with. It fills the buffer. */
-  ByteBuffer rows();
+  ByteBuffer manifest();
 
   /** The items of such a snapshot: manifest rows, and the memtable with its tombstones. */
   long savedItems();
@@ -80,7 +80,7 @@ public interface DiskTier {
   long savedBytes();
 
   /** Whether the snapshot in progress has not yet written the whole manifest. */
-  boolean owesRows();
+  boolean isWritingManifest();
 
   /** What is wrong with the tables of the loaded manifest; empty if nothing is. */
   String problem();

@@ -40,7 +40,7 @@ public interface Engine {
   /** Receives the entries of {@link #scanIndex}, which are items without their values. */
   interface IndexVisitor {
     /** Negative if an entry is before the range, and positive if after it. The range may shrink. */
-    int place(ValueRef entry);
+    int position(ValueRef entry);
 
     /** Entries come in any order, and may be repeated or stale. */
     void take(ValueRef entry);

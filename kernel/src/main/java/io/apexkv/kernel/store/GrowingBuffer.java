@@ -3,9 +3,9 @@ package io.apexkv.kernel.store;
 import io.apexkv.kernel.base.Bytes;
 import java.nio.ByteBuffer;
 
-/** Bytes on the heap, to whose end more are added. */
+/** A growable byte buffer on the heap. */
 public final class GrowingBuffer {
-  /** One long item must not keep its room for ever. */
+  /** {@link #clear} drops a larger buffer, so that one large item does not hold memory for ever. */
   private static final int KEPT_BYTES = 32 << 10;
 
   private final int keptBytes;
@@ -15,7 +15,7 @@ public final class GrowingBuffer {
     this(KEPT_BYTES);
   }
 
-  /** One that keeps its room up to so many bytes. */
+  /** A buffer that keeps up to this capacity when it is cleared. */
   public GrowingBuffer(int keptBytes) {
     this.keptBytes = keptBytes;
   }
@@ -29,7 +29,7 @@ public final class GrowingBuffer {
     return buffer.position();
   }
 
-  /** Adds so many arbitrary bytes; returns where they begin. */
+  /** Appends uninitialized bytes; returns their offset. */
   public int extend(int bytes) {
     int at = buffer.position();
     if (bytes > buffer.remaining()) {

@@ -4,8 +4,8 @@ import io.apexkv.kernel.base.Bytes;
 import java.nio.ByteBuffer;
 
 /**
- * The keys from {@code lower} on and below {@code upper}, in the order of a walk. Each bound fills
- * its buffer, and an empty one sets no limit.
+ * The key range {@code [lower, upper)}, with a scan direction. Each bound fills its buffer, and an
+ * empty bound is unlimited.
  */
 public record KeySpan(ByteBuffer lower, ByteBuffer upper, boolean isBackwards) {
   /** No bound. */
@@ -16,7 +16,7 @@ public record KeySpan(ByteBuffer lower, ByteBuffer upper, boolean isBackwards) {
     return ByteBuffer.allocate(length).put(0, buffer, offset, length);
   }
 
-  /** The same for the key of an item. */
+  /** A copy of an item's key. */
   public static ByteBuffer keyOf(ValueRef item) {
     return copyOf(item.buffer(), item.keyOffset(), item.keyLength());
   }
@@ -26,12 +26,12 @@ public record KeySpan(ByteBuffer lower, ByteBuffer upper, boolean isBackwards) {
     return Bytes.compare(one, 0, one.capacity(), other, 0, other.capacity());
   }
 
-  /** Whether the walk would meet an item before the span begins. */
+  /** Whether an item precedes the range in scan order. */
   public boolean beginsAfter(ValueRef item) {
     return isBackwards ? isAbove(item) : isBelow(item);
   }
 
-  /** Whether it would meet it only after the span has ended. */
+  /** Whether an item follows the range in scan order. */
   public boolean endsBefore(ValueRef item) {
     return isBackwards ? isBelow(item) : isAbove(item);
   }
@@ -44,7 +44,7 @@ public record KeySpan(ByteBuffer lower, ByteBuffer upper, boolean isBackwards) {
     return upper.capacity() > 0 && item.compareKey(upper, 0, upper.capacity()) >= 0;
   }
 
-  /** The bound at which the walk ends. */
+  /** The bound at which the scan ends. */
   public ByteBuffer end() {
     return isBackwards ? lower : upper;
   }
@@ -54,7 +54,7 @@ public record KeySpan(ByteBuffer lower, ByteBuffer upper, boolean isBackwards) {
     return isBackwards ? new KeySpan(bound, upper, true) : new KeySpan(lower, bound, false);
   }
 
-  /** The part behind it. */
+  /** The part after a bound, in scan order. */
   public KeySpan from(ByteBuffer bound) {
     return isBackwards ? new KeySpan(lower, bound, true) : new KeySpan(bound, upper, false);
   }

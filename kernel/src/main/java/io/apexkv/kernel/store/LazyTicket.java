@@ -2,7 +2,7 @@ package io.apexkv.kernel.store;
 
 import java.util.function.LongSupplier;
 
-/** The ticket of one who may have to wait; see {@link Engine#prefetch}. */
+/** A completion ticket that is issued only if a caller has to wait; see {@link Engine#prefetch}. */
 public final class LazyTicket {
 
   private final LongSupplier next;
@@ -14,7 +14,7 @@ public final class LazyTicket {
     this.listener = listener;
   }
 
-  /** The same one until {@link #complete}. */
+  /** Returns the same ticket until {@link #complete}. */
   public long take() {
     ticket = ticket == Engine.READY ? next.getAsLong() : ticket;
     return ticket;

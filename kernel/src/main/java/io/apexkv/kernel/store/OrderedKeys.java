@@ -22,7 +22,7 @@ final class OrderedKeys {
   private final KeyNames names;
   private final KeyPages pages;
   private final KeyPageStock stock;
-  private final RecentPaths recent;
+  private final InsertHints recent;
 
   /** Made when the first page is full: many groups with few keys do without its arrays. */
   private @Nullable KeySpread spread;
@@ -41,7 +41,7 @@ final class OrderedKeys {
     this.names = names;
     this.pages = new KeyPages(names);
     this.stock = stock;
-    recent = new RecentPaths(pages, MOST_LEVELS);
+    recent = new InsertHints(pages, MOST_LEVELS);
   }
 
   /** To be called before the table gets a new key: another key may lose its hash as a name. */

@@ -35,7 +35,7 @@ public final class Slabs {
   private final Memory memory;
   private int mostChunks;
   private int lentChunks;
-  private MemoryRelief relief = MemoryRelief.NONE;
+  private MemoryReclaimer relief = MemoryReclaimer.NONE;
   private final Blocks blocks;
   private final SizeClasses classes;
   private final int chunkBytes;
@@ -109,11 +109,11 @@ public final class Slabs {
   }
 
   /** Who frees memory that is lacking. */
-  public MemoryRelief relief() {
+  public MemoryReclaimer relief() {
     return relief;
   }
 
-  public void getReliefFrom(MemoryRelief newRelief) {
+  public void getReliefFrom(MemoryReclaimer newRelief) {
     relief = newRelief;
   }
 
@@ -192,13 +192,13 @@ public final class Slabs {
    * Whether a leader may accept an entry. Free slots of its own size count, so what a deletion
    * frees is of use even if no block becomes free.
    */
-  public boolean hasRoomFor(Growth growth) {
+  public boolean hasRoomFor(MemoryDemand growth) {
     return hasRoomFor(growth, 0);
   }
 
   /** The same if so many bytes of entries are applied before it. */
-  public boolean hasRoomFor(Growth growth, long earlierBytes) {
-    if (growth.kind() == Growth.Kind.UPKEEP) {
+  public boolean hasRoomFor(MemoryDemand growth, long earlierBytes) {
+    if (growth.kind() == MemoryDemand.Kind.UPKEEP) {
       return true;
     }
     int sizeClass = SizeClasses.classOf(growth.slotBytes());
@@ -208,7 +208,7 @@ public final class Slabs {
             ? classes.slotBytes(sizeClass)
             : Blocks.BLOCK_BYTES << classes.slabOrder(sizeClass);
     long neededBytes = unloadedBytes + Math.max(growth.bytes(), leastBytes);
-    long usableBytes = growth.kind() == Growth.Kind.HELP ? reservedBytes / 2 : 0;
+    long usableBytes = growth.kind() == MemoryDemand.Kind.HELP ? reservedBytes / 2 : 0;
     return !isOverdrawn()
         && bytesAboveReserve() + usableBytes + spareBytes - neededBytes >= earlierBytes;
   }
@@ -235,7 +235,7 @@ public final class Slabs {
 
   /** Whether the next entry should wait, because memory is nearly used up and some is coming. */
   public boolean awaitsRelief() {
-    return blocks.freeBytes() < reservedBytes / 4 && relief.comes();
+    return blocks.freeBytes() < reservedBytes / 4 && relief.requestMemory();
   }
 
   // Slots and pages.

@@ -6,12 +6,12 @@ import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.TimerQueue;
 import io.apexkv.kernel.peer.Outbox;
+import io.apexkv.kernel.store.lsm.LsmVersion;
+import io.apexkv.kernel.store.lsm.Manifest;
 import io.apexkv.kernel.store.snapshot.Pace;
 import io.apexkv.kernel.store.snapshot.SnapshotFiles;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.snapshot.SnapshotWriter;
-import io.apexkv.kernel.store.table.Runs;
-import io.apexkv.kernel.store.table.TableRows;
 import io.apexkv.kernel.wire.Piece;
 import java.nio.ByteBuffer;
 import java.util.Objects;
@@ -38,7 +38,7 @@ final class SnapshotFetch {
   /** Of the last snapshot that was begun. */
   private @Nullable Download download;
 
-  private TableRows rows = new TableRows(0, 0);
+  private Manifest rows = new Manifest(0, 0);
   private @Nullable TableFetch tables;
 
   /** What the snapshot is stamped with here. */
@@ -86,7 +86,7 @@ final class SnapshotFetch {
     Download.Origin origin =
         new Download.Origin(peer, group, offeredSequence, offered.payloadBytes());
     download = new Download(link, origin, writer, nowNanos);
-    rows = new TableRows(group, offered.sessionBytes());
+    rows = new Manifest(group, offered.sessionBytes());
     if (files.fits(group, offered.payloadBytes())) {
       writer.begin(files.next(group), sequence);
     } else {
@@ -205,7 +205,7 @@ final class SnapshotFetch {
       drop();
       return false;
     }
-    if (tables == null && rows.areWhole()) {
+    if (tables == null && rows.isComplete()) {
       tables = new TableFetch(link, owner.tables(), source(), fetched, rows.runs());
     }
     switch (tables == null ? TableFetch.Progress.WHOLE : tables.flush(nowNanos)) {
@@ -220,7 +220,7 @@ final class SnapshotFetch {
   }
 
   private void arrived(SnapshotHeader whole) {
-    Runs runs = tables == null ? Runs.none() : tables.runs();
+    LsmVersion runs = tables == null ? LsmVersion.none() : tables.runs();
     isEnding = false;
     header = null;
     tables = null;

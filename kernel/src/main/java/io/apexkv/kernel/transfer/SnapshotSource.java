@@ -7,11 +7,11 @@ import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.peer.Outbox;
+import io.apexkv.kernel.store.lsm.sstable.SsTable;
 import io.apexkv.kernel.store.snapshot.Pace;
 import io.apexkv.kernel.store.snapshot.SnapshotFiles;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.snapshot.SnapshotWriter;
-import io.apexkv.kernel.store.table.SortedTable;
 import io.apexkv.kernel.store.wal.Disk;
 import io.apexkv.kernel.store.wal.Sectors;
 import io.apexkv.kernel.wire.Fetch;
@@ -112,7 +112,7 @@ final class SnapshotSource {
               !outbox.isUp(peer) || send(peer, group, sequence, offset) || nowNanos >= untilNanos;
       Request request = new Request(group, sequence, offset, Fetch.bytes(frame, body), receiver);
       waiting.add(request);
-      if (SortedTable.isSequence(sequence)) {
+      if (SsTable.isSequence(sequence)) {
         owner.tables().servesPeer(peer, group, sequence, offset);
       } else if (leftBytes(request) > 0) {
         owner.servesPeer(group, leftBytes(request) <= request.bytes());
@@ -126,7 +126,7 @@ final class SnapshotSource {
   /** A client asks for a piece; the body is valid. Returns false if too many wait. */
   boolean onClientFetch(ByteBuffer frame, int body, PieceReceiver receiver) {
     Request request = Request.of(frame, body, receiver);
-    if (SortedTable.isSequence(request.sequence())) {
+    if (SsTable.isSequence(request.sequence())) {
       owner.tables().servesClient(request.group(), request.sequence());
     } else if (leftBytes(request) > 0) {
       owner.servesClient(
@@ -156,20 +156,20 @@ final class SnapshotSource {
 
   /** Tables have no pace, as in a merge: the log's bytes would earn them far too little. */
   private boolean mayRead(Request request) {
-    return SortedTable.isSequence(request.sequence()) || pace.allows(leftBytes(request));
+    return SsTable.isSequence(request.sequence()) || pace.allows(leftBytes(request));
   }
 
   /** Payload from the piece that is asked for to the end; 0 if the snapshot is gone. */
   private long leftBytes(Request request) {
-    SortedTable table = table(request);
+    SsTable table = table(request);
     SnapshotHeader header = newest(request);
     long bytes = table != null ? table.payloadBytes() : header != null ? header.payloadBytes() : 0;
     return Math.max(0, bytes - request.offset());
   }
 
   /** The table that is asked for; null if it is gone, or if a snapshot is asked for. */
-  private @Nullable SortedTable table(Request request) {
-    return SortedTable.isSequence(request.sequence())
+  private @Nullable SsTable table(Request request) {
+    return SsTable.isSequence(request.sequence())
         ? owner.tables().serve(request.group(), request.sequence())
         : null;
   }
@@ -183,7 +183,7 @@ final class SnapshotSource {
     int readBytes = Math.min(MOST_READ_BYTES, buffer.capacity());
     int mostBytes = Math.min(request.bytes(), Sectors.payloadCapacity(readBytes));
     int bytes = (int) Math.min(leftBytes, mostBytes);
-    SortedTable table = table(request);
+    SsTable table = table(request);
     FileId file = table == null ? files.newestFile(request.group()) : table.file();
     long fileOffset = SnapshotWriter.fileOffset(request.offset());
     isReading = true;
@@ -202,7 +202,7 @@ final class SnapshotSource {
   private void wasRead(
       Request request, FileId file, long fileOffset, int bytes, DiskStatus status) {
     isReading = false;
-    SortedTable table = table(request);
+    SsTable table = table(request);
     if (table == null && newest(request) == null) {
       return; // a newer one counts, and this one may be written over
     }

@@ -2,11 +2,11 @@ package io.apexkv.kernel.transfer;
 
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.TimerQueue;
+import io.apexkv.kernel.store.lsm.LsmVersion;
+import io.apexkv.kernel.store.lsm.TableTransfers;
+import io.apexkv.kernel.store.lsm.sstable.SsTable;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.snapshot.SnapshotWriter;
-import io.apexkv.kernel.store.table.Runs;
-import io.apexkv.kernel.store.table.SortedTable;
-import io.apexkv.kernel.store.table.TableExchange;
 import java.nio.ByteBuffer;
 
 /**
@@ -25,11 +25,11 @@ final class TableFetch {
   }
 
   private final Download.Link link;
-  private final TableExchange tables;
+  private final TableTransfers tables;
   private final int source;
   private final long group;
   private final long payloadBytes;
-  private final Runs runs;
+  private final LsmVersion runs;
 
   /** The table at hand, and its download while there is one. */
   private int place;
@@ -39,7 +39,8 @@ final class TableFetch {
   private boolean isEnding;
   private boolean hasFailed;
 
-  TableFetch(Download.Link link, TableExchange tables, int source, SnapshotHeader of, Runs runs) {
+  TableFetch(
+      Download.Link link, TableTransfers tables, int source, SnapshotHeader of, LsmVersion runs) {
     this.link = link;
     this.tables = tables;
     this.source = source;
@@ -48,7 +49,7 @@ final class TableFetch {
     this.runs = runs;
   }
 
-  Runs runs() {
+  LsmVersion runs() {
     return runs;
   }
 
@@ -67,7 +68,7 @@ final class TableFetch {
     return hasFailed ? Progress.FAILED : download == null ? Progress.WHOLE : Progress.FETCHING;
   }
 
-  private SortedTable table() {
+  private SsTable table() {
     return runs.tables().get(place);
   }
 

@@ -1,8 +1,8 @@
 package io.apexkv.kernel.transfer;
 
+import io.apexkv.kernel.store.lsm.LsmVersion;
+import io.apexkv.kernel.store.lsm.TableTransfers;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
-import io.apexkv.kernel.store.table.Runs;
-import io.apexkv.kernel.store.table.TableExchange;
 
 /** What the node around transfers knows and does. */
 public interface TransferOwner {
@@ -49,12 +49,12 @@ public interface TransferOwner {
   void release();
 
   /** This node's tables; asked for only if a snapshot names any, or somebody fetches one. */
-  default TableExchange tables() {
+  default TableTransfers tables() {
     throw new UnsupportedOperationException("this node has no tables");
   }
 
   /** The snapshot that arrives next names these tables, which are whole and durable. */
-  default void tablesArrived(long group, Runs runs) {}
+  default void tablesArrived(long group, LsmVersion runs) {}
 
   /** The snapshot is whole and durable. */
   void arrived(SnapshotHeader header, long sequence);

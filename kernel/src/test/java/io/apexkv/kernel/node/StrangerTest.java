@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apexkv.kernel.Claim;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.kit.Configs;
-import io.apexkv.kernel.store.wal.OwnRow;
+import io.apexkv.kernel.store.wal.BootRecord;
 import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.kernel.store.wal.SuperblockFile;
 import io.apexkv.kernel.store.wal.SuperblockFiles;
@@ -79,7 +79,7 @@ class StrangerTest {
 
   private static void readmit(MiniCluster cluster, MiniServer server) {
     Superblock next =
-        OwnRow.readmitted(superblock(server)).withSequence(file(server).nextSequence());
+        BootRecord.readmitted(superblock(server)).withSequence(file(server).nextSequence());
     next.encode(
         ByteBuffer.wrap(server.files.get(Superblock.FILE)),
         (int) Superblock.slotOffset(next.sequence()));

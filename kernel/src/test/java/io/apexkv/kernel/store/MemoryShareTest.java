@@ -69,7 +69,7 @@ class MemoryShareTest {
     Prng prng = new Prng(1);
     int itemBytes = Items.bytes(KEY_BYTES, valueBytes);
     long keys = 0;
-    Growth growth = new Growth().item(Growth.Kind.VALUE, KEY_BYTES, valueBytes);
+    MemoryDemand growth = new MemoryDemand().item(MemoryDemand.Kind.VALUE, KEY_BYTES, valueBytes);
     for (; slabs.hasRoomFor(growth); keys++) {
       int pages = table.pages();
       table.insert(prng.next(), slabs.allocate(itemBytes));

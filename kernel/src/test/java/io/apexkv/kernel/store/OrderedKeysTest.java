@@ -288,7 +288,7 @@ class OrderedKeysTest {
   @Test
   void theKeysOfAFullMemoryFitIntoItAgainWhenTheyAreLoaded() {
     Pair full = new Pair(30);
-    Growth growth = new Growth().item(Growth.Kind.VALUE, 4, 0);
+    MemoryDemand growth = new MemoryDemand().item(MemoryDemand.Kind.VALUE, 4, 0);
     for (int i = 0; full.slabs.hasRoomFor(growth); i++) {
       full.put(key(0, i), 0);
     }

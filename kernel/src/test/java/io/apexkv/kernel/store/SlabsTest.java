@@ -68,12 +68,12 @@ class SlabsTest {
     return (4L >> classes.slabOrder(sizeClass)) * classes.slabSlots(sizeClass);
   }
 
-  private static Growth growth(Growth.Kind kind, int bytes) {
-    return new Growth().set(kind, bytes, bytes);
+  private static MemoryDemand growth(MemoryDemand.Kind kind, int bytes) {
+    return new MemoryDemand().set(kind, bytes, bytes);
   }
 
   /** Allocates slots of 2 KiB as long as a leader would accept them. */
-  private static List<Long> store(Slabs slabs, Growth.Kind kind) {
+  private static List<Long> store(Slabs slabs, MemoryDemand.Kind kind) {
     List<Long> slots = new ArrayList<>();
     while (slabs.hasRoomFor(growth(kind, 2048))) {
       slots.add(slabs.allocate(2048));
@@ -84,11 +84,11 @@ class SlabsTest {
   @Test
   void valuesLeaveTheReserveHelpLeavesHalfOfItAndUpkeepNothing() {
     Slabs slabs = new Slabs(new HeapMemory(CHUNK_BYTES, 3), 3, 2 * CHUNK_BYTES);
-    assertEquals(32, store(slabs, Growth.Kind.VALUE).size());
-    assertEquals(32, store(slabs, Growth.Kind.HELP).size());
+    assertEquals(32, store(slabs, MemoryDemand.Kind.VALUE).size());
+    assertEquals(32, store(slabs, MemoryDemand.Kind.HELP).size());
     assertFalse(slabs.isShort());
     for (int slot = 0; slot < 33; slot++) {
-      assertTrue(slabs.hasRoomFor(growth(Growth.Kind.UPKEEP, 2048)));
+      assertTrue(slabs.hasRoomFor(growth(MemoryDemand.Kind.UPKEEP, 2048)));
       assertEquals(0, slabs.overflowBytes());
       slabs.allocate(2048);
       assertTrue(slabs.isShort());
@@ -100,15 +100,15 @@ class SlabsTest {
   @Test
   void aDeletionMakesRoomForItsOwnSizeThoughNoBlockIsFree() {
     Slabs slabs = new Slabs(new HeapMemory(CHUNK_BYTES, 3), 3, CHUNK_BYTES);
-    slabs.free(store(slabs, Growth.Kind.VALUE).getFirst());
-    assertFalse(slabs.hasRoomFor(growth(Growth.Kind.VALUE, 4096)));
-    assertEquals(1, store(slabs, Growth.Kind.VALUE).size());
+    slabs.free(store(slabs, MemoryDemand.Kind.VALUE).getFirst());
+    assertFalse(slabs.hasRoomFor(growth(MemoryDemand.Kind.VALUE, 4096)));
+    assertEquals(1, store(slabs, MemoryDemand.Kind.VALUE).size());
   }
 
   @Test
   void whatIsAcceptedOrStillToBeLoadedCountsAsStored() {
     Slabs slabs = new Slabs(new HeapMemory(CHUNK_BYTES, 3), 3, CHUNK_BYTES);
-    Growth chunk = growth(Growth.Kind.VALUE, CHUNK_BYTES);
+    MemoryDemand chunk = growth(MemoryDemand.Kind.VALUE, CHUNK_BYTES);
     slabs.accept(CHUNK_BYTES);
     assertFalse(slabs.hasRoomFor(chunk));
     slabs.settle(CHUNK_BYTES);
@@ -122,26 +122,26 @@ class SlabsTest {
   void memoryThatTheMachineDoesNotGiveIsNoRoom() {
     HeapMemory memory = new HeapMemory(CHUNK_BYTES, 4);
     memory.givesAtMost(2);
-    assertTrue(store(new Slabs(memory, 4, 0), Growth.Kind.VALUE).size() <= 2 * 32);
+    assertTrue(store(new Slabs(memory, 4, 0), MemoryDemand.Kind.VALUE).size() <= 2 * 32);
     assertEquals(0, memory.overflow());
   }
 
   @Test
   void anEntryWaitsOnlyIfMemoryIsNearlyUsedUpAndSomeIsComing() {
     Slabs slabs = new Slabs(new HeapMemory(CHUNK_BYTES, 2), 2, CHUNK_BYTES);
-    boolean[] comes = {true};
+    boolean[] requestMemory = {true};
     slabs.getReliefFrom(
-        new MemoryRelief() {
+        new MemoryReclaimer() {
           @Override
-          public boolean comes() {
-            return comes[0];
+          public boolean requestMemory() {
+            return requestMemory[0];
           }
         });
     slabs.allocate(CHUNK_BYTES);
     assertFalse(slabs.awaitsRelief());
     slabs.allocate(CHUNK_BYTES);
     assertTrue(slabs.awaitsRelief());
-    comes[0] = false;
+    requestMemory[0] = false;
     assertFalse(slabs.awaitsRelief());
   }
 

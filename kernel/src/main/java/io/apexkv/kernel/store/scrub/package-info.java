@@ -1,11 +1,6 @@
 /**
- * Finds damage before anybody needs the damaged bytes.
- *
- * <ul>
- *   <li><em>scrub</em>: a pass over all files of a running node. {@link
- *       io.apexkv.kernel.store.scrub.Scrub} reads them, {@code ScrubPace} says when.
- *   <li>{@code ScrubbedFiles}: the files of one kind. Their owner knows what must be in them, and
- *       repairs them.
- * </ul>
+ * Background verification of checksums, which finds latent corruption before the data is needed.
+ * The {@code Scrubber} reads all files at the rate of the {@code ScrubRateLimiter}. Each kind of
+ * file has a {@code ScrubTarget}, which starts its repair.
  */
 package io.apexkv.kernel.store.scrub;

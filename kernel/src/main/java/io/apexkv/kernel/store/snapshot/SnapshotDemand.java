@@ -36,7 +36,7 @@ final class SnapshotDemand {
   /** By group: until when its newest snapshot should stay the newest. */
   private final LongLongMap keptUntilNanos = new LongLongMap(Long.MIN_VALUE);
 
-  private final LongMap<ClientKeep> clientKeeps = new LongMap<>();
+  private final LongMap<SnapshotRetention> clientKeeps = new LongMap<>();
 
   /** By group: an applied entry that a repair wants to be in a snapshot. */
   private final LongLongMap wantedIndexes = new LongLongMap(0);
@@ -69,10 +69,10 @@ final class SnapshotDemand {
   }
 
   /** Of a group for which some client has asked. */
-  ClientKeep ofClients(long group) {
-    ClientKeep known = clientKeeps.get(group);
+  SnapshotRetention ofClients(long group) {
+    SnapshotRetention known = clientKeeps.get(group);
     if (known == null) {
-      known = new ClientKeep(keptNanos);
+      known = new SnapshotRetention(keptNanos);
       clientKeeps.put(group, known);
     }
     return known;

@@ -86,7 +86,7 @@ public final class SnapshotFiles {
   private final List<FileId> spoiled = new ArrayList<>();
   private final List<FileId> all = new ArrayList<>();
   private boolean isDeleting;
-  private FileRoom room = FileRoom.UNKNOWN;
+  private SnapshotSpaceBudget room = SnapshotSpaceBudget.UNKNOWN;
 
   /**
    * Files that are not read yet.
@@ -447,7 +447,7 @@ public final class SnapshotFiles {
     long needs = SnapshotWriter.fileBytes(payloadBytes);
     return !spoiled.contains(next(group))
         && has >= needs
-        && !(room.isScarce() && isOversized(has, payloadBytes))
+        && !(room.isLow() && isOversized(has, payloadBytes))
         && has <= Math.max(LEAST_BYTES, MOST_TIMES * needs);
   }
 
@@ -460,7 +460,7 @@ public final class SnapshotFiles {
     FileId file = next(group);
     Pair pair = pair(group);
     long exactBytes = exactFileBytes(payloadBytes);
-    long mostBytes = room.mostBytes(group, payloadBytes) & -Sectors.BLOCK_BYTES;
+    long mostBytes = room.maxBytes(group, payloadBytes) & -Sectors.BLOCK_BYTES;
     if (mostBytes < exactBytes) {
       refused(file, exactBytes);
       then.made(false);
@@ -471,10 +471,10 @@ public final class SnapshotFiles {
       pair.spare.outgrown();
     }
     // With little room, fits() would refuse a larger file than the usual one, again and again.
-    long largerBytes = room.isScarce() ? 0 : PAIR_TIMES * exactBytes - newestBytes(group);
+    long largerBytes = room.isLow() ? 0 : PAIR_TIMES * exactBytes - newestBytes(group);
     long pairBytes = Math.max(newFileBytes(payloadBytes), largerBytes);
     long bytes = Math.min(fileBytes(pair.spare, payloadBytes), Math.min(pairBytes, mostBytes));
-    Runnable create = () -> room.clear(bytes, () -> create(file, bytes, then));
+    Runnable create = () -> room.reclaim(bytes, () -> create(file, bytes, then));
     if (pair.bytes[place(file)] == ABSENT && !spoiled.contains(file)) {
       create.run();
     } else {
@@ -482,18 +482,18 @@ public final class SnapshotFiles {
     }
   }
 
-  /** See {@link FileRoom#admits}. */
+  /** See {@link SnapshotSpaceBudget#admits}. */
   public boolean admits(SnapshotHeader offered) {
     return room.admits(offered.group(), offered.payloadBytes());
   }
 
   /** From now on new files get their room from there. */
-  public void getRoomFrom(FileRoom newRoom) {
+  public void getRoomFrom(SnapshotSpaceBudget newRoom) {
     room = newRoom;
   }
 
   boolean isRoomScarce() {
-    return room.isScarce();
+    return room.isLow();
   }
 
   /**
@@ -503,7 +503,7 @@ public final class SnapshotFiles {
     return newest(group) != null // the files of a dropped replica are only deleted
         && !isLost(group)
         && isOversized(newestBytes(group), payloadBytes)
-        && room.mostBytes(group, payloadBytes) >= leastFileBytes(payloadBytes);
+        && room.maxBytes(group, payloadBytes) >= leastFileBytes(payloadBytes);
   }
 
   private static boolean isOversized(long fileBytes, long payloadBytes) {

@@ -21,7 +21,7 @@ final class SnapshotLoad {
   private final GroupState state;
   private final SnapshotHeader header;
   private final SnapshotReader reader;
-  private final TableKeeper tables;
+  private final SnapshotListener tables;
   private long sessionBytesLeft;
   private long itemBytesLeft;
   private long digest;
@@ -52,7 +52,7 @@ final class SnapshotLoad {
       GroupState state,
       SnapshotHeader header,
       SnapshotReader reader,
-      TableKeeper tables,
+      SnapshotListener tables,
       Knobs knobs) {
     this.knobs = knobs;
     this.tables = tables;

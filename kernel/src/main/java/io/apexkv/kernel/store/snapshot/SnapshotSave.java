@@ -122,7 +122,7 @@ final class SnapshotSave implements ItemSink, SessionSweep.Output {
 
   private boolean owesRows() {
     DiskTier cold = state.engine().diskTier();
-    return cold != null && cold.owesRows();
+    return cold != null && cold.isWritingManifest();
   }
 
   /** Whether {@link #walk} goes on though nothing happens until then. */

@@ -6,22 +6,22 @@ import java.util.List;
 import java.util.function.LongPredicate;
 
 /**
- * How much of the disk the snapshots of all groups need, and which of their files can go.
+ * Accounts for the disk space that the snapshots of all groups need, and finds files to delete.
  *
- * <p>A group needs only the file of its newest snapshot. The other one is <em>idle</em> unless it
- * is being written. Groups are saved in turn, so the node needs room for one file of each group,
- * and for one more.
+ * <p>A group needs only the file of its newest snapshot. Its other file is <em>idle</em> unless it
+ * is being written. Groups are saved in turn, so the node needs space for one file of each group,
+ * plus one.
  */
 public final class SnapshotSpace {
   private final List<GroupState> groups;
   private final SnapshotFiles files;
   private final LongPredicate isWritten;
 
-  /** By group. To count them takes a walk through all sessions. */
+  /** Cached by group, because counting visits all sessions. */
   private final LongLongMap sessionBytes = new LongLongMap(-1);
 
   private long usualBytes;
-  private long leastBytes;
+  private long minBytes;
   private long roundBytes;
   private long promisedBytes;
 
@@ -34,7 +34,7 @@ public final class SnapshotSpace {
     this.isWritten = isWritten;
   }
 
-  /** Counts the sessions anew, for the next {@link #measure}. */
+  /** Counts the sessions again, for the next {@link #measure}. */
   public void measureSessions() {
     for (int i = 0; i < groups.size(); i++) {
       GroupState state = groups.get(i);
@@ -57,27 +57,27 @@ public final class SnapshotSpace {
       long payloadBytes = payloadBytes(state);
       long newest = files.newestBytes(state.group());
       long usual = SnapshotFiles.newFileBytes(payloadBytes);
-      long least = SnapshotFiles.leastFileBytes(payloadBytes);
+      long min = SnapshotFiles.leastFileBytes(payloadBytes);
       promisedBytes += state.promisedBytes();
       usualBytes += Math.max(newest, usual);
-      newestBytes += Math.max(newest, least);
+      newestBytes += Math.max(newest, min);
       largestUsual = Math.max(largestUsual, usual);
-      largestLeast = Math.max(largestLeast, least);
-      largestTwice = Math.max(largestTwice, Math.min(newest, least));
+      largestLeast = Math.max(largestLeast, min);
+      largestTwice = Math.max(largestTwice, Math.min(newest, min));
     }
     usualBytes += largestUsual;
-    leastBytes = newestBytes + largestLeast;
+    minBytes = newestBytes + largestLeast;
     roundBytes = newestBytes + largestTwice;
   }
 
-  /** The room in which all groups can be saved again and again. */
+  /** The space in which all groups can be saved again and again. */
   public long usualBytes() {
     return usualBytes;
   }
 
-  /** The same with files in which the data can hardly grow. */
-  public long leastBytes() {
-    return leastBytes;
+  /** Like {@link #usualBytes}, with files that have almost no headroom. */
+  public long minBytes() {
+    return minBytes;
   }
 
   /** See {@link GroupState#promisedBytes}. */
@@ -85,7 +85,7 @@ public final class SnapshotSpace {
     return promisedBytes;
   }
 
-  /** The room in which each group can be saved once more, in such files. */
+  /** The space in which each group can be saved once more, in such files. */
   public long roundBytes() {
     return roundBytes;
   }
@@ -122,10 +122,10 @@ public final class SnapshotSpace {
    * The largest file of a group beside which any group's snapshot can still be replaced by one of
    * its size. A larger one could stay for ever.
    *
-   * @param roomBytes for all snapshots
+   * @param spaceBytes for all snapshots
    */
-  public long replaceableBytes(long group, long roomBytes) {
-    long leftBytes = roomBytes;
+  public long replaceableBytes(long group, long spaceBytes) {
+    long leftBytes = spaceBytes;
     long largestOther = 0;
     for (GroupState state : groups) {
       long newest = state.group() == group ? 0 : files.newestBytes(state.group());
@@ -158,7 +158,7 @@ public final class SnapshotSpace {
     return false;
   }
 
-  /** A group whose data has shrunk, so that a new snapshot would give room back; or null. */
+  /** A group whose data has shrunk, so that a new snapshot would give space back; or null. */
   @Nullable
   GroupState shrunk(LongPredicate maySave) {
     for (int i = 0; i < groups.size(); i++) {

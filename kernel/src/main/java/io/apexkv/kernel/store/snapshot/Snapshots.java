@@ -69,7 +69,7 @@ public final class Snapshots implements SnapshotScheduler {
   /** Those whose state is still to be loaded, in the order in which that is tried. */
   private final ArrayDeque<GroupState> unloaded = new ArrayDeque<>();
 
-  private TableKeeper tables = TableKeeper.NONE;
+  private SnapshotListener tables = SnapshotListener.NONE;
   private long nextSequence;
 
   private @Nullable SnapshotSave save;
@@ -158,7 +158,7 @@ public final class Snapshots implements SnapshotScheduler {
   }
 
   /** From now on the tables that snapshots name are kept there. */
-  public void keepTablesIn(TableKeeper keeper) {
+  public void keepTablesIn(SnapshotListener keeper) {
     tables = keeper;
   }
 

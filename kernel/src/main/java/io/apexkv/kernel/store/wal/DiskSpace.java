@@ -11,11 +11,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * How large the node's files are, and how large they may become together: the <em>capacity</em>.
- * That is their size and the free space, so it changes only when somebody else takes or gives room.
+ * Tracks the sizes of the node's files, and their <em>capacity</em>: their total size plus the free
+ * space. The capacity changes only when another process uses or frees space.
  *
- * <p>The host reads the free space while files are being made and deleted. So a reading gives only
- * a range for the capacity, which moves just as far as it must to lie in that range.
+ * <p>The host samples the free space while files are being created and deleted. So a sample gives
+ * only a range, and the capacity moves just enough to lie in that range.
  */
 public final class DiskSpace {
   private static final long UNKNOWN = -1;
@@ -29,27 +29,27 @@ public final class DiskSpace {
   private final long[] kindBytes = new long[FileId.Kind.values().length];
   private long ownBytes;
   private long capacityBytes = UNKNOWN;
-  private long toldFreeBytes = UNKNOWN;
+  private long reportedFreeBytes = UNKNOWN;
   private boolean isListed;
 
-  /** Of the files that are being made or deleted. */
+  /** The size of the files that are being created or deleted. */
   private long changingBytes;
 
-  /** Of the files that were made since the last reading, and of those that went. */
-  private long madeBytes;
+  /** The size of the files that were created since the last sample. */
+  private long createdBytes;
 
-  private long goneBytes;
+  private long deletedBytes;
 
   DiskSpace() {}
 
   /** The host has read how much of the disk is free. */
   public void read(long freeBytes) {
-    toldFreeBytes = freeBytes;
+    reportedFreeBytes = freeBytes;
     if (isListed) {
-      long least = Math.max(0, freeBytes + ownBytes - changingBytes - madeBytes);
-      capacityBytes = Math.clamp(capacityBytes, least, freeBytes + ownBytes + goneBytes);
-      madeBytes = 0;
-      goneBytes = 0;
+      long min = Math.max(0, freeBytes + ownBytes - changingBytes - createdBytes);
+      capacityBytes = Math.clamp(capacityBytes, min, freeBytes + ownBytes + deletedBytes);
+      createdBytes = 0;
+      deletedBytes = 0;
     }
   }
 
@@ -68,7 +68,7 @@ public final class DiskSpace {
     return Math.max(0, capacityBytes - ownBytes);
   }
 
-  /** Whether a file is being made or deleted. */
+  /** Whether a file is being created or deleted. */
   public boolean isChanging() {
     return changingBytes > 0;
   }
@@ -97,7 +97,7 @@ public final class DiskSpace {
 
   /**
    * A ballast file that somebody else has deleted or cut short, or null. It counts until it is
-   * deleted here too. Rarely it is a whole one, which was being made during the list.
+   * deleted here too. Rarely it is a whole one, which was being created during the list.
    */
   public @Nullable FileId lostBallast() {
     return lostBallast.isEmpty() ? null : lostBallast.first();
@@ -117,8 +117,8 @@ public final class DiskSpace {
         }
       }
     }
-    if (toldFreeBytes != UNKNOWN) {
-      read(toldFreeBytes);
+    if (reportedFreeBytes != UNKNOWN) {
+      read(reportedFreeBytes);
     }
   }
 
@@ -145,19 +145,19 @@ public final class DiskSpace {
     changingBytes -= bytes;
     lostBallast.remove(file);
     if (status == DiskStatus.OK) {
-      madeBytes += bytes;
+      createdBytes += bytes;
       return;
     }
     if (status == DiskStatus.NO_SPACE && isKnown()) {
       capacityBytes = Math.min(capacityBytes, ownBytes - 1);
     }
-    goneBytes += remove(file);
+    deletedBytes += remove(file);
   }
 
   /** A write has ended here, which extends a file that was cut short. */
   void reaches(FileId file, long end) {
     if (end > bytes(file)) {
-      madeBytes += end - remove(file);
+      createdBytes += end - remove(file);
       add(file, end);
     }
   }
@@ -171,7 +171,7 @@ public final class DiskSpace {
 
   void deleted(FileId file, long bytes) {
     changingBytes -= bytes;
-    goneBytes += remove(file);
+    deletedBytes += remove(file);
   }
 
   private void add(FileId file, long bytes) {

@@ -180,7 +180,7 @@ final class GroupLog {
    */
   long oldestNeededSegment() {
     long oldest = segmentBehind(coveredIndex);
-    ParkedRun filled = outdatedRun();
+    ParkedFileIndex filled = outdatedRun();
     return filled == null ? oldest : Math.min(oldest, LogIndex.segmentOf(oldestFillOf(filled)));
   }
 
@@ -190,11 +190,11 @@ final class GroupLog {
    * them.
    */
   @Nullable
-  ParkedRun outdatedRun() {
-    ParkedRun filled = null;
+  ParkedFileIndex outdatedRun() {
+    ParkedFileIndex filled = null;
     long oldest = Long.MAX_VALUE;
     for (int place = 0; place < parked.runs().size(); place++) {
-      ParkedRun run = parked.runs().get(place);
+      ParkedFileIndex run = parked.runs().get(place);
       long position = oldestFillOf(run);
       if (position < oldest && !run.isDamaged()) {
         filled = run;
@@ -205,7 +205,7 @@ final class GroupLog {
   }
 
   /** The position of that fill. */
-  long oldestFillOf(ParkedRun run) {
+  long oldestFillOf(ParkedFileIndex run) {
     return index.holes().oldestFillOf(run.placeholders(), coveredIndex);
   }
 

@@ -6,11 +6,11 @@ import io.apexkv.kernel.HaltReason;
 import java.nio.ByteBuffer;
 
 /**
- * Steps over a damaged batch, if the next one proves that it held only plain entries. They become
- * holes: the log knows their indexes and terms from the next batch's directory.
+ * Lets log recovery skip a corrupt batch, if the next batch proves that it held only plain entries.
+ * They become holes, whose indexes and terms are known from the next batch's directory.
  *
- * <p>Only the header and the directory of the next batch must be intact. They were written when the
- * damaged batch was durable, so the rest of that batch may be torn, or be the next damage.
+ * <p>Only the header and directory of the next batch must be intact. They were written after the
+ * corrupt batch was durable, so the rest of the next batch may be torn or corrupt.
  */
 final class HoleScan {
 
@@ -25,7 +25,7 @@ final class HoleScan {
   private long segment;
 
   /**
-   * A scan behind the last batch of the replay.
+   * A scan after the last batch of the replay.
    *
    * @param steppedOver runs when the damaged batch is the replay's last one
    * @param otherwise runs if nobody knows that it was plain; nothing has changed then
@@ -54,7 +54,7 @@ final class HoleScan {
     }
   }
 
-  /** The first batch of a boot has hard states, so a plain one follows its own boot's last. */
+  /** The first batch of recovery has hard states, so a plain one follows its own boot's last. */
   private long lostSequence() {
     return replay.last().sequence + 1;
   }
@@ -72,13 +72,13 @@ final class HoleScan {
     }
   }
 
-  /** The first sector of any batch behind the damaged one must begin its successor. */
+  /** The first sector of any batch after the damaged one must begin its successor. */
   private void findLaterSector() {
     for (int at = 0; at < window.bytes(); at += Sectors.SECTOR_BYTES) {
       if (isValid(at) && Sectors.sequence(window.buffer(), at) > lostSequence()) {
         int offset = window.offset() + at;
         if (offset % Sectors.BLOCK_BYTES == 0) {
-          window.read(window.file(), offset, this::judge);
+          window.read(window.file(), offset, this::verify);
         } else {
           otherwise.run();
         }
@@ -89,7 +89,7 @@ final class HoleScan {
   }
 
   /** The window begins with that sector. */
-  private void judge() {
+  private void verify() {
     ByteBuffer header = window.buffer();
     int rows = header.getInt(DIRECTORY_ROWS_AT);
     BatchRef lost = previous(header, 0);

@@ -5,7 +5,7 @@ import io.apexkv.kernel.base.Nullable;
 import java.util.List;
 
 /**
- * What a boot has found behind the last intact batch.
+ * What recovery found after the last intact batch of the write-ahead log.
  *
  * @param highestBoot the highest boot counter in any valid stamp
  * @param isTorn whether a crash has left a part of a batch there
@@ -17,11 +17,11 @@ import java.util.List;
 record LogEnd(
     long highestBoot,
     boolean isTorn,
-    @Nullable Loss loss,
+    @Nullable LogLoss loss,
     List<FileId> lostFiles,
     List<DamagedRange> blocks) {
 
-  /** Of a log without segments. */
+  /** The end of a log without segments. */
   static final LogEnd EMPTY = new LogEnd(0, false, null, List.of(), List.of());
 
   boolean isUndamaged() {

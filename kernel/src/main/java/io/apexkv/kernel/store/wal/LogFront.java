@@ -58,7 +58,7 @@ final class LogFront {
   /** See {@link Wal#pinnedBytes}. */
   long pinnedBytes(GroupLog log, long index, BatchRef last) {
     long bytes = bytesBehind(log, Math.max(index, log.firstPinning() - 1), last);
-    ParkedRun outdated = log.outdatedRun();
+    ParkedFileIndex outdated = log.outdatedRun();
     if (outdated != null) {
       bytes = Math.max(bytes, bytesFrom(log.oldestFillOf(outdated), last));
     }

@@ -9,8 +9,8 @@ import java.nio.ByteBuffer;
 import java.util.function.LongConsumer;
 
 /**
- * The entries of one group that are not where its {@link LogIndex} says, because their batch is
- * lost. Each is an <em>open</em> hole, or stands in a FILL record of a later batch.
+ * Tracks the log entries of one group whose batch is corrupt. Each is an <em>open</em> hole, or was
+ * repaired by a FILL record in a later batch.
  */
 final class LogHoles {
 
@@ -57,8 +57,8 @@ final class LogHoles {
   }
 
   /**
-   * The position of the oldest fill for a parked placeholder behind an index; {@link
-   * Long#MAX_VALUE} if there is none.
+   * The position of the oldest fill for a parked placeholder after an index; {@link Long#MAX_VALUE}
+   * if there is none.
    */
   long oldestFillOf(IndexRanges placeholders, long index) {
     long oldest = Long.MAX_VALUE;

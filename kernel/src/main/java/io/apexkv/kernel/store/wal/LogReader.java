@@ -52,7 +52,7 @@ final class LogReader implements ParkedReader.Owner {
   }
 
   private final Disk disk;
-  private final ReadBatches batches;
+  private final LogReadBuffer batches;
   private final ParkedReader parkedReader;
   private final ByteBuffer window;
   private final Segments segments;
@@ -83,10 +83,10 @@ final class LogReader implements ParkedReader.Owner {
   /** Where the search for the leading one began; a truncation may have moved it since. */
   private long markPosition;
 
-  private ObjLongConsumer<ParkedRun> parkedDamage = (run, fileOffset) -> {};
+  private ObjLongConsumer<ParkedFileIndex> parkedDamage = (run, fileOffset) -> {};
 
   /** The parked file that was last read. */
-  private @Nullable ParkedRun parkedRun;
+  private @Nullable ParkedFileIndex parkedRun;
 
   /** What is being read. */
   private FileId file = new FileId(FileId.Kind.WAL, 1);
@@ -115,7 +115,7 @@ final class LogReader implements ParkedReader.Owner {
     this.segments = segments;
     this.lost = lost;
     this.lastDurable = lastDurable;
-    this.batches = new ReadBatches(sectors, window);
+    this.batches = new LogReadBuffer(sectors, window);
     this.parkedReader = new ParkedReader(disk, sectors, window, this);
     this.window = window;
     this.segmentBytes = segmentBytes;
@@ -259,13 +259,13 @@ final class LogReader implements ParkedReader.Owner {
   }
 
   @Override
-  public void damaged(ParkedRun run, long fileOffset) {
+  public void damaged(ParkedFileIndex run, long fileOffset) {
     parkedDamage.accept(run, fileOffset);
     finish(0, 0);
   }
 
   /** Who hears of damage in a parked file. The read then ends without entries. */
-  void onParkedDamage(ObjLongConsumer<ParkedRun> listener) {
+  void onParkedDamage(ObjLongConsumer<ParkedFileIndex> listener) {
     parkedDamage = listener;
   }
 

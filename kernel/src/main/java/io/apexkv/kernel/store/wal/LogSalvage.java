@@ -8,17 +8,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Gets a running node's log out of its damaged files. Such a file is <em>spoiled</em>:
+ * Moves a running node's write-ahead log off its corrupt (<em>spoiled</em>) files:
  *
  * <pre>
  * leave    if the log ends in it, the next batch begins the next segment
  * cover    snapshots cover the entries up to there; the node sees to that
  * forget   the log gives up the segment, and a superblock says so
- * renew    the file is filled with blanks (LogRenewal); the log does not enter it before
+ * renew    the file is filled with blanks (SegmentReset); the log does not enter it before
  * </pre>
  *
- * <p>The damage is repaired after the last step, so no later boot meets it. Nothing of this is
- * saved: after a crash in between, recovery or the next scrub finds the damage again.
+ * <p>After the last step no restart meets the corruption. Progress is not persisted: after a crash,
+ * recovery or the next scrub finds the corruption again.
  */
 public final class LogSalvage {
 
@@ -27,7 +27,7 @@ public final class LogSalvage {
 
   private final GroupLog[] groups;
   private final Segments segments;
-  private final LogRenewal renewal;
+  private final SegmentReset renewal;
   private final Repairs repairs;
   private final Runnable changed;
 
@@ -40,7 +40,11 @@ public final class LogSalvage {
    * @param changed called when a file is spoiled, or is no more
    */
   LogSalvage(
-      GroupLog[] groups, Segments segments, LogRenewal renewal, Repairs repairs, Runnable changed) {
+      GroupLog[] groups,
+      Segments segments,
+      SegmentReset renewal,
+      Repairs repairs,
+      Runnable changed) {
     this.groups = groups;
     this.segments = segments;
     this.renewal = renewal;
@@ -98,9 +102,9 @@ public final class LogSalvage {
   /**
    * Takes the next step with the files that the log has left.
    *
-   * @param lastSegment where the log ends, or will when the batch under way is durable
+   * @param lastSegment where the log ends, or will when the batch in flight is durable
    */
-  void goOn(long lastSegment) {
+  void resume(long lastSegment) {
     for (Spoiled damage : List.copyOf(spoiled)) {
       FileId file = damage.file();
       long segment = segments.recordedSegment(file);

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Reads the log at a boot, from its first segment to the end of its last one, and finds its {@link
- * LogEnd}. It believes a {@link Loss} only when a second read ends with the same batch, and when
- * {@link HoleScan} cannot step over it.
+ * Scans the whole write-ahead log during recovery, and finds its {@link LogEnd}. It reports a
+ * {@link LogLoss} only if a second read ends with the same batch, and {@link HoleScan} cannot skip
+ * it.
  */
 final class LogScan {
 
@@ -25,8 +25,8 @@ final class LogScan {
   private final Consumer<LogEnd> ended;
   private final ChainScan chain;
 
-  /** What the first read has found, and behind which batch. */
-  private @Nullable Loss suspected;
+  /** What the first read has found, and after which batch. */
+  private @Nullable LogLoss suspected;
 
   private long suspectedBehind;
 
@@ -55,11 +55,11 @@ final class LogScan {
   private void chainEnded() {
     TailScan tail =
         new TailScan(window, sectors, replay.last(), chain.segment(), chain.offset(), files);
-    tail.findLoss(() -> judge(tail));
+    tail.findLoss(() -> evaluate(tail));
   }
 
-  private void judge(TailScan tail) {
-    Loss loss = tail.loss() == null ? missingEnd() : tail.loss();
+  private void evaluate(TailScan tail) {
+    LogLoss loss = tail.loss() == null ? missingEnd() : tail.loss();
     if (suspected != null && loss != null && suspectedBehind == replay.last().sequence) {
       Runnable lost = () -> tail.finish(() -> end(tail, loss));
       new HoleScan(window, sectors, files, replay, this::steppedOver, lost).begin();
@@ -83,7 +83,7 @@ final class LogScan {
   }
 
   /** A sector that verifies tells more about a loss than its absence, so this comes after them. */
-  private @Nullable Loss missingEnd() {
+  private @Nullable LogLoss missingEnd() {
     long last = replay.last().sequence;
     if (last < superblock.durableSequence()) {
       String durable = "batch " + BatchRef.show(superblock.durableSequence()) + " was durable";
@@ -107,11 +107,11 @@ final class LogScan {
     return null;
   }
 
-  private Loss lossAtEnd(String what) {
-    return new Loss(files.file(chain.segment()), chain.offset(), what);
+  private LogLoss lossAtEnd(String what) {
+    return new LogLoss(files.file(chain.segment()), chain.offset(), what);
   }
 
-  private void end(TailScan tail, @Nullable Loss loss) {
+  private void end(TailScan tail, @Nullable LogLoss loss) {
     List<FileId> lost = new ArrayList<>(files.files());
     lost.removeIf(window::isWhole);
     List<DamagedRange> blocks = new ArrayList<>(tail.damaged());
@@ -124,7 +124,7 @@ final class LogScan {
   }
 
   /**
-   * A short file with batches of the log is not made anew. Blanks behind them make it whole, unless
+   * A short file with batches of the log is not recreated. Blanks after them make it whole, unless
    * holes stand there: then it is renewed after those.
    */
   private void keepShortFiles(List<FileId> lost, List<DamagedRange> blocks) {
@@ -139,7 +139,7 @@ final class LogScan {
     }
   }
 
-  /** No later boot may take what is behind a cut for a successor, or for the start of the log. */
+  /** No later boot may take what is after a cut for a successor, or for the start of the log. */
   private void addBeginnings(List<DamagedRange> blocks) {
     for (long segment = chain.segment(); segment <= files.last(); segment++) {
       int offset = segment == chain.segment() ? chain.offset() : 0;

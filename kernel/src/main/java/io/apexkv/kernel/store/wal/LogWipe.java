@@ -10,9 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Removes damage from parts of the log that hold nothing of use: it makes lost files anew, and
- * writes blanks over blocks, also over those that a short file lacks. One operation is under way at
- * a time. On a full disk it waits for room, unless it may leave a file to {@link LogSalvage}.
+ * Repairs unused parts of the write-ahead log, one operation at a time. It recreates lost files,
+ * and writes blank sectors over corrupt or missing blocks. On a full disk it waits for space,
+ * unless it may leave a file to {@link LogSalvage}.
  */
 final class LogWipe {
 
@@ -53,20 +53,22 @@ final class LogWipe {
     wipe(lostFiles, blocks, then);
   }
 
-  /** The same at a boot. Only a node that runs can make room, so it waits for no short file. */
+  /**
+   * Like {@link #begin}, at startup. Only a running node can free space, so short files are left.
+   */
   void beginAtBoot(List<FileId> lostFiles, List<DamagedRange> blocks, Runnable then) {
     mayLeave = true;
     wipe(lostFiles, blocks, then);
   }
 
-  /** The files that had no room to get their size back. */
+  /** The files that had no space to get their size back. */
   List<FileId> left() {
     return left;
   }
 
   private void wipe(List<FileId> lostFiles, List<DamagedRange> blocks, Runnable then) {
     ended = then;
-    lostFiles.reversed().forEach(this::remake);
+    lostFiles.reversed().forEach(this::recreate);
     for (DamagedRange range : blocks) {
       for (long at = range.offset(); at < range.end(); at += buffer.capacity()) {
         long offset = at;
@@ -91,7 +93,7 @@ final class LogWipe {
   }
 
   /** A creation that was refused may have left a part of the file. */
-  private void remake(FileId file) {
+  private void recreate(FileId file) {
     Disk.Handler created = (status, none, length) -> created(file, status);
     steps.addFirst(() -> disk.create(file, segmentBytes, sectors.blanks(file), created));
     steps.addFirst(() -> disk.delete(file, (status, none, length) -> deleted(file, status)));
@@ -101,8 +103,8 @@ final class LogWipe {
     if (status == DiskStatus.NO_SPACE && mayLeave) {
       leave(file);
     } else if (status == DiskStatus.NO_SPACE) {
-      remake(file);
-      awaitRoom();
+      recreate(file);
+      awaitSpace();
     } else {
       done("creating", file, status);
     }
@@ -129,7 +131,7 @@ final class LogWipe {
       leave(file);
     } else if (status == DiskStatus.NO_SPACE) {
       steps.addFirst(() -> writeBlanks(file, offset, bytes));
-      awaitRoom();
+      awaitSpace();
     } else {
       disk.space().reaches(file, offset + bytes);
       done("overwriting a part of", file, status);
@@ -141,7 +143,7 @@ final class LogWipe {
     next();
   }
 
-  private void awaitRoom() {
+  private void awaitSpace() {
     retryAtNanos = nowNanos + RETRY_NANOS;
   }
 

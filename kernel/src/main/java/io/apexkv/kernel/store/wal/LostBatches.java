@@ -3,7 +3,7 @@ package io.apexkv.kernel.store.wal;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The damaged batches that recovery has stepped over. No read of the log may touch them. */
+/** The corrupt log batches that recovery skipped. No read of the log may touch them. */
 final class LostBatches {
 
   /** In the order of the log. */
@@ -38,7 +38,7 @@ final class LostBatches {
     return end;
   }
 
-  /** Whether a lost batch of a segment ends behind this place. */
+  /** Whether a lost batch of a segment ends after this place. */
   boolean reaches(long segment, int offset) {
     for (BatchRef lost : batches) {
       if (lost.segment == segment && lost.end() > offset) {

@@ -7,29 +7,29 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The parked files of one group. Those that count have all entries from behind the group's snapshot
- * up to {@link #lastIndex}, and the shared log has the rest.
+ * The {@linkplain ParkedFiles parked log files} of one group. The live files hold all entries from
+ * the group's snapshot up to {@link #lastIndex}, and the shared log holds the rest.
  *
- * <p>A boot {@linkplain #join finds} them from back to front. The shared log names the index and
- * the term of the entry before its first. A file with that entry has the same entries before it
- * (Raft, Log Matching), and names the entry before its own first. So a file that a truncation has
- * made void never counts again, even if a crash came before its deletion.
+ * <p>Recovery {@linkplain #join links} them backwards. The shared log names the index and term
+ * before its first entry. A file with that entry has the same earlier entries (Raft's Log
+ * Matching), and names its own predecessor. So a file that a truncation invalidated is never used
+ * again, even if a crash prevented its deletion.
  */
 final class ParkedChain {
 
-  /** Those that count, ascending. */
-  private final List<ParkedRun> runs = new ArrayList<>();
+  /** The live files, ascending. */
+  private final List<ParkedFileIndex> runs = new ArrayList<>();
 
-  /** What a boot has found intact, the newest last, until {@link #join}. */
-  private final List<ParkedRun> found = new ArrayList<>();
+  /** What recovery has found intact, the newest last, until {@link #join}. */
+  private final List<ParkedFileIndex> found = new ArrayList<>();
 
-  /** Those that are to be deleted. */
+  /** The files to delete. */
   private final List<FileId> unused = new ArrayList<>();
 
-  /** The last file that a boot has found not intact, if there is any. */
+  /** The last file that recovery has found not intact, if there is any. */
   private @Nullable DamagedRange broken;
 
-  /** A boot has found a file that is damaged at an offset, or was never finished. */
+  /** Recovery has found a file that is damaged at an offset, or was never finished. */
   void broken(FileId file, long offset) {
     broken = new DamagedRange(file, offset, Sectors.SECTOR_BYTES, DamagedRange.DAMAGED);
     unused(file);
@@ -40,21 +40,23 @@ final class ParkedChain {
     return broken;
   }
 
-  /** A boot has found an intact file, which is newer than those before. */
-  void found(ParkedRun run) {
+  /** Recovery has found an intact file, which is newer than those before. */
+  void found(ParkedFileIndex run) {
     found.add(run);
   }
 
-  /** A file does not count. */
+  /** Queues a file for deletion. */
   void unused(FileId file) {
     unused.add(file);
   }
 
-  /** Puts what a boot has found in front of the group's log, until its snapshot covers the rest. */
+  /**
+   * Puts what recovery has found in front of the group's log, until its snapshot covers the rest.
+   */
   void join(GroupLog log, RecoverySink sink) {
     while (log.hasGap()) {
       long index = log.index.firstIndex() - 1;
-      ParkedRun run = takeFound(log.life, index, log.index.termBefore(index + 1));
+      ParkedFileIndex run = takeFound(log.life, index, log.index.termBefore(index + 1));
       if (run == null) {
         break;
       }
@@ -68,9 +70,9 @@ final class ParkedChain {
     found.clear();
   }
 
-  private @Nullable ParkedRun takeFound(long life, long index, long term) {
+  private @Nullable ParkedFileIndex takeFound(long life, long index, long term) {
     for (int place = found.size() - 1; place >= 0; place--) {
-      ParkedRun run = found.get(place);
+      ParkedFileIndex run = found.get(place);
       if (run.header().life() == life && run.has(index, term)) {
         return found.remove(place);
       }
@@ -87,13 +89,13 @@ final class ParkedChain {
     return isEmpty() ? 0 : runs.getLast().lastIndex();
   }
 
-  /** The files that count, ascending. */
-  List<ParkedRun> runs() {
+  /** The live files, ascending. */
+  List<ParkedFileIndex> runs() {
     return runs;
   }
 
   /** The file with an entry that is parked. */
-  ParkedRun runWith(long index) {
+  ParkedFileIndex runWith(long index) {
     for (int place = runs.size() - 1; place >= 0; place--) {
       if (runs.get(place).firstIndex() <= index) {
         return runs.get(place);
@@ -102,10 +104,10 @@ final class ParkedChain {
     throw new InvariantViolation("an entry that has left the shared log is parked: " + index);
   }
 
-  /** The run in a file; null if that counts no more. */
+  /** The run in a file; null if that is obsolete. */
   @Nullable
-  ParkedRun runIn(FileId file) {
-    for (ParkedRun run : runs) {
+  ParkedFileIndex runIn(FileId file) {
+    for (ParkedFileIndex run : runs) {
       if (run.header().file().equals(file)) {
         return run;
       }
@@ -114,13 +116,13 @@ final class ParkedChain {
   }
 
   /** A new file counts. It takes the place of the entries that it repeats. */
-  void add(ParkedRun run) {
+  void add(ParkedFileIndex run) {
     truncate(run.firstIndex());
     runs.add(run);
   }
 
   /** A new file counts in place of an older one, or of its end. */
-  void replace(ParkedRun older, ParkedRun run) {
+  void replace(ParkedFileIndex older, ParkedFileIndex run) {
     int place = runs.indexOf(older);
     if (run.firstIndex() == older.firstIndex()) {
       unused(runs.set(place, run).header().file());
@@ -130,7 +132,7 @@ final class ParkedChain {
     }
   }
 
-  /** Entries from this index on count no more. */
+  /** Entries from this index on are obsolete. */
   void truncate(long fromIndex) {
     while (!isEmpty() && runs.getLast().firstIndex() >= fromIndex) {
       unused(runs.removeLast().header().file());
@@ -142,11 +144,11 @@ final class ParkedChain {
 
   /**
    * Entries from this index on are needed again. If one is not parked, the shared log still has it
-   * and all later ones, so the files behind it go.
+   * and all later ones, so the files after it go.
    */
   void needFrom(long index) {
     long next = index;
-    for (ParkedRun run : runs) {
+    for (ParkedFileIndex run : runs) {
       next = run.firstIndex() <= next ? Math.max(next, run.lastIndex() + 1) : next;
     }
     truncate(next);

@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Checks every byte of a parked file that no node uses. Whether the node needs the file, {@link
- * Recovery} judges.
+ * The offline verification of a {@linkplain ParkedFiles parked log file}. {@link Recovery} decides
+ * whether the node needs the file.
  *
  * @param header null if the file was never finished, or its header is damaged
  * @param damages in the order of the file

@@ -10,29 +10,29 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The parked files of a running node. A file gets entries of one group, so that the shared log can
- * forget them although no snapshot covers them. One file is made at a time, in these steps:
+ * Moves a group's log entries out of the shared write-ahead log into <em>parked</em> files, so that
+ * the log can be trimmed although no snapshot covers them. It writes one file at a time:
  *
  * <pre>
- * gather   the first entries that are not parked yet, at most a chunk (ParkedDraft)
+ * gather   the first entries that are not parked yet, at most a chunk (ParkedFileBuilder)
  * create   a file of their size; on a full disk that is all
  * write    the entries, durably
  * write    the header, durably: a file without one does not count
  * add      it to the group's ParkedChain, if the log still has the entries
  * </pre>
  *
- * <p>A file is deleted when what has made it void is durable.
+ * <p>A file is deleted once the change that made it obsolete is durable.
  */
 public final class ParkedFiles {
 
-  /** Hears how an attempt to park ends, unless the entries were cut or covered meanwhile. */
+  /** Is told how an attempt to park ends, unless the entries were cut or covered meanwhile. */
   public interface Listener {
     void parked(long group, long firstIndex, int count);
 
-    /** The disk has no room for a file of this size. */
+    /** The disk has no space for a file of this size. */
     void refused(long group, long fileBytes);
 
-    /** Whether a file of this size may be made. If not, it is {@link #refused}. */
+    /** Whether a file of this size may be created. If not, it is {@link #refused}. */
     default boolean allows(long group, long fileBytes) {
       return true;
     }
@@ -51,7 +51,7 @@ public final class ParkedFiles {
   private final WalListener news;
   private final Halt halt;
 
-  /** Those in which a read has found damage, until they are deleted. */
+  /** The files that are known to be corrupt, until they are deleted. */
   private final List<FileId> damaged = new ArrayList<>();
 
   private long lastNumber;
@@ -85,7 +85,7 @@ public final class ParkedFiles {
     nextSequence = BatchRef.firstOf(bootCounter);
   }
 
-  /** Bytes of the files that count. */
+  /** Bytes of the files that are live. */
   public long bytes() {
     return bytes;
   }
@@ -101,7 +101,7 @@ public final class ParkedFiles {
     return index <= lastIndex(group) && !GroupLog.of(groups, group).covers(index);
   }
 
-  /** The files that count now. */
+  /** The files that are live now. */
   public List<ParkedHeader> files() {
     List<ParkedHeader> files = new ArrayList<>();
     for (GroupLog log : groups) {
@@ -110,11 +110,11 @@ public final class ParkedFiles {
     return files;
   }
 
-  /** Verifies a whole file, unless it counts no more. The {@link WalListener} hears of damage. */
+  /** Verifies a whole file, unless it is obsolete. The {@link WalListener} hears of damage. */
   public void scrub(ParkedHeader file, Runnable then) {
     reader.borrow(
         () -> {
-          ParkedRun run = log(file.file()).parked.runIn(file.file());
+          ParkedFileIndex run = log(file.file()).parked.runIn(file.file());
           if (run == null) {
             reader.end();
             then.run();
@@ -132,7 +132,7 @@ public final class ParkedFiles {
         });
   }
 
-  private void damaged(ParkedRun run, long offset) {
+  private void damaged(ParkedFileIndex run, long offset) {
     FileId file = run.header().file();
     GroupLog log = log(file);
     if (log.parked.runIn(file) == null) {
@@ -159,7 +159,7 @@ public final class ParkedFiles {
     return GroupLog.of(groups, ParkedHeader.group(file));
   }
 
-  /** Whether a file is being made. */
+  /** Whether a file is being created. */
   public boolean isWriting() {
     return isWriting;
   }
@@ -168,12 +168,12 @@ public final class ParkedFiles {
   public void park(long group, Listener listener) {
     Check.that(!isWriting, "one parked file is made at a time", group);
     isWriting = true;
-    int mostBytes = Sectors.payloadCapacity(reader.window().capacity());
-    ParkedDraft draft = new ParkedDraft(GroupLog.of(groups, group), mostBytes);
-    draft.gather(reader, () -> findRoom(draft, listener));
+    int maxBytes = Sectors.payloadCapacity(reader.window().capacity());
+    ParkedFileBuilder draft = new ParkedFileBuilder(GroupLog.of(groups, group), maxBytes);
+    draft.gather(reader, () -> findSpace(draft, listener));
   }
 
-  private void findRoom(ParkedDraft draft, Listener listener) {
+  private void findSpace(ParkedFileBuilder draft, Listener listener) {
     if (!draft.isOfLog()) {
       isWriting = false;
       return;
@@ -188,7 +188,8 @@ public final class ParkedFiles {
     listener.clear(header.fileBytes(), () -> create(file, draft, header, listener));
   }
 
-  private void create(FileId file, ParkedDraft draft, ParkedHeader header, Listener listener) {
+  private void create(
+      FileId file, ParkedFileBuilder draft, ParkedHeader header, Listener listener) {
     disk.create(
         file,
         header.fileBytes(),
@@ -203,7 +204,7 @@ public final class ParkedFiles {
         });
   }
 
-  private void writeEntries(ParkedDraft draft, ParkedHeader header, Listener listener) {
+  private void writeEntries(ParkedFileBuilder draft, ParkedHeader header, Listener listener) {
     ByteBuffer window = reader.window();
     int length = header.sectoredBytes();
     int at = ParkedHeader.ENTRIES_AT;
@@ -214,7 +215,7 @@ public final class ParkedFiles {
     write(header.file(), at, length, () -> writeHeader(draft, header, listener));
   }
 
-  private void writeHeader(ParkedDraft draft, ParkedHeader header, Listener listener) {
+  private void writeHeader(ParkedFileBuilder draft, ParkedHeader header, Listener listener) {
     header.encode(sectors, reader.window());
     write(header.file(), 0, ParkedHeader.ENTRIES_AT, () -> add(draft, header, listener));
   }
@@ -234,7 +235,7 @@ public final class ParkedFiles {
         });
   }
 
-  private void add(ParkedDraft draft, ParkedHeader header, Listener listener) {
+  private void add(ParkedFileBuilder draft, ParkedHeader header, Listener listener) {
     isWriting = false;
     GroupLog log = draft.log();
     if (draft.isOfLog()) {
@@ -248,7 +249,7 @@ public final class ParkedFiles {
   }
 
   /**
-   * Deletes the files that count no more; no batch is under way. A group whose log has a gap keeps
+   * Deletes the files that are obsolete; no batch is in flight. A group whose log has a gap keeps
    * all, because one of them may be damaged and still tell an operator something.
    */
   void sweep() {

@@ -5,7 +5,8 @@ import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
 
 /**
- * The first block of a parked file. Consecutive entries of one group follow in the next blocks.
+ * The header block of a {@linkplain ParkedFiles parked log file}. Consecutive entries of one group
+ * follow it.
  *
  * @param sequence of all sectors of the file
  * @param life of the replica whose log had the entries
@@ -85,7 +86,7 @@ public record ParkedHeader(
 
   /**
    * Whether a sector that was read from an offset of the file is what was written there. A crash
-   * may have left zeros in the header's block, behind its first sector.
+   * may have left zeros in the header's block, after its first sector.
    */
   boolean verifies(Sectors sectors, long fileOffset, ByteBuffer buffer, int at) {
     return switch (sectors.classify(file, fileOffset, buffer, at)) {

@@ -6,15 +6,17 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
 
-/** Reads entries of a parked file to the front of the {@link LogReader}'s window. */
+/**
+ * Reads entries of a {@linkplain ParkedFiles parked log file} into the {@link LogReader}'s buffer.
+ */
 final class ParkedReader {
 
-  /** Hears how a read ends. */
+  /** Is told how a read ends. */
   interface Owner {
     /** None if they were cut meanwhile. */
     void gathered(int count, int bytes);
 
-    void damaged(ParkedRun run, long fileOffset);
+    void damaged(ParkedFileIndex run, long fileOffset);
   }
 
   private static final int BLOCK_PAYLOAD_BYTES = Sectors.payloadCapacity(Sectors.BLOCK_BYTES);
@@ -25,7 +27,7 @@ final class ParkedReader {
   private final Owner owner;
   private final Disk.Handler done = this::done;
 
-  private @Nullable ParkedRun run;
+  private @Nullable ParkedFileIndex run;
   private long index;
   private int maxBytes;
 
@@ -44,7 +46,7 @@ final class ParkedReader {
   }
 
   /** Like {@link Wal#read}; one read at a time. */
-  void read(ParkedRun source, long firstIndex, int wantedBytes) {
+  void read(ParkedFileIndex source, long firstIndex, int wantedBytes) {
     run = source;
     index = firstIndex;
     maxBytes = wantedBytes;
@@ -61,7 +63,7 @@ final class ParkedReader {
   }
 
   private void done(DiskStatus status, @Nullable ByteBuffer ignored, int length) {
-    ParkedRun source = Known.value(run, "a read names its file");
+    ParkedFileIndex source = Known.value(run, "a read names its file");
     boolean isRead = status == DiskStatus.OK && length == bytes;
     long damagedAt = isRead ? source.header().open(sectors, fileOffset, window, bytes) : fileOffset;
     if (damagedAt >= 0) {
@@ -91,7 +93,7 @@ final class ParkedReader {
   }
 
   /** The log does not keep the fill of a hole in a damaged file. */
-  private boolean isLost(ParkedRun source, int entry) {
+  private boolean isLost(ParkedFileIndex source, int entry) {
     return source.isDamaged() && EntryCodec.kind(window, entry) == EntryCodec.PLACEHOLDER;
   }
 }

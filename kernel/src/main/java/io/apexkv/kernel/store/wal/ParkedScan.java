@@ -9,8 +9,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 
 /**
- * At a boot: reads each parked file, and gives it to its group's {@link ParkedChain}. It judges
- * nothing. A file that is not intact is a loss only if the group's log has a gap without it.
+ * Reads each {@linkplain ParkedFiles parked log file} during recovery, and passes it to its group's
+ * {@link ParkedChain}. A corrupt file is a loss only if the group's log has a gap without it.
  */
 final class ParkedScan {
 
@@ -45,12 +45,12 @@ final class ParkedScan {
     }
   }
 
-  /** Of any file that was listed. */
+  /** The highest number of any listed file. */
   long highestNumber() {
     return highestNumber;
   }
 
-  /** Reads them, and then goes on unless the node halts. */
+  /** Reads them, and then continues unless the node halts. */
   void read(Runnable then) {
     ended = then;
     next();
@@ -100,7 +100,7 @@ final class ParkedScan {
     int at = ParkedHeader.ENTRIES_AT;
     long damagedAt =
         status == DiskStatus.OK ? header.open(sectors, at, window, header.sectoredBytes()) : at;
-    ParkedRun run = damagedAt < 0 ? ParkedRun.of(header, window) : null;
+    ParkedFileIndex run = damagedAt < 0 ? ParkedFileIndex.of(header, window) : null;
     if (run == null) {
       skip(Math.max(at, damagedAt));
       next();
@@ -110,7 +110,7 @@ final class ParkedScan {
     }
   }
 
-  private void synced(ParkedRun run, DiskStatus status) {
+  private void synced(ParkedFileIndex run, DiskStatus status) {
     if (ParkedFiles.succeeded(status, "syncing", run.header().file(), halt)) {
       left.remove().chain().found(run);
       next();

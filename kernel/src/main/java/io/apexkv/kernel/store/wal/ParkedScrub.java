@@ -4,7 +4,7 @@ import io.apexkv.kernel.DiskStatus;
 import java.nio.ByteBuffer;
 import java.util.function.LongConsumer;
 
-/** Reads every byte of one parked file on a running node, into a window that it has borrowed. */
+/** Verifies one {@linkplain ParkedFiles parked log file} for the scrubber, in a borrowed buffer. */
 record ParkedScrub(Disk disk, Sectors sectors, ByteBuffer window, ParkedHeader header) {
 
   /**

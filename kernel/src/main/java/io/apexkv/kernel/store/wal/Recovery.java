@@ -169,12 +169,12 @@ final class Recovery {
 
   /** Only level 2 can note a loss. And a cut relies on the superblock's terms and votes. */
   private void logRead(Superblock found, LogEnd end) {
-    Loss loss = end.loss();
+    LogLoss loss = end.loss();
     if (loss == null
         || (found.has(Superblock.AT_LEVEL_2) && end.highestBoot() <= found.bootCounter())) {
       readNextFile(found, end);
     } else {
-      damage(loss.sentence());
+      damage(loss.message());
     }
   }
 
@@ -235,10 +235,10 @@ final class Recovery {
     long bootCounter = Math.max(found.bootCounter(), end.highestBoot()) + 1;
     Superblock known = found.voters().isEmpty() ? found.withVoters(members()) : found;
     Superblock booted = known.booted(bootCounter, config.durability());
-    booted = OwnRow.of(known).goOn(known, booted, replay.sink().firstBootId(bootCounter));
+    booted = BootRecord.of(known).addToBoot(known, booted, replay.sink().firstBootId(bootCounter));
     booted = booted.with(booted.logNotes().withSegmentBytes(segmentBytes));
     if (end.loss() != null) {
-      booted = LogCut.held(booted, replay.last(), segmentBytes);
+      booted = LogTruncation.held(booted, replay.last(), segmentBytes);
     }
     settling.begin(booted, nextSuperblock, isUnrecorded, end, zeros);
   }

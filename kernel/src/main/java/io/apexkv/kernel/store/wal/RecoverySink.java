@@ -68,7 +68,7 @@ public interface RecoverySink {
    * Parked entries stand directly before the first one that the group has so far. They come when
    * the log is read, the last file first. They need not be committed.
    */
-  default void parked(long group, ParkedRun run) {}
+  default void parked(long group, ParkedFileIndex run) {}
 
   /** An entry of the last {@link #parked} file is a placeholder, and the log has no fill for it. */
   default void parkedHole(long group, long index) {}
@@ -79,7 +79,7 @@ public interface RecoverySink {
   /** The {@link Life} of a group, if it is not the first; after its hard state. */
   default void life(long group, long life) {}
 
-  /** Draws the {@link OwnRow#firstBootId} of a directory that has none. */
+  /** Draws the {@link BootRecord#firstBootId} of a directory that has none. */
   default long firstBootId(long bootCounter) {
     return 0;
   }

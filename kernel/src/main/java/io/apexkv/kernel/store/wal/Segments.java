@@ -181,11 +181,11 @@ final class Segments {
    */
   long mostBytes() {
     int count = files.files().size();
-    if (full || count > limit.mostFiles()) {
+    if (full || count > limit.maxFiles()) {
       return 0;
     }
     return Math.min(
-        limit.budgetBytes(), ((cramped ? count : limit.mostFiles()) - 1L) * segmentBytes);
+        limit.budgetBytes(), ((cramped ? count : limit.maxFiles()) - 1L) * segmentBytes);
   }
 
   /** From now on the log gets so much of the disk. */
@@ -199,11 +199,11 @@ final class Segments {
    * file that must go. It gives up no room unless all earlier segments are forgotten.
    */
   boolean shouldLeave(long segment) {
-    if (files.files().size() <= limit.mostFiles() || begin < segment) {
+    if (files.files().size() <= limit.maxFiles() || begin < segment) {
       return false;
     }
     for (long each = segment; each <= files.last(); each++) {
-      if (files.file(each).id() > limit.mostFiles()) {
+      if (files.file(each).id() > limit.maxFiles()) {
         return true;
       }
     }
@@ -226,7 +226,7 @@ final class Segments {
   }
 
   private boolean isTooMany() {
-    return files.files().size() > Math.min(limit.wantedFiles(), limit.mostFiles());
+    return files.files().size() > Math.min(limit.wantedFiles(), limit.maxFiles());
   }
 
   private void givenBack(DiskStatus status, @Nullable ByteBuffer ignored, int length) {
@@ -262,7 +262,7 @@ final class Segments {
   }
 
   private void create() {
-    if (files.files().size() < limit.mostFiles()) {
+    if (files.files().size() < limit.maxFiles()) {
       disk.create(files.unrecorded(), segmentBytes, sectors.blanks(files.unrecorded()), created);
     } else {
       refuse();

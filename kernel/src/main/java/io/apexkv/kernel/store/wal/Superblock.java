@@ -42,8 +42,8 @@ public record Superblock(
     long mapCommitIndex,
     List<Voter> voters,
     List<HardState> hardStates,
-    LogNotes logNotes,
-    Descent descent) {
+    LogMetadata logNotes,
+    DirectoryLineage descent) {
 
   /**
    * A member of the cluster.
@@ -196,8 +196,8 @@ public record Superblock(
         0,
         List.of(),
         List.of(),
-        LogNotes.NONE,
-        Descent.NONE);
+        LogMetadata.NONE,
+        DirectoryLineage.NONE);
   }
 
   /** The same for a server that joins a cluster. */
@@ -281,17 +281,17 @@ public record Superblock(
   }
 
   /** The same with other notes of the log. */
-  Superblock with(LogNotes otherNotes) {
+  Superblock with(LogMetadata otherNotes) {
     return but(copy -> copy.logNotes = otherNotes);
   }
 
   /** The groups that are exempt from the flags of doubt. */
-  EndedDoubts endedDoubts() {
+  RecoveredGroups endedDoubts() {
     return logNotes.endedDoubts();
   }
 
   /** The same with other such groups. */
-  Superblock with(EndedDoubts others) {
+  Superblock with(RecoveredGroups others) {
     return with(logNotes.with(others));
   }
 
@@ -311,7 +311,7 @@ public record Superblock(
   }
 
   /** The same with another descent, which only level 2 has. An unknown one changes nothing. */
-  Superblock with(Descent otherDescent) {
+  Superblock with(DirectoryLineage otherDescent) {
     return otherDescent.isKnown() ? but(copy -> copy.descent = otherDescent) : this;
   }
 
@@ -358,8 +358,8 @@ public record Superblock(
     long mapCommitIndex = mapCommitIndex();
     List<Voter> voters = voters();
     List<HardState> hardStates = hardStates();
-    LogNotes logNotes = logNotes();
-    Descent descent = descent();
+    LogMetadata logNotes = logNotes();
+    DirectoryLineage descent = descent();
   }
 
   private Superblock but(Consumer<Copy> change) {
@@ -398,15 +398,15 @@ public record Superblock(
 
   /** The same with tools that the caller keeps: {@code payload} has room for a slot. */
   int encode(ByteBuffer buffer, int offset, Sectors sectors, ByteBuffer payload) {
-    boolean hasNotes = has(AT_LEVEL_2) && !logNotes.equals(LogNotes.NONE);
-    byte[] endedDoubts = (hasNotes ? endedDoubts() : EndedDoubts.NONE).encode();
+    boolean hasNotes = has(AT_LEVEL_2) && !logNotes.equals(LogMetadata.NONE);
+    byte[] endedDoubts = (hasNotes ? endedDoubts() : RecoveredGroups.NONE).encode();
     int rowsEnd =
         rowsEnd(voters.size(), hardStates.size(), log.files().size())
-            + (hasNotes ? LogNotes.BYTES : 0)
+            + (hasNotes ? LogMetadata.BYTES : 0)
             + endedDoubts.length;
     // Only very many groups and files leave no room for the versions, and no boot needs them.
     boolean fits = Sectors.sectoredBytes(rowsEnd + descent.bytes()) <= SLOT_BYTES;
-    Descent stored = fits ? descent : descent.withCommittedVersions(List.of());
+    DirectoryLineage stored = fits ? descent : descent.withCommittedVersions(List.of());
     int contentBytes = rowsEnd + stored.bytes();
     int bytes = Sectors.sectoredBytes(contentBytes);
     if (bytes > SLOT_BYTES) {
@@ -456,7 +456,7 @@ public record Superblock(
     int fileCount = buffer.getInt(offset + 76);
     int voterCount = buffer.getInt(offset + 88);
     boolean hasDescent = (buffer.getInt(offset + 92) & HAS_DESCENT) != 0;
-    int notesBytes = (buffer.getInt(offset + 92) & HAS_LOG_NOTES) == 0 ? 0 : LogNotes.BYTES;
+    int notesBytes = (buffer.getInt(offset + 92) & HAS_LOG_NOTES) == 0 ? 0 : LogMetadata.BYTES;
     ClusterId cluster = cluster(buffer.getLong(offset + 24), buffer.getLong(offset + 32));
     boolean adds =
         Math.min(Math.min(rows, segments), Math.min(fileCount, voterCount)) >= 0
@@ -499,10 +499,11 @@ public record Superblock(
       at += FILE_ID_BYTES;
     }
     ByteBuffer rest = buffer.slice(at, offset + contentBytes - at);
-    LogNotes logNotes = notesBytes == 0 ? LogNotes.NONE : LogNotes.decode(rest);
+    LogMetadata logNotes = notesBytes == 0 ? LogMetadata.NONE : LogMetadata.decode(rest);
     boolean hasEndedDoubts = (buffer.getInt(offset + 92) & HAS_ENDED_DOUBTS) != 0;
-    EndedDoubts endedDoubts = hasEndedDoubts ? EndedDoubts.decode(rest) : EndedDoubts.NONE;
-    Descent descent = hasDescent ? Descent.decode(rest) : Descent.NONE;
+    RecoveredGroups endedDoubts =
+        hasEndedDoubts ? RecoveredGroups.decode(rest) : RecoveredGroups.NONE;
+    DirectoryLineage descent = hasDescent ? DirectoryLineage.decode(rest) : DirectoryLineage.NONE;
     if (endedDoubts == null || descent == null || rest.hasRemaining()) {
       return null;
     }

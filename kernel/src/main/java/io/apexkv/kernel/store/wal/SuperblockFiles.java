@@ -86,7 +86,7 @@ public record SuperblockFiles(SuperblockFile first, SuperblockFile second) {
   public List<DamagedRange> damages() {
     Superblock newest = newest();
     List<DamagedRange> damages = new ArrayList<>(first.damages(Superblock.FILE));
-    // A crash may leave anything in a second file that was being made.
+    // A crash may leave anything in a second file that was being created.
     if (second.newest() != null || (newest != null && newest.has(Superblock.IN_TWO_FILES))) {
       damages.addAll(second.damages(Superblock.SECOND_FILE));
     }

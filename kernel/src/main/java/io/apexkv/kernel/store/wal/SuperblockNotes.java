@@ -37,7 +37,7 @@ public final class SuperblockNotes {
 
   /**
    * How far the log is durable, in blocks of 4,096 bytes since the directory was formatted. It
-   * never goes back on a sound disk, and skips ahead when a boot finds a {@link Loss}. The batch
+   * never goes back on a sound disk, and skips ahead when a boot finds a {@link LogLoss}. The batch
    * that a boot writes does not move it, because that could hide the loss of another one.
    */
   public long logPosition() {
@@ -62,8 +62,8 @@ public final class SuperblockNotes {
   }
 
   /** What the directory notes of itself. */
-  public OwnRow own() {
-    return OwnRow.of(store.current());
+  public BootRecord own() {
+    return BootRecord.of(store.current());
   }
 
   /** The identity of the cluster, as far as this directory knows it. */
@@ -102,7 +102,7 @@ public final class SuperblockNotes {
     store.amend(store.current().with(descent().withCommittedVersions(versions)));
   }
 
-  private Descent descent() {
+  private DirectoryLineage descent() {
     return store.current().descent();
   }
 
@@ -119,7 +119,7 @@ public final class SuperblockNotes {
   /** Saves both, so that this node has the map after a boot, even if group 0 has no leader. */
   public void mapCommitted(long index, long term) {
     if (index > mapCommitIndex()) {
-      LogNotes notes = store.current().logNotes().withMapCommitTerm(Math.max(0, term));
+      LogMetadata notes = store.current().logNotes().withMapCommitTerm(Math.max(0, term));
       mapCommitVersion = store.write(store.current().withMapCommitIndex(index).with(notes));
     }
   }
@@ -200,7 +200,7 @@ public final class SuperblockNotes {
   public void refused(long bootId) {
     if (!store.current().has(Superblock.REFUSED)) {
       Superblock marked = store.current().with(Superblock.REFUSED);
-      store.write(new OwnRow(own().firstBootId(), bootId).putInto(marked));
+      store.write(new BootRecord(own().firstBootId(), bootId).putInto(marked));
     }
   }
 
@@ -215,14 +215,14 @@ public final class SuperblockNotes {
   }
 
   /** The groups that have their entries back, although the node is in doubt or damaged. */
-  public EndedDoubts endedDoubts() {
+  public RecoveredGroups endedDoubts() {
     return store.current().endedDoubts();
   }
 
   /** Adds some that are in no doubt now. The log must have all that was staged. */
   public void endDoubts(List<Long> groups) {
     Check.that(isAtLevel2(), "only level 2 ends doubts one by one");
-    EndedDoubts ended =
+    RecoveredGroups ended =
         endedDoubts().plus(wasCut() ? groups : List.of(), isInDoubt() ? groups : List.of());
     if (!ended.equals(endedDoubts())) {
       store.write(store.current().with(ended));

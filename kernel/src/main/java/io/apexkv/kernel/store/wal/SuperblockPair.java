@@ -12,18 +12,18 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The files of the superblock: one below level 2, and two from then on. Both get the same bytes,
- * side by side, and a copy is durable when all files <em>in use</em> have it.
+ * Writes the mirrored superblock: one file below level 2, and two from then on. A copy is durable
+ * when all files <em>in use</em> have it.
  *
- * <p>Every file that has its size is in use. Any other is deleted and made anew, while copies go to
- * the one that is left. It is in use before it gets its first copy. So a file with an intact copy
- * has got every later one that was acknowledged, and {@link SuperblockFiles} can rely on that.
+ * <p>Every file of the right size is in use. Any other is recreated, while copies go to the
+ * remaining file, and is in use before it gets its first copy. So a file with an intact copy has
+ * received every later acknowledged copy, which {@link SuperblockFiles} relies on.
  */
 final class SuperblockPair {
 
   /** Who has the content. */
   interface Owner {
-    /** The copy under way is durable. */
+    /** The copy in flight is durable. */
     void written();
 
     /** The pair may be {@link #isReady ready} again. */
@@ -40,9 +40,9 @@ final class SuperblockPair {
   private final Disk.Handler written = this::written;
 
   private final List<FileId> inUse = new ArrayList<>();
-  private final List<FileId> beingMade = new ArrayList<>();
+  private final List<FileId> beingCreated = new ArrayList<>();
 
-  /** Whether a file in use has no copy yet, and gets none from the writes under way. */
+  /** Whether a file in use has no copy yet, and gets none from the writes in flight. */
   private boolean hasEmptyFile;
 
   private @Nullable Owner owner;
@@ -51,13 +51,13 @@ final class SuperblockPair {
   /** The copy that is being written, or else the last one. */
   private @Nullable Superblock copy;
 
-  private int writesUnderWay;
+  private int writesInFlight;
 
-  /** Who waits for a check, which begins when no write is under way. */
+  /** Who waits for a check, which begins when no write is in flight. */
   private @Nullable Runnable checked;
 
   /**
-   * @param buffer room for one slot, this pair's alone
+   * @param buffer space for one slot, this pair's alone
    */
   SuperblockPair(Disk disk, ByteBuffer buffer, Repairs repairs, Halt halt) {
     this.disk = disk;
@@ -67,7 +67,7 @@ final class SuperblockPair {
     this.halt = halt;
   }
 
-  /** Reads the files at a boot, and changes nothing. */
+  /** Reads the files at startup, and changes nothing. */
   void read(FileList files, Consumer<SuperblockFiles> then) {
     scan.read(
         files.superblockBytes(Superblock.FILE),
@@ -84,7 +84,7 @@ final class SuperblockPair {
     return scan.failedRead();
   }
 
-  /** Mends what {@link #read} has found, which must have no {@link SuperblockFiles#problem}. */
+  /** Repairs what {@link #read} has found, which must have no {@link SuperblockFiles#problem}. */
   void open(Runnable then) {
     SuperblockFiles files = Known.value(found, "the files were read");
     files.damages().forEach(damage -> report(damage.file(), damage.offset()));
@@ -94,7 +94,7 @@ final class SuperblockPair {
       }
     }
     Superblock newest = Known.value(files.newest(), "a copy is intact");
-    new SuperblockMend(disk, buffer, halt, then).begin(files, newest);
+    new SuperblockRepair(disk, buffer, halt, then).begin(files, newest);
   }
 
   void belongsTo(Owner newOwner) {
@@ -103,7 +103,7 @@ final class SuperblockPair {
 
   /** Whether a copy can be written now. */
   boolean isReady() {
-    return writesUnderWay == 0 && checked == null && !inUse.isEmpty();
+    return writesInFlight == 0 && checked == null && !inUse.isEmpty();
   }
 
   /** Returns the copy as it is written. */
@@ -114,7 +114,7 @@ final class SuperblockPair {
     copy = next;
     hasEmptyFile = false;
     int bytes = next.encode(buffer, 0, sectors, payload);
-    writesUnderWay = inUse.size();
+    writesInFlight = inUse.size();
     for (FileId file : inUse) {
       disk.write(file, Superblock.slotOffset(next.sequence()), buffer, 0, bytes, true, written);
     }
@@ -124,7 +124,7 @@ final class SuperblockPair {
   private void written(DiskStatus status, @Nullable ByteBuffer ignored, int length) {
     if (status != DiskStatus.OK) {
       failed("writing", status);
-    } else if (--writesUnderWay == 0) {
+    } else if (--writesInFlight == 0) {
       complete();
       if (checked != null) {
         list();
@@ -140,7 +140,7 @@ final class SuperblockPair {
       boolean isDue = file.equals(Superblock.FILE) || copy().has(Superblock.AT_LEVEL_2);
       if (isDue && !inUse.contains(file)) {
         isWhole = false;
-        make(file);
+        recreate(file);
       }
     }
     if (isWhole) {
@@ -148,9 +148,9 @@ final class SuperblockPair {
     }
   }
 
-  private void make(FileId file) {
-    if (!beingMade.contains(file)) {
-      beingMade.add(file);
+  private void recreate(FileId file) {
+    if (!beingCreated.contains(file)) {
+      beingCreated.add(file);
       disk.delete(file, (status, ignored, length) -> deleted(file, status));
     }
   }
@@ -168,22 +168,22 @@ final class SuperblockPair {
   }
 
   private void created(FileId file, DiskStatus status) {
-    beingMade.remove(file);
+    beingCreated.remove(file);
     if (status == DiskStatus.OK) {
       inUse.add(file);
       hasEmptyFile = true;
       owner().resume(true);
-    } else if (status != DiskStatus.NO_SPACE || (inUse.isEmpty() && beingMade.isEmpty())) {
+    } else if (status != DiskStatus.NO_SPACE || (inUse.isEmpty() && beingCreated.isEmpty())) {
       failed("creating a file of", status);
     } else if (repairs.isOpen(DamagedPart.SUPERBLOCK, 0)) {
       repairs.stuck(DamagedPart.SUPERBLOCK, 0);
     }
   }
 
-  /** Reads the files of a running node, and mends them from memory. Copies wait meanwhile. */
+  /** Reads the files of a running node, and repairs them from memory. Copies wait meanwhile. */
   void check(Runnable then) {
     checked = then;
-    if (writesUnderWay == 0) {
+    if (writesInFlight == 0) {
       list();
     }
   }
@@ -203,7 +203,7 @@ final class SuperblockPair {
           scan.read(
               bytesOf(Superblock.FILE, filled, files),
               bytesOf(Superblock.SECOND_FILE, filled, files),
-              read -> judge(filled, read));
+              read -> verify(filled, read));
         });
   }
 
@@ -211,7 +211,7 @@ final class SuperblockPair {
     return filled.contains(file) ? files.superblockBytes(file) : -1;
   }
 
-  private void judge(List<FileId> filled, SuperblockFiles files) {
+  private void verify(List<FileId> filled, SuperblockFiles files) {
     boolean isIntact = true;
     for (FileId file : filled) {
       List<DamagedRange> damages = files.of(file).damages(file);
@@ -231,7 +231,7 @@ final class SuperblockPair {
     if (isIntact) {
       endCheck();
     } else {
-      new SuperblockMend(disk, buffer, halt, this::endCheck).begin(files, copy());
+      new SuperblockRepair(disk, buffer, halt, this::endCheck).begin(files, copy());
     }
   }
 

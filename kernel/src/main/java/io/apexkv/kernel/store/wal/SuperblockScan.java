@@ -14,7 +14,7 @@ final class SuperblockScan {
   private @Nullable DiskStatus failedRead;
 
   /**
-   * @param buffer room for one slot
+   * @param buffer space for one slot
    */
   SuperblockScan(Disk disk, ByteBuffer buffer) {
     this.disk = disk;

@@ -34,7 +34,7 @@ final class TailRule {
     OLDER,
     /** Cut: part of a batch that was never acknowledged. */
     TORN,
-    /** No crash leaves this. {@link NextPlace} tells whether a batch may be lost. */
+    /** No crash leaves this. {@link SuccessorCandidate} tells whether a batch may be lost. */
     DAMAGED,
     /** Proves that a batch is missing that was durable. */
     LATER_BATCH

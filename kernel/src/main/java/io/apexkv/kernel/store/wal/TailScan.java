@@ -8,7 +8,8 @@ import java.util.List;
 
 /**
  * Judges every sector behind the last intact batch, to the end of the last segment, by {@link
- * TailRule} and {@link NextPlace}: either no durable batch was there, or it finds a {@link Loss}.
+ * TailRule} and {@link SuccessorCandidate}: either no durable batch was there, or it finds a {@link
+ * LogLoss}.
  */
 final class TailScan {
 
@@ -20,7 +21,7 @@ final class TailScan {
   private final LogFiles files;
 
   /** Where the log ends, and the start of the next segment. */
-  private final NextPlace[] places;
+  private final SuccessorCandidate[] places;
 
   /** What is read next. */
   private long segment;
@@ -31,8 +32,8 @@ final class TailScan {
   private boolean stopsAtLoss;
 
   private final List<DamagedRange> damaged = new ArrayList<>();
-  private @Nullable Loss laterBatch;
-  private @Nullable Loss loss;
+  private @Nullable LogLoss laterBatch;
+  private @Nullable LogLoss loss;
   private long highestBoot;
   private boolean torn;
 
@@ -55,9 +56,9 @@ final class TailScan {
     this.offset = end;
     int longest = Math.min(window.capacity(), window.segmentBytes());
     places =
-        new NextPlace[] {
-          new NextPlace(end, longest, true),
-          new NextPlace(0, longest, window.segmentBytes() - end < longest)
+        new SuccessorCandidate[] {
+          new SuccessorCandidate(end, longest, true),
+          new SuccessorCandidate(0, longest, window.segmentBytes() - end < longest)
         };
   }
 
@@ -76,7 +77,7 @@ final class TailScan {
   }
 
   @Nullable
-  Loss loss() {
+  LogLoss loss() {
     return loss;
   }
 
@@ -103,7 +104,7 @@ final class TailScan {
         return;
       }
       // Zeros prove nothing here: a write behind the end of a short file leaves them too.
-      NextPlace place = place();
+      SuccessorCandidate place = place();
       if (place != null && offset < window.segmentBytes()) {
         place.damaged(offset);
         findFirstLoss();
@@ -114,7 +115,7 @@ final class TailScan {
     ended.run();
   }
 
-  private @Nullable NextPlace place() {
+  private @Nullable SuccessorCandidate place() {
     return segment - lastSegment < places.length ? places[(int) (segment - lastSegment)] : null;
   }
 
@@ -132,7 +133,7 @@ final class TailScan {
     Sectors.Kind kind = sectors.classify(window.file(), fileOffset, buffer, at);
     long sequence = Sectors.sequence(buffer, at);
     long number = Sectors.number(buffer, at) & 0xFFFF_FFFFL;
-    NextPlace place = place();
+    SuccessorCandidate place = place();
     boolean beginsAtEnd =
         place != null && fileOffset - number * Sectors.SECTOR_BYTES == place.offset();
     boolean namesLast = number != 0 || BatchFormat.namesPrevious(buffer, at, last);
@@ -152,7 +153,7 @@ final class TailScan {
     }
   }
 
-  private void tell(NextPlace place, TailRule.Verdict verdict, int at, int fileOffset) {
+  private void tell(SuccessorCandidate place, TailRule.Verdict verdict, int at, int fileOffset) {
     switch (verdict) {
       case DAMAGED -> place.damaged(fileOffset);
       case OLDER -> place.older(fileOffset);
@@ -170,7 +171,7 @@ final class TailScan {
   }
 
   private void findFirstLoss() {
-    NextPlace place = place();
+    SuccessorCandidate place = place();
     if (loss != null) {
       return;
     }
@@ -183,7 +184,7 @@ final class TailScan {
     }
   }
 
-  private Loss loss(int fileOffset, String found) {
+  private LogLoss loss(int fileOffset, String found) {
     String expected =
         last.sequence == 0
             ? "expected the first batch of the log, or nothing"
@@ -193,6 +194,6 @@ final class TailScan {
                 + end
                 + " of file "
                 + files.file(lastSegment).id();
-    return new Loss(files.file(segment), fileOffset, expected + "; found " + found);
+    return new LogLoss(files.file(segment), fileOffset, expected + "; found " + found);
   }
 }

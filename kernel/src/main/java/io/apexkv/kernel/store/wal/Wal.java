@@ -71,7 +71,7 @@ public final class Wal implements LogGauge {
   private @Nullable LogFront front;
   private @Nullable LogReader logReader;
   private @Nullable LogSalvage salvage;
-  private @Nullable LogProbe probe;
+  private @Nullable LogChainVerifier probe;
   private @Nullable ParkedFiles parked;
   private @Nullable RecoverySink sink;
   private long nextSequence;
@@ -86,10 +86,10 @@ public final class Wal implements LogGauge {
   /** Whether the first batch of this boot, with all hard states, is still to be written. */
   private boolean owesHardStates = true;
 
-  private @Nullable BareVotes bareVotes;
+  private @Nullable HardStateFallback bareVotes;
 
-  /** From a boot that has found a {@link Loss} until the first batch behind it is durable. */
-  private @Nullable LogCut cut;
+  /** From a boot that has found a {@link LogLoss} until the first batch behind it is durable. */
+  private @Nullable LogTruncation cut;
 
   /** A log that knows nothing yet. Takes three chunks of memory for good. */
   public Wal(Config config, Disk disk, WalListener listener, Repairs repairs, Halt halt) {
@@ -144,7 +144,7 @@ public final class Wal implements LogGauge {
   }
 
   /** Why the log is held; null if it is not. */
-  public @Nullable Loss loss() {
+  public @Nullable LogLoss loss() {
     return cut == null ? null : cut.loss();
   }
 
@@ -158,7 +158,7 @@ public final class Wal implements LogGauge {
     return cut != null && cut.waits() && !notes().isClosing();
   }
 
-  /** See {@link LogCut#begin}. */
+  /** See {@link LogTruncation#begin}. */
   public void cut(long mapCommitIndex) {
     Known.value(cut, "only a log with a loss is cut").begin(mapCommitIndex);
   }
@@ -213,7 +213,7 @@ public final class Wal implements LogGauge {
   public void limit(LogLimit newLimit) {
     limit = newLimit;
     if (segments != null) {
-      isLimitNew = newLimit.mostFiles() < LogFiles.MAX_FILES;
+      isLimitNew = newLimit.maxFiles() < LogFiles.MAX_FILES;
       segments.limit(newLimit);
     }
   }
@@ -470,7 +470,7 @@ public final class Wal implements LogGauge {
   }
 
   /** The files of the log, for a scrub. */
-  public LogProbe probe() {
+  public LogChainVerifier probe() {
     return Known.value(probe, "a scrub comes after recovery");
   }
 
@@ -523,7 +523,7 @@ public final class Wal implements LogGauge {
       return;
     }
     needsLess();
-    salvage().goOn(segment);
+    salvage().resume(segment);
   }
 
   @Override
@@ -564,7 +564,7 @@ public final class Wal implements LogGauge {
 
   @Override
   public boolean isWriting() {
-    return underWay || (bareVotes != null && bareVotes.isUnderWay());
+    return underWay || (bareVotes != null && bareVotes.isInFlight());
   }
 
   /** Recovery ended: the superblock with the new boot counter is durable. */
@@ -573,7 +573,7 @@ public final class Wal implements LogGauge {
     long bootCounter = store.current().bootCounter();
     groups = replay.groups();
     superblocks = store;
-    bareVotes = new BareVotes(store, groups);
+    bareVotes = new HardStateFallback(store, groups);
     last = replay.last();
     writer.follow(replay.directory());
     segment = last.sequence == 0 ? store.current().log().first() : last.segment;
@@ -586,10 +586,10 @@ public final class Wal implements LogGauge {
     logReader =
         new LogReader(
             disk, sectors, window, segments, replay.lost(), last, segmentBytes, this::unreadable);
-    LogRenewal renewal = new LogRenewal(disk, sectors, logReader, segments, segmentBytes, halt);
+    SegmentReset renewal = new SegmentReset(disk, sectors, logReader, segments, segmentBytes, halt);
     salvage = new LogSalvage(replay.groups(), segments, renewal, repairs, this::boundNextBatch);
     boolean hasBlanks = store.current().has(Superblock.HAS_BLANKS);
-    probe = new LogProbe(sectors, segments, logReader, last, segmentBytes, hasBlanks);
+    probe = new LogChainVerifier(sectors, segments, logReader, last, segmentBytes, hasBlanks);
     long lastNumber = replay.parked().highestNumber();
     parked =
         new ParkedFiles(
@@ -611,7 +611,7 @@ public final class Wal implements LogGauge {
     if (end.loss() == null) {
       goOn();
     } else {
-      cut = new LogCut(end, store, wipe, this::goOn);
+      cut = new LogTruncation(end, store, wipe, this::goOn);
       serve();
     }
   }
@@ -738,7 +738,7 @@ public final class Wal implements LogGauge {
     return Known.value(superblocks, "superblocks are written after recovery");
   }
 
-  private BareVotes bareVotes() {
+  private HardStateFallback bareVotes() {
     return Known.value(bareVotes, "votes are staged after recovery");
   }
 

@@ -36,7 +36,7 @@ final class ZeroScan {
   private void look() {
     BitSet first = zeros();
     if (first.isEmpty()) {
-      goOn();
+      resume();
     } else {
       window.read(window.file(), window.offset(), () -> lookAgain(first));
     }
@@ -48,7 +48,7 @@ final class ZeroScan {
       long offset = window.offset() + (long) sector * Sectors.SECTOR_BYTES;
       DamagedRange.addBlock(blocks, window.file(), offset);
     }
-    goOn();
+    resume();
   }
 
   /** By sector of the window. */
@@ -60,7 +60,7 @@ final class ZeroScan {
     return zeros;
   }
 
-  private void goOn() {
+  private void resume() {
     int next = window.offset() + window.bytes();
     if (next < window.segmentBytes()) {
       window.read(window.file(), next, this::look);

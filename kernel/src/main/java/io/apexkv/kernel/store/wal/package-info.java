@@ -20,15 +20,16 @@
  *       {@code SuperblockNotes} has what tells a later boot of a loss.
  *   <li><em>torn</em>: left by a crash, never acknowledged, cut. <em>damaged</em>: left by no
  *       crash. {@code TailRule} is the table that tells them apart. Damage of unused space gets a
- *       {@code LogWipe}. After a {@code Loss} the log is <em>held</em> until its {@code LogCut}.
+ *       {@code LogWipe}. After a {@code LogLoss} the log is <em>held</em> until its {@code
+ *       LogTruncation}.
  *   <li>recovery: {@code Recovery} reads the directory, {@code StartScan} finds where to begin,
  *       {@code LogScan} reads the log with {@code ChainScan} and {@code TailScan}, {@code
  *       LogReplay} applies its records, {@code Settling} makes the disk ready to go on.
  *   <li><em>mark</em>: where in the log to look for an index: {@code LogIndex}; {@code LogReader}
  *       brings entries that left memory back.
  *   <li><em>spoiled</em>: a file in which the running node has found damage. {@code LogSalvage}
- *       gets the log out of it, {@code LogRenewal} wipes it. A scrub reads through {@code
- *       LogProbe}.
+ *       gets the log out of it, {@code SegmentReset} wipes it. A scrub reads through {@code
+ *       LogChainVerifier}.
  *   <li><em>parked</em>: entries that no snapshot covers, in a file of their group, so that the log
  *       can forget their segment. {@link io.apexkv.kernel.store.wal.ParkedFiles} writes them, and
  *       {@code ParkedChain} knows which count.

@@ -35,8 +35,8 @@ class SuperblockTest {
           0,
           List.of(new Voter(1, 6L << 40 | 5, 900), new Voter(2, 0, 0), new Voter(3, 1L << 40, 7)),
           List.of(new HardState(1, 7, 2), new HardState(3, 9, 0)),
-          LogNotes.NONE,
-          Descent.NONE);
+          LogMetadata.NONE,
+          DirectoryLineage.NONE);
 
   @Test
   void aCopyOfAChangedClusterHasAHigherVersionAndComesBack() {
@@ -53,10 +53,10 @@ class SuperblockTest {
 
   @Test
   void theGroupsWhoseDoubtHasEndedComeBack() {
-    EndedDoubts ended = new EndedDoubts(List.of(0L, 9L, 1024L), List.of(3L));
+    RecoveredGroups ended = new RecoveredGroups(List.of(0L, 9L, 1024L), List.of(3L));
     Superblock copy = BLOCK.with(Superblock.AT_LEVEL_2).with(ended);
     assertEquals(copy, decode(encode(copy, new byte[0])).copy());
-    assertEquals(ended.withoutCrash(), OwnRow.readmitted(copy).endedDoubts());
+    assertEquals(ended.withoutCrash(), BootRecord.readmitted(copy).endedDoubts());
   }
 
   @Test
@@ -68,7 +68,7 @@ class SuperblockTest {
       boots = boots.with(i, i);
     }
     List<Long> versions = LongStream.range(0, Config.MAX_GROUPS).boxed().toList();
-    Descent descent = new Descent(identity, boots, versions);
+    DirectoryLineage descent = new DirectoryLineage(identity, boots, versions);
     Superblock risen = BLOCK.with(Superblock.AT_LEVEL_2).with(descent);
     assertEquals(risen, decode(encode(risen, new byte[0])).copy());
 
@@ -242,8 +242,8 @@ class SuperblockTest {
         0,
         List.of(),
         states,
-        LogNotes.NONE,
-        Descent.NONE);
+        LogMetadata.NONE,
+        DirectoryLineage.NONE);
   }
 
   private static List<FileId> files(long... ids) {

@@ -294,7 +294,7 @@ final class WalNode implements WalListener {
     }
 
     @Override
-    public void parked(long group, ParkedRun run) {
+    public void parked(long group, ParkedFileIndex run) {
       ParkedHeader header = run.header();
       ByteBuffer sectors = ByteBuffer.wrap(disk.bytes(header.file())).position(4096).slice();
       ByteBuffer payload = ByteBuffer.allocate(header.bytes());

@@ -3,9 +3,9 @@ package io.apexkv.cli.backup;
 import io.apexkv.kernel.base.Crc;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.ValueRef;
-import io.apexkv.kernel.store.table.SortedRun;
-import io.apexkv.kernel.store.table.SortedTable;
-import io.apexkv.kernel.store.table.TableStream;
+import io.apexkv.kernel.store.lsm.SortedRun;
+import io.apexkv.kernel.store.lsm.sstable.SsTable;
+import io.apexkv.kernel.store.lsm.sstable.TableIterator;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
 
@@ -19,18 +19,18 @@ final class FetchedRun {
   }
 
   private final Pieces pieces;
-  private final Iterator<SortedTable> tables;
+  private final Iterator<SsTable> tables;
   private final ValueRef head = new ValueRef();
   private final Crc crc = new Crc();
-  private SortedTable table;
-  private TableStream stream;
+  private SsTable table;
+  private TableIterator stream;
   private int fetchedBytes;
 
   FetchedRun(SortedRun run, Pieces pieces) {
     this.pieces = pieces;
     tables = run.tables().iterator();
     table = tables.next();
-    stream = new TableStream(table);
+    stream = new TableIterator(table);
   }
 
   /** The next item, valid until {@link #take}; null at the end. */
@@ -43,7 +43,7 @@ final class FetchedRun {
         throw new BackupSources.SourceFailed("one of its tables arrived with a wrong checksum");
       } else if (tables.hasNext()) {
         table = tables.next();
-        stream = new TableStream(table);
+        stream = new TableIterator(table);
         fetchedBytes = 0;
         crc.begin();
       } else {
@@ -54,7 +54,7 @@ final class FetchedRun {
   }
 
   void take() {
-    stream.take();
+    stream.advance();
   }
 
   private void fetch() throws BackupSources.SourceFailed {

@@ -4,10 +4,10 @@ import io.apexkv.kernel.base.Crc;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.KeySpan;
-import io.apexkv.kernel.store.RunsSummary;
+import io.apexkv.kernel.store.ManifestHeader;
 import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.store.lsm.Manifest;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
-import io.apexkv.kernel.store.table.TableRows;
 import io.apexkv.server.backup.BackupWriter;
 import java.io.Closeable;
 import java.io.IOException;
@@ -25,7 +25,7 @@ final class GroupCopy implements Closeable {
   private final SnapshotHeader header;
   private final BackupWriter writer;
   private final FetchedRun.Pieces pieces;
-  private final TableRows rows;
+  private final Manifest rows;
   private final Crc snapshotCrc = new Crc().begin();
   private final Crc crc = new Crc().begin();
   private final ValueRef item = new ValueRef();
@@ -47,12 +47,12 @@ final class GroupCopy implements Closeable {
     this.header = header;
     this.writer = writer;
     this.pieces = pieces;
-    rows = new TableRows(header.group(), header.sessionBytes());
+    rows = new Manifest(header.group(), header.sessionBytes());
   }
 
   /** Bytes of all that has to be fetched, as far as that is known. */
   long totalBytes() {
-    tableBytes = tableBytes == 0 && rows.areWhole() ? rows.runs().fileBytes() : tableBytes;
+    tableBytes = tableBytes == 0 && rows.isComplete() ? rows.runs().fileBytes() : tableBytes;
     return header.payloadBytes() + tableBytes;
   }
 
@@ -87,7 +87,7 @@ final class GroupCopy implements Closeable {
     int at = 0;
     while (in.position() - at >= Items.HEADER_BYTES && in.position() - at >= Items.bytes(in, at)) {
       item.set(in, at);
-      if (RunsSummary.is(in, at)) {
+      if (ManifestHeader.is(in, at)) {
         newest = new SeenKeys(writer.directory(), header.items());
       }
       if (newest != null && !Items.isRow(in, at)) {
@@ -105,7 +105,7 @@ final class GroupCopy implements Closeable {
 
   private void copyTables(SeenKeys hidden) throws BackupSources.SourceFailed, IOException {
     List<FetchedRun> runs = new ArrayList<>();
-    rows.runs().list().forEach(run -> runs.add(new FetchedRun(run, pieces)));
+    rows.runs().runs().forEach(run -> runs.add(new FetchedRun(run, pieces)));
     for (ValueRef first = first(runs); first != null; first = first(runs)) {
       if (!first.isTombstone() && !hidden.has(first)) {
         digestChange += Items.digest(first.buffer(), first.item());

@@ -190,7 +190,7 @@ record FileExplanation(boolean isIntact, Facts facts) {
             .add("whole", problem == null);
     if (!scan.runs().isEmpty()) {
       facts
-          .add("runs", scan.runs().list().size())
+          .add("runs", scan.runs().runs().size())
           .add("tables", scan.runs().tables().size())
           .add("tableBytes", scan.runs().fileBytes());
     }

@@ -3,9 +3,9 @@ package io.apexkv.cli.offline;
 import io.apexkv.console.text.Facts;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.store.Items;
+import io.apexkv.kernel.store.lsm.SortedRun;
+import io.apexkv.kernel.store.lsm.sstable.SsTable;
 import io.apexkv.kernel.store.snapshot.SnapshotFiles;
-import io.apexkv.kernel.store.table.SortedRun;
-import io.apexkv.kernel.store.table.SortedTable;
 import io.apexkv.kernel.store.wal.DamagedRange;
 import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.server.offline.SnapshotScan;
@@ -29,15 +29,15 @@ final class TableExplanation {
    */
   static FileExplanation of(
       StoppedFiles files, Superblock superblock, FileId file, Consumer<Facts> rows) {
-    long group = SortedTable.group(file);
+    long group = SsTable.group(file);
     SnapshotScan one = new SnapshotScan(files, superblock, SnapshotFiles.file(group, 0));
     SnapshotScan other = new SnapshotScan(files, superblock, SnapshotFiles.file(group, 1));
     SnapshotScan newest = one.sequence() > other.sequence() ? one : other;
     newest.read((_, _, _) -> {});
     Facts facts = new Facts().add("kind", "table").add("group", group);
-    List<SortedRun> runs = newest.runs().list();
+    List<SortedRun> runs = newest.runs().runs();
     for (int place = 0; place < runs.size(); place++) {
-      for (SortedTable table : runs.get(place).tables()) {
+      for (SsTable table : runs.get(place).tables()) {
         if (table.file().equals(file)) {
           facts.add("run", place + 1).add("runs", runs.size());
           return new TableExplanation(group)

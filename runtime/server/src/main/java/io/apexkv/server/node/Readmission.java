@@ -1,7 +1,7 @@
 package io.apexkv.server.node;
 
+import io.apexkv.kernel.store.wal.BootRecord;
 import io.apexkv.kernel.store.wal.Damage;
-import io.apexkv.kernel.store.wal.OwnRow;
 import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.kernel.store.wal.SuperblockFiles;
 import io.apexkv.server.disk.FileNames;
@@ -47,7 +47,7 @@ public final class Readmission {
       if (found.problem() != null) {
         throw new StartRefused("'" + file + "' is damaged.", Damage.ADVICE);
       }
-      Superblock next = OwnRow.readmitted(open.superblock()).withSequence(found.nextSequence());
+      Superblock next = BootRecord.readmitted(open.superblock()).withSequence(found.nextSequence());
       boolean isInFirst = found.first().sequence() == open.superblock().sequence();
       write(isInFirst ? file : directory.resolve(FileNames.of(Superblock.SECOND_FILE)), next);
       return Optional.of(next);

@@ -2,8 +2,8 @@ package io.apexkv.server.offline;
 
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.lsm.sstable.SsTable;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
-import io.apexkv.kernel.store.table.SortedTable;
 import io.apexkv.kernel.store.wal.Damage;
 import io.apexkv.kernel.store.wal.DamagedRange;
 import io.apexkv.kernel.store.wal.Life;
@@ -230,12 +230,12 @@ public final class DirectoryCheck {
   }
 
   /** The node finds such damage only when it reads there, unless the file is missing or short. */
-  private void checkTable(Superblock newest, SortedTable table) {
+  private void checkTable(Superblock newest, SsTable table) {
     List<DamagedRange> found = new TableScan(files, newest, table).read((_, _, _) -> {});
     tables++;
     damages.addAll(found);
     if (!found.isEmpty()) {
-      lostGroups.lacksTable(SortedTable.group(table.file()));
+      lostGroups.lacksTable(SsTable.group(table.file()));
     }
   }
 }

@@ -12,7 +12,7 @@ import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.node.Kernel;
 import io.apexkv.kernel.store.EngineFactory;
-import io.apexkv.kernel.store.wal.Loss;
+import io.apexkv.kernel.store.wal.LogLoss;
 import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.server.disk.DirectMemory;
 import io.apexkv.server.node.Node;
@@ -58,9 +58,9 @@ final class DryBoot {
     if (host.halted() == null) {
       lostGroups.judge(kernel, superblock);
     }
-    Loss loss = kernel.logLoss();
+    LogLoss loss = kernel.logLoss();
     String earlier = superblock.has(Superblock.DAMAGED) ? "its log was cut after damage" : null;
-    return new Outcome(host.halted(), loss == null ? earlier : loss.sentence(), kernel.hasHoles());
+    return new Outcome(host.halted(), loss == null ? earlier : loss.message(), kernel.hasHoles());
   }
 
   /** What a node needs at least to recover from these files. */

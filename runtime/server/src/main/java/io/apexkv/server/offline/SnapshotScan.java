@@ -5,10 +5,10 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.session.SavedSession;
 import io.apexkv.kernel.store.ItemSink;
 import io.apexkv.kernel.store.Items;
+import io.apexkv.kernel.store.lsm.LsmVersion;
+import io.apexkv.kernel.store.lsm.Manifest;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.snapshot.SnapshotReader;
-import io.apexkv.kernel.store.table.Runs;
-import io.apexkv.kernel.store.table.TableRows;
 import io.apexkv.kernel.store.wal.Damage;
 import io.apexkv.kernel.store.wal.DamagedRange;
 import io.apexkv.kernel.store.wal.Disk;
@@ -30,7 +30,7 @@ public final class SnapshotScan {
   private final @Nullable SnapshotHeader header;
   private final long sequence;
   private boolean isOfLaterProgram;
-  private TableRows rows = new TableRows(0, 0);
+  private Manifest rows = new Manifest(0, 0);
 
   /**
    * Reads the header.
@@ -74,13 +74,13 @@ public final class SnapshotScan {
   }
 
   /** The runs that it names, once it is {@linkplain #read read}. */
-  public Runs runs() {
+  public LsmVersion runs() {
     return rows.runs();
   }
 
   /** The keys of its group then, also those in tables. */
   public long keys() {
-    return rows.areWhole() ? rows.keys() : header == null ? 0 : header.items();
+    return rows.isComplete() ? rows.keys() : header == null ? 0 : header.items();
   }
 
   /** Checks each sector of the file, also beyond its snapshot. No crash leaves such damage. */
@@ -125,7 +125,7 @@ public final class SnapshotScan {
     long sessionBytes = header.sessionBytes();
     long itemBytes = header.itemBytes();
     long count = 0;
-    rows = new TableRows(header.group(), 0);
+    rows = new Manifest(header.group(), 0);
     ItemSink ofRows = rows::add;
     boolean goesOn = true;
     while (goesOn && host.halted() == null) {

@@ -4,9 +4,9 @@ import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.Crc;
 import io.apexkv.kernel.store.ItemSink;
 import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.store.lsm.sstable.SsTable;
+import io.apexkv.kernel.store.lsm.sstable.TableIterator;
 import io.apexkv.kernel.store.snapshot.SnapshotWriter;
-import io.apexkv.kernel.store.table.SortedTable;
-import io.apexkv.kernel.store.table.TableStream;
 import io.apexkv.kernel.store.wal.DamagedRange;
 import io.apexkv.kernel.store.wal.Sectors;
 import io.apexkv.kernel.store.wal.Superblock;
@@ -20,12 +20,12 @@ public final class TableScan {
 
   private final StoppedFiles files;
   private final Sectors sectors;
-  private final SortedTable table;
+  private final SsTable table;
 
   /**
    * @param superblock says whose files these are
    */
-  public TableScan(StoppedFiles files, Superblock superblock, SortedTable table) {
+  public TableScan(StoppedFiles files, Superblock superblock, SsTable table) {
     this.files = files;
     this.table = table;
     sectors = Sectors.ofLog(superblock.cluster(), superblock.node());
@@ -46,7 +46,7 @@ public final class TableScan {
     List<DamagedRange> damages = new ArrayList<>();
     ByteBuffer window = ByteBuffer.allocate(WINDOW_BYTES);
     ByteBuffer payload = ByteBuffer.allocate(Sectors.payloadCapacity(WINDOW_BYTES));
-    TableStream stream = new TableStream(table);
+    TableIterator stream = new TableIterator(table);
     ValueRef item = new ValueRef();
     Crc crc = new Crc().begin();
     for (int offset = 0; offset < table.payloadBytes(); offset += payload.capacity()) {
@@ -55,7 +55,7 @@ public final class TableScan {
       if (damages.isEmpty()) {
         Sectors.gather(window, bytes, payload, 0);
         crc.add(payload, 0, bytes);
-        for (stream.add(offset, payload, 0, bytes); stream.peek(item); stream.take()) {
+        for (stream.add(offset, payload, 0, bytes); stream.peek(item); stream.advance()) {
           items.item(item.buffer(), item.item(), item.itemBytes());
         }
       }

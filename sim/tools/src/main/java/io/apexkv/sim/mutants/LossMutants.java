@@ -140,7 +140,7 @@ final class LossMutants {
               "The doubt is durable before the cut (healing.md).",
               List.of(
                   new Edit(
-                      "io.apexkv.kernel.store.wal.LogCut",
+                      "io.apexkv.kernel.store.wal.LogTruncation",
                       "current.with(Superblock.DAMAGED)",
                       "current")),
               Set.of(FaultFamily.DAMAGE),

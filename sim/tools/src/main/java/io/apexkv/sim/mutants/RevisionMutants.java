@@ -14,7 +14,7 @@ final class RevisionMutants {
           "failed-comparison-counts",
           "A transaction without a change makes a revision.",
           "Each revision has a change (history-format.md).",
-          List.of(new Edit(KERNEL + "revision.KeyWriter", "changes > 0 ? 1 : 0", "1")),
+          List.of(new Edit(KERNEL + "mvcc.VersionWriter", "changes > 0 ? 1 : 0", "1")),
           Set.of(),
           Checker.REVISIONS);
 
@@ -26,7 +26,7 @@ final class RevisionMutants {
           "All numbers of a keyspace are in its items (history-format.md).",
           List.of(
               new Edit(
-                  KERNEL + "store.table.TieredEngine",
+                  KERNEL + "store.lsm.LsmEngine",
                   "memtable.load(buffer, offset, length);",
                   "ByteBuffer copy = KeySpan.copyOf(buffer, offset, length); int value ="
                       + " Items.valueOffset(copy, 0); if (Items.keyLength(copy, 0) == 17 &&"
@@ -56,7 +56,7 @@ final class RevisionMutants {
           "revisions-repeat-after-restore",
           "A jump leaves the revision as it is.",
           "No revision is given twice (history-format.md).",
-          List.of(new Edit(KERNEL + "revision.Upkeep", "jumpVersion != 0", "false")),
+          List.of(new Edit(KERNEL + "mvcc.MvccMaintenance", "jumpVersion != 0", "false")),
           Set.of(FaultFamily.BACKUP, FaultFamily.SERVERS),
           Checker.REVISIONS);
 
@@ -68,9 +68,9 @@ final class RevisionMutants {
           "The state at the floor can be read (history-format.md).",
           List.of(
               new Edit(
-                  KERNEL + "revision.Freeing",
-                  "ledger.freed, ledger.sealed)",
-                  "ledger.freed, ledger.sealed + 1)")),
+                  KERNEL + "mvcc.VersionCollector",
+                  "metadata.gcProgress, metadata.gcRevision)",
+                  "metadata.gcProgress, metadata.gcRevision + 1)")),
           Set.of(),
           Checker.PAST_READS);
 
@@ -82,9 +82,9 @@ final class RevisionMutants {
           "A read finds the last version up to its revision (history-format.md).",
           List.of(
               new Edit(
-                  KERNEL + "revision.RangeRead",
-                  "version.shortcut.isBefore(bound)",
-                  "version.shortcut.isNone()")),
+                  KERNEL + "mvcc.RangeRead",
+                  "version.skip.isBefore(bound)",
+                  "version.skip.isNone()")),
           Set.of(),
           Checker.PAST_READS);
 
@@ -110,9 +110,9 @@ final class RevisionMutants {
           "A watch may begin at the floor (history-format.md).",
           List.of(
               new Edit(
-                  KERNEL + "revision.Freeing",
-                  "change.place.revision >= ledger.sealed",
-                  "change.place.revision > ledger.sealed")),
+                  KERNEL + "mvcc.VersionCollector",
+                  "change.id.revision >= metadata.gcRevision",
+                  "change.id.revision > metadata.gcRevision")),
           Set.of(),
           Checker.DURABLE_WATCHES);
 
@@ -177,7 +177,7 @@ final class RevisionMutants {
           "A lease ends only its present keys (history-format.md).",
           List.of(
               new Edit(
-                  KERNEL + "revision.KeyWriter",
+                  KERNEL + "mvcc.VersionWriter",
                   "return old.lease != 0 && old.lease != next.lease;",
                   "return old.lease != 0 && !next.isLive();")),
           Set.of(),
@@ -189,7 +189,9 @@ final class RevisionMutants {
           "election-gives-no-time",
           "A new leader leaves the ends of leases with history as they are.",
           "A lease has its whole time again after an election (history-format.md).",
-          List.of(new Edit(KERNEL + "revision.Upkeep", "ledger.freshMillis = nowMillis;", "")),
+          List.of(
+              new Edit(
+                  KERNEL + "mvcc.MvccMaintenance", "metadata.outageEndMillis = nowMillis;", "")),
           Set.of(),
           Checker.LEASE_ENDS);
 
@@ -213,7 +215,7 @@ final class RevisionMutants {
           "heads-leak",
           "A compaction leaves the heads of deleted keys.",
           "A deleted key takes no room after a compaction (history-format.md).",
-          List.of(new Edit(KERNEL + "revision.Freeing", "bench.delete(item);", "")),
+          List.of(new Edit(KERNEL + "mvcc.VersionCollector", "context.delete(item);", "")),
           Set.of(),
           Checker.CONVERGENCE);
 
@@ -243,7 +245,7 @@ final class RevisionMutants {
           "short-value-leaks-into-key",
           "The key of a change is taken to reach to the end of its item.",
           "A short value follows the key of its change (history-format.md).",
-          List.of(new Edit(KERNEL + "revision.StoredVersion", " - inlineBytes", "")),
+          List.of(new Edit(KERNEL + "mvcc.VersionHeader", " - inlineBytes", "")),
           Set.of(),
           Checker.DURABLE_WATCHES);
 

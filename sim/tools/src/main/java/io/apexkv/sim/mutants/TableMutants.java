@@ -8,14 +8,14 @@ final class TableMutants {
 
   private static final String STORE = "io.apexkv.kernel.store.";
   private static final String QUORUM = "io.apexkv.kernel.quorum.";
-  private static final String TABLE = STORE + "table.";
+  private static final String TABLE = STORE + "lsm.";
 
   private static final Mutant CHANGE_KEEPS_MARK =
       new Mutant(
           240,
           "change-keeps-its-mark",
           "A key that changes after a spill has copied it leaves memory all the same.",
-          "A change clears the mark of a spill (tables.md, Spills).",
+          "A change clears the mark of a spill (tables.md, Memtable flushes).",
           List.of(
               new Edit(STORE + "Sweep", "(entry ^ EPOCH) & ~MARK", "entry ^ EPOCH"),
               new Edit(STORE + "Sweep", "(location, entry & ~MARK)", "(location, entry)")),
@@ -27,10 +27,12 @@ final class TableMutants {
           241,
           "table-deleted-early",
           "A merge deletes tables that the newest snapshot still names.",
-          "A table stays while anything names it (tables.md, Which tables count).",
+          "A table stays while anything names it (tables.md, The manifest).",
           List.of(
               new Edit(
-                  TABLE + "GroupTables", "List.of(runs, saved, swept,", "List.of(runs, swept,")),
+                  TABLE + "VersionSet",
+                  "List.of(current, saved, saving,",
+                  "List.of(current, saving,")),
           Set.of(FaultFamily.CRASH, FaultFamily.POWER_LOSS),
           Checker.SNAPSHOT_IMAGE);
 
@@ -39,8 +41,9 @@ final class TableMutants {
           242,
           "tombstone-dropped-early",
           "Every merge drops tombstones, so older runs bring deleted keys back.",
-          "Only a merge with the oldest run drops tombstones (tables.md, Merges).",
-          List.of(new Edit(TABLE + "Merge", "to == tables.runs().list().size();", "true;")),
+          "Only a merge with the oldest run drops tombstones (tables.md, Compaction).",
+          List.of(
+              new Edit(TABLE + "Compaction", "to == versions.current().runs().size();", "true;")),
           Set.of(),
           Checker.SNAPSHOT_IMAGE);
 
@@ -51,7 +54,7 @@ final class TableMutants {
           "A snapshot forgets how far a merge has come in a table.",
           "Items below the first key of a row do not count (disk-format.md, Tables).",
           List.of(
-              new Edit(TABLE + "TableRows", "rows.putInt(table.fromOffset())", "rows.putInt(0)")),
+              new Edit(TABLE + "Manifest", "rows.putInt(table.fromOffset())", "rows.putInt(0)")),
           Set.of(),
           Checker.SNAPSHOT_IMAGE);
 
@@ -74,13 +77,13 @@ final class TableMutants {
           245,
           "table-not-synced",
           "A partition's table is used, and named by a snapshot, without a sync.",
-          "A table is durable before it counts (tables.md, Spills).",
+          "A table is durable before it counts (tables.md, Memtable flushes).",
           List.of(
               new Edit(
                   STORE + "snapshot.SnapshotWriter",
                   "disk.sync(file, synced);",
                   "if (file.kind() == FileId.Kind.TABLE &&"
-                      + " io.apexkv.kernel.store.table.SortedTable.group(file) !="
+                      + " io.apexkv.kernel.store.lsm.sstable.SsTable.group(file) !="
                       + " io.apexkv.kernel.Config.LOCAL_GROUP) { disk.write(file, 0, chunk(0), 0,"
                       + " Sectors.BLOCK_BYTES, false, synced); } else { disk.sync(file, synced);"
                       + " }")),
@@ -94,11 +97,14 @@ final class TableMutants {
           "An entry does not wait for its cold key, and takes it for absent.",
           "An entry is applied only when its keys are pinned (tables.md, Reads and writes).",
           List.of(
-              new Edit(TABLE + "Pins", "isLooking ? ticket.take() : Engine.READY", "Engine.READY"),
               new Edit(
-                  TABLE + "Pins",
-                  "Check.that(place >= 0, \"a cold key is pinned before it is used\");",
-                  "if (place < 0) { return false; }")),
+                  TABLE + "PinnedItems",
+                  "isLookupInFlight ? ticket.take() : Engine.READY",
+                  "Engine.READY"),
+              new Edit(
+                  TABLE + "PinnedItems",
+                  "Check.that(position >= 0, \"a cold key is pinned before it is used\");",
+                  "if (position < 0) { return false; }")),
           Set.of(),
           Checker.STATE_DIGEST);
 
@@ -108,7 +114,7 @@ final class TableMutants {
           "deletion-leaves-no-tombstone",
           "Deleting a key that is in memory uncovers its older value in a table.",
           "A deletion leaves a tombstone (tables.md, Reads and writes).",
-          List.of(new Edit(TABLE + "TieredEngine", "memtable.bury(hash,", "memtable.delete(hash,")),
+          List.of(new Edit(TABLE + "LsmEngine", "memtable.bury(hash,", "memtable.delete(hash,")),
           Set.of(),
           Checker.LINEARIZABLE);
 
@@ -117,8 +123,8 @@ final class TableMutants {
           248,
           "tables-leak",
           "Tables that a boot has found are never deleted.",
-          "A boot deletes the tables that no snapshot names (tables.md, Which tables count).",
-          List.of(new Edit(TABLE + "GroupTables", "    found.clear();", "")),
+          "A boot deletes the tables that no snapshot names (tables.md, The manifest).",
+          List.of(new Edit(TABLE + "VersionSet", "    found.clear();", "")),
           Set.of(FaultFamily.values()),
           Checker.TABLES);
 
@@ -130,8 +136,10 @@ final class TableMutants {
           "A head counts only if its key still has that time (tables.md, Expiry, leases and"
               + " locks).",
           List.of(
-              new Edit(TABLE + "ListFront", "present.expiresAtMillis() == millis", "true"),
-              new Edit(TABLE + "ListFront", "present.changed() == head.changed()", "true")),
+              new Edit(
+                  TABLE + "ExpiryIndexIterator", "present.expiresAtMillis() == millis", "true"),
+              new Edit(
+                  TABLE + "ExpiryIndexIterator", "present.changed() == entry.changed()", "true")),
           Set.of(),
           Checker.STATE_DIGEST);
 
@@ -191,7 +199,8 @@ final class TableMutants {
           "A node takes overflow for all that does not fit, though it could spill.",
           "Overflow is only for what no spill can free (memory-and-log.md, Overflow).",
           List.of(
-              new Edit(TABLE + "Spills", "isAllowed = isAtLevel2 &&", "isAllowed = false &&"),
+              new Edit(
+                  TABLE + "FlushScheduler", "isAllowed = isAtLevel2 &&", "isAllowed = false &&"),
               new Edit("io.apexkv.kernel.replica.Gate", "? memoryObstacle(growth) :", "? null :")),
           Set.of(),
           Checker.TABLES);

@@ -242,7 +242,7 @@ final class PlantedBugs {
           "case INVALID -> Verdict.NEVER_WRITTEN;");
 
   static final List<Edit> KEEPS_NO_POSITION =
-      edit("store.wal.LogCut", "skipping(skippedBlocks)", "skipping(0)");
+      edit("store.wal.LogTruncation", "skipping(skippedBlocks)", "skipping(0)");
 
   static final List<Edit> STAYS_IN_A_SPOILED_FILE =
       edit("node.LogMending", "wal.leaveSpoiledFile();", "");

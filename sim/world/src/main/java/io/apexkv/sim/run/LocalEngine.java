@@ -57,7 +57,7 @@ final class LocalEngine extends ForwardingEngine {
   /** See {@link io.apexkv.sim.world.Subject#writes}. */
   List<StoredWrite> writes(Consumer<TableImage> tables) {
     DiskTier cold = engine.diskTier();
-    ByteBuffer rows = cold == null ? ByteBuffer.allocate(0) : cold.rows();
+    ByteBuffer rows = cold == null ? ByteBuffer.allocate(0) : cold.manifest();
     long bytes = rows.capacity() + memtable.bytes() + memtable.size() * Items.HEADER_BYTES;
     ByteBuffer saved = ByteBuffer.allocate((int) bytes).put(rows);
     boolean hasItem = memtable.firstFrom(ByteBuffer.allocate(1), 0, 1, item);

@@ -1,0 +1,162 @@
+package io.apexkv.kernel.mvcc;
+
+import io.apexkv.kernel.Knobs;
+import io.apexkv.kernel.base.Check;
+import io.apexkv.kernel.store.Cursor.State;
+import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.wire.RevisionAnswer;
+import io.apexkv.kernel.wire.RevisionClause;
+import io.apexkv.kernel.wire.RevisionRequest;
+import io.apexkv.kernel.wire.RevisionRow;
+import java.nio.ByteBuffer;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Serves one MVCC read (HISTORY_READ) at a time. Versions are immutable, so entries are applied
+ * while it waits for the disk. It restarts if garbage collection has advanced meanwhile.
+ */
+public final class MvccReader {
+
+  private final RevisionRequest request = new RevisionRequest();
+  private final RevisionClause clause = request.clause();
+  private final KeyspaceMetadata metadata;
+  private final KeyspaceCursor cursor;
+  private final PointReader reader;
+  private final ResponsePage page;
+  private final RangeRead range;
+  private final WatchRead changes;
+  private final LeaseRead leases;
+  private final BooleanSupplier mayBeEndingLease;
+  private boolean hasBegun;
+  private int status;
+
+  /** The GC revision when the read began. */
+  private long gcRevision;
+
+  MvccReader(Engine engine, Knobs knobs, int pageBytes, BooleanSupplier mayBeEndingLease) {
+    this.mayBeEndingLease = mayBeEndingLease;
+    metadata = new KeyspaceMetadata(engine);
+    cursor = new KeyspaceCursor(engine, knobs);
+    reader = new PointReader(engine);
+    page = new ResponsePage(metadata, reader, pageBytes, knobs);
+    range = new RangeRead(metadata, cursor, reader, page);
+    changes = new WatchRead(metadata, cursor, reader, page);
+    leases = new LeaseRead(engine, metadata, cursor, page);
+  }
+
+  /** Starts a valid request, which must stay in its buffer until the read ends. */
+  public void start(ByteBuffer payload, int length) {
+    Check.that(request.set(payload, 0, length), "a read that waits is well formed");
+    hasBegun = false;
+  }
+
+  /** Continues the read. {@link State#END} means that the {@link #answer} is ready. */
+  public State resume(long nowMillis) {
+    if (!hasBegun || isOutdated()) {
+      if (awaitsEntry()) {
+        hasBegun = false;
+        return State.WAIT;
+      }
+      begin(nowMillis);
+    }
+    if (status != RevisionAnswer.OK || fill()) {
+      return State.END;
+    }
+    return reader.hasFailed() || cursor.hasFailed() ? State.FAILED : State.WAIT;
+  }
+
+  /** The payload of ROWS, from 0 to the position. */
+  public ByteBuffer answer() {
+    return page.payload();
+  }
+
+  /** Its work so far, in bytes of entries that would take as long. */
+  public int workBytes() {
+    return hasBegun ? page.workBytes() : 0;
+  }
+
+  /**
+   * How long to hold this empty watch response back, in milliseconds. If positive, the request now
+   * asks only for later changes.
+   */
+  public long postpone() {
+    boolean isIdle =
+        status == RevisionAnswer.OK
+            && clause.kind() == RevisionClause.CHANGES
+            && changes.postpone(clause);
+    return isIdle ? clause.amount() : 0;
+  }
+
+  /** Whether the request reads keys, unlike watches and requests for metadata. */
+  public boolean isRangeRead() {
+    return clause.kind() == RevisionClause.RANGE;
+  }
+
+  /** Releases large buffers. */
+  public void clear() {
+    page.clear();
+    reader.cancel();
+    cursor.close();
+  }
+
+  /**
+   * Leases are not versioned: a revoked lease is gone before the revision that deletes its keys.
+   */
+  private boolean awaitsEntry() {
+    return (clause.kind() == RevisionClause.LEASE || clause.kind() == RevisionClause.LEASES)
+        && mayBeEndingLease.getAsBoolean();
+  }
+
+  private boolean isOutdated() {
+    return metadata.admit(request) != RevisionAnswer.OK
+        || metadata.gcRevision != gcRevision
+        || (clause.kind() == RevisionClause.LEASE && !leases.exists(request));
+  }
+
+  private void begin(long nowMillis) {
+    hasBegun = true;
+    clear();
+    if (clause.kind() == RevisionClause.LIST) {
+      list();
+      return;
+    }
+    status = metadata.admit(request);
+    gcRevision = metadata.gcRevision;
+    if (status == RevisionAnswer.OK) {
+      status =
+          switch (clause.kind()) {
+            case RevisionClause.RANGE -> range.begin(clause);
+            case RevisionClause.CHANGES -> changes.begin(clause);
+            case RevisionClause.LEASE -> leases.begin(request, nowMillis);
+            case RevisionClause.LEASES -> leases.list(request, nowMillis);
+            default -> addKeyspace(metadata.keys, metadata.bytes);
+          };
+    }
+    page.setHeader(status, metadata.revision, metadata.compactRevision);
+  }
+
+  private boolean fill() {
+    return switch (clause.kind()) {
+      case RevisionClause.RANGE -> range.resume(clause);
+      case RevisionClause.CHANGES -> changes.resume(clause);
+      case RevisionClause.LEASE -> !clause.has(RevisionClause.DETAILS) || leases.addMembers();
+      default -> true;
+    };
+  }
+
+  /** Every user may list keyspaces, so the response has only names and ids. */
+  private void list() {
+    for (int last = 0; metadata.loadAfter(last); last = metadata.id) {
+      if (metadata.state != KeyspaceMetadata.DROPPED) {
+        addKeyspace(0, 0);
+      }
+    }
+    status = RevisionAnswer.OK;
+    page.setHeader(status, 0, 0);
+  }
+
+  private int addKeyspace(long keys, long bytes) {
+    page.add(RevisionRow.KEYSPACE, metadata.id, metadata.state, keys, bytes, metadata.name);
+    return RevisionAnswer.OK;
+  }
+}

@@ -1,0 +1,198 @@
+package io.apexkv.kernel.mvcc;
+
+import io.apexkv.kernel.Knobs;
+import io.apexkv.kernel.base.Check;
+import io.apexkv.kernel.store.Ahead;
+import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.Items;
+import io.apexkv.kernel.store.WriteBackpressure;
+import io.apexkv.kernel.wire.RevisionAnswer;
+import io.apexkv.kernel.wire.RevisionClause;
+import io.apexkv.kernel.wire.RevisionRequest;
+import java.nio.ByteBuffer;
+
+/**
+ * The multi-version store behind keyspaces with history. It applies their log entries, each of
+ * which may span several turns of the event loop. Between entries, all state is in the engine.
+ */
+public final class MvccStore {
+
+  /** The maximum size of a write's results. */
+  public static final int MAX_RESULTS_BYTES =
+      RevisionAnswer.MARKS_AT + RevisionRequest.MOST_STEPS * Integer.BYTES;
+
+  /** About what the head and the change of a version take, besides two copies of its key. */
+  public static final int VERSION_BYTES = 256;
+
+  /** The LSM tombstones that a collected version leaves until a compaction. */
+  private static final int GC_TOMBSTONE_BYTES = 104;
+
+  private final Engine engine;
+  private final ApplyContext context;
+  private final VersionWriter writer;
+  private final WriteExecutor write;
+  private final MvccMaintenance maintenance;
+  private final Prefetcher prefetcher;
+  private final RevisionRequest request = new RevisionRequest();
+  private boolean isApplying;
+  private boolean isTransaction;
+  private long entries;
+
+  // A cached summary of all keyspaces. Transactions do not change it.
+  private final KeyspaceMetadata summarized;
+  private boolean isSummarized;
+  private boolean hasAny;
+  private long dueMillis;
+
+  /** The engine is that of group 1, below the wrapper that records changes for watches. */
+  public MvccStore(Engine engine, Knobs knobs) {
+    this.engine = engine;
+    context = new ApplyContext(engine, knobs);
+    summarized = new KeyspaceMetadata(engine);
+    KeyspaceMetadata metadata = new KeyspaceMetadata(engine);
+    LeaseRecord lease = new LeaseRecord(engine, metadata);
+    writer = new VersionWriter(context, metadata);
+    write = new WriteExecutor(context, metadata, writer, lease);
+    maintenance = new MvccMaintenance(context, metadata, writer, lease);
+    prefetcher = new Prefetcher(engine, metadata);
+  }
+
+  /** Whether any MVCC keyspace exists. */
+  public boolean hasAny() {
+    summarize();
+    return hasAny;
+  }
+
+  /** The log time from which an empty entry has work to do, or {@link Items#NEVER}. */
+  public long dueMillis() {
+    summarize();
+    return dueMillis;
+  }
+
+  private void summarize() {
+    if (!isSummarized) {
+      isSummarized = true;
+      hasAny = false;
+      dueMillis = Items.NEVER;
+      for (int last = 0; summarized.loadAfter(last); last = summarized.id) {
+        hasAny = true;
+        dueMillis = Math.min(dueMillis, summarized.dueMillis());
+      }
+    }
+  }
+
+  /**
+   * The disk space needed to delete all keys and collect all versions. It must stay reserved,
+   * because a deletion writes a version before anything can be freed.
+   */
+  public long reservedBytes() {
+    long bytes = 0;
+    for (int last = 0; summarized.loadAfter(last); last = summarized.id) {
+      bytes +=
+          summarized.keys * VERSION_BYTES
+              + 2 * summarized.keyBytes
+              + summarized.versions * GC_TOMBSTONE_BYTES;
+    }
+    return bytes;
+  }
+
+  /** Grows whenever a keyspace may have changed. */
+  public long entries() {
+    return entries;
+  }
+
+  /** Creates a reader whose pages have about {@code pageBytes}. */
+  public MvccReader newReader(int pageBytes) {
+    return new MvccReader(engine, context.knobs, pageBytes, () -> isApplying && !isTransaction);
+  }
+
+  /** Prefetches the items of an upcoming write. Call it in log order. */
+  public void addKeys(Ahead ahead, ByteBuffer buffer, int payload, int length) {
+    request.set(buffer, payload, length);
+    if (request.clause().kind() == RevisionClause.TRANSACT) {
+      prefetcher.add(ahead, request, entries);
+    }
+  }
+
+  /** Sets the limits for the next call that applies an entry. */
+  public void resume(int budgetBytes, WriteBackpressure space) {
+    context.resume(budgetBytes, space);
+  }
+
+  /**
+   * Starts or continues a write; true when its {@link #results} are ready.
+   *
+   * @param version the group's version at this entry
+   */
+  public boolean write(
+      long version, long logTimeMillis, ByteBuffer buffer, int payload, int length) {
+    Check.that(request.set(buffer, payload, length), "a write in the log is well formed");
+    if (begins(version)) {
+      isTransaction = request.clause().kind() == RevisionClause.TRANSACT;
+      write.begin(request, version, logTimeMillis);
+    }
+    return write.resume(request);
+  }
+
+  /** Like {@link #write}, for an empty entry. It may be called again after it has returned true. */
+  public boolean tick(long version, long logTimeMillis, boolean endsOutage) {
+    boolean hasWork = isApplying || (endsOutage ? hasAny() : dueMillis() <= logTimeMillis);
+    if (hasWork && begins(version)) {
+      maintenance.begin(logTimeMillis, endsOutage);
+    }
+    return !hasWork || maintenance.resume();
+  }
+
+  /** Like {@link #write}, for a JUMP: see {@link RevisionBump#begin}. */
+  public boolean jump(long version, long logTimeMillis, long sureVersion) {
+    boolean hasWork = isApplying || hasAny();
+    if (hasWork && begins(version)) {
+      maintenance.begin(logTimeMillis, true);
+      maintenance.jumps(version, sureVersion);
+    }
+    return !hasWork || maintenance.resume();
+  }
+
+  private boolean begins(long version) {
+    if (isApplying) {
+      return false;
+    }
+    isApplying = true;
+    isTransaction = false;
+    writer.begin(version);
+    return true;
+  }
+
+  /** Whether an entry has begun and not ended. No snapshot may begin meanwhile. */
+  public boolean isApplying() {
+    return isApplying;
+  }
+
+  /** The ticket that the entry waits for, or {@link Engine#READY}. */
+  public long ticket() {
+    return context.ticket();
+  }
+
+  /** Its work since {@link #resume}, in bytes of entries that would take as long. */
+  public int workBytes() {
+    return context.workBytes();
+  }
+
+  /** The results of a write, from 0 to the position. */
+  public ByteBuffer results() {
+    return write.results();
+  }
+
+  /** The entry is applied. */
+  public void end() {
+    isApplying = false;
+    isSummarized &= isTransaction;
+    entries++;
+  }
+
+  /** Drops cached state, because the engine's contents are replaced. */
+  public void forget() {
+    isApplying = false;
+    isSummarized = false;
+  }
+}

@@ -1,0 +1,131 @@
+package io.apexkv.kernel.mvcc;
+
+import io.apexkv.kernel.store.Cursor.State;
+import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.wire.ByteRange;
+import io.apexkv.kernel.wire.RevisionAnswer;
+import io.apexkv.kernel.wire.RevisionClause;
+import io.apexkv.kernel.wire.RevisionRow;
+
+/**
+ * Builds one page of a watch (CHANGES). The page may end inside a revision, and reports the id of
+ * the next change.
+ */
+final class WatchRead {
+
+  private final KeyspaceMetadata metadata;
+  private final KeyspaceCursor cursor;
+  private final PointReader reader;
+  private final ResponsePage page;
+  private final MvccKey item = new MvccKey();
+  private final ByteRange key = new ByteRange();
+  private final VersionHeader change = new VersionHeader();
+  private final VersionHeader previous = new VersionHeader();
+
+  // The readable revisions when this read began.
+  private long oldest;
+  private long newest;
+
+  /** Whether the previous version of the current change was sent already, or is not needed. */
+  private boolean hasPrevious;
+
+  private boolean isFull;
+
+  WatchRead(
+      KeyspaceMetadata metadata, KeyspaceCursor cursor, PointReader reader, ResponsePage page) {
+    this.metadata = metadata;
+    this.cursor = cursor;
+    this.reader = reader;
+    this.page = page;
+  }
+
+  /** Returns the status. */
+  int begin(RevisionClause wanted) {
+    oldest = metadata.oldest(wanted.has(RevisionClause.BEGUN));
+    newest = metadata.revision;
+    hasPrevious = wanted.has(RevisionClause.HAS_PREVIOUS);
+    isFull = false;
+    cursor.beginChanges(metadata.id, change.id.set(wanted.number(), wanted.position()), newest);
+    return wanted.number() < Math.max(oldest, metadata.firstWatchRevision)
+        ? RevisionAnswer.COMPACTED
+        : RevisionAnswer.OK;
+  }
+
+  /** Whether the page is done. */
+  boolean resume(RevisionClause wanted) {
+    for (; peek() == State.ITEM; cursor.advance()) {
+      change.read(cursor.item());
+      isFull = !page.mayVisit();
+      boolean isWanted = wanted.covers(VersionHeader.keyOfChange(cursor.item(), key));
+      if (isFull || (isWanted && !(addPrevious(wanted) && add(RevisionRow.VERSION, change)))) {
+        page.setNumbers(change.id.revision, change.id.position);
+        if (!isFull) {
+          cursor.lookAhead(later -> readAhead(later, wanted));
+        }
+        return isFull;
+      }
+      hasPrevious = false;
+      page.visit();
+    }
+    page.setNumbers(nextRevision(wanted), 0);
+    return peek() == State.END;
+  }
+
+  /** If the finished page is empty and up to date, advances the request to future changes. */
+  boolean postpone(RevisionClause wanted) {
+    boolean isIdle = page.isEmpty() && !isFull && newest == metadata.revision;
+    if (isIdle) {
+      wanted.goOnAt(nextRevision(wanted));
+    }
+    return isIdle;
+  }
+
+  /** Readable changes are never garbage collected, so this read need not yield at a pause. */
+  private State peek() {
+    while (cursor.peek() == State.WAIT && cursor.isPaused()) {
+      cursor.resume();
+    }
+    return cursor.peek();
+  }
+
+  private long nextRevision(RevisionClause wanted) {
+    return Math.max(newest + 1, wanted.number());
+  }
+
+  private boolean needsPrevious(RevisionClause wanted) {
+    return wanted.has(RevisionClause.DETAILS)
+        && !change.previous.isNone()
+        && change.id.revision > oldest;
+  }
+
+  private boolean addPrevious(RevisionClause wanted) {
+    if (hasPrevious || !needsPrevious(wanted)) {
+      return true;
+    }
+    if (!page.isInsideRow()) {
+      if (!reader.fetch(item.change(metadata.id, change.previous))) {
+        return false;
+      }
+      previous.read(reader.item());
+    }
+    hasPrevious = !previous.isLive() || add(RevisionRow.PREVIOUS, previous);
+    return hasPrevious;
+  }
+
+  /** False if it has to wait, or if the page is full. */
+  private boolean add(int kind, VersionHeader version) {
+    isFull = !page.fits(key.length() + version.valueBytes);
+    return !isFull && page.add(kind, version, key, true);
+  }
+
+  private void readAhead(ValueRef later, RevisionClause wanted) {
+    change.read(later);
+    if (wanted.covers(VersionHeader.keyOfChange(later, key))) {
+      reader.readAhead(item.part(metadata.id, change, 0));
+      if (needsPrevious(wanted)) {
+        reader.readAhead(item.change(metadata.id, change.previous));
+        reader.readAhead(item.value(metadata.id, change.previous, 0));
+      }
+    }
+  }
+}

@@ -1,0 +1,155 @@
+package io.apexkv.kernel.store.lsm;
+
+import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.base.LongLongMap;
+import io.apexkv.kernel.base.LongMap;
+import io.apexkv.kernel.base.Nullable;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Objects;
+import java.util.function.Supplier;
+
+/**
+ * The block cache: index, filter and data blocks of any size, in a ring of chunks. Tables are
+ * immutable, so it needs no invalidation.
+ *
+ * <p>When the ring is full, the oldest chunk is reused. Its blocks survive if they were referenced
+ * since the last round (the CLOCK algorithm). So indexes and filters outlive cold data.
+ *
+ * <pre>
+ *   sequence of the table u64 · offset u32 · bytes u32 · referenced u8 · the block
+ * </pre>
+ */
+final class BlockCache {
+  /** The address of a cache miss. */
+  static final long NONE = -1;
+
+  private static final int OFFSET = 8;
+  private static final int LENGTH = 12;
+  private static final int REFERENCED = 16;
+  private static final int HEADER_BYTES = 17;
+
+  private static final class Chunk {
+    final int number;
+    final ByteBuffer buffer;
+    int usedBytes;
+
+    Chunk(int number, ByteBuffer buffer) {
+      this.number = number;
+      this.buffer = buffer;
+    }
+  }
+
+  private final Supplier<@Nullable ByteBuffer> allocator;
+
+  /** The oldest first. */
+  private final ArrayDeque<Chunk> ring = new ArrayDeque<>();
+
+  private final LongMap<Chunk> chunks = new LongMap<>();
+
+  /** By {@link #cacheKey}: the number of the chunk, and where the block's header begins there. */
+  private final LongLongMap addresses = new LongLongMap(NONE);
+
+  private int lastNumber;
+  private long hits;
+
+  /**
+   * @param allocator gives another chunk, or null. It never refuses the first one
+   */
+  BlockCache(Supplier<@Nullable ByteBuffer> allocator) {
+    this.allocator = allocator;
+  }
+
+  /** Two blocks may collide. Then they displace each other. */
+  static long cacheKey(long sequence, int offset) {
+    return sequence + offset;
+  }
+
+  /** The address of a block, or {@link #NONE}. It is valid until the cache changes. */
+  long find(long sequence, int offset) {
+    long address = addresses.get(cacheKey(sequence, offset));
+    if (address == NONE) {
+      return NONE;
+    }
+    ByteBuffer buffer = buffer(address);
+    if (buffer.getLong((int) address) != sequence) {
+      return NONE;
+    }
+    buffer.put((int) address + REFERENCED, (byte) 1);
+    hits++;
+    return address;
+  }
+
+  ByteBuffer buffer(long address) {
+    return Objects.requireNonNull(chunks.get(address >>> Integer.SIZE)).buffer;
+  }
+
+  static int offset(long address) {
+    return (int) address + HEADER_BYTES;
+  }
+
+  void add(long sequence, int offset, ByteBuffer source, int at, int bytes) {
+    Chunk chunk = ring.peekLast();
+    while (chunk == null || chunk.usedBytes + HEADER_BYTES + bytes > chunk.buffer.capacity()) {
+      chunk = nextChunk();
+      ring.addLast(chunk);
+    }
+    int header = chunk.usedBytes;
+    chunk.buffer.putLong(header, sequence).putInt(header + OFFSET, offset);
+    chunk.buffer.putInt(header + LENGTH, bytes).put(header + REFERENCED, (byte) 0);
+    Bytes.copy(source, at, chunk.buffer, header + HEADER_BYTES, bytes);
+    chunk.usedBytes += HEADER_BYTES + bytes;
+    addresses.put(cacheKey(sequence, offset), address(chunk, header));
+  }
+
+  private Chunk nextChunk() {
+    ByteBuffer buffer = allocator.get();
+    if (buffer == null) {
+      return evict(ring.removeFirst(), /* keepsReferenced= */ true);
+    }
+    Chunk chunk = new Chunk(++lastNumber, buffer);
+    chunks.put(chunk.number, chunk);
+    return chunk;
+  }
+
+  /** Evicts the blocks of a chunk, and moves the survivors to its front. */
+  private Chunk evict(Chunk chunk, boolean keepsReferenced) {
+    ByteBuffer buffer = chunk.buffer;
+    int end = chunk.usedBytes;
+    chunk.usedBytes = 0;
+    for (int header = 0; header < end; ) {
+      long cacheKey = cacheKey(buffer.getLong(header), buffer.getInt(header + OFFSET));
+      int bytes = HEADER_BYTES + buffer.getInt(header + LENGTH);
+      boolean isKnown = addresses.get(cacheKey) == address(chunk, header);
+      if (isKnown && keepsReferenced && buffer.get(header + REFERENCED) != 0) {
+        buffer.put(header + REFERENCED, (byte) 0);
+        Bytes.copy(buffer, header, buffer, chunk.usedBytes, header == chunk.usedBytes ? 0 : bytes);
+        addresses.put(cacheKey, address(chunk, chunk.usedBytes));
+        chunk.usedBytes += bytes;
+      } else if (isKnown) {
+        addresses.remove(cacheKey);
+      }
+      header += bytes;
+    }
+    return chunk;
+  }
+
+  private static long address(Chunk chunk, int header) {
+    return (long) chunk.number << Integer.SIZE | header;
+  }
+
+  /** Releases the oldest chunk. */
+  ByteBuffer shrink() {
+    Chunk chunk = evict(ring.removeFirst(), /* keepsReferenced= */ false);
+    chunks.remove(chunk.number);
+    return chunk.buffer;
+  }
+
+  int chunks() {
+    return chunks.size();
+  }
+
+  long hits() {
+    return hits;
+  }
+}

@@ -1,0 +1,115 @@
+package io.apexkv.kernel.store.lsm;
+
+import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.MemoryEngine;
+import io.apexkv.kernel.store.wal.Sectors;
+import java.util.ArrayDeque;
+
+/** The flush and compaction state of one group, and the size estimates that schedule them. */
+final class GroupSchedule {
+  /** The phases of a full compaction, which drops all shadowed items. */
+  enum FullCompaction {
+    NONE,
+    /** The memtable is flushed first, because it has the newest overwrites and tombstones. */
+    FLUSH,
+    COMPACTION
+  }
+
+  final LsmEngine engine;
+  final VersionSet versions;
+
+  /** The started compactions. Each has newer runs than the next. */
+  final ArrayDeque<Compaction> compactions = new ArrayDeque<>();
+
+  FullCompaction fullCompaction = FullCompaction.NONE;
+
+  /** When a snapshot must release obsolete tables, unless a flush triggers it sooner. */
+  long snapshotAtNanos = Long.MAX_VALUE;
+
+  /** Null unless an old client has requested a backup. */
+  @Nullable LegacyBackup backup;
+
+  // The sizes of the items that the last flush could not evict.
+  private long unflushableBytes;
+  private long unflushableRenewableBytes;
+
+  GroupSchedule(LsmEngine engine) {
+    this.engine = engine;
+    versions = engine.versions();
+  }
+
+  /** Whether it needs a flush for another reason than memory. */
+  boolean wantsFlush() {
+    return fullCompaction == FullCompaction.FLUSH || (backup != null && backup.wantsFlush());
+  }
+
+  /** Estimates the memory that a flush of its plain keys would free. */
+  long plainBytes() {
+    MemoryEngine memtable = engine.memtable();
+    unflushableBytes = Math.min(unflushableBytes, memtable.plainBytes());
+    long bytes = memtable.plainBytes() - unflushableBytes;
+    return bytes == 0 || versions.isInvalid()
+        ? 0
+        : share(memtable.plainItems(), memtable.plainBytes(), bytes) + memtable.slackBytes();
+  }
+
+  /** Like {@link #plainBytes}, for leased keys and locks. */
+  long renewableBytes() {
+    MemoryEngine memtable = engine.memtable();
+    long all = engine.memtableBytes() - memtable.plainBytes();
+    unflushableRenewableBytes = Math.min(unflushableRenewableBytes, all);
+    long bytes = all - unflushableRenewableBytes;
+    return bytes == 0 || versions.isInvalid()
+        ? 0
+        : share(memtable.size() - memtable.plainItems(), all, bytes);
+  }
+
+  /** The memory of a part of some items. */
+  private static long share(long items, long allBytes, long bytes) {
+    boolean mayOverflow = bytes > Integer.MAX_VALUE;
+    return MemoryBudget.bytesInMemory(
+        mayOverflow ? bytes / (allBytes / items) : items * bytes / allBytes, bytes);
+  }
+
+  /** Records a complete flush. */
+  void flushed(MemtableFlush whole) {
+    unflushableBytes = whole.residentPlainBytes();
+    unflushableRenewableBytes = whole.residentRenewableBytes();
+  }
+
+  long memoryBytes() {
+    MemoryEngine memtable = engine.memtable();
+    return MemoryBudget.bytesInMemory(memtable.size(), engine.memtableBytes())
+        + memtable.slackBytes();
+  }
+
+  /** The size of all shadowed items and tombstones. */
+  long garbageBytes() {
+    return versions.current().itemBytes() + engine.memtableBytes() - engine.itemBytes();
+  }
+
+  /**
+   * The target table size. It balances the file count against the space that a compaction needs.
+   */
+  long tableBytes(Limits limits) {
+    long max = Math.min(limits.walSegmentBytes(), 64 << 20);
+    return Math.clamp(
+            versions.current().fileBytes() / 32, Math.min(max, minTableBytes(limits)), max)
+        & -Sectors.BLOCK_BYTES;
+  }
+
+  /** The size of the smallest tables, unless their run ends sooner. */
+  static long minTableBytes(Limits limits) {
+    return Math.clamp(limits.walSegmentBytes() / 8, 4 * Sectors.BLOCK_BYTES, 8 << 20);
+  }
+
+  /** The free space that a full compaction needs until its first input tables are deleted. */
+  long compactionBytes(Limits limits) {
+    LsmVersion runs = versions.current();
+    return runs.isEmpty()
+        ? 0
+        : Math.min(runs.fileBytes(), runs.runs().size() * tableBytes(limits))
+            + minTableBytes(limits);
+  }
+}

@@ -1,0 +1,254 @@
+package io.apexkv.kernel.store.lsm;
+
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.CopiedPage;
+import io.apexkv.kernel.store.Cursor;
+import io.apexkv.kernel.store.DiskTier;
+import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.KeySpan;
+import io.apexkv.kernel.store.LazyTicket;
+import io.apexkv.kernel.store.MemoryEngine;
+import io.apexkv.kernel.store.Presence;
+import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.wire.HiddenKeys;
+import java.nio.ByteBuffer;
+import java.util.function.Consumer;
+
+/** The read path from an {@link LsmEngine} into its SSTables: lookups, pins, scans and cursors. */
+final class LsmDiskTier implements DiskTier, Engine.ReadCallback {
+  private final LsmEngine engine;
+  private final MemoryEngine memtable;
+  private final VersionSet versions;
+  private final ReadScheduler scheduler;
+  private final Tickets tickets;
+  private final Runnable blocked;
+  private final PinnedItems pins;
+  private final ExpiryScanner expiry;
+  private final ValueRef item = new ValueRef();
+
+  /** Identifies the current peek, so that the late result of an earlier one is ignored. */
+  private int peekId;
+
+  private Presence presence = Presence.UNKNOWN;
+
+  LsmDiskTier(LsmEngine engine, ReadScheduler scheduler, Tickets tickets, Runnable blocked) {
+    this.engine = engine;
+    versions = engine.versions();
+    this.scheduler = scheduler;
+    this.tickets = tickets;
+    this.blocked = blocked;
+    memtable = engine.memtable();
+    pins = new PinnedItems(versions, scheduler, tickets, blocked);
+    expiry = new ExpiryScanner(engine, this, scheduler.reads(), tickets);
+  }
+
+  ExpiryScanner expiry() {
+    return expiry;
+  }
+
+  PinnedItems pins() {
+    return pins;
+  }
+
+  @Override
+  public boolean isCold(long hash, ByteBuffer key, int keyOffset, int keyLength) {
+    return !memtable.get(hash, key, keyOffset, keyLength, item)
+        && mayHave(key, keyOffset, keyLength);
+  }
+
+  /** False if there are no tables, or if the key is never flushed. */
+  boolean mayHave(ByteBuffer key, int keyOffset, int keyLength) {
+    return !versions.current().isEmpty()
+        && !engine.schema().staysInMemory(key, keyOffset, keyLength);
+  }
+
+  @Override
+  public void read(
+      ByteBuffer key,
+      int keyOffset,
+      int keyLength,
+      long dueMillis,
+      Engine.ReadCallback reader,
+      int cookie) {
+    scheduler
+        .lookup(key, keyOffset, keyLength)
+        .asOf(dueMillis)
+        .begin(versions.current(), PointLookup.Mode.REQUIRED, reader, cookie);
+  }
+
+  @Override
+  public void scanIndex(boolean isBackwards, Engine.IndexVisitor reader) {
+    new SecondaryIndexScan(scheduler, versions.current(), index -> true, isBackwards, reader)
+        .resume();
+  }
+
+  /** As {@link Engine#get}, for the key of an index entry. */
+  boolean get(ValueRef entry, ValueRef value) {
+    return engine.get(
+        engine.hash(entry), entry.buffer(), entry.keyOffset(), entry.keyLength(), value);
+  }
+
+  long pin(ValueRef entry) {
+    return pin(entry.buffer(), entry.keyOffset(), entry.keyLength());
+  }
+
+  /** Prefetches the key of an index entry, unless the disk is saturated. */
+  void readAhead(ValueRef entry) {
+    peek(engine.hash(entry), entry.buffer(), entry.keyOffset(), entry.keyLength(), item);
+  }
+
+  @Override
+  public Presence peek(long hash, ByteBuffer key, int keyOffset, int keyLength, ValueRef value) {
+    if (!isCold(hash, key, keyOffset, keyLength)) {
+      return engine.get(hash, key, keyOffset, keyLength, value)
+          ? Presence.PRESENT
+          : Presence.ABSENT;
+    }
+    presence = Presence.UNKNOWN;
+    scheduler
+        .lookup(key, keyOffset, keyLength)
+        .begin(versions.current(), PointLookup.Mode.PREFETCH, this, peekId);
+    peekId++;
+    if (presence == Presence.PRESENT) {
+      value.set(item);
+    }
+    return presence;
+  }
+
+  @Override
+  public void found(int cookie, @Nullable ValueRef result) {
+    if (cookie == peekId) {
+      presence = result == null ? Presence.ABSENT : Presence.PRESENT;
+      item.set(result == null ? item : result);
+    }
+  }
+
+  @Override
+  public void failed(int cookie) {
+    // The key stays unknown.
+  }
+
+  @Override
+  public int maxValueBytes(ByteBuffer key, int keyOffset, int keyLength) {
+    int bytes = 0;
+    for (SortedRun run : versions.current().runs()) {
+      int position = run.floor(key, keyOffset, keyLength, false);
+      bytes = position < 0 ? bytes : Math.max(bytes, run.tables().get(position).maxValueBytes());
+    }
+    return bytes;
+  }
+
+  @Override
+  public long pin(ByteBuffer key, int keyOffset, int keyLength) {
+    return isCold(memtable.hash(key, keyOffset, keyLength), key, keyOffset, keyLength)
+        ? pins.pin(key, keyOffset, keyLength)
+        : Engine.READY;
+  }
+
+  @Override
+  public void pinAs(ByteBuffer key, int keyOffset, int keyLength, @Nullable ValueRef known) {
+    pins.pinAs(key, keyOffset, keyLength, known);
+  }
+
+  @Override
+  public void unpin() {
+    pins.clear();
+  }
+
+  @Override
+  public long firstExpiryMillis() {
+    return expiry.index().firstMillis();
+  }
+
+  @Override
+  public @Nullable Cursor dueKeys(long dueMillis) {
+    return firstExpiryMillis() > dueMillis ? null : expiry.cursor(dueMillis);
+  }
+
+  @Override
+  public @Nullable Cursor renewables(long lease, long fromMillis, long toMillis) {
+    if (!versions.current().mayHaveRenewables(fromMillis, toMillis)) {
+      return null;
+    }
+    LeaseCursor.Filter wanted = new LeaseCursor.Filter(lease, fromMillis, toMillis);
+    return new LeaseCursor(engine, this, scheduler, tickets, wanted);
+  }
+
+  @Override
+  public boolean admitsScan() {
+    return scheduler.admitsScan();
+  }
+
+  @Override
+  public long admitScan() {
+    return admitsScan() ? Engine.READY : tickets.after(scheduler::await);
+  }
+
+  @Override
+  public void scan(
+      KeySpan span,
+      int maxKeys,
+      int maxBytes,
+      long dueMillis,
+      boolean withValues,
+      Consumer<@Nullable CopiedPage> reader) {
+    PageBuilder newest =
+        new PageBuilder(span, maxKeys, maxBytes, dueMillis, withValues, scheduler.reads().knobs());
+    boolean hasItem =
+        span.isBackwards()
+            ? memtable.lastBefore(span.upper(), 0, span.upper().capacity(), item)
+            : memtable.firstFrom(span.lower(), 0, span.lower().capacity(), item);
+    while (hasItem && (item.isHidden() ? !span.endsBefore(item) : newest.offer(item))) {
+      hasItem = item.isHidden() ? passHidden(span) : memtable.step(span.isBackwards(), item);
+    }
+    scheduler.read(versions, span, newest, maxKeys, maxBytes, reader);
+  }
+
+  private boolean passHidden(KeySpan span) {
+    return span.isBackwards()
+        ? memtable.lastBefore(HiddenKeys.prefix(), 0, HiddenKeys.PREFIX_BYTES, item)
+        : memtable.firstFrom(HiddenKeys.behind(), 0, HiddenKeys.PREFIX_BYTES, item);
+  }
+
+  @Override
+  public LazyTicket newTicket() {
+    return tickets.lazy();
+  }
+
+  @Override
+  public void block() {
+    blocked.run();
+  }
+
+  @Override
+  public ByteBuffer manifest() {
+    ByteBuffer manifest =
+        ByteBuffer.allocate(versions.current().manifestBytes() + engine.schema().ownRowsBytes());
+    Manifest.encode(
+        manifest, versions.current(), engine.size(), engine.bytes(), expiry.index()::rest);
+    engine.schema().putOwnRows(manifest);
+    return manifest.clear();
+  }
+
+  @Override
+  public long savedItems() {
+    return 1 + versions.current().tables().size() + engine.schema().ownRows() + memtable.size();
+  }
+
+  @Override
+  public long savedBytes() {
+    return versions.current().manifestBytes()
+        + engine.schema().ownRowsBytes()
+        + engine.memtableBytes();
+  }
+
+  @Override
+  public boolean isWritingManifest() {
+    return engine.isWritingManifest();
+  }
+
+  @Override
+  public String problem() {
+    return engine.problem();
+  }
+}

@@ -1,0 +1,383 @@
+package io.apexkv.kernel.store.lsm;
+
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.DiskTier;
+import io.apexkv.kernel.store.ForwardingEngine;
+import io.apexkv.kernel.store.ItemSink;
+import io.apexkv.kernel.store.Items;
+import io.apexkv.kernel.store.KeySchema;
+import io.apexkv.kernel.store.KeySpan;
+import io.apexkv.kernel.store.ManifestHeader;
+import io.apexkv.kernel.store.MemoryEngine;
+import io.apexkv.kernel.store.ValueRef;
+import java.nio.ByteBuffer;
+
+/**
+ * One group's LSM tree: a memtable over sorted runs. Until its first flush, it only forwards to the
+ * memtable.
+ *
+ * <p>The memtable shadows the tables, and a deletion leaves a tombstone in it. There are no blind
+ * writes: a log entry pins its keys first, so each change knows the old item.
+ */
+final class LsmEngine extends ForwardingEngine {
+  private final MemoryEngine memtable;
+  private final VersionSet versions;
+  private final KeySchema schema;
+  private final Tickets tickets = new Tickets();
+  private final LsmDiskTier diskTier;
+  private final ValueRef item = new ValueRef();
+  private final TombstoneEncoder tombstone = new TombstoneEncoder();
+
+  /**
+   * Whether the memtable may differ from the contents. Only then are the totals below maintained.
+   */
+  private boolean isTiered;
+
+  private long size;
+  private long itemBytes;
+  private boolean isFlushing;
+  private boolean isDropped;
+  private boolean isFrozen;
+
+  /** The part of the manifest that the snapshot in progress has not written yet. */
+  private ByteBuffer pendingManifest = KeySpan.OPEN;
+
+  private ItemSink sink = (buffer, offset, length) -> {};
+
+  /** The manifest of the loaded snapshot; null if it has none. */
+  private @Nullable Manifest loadedManifest;
+
+  private String problem = "";
+
+  /**
+   * @param blocked runs if an entry needs a corrupt block
+   */
+  LsmEngine(
+      MemoryEngine memtable,
+      KeySchema schema,
+      VersionSet versions,
+      ReadScheduler scheduler,
+      Runnable blocked) {
+    super(memtable);
+    this.memtable = memtable;
+    this.versions = versions;
+    this.schema = schema;
+    diskTier = new LsmDiskTier(this, scheduler, tickets, blocked);
+  }
+
+  @Override
+  public @Nullable DiskTier diskTier() {
+    return isTiered ? diskTier : null;
+  }
+
+  @Override
+  public void onReady(ReadyListener listener) {
+    tickets.onReady(listener);
+  }
+
+  @Override
+  public long prefetch(ByteBuffer key, int keyOffset, int keyLength) {
+    return isTiered ? diskTier.pin(key, keyOffset, keyLength) : READY;
+  }
+
+  @Override
+  public boolean get(long hash, ByteBuffer key, int keyOffset, int keyLength, ValueRef value) {
+    if (!isTiered) {
+      return memtable.get(hash, key, keyOffset, keyLength, value);
+    }
+    if (!memtable.get(hash, key, keyOffset, keyLength, item)) {
+      return diskTier.mayHave(key, keyOffset, keyLength)
+          && diskTier.pins().get(key, keyOffset, keyLength, value);
+    }
+    if (!item.isTombstone()) {
+      value.set(item);
+    }
+    return !item.isTombstone();
+  }
+
+  // Changes.
+
+  @Override
+  public void put(
+      long hash,
+      ByteBuffer key,
+      int keyOffset,
+      int keyLength,
+      ByteBuffer value,
+      int valueOffset,
+      int valueLength,
+      long index) {
+    if (!isTiered) {
+      memtable.put(hash, key, keyOffset, keyLength, value, valueOffset, valueLength, index);
+      return;
+    }
+    int oldBytes = bytesOf(hash, key, keyOffset, keyLength);
+    long created = oldBytes == 0 ? index : item.created();
+    memtable.put(hash, key, keyOffset, keyLength, value, valueOffset, valueLength, index);
+    memtable.get(hash, key, keyOffset, keyLength, item);
+    Items.setHistory(item.buffer(), item.item(), created, index);
+    count(oldBytes, item.itemBytes());
+  }
+
+  @Override
+  public void store(long hash, ByteBuffer buffer, int at) {
+    if (isTiered) {
+      int oldBytes = bytesOf(hash, buffer, at + Items.HEADER_BYTES, Items.keyLength(buffer, at));
+      count(oldBytes, Items.bytes(buffer, at));
+    }
+    memtable.store(hash, buffer, at);
+  }
+
+  @Override
+  public void overwrite(long hash, ByteBuffer buffer, int at) {
+    if (isTiered
+        && diskTier.isCold(hash, buffer, at + Items.HEADER_BYTES, Items.keyLength(buffer, at))) {
+      memtable.store(hash, buffer, at);
+    } else {
+      memtable.overwrite(hash, buffer, at);
+    }
+  }
+
+  @Override
+  public void replaceExpiry(
+      long hash, ByteBuffer key, int keyOffset, int keyLength, long expiresAtMillis) {
+    if (isTiered && diskTier.isCold(hash, key, keyOffset, keyLength)) {
+      diskTier.pins().get(key, keyOffset, keyLength, item);
+      memtable.store(hash, item.buffer(), item.item());
+    }
+    memtable.replaceExpiry(hash, key, keyOffset, keyLength, expiresAtMillis);
+  }
+
+  @Override
+  public boolean delete(long hash, ByteBuffer key, int keyOffset, int keyLength) {
+    if (!isTiered) {
+      return memtable.delete(hash, key, keyOffset, keyLength);
+    }
+    int oldBytes = bytesOf(hash, key, keyOffset, keyLength);
+    if (oldBytes > 0) {
+      count(oldBytes, 0);
+      remove(hash, key, keyOffset, keyLength);
+    }
+    return oldBytes > 0;
+  }
+
+  private void remove(long hash, ByteBuffer key, int keyOffset, int keyLength) {
+    if (diskTier.isCold(hash, key, keyOffset, keyLength)) {
+      memtable.store(hash, tombstone.of(key, keyOffset, keyLength).buffer(), 0);
+    } else if (!schema.staysInMemory(key, keyOffset, keyLength)) {
+      memtable.bury(hash, key, keyOffset, keyLength);
+    } else {
+      memtable.delete(hash, key, keyOffset, keyLength);
+    }
+  }
+
+  /** Bytes of a key's item, at which {@link #item} points then; 0 if it is absent. */
+  private int bytesOf(long hash, ByteBuffer key, int keyOffset, int keyLength) {
+    return get(hash, key, keyOffset, keyLength, item) ? item.itemBytes() : 0;
+  }
+
+  private void count(int oldBytes, int newBytes) {
+    size += Integer.signum(newBytes) - Integer.signum(oldBytes);
+    itemBytes += newBytes - oldBytes;
+  }
+
+  @Override
+  public long firstExpiryMillis() {
+    long millis = memtable.firstExpiryMillis();
+    return isTiered ? Math.min(millis, diskTier.firstExpiryMillis()) : millis;
+  }
+
+  // Iteration over the memtable. Cursors and scans also see the tables.
+
+  @Override
+  public boolean firstFrom(ByteBuffer key, int keyOffset, int keyLength, ValueRef value) {
+    return memtable.firstFrom(key, keyOffset, keyLength, value) && skipTombstones(false, value);
+  }
+
+  @Override
+  public boolean lastBefore(ByteBuffer key, int keyOffset, int keyLength, ValueRef value) {
+    return memtable.lastBefore(key, keyOffset, keyLength, value) && skipTombstones(true, value);
+  }
+
+  @Override
+  public boolean step(boolean backwards, ValueRef value) {
+    return memtable.step(backwards, value) && skipTombstones(backwards, value);
+  }
+
+  private boolean skipTombstones(boolean backwards, ValueRef value) {
+    boolean hasItem = true;
+    while (isTiered && hasItem && value.isTombstone()) {
+      hasItem = memtable.step(backwards, value);
+    }
+    return hasItem;
+  }
+
+  // Snapshots.
+
+  @Override
+  public void beginSweep(ItemSink newSink) {
+    versions.beginSnapshot(isTiered);
+    sink = newSink;
+    pendingManifest = isTiered ? diskTier.manifest() : KeySpan.OPEN;
+    memtable.beginSweep(newSink);
+  }
+
+  @Override
+  public boolean sweep(int budgetBytes) {
+    if (!isWritingManifest()) {
+      return memtable.sweep(budgetBytes);
+    }
+    for (int left = budgetBytes; left > 0 && isWritingManifest(); ) {
+      int bytes = Items.bytes(pendingManifest, pendingManifest.position());
+      sink.item(pendingManifest, pendingManifest.position(), bytes);
+      pendingManifest.position(pendingManifest.position() + bytes);
+      left -= bytes;
+    }
+    return false;
+  }
+
+  @Override
+  public void endSweep() {
+    pendingManifest = KeySpan.OPEN;
+    memtable.endSweep();
+  }
+
+  boolean isWritingManifest() {
+    return pendingManifest.hasRemaining();
+  }
+
+  /** A manifest has the totals of all items. Without one they are counted, as a flush may start. */
+  @Override
+  public void load(ByteBuffer buffer, int offset, int length) {
+    if (Items.isRow(buffer, offset)) {
+      loadRow(buffer, offset, length);
+      return;
+    }
+    if (loadedManifest == null && size() == 0) {
+      versions.load(LsmVersion.none());
+    }
+    memtable.load(buffer, offset, length);
+    if (isTiered && loadedManifest == null) {
+      count(0, length);
+    }
+  }
+
+  private void loadRow(ByteBuffer buffer, int offset, int length) {
+    if (loadedManifest != null && loadedManifest.isComplete()) {
+      schema.loadOwnRow(buffer, offset);
+      return;
+    }
+    if (loadedManifest == null) {
+      loadedManifest = new Manifest(versions.group(), 0);
+      size = ManifestHeader.keys(buffer, offset);
+      itemBytes = ManifestHeader.bytes(buffer, offset) + size * Items.HEADER_BYTES;
+    }
+    loadedManifest.add(buffer, offset, length);
+    if (loadedManifest.isComplete()) {
+      isTiered = true;
+      problem = versions.load(loadedManifest.runs());
+    }
+  }
+
+  String problem() {
+    return problem;
+  }
+
+  @Override
+  public boolean clear() {
+    if (!isDropped) {
+      forgetTables();
+    }
+    return memtable.clear();
+  }
+
+  /** Retires this engine. Its successor takes over the group's files. */
+  void drop() {
+    forgetTables();
+    isDropped = true;
+  }
+
+  private void forgetTables() {
+    diskTier.unpin();
+    versions.clear();
+    isTiered = false;
+    isFlushing = false;
+    pendingManifest = KeySpan.OPEN;
+    loadedManifest = null;
+    problem = "";
+  }
+
+  @Override
+  public long size() {
+    return isTiered ? size : memtable.size();
+  }
+
+  @Override
+  public long bytes() {
+    return itemBytes() - size() * Items.HEADER_BYTES;
+  }
+
+  // For flushes and compactions.
+
+  MemoryEngine memtable() {
+    return memtable;
+  }
+
+  KeySchema schema() {
+    return schema;
+  }
+
+  /** See {@link ExpiryScanner#poll}. */
+  boolean skipStaleExpiries(long nowNanos) {
+    return isTiered && diskTier.expiry().poll(nowNanos);
+  }
+
+  VersionSet versions() {
+    return versions;
+  }
+
+  /** The size of all live items, in memory and on disk. */
+  long itemBytes() {
+    return isTiered ? itemBytes : memtableBytes();
+  }
+
+  /** The size of the memtable's items, including tombstones. */
+  long memtableBytes() {
+    return memtable.bytes() + memtable.size() * Items.HEADER_BYTES;
+  }
+
+  void beginFlush() {
+    size = size();
+    itemBytes = itemBytes();
+    isTiered = true;
+    isFlushing = true;
+    memtable.forgetSlack();
+  }
+
+  /** See {@link #isFrozen()}. */
+  void setFrozen(boolean freezes) {
+    isFrozen = freezes;
+  }
+
+  @Override
+  public boolean isFrozen() {
+    return isTiered && isFrozen;
+  }
+
+  void endFlush() {
+    isFlushing = false;
+  }
+
+  /** Returns to plain forwarding if all keys are in memory, and no snapshot expects a manifest. */
+  void leaveTablesIf(boolean mayChange) {
+    if (mayChange
+        && isTiered
+        && !isFlushing
+        && !versions.isInvalid()
+        && versions.current().isEmpty()
+        && memtable.size() == size) {
+      diskTier.unpin();
+      isTiered = false;
+    }
+  }
+}

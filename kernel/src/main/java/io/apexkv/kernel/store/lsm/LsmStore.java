@@ -1,0 +1,394 @@
+package io.apexkv.kernel.store.lsm;
+
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.DamagedPart;
+import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.Repairs;
+import io.apexkv.kernel.TableReport;
+import io.apexkv.kernel.TraceQueue;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.base.Prng;
+import io.apexkv.kernel.base.Streams;
+import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.KeySchema;
+import io.apexkv.kernel.store.MemoryEngine;
+import io.apexkv.kernel.store.Slabs;
+import io.apexkv.kernel.store.lsm.sstable.SsTable;
+import io.apexkv.kernel.store.snapshot.SnapshotListener;
+import io.apexkv.kernel.store.snapshot.SnapshotScheduler;
+import io.apexkv.kernel.store.snapshot.SnapshotWriter;
+import io.apexkv.kernel.store.wal.Disk;
+import io.apexkv.kernel.store.wal.Halt;
+import io.apexkv.kernel.store.wal.Sectors;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The LSM trees of all groups of a node, with the block cache and the flush and compaction
+ * schedulers that they share.
+ */
+public final class LsmStore implements SnapshotListener {
+  /** Is told of corrupt tables. */
+  public interface CorruptionListener {
+    /** The state of a group needs a table that is corrupt. Its other keys can still be read. */
+    void tableDamaged(long group);
+
+    /** The group's next entry needs a corrupt block. */
+    void stateBlocked(long group);
+  }
+
+  /** The scheduling interval. Scheduling also runs after each table. */
+  private static final long SCHEDULE_NANOS = 2_000_000;
+
+  /** The interval grows with the group count, or idle nodes would be busy. */
+  private static final long SCHEDULE_NANOS_PER_GROUP = 250_000;
+
+  /** The interval on an idle node that has tables. */
+  private static final long IDLE_NANOS = 100_000_000;
+
+  private static final int PURPOSE_NAMES = 0x7AB1F;
+
+  private final Config config;
+  private final KernelClock clock;
+  private final Disk disk;
+  private final Slabs slabs;
+  private final SnapshotScheduler snapshots;
+  private final Repairs repairs;
+  private final Halt halt;
+  private final CorruptionListener corruption;
+  private final Sectors sectors;
+
+  private final List<GroupSchedule> groups = new ArrayList<>();
+
+  private final TableFiles files;
+  private final MemoryBudget budget;
+  private final BlockReader reads;
+  private final ReadScheduler scheduler;
+  private final CompactionScheduler compactions;
+  private final FlushScheduler flushes;
+  private final TableTransfers transfers;
+  private final LegacyBackups legacyBackups;
+
+  /** One writer each for flushes, compactions and fetches; created on first use. */
+  private final List<SnapshotWriter> writers = new ArrayList<>();
+
+  private long scheduledNanos = Long.MIN_VALUE;
+  private boolean hasWork;
+  private boolean overflows;
+
+  public LsmStore(
+      Config config,
+      long seed,
+      KernelClock clock,
+      Disk disk,
+      Slabs slabs,
+      SnapshotScheduler snapshots,
+      TableSpaceBudget space,
+      TraceQueue traces,
+      Repairs repairs,
+      CorruptionListener corruption,
+      Halt halt) {
+    this.config = config;
+    this.clock = clock;
+    this.disk = disk;
+    this.slabs = slabs;
+    this.snapshots = snapshots;
+    this.repairs = repairs;
+    this.halt = halt;
+    this.corruption = corruption;
+    sectors = Sectors.ofLog(config.cluster(), config.node());
+    files = new TableFiles(disk, space, repairs, halt);
+    boolean borrows = config.spilling().memtableBytes() == Long.MAX_VALUE;
+    budget = new MemoryBudget(config.memory(), slabs, borrows);
+    reads =
+        new BlockReader(
+            disk, sectors, budget.cache(), budget::extraChunk, this::damaged, config.knobs());
+    scheduler = new ReadScheduler(reads);
+    Prng names = new Prng(Streams.draw(seed, PURPOSE_NAMES, config.node(), 0, 0));
+    compactions =
+        new CompactionScheduler(
+            groups, context(1, names), reads, config.limits(), snapshots, traces);
+    flushes =
+        new FlushScheduler(
+            config, clock, groups, context(0, names), slabs, budget, compactions, traces);
+    transfers =
+        new TableTransfers(
+            config.timing(), clock, files, reads, this::memtableBytes, () -> writer(2));
+    legacyBackups = new LegacyBackups(config, clock, this::find, reads, names);
+    slabs.getReliefFrom(flushes);
+  }
+
+  private TableWriteJob.Context context(int writer, Prng names) {
+    return new TableWriteJob.Context(
+        files,
+        () -> writer(writer),
+        snapshots::mayChange,
+        this::releaseObsolete,
+        names,
+        config.memory().chunkBytes(),
+        config.knobs());
+  }
+
+  /** Releases the tables that only snapshots reference, even if a peer is fetching them. */
+  private void releaseObsolete() {
+    for (GroupSchedule each : groups) {
+      if (!each.versions.isInvalid() && each.versions.obsoleteBytes() > 0) {
+        snapshots.wantSmaller(each.versions.group());
+      }
+    }
+  }
+
+  private SnapshotWriter writer(int number) {
+    if (writers.isEmpty()) {
+      ByteBuffer chunk = budget.extraChunk();
+      int quarter = chunk.capacity() / 4;
+      for (int i = 0; i < 3; i++) {
+        ByteBuffer[] part = {chunk.slice(i * quarter, i < 2 ? quarter : 2 * quarter)};
+        writers.add(new SnapshotWriter(disk, sectors, part, halt));
+      }
+    }
+    return writers.get(number);
+  }
+
+  /** Creates a group's engine over an empty memtable, and retires its previous engine. */
+  public Engine engine(long group, MemoryEngine memtable, KeySchema schema) {
+    VersionSet tables = files.of(group);
+    LsmEngine engine =
+        new LsmEngine(memtable, schema, tables, scheduler, () -> corruption.stateBlocked(group));
+    GroupSchedule earlier = find(group);
+    if (earlier == null) {
+      groups.add(new GroupSchedule(engine));
+    } else {
+      groups.set(groups.indexOf(earlier), new GroupSchedule(engine));
+      earlier.engine.drop();
+    }
+    return engine;
+  }
+
+  private @Nullable GroupSchedule find(long group) {
+    for (GroupSchedule each : groups) {
+      if (each.versions.group() == group) {
+        return each;
+      }
+    }
+    return null;
+  }
+
+  private long memtableBytes(long group) {
+    GroupSchedule found = find(group);
+    return found == null ? 0 : found.engine.memtableBytes();
+  }
+
+  public TableTransfers transfers() {
+    return transfers;
+  }
+
+  public LegacyBackups legacyBackups() {
+    return legacyBackups;
+  }
+
+  /** Called after log recovery. */
+  public void recovered() {
+    files.recovered();
+  }
+
+  /** Completes reads, and advances flushes and compactions. Call it before entries are applied. */
+  public void poll(long nowNanos, boolean isAtLevel2) {
+    scheduler.poll();
+    flushes.setLevel2(isAtLevel2);
+    hasWork |= flushes.poll(nowNanos);
+    hasWork |= compactions.poll(nowNanos);
+    hasWork |= legacyBackups.poll(nowNanos);
+    if (!hasWork && !flushes.isBusy() && nowNanos < scheduledNanos + scheduleNanos()) {
+      return;
+    }
+    flushes.measure();
+    budget.shrinkCache(false);
+    if (hasWork || nowNanos >= scheduledNanos + scheduleNanos()) {
+      hasWork = false;
+      scheduledNanos = nowNanos;
+      collect(nowNanos);
+      compactions.schedule(nowNanos);
+    }
+    flushes.schedule(nowNanos);
+  }
+
+  /** The scheduling interval. */
+  public long scheduleNanos() {
+    return Math.max(SCHEDULE_NANOS, groups.size() * SCHEDULE_NANOS_PER_GROUP);
+  }
+
+  private void collect(long nowNanos) {
+    for (int i = 0; i < groups.size(); i++) {
+      GroupSchedule each = groups.get(i);
+      hasWork |= each.engine.skipStaleExpiries(nowNanos);
+      if (nowNanos >= each.snapshotAtNanos) {
+        each.snapshotAtNanos = Long.MAX_VALUE;
+        snapshots.wantAgain(each.versions.group());
+      }
+      if (each.versions.mayHaveObsoleteFiles(nowNanos)) {
+        files.deleteObsolete(each.versions);
+        each.engine.leaveTablesIf(snapshots.mayChange(each.versions.group()));
+      }
+    }
+  }
+
+  public long nextDeadlineNanos() {
+    if (hasWork || scheduler.hasMore() || flushes.hasMore() || compactions.hasMore()) {
+      return clock.nowNanos();
+    }
+    boolean hasFiles = disk.space().bytes(FileId.Kind.TABLE) > 0;
+    long dueNanos = scheduledNanos + Math.max(IDLE_NANOS, scheduleNanos());
+    return hasFiles ? Math.max(clock.nowNanos(), dueNanos) : Long.MAX_VALUE;
+  }
+
+  /** Whether to report to leaders that memory is low and that no flush will help. */
+  public boolean isMemoryLow() {
+    return flushes.refusesValues()
+        || (slabs.isShort()
+            && !flushes.canFree(slabs.missingBytes() + config.memory().chunkBytes()));
+  }
+
+  /**
+   * Whether the node exceeds its memory budget, and no flush will help. To avoid flapping, this
+   * lasts until half of the reserve is free again.
+   */
+  public boolean overflows() {
+    overflows = overflows ? slabs.isShort() : slabs.isOverdrawn() && isMemoryLow();
+    return overflows;
+  }
+
+  // Snapshots.
+
+  @Override
+  public void saved(long group) {
+    files.of(group).snapshotSaved();
+  }
+
+  @Override
+  public void loaded(long group) {
+    files.of(group).loaded();
+  }
+
+  @Override
+  public void lost(long group) {
+    files.of(group).invalidate();
+  }
+
+  @Override
+  public void discarded(long group) {
+    files.of(group).setSaved(LsmVersion.none());
+  }
+
+  @Override
+  public boolean awaitsMemory() {
+    return slabs.awaitsRelief();
+  }
+
+  // Damage.
+
+  /** The tables of all current versions and newest snapshots, possibly with duplicates. */
+  public List<SsTable> tables() {
+    List<SsTable> tables = new ArrayList<>();
+    for (int i = 0; i < groups.size(); i++) {
+      GroupSchedule each = groups.get(i);
+      tables.addAll(each.versions.current().tables());
+      LsmVersion saved = each.versions.saved();
+      tables.addAll(saved == null ? List.of() : saved.tables());
+    }
+    return tables;
+  }
+
+  /** The size that the file of such a table must have; 0 if it is gone, or known to be corrupt. */
+  public long intactBytes(FileId file) {
+    return files.of(SsTable.group(file)).isDamaged(file) ? 0 : disk.space().bytes(file);
+  }
+
+  /** Begins the repair of a table. If the state needs it no more, a new snapshot is enough. */
+  public void damaged(SsTable table, long fileOffset) {
+    long group = SsTable.group(table.file());
+    VersionSet tables = files.of(group);
+    if (!tables.markCorrupt(table.file())) {
+      return;
+    }
+    repairs.found(DamagedPart.TABLE, group, table.file(), fileOffset);
+    if (tables.current().find(table.sequence()) != null) {
+      corruption.tableDamaged(group);
+    } else {
+      snapshots.wantAgain(group);
+    }
+  }
+
+  // The disk.
+
+  /** The size of the tables of all current versions. */
+  public long liveBytes() {
+    long bytes = 0;
+    for (int i = 0; i < groups.size(); i++) {
+      GroupSchedule each = groups.get(i);
+      bytes += each.versions.current().fileBytes();
+    }
+    return bytes;
+  }
+
+  /** The unwritten tails of their sparse files, beyond the size of a small table. */
+  public long holeBytes() {
+    long bytes = 0;
+    long minBytes = GroupSchedule.minTableBytes(config.limits());
+    for (int i = 0; i < groups.size(); i++) {
+      List<SsTable> tables = groups.get(i).versions.current().tables();
+      for (int position = 0; position < tables.size(); position++) {
+        SsTable table = tables.get(position);
+        bytes +=
+            Math.max(0, disk.space().bytes(table.file()) - Math.max(minBytes, table.fileBytes()));
+      }
+    }
+    return bytes;
+  }
+
+  /** The table bytes of the largest group. A peer's snapshot may have to fit beside them. */
+  public long largestBytes() {
+    long bytes = 0;
+    for (int i = 0; i < groups.size(); i++) {
+      GroupSchedule each = groups.get(i);
+      bytes = Math.max(bytes, each.versions.current().fileBytes());
+    }
+    return bytes;
+  }
+
+  /** The free space that any group needs to flush deletions and start a full compaction. */
+  public long workBytes() {
+    long bytes = 0;
+    for (int i = 0; i < groups.size(); i++) {
+      GroupSchedule each = groups.get(i);
+      long compactionBytes = each.compactionBytes(config.limits());
+      bytes =
+          Math.max(
+              bytes,
+              compactionBytes == 0 ? 0 : compactionBytes + 2 * each.tableBytes(config.limits()));
+    }
+    return bytes;
+  }
+
+  public TableReport report() {
+    long tables = 0;
+    long maxRuns = 0;
+    for (int i = 0; i < groups.size(); i++) {
+      GroupSchedule each = groups.get(i);
+      tables += each.versions.current().tables().size();
+      maxRuns = Math.max(maxRuns, each.versions.current().runs().size());
+    }
+    return new TableReport(
+        tables,
+        disk.space().bytes(FileId.Kind.TABLE) - holeBytes(),
+        maxRuns,
+        flushes.writtenBytes(),
+        compactions.writtenBytes(),
+        budget.cacheBytes(),
+        budget.cache().hits(),
+        reads.blockReads(),
+        slabs.overflowBytes());
+  }
+}

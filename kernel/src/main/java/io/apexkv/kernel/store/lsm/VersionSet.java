@@ -1,0 +1,332 @@
+package io.apexkv.kernel.store.lsm;
+
+import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.lsm.sstable.SsTable;
+import io.apexkv.kernel.store.wal.DiskSpace;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.TreeSet;
+
+/**
+ * The {@link LsmVersion}s of one group that are in use, and their files. A table is live while the
+ * current version, the newest snapshot, a snapshot in progress, a read or a transfer references it.
+ */
+final class VersionSet {
+
+  private final long group;
+  private final DiskSpace space;
+
+  /** All table files of the group, including incomplete ones. */
+  private final TreeSet<FileId> files = new TreeSet<>();
+
+  /** The files found at startup. They are kept until the manifest is loaded. */
+  private final TreeSet<FileId> found = new TreeSet<>();
+
+  private final TreeSet<FileId> written = new TreeSet<>();
+  private final TreeSet<FileId> damaged = new TreeSet<>();
+
+  /** The files that are partly fetched. */
+  private final TreeSet<FileId> partial = new TreeSet<>();
+
+  private final List<LsmVersion> retained = new ArrayList<>();
+  private final TransferRetention transfers = new TransferRetention();
+
+  private final LsmVersion none = LsmVersion.none();
+  private LsmVersion current = none;
+  private LsmVersion saved = current;
+  private LsmVersion saving = current;
+  private boolean isSavedKnown;
+
+  /** The version of a peer's snapshot that is being fetched. */
+  private LsmVersion incoming = current;
+
+  private long incomingUntilNanos;
+
+  private final TreeSet<Long> arrived = new TreeSet<>();
+
+  /** Changes when the state is discarded, which cancels its flushes and compactions. */
+  private long generation;
+
+  private long lastRun;
+  private boolean isInvalid;
+  private boolean mayHaveObsoleteFiles;
+
+  /** See {@link #chargeSeek}. */
+  private long seekBytes;
+
+  VersionSet(long group, DiskSpace space) {
+    this.group = group;
+    this.space = space;
+  }
+
+  long group() {
+    return group;
+  }
+
+  // The current version.
+
+  LsmVersion current() {
+    return current;
+  }
+
+  void install(LsmVersion next) {
+    if (current.isRetained()) {
+      retained.add(current);
+    }
+    current = next;
+    mayHaveObsoleteFiles = true;
+  }
+
+  /** Records a disk read with which a scan positioned itself in a run other than the oldest. */
+  void chargeSeek() {
+    seekBytes += SsTable.PAGE_BYTES;
+  }
+
+  /** Whether such seeks have read as much as a full compaction would. */
+  boolean needsSeekCompaction() {
+    return seekBytes >= current.itemBytes();
+  }
+
+  void resetSeeks() {
+    seekBytes = 0;
+  }
+
+  long newRun() {
+    return ++lastRun;
+  }
+
+  long generation() {
+    return generation;
+  }
+
+  /** Whether the state waits to be replaced. It is neither flushed nor compacted. */
+  boolean isInvalid() {
+    return isInvalid;
+  }
+
+  void invalidate() {
+    isInvalid = true;
+    generation++;
+  }
+
+  /** The state is empty. */
+  void clear() {
+    install(none);
+    saving = current;
+    resetSeeks();
+    isInvalid = false;
+    generation++;
+  }
+
+  /** Installs the version of the loaded manifest. Returns an error, or the empty string. */
+  String load(LsmVersion version) {
+    for (SsTable table : version.tables()) {
+      if (space.bytes(table.file()) < table.fileBytes() || damaged.contains(table.file())) {
+        invalidate();
+        return "table file " + Long.toHexString(table.file().id()) + " is missing or damaged";
+      }
+    }
+    install(version);
+    lastRun = version.runs().size();
+    setSaved(version);
+    return "";
+  }
+
+  // Snapshots.
+
+  void beginSnapshot(boolean hasRows) {
+    saving = !current.isEmpty() ? current : hasRows ? new LsmVersion(List.of()) : none;
+  }
+
+  void snapshotSaved() {
+    setSaved(saving);
+  }
+
+  /** Loading has ended. If there was no manifest, the group has no tables. */
+  void loaded() {
+    if (!isSavedKnown) {
+      setSaved(none);
+    }
+  }
+
+  void setSaved(LsmVersion version) {
+    saved = version;
+    saving = none;
+    isSavedKnown = true;
+    found.clear();
+    mayHaveObsoleteFiles = true;
+  }
+
+  /** The version of the newest snapshot; null until it is loaded. */
+  @Nullable
+  LsmVersion saved() {
+    return isSavedKnown ? saved : null;
+  }
+
+  /** The size of the tables that only the newest snapshot keeps alive. */
+  long obsoleteBytes() {
+    TreeSet<FileId> live = new TreeSet<>();
+    addFiles(current, live);
+    long bytes = 0;
+    for (SsTable table : saved.tables()) {
+      bytes += live.contains(table.file()) ? 0 : table.fileBytes();
+    }
+    return bytes;
+  }
+
+  // Sending tables.
+
+  /** Retains the tables of the newest snapshot for a transfer. */
+  void holdSaved(long untilNanos) {
+    transfers.hold(saved, untilNanos);
+  }
+
+  TransferRetention transfers() {
+    return transfers;
+  }
+
+  /** A table that may be fetched; null if it is gone. */
+  @Nullable
+  SsTable held(long sequence) {
+    SsTable table = transfers.find(sequence);
+    return table == null || damaged.contains(table.file()) ? null : table;
+  }
+
+  // Receiving tables.
+
+  /** Expects the tables of a peer's snapshot. Tables fetched for an earlier snapshot are reused. */
+  void expect(LsmVersion version, long untilNanos) {
+    if (!version.equals(incoming)) {
+      TreeSet<Long> whole = new TreeSet<>(arrived);
+      current.tables().forEach(table -> whole.add(table.sequence()));
+      saved.tables().forEach(table -> whole.add(table.sequence()));
+      arrived.clear();
+      for (SsTable table : version.tables()) {
+        if (whole.contains(table.sequence()) && files.contains(table.file())) {
+          arrived.add(table.sequence());
+        }
+      }
+      incoming = version;
+      mayHaveObsoleteFiles = true;
+    }
+    incomingUntilNanos = untilNanos;
+  }
+
+  /** Whether a table that is expected is complete here. */
+  boolean has(SsTable table) {
+    return arrived.contains(table.sequence())
+        && !damaged.contains(table.file())
+        && !partial.contains(table.file());
+  }
+
+  void beginFetching(SsTable table) {
+    partial.add(table.file());
+  }
+
+  /** Returns whether the table replaced a corrupt copy. */
+  boolean arrived(SsTable table) {
+    arrived.add(table.sequence());
+    partial.remove(table.file());
+    return damaged.remove(table.file());
+  }
+
+  /** Whether a file that the boot has found may belong to a snapshot that is still to be loaded. */
+  boolean mayBeLoaded(FileId file) {
+    return found.contains(file) && !isInvalid;
+  }
+
+  // Files.
+
+  void found(FileId file) {
+    files.add(file);
+    found.add(file);
+  }
+
+  boolean exists(FileId file) {
+    return files.contains(file);
+  }
+
+  void beginWriting(FileId file) {
+    written.add(file);
+  }
+
+  void created(FileId file) {
+    files.add(file);
+  }
+
+  void endWriting(FileId file) {
+    written.remove(file);
+    mayHaveObsoleteFiles = true;
+  }
+
+  /**
+   * Returns whether the deletion resolves a corruption. It does not if the file is being recreated.
+   */
+  boolean deleted(FileId file) {
+    files.remove(file);
+    found.remove(file);
+    if (written.contains(file)) {
+      return false;
+    }
+    partial.remove(file);
+    return damaged.remove(file);
+  }
+
+  /** Returns false if the corruption is already known, or the file is gone. */
+  boolean markCorrupt(FileId file) {
+    return files.contains(file) && damaged.add(file);
+  }
+
+  boolean isDamaged(FileId file) {
+    return damaged.contains(file);
+  }
+
+  boolean isDamaged(SortedRun run) {
+    for (int i = 0; !damaged.isEmpty() && i < run.tables().size(); i++) {
+      if (damaged.contains(run.tables().get(i).file())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** The growth in disk usage once the expected tables have arrived. */
+  long growthBytes() {
+    return incoming.fileBytes() - Math.max(saved.fileBytes(), current.fileBytes());
+  }
+
+  /** Whether {@link #obsoleteFiles} may have changed. */
+  boolean mayHaveObsoleteFiles(long nowNanos) {
+    mayHaveObsoleteFiles |= retained.removeIf(old -> !old.isRetained());
+    mayHaveObsoleteFiles |= transfers.expire(nowNanos);
+    if (nowNanos >= incomingUntilNanos && !incoming.isEmpty()) {
+      expect(none, 0);
+    }
+    return mayHaveObsoleteFiles;
+  }
+
+  /** The files that no version references. */
+  Collection<FileId> obsoleteFiles() {
+    mayHaveObsoleteFiles = false;
+    if (files.isEmpty()) {
+      return Collections.emptyList();
+    }
+    TreeSet<FileId> needed = new TreeSet<>(found);
+    needed.addAll(written);
+    for (LsmVersion version : List.of(current, saved, saving, incoming)) {
+      addFiles(version, needed);
+    }
+    retained.forEach(old -> addFiles(old, needed));
+    transfers.forEach(held -> addFiles(held, needed));
+    TreeSet<FileId> obsoleteFiles = new TreeSet<>(files);
+    obsoleteFiles.removeAll(needed);
+    return obsoleteFiles;
+  }
+
+  private static void addFiles(LsmVersion version, TreeSet<FileId> to) {
+    version.tables().forEach(table -> to.add(table.file()));
+  }
+}

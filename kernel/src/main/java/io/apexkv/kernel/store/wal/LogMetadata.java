@@ -1,0 +1,46 @@
+package io.apexkv.kernel.store.wal;
+
+import java.nio.ByteBuffer;
+
+/**
+ * The superblock's metadata about the write-ahead log, with which a node recovers from log
+ * corruption. It is stored from level 2 on.
+ *
+ * @param segmentBytes the size of all segments, which tells a truncated file from a wrong option; 0
+ *     if it is not known
+ * @param skippedBlocks is added to the {@linkplain SuperblockNotes#logPosition position} of the
+ *     log, so that a cut does not set that back
+ * @param mapCommitTerm of the entry at {@link Superblock#mapCommitIndex}; 0 if it is not known
+ * @param endedDoubts is stored behind the others, as a part of its own
+ */
+public record LogMetadata(
+    int segmentBytes, long skippedBlocks, long mapCommitTerm, RecoveredGroups endedDoubts) {
+
+  public static final LogMetadata NONE = new LogMetadata(0, 0, 0, RecoveredGroups.NONE);
+
+  static final int BYTES = 20;
+
+  LogMetadata withSegmentBytes(int bytes) {
+    return new LogMetadata(bytes, skippedBlocks, mapCommitTerm, endedDoubts);
+  }
+
+  LogMetadata skipping(long moreBlocks) {
+    return new LogMetadata(segmentBytes, skippedBlocks + moreBlocks, mapCommitTerm, endedDoubts);
+  }
+
+  LogMetadata withMapCommitTerm(long term) {
+    return new LogMetadata(segmentBytes, skippedBlocks, term, endedDoubts);
+  }
+
+  LogMetadata with(RecoveredGroups others) {
+    return new LogMetadata(segmentBytes, skippedBlocks, mapCommitTerm, others);
+  }
+
+  void encode(ByteBuffer out) {
+    out.putInt(segmentBytes).putLong(skippedBlocks).putLong(mapCommitTerm);
+  }
+
+  static LogMetadata decode(ByteBuffer in) {
+    return new LogMetadata(in.getInt(), in.getLong(), in.getLong(), RecoveredGroups.NONE);
+  }
+}

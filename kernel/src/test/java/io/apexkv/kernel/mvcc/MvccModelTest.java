@@ -1,0 +1,479 @@
+package io.apexkv.kernel.mvcc;
+
+import static io.apexkv.kernel.node.MiniHistory.clause;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertIterableEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.mvcc.MvccModel.Event;
+import io.apexkv.kernel.node.MiniHistory;
+import io.apexkv.kernel.node.MiniHistory.Reply;
+import io.apexkv.kernel.node.MiniHistory.Row;
+import io.apexkv.kernel.store.Cursor.State;
+import io.apexkv.kernel.store.KeySpan;
+import io.apexkv.kernel.store.lsm.LsmFixture;
+import io.apexkv.kernel.store.lsm.LsmFixture.Setup;
+import io.apexkv.kernel.wire.RevisionAnswer;
+import io.apexkv.kernel.wire.RevisionClause;
+import io.apexkv.kernel.wire.RevisionRequest;
+import io.apexkv.kernel.wire.RevisionRow;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import net.jqwik.api.Arbitraries;
+import net.jqwik.api.Arbitrary;
+import net.jqwik.api.Combinators;
+import net.jqwik.api.Example;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
+import net.jqwik.api.statistics.StatisticsReport;
+
+/**
+ * MVCC over an LSM tree on a fake disk behaves like {@link MvccModel}. Reads run beside writes,
+ * compactions and garbage collection, which must leave exactly the reachable versions.
+ */
+@Tag("full")
+final class MvccModelTest {
+
+  private static final int PART_BYTES = 2048;
+  private static final int MAX_INLINE_BYTES = 512;
+  private static final int GRACE_MILLIS = 20;
+  private static final int LEASE_MILLIS = 100;
+  private static final int MAX_PUTS = 400;
+
+  enum Kind {
+    PUT,
+    PUT_LEASED,
+    OVERWRITE,
+    DELETE,
+    COMPARE,
+    GRANT_OR_RENEW,
+    REVOKE,
+    COMPACT,
+    TICK,
+    RANGE,
+    WATCH,
+    SNAPSHOT,
+    CRASH,
+    CORRUPT
+  }
+
+  /** Acts on {@code count} keys or leases from {@code first} on, or {@code count} times. */
+  record Action(Kind kind, int first, int count, int valueBytes) {}
+
+  @Provide
+  Arbitrary<Setup> setups() {
+    return Setup.any();
+  }
+
+  @Provide
+  Arbitrary<List<Action>> actions() {
+    return Combinators.combine(
+            Arbitraries.oneOf(
+                Arbitraries.of(Kind.class),
+                Arbitraries.of(Arrays.copyOf(Kind.values(), Kind.CRASH.ordinal()))),
+            Arbitraries.integers().between(0, 80),
+            Arbitraries.of(1, 2, 5, 17, 70),
+            Arbitraries.of(
+                0, 9, MAX_INLINE_BYTES, MAX_INLINE_BYTES + 1, PART_BYTES, PART_BYTES + 1))
+        .as(Action::new)
+        .list()
+        .ofMinSize(40)
+        .ofMaxSize(80);
+  }
+
+  /** To search further, remove the seed and raise the tries. */
+  @Property(tries = 100, seed = "1")
+  @StatisticsReport(onFailureOnly = true)
+  void behavesLikeAListOfChanges(
+      @ForAll("setups") Setup setup, @ForAll("actions") List<Action> actions) {
+    Driver driver = new Driver(setup);
+    actions.forEach(driver::run);
+    driver.finish();
+    driver.lsm.requireReached(Knob.MVCC_PAGE_BYTES, Knob.MVCC_EXPIRED_LEASES);
+  }
+
+  /** More keys, versions and leases than one page or one tick takes. */
+  @Example
+  void crossesTheLimitsOfAServer() {
+    Driver driver = new Driver(new Setup(1, 1 << 20, 1 << 20, false, 1));
+    driver.run(new Action(Kind.GRANT_OR_RENEW, 0, 300, 0));
+    driver.run(new Action(Kind.PUT_LEASED, 0, 1500, 9));
+    driver.run(new Action(Kind.PUT, 1500, 12_000, 0));
+    driver.run(new Action(Kind.OVERWRITE, 3, 1100, 9));
+    driver.run(new Action(Kind.TICK, 0, LEASE_MILLIS, 0));
+    driver.run(new Action(Kind.DELETE, 1000, 12_000, 0));
+    driver.verifyAll();
+    driver.run(new Action(Kind.OVERWRITE, 3, 1, 9));
+    driver.run(new Action(Kind.COMPACT, 0, 1, 0));
+    assertTrue(driver.lsm.report().tables() > 0);
+    driver.finish();
+  }
+
+  private record Read(MvccReader reader, Consumer<Reply> then) {}
+
+  /** Applies each action to the store and to the model, and compares them. */
+  private static final class Driver implements LsmFixture.Model {
+    private final ArrayDeque<Read> reads = new ArrayDeque<>();
+    private final Random random;
+    private final LsmFixture lsm;
+    private MvccModel model = new MvccModel();
+    private MvccStore store;
+    private int keyspace;
+    private long index;
+    private long nowMillis;
+    private boolean areReadsStalled;
+
+    Driver(Setup setup) {
+      random = new Random(setup.seed());
+      lsm = new LsmFixture(setup, this);
+      store = new MvccStore(lsm.engine(), lsm.knobs());
+      String create = clause(RevisionClause.CREATE, 0, 0, PART_BYTES, GRACE_MILLIS, "k", "", "");
+      keyspace = (int) write(create, RevisionAnswer.OK).number();
+      lsm.snapshot();
+    }
+
+    @Override
+    public Runnable checkpoint() {
+      MvccModel saved = model.copy();
+      return () -> {
+        model = saved.copy();
+        store = new MvccStore(lsm.engine(), lsm.knobs());
+        reads.clear();
+      };
+    }
+
+    void run(Action action) {
+      lsm.run(() -> perform(action));
+      areReadsStalled = false;
+    }
+
+    private void perform(Action action) {
+      int count = action.count();
+      String from = key(action.first());
+      String to = key(action.first() + count);
+      long lease = 1L + action.first() % 4;
+      switch (action.kind()) {
+        case PUT -> put(action.first(), count, action.valueBytes(), 0);
+        case PUT_LEASED -> {
+          grantOrRenew(lease);
+          put(action.first(), count, action.valueBytes(), lease);
+        }
+        case OVERWRITE -> {
+          for (int i = 0; i < count; i++) {
+            put(action.first(), 1, action.valueBytes(), 0);
+          }
+        }
+        case DELETE -> {
+          model.delete(row -> isIn(row, from, to));
+          transact(MiniHistory.delete(from, count == 1 ? "" : to));
+        }
+        case COMPARE -> compare(from, to);
+        case GRANT_OR_RENEW -> {
+          for (int i = 0; i < count; i++) {
+            grantOrRenew(lease + i);
+          }
+        }
+        case REVOKE -> {
+          int status =
+              model.leases.containsKey(lease) ? RevisionAnswer.OK : RevisionAnswer.NO_LEASE;
+          model.revoke(lease);
+          write(clause(RevisionClause.REVOKE, lease, 0), status);
+        }
+        case COMPACT -> {
+          range("0", "9", anyRevision());
+          lsm.idle(1);
+          areReadsStalled = true; // garbage collection overtakes the read
+          compact(Math.max(1, model.revision + 1 - count));
+          tick(random.nextInt(2 * GRACE_MILLIS));
+        }
+        case TICK -> tick(count);
+        case RANGE -> range(from, to, anyRevision());
+        case WATCH -> watch(from, to, anyRevision());
+        case SNAPSHOT -> lsm.snapshot();
+        case CRASH -> lsm.crashIn(count);
+        case CORRUPT -> lsm.corrupt();
+      }
+    }
+
+    /** From just below the compact revision to the current one. */
+    private long anyRevision() {
+      return random.nextLong(Math.max(1, model.compactRevision - 1), model.revision + 1);
+    }
+
+    // Writes. The model changes first, because a snapshot may begin as soon as the entry ends.
+
+    private void put(int first, int count, int valueBytes, long lease) {
+      for (int done = 0; done < count; done += MAX_PUTS) {
+        StringBuilder steps = new StringBuilder();
+        for (int i = done; i < Math.min(count, done + MAX_PUTS); i++) {
+          String value = (index + "." + i).repeat(valueBytes).substring(0, valueBytes);
+          model.put(key(first + i), value, lease);
+          steps.append(MiniHistory.put(key(first + i), value, lease));
+        }
+        transact(steps.toString());
+      }
+    }
+
+    /** Writes whether all keys of a range were last modified before some revision. */
+    private void compare(String from, String to) {
+      long bound = anyRevision();
+      boolean holds =
+          model.current.subMap(from, to).values().stream().allMatch(row -> row.revision() < bound);
+      model.put(from, "" + holds, 0);
+      transact(
+          MiniHistory.when(
+              clause(RevisionClause.HAS_REVISION, RevisionClause.LESS, bound, 0, 0, from, to, ""),
+              MiniHistory.put(from, "true", 0),
+              MiniHistory.put(from, "false", 0)));
+    }
+
+    private void transact(String steps) {
+      model.commit();
+      write(MiniHistory.transact(steps), RevisionAnswer.OK);
+    }
+
+    private void grantOrRenew(long lease) {
+      boolean isNew = model.leases.put(lease, nowMillis + LEASE_MILLIS) == null;
+      int kind = isNew ? RevisionClause.GRANT : RevisionClause.RENEW;
+      write(clause(kind, lease, LEASE_MILLIS), RevisionAnswer.OK);
+    }
+
+    private void compact(long revision) {
+      int status = revision > model.compactRevision ? RevisionAnswer.OK : RevisionAnswer.COMPACTED;
+      model.compactRevision = Math.max(model.compactRevision, revision);
+      write(clause(RevisionClause.COMPACT, revision, 0), status);
+    }
+
+    private void tick(int millis) {
+      nowMillis += millis;
+      model.expireLeases(nowMillis);
+      lsm.apply(
+          () ->
+              lsm.await(
+                  () -> {
+                    applyEntry(() -> store.tick(index, nowMillis, false));
+                    return store.dueMillis() > nowMillis;
+                  }));
+    }
+
+    private Reply write(String clause, int status) {
+      ByteBuffer request = request(clause);
+      lsm.apply(
+          () -> applyEntry(() -> store.write(index, nowMillis, request, 0, request.capacity())));
+      Reply reply = reply(store.results());
+      assertEquals(status, reply.status());
+      assertEquals(model.revision, reply.revision());
+      assertEquals(model.compactRevision, reply.floor());
+      return reply;
+    }
+
+    /** Interrupts the entry at random, as a used-up budget or a slow snapshot does. */
+    private void applyEntry(BooleanSupplier entry) {
+      index++;
+      while (true) {
+        store.resume(1 << random.nextInt(22), () -> lsm.mayChange() && random.nextInt(50) > 0);
+        if (entry.getAsBoolean()) {
+          store.end();
+          lsm.engine().unpin();
+          return;
+        }
+        lsm.awaitTicket(store.ticket());
+      }
+    }
+
+    // Reads. They continue during later actions.
+
+    private void range(String from, String to, long revision) {
+      List<Row> expected = List.copyOf(model.at(revision).subMap(from, to).values());
+      rangePage(from, to, revision, 0, expected);
+    }
+
+    private void rangePage(String from, String to, long revision, int options, List<Row> expected) {
+      readAt(
+          revision,
+          options,
+          MiniHistory.range(from, to, revision, options),
+          page -> {
+            List<Row> rows = page.rows();
+            if (rows.isEmpty() || rows.getLast().kind() != RevisionRow.REST) {
+              assertIterableEquals(expected, rows);
+              return;
+            }
+            String next = rows.removeLast().key();
+            assertIterableEquals(
+                expected.stream().takeWhile(row -> isIn(row, from, next)).toList(), rows);
+            List<Row> rest = List.copyOf(expected.subList(rows.size(), expected.size()));
+            rangePage(next, to, revision, RevisionClause.BEGUN, rest);
+          });
+    }
+
+    private void watch(String from, String to, long first) {
+      watchPage(from, to, first, first, 0, new ArrayList<>());
+    }
+
+    private void watchPage(
+        String from, String to, long first, long revision, int position, List<Row> rows) {
+      boolean hasPrevious = !rows.isEmpty() && rows.getLast().kind() == RevisionRow.PREVIOUS;
+      int options = RevisionClause.DETAILS | (hasPrevious ? RevisionClause.HAS_PREVIOUS : 0);
+      readAt(
+          revision,
+          options,
+          clause(RevisionClause.CHANGES, options, revision, position, 0, from, to, ""),
+          page -> {
+            rows.addAll(page.rows());
+            if (page.number() <= page.revision()) {
+              int next = page.payload().getInt(RevisionAnswer.POSITION_AT);
+              watchPage(from, to, first, page.number(), next, rows);
+            } else {
+              assertEvents(
+                  row ->
+                      isIn(row, from, to)
+                          && row.revision() >= first
+                          && row.revision() <= page.revision(),
+                  new ArrayDeque<>(rows));
+            }
+          });
+    }
+
+    /** An event at or below the compact revision may lack its previous version. */
+    private void assertEvents(Predicate<Row> filter, ArrayDeque<Row> rows) {
+      for (Event event : model.events) {
+        if (filter.test(event.version())) {
+          Row previous = rows.element().kind() == RevisionRow.PREVIOUS ? rows.remove() : null;
+          assertEquals(event.version(), rows.remove());
+          if (previous != null || event.version().revision() > model.compactRevision) {
+            assertEquals(event.previous(), previous == null ? null : asVersion(previous));
+          }
+        }
+      }
+      assertEquals(0, rows.size());
+    }
+
+    private void readAt(long revision, int options, String clause, Consumer<Reply> then) {
+      read(
+          clause,
+          page -> {
+            if (page.status() == RevisionAnswer.COMPACTED) {
+              assertTrue(revision < model.compactRevision, "only compacted revisions are refused");
+              return;
+            }
+            assertEquals(RevisionAnswer.OK, page.status());
+            assertTrue(revision >= page.floor() || options == RevisionClause.BEGUN);
+            then.accept(page);
+          });
+    }
+
+    private void read(String clause, Consumer<Reply> then) {
+      MvccReader reader = store.newReader(1 << random.nextInt(6, 17));
+      ByteBuffer request = request(clause);
+      reader.start(request, request.capacity());
+      reads.add(new Read(reader, then));
+    }
+
+    @Override
+    public void step() {
+      for (int left = reads.size(); left > 0; left--) {
+        Read read = reads.remove();
+        State state = areReadsStalled ? State.WAIT : read.reader().resume(nowMillis);
+        if (state == State.WAIT) {
+          reads.add(read);
+        } else if (state == State.END) {
+          read.then().accept(reply(read.reader().answer()));
+        } else {
+          assertTrue(lsm.isCorrupt(), "only corruption fails a read");
+        }
+      }
+    }
+
+    void verifyAll() {
+      long oldest = Math.max(1, model.compactRevision);
+      for (long revision : new long[] {oldest, anyRevision(), model.revision}) {
+        range("0", "9", revision);
+      }
+      watch("0", "9", oldest);
+      lsm.await(reads::isEmpty);
+    }
+
+    void finish() {
+      lsm.heal();
+      assertNoGarbage();
+      verifyAll();
+      run(new Action(Kind.DELETE, 10, 100, 0));
+      compact(model.revision);
+      assertNoGarbage();
+      put(0, 1, 0, 0);
+      compact(model.revision);
+      assertNoGarbage();
+      verifyAll();
+      write(clause(RevisionClause.DROP, 0, 0), RevisionAnswer.OK);
+      tick(0);
+      assertEquals(0, lsm.engine().size());
+      lsm.awaitObsoleteFilesDeleted();
+    }
+
+    private void assertNoGarbage() {
+      tick(GRACE_MILLIS);
+      tick(GRACE_MILLIS); // a second compaction waits for the grace period of the first
+      List<Row> versions = model.reachable();
+      long heads = versions.stream().map(Row::key).distinct().count();
+      long members = model.current.values().stream().filter(row -> row.lease() != 0).count();
+      long parts =
+          versions.stream()
+              .mapToLong(row -> row.value().length())
+              .map(bytes -> bytes > MAX_INLINE_BYTES ? Math.ceilDiv(bytes, PART_BYTES) : 0)
+              .sum();
+      long items = 1 + heads + versions.size() + parts + members + 2L * model.leases.size();
+      assertEquals(items, lsm.engine().size());
+
+      KeyspaceMetadata metadata = new KeyspaceMetadata(lsm.engine());
+      assertTrue(metadata.load(keyspace));
+      assertEquals(model.current.size(), metadata.keys);
+      assertEquals(versions.size(), metadata.versions);
+      assertEquals(
+          versions.stream().mapToInt(row -> row.key().length() + row.value().length()).sum(),
+          metadata.bytes);
+    }
+
+    private ByteBuffer request(String clause) {
+      return ByteBuffer.allocate(RevisionRequest.CLAUSE_AT + clause.length())
+          .putInt(0, keyspace)
+          .put(RevisionRequest.CLAUSE_AT, clause.getBytes(ISO_8859_1));
+    }
+  }
+
+  private static Reply reply(ByteBuffer payload) {
+    ByteBuffer in = KeySpan.copyOf(payload, 0, payload.position());
+    return new Reply(in.get(), in.getLong(), in.getLong(), in.getLong(), in);
+  }
+
+  private static Row asVersion(Row row) {
+    return new Row(
+        RevisionRow.VERSION,
+        row.revision(),
+        row.created(),
+        row.writes(),
+        row.lease(),
+        row.key(),
+        row.value());
+  }
+
+  private static boolean isIn(Row row, String from, String to) {
+    return row.key().compareTo(from) >= 0 && row.key().compareTo(to) < 0;
+  }
+
+  /** Keys ascend with their numbers. One has the maximum length. */
+  private static String key(int number) {
+    return (10_000 + number) + "\377".repeat(number == 9 ? RevisionRequest.MOST_KEY_BYTES - 5 : 0);
+  }
+}
