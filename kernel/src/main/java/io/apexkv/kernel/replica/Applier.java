@@ -137,6 +137,10 @@ final class Applier implements WriteBackpressure {
         }
       } else {
         entryRun.release();
+        if (entryRun.asked()) {
+          // Avoids a deadlock: the group that holds the log reader may be waiting for these pins.
+          machine.engine().unpin();
+        }
         break;
       }
     }
