@@ -1,6 +1,7 @@
 package io.apexkv.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.CompletableFuture.supplyAsync;
 
 import io.apexkv.server.meter.HistoryTraffic;
 import io.apexkv.server.tls.CertificateExpiry;
@@ -9,32 +10,91 @@ import java.net.ProtocolException;
 import java.net.Socket;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
- * Sends the subcommands of APEXKV to one node, each on a new connection. Nodes before version 0.2.0
- * reject them.
+ * Sends administrative requests to one node, each call on a new connection. Nodes before version
+ * 0.2.0 reject checkpoints, and report neither certificates nor traffic.
+ *
+ * @param timeout for the connection, and for each answer
  */
 public record AdminClient(NodeDialer dialer, String address, Duration timeout) {
 
   private static final int MAX_REPLY_BYTES = 4 << 20;
 
+  /** One or more requests on a connection. */
+  public interface Request<T> {
+    T send(NodeConnection node) throws IOException;
+  }
+
+  /** A client with the credentials of this process. */
+  public static AdminClient of(String address, Duration timeout) {
+    return new AdminClient(NodeAccess.dialer(address), address, timeout);
+  }
+
+  /** Runs a blocking call for all nodes concurrently. The results have the order of the nodes. */
+  public static <N, T> List<T> fanOut(Collection<N> nodes, Function<N, T> call) {
+    List<CompletableFuture<T>> pending =
+        nodes.stream()
+            .map(node -> supplyAsync(() -> call.apply(node), Thread::startVirtualThread))
+            .toList();
+    return pending.stream().map(CompletableFuture::join).toList();
+  }
+
+  /** Like {@link #fanOut}, without the empty results. */
+  public static <N, T> List<T> gather(Collection<N> nodes, Function<N, Optional<T>> call) {
+    return fanOut(nodes, call).stream().flatMap(Optional::stream).toList();
+  }
+
+  /** Opens a connection, which the caller must close. */
+  public NodeConnection connect() throws IOException {
+    return dialer.connection(address, timeout);
+  }
+
+  /** Connects, sends the request, and disconnects. */
+  public <T> T call(Request<T> request) throws IOException {
+    try (NodeConnection node = connect()) {
+      return request.send(node);
+    }
+  }
+
+  /** Like {@link #call}; empty if the node does not answer, or rejects the request. */
+  public <T> Optional<T> tryCall(Request<T> request) {
+    try {
+      return Optional.of(call(request));
+    } catch (IOException unavailable) {
+      return Optional.empty();
+    }
+  }
+
+  /** The reply to Redis' INFO, which shows how the node was started; empty without a reply. */
+  public String info() {
+    try {
+      return exchange(dialer.redisLogin(), "INFO server\r\n");
+    } catch (IOException unavailable) {
+      return "";
+    }
+  }
+
   /** Starts or polls the checkpoint named after this time. Returns its path once it is durable. */
   public Optional<String> checkpoint(Instant time) throws IOException {
-    return Optional.of(call("CHECKPOINT", Long.toString(time.getEpochSecond())))
+    return Optional.of(subcommand("CHECKPOINT", Long.toString(time.getEpochSecond())))
         .filter(path -> !path.isEmpty());
   }
 
   /** Reports the certificates of an etcd endpoint. */
   public void reportEndpoint(String name, List<CertificateExpiry> certificates) throws IOException {
-    call("ENDPOINT", name, CertificateExpiry.encode(certificates));
+    subcommand("ENDPOINT", name, CertificateExpiry.encode(certificates));
   }
 
   /** The certificates on which the node's clients depend; empty if it does not report them. */
   public List<CertificateExpiry> certificates() {
     try {
-      return CertificateExpiry.decode(call("CERTIFICATES"));
+      return CertificateExpiry.decode(subcommand("CERTIFICATES"));
     } catch (IOException unavailable) {
       return List.of();
     }
@@ -43,24 +103,28 @@ public record AdminClient(NodeDialer dialer, String address, Duration timeout) {
   /** The node's requests to history keyspaces; empty if it does not report them. */
   public List<HistoryTraffic> historyTraffic() {
     try {
-      return HistoryTraffic.decode(call("TRAFFIC"));
+      return HistoryTraffic.decode(subcommand("TRAFFIC"));
     } catch (IOException unavailable) {
       return List.of();
     }
   }
 
-  private String call(String... arguments) throws IOException {
+  private String subcommand(String... arguments) throws IOException {
     StringBuilder request =
         new StringBuilder("*" + (arguments.length + 1) + "\r\n$6\r\nAPEXKV\r\n");
     for (String argument : arguments) {
       request.append("$" + argument.getBytes(UTF_8).length + "\r\n" + argument + "\r\n");
     }
     byte[] login = dialer.redisLogin();
+    String replies = exchange(login, request.toString());
+    return content(login.length == 0 ? replies : replies.substring(replies.indexOf('\n') + 1));
+  }
+
+  private String exchange(byte[] login, String request) throws IOException {
     try (Socket socket = dialer.socket(address, timeout)) {
       socket.getOutputStream().write(login);
       socket.getOutputStream().write((request + "QUIT\r\n").getBytes(UTF_8));
-      String replies = new String(socket.getInputStream().readNBytes(MAX_REPLY_BYTES), UTF_8);
-      return content(login.length == 0 ? replies : replies.substring(replies.indexOf('\n') + 1));
+      return new String(socket.getInputStream().readNBytes(MAX_REPLY_BYTES), UTF_8);
     }
   }
 

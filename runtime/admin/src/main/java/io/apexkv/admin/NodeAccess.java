@@ -3,8 +3,6 @@ package io.apexkv.admin;
 import io.apexkv.client.ApexClientBuilder;
 import io.apexkv.client.ClientTls;
 import io.apexkv.kernel.base.Nullable;
-import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
 
@@ -32,11 +30,6 @@ public final class NodeAccess {
   /** Null if this node is reached in plain text. */
   public static @Nullable ClientTls tls(String address) {
     return dialer(address).tls();
-  }
-
-  /** Connects. It waits {@code limit} at most, now and for each answer. */
-  public static NodeConnection connection(String address, Duration limit) throws IOException {
-    return dialer(address).connection(address, limit);
   }
 
   /** Begins a client of these nodes, which are of one cluster. */

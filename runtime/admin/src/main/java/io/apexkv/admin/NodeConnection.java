@@ -4,6 +4,7 @@ import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.DescriptionCodec;
 import io.apexkv.kernel.Claim;
 import io.apexkv.kernel.RepairReport;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.KeyspaceCodec;
 import io.apexkv.kernel.map.KeyspaceReport;
 import io.apexkv.kernel.map.MapCodec;
@@ -19,7 +20,6 @@ import java.net.ProtocolException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 
 /** A blocking connection to one node, for one request at a time. */
 public final class NodeConnection implements AutoCloseable {
@@ -44,11 +44,6 @@ public final class NodeConnection implements AutoCloseable {
 
   /** It goes before the first request. */
   private final byte[] login;
-
-  /** Connects in plain text. It waits {@code limit} at most, now and for each answer. */
-  public NodeConnection(String address, Duration limit) throws IOException {
-    this(NodeDialer.PLAIN.socket(address, limit), new byte[0]);
-  }
 
   NodeConnection(Socket socket, byte[] login) {
     this.login = login;
@@ -84,67 +79,28 @@ public final class NodeConnection implements AutoCloseable {
 
   /** Asks what the node knows of itself and its cluster. */
   public ClusterDescription describe() throws IOException {
-    AnswerFrame answer = ask(ClientCommand.DESCRIBE);
-    ClusterDescription description =
-        answer.code() == ClientAnswer.DESCRIPTION
-            ? DescriptionCodec.decode(answer.payload(), 0, answer.payload().limit())
-            : null;
-    if (description == null) {
-      throw new ProtocolException(answer.message());
-    }
-    return description;
+    return decode(ask(ClientCommand.DESCRIBE), ClientAnswer.DESCRIPTION, DescriptionCodec::decode);
   }
 
   /** Asks for the newest map that the node has. */
   public MapReport map() throws IOException {
-    AnswerFrame answer = ask(ClientCommand.GET_MAP);
-    MapReport report =
-        answer.code() == ClientAnswer.MAP
-            ? MapCodec.decodeReport(answer.payload(), 0, answer.payload().limit())
-            : null;
-    if (report == null) {
-      throw new ProtocolException(answer.message());
-    }
-    return report;
+    return decode(ask(ClientCommand.GET_MAP), ClientAnswer.MAP, MapCodec::decodeReport);
   }
 
   /** Asks what the node would say of itself in a handshake. A release does not know this. */
   public Claim claim() throws IOException {
-    AnswerFrame answer = ask(ClientCommand.GET_CLAIM);
-    Claim claim =
-        answer.code() == ClientAnswer.CLAIM
-            ? Claim.decode(answer.payload(), 0, answer.payload().limit())
-            : null;
-    if (claim == null) {
-      throw new ProtocolException(answer.message());
-    }
-    return claim;
+    return decode(ask(ClientCommand.GET_CLAIM), ClientAnswer.CLAIM, Claim::decode);
   }
 
   /** Asks what the node has of the quorum keyspaces. */
   public KeyspaceReport keyspaces() throws IOException {
-    AnswerFrame answer = ask(ClientCommand.GET_KEYSPACES);
-    KeyspaceReport report =
-        answer.code() == ClientAnswer.KEYSPACES
-            ? KeyspaceCodec.decodeReport(answer.payload(), 0, answer.payload().limit())
-            : null;
-    if (report == null) {
-      throw new ProtocolException(answer.message());
-    }
-    return report;
+    return decode(
+        ask(ClientCommand.GET_KEYSPACES), ClientAnswer.KEYSPACES, KeyspaceCodec::decodeReport);
   }
 
   /** Asks for the newest users that the node has. A release does not know this. */
   public UserReport users() throws IOException {
-    AnswerFrame answer = ask(ClientCommand.GET_USERS);
-    UserReport report =
-        answer.code() == ClientAnswer.USERS
-            ? UserCodec.decodeReport(answer.payload(), 0, answer.payload().limit())
-            : null;
-    if (report == null) {
-      throw new ProtocolException(answer.message());
-    }
-    return report;
+    return decode(ask(ClientCommand.GET_USERS), ClientAnswer.USERS, UserCodec::decodeReport);
   }
 
   /** Asks about the node's damage, repairs and scrubs. A release does not know this. */
@@ -158,12 +114,22 @@ public final class NodeConnection implements AutoCloseable {
   }
 
   private static RepairReport repairsIn(AnswerFrame answer) throws ProtocolException {
-    RepairReport report =
-        answer.code() == ClientAnswer.REPAIRS ? RepairReport.decode(answer.payload()) : null;
-    if (report == null) {
+    return decode(answer, ClientAnswer.REPAIRS, (payload, _, _) -> RepairReport.decode(payload));
+  }
+
+  private interface Decoder<T> {
+    @Nullable
+    T decode(ByteBuffer payload, int offset, int length);
+  }
+
+  private static <T> T decode(AnswerFrame answer, int expectedCode, Decoder<T> decoder)
+      throws ProtocolException {
+    ByteBuffer payload = answer.payload();
+    T decoded = answer.code() == expectedCode ? decoder.decode(payload, 0, payload.limit()) : null;
+    if (decoded == null) {
       throw new ProtocolException(answer.message());
     }
-    return report;
+    return decoded;
   }
 
   private ByteBuffer read(int length) throws IOException {

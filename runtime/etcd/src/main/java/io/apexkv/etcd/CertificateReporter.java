@@ -1,7 +1,6 @@
 package io.apexkv.etcd;
 
 import io.apexkv.admin.AdminClient;
-import io.apexkv.admin.NodeAccess;
 import io.apexkv.admin.tls.EndpointTls;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.meter.EndpointCertificates;
@@ -32,8 +31,7 @@ final class CertificateReporter implements AutoCloseable {
     while (!Thread.currentThread().isInterrupted()) {
       for (String node : nodes) {
         try {
-          new AdminClient(NodeAccess.dialer(node), node, TIMEOUT)
-              .reportEndpoint(name, tls.certificates());
+          AdminClient.of(node, TIMEOUT).reportEndpoint(name, tls.certificates());
         } catch (IOException failed) {
           LOG.debug("can't report the certificates to {}: {}", node, failed.toString());
         }

@@ -62,7 +62,7 @@ final class ClusterSurvey {
 
   /** How far the leader of a replica has committed, asked over the connection between servers. */
   Optional<GroupStatus> leaderThroughOwnNode(GroupStatus replica) {
-    try (NodeConnection own = node.dialer().connection(node.localAddress(), PATIENCE)) {
+    try (NodeConnection own = node.admin(node.localAddress()).connect()) {
       NodeConnection.AnswerFrame answer = own.ask(ClientCommand.READ_INDEX, replica.group());
       if (answer.code() != ClientAnswer.INDEX) {
         return Optional.empty();

@@ -1,5 +1,6 @@
 package io.apexkv.http;
 
+import io.apexkv.admin.AdminClient;
 import io.apexkv.client.core.Address;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.ring.Ring;
@@ -131,12 +132,8 @@ final class DashboardState {
             .valueStream()
             .filter(one -> one.has("groups"))
             .map(one -> new Member(one.path("node").asInt(), one.path("address").asString()))
-            .map(
-                member ->
-                    CompletableFuture.supplyAsync(
-                        () -> NodeRepairs.forDashboard(node, member), Thread::startVirtualThread))
             .toList();
-    return asked.stream().flatMap(answer -> answer.join().stream()).toList();
+    return AdminClient.gather(asked, member -> NodeRepairs.forDashboard(node, member));
   }
 
   /** The groups in their order on the ring. */

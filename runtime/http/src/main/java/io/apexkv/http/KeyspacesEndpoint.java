@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -70,21 +69,17 @@ final class KeyspacesEndpoint {
     if (states.isEmpty()) {
       return;
     }
-    var pending =
-        cluster.members().stream()
-            .map(
-                member ->
-                    CompletableFuture.supplyAsync(
-                        () -> trafficOf(member), Thread::startVirtualThread))
+    var traffic =
+        AdminClient.fanOut(cluster.members(), this::trafficOf).stream()
+            .flatMap(List::stream)
             .toList();
-    var traffic = pending.stream().flatMap(answer -> answer.join().stream()).toList();
     states.forEach(state -> json.addPOJO(state.fields(traffic)));
   }
 
   private List<HistoryTraffic> trafficOf(Member member) {
     return member.node() == node.settings().node()
         ? node.meters().historyTraffic()
-        : new AdminClient(node.dialer(), member.address(), ClusterSurvey.PATIENCE).historyTraffic();
+        : node.admin(member.address()).historyTraffic();
   }
 
   void answer(HttpCall call) throws IOException, HttpRefusal {
@@ -92,7 +87,7 @@ final class KeyspacesEndpoint {
   }
 
   private Optional<NodeKeyspaces> ask(int id, String address) {
-    try (NodeConnection connection = node.dialer().connection(address, ClusterSurvey.PATIENCE)) {
+    try (NodeConnection connection = node.admin(address).connect()) {
       if (id != node.settings().node() && !cluster.isFrom(id, connection.describe())) {
         return Optional.empty();
       }
@@ -103,17 +98,13 @@ final class KeyspacesEndpoint {
     }
   }
 
-  private CompletableFuture<Optional<NodeKeyspaces>> askSoon(Member member) {
-    return CompletableFuture.supplyAsync(
-        () ->
-            member.node() == node.settings().node() ? own() : ask(member.node(), member.address()),
-        Thread::startVirtualThread);
+  private Optional<NodeKeyspaces> ask(Member member) {
+    return member.node() == node.settings().node() ? own() : ask(member.node(), member.address());
   }
 
   private ObjectNode askAll(NodeKeyspaces here) {
     List<Member> members = here.keyspaces().isEmpty() ? List.of() : cluster.members();
-    var asked = members.stream().map(this::askSoon).toList();
-    var states = asked.stream().flatMap(answer -> answer.join().stream()).toList();
+    var states = AdminClient.gather(members, this::ask);
 
     Map<Integer, KeyspaceReport> reports = new TreeMap<>();
     states.forEach(state -> reports.put(state.node(), state.report()));

@@ -5,7 +5,6 @@ import io.apexkv.kernel.Member;
 import io.apexkv.kernel.RepairReport;
 import io.apexkv.kernel.RepairReport.OpenDamage;
 import io.apexkv.kernel.RepairReport.Scrubs;
-import java.io.IOException;
 import java.util.Optional;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -16,22 +15,14 @@ final class NodeRepairs {
   private NodeRepairs() {}
 
   static Optional<RepairReport> own(ServedNode node) {
-    return ask(node, node.localAddress());
+    return node.admin(node.localAddress()).tryCall(NodeConnection::repairs);
   }
 
   /** The member must have described itself as a node of this cluster a moment ago. */
   static Optional<ObjectNode> forDashboard(ServedNode node, Member member) {
     boolean isOwn = member.node() == node.settings().node();
-    return (isOwn ? own(node) : ask(node, member.address()))
+    return (isOwn ? own(node) : node.admin(member.address()).tryCall(NodeConnection::repairs))
         .map(report -> json(member.node(), report));
-  }
-
-  private static Optional<RepairReport> ask(ServedNode node, String address) {
-    try (NodeConnection connection = node.dialer().connection(address, ClusterSurvey.PATIENCE)) {
-      return Optional.of(connection.repairs());
-    } catch (IOException silent) {
-      return Optional.empty();
-    }
   }
 
   private static ObjectNode json(int node, RepairReport report) {

@@ -1,5 +1,6 @@
 package io.apexkv.http;
 
+import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.NodeDialer;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.server.access.Logins;
@@ -51,5 +52,10 @@ public record ServedNode(
         .createObjectNode()
         .put("cluster", cluster.toString())
         .put("node", settings.node());
+  }
+
+  /** A client of this node or a peer, with this node's credentials. */
+  AdminClient admin(String address) {
+    return new AdminClient(dialer(), address, ClusterSurvey.PATIENCE);
   }
 }

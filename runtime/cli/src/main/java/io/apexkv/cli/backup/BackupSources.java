@@ -1,6 +1,6 @@
 package io.apexkv.cli.backup;
 
-import io.apexkv.admin.NodeAccess;
+import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.NodeConnection;
 import io.apexkv.admin.NodeConnection.AnswerFrame;
 import io.apexkv.cli.status.MissingRight;
@@ -154,7 +154,7 @@ final class BackupSources implements AutoCloseable {
   private NodeConnection connected() throws SourceFailed {
     if (connection == null) {
       try {
-        connection = NodeAccess.connection(addresses.get(present), ANSWER_TIME);
+        connection = AdminClient.of(addresses.get(present), ANSWER_TIME).connect();
         learn(connection.describe());
       } catch (IOException failed) {
         throw new SourceFailed(String.valueOf(failed.getMessage()));

@@ -1,6 +1,6 @@
 package io.apexkv.cli.bootstrap;
 
-import io.apexkv.admin.NodeAccess;
+import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.NodeConnection;
 import io.apexkv.cli.config.LabelOptions.Labels;
 import io.apexkv.cli.status.MapClient;
@@ -77,7 +77,7 @@ public final class Joining {
   }
 
   private static boolean answers(ServerRow server, ClusterDescription ofCluster) {
-    try (NodeConnection node = NodeAccess.connection(server.address(), ANSWER_TIME)) {
+    try (NodeConnection node = AdminClient.of(server.address(), ANSWER_TIME).connect()) {
       ClusterDescription told = node.describe();
       return told.node() == server.id()
           && !ToldIdentity.of(ofCluster).excludes(ToldIdentity.of(told));

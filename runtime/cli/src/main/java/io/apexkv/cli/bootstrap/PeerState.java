@@ -1,6 +1,6 @@
 package io.apexkv.cli.bootstrap;
 
-import io.apexkv.admin.NodeAccess;
+import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.NodeConnection;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.kernel.ClusterId;
@@ -33,7 +33,7 @@ sealed interface PeerState {
   record Absent(Member peer) implements PeerState {}
 
   static PeerState of(Member peer) {
-    try (NodeConnection node = NodeAccess.connection(peer.address(), PATIENCE)) {
+    try (NodeConnection node = AdminClient.of(peer.address(), PATIENCE).connect()) {
       ClusterDescription told = node.describe();
       boolean hasMap =
           told.state() == ClusterDescription.State.SERVING

@@ -1,6 +1,6 @@
 package io.apexkv.cli.local;
 
-import io.apexkv.admin.NodeAccess;
+import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.NodeConnection;
 import io.apexkv.admin.NodeConnection.AnswerFrame;
 import io.apexkv.cli.status.MissingRight;
@@ -58,7 +58,7 @@ final class LeaderMoves {
     for (int turn = 0; hasTime() && !open().isEmpty(); turn++) {
       LockSupport.parkNanos(turn == 0 ? 0 : PAUSE.toNanos());
       String address = addresses.get(turn % addresses.size());
-      try (NodeConnection node = NodeAccess.connection(address, ANSWER_TIME)) {
+      try (NodeConnection node = AdminClient.of(address, ANSWER_TIME).connect()) {
         for (GroupStatus status : node.describe().groups()) {
           Move move = moves.get(status.group());
           if (move != null && !move.isDone && status.leader() != 0) {

@@ -1,6 +1,6 @@
 package io.apexkv.cli.local;
 
-import io.apexkv.admin.NodeAccess;
+import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.NodeConnection;
 import io.apexkv.cli.local.LeaderMoves.Move;
 import io.apexkv.cli.process.DirOption;
@@ -122,7 +122,7 @@ public final class TransferCommand extends ApexCommand {
   }
 
   private static ClusterDescription describe(String address) {
-    try (NodeConnection node = NodeAccess.connection(address, ClusterView.PATIENCE)) {
+    try (NodeConnection node = AdminClient.of(address, ClusterView.PATIENCE).connect()) {
       return node.describe();
     } catch (IOException failed) {
       throw new UserMistake(

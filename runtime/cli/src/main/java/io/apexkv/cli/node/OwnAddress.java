@@ -1,6 +1,6 @@
 package io.apexkv.cli.node;
 
-import io.apexkv.admin.NodeAccess;
+import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.NodeConnection;
 import io.apexkv.client.core.Address;
 import io.apexkv.client.core.ClusterDescription;
@@ -109,7 +109,7 @@ final class OwnAddress {
 
   /** One attempt. */
   boolean isSettled() {
-    try (NodeConnection node = NodeAccess.connection(local, ANSWER_TIME)) {
+    try (NodeConnection node = AdminClient.of(local, ANSWER_TIME).connect()) {
       Claim claim = node.claim(); // it fails until the node has recovered, and knows its boot
       ClusterDescription self = node.describe();
       ClusterMap map = risenMap(self, claim, node.map());
@@ -146,7 +146,7 @@ final class OwnAddress {
     }
     for (Member other : settings.members()) {
       if (other.node() != settings.node() && !report.connected().contains(other.node())) {
-        try (NodeConnection node = NodeAccess.connection(other.address(), ANSWER_TIME)) {
+        try (NodeConnection node = AdminClient.of(other.address(), ANSWER_TIME).connect()) {
           ClusterMap map = node.map().map();
           if (map.incarnation() != 0 && wouldConnect(self, claim, node)) {
             return map;
@@ -196,7 +196,7 @@ final class OwnAddress {
       String address, ClusterDescription self, ClusterMap map, NodeConnection node)
       throws IOException {
     ClusterDescription told;
-    try (NodeConnection other = NodeAccess.connection(address, ANSWER_TIME)) {
+    try (NodeConnection other = AdminClient.of(address, ANSWER_TIME).connect()) {
       told = other.describe();
     } catch (IOException silent) {
       return Occupant.NOBODY;
@@ -222,7 +222,7 @@ final class OwnAddress {
     MapChange change = new MapChange.Move(settings.node(), own);
     String trouble = "no server with a leader answers";
     for (String address : addresses) {
-      try (NodeConnection node = NodeAccess.connection(address, ANSWER_TIME)) {
+      try (NodeConnection node = AdminClient.of(address, ANSWER_TIME).connect()) {
         if (node.map().map().identity().lineage() == map.identity().lineage()
             && wouldConnect(self, claim, node)) {
           NodeConnection.AnswerFrame answer =

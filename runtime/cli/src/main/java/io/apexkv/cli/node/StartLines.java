@@ -1,7 +1,7 @@
 package io.apexkv.cli.node;
 
+import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.NodeAccess;
-import io.apexkv.cli.status.NodeInfo;
 import io.apexkv.console.shell.ShellLine;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,7 +18,7 @@ final class StartLines {
   /** Asks the first of these nodes that answers. */
   static List<String> of(Path directory, List<String> nodes) {
     for (String node : nodes) {
-      String info = NodeInfo.ask(node, PATIENCE);
+      String info = AdminClient.of(node, PATIENCE).info();
       if (!info.isEmpty()) {
         List<String> lines = new ArrayList<>(of(directory, info));
         if (NodeAccess.tls(node) != null) {

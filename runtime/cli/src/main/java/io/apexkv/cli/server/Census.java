@@ -1,6 +1,6 @@
 package io.apexkv.cli.server;
 
-import io.apexkv.admin.NodeAccess;
+import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.NodeConnection;
 import io.apexkv.cli.status.HistoryCatalog;
 import io.apexkv.cli.status.KeyspaceState;
@@ -119,10 +119,9 @@ record Census(List<Voice> voices) implements Liveness.Seen {
   }
 
   private static List<Voice> ask(List<String> addresses) {
-    List<Voice> voices = new ArrayList<>();
-    NodeProbe.atOnce(addresses, one -> NodeProbe.ask(one, ANSWER_TIME, node -> hear(one, node)))
-        .forEach(answer -> answer.ifPresent(voices::add));
-    return voices;
+    return new ArrayList<>(
+        AdminClient.gather(
+            addresses, one -> AdminClient.of(one, ANSWER_TIME).tryCall(node -> hear(one, node))));
   }
 
   private static Voice hear(String address, NodeConnection node) throws IOException {
@@ -267,7 +266,7 @@ record Census(List<Voice> voices) implements Liveness.Seen {
   }
 
   private static void requireRight(String address) {
-    try (NodeConnection node = NodeAccess.connection(address, ANSWER_TIME)) {
+    try (NodeConnection node = AdminClient.of(address, ANSWER_TIME).connect()) {
       node.map();
     } catch (IOException failed) {
       MissingRight.endsCommand(failed.getMessage());

@@ -1,9 +1,7 @@
 package io.apexkv.cli.server;
 
 import io.apexkv.admin.AdminClient;
-import io.apexkv.admin.NodeAccess;
 import io.apexkv.admin.NodeConnection;
-import io.apexkv.cli.status.NodeProbe;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.shell.Printable;
@@ -61,6 +59,7 @@ public final class RefoundCommand extends MapCommand {
   private static final int TIMEOUT_SECONDS = 120;
   private static final int MOST_LINES = 8;
   private static final Duration ANSWER_TIME = Duration.ofSeconds(5);
+  private static final Duration CHECKPOINT_POLL_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration CHECKPOINT_TIMEOUT = Duration.ofMinutes(30);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
@@ -169,7 +168,8 @@ public final class RefoundCommand extends MapCommand {
       int server = voice.description().node();
       if (stuck.stream()
           .anyMatch(said -> said.damaged().contains(server) || said.stateless().contains(server))) {
-        String path = awaitCheckpoint(server, NodeProbe.admin(voice.address()), time);
+        String path =
+            awaitCheckpoint(server, AdminClient.of(voice.address(), CHECKPOINT_POLL_TIMEOUT), time);
         setAside.put(server, path);
         show(
             List.of("Server " + server + " has set its files aside in", "  " + Printable.of(path)));
@@ -409,7 +409,7 @@ public final class RefoundCommand extends MapCommand {
                     lost.stream().mapToLong(id -> id),
                     said.damaged().stream().mapToLong(id -> id | GroupReport.DAMAGED_SERVER)))
             .toArray();
-    try (NodeConnection node = NodeAccess.connection(voice.address(), ANSWER_TIME)) {
+    try (NodeConnection node = AdminClient.of(voice.address(), ANSWER_TIME).connect()) {
       NodeConnection.AnswerFrame answer = node.ask(ClientCommand.REFOUND, fields);
       if (answer.code() == ClientAnswer.OK) {
         done.add(said.group());

@@ -1,6 +1,6 @@
 package io.apexkv.cli.server;
 
-import io.apexkv.admin.NodeAccess;
+import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.NodeConnection;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.LostMajority;
@@ -33,7 +33,7 @@ record Testimony(long group, Map<Integer, GroupReport> reports) {
   static List<Testimony> take(Census census, List<Long> groups) {
     List<Testimony> all = groups.stream().map(id -> new Testimony(id, new TreeMap<>())).toList();
     for (Census.Voice voice : census.voices()) {
-      try (NodeConnection node = NodeAccess.connection(voice.address(), ANSWER_TIME)) {
+      try (NodeConnection node = AdminClient.of(voice.address(), ANSWER_TIME).connect()) {
         for (Testimony testimony : all) {
           NodeConnection.AnswerFrame answer = node.ask(ClientCommand.GET_GROUP, testimony.group);
           GroupReport report =

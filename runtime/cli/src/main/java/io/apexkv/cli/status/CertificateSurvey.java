@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -23,18 +22,6 @@ public record CertificateSurvey(Map<CertificateExpiry, List<Integer>> nodes, Ins
   static final CertificateSurvey NONE = new CertificateSurvey(Map.of(), Instant.EPOCH);
 
   private static final int MAX_WARNINGS = 8;
-
-  static CertificateSurvey take(ClusterView view) {
-    List<NodeView> asked = view.nodes().stream().filter(NodeView::isServing).toList();
-    var answers = NodeProbe.atOnce(asked, node -> NodeProbe.admin(node.address()).certificates());
-    Map<CertificateExpiry, List<Integer>> nodes = new LinkedHashMap<>();
-    for (int i = 0; i < asked.size(); i++) {
-      for (CertificateExpiry certificate : answers.get(i)) {
-        nodes.computeIfAbsent(certificate, _ -> new ArrayList<>()).add(asked.get(i).node());
-      }
-    }
-    return new CertificateSurvey(nodes, Instant.now());
-  }
 
   /** Whether no TLS client can connect to some node or etcd endpoint. */
   boolean locksOutClients() {

@@ -1,5 +1,7 @@
 package io.apexkv.cli.status;
 
+import io.apexkv.admin.AdminClient;
+import io.apexkv.admin.ClusterStatus;
 import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.process.LastHalt;
 import io.apexkv.cli.process.LocalCluster;
@@ -24,6 +26,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -180,7 +183,7 @@ public record ClusterView(List<NodeView> nodes, @Nullable ClusterMap map, List<L
 
   /** The same view after asking the serving nodes again. */
   ClusterView refreshed() {
-    return new ClusterView(NodeProbe.atOnce(nodes, ClusterView::askAgain), map, halts);
+    return new ClusterView(AdminClient.fanOut(nodes, ClusterView::askAgain), map, halts);
   }
 
   private static NodeView askAgain(NodeView node) {
@@ -229,9 +232,8 @@ public record ClusterView(List<NodeView> nodes, @Nullable ClusterMap map, List<L
 
   /** Asks the nodes that serve about the quorum keyspaces, if there are any. */
   public KeyspaceSurvey surveyKeyspaces() {
-    List<NodeView> serving = nodes.stream().filter(NodeView::isServing).toList();
     return new KeyspaceSurvey(
-        keyspaces(), keyspaces().isEmpty() ? Map.of() : NodeProbe.keyspaces(serving, PATIENCE));
+        keyspaces(), keyspaces().isEmpty() ? Map.of() : status(NodeView::isServing).keyspaces());
   }
 
   /** The same, but a keyspace that is new or loads gets a moment, if all else is well. */
@@ -247,10 +249,20 @@ public record ClusterView(List<NodeView> nodes, @Nullable ClusterMap map, List<L
 
   /** Asks the nodes that answer about their damage, repairs and scrubs. */
   public RepairSurvey surveyRepairs() {
-    return RepairSurvey.take(
+    return new RepairSurvey(status().repairs());
+  }
+
+  /** The source of further reports from the nodes that have answered. */
+  ClusterStatus status() {
+    return status(node -> node.description() != null);
+  }
+
+  ClusterStatus status(Predicate<NodeView> included) {
+    return new ClusterStatus(
         nodes.stream()
-            .filter(node -> node.description() != null)
-            .collect(Collectors.toMap(NodeView::node, NodeView::address)));
+            .filter(included)
+            .collect(Collectors.toMap(NodeView::node, NodeView::address)),
+        PATIENCE);
   }
 
   /** Why a node that is down has halted, if it has. */

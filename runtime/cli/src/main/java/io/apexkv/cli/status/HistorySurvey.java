@@ -29,12 +29,9 @@ public record HistorySurvey(List<HistoryState> keyspaces, List<HistoryTraffic> t
     try (ApexClient client =
         NodeAccess.client(List.of(leader.address())).timeout(TIMEOUT).build()) {
       List<HistoryState> keyspaces = HistoryState.askAll(client).orElse(List.of());
-      if (keyspaces.isEmpty()) {
-        return NONE;
-      }
-      var answers =
-          NodeProbe.atOnce(view.answering(), address -> NodeProbe.admin(address).historyTraffic());
-      return new HistorySurvey(keyspaces, answers.stream().flatMap(List::stream).toList());
+      return keyspaces.isEmpty()
+          ? NONE
+          : new HistorySurvey(keyspaces, view.status().historyTraffic());
     }
   }
 

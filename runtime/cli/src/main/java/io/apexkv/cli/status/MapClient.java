@@ -1,6 +1,6 @@
 package io.apexkv.cli.status;
 
-import io.apexkv.admin.NodeAccess;
+import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.NodeConnection;
 import io.apexkv.admin.NodeConnection.AnswerFrame;
 import io.apexkv.client.core.ClusterDescription;
@@ -95,13 +95,13 @@ public final class MapClient {
     own = own != null && own.isSure() ? own : origin;
   }
 
-  private <T> T repeat(String what, NodeProbe.Question<T> question) {
+  private <T> T repeat(String what, AdminClient.Request<T> request) {
     long beganNanos = System.nanoTime();
     while (true) {
       String address = addresses.get(turn);
-      try (NodeConnection node = NodeAccess.connection(address, ANSWER_TIME)) {
+      try (NodeConnection node = AdminClient.of(address, ANSWER_TIME).connect()) {
         requireOwn(address, node);
-        return question.ask(node);
+        return request.send(node);
       } catch (IOException failed) {
         MissingRight.endsCommand(failed.getMessage());
         if (System.nanoTime() - beganNanos > timeout.toNanos()) {

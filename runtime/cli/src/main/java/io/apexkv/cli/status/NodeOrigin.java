@@ -1,5 +1,6 @@
 package io.apexkv.cli.status;
 
+import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.NodeConnection;
 import io.apexkv.client.core.Address;
 import io.apexkv.client.core.ClusterDescription;
@@ -50,7 +51,8 @@ public final class NodeOrigin {
   }
 
   private static long askForLineage(String address) {
-    return NodeProbe.ask(address, ClusterView.PATIENCE, NodeConnection::map)
+    return AdminClient.of(address, ClusterView.PATIENCE)
+        .tryCall(NodeConnection::map)
         .map(report -> report.map().identity().lineage())
         .orElse(0L);
   }

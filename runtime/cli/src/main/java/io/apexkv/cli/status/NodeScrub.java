@@ -1,6 +1,6 @@
 package io.apexkv.cli.status;
 
-import io.apexkv.admin.NodeAccess;
+import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.NodeConnection;
 import io.apexkv.kernel.RepairReport;
 import java.io.IOException;
@@ -26,7 +26,7 @@ public final class NodeScrub implements AutoCloseable {
 
   /** Begins a scrub, or fails with the node's reason. */
   public static NodeScrub begin(String address) throws IOException {
-    NodeConnection node = NodeAccess.connection(address, ANSWER_TIME);
+    NodeConnection node = AdminClient.of(address, ANSWER_TIME).connect();
     try {
       return new NodeScrub(node, node.scrub());
     } catch (IOException refused) {

@@ -1,6 +1,6 @@
 package io.apexkv.cli.status;
 
-import io.apexkv.admin.NodeConnection;
+import io.apexkv.admin.ClusterStatus;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.console.text.Amounts;
 import io.apexkv.console.text.Facts;
@@ -46,17 +46,7 @@ public record RepairSurvey(SortedMap<Integer, RepairReport> reports) {
 
   /** Asks nodes, given by their numbers, at their addresses. */
   public static RepairSurvey take(Map<Integer, String> addresses) {
-    List<Map.Entry<Integer, String>> nodes = List.copyOf(addresses.entrySet());
-    List<Optional<RepairReport>> answers =
-        NodeProbe.atOnce(
-            nodes,
-            node -> NodeProbe.ask(node.getValue(), ClusterView.PATIENCE, NodeConnection::repairs));
-    SortedMap<Integer, RepairReport> reports = new TreeMap<>();
-    for (int i = 0; i < nodes.size(); i++) {
-      int node = nodes.get(i).getKey();
-      answers.get(i).ifPresent(report -> reports.put(node, report));
-    }
-    return new RepairSurvey(reports);
+    return new RepairSurvey(new ClusterStatus(addresses, ClusterView.PATIENCE).repairs());
   }
 
   /** Whether no node has an open damage, a disk that hangs, or a follower that lags. */

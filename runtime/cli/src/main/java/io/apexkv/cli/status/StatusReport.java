@@ -1,6 +1,7 @@
 package io.apexkv.cli.status;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
@@ -43,7 +44,7 @@ public record StatusReport(
         view.surveyKeyspacesPatiently(),
         view.surveyRepairs(),
         watched.lagging(),
-        CertificateSurvey.take(view),
+        new CertificateSurvey(view.status(NodeView::isServing).certificates(), Instant.now()),
         HistorySurvey.take(view));
   }
 

@@ -1,9 +1,8 @@
 package io.apexkv.cli.users;
 
-import io.apexkv.admin.NodeAccess;
+import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.NodeConnection;
 import io.apexkv.admin.NodeConnection.AnswerFrame;
-import io.apexkv.cli.status.NodeProbe;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ToldIdentity;
 import io.apexkv.console.command.ExitCodes;
@@ -58,7 +57,8 @@ public final class UserClient {
     cluster =
         answering.stream()
             .flatMap(
-                address -> NodeProbe.ask(address, ANSWER_TIME, NodeConnection::describe).stream())
+                address ->
+                    AdminClient.of(address, ANSWER_TIME).tryCall(NodeConnection::describe).stream())
             .findFirst()
             .orElseThrow(
                 () -> new UserMistake(ExitCodes.FAILED, "no node answers any more.", "Try again."));
@@ -82,7 +82,7 @@ public final class UserClient {
   }
 
   private Told ask(String address) {
-    try (NodeConnection node = NodeAccess.connection(address, READ_TIME)) {
+    try (NodeConnection node = AdminClient.of(address, READ_TIME).connect()) {
       requireOwn(node);
       return new Told(node.users(), "");
     } catch (IOException failed) {
@@ -101,7 +101,7 @@ public final class UserClient {
 
   private UserReport newest(long beganNanos) {
     while (true) {
-      List<Told> answers = NodeProbe.atOnce(addresses, this::ask);
+      List<Told> answers = AdminClient.fanOut(addresses, this::ask);
       Optional<UserReport> best =
           answers.stream()
               .flatMap(told -> Stream.ofNullable(told.report()))
@@ -170,7 +170,7 @@ public final class UserClient {
 
   /** Returns why it may not have taken effect; empty if it has. */
   private String send(ByteBuffer change) {
-    try (NodeConnection node = NodeAccess.connection(addresses.get(turn), ANSWER_TIME)) {
+    try (NodeConnection node = AdminClient.of(addresses.get(turn), ANSWER_TIME).connect()) {
       requireOwn(node);
       AnswerFrame answer = node.ask(ClientCommand.SET_USERS, change);
       ErrorWord word = answer.code() == ClientAnswer.ERROR ? ErrorWord.of(answer.message()) : null;
@@ -195,7 +195,7 @@ public final class UserClient {
     List<ClusterDescription.Member> lagging = members;
     while (true) {
       List<ClusterDescription.Member> asked = lagging;
-      List<Told> answers = NodeProbe.atOnce(asked, member -> ask(member.address()));
+      List<Told> answers = AdminClient.fanOut(asked, member -> ask(member.address()));
       lagging =
           IntStream.range(0, asked.size())
               .filter(i -> !keeps(answers.get(i).report(), version))

@@ -1,8 +1,8 @@
 package io.apexkv.cli.users;
 
+import io.apexkv.admin.AdminClient;
 import io.apexkv.cli.process.DirOption;
 import io.apexkv.cli.status.ClusterView;
-import io.apexkv.cli.status.NodeInfo;
 import io.apexkv.cli.status.ServersOption;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.console.command.ApexCommand;
@@ -98,7 +98,9 @@ abstract class UsersTask extends ApexCommand {
     if (last.rightsOf(Principal.UNKNOWN).isUnlimited()
         && !next.rightsOf(Principal.UNKNOWN).isUnlimited()) {
       for (String server : cluster.servers()) {
-        if (!NodeInfo.ask(server, ClusterView.PATIENCE).contains("apexkv_peer_tls:required")) {
+        if (!AdminClient.of(server, ClusterView.PATIENCE)
+            .info()
+            .contains("apexkv_peer_tls:required")) {
           throw new UserMistake(
               "the user 'default' must keep its rights, because "
                   + server

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.admin.NodeConnection;
+import io.apexkv.admin.NodeDialer;
 import io.apexkv.cli.status.ClusterView;
 import io.apexkv.cli.status.Reachable;
 import io.apexkv.client.ApexClient;
@@ -123,7 +124,7 @@ class AddressesTest {
   }
 
   private static MapReport report(String address) throws IOException {
-    try (NodeConnection node = new NodeConnection(address, Duration.ofSeconds(30))) {
+    try (NodeConnection node = NodeDialer.PLAIN.connection(address, Duration.ofSeconds(30))) {
       return node.map();
     }
   }

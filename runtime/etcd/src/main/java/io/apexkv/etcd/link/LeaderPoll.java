@@ -1,6 +1,6 @@
 package io.apexkv.etcd.link;
 
-import io.apexkv.admin.NodeAccess;
+import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.NodeConnection;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ToldIdentity;
@@ -113,7 +113,7 @@ final class LeaderPoll implements AutoCloseable {
 
   private NodeConnection connection() throws IOException {
     if (connection == null) {
-      connection = NodeAccess.connection(address, ANSWER_TIME);
+      connection = AdminClient.of(address, ANSWER_TIME).connect();
     }
     return connection;
   }

@@ -1,7 +1,7 @@
 package io.apexkv.tools.chaos;
 
+import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.NodeConnection;
-import io.apexkv.cli.status.NodeProbe;
 import io.apexkv.cli.status.NodeScrub;
 import io.apexkv.cli.status.RepairSurvey;
 import io.apexkv.kernel.RepairReport;
@@ -29,7 +29,8 @@ record HealingWait(TrialCluster cluster) {
 
   /** How many damages a node's process has found; 0 if it does not answer. */
   long foundBy(int node) {
-    return NodeProbe.ask(address(node), ANSWER_TIME, NodeConnection::repairs)
+    return AdminClient.of(address(node), ANSWER_TIME)
+        .tryCall(NodeConnection::repairs)
         .map(RepairReport::found)
         .orElse(0L);
   }

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.admin.NodeConnection;
+import io.apexkv.admin.NodeDialer;
 import io.apexkv.checker.linearizability.Verdict;
 import io.apexkv.cli.status.ClusterView;
 import io.apexkv.client.core.ClusterDescription;
@@ -227,7 +228,8 @@ class ReleaseUpgradeTest {
     }
 
     private MapReport map(int node) throws IOException {
-      try (NodeConnection connection = new NodeConnection(cluster.address(node), PATIENCE)) {
+      try (NodeConnection connection =
+          NodeDialer.PLAIN.connection(cluster.address(node), PATIENCE)) {
         return connection.map();
       }
     }

@@ -1,0 +1,70 @@
+package io.apexkv.admin;
+
+import io.apexkv.kernel.RepairReport;
+import io.apexkv.kernel.map.KeyspaceReport;
+import io.apexkv.server.meter.HistoryTraffic;
+import io.apexkv.server.tls.CertificateExpiry;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/**
+ * Gathers the status reports of a cluster's nodes. Each method queries all nodes concurrently, and
+ * omits those that do not answer.
+ *
+ * @param addresses by node id; the caller has verified that these nodes belong to the cluster
+ */
+public record ClusterStatus(Map<Integer, String> addresses, Duration timeout) {
+
+  private static final Duration SUBCOMMAND_TIMEOUT = Duration.ofSeconds(5);
+
+  /** Each node's copies of the quorum keyspaces. */
+  public SortedMap<Integer, KeyspaceReport> keyspaces() {
+    return gather(timeout, node -> node.tryCall(NodeConnection::keyspaces));
+  }
+
+  /** Each node's corruption, repairs and scrubs. */
+  public SortedMap<Integer, RepairReport> repairs() {
+    return gather(timeout, node -> node.tryCall(NodeConnection::repairs));
+  }
+
+  /** For each certificate, the nodes that report it. */
+  public Map<CertificateExpiry, List<Integer>> certificates() {
+    Map<CertificateExpiry, List<Integer>> nodes = new LinkedHashMap<>();
+    var reports = gather(SUBCOMMAND_TIMEOUT, node -> Optional.of(node.certificates()));
+    reports.forEach(
+        (id, report) ->
+            report.forEach(each -> nodes.computeIfAbsent(each, _ -> new ArrayList<>()).add(id)));
+    return nodes;
+  }
+
+  /** All nodes' requests to history keyspaces. */
+  public List<HistoryTraffic> historyTraffic() {
+    var reports = gather(SUBCOMMAND_TIMEOUT, node -> Optional.of(node.historyTraffic()));
+    return reports.values().stream().flatMap(List::stream).toList();
+  }
+
+  /** The nodes that accept unauthenticated clients from other machines. */
+  public List<Integer> exposed() {
+    var replies = gather(timeout, node -> Optional.of(node.info()));
+    replies.values().removeIf(info -> !info.contains("apexkv_exposed:yes"));
+    return List.copyOf(replies.keySet());
+  }
+
+  private <T> SortedMap<Integer, T> gather(
+      Duration limit, Function<AdminClient, Optional<T>> call) {
+    var nodes = addresses.entrySet();
+    var answers =
+        AdminClient.fanOut(nodes, node -> call.apply(AdminClient.of(node.getValue(), limit)))
+            .iterator();
+    SortedMap<Integer, T> reports = new TreeMap<>();
+    nodes.forEach(node -> answers.next().ifPresent(report -> reports.put(node.getKey(), report)));
+    return reports;
+  }
+}
