@@ -145,8 +145,11 @@ final class ServedKeyspace {
   }
 
   private void sendAll() {
-    link.submitAll(unsent);
-    unsent.clear();
+    try {
+      link.submitAll(unsent);
+    } finally {
+      unsent.clear(); // only the first request of an empty list schedules the next send
+    }
   }
 
   private boolean doWatchesLag() {
