@@ -33,13 +33,14 @@ class ErrorMatchingTest {
               .map(Object::toString)
               .collect(joining("|", " [a-z]{3}|^(", ")")));
 
-  /** Texts of the JDK and the operating system, which offer no types for them. */
+  /** Texts of the JDK, picocli and the operating system, which offer no types for them. */
   private static final Set<String> FOREIGN =
       Set.of(
           "Broken pipe",
           "Connection reset",
           "No name matching",
           "No space left",
+          "compopt +o default",
           "ermission denied",
           "fatal alert",
           "model name",

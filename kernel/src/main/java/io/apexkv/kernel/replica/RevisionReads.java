@@ -17,6 +17,7 @@ import io.apexkv.kernel.store.Cursor.State;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.ErrorCause;
 import java.util.ArrayDeque;
 import java.util.Objects;
 
@@ -132,7 +133,7 @@ public final class RevisionReads {
     while (!fresh.isEmpty() || !woken.isEmpty()) {
       fail(
           (int) (fresh.isEmpty() ? woken : fresh).removeFirst(),
-          "NO_LEADER: leadership was lost; read again");
+          ErrorCause.LEADERSHIP_LOST.message());
     }
   }
 
