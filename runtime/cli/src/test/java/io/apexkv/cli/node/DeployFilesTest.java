@@ -39,15 +39,9 @@ class DeployFilesTest {
   }
 
   @Test
-  void theWorkflowInstallsWhatTheTestsOfTheClientsNeed() throws IOException {
-    Set<String> onTheRunner = Set.of("python3", "nodejs", "npm", "golang-go", "cargo");
-    String line = found(".github/workflows/ci.yml", "apt-get install (.*)").getFirst();
-    List<String> installed = List.of(line.split(" "));
-    List<String> needed = found(".ci/clients", "(?m)(?:^|if |&& |^ +)has \\S+ ([\\w.-]+)");
-    assertTrue(needed.contains("redis-tools"), needed::toString);
-    for (String one : needed) {
-      assertTrue(onTheRunner.contains(one) || installed.contains(one), "ci.yml lacks " + one);
-    }
+  void theWorkflowRunsAsRootSoThatTheScriptsInstallWhatTheyNeed() throws IOException {
+    assertEquals(List.of("run, long"), found(".github/workflows/ci.yml", "script: \\[(.*)]"));
+    assertEquals(List.of("sudo"), found(".github/workflows/ci.yml", "run: (\\S+) .*matrix.script"));
   }
 
   @Test
