@@ -3,14 +3,20 @@ package io.apexkv.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.map.KeyspaceTable;
 import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.KeyspaceFrames;
 import io.apexkv.kernel.wire.ScanRange;
+import io.apexkv.server.node.TraceLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,13 +28,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
  * The tables of the reference say what the code says. With {@code -Dapex.updateManual=true} this
- * test writes those of options and exit codes.
+ * test writes those of options, exit codes and log events.
  */
 class ReferenceTablesTest {
 
@@ -69,6 +77,60 @@ class ReferenceTablesTest {
 
   private static Map<String, String> exitCodes(CommandLine command) {
     return command.getCommandSpec().usageMessage().exitCodeList();
+  }
+
+  /** Names and levels come from the code. Meanings are written in the page, and are kept. */
+  @Test
+  void theLogEvents() throws IOException {
+    Path page = REFERENCE.resolve("log-events.md");
+    List<String> rows = new ArrayList<>();
+    for (Trace event : Trace.values()) {
+      List<String> meanings = matches(page, "\\| `" + event + "` \\|.*\\| (.+) \\|");
+      assertEquals(1, meanings.size(), "log-events.md needs one row that explains " + event);
+      rows.add(row("`" + event + "`", loggedLevel(event), meanings.getFirst()));
+    }
+    assertTable(
+        "log-events.md",
+        "events",
+        List.of("event", "level", "meaning"),
+        rows.stream().sorted().toList());
+  }
+
+  private static String loggedLevel(Trace event) {
+    Logger logger = (Logger) LoggerFactory.getLogger("io.apexkv.kernel");
+    Level previous = logger.getLevel();
+    ListAppender<ILoggingEvent> lines = new ListAppender<>();
+    lines.start();
+    logger.addAppender(lines);
+    logger.setLevel(Level.TRACE);
+    logger.setAdditive(false);
+    try {
+      new TraceLog().trace(event, 1, 1, 1);
+    } finally {
+      logger.setAdditive(true);
+      logger.setLevel(previous);
+      logger.detachAppender(lines);
+    }
+    ILoggingEvent line = lines.list.getFirst();
+    assertTrue(line.getMessage().startsWith(event.name()), line.getMessage());
+    return line.getLevel().toString();
+  }
+
+  @Test
+  void everyAlertHasARunbook() throws IOException {
+    assertEquals(
+        matches(Path.of("..", "..", "deploy", "alerts.yml"), "- alert: (\\S+)"),
+        matches(REFERENCE.resolveSibling("guides/monitoring.md"), "### (\\S+)\n\n[^#]"),
+        "monitoring.md needs a section for each alert, in the order of alerts.yml");
+  }
+
+  /** The first group of each match in the file. */
+  private static List<String> matches(Path file, String regex) throws IOException {
+    return Pattern.compile(regex)
+        .matcher(Files.readString(file))
+        .results()
+        .map(match -> match.group(1))
+        .toList();
   }
 
   @Test
