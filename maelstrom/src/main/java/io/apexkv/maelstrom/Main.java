@@ -54,9 +54,8 @@ public final class Main implements Callable<Integer> {
       paramLabel = "MILLIS",
       defaultValue = "" + MaelstromOptions.ELECTION_TIMEOUT_MILLIS,
       description =
-          "A node starts an election if it hears no leader for this time, or up to twice as long."
-              + " Use at least four times Maelstrom's mean --latency, better ten times. Default:"
-              + " ${DEFAULT-VALUE}.")
+          "Raft election timeout, randomized up to twice this value. Use at least four"
+              + " times Maelstrom's mean --latency, better ten times. Default: ${DEFAULT-VALUE}.")
   private int electionTimeoutMillis;
 
   @Option(

@@ -18,8 +18,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "all",
     description = {
-      "Measures every figure of docs/reference/benchmarks.md again, with the commands that this"
-          + " page shows. That takes about an hour.",
+      "Reruns every benchmark of docs/reference/benchmarks.md. Takes about an hour.",
       "It needs a checkout, and the other systems that the page names."
     },
     exitCodeList = {

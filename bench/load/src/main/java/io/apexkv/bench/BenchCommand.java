@@ -31,13 +31,12 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "bench",
     description = {
-      "Measures a cluster under load, and after each load its two floors: a server that only"
-          + " answers, and a loop of durable writes. Nothing can be faster than these on the same"
-          + " machine.",
+      "Benchmarks a cluster. After each load it measures two baselines (floors) for"
+          + " this machine: a server that does no work, and a loop of synced writes.",
       "It starts three nodes and removes them afterwards. With --servers it uses a running"
           + " cluster.",
-      "Loads: put-32 and put-64 (8 connections with 32 or 64 open requests each), get-32, put-1 and"
-          + " get-1 (one request at a time). Run it on an idle machine.",
+      "Loads: put-32 and put-64 (8 connections with 32 or 64 in-flight requests each),"
+          + " get-32, put-1 and get-1 (one request at a time). Run it on an idle machine.",
       "put-many and get-many use 5,000,000 keys, which do not fit the processor's cache. They run"
           + " only if you name them."
     },

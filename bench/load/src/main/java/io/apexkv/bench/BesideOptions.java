@@ -13,20 +13,21 @@ final class BesideOptions {
   @Option(
       names = "--scan",
       description =
-          "Measure each load a second time, while a Java client scans all keys with their values"
-              + " again and again. Tell how much that raises p99.")
+          "Measure each load a second time, while a Java client scans all keys with their"
+              + " values again and again. Report the increase in p99.")
   private boolean scan;
 
   @Option(
       names = "--scrub",
-      description = "The same while one node after the other scrubs its files without pauses.")
+      description =
+          "Like --scan, but while the nodes scrub their files continuously, one node at a time.")
   private boolean scrub;
 
   @Option(
       names = "--repair",
       description =
-          "The same as --scrub, but erase a block of the node's log before, which it must repair."
-              + " Not with --servers.")
+          "Like --scrub, but first erase a block of the node's write-ahead log, which the"
+              + " node must repair. Not with --servers.")
   private boolean repair;
 
   boolean scans() {

@@ -18,8 +18,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "cold",
     description = {
-      "Measures nodes that have eight times their memory in tables: GETs against the disk, a"
-          + " restart, p99 of hot keys beside spills and merges, and how fast a node catches up.",
+      "Benchmarks nodes whose SSTables are eight times their memory: cold GETs, restart"
+          + " time, p99 of hot keys during flushes and compactions, and catch-up speed.",
       "It starts its own nodes and removes them afterwards. Two figures need fio. To compare with"
           + " RocksDB and etcd: apex bench compare --memory SIZE."
     },
@@ -47,7 +47,7 @@ final class ColdBenchCommand extends FigureCommand {
       paramLabel = "N",
       converter = Durations.InSeconds.class,
       defaultValue = "10",
-      description = "Length of a turn with a load. Default: ${DEFAULT-VALUE}.")
+      description = "Duration of each round. Default: ${DEFAULT-VALUE}.")
   private int seconds;
 
   @Override

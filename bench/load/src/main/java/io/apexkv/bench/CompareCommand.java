@@ -25,8 +25,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "compare",
     description = {
-      "Puts the same load on ApexKV and on other installed systems. They take turns, use the same"
-          + " disk, and get their requests from the same load generator.",
+      "Puts the same load on ApexKV and on other installed systems. Runs alternate"
+          + " between the systems, with the same disk and load generator.",
       "Known systems: etcd (three nodes), redis and valkey (one process without consensus,"
           + " appendfsync always), sofajraft and ratis (three JVMs each, built by './mvnw -f"
           + " bench/rivals/pom.xml -Dfast package'). Missing systems are skipped with a message. A"
@@ -58,8 +58,8 @@ final class CompareCommand extends ApexCommand {
       paramLabel = "SIZE",
       converter = ByteSize.class,
       description =
-          "Memory of each node of ApexKV, and of rocksdb, which takes part only then. With enough"
-              + " --keys, most are read from the disk. Default: room for all keys.")
+          "Memory of each ApexKV node and of rocksdb, which runs only with this option."
+              + " With enough --keys, most reads go to disk. Default: enough for all keys.")
   private long memoryBytes;
 
   @Option(
@@ -76,7 +76,7 @@ final class CompareCommand extends ApexCommand {
               + " plain, which is ApexKV without either.")
   private boolean isSecure;
 
-  @Option(names = "--lease-reads", description = "Starts the nodes of ApexKV with that option.")
+  @Option(names = "--lease-reads", description = "Enables lease reads on the ApexKV nodes.")
   private boolean usesLeases;
 
   @Mixin private Opponents others;

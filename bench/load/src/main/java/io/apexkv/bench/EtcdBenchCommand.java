@@ -25,8 +25,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "etcd",
     description = {
-      "Compares the etcd endpoint before three nodes with three nodes of etcd, through the same"
-          + " clients.",
+      "Compares the etcd endpoint in front of three nodes with three nodes of etcd,"
+          + " through the same clients.",
       "It starts its own servers and removes them afterwards. The part 'history' needs no etcd: it"
           + " writes a history beyond memory, kills all nodes, reads the past, and compacts it."
     },
@@ -58,7 +58,7 @@ final class EtcdBenchCommand extends FigureCommand {
       paramLabel = "N",
       converter = Durations.InSeconds.class,
       defaultValue = "3",
-      description = "Length of a turn of get, watch, put and txn. Default: ${DEFAULT-VALUE}.")
+      description = "Duration of a round of get, watch, put and txn. Default: ${DEFAULT-VALUE}.")
   private int seconds;
 
   @Option(
@@ -95,14 +95,15 @@ final class EtcdBenchCommand extends FigureCommand {
       paramLabel = "SIZE",
       defaultValue = "16g",
       converter = ByteSize.class,
-      description = "What the part 'history' writes. Default: ${DEFAULT-VALUE}.")
+      description = "Data size that the part 'history' writes. Default: ${DEFAULT-VALUE}.")
   private long historyBytes;
 
   @Option(
       names = "--history-nodes",
       paramLabel = "N",
       defaultValue = "3",
-      description = "Nodes of that part. Each keeps all of it. Default: ${DEFAULT-VALUE}.")
+      description =
+          "Nodes for the part 'history'. Each stores all data. Default: ${DEFAULT-VALUE}.")
   private int historyNodes;
 
   @Override

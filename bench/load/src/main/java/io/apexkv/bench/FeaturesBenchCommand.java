@@ -10,8 +10,8 @@ import picocli.CommandLine.Command;
 @Command(
     name = "features",
     description = {
-      "Measures transactions, the protocol of Redis and a quorum keyspace against plain requests."
-          + " Then it measures PUTs beside scans, scrubs, repairs and watchers.",
+      "Benchmarks transactions, the Redis protocol and a quorum keyspace against plain"
+          + " requests, and PUTs during scans, scrubs, repairs and watches.",
       "It starts its own nodes and removes them afterwards."
     },
     footer = {"  ./apex bench features", "  ./apex bench features --rounds 5 --json"})

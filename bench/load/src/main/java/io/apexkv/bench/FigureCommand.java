@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 /** A benchmark that starts its own nodes, and shows {@link Figure}s with their aims. */
 @Command(
     exitCodeList = {
-      "0:Every request was answered correctly. An aim that is missed does not count.",
+      "0:Every request was answered correctly. A missed target is not a failure.",
       "1:A request failed.",
       ExitCodes.WRONG_USE_TEXT,
       ExitCodes.BUG_TEXT
@@ -28,7 +28,7 @@ abstract class FigureCommand extends ApexCommand {
       names = "--rounds",
       paramLabel = "N",
       defaultValue = "3",
-      description = "Turns of each side. The median counts. Default: ${DEFAULT-VALUE}.")
+      description = "Rounds per side; the median is reported. Default: ${DEFAULT-VALUE}.")
   int rounds;
 
   @Option(names = "--json", description = "Print one JSON object instead of a table.")

@@ -33,19 +33,20 @@ final class LoadOptions {
   @Option(
       names = "--connections",
       paramLabel = "N",
-      description = "Connections, for your own load. Default: 8.")
+      description = "Connections of a custom load. Default: 8.")
   private @Nullable Integer connections;
 
   @Option(
       names = "--depth",
       paramLabel = "N",
-      description = "Open requests of each connection, for your own load. Default: 32.")
+      description = "In-flight requests per connection of a custom load. Default: 32.")
   private @Nullable Integer depth;
 
   @Option(
       names = "--read-share",
       paramLabel = "PERCENT",
-      description = "Share of GETs, for your own load, 0 to 100. The others are PUTs. Default: 50.")
+      description =
+          "Percentage of GETs in a custom load, 0 to 100. The rest are PUTs. Default: 50.")
   private @Nullable Integer readPercent;
 
   @Option(
@@ -70,7 +71,7 @@ final class LoadOptions {
       paramLabel = "EXPONENT",
       defaultValue = "0",
       description =
-          "Exponent of a Zipf distribution of keys, for example 0.99. Default: 0, all keys alike.")
+          "Exponent of a Zipf distribution of keys, for example 0.99. Default: 0, uniform.")
   private double zipf;
 
   @Option(

@@ -45,7 +45,7 @@ final class Opponents {
       paramLabel = "N",
       defaultValue = "3",
       description =
-          "Turns of each system at each load. The median counts. Default: ${DEFAULT-VALUE}.")
+          "Rounds per system and load; the median is reported. Default: ${DEFAULT-VALUE}.")
   private int rounds;
 
   @Option(
@@ -53,9 +53,7 @@ final class Opponents {
       paramLabel = "SECONDS",
       converter = Durations.InSeconds.class,
       defaultValue = "0",
-      description =
-          "ApexKV runs each load so long before the turns, so that Java has compiled its code."
-              + " Default: ${DEFAULT-VALUE}.")
+      description = "JIT warm-up time of ApexKV for each load. Default: ${DEFAULT-VALUE}.")
   private int compileSeconds;
 
   private final List<Rival.Kind> chosen = new ArrayList<>();

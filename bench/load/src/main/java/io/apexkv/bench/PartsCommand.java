@@ -17,8 +17,9 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "parts",
     description = {
-      "Measures single parts with JMH: codecs, checksums, log batches, Raft, apply, the engine and"
-          + " simulated events. It shows the time and the allocated bytes of each operation.",
+      "Runs JMH microbenchmarks: codecs, checksums, log batches, Raft, apply, the"
+          + " engine and simulated events. It shows the time and the allocated bytes of each"
+          + " operation.",
       "All parts together take about five minutes. Each runs for a few seconds in its own JVM, so"
           + " the figures are rough. For better ones, give options of JMH after --."
     },

@@ -46,7 +46,7 @@ final class QuorumBenchCommand extends ApexCommand {
       paramLabel = "N",
       defaultValue = "3",
       description =
-          "Turns of each keyspace at each load. The median counts. Default: ${DEFAULT-VALUE}.")
+          "Rounds per keyspace and load; the median is reported. Default: ${DEFAULT-VALUE}.")
   private int rounds;
 
   @Mixin private LoadOptions options;

@@ -20,8 +20,8 @@ import picocli.CommandLine.Command;
 @Command(
     name = "recovery",
     description = {
-      "Measures how long the Java client waits when a leader is killed or stands still, how fast"
-          + " nodes are just after a restart, and p99 while a server joins.",
+      "Measures the Java client's failover time after a leader is killed or paused,"
+          + " throughput after a restart, and p99 while a server joins.",
       "It starts its own nodes and removes them afterwards."
     },
     footer = {"  ./apex bench recovery", "  ./apex bench recovery --rounds 5 --json"})

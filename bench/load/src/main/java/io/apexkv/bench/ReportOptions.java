@@ -24,7 +24,7 @@ final class ReportOptions {
   @Option(
       names = "--png",
       paramLabel = "FILE",
-      description = "Write a picture of throughput, latencies and throughput over time.")
+      description = "Write a chart of throughput, latencies and throughput over time.")
   private @Nullable Path png;
 
   /** Refuses a picture that can't be written; before the measurement, which takes minutes. */

@@ -91,8 +91,8 @@ final class YcsbCommand extends ApexCommand {
       paramLabel = "SIZE",
       converter = ByteSize.class,
       description =
-          "Memory of each node of ApexKV. With enough --records, most are read from the disk."
-              + " Default: room for all.")
+          "Memory of each node of ApexKV. With enough --records, most are read from the"
+              + " disk. Default: enough for all records.")
   private long memoryBytes;
 
   @Option(
@@ -101,8 +101,8 @@ final class YcsbCommand extends ApexCommand {
       converter = Durations.InSeconds.class,
       defaultValue = "0",
       description =
-          "ApexKV runs workload C so long after it has taken the records. Scans of data on the"
-              + " disk have it merge its tables meanwhile. Default: ${DEFAULT-VALUE}.")
+          "How long ApexKV runs workload C after loading, so that scans trigger compaction"
+              + " before the measurement. Default: ${DEFAULT-VALUE}.")
   private int settleSeconds;
 
   @Mixin private Opponents others;

@@ -34,17 +34,17 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "backup",
     description = {
-      "Saves a running cluster in one file, with its keyspaces and users.",
-      "The file has every write that was acknowledged before the command began. Clients can go on"
-          + " writing; each group is saved at its own moment. 'apex restore' makes a new cluster"
-          + " from the file."
+      "Backs up a running cluster to one file, with its keyspaces and users.",
+      "The backup contains every write acknowledged before the command began. Writes"
+          + " continue meanwhile; each group is saved at a different moment. 'apex restore'"
+          + " creates a new cluster from the file."
     },
     sortOptions = false,
     exitCodeList = {
       "0:The file is complete and on disk.",
       "1:The backup failed.",
       "2:The file is on disk, but may lack data of a quorum keyspace.",
-      "3:No node answers.",
+      "3:No node is reachable.",
       ExitCodes.WRONG_USE_TEXT
     },
     footer = {
@@ -59,7 +59,7 @@ public final class BackupCommand extends ApexCommand {
   @Parameters(
       index = "0",
       paramLabel = "FILE",
-      description = "The file to make. It must not exist.")
+      description = "The file to create. It must not exist.")
   private Path file;
 
   @Mixin private ServersOption servers;
@@ -70,11 +70,11 @@ public final class BackupCommand extends ApexCommand {
       converter = Durations.InSeconds.class,
       defaultValue = "60",
       description =
-          "How long to wait for a leader, for a node to save a group, and for the copies and hints"
-              + " of a keyspace. Default: ${DEFAULT-VALUE}.")
+          "Timeout for finding a leader, for a group's snapshot, and for a quorum"
+              + " keyspace's replicas and hints. Default: ${DEFAULT-VALUE}.")
   private int timeoutSeconds;
 
-  @Option(names = "--without-keyspaces", description = "Leaves the quorum keyspaces out.")
+  @Option(names = "--without-keyspaces", description = "Excludes quorum keyspaces.")
   private boolean withoutKeyspaces;
 
   @Option(names = "--json", description = "Writes one JSON object.")

@@ -27,9 +27,9 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "migrate",
     description = {
-      "Makes a backup from a stopped cluster with disk format 1.",
-      "'apex restore' makes a new cluster from the file. Give the data directories of all nodes, or"
-          + " at least of a majority. The command only reads them.",
+      "Creates a backup from a stopped cluster with disk format 1.",
+      "'apex restore' creates a new cluster from the file. Give the data directories of"
+          + " all nodes, or at least of a majority. The command only reads them.",
       "",
       "A local cluster does not need this: 'apex up' migrates it."
     },
@@ -51,7 +51,7 @@ public final class MigrateCommand extends ApexCommand {
   @Parameters(
       index = "0",
       paramLabel = "FILE",
-      description = "The file to make. It must not exist.")
+      description = "The file to create. It must not exist.")
   private Path file;
 
   @Parameters(

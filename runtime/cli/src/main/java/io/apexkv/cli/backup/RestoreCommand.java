@@ -40,13 +40,13 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "restore",
     description = {
-      "Makes a new cluster from a backup.",
+      "Restores a backup into a new cluster.",
       "The cluster gets a new id, and the groups and quorum keyspaces of the backup."
           + " No data is overwritten.",
       "",
-      "With FILE alone it makes a local cluster, which 'apex up' starts. With --cluster, --id and"
-          + " DATA it makes the data directory of one node, in place of 'apex format'. Then restore"
-          + " every node of the new cluster from the same file."
+      "With FILE alone it creates a local cluster, which 'apex up' starts. With"
+          + " --cluster, --id and DATA it creates the data directory of one node, in place of"
+          + " 'apex format'. Then restore every node of the new cluster from the same file."
     },
     sortOptions = false,
     exitCodeList = {ExitCodes.OK_TEXT, ExitCodes.FAILED_TEXT, ExitCodes.WRONG_USE_TEXT},
@@ -63,7 +63,7 @@ public final class RestoreCommand extends ApexCommand {
       index = "1",
       arity = "0..1",
       paramLabel = "DATA",
-      description = "The data directory to make for one node. If it exists, it must be empty.")
+      description = "The data directory to create for one node. If it exists, it must be empty.")
   private @Nullable Path data;
 
   @Option(
@@ -71,8 +71,8 @@ public final class RestoreCommand extends ApexCommand {
       paramLabel = "ID",
       converter = ClusterIdConverter.class,
       description =
-          "The new cluster's id, the same for all its nodes: 1 to 24 hex digits. The checksum of"
-              + " the file is put in front.")
+          "The new cluster's id, the same for all its nodes: 1 to 24 hex digits. The"
+              + " checksum of the file is prepended.")
   private @Nullable ClusterId cluster;
 
   @Option(names = "--id", paramLabel = "N", description = "The node's id, 1 to 65535.")
@@ -95,8 +95,8 @@ public final class RestoreCommand extends ApexCommand {
       names = "--copies",
       paramLabel = "N",
       description =
-          "For a local cluster: lowers N, R and W of the quorum keyspaces to at most this number."
-              + " Default: they stay.")
+          "For a local cluster: lowers N, R and W of the quorum keyspaces to at most this"
+              + " number. Default: unchanged.")
   private @Nullable Integer copies;
 
   @Option(names = "--json", description = "Writes one JSON object.")

@@ -12,8 +12,8 @@ final class CompatibilityOptions {
       names = "--hold-level",
       paramLabel = "LEVEL",
       description =
-          "Keeps the cluster's level from rising above LEVEL, so that you can go back to the"
-              + " older program after an upgrade. 'none' ends the hold. This program has level "
+          "Caps the cluster's compatibility level at LEVEL, so that you can roll back an"
+              + " upgrade. 'none' removes the cap. This binary has level "
               + Compatibility.PROGRAM_LEVEL
               + ". Default: none.")
   private @Nullable String heldLevel;

@@ -13,9 +13,9 @@ public final class DowntimeOption {
       fallbackValue = "true",
       paramLabel = "BOOL",
       description =
-          "The time since the cluster stopped, or since its backup, does not count for keys with a"
-              + " time to live. Give it to all nodes if their clocks may be wrong. It holds for"
-              + " this start only. Default: false.")
+          "Does not count downtime, or the age of a restored backup, against TTLs. Set it"
+              + " on all nodes if their clocks may be wrong. Applies to this start only. Default:"
+              + " false.")
   private boolean isOn;
 
   public boolean isOn() {

@@ -21,8 +21,8 @@ final class GossipOptions {
       converter = Durations.InMillis.class,
       defaultValue = "1000",
       description =
-          "How often a node probes another one, by UDP on its port + 1000. 0 turns gossip off."
-              + " Default: ${DEFAULT-VALUE}.")
+          "Interval between failure detector probes, on UDP port --port + 1000. 0 disables"
+              + " gossip. Default: ${DEFAULT-VALUE}.")
   private int intervalMillis;
 
   @Option(
@@ -30,8 +30,8 @@ final class GossipOptions {
       paramLabel = "MILLIS",
       converter = Durations.InMillis.class,
       description =
-          "How long a probe waits before other nodes are asked to try. Default: a fifth of the"
-              + " interval.")
+          "Timeout of a direct probe, after which peers probe indirectly. Default: a fifth"
+              + " of the interval.")
   private @Nullable Integer timeoutMillis;
 
   @Option(
@@ -39,7 +39,7 @@ final class GossipOptions {
       paramLabel = "MILLIS",
       converter = Durations.InMillis.class,
       description =
-          "How long a server that many accuse is suspect before gossip calls it dead. Default: 4"
+          "Time until gossip declares a server dead if many peers suspect it. Default: 4"
               + " intervals.")
   private @Nullable Integer minSuspicionMillis;
 
@@ -47,7 +47,9 @@ final class GossipOptions {
       names = "--suspicion-max",
       paramLabel = "MILLIS",
       converter = Durations.InMillis.class,
-      description = "The same if only one accuses it. Default: 6 times --suspicion-min.")
+      description =
+          "Time until gossip declares a server dead if one peer suspects it. Default: 6"
+              + " times --suspicion-min.")
   private @Nullable Integer maxSuspicionMillis;
 
   /**

@@ -25,8 +25,8 @@ public final class HttpOptions {
       names = "--http-hosts",
       paramLabel = "NAME,...",
       description =
-          "More host names that HTTP clients may use. Default: only IP addresses, localhost and the"
-              + " names of the servers.")
+          "Additional names allowed in the HTTP Host header. Default: only IP addresses,"
+              + " localhost and the names of the servers.")
   private String hosts = "";
 
   @Option(

@@ -21,16 +21,15 @@ public final class LabelOptions {
       names = "--zone",
       paramLabel = "ZONE",
       description =
-          "The new server's zone, such as a rack. The copies of a key go to different zones."
-              + " Default: a zone of its own.")
+          "The new server's zone (failure domain), such as a rack. Replicas are spread"
+              + " across zones. Default: a zone of its own.")
   private String zone = Labels.DEFAULT.zone();
 
   @Option(
       names = "--virtual-nodes",
       paramLabel = "N",
       description =
-          "The new server's points on the ring, 1 to 1500. With twice as many it gets twice the"
-              + " share. Default: 150.")
+          "The new server's weight, as virtual nodes on the hash ring, 1 to 1500. Default: 150.")
   private int virtualNodes = Labels.DEFAULT.virtualNodes();
 
   /** Checks the number; the cluster checks the zone. */

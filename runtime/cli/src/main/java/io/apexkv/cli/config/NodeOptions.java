@@ -48,8 +48,8 @@ public final class NodeOptions {
       defaultValue = "1g",
       converter = ByteSize.class,
       description =
-          "Memory of a node for data and the newest log entries, like 512m. Default:"
-              + " ${DEFAULT-VALUE}, or less if the machine or container is small.")
+          "A node's memory for memtables, block cache and recent log entries, like 512m."
+              + " Default: ${DEFAULT-VALUE}, or less if the machine or container is small.")
   private long memoryBytes;
 
   @Option(
@@ -59,8 +59,8 @@ public final class NodeOptions {
       fallbackValue = "true",
       paramLabel = "BOOL",
       description =
-          "Refuses new values when --memory is full. Without it, keys go to the disk then. Default:"
-              + " false.")
+          "Rejects new values when --memory is full, instead of flushing keys to SSTables."
+              + " Default: false.")
   private boolean isMemoryOnly;
 
   @Option(
@@ -70,8 +70,8 @@ public final class NodeOptions {
       fallbackValue = "true",
       paramLabel = "BOOL",
       description =
-          "A leader answers reads without asking its followers. That is faster, but only safe if no"
-              + " machine's clock ever stands still. Default: false.")
+          "Serves reads under a leader lease, without a quorum round trip. Unsafe if a"
+              + " machine's monotonic clock can stop. Default: false.")
   private boolean usesLeases;
 
   @Option(
@@ -80,8 +80,8 @@ public final class NodeOptions {
       defaultValue = "0",
       converter = ByteSize.class,
       description =
-          "For tests: moves keys to the disk as soon as they take so much memory. Default: 0, only"
-              + " when memory is short.")
+          "For tests: the memtable size that triggers a flush. Default: 0, only under"
+              + " memory pressure.")
   private long spillAtBytes;
 
   @Option(
@@ -90,10 +90,8 @@ public final class NodeOptions {
       defaultValue = "8g",
       converter = ByteSize.class,
       description =
-          "Disk space for the log, like 512m. A small disk lowers it, and a slow snapshot"
-              + " may double it."
-              + " Snapshots keep the log shorter, and need room besides."
-              + " Default: ${DEFAULT-VALUE}.")
+          "Disk space for the write-ahead log, excluding snapshots, like 512m. A small disk"
+              + " lowers it, and a slow snapshot may double it. Default: ${DEFAULT-VALUE}.")
   private long logBudgetBytes;
 
   @Option(
@@ -101,8 +99,8 @@ public final class NodeOptions {
       paramLabel = "MODE",
       defaultValue = "durable",
       description =
-          "When a write is answered. durable: a majority has it on disk. strict: the leader too."
-              + " unsafe: a majority has it in memory, so crashes can lose it. Default:"
+          "When a write is acknowledged. durable: a quorum has it on disk. strict: the"
+              + " leader too. unsafe: a quorum has it in memory, so crashes can lose it. Default:"
               + " ${DEFAULT-VALUE}.")
   private String durability;
 
@@ -111,7 +109,7 @@ public final class NodeOptions {
       paramLabel = "SIZE",
       defaultValue = "64m",
       converter = ByteSize.class,
-      description = "Size of each file of the log. Default: ${DEFAULT-VALUE}.")
+      description = "Size of each write-ahead log segment. Default: ${DEFAULT-VALUE}.")
   private long segmentBytes;
 
   @Option(
@@ -119,7 +117,7 @@ public final class NodeOptions {
       paramLabel = "SIZE",
       converter = ByteSize.class,
       description =
-          "How much of the newest log stays in memory. Default: a 64th of --memory, 8m to 64m.")
+          "Memory for caching recent log entries. Default: a 64th of --memory, 8m to 64m.")
   private @Nullable Long tailBytes;
 
   @Option(
@@ -128,17 +126,14 @@ public final class NodeOptions {
       converter = Durations.InMillis.class,
       defaultValue = "150",
       description =
-          "A node starts an election if it hears no leader for this time, or up to twice as long."
-              + " Default: ${DEFAULT-VALUE}.")
+          "Raft election timeout, randomized up to twice this value. Default: ${DEFAULT-VALUE}.")
   private int electionTimeoutMillis;
 
   @Option(
       names = "--log-level",
       paramLabel = "LEVEL",
       defaultValue = "info",
-      description =
-          "Which messages a node writes: error, warn, info, debug or trace. Each level includes"
-              + " those before it. Default: ${DEFAULT-VALUE}.")
+      description = "Log verbosity: error, warn, info, debug or trace. Default: ${DEFAULT-VALUE}.")
   private String logLevel;
 
   @Option(
@@ -147,7 +142,7 @@ public final class NodeOptions {
       defaultValue = "64m",
       converter = ByteSize.class,
       description =
-          "Largest size of a node's message file and its older parts (.1 to .4) together. Default:"
+          "Maximum total size of the log file and its rotated files (.1 to .4). Default:"
               + " ${DEFAULT-VALUE}.")
   private long logFileBytes;
 
@@ -158,8 +153,8 @@ public final class NodeOptions {
       fallbackValue = "true",
       paramLabel = "BOOL",
       description =
-          "Only those with a client certificate or the cluster key get in, by TLS. 'up' makes the"
-              + " files; 'node' refuses to start without them. Default: false.")
+          "Requires TLS and authentication. 'up' creates the certificates and cluster key;"
+              + " 'node' refuses to start without them. Default: false.")
   private boolean isSecure;
 
   @Mixin private CompatibilityOptions compatibility;

@@ -27,8 +27,7 @@ public final class RecordOptions {
       defaultValue = "4g",
       converter = ByteSize.class,
       description =
-          "Largest size of a recording. Then it ends, and the node goes on. Default:"
-              + " ${DEFAULT-VALUE}.")
+          "Size at which recording stops. The node keeps running. Default: ${DEFAULT-VALUE}.")
   private long budgetBytes;
 
   public NodeSettings applyTo(NodeSettings settings) {

@@ -33,11 +33,12 @@ import picocli.CommandLine.Option;
     name = "etcd",
     description = {
       "Serves etcd's protocol, for Kubernetes, etcdctl and others.",
-      "It keeps nothing itself, so you can run several. It waits for the cluster, opens its port,"
-          + " and runs until Ctrl-C or SIGTERM. It logs JSON lines to standard output."
+      "The endpoint is stateless, so you can run several. It waits for the cluster,"
+          + " opens its port, and runs until Ctrl-C or SIGTERM. It logs JSON lines to"
+          + " standard output."
     },
     exitCodeList = {
-      "0:It was told to stop.",
+      "0:Stopped by a signal.",
       "3:There is no local cluster, and no --servers.",
       ExitCodes.WRONG_USE_TEXT
     },
@@ -66,7 +67,7 @@ public final class EtcdCommand extends ApexCommand {
       paramLabel = "NAME",
       defaultValue = "etcd",
       description =
-          "The keyspace with history. It is created if it is missing at the start. Default:"
+          "The history keyspace. It is created if it is missing at the start. Default:"
               + " ${DEFAULT-VALUE}.")
   private String keyspace;
 
@@ -94,8 +95,8 @@ public final class EtcdCommand extends ApexCommand {
       split = ",",
       paramLabel = "URL",
       description =
-          "The URLs of all endpoints, for the list of members. Default: the one that the client"
-              + " has called.")
+          "The client URLs of all endpoints, for MemberList. Default: the URL that the"
+              + " client called.")
   private List<String> advertised = List.of();
 
   @Option(
@@ -108,7 +109,7 @@ public final class EtcdCommand extends ApexCommand {
       names = "--gateway-advertise",
       split = ",",
       paramLabel = "URL",
-      description = "Like --advertise, for the callers of that port.")
+      description = "Like --advertise, for clients of --gateway-port.")
   private List<String> advertisedGateways = List.of();
 
   @Option(
@@ -116,14 +117,17 @@ public final class EtcdCommand extends ApexCommand {
       paramLabel = "SECONDS",
       converter = Durations.InSeconds.class,
       defaultValue = "5",
-      description = "Between reports to a quiet watch that wants them. Default: ${DEFAULT-VALUE}.")
+      description =
+          "Interval of progress notifications for idle watches that request them. Default:"
+              + " ${DEFAULT-VALUE}.")
   private int progressSeconds;
 
   @Option(
       names = "--call-memory",
       paramLabel = "SIZE",
       converter = ByteSize.class,
-      description = "For all requests and answers under way. Default: an eighth of Java's heap.")
+      description =
+          "Memory limit for in-flight requests and responses. Default: an eighth of Java's heap.")
   private long memoryBytes = MOST_MEMORY_BYTES;
 
   @Override

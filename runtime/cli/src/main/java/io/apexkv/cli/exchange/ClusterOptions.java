@@ -21,7 +21,7 @@ final class ClusterOptions {
       paramLabel = "SECONDS",
       converter = Durations.InSeconds.class,
       defaultValue = "60",
-      description = "How long one request may take, with its retries. Default: ${DEFAULT-VALUE}.")
+      description = "Timeout of each request, including retries. Default: ${DEFAULT-VALUE}.")
   private int timeoutSeconds;
 
   Duration timeout() {

@@ -20,7 +20,7 @@ final class EtcdSourceOptions {
   @Option(
       names = "--etcd-cacert",
       paramLabel = "FILE",
-      description = "The authority of etcd's certificate. Default: those of the system.")
+      description = "The CA of etcd's certificate. Default: the system's CAs.")
   private @Nullable Path authorities;
 
   @Option(
@@ -29,7 +29,10 @@ final class EtcdSourceOptions {
       description = "A client certificate for etcd. Default: none.")
   private @Nullable Path certificate;
 
-  @Option(names = "--etcd-key", paramLabel = "FILE", description = "The key of --etcd-cert.")
+  @Option(
+      names = "--etcd-key",
+      paramLabel = "FILE",
+      description = "The private key of --etcd-cert.")
   private @Nullable Path key;
 
   static boolean isEtcd(String source) {

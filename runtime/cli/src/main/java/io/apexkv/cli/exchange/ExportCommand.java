@@ -37,17 +37,17 @@ import picocli.CommandLine.Parameters;
     description = {
       "Writes the keys of a running cluster as JSON lines.",
       "Each line has a key with its value, expiry and keyspace. 'apex import' reads them.",
-      "An export is no snapshot: it has every key that exists for the whole time, and may or may"
-          + " not have writes that happen meanwhile. Keys of leases become plain keys that expire."
-          + " Locks and keyspaces with history are left out."
+      "An export is not a snapshot: it contains every key that exists throughout, but"
+          + " may miss concurrent writes. Leased keys become plain keys with a TTL. Locks and"
+          + " history keyspaces are skipped."
     },
     sortOptions = false,
     exitCodeList = {
       "0:The export is complete.",
       "1:The export failed. No file was made; standard output lacks the end line.",
-      "2:The export is written, but lacks a keyspace with history, or may lack writes that it"
-          + " names.",
-      "3:No node answers.",
+      "2:The export finished, but skipped a history keyspace or may lack writes; see"
+          + " its warnings.",
+      "3:No node is reachable.",
       ExitCodes.WRONG_USE_TEXT
     },
     footer = {
@@ -64,8 +64,8 @@ public final class ExportCommand extends ApexCommand {
       arity = "0..1",
       paramLabel = "FILE",
       description =
-          "The file to make. It must not exist. A name that ends with .gz gives a gzip file."
-              + " Default: -, which is standard output.")
+          "The file to create. It must not exist. A name that ends with .gz gives a gzip"
+              + " file. Default: -, which is standard output.")
   private String target = "-";
 
   @Option(
@@ -84,7 +84,7 @@ public final class ExportCommand extends ApexCommand {
   @Option(
       names = "--etcd-snapshot",
       description =
-          "Writes one revision of a keyspace with history, by default 'etcd', as a file for"
+          "Writes one revision of a history keyspace, by default 'etcd', as a file for"
               + " 'etcdctl snapshot restore'. Keys keep their revisions and leases.")
   private boolean isForEtcd;
 

@@ -26,17 +26,17 @@ import picocli.CommandLine.Parameters;
       "Writes keys from JSON lines, Redis or etcd into a running cluster.",
       "A line is like {\"key\":\"a\",\"value\":\"b\"}, or one that 'apex export' wrote. From Redis"
           + " it takes the strings with their expiry.",
-      "It overwrites keys that exist, and deletes none. It names all that it leaves out, and goes"
-          + " on. If it stops, run it again.",
-      "From etcd it copies one revision into a new keyspace with history, whole or not at all. Keys"
+      "It overwrites existing keys, and deletes none. It reports skipped records, and"
+          + " continues. After an interruption, run it again.",
+      "From etcd it copies one revision into a new history keyspace, atomically. Keys"
           + " keep their revisions and leases."
     },
     sortOptions = false,
     exitCodeList = {
       "0:Everything is imported.",
       "1:The import stopped before the end.",
-      "2:The import ran to the end, but left out what it has named.",
-      "3:No node answers, or Redis or etcd does not.",
+      "2:The import finished, but skipped the reported data.",
+      "3:The cluster, Redis or etcd is unreachable.",
       ExitCodes.WRONG_USE_TEXT
     },
     footer = {
@@ -80,7 +80,7 @@ public final class ImportCommand extends ApexCommand {
       names = "--ignore-fields",
       split = ",",
       paramLabel = "NAME",
-      description = "Unknown fields to drop. Default: a line with an unknown field is left out.")
+      description = "Unknown fields to drop. Default: a line with an unknown field is skipped.")
   private List<String> ignored = List.of();
 
   @Option(
@@ -91,7 +91,7 @@ public final class ImportCommand extends ApexCommand {
 
   @Option(
       names = "--json",
-      description = "Writes a JSON object for each thing that is left out, and one as summary.")
+      description = "Writes a JSON object for each skipped record, and a summary object.")
   private boolean json;
 
   @Mixin private RedisTlsOptions redisTls;

@@ -23,7 +23,10 @@ final class RedisTlsOptions {
       description = "A client certificate for Redis. Default: none.")
   private @Nullable Path certificate;
 
-  @Option(names = "--redis-key", paramLabel = "FILE", description = "The key of --redis-cert.")
+  @Option(
+      names = "--redis-key",
+      paramLabel = "FILE",
+      description = "The private key of --redis-cert.")
   private @Nullable Path key;
 
   /** Rejects options that the source would ignore. */

@@ -31,8 +31,8 @@ import picocli.CommandLine.Option;
     name = "down",
     description = {
       "Stops every node of the local cluster and keeps its data.",
-      "Each node answers its pending requests and stops. If that takes too long, it is killed. No"
-          + " acknowledged write is lost either way."
+      "Each node shuts down gracefully, or is killed after the timeout. No acknowledged"
+          + " write is lost either way."
     },
     exitCodeList = {
       "0:No node runs any more.",
@@ -53,7 +53,7 @@ public final class DownCommand extends ApexCommand {
 
   @Option(
       names = "--yes",
-      description = "Does not ask before it deletes. Required if there is no terminal to ask on.")
+      description = "Skips the confirmation prompt. Required without a terminal.")
   private boolean yes;
 
   @Option(
@@ -61,8 +61,7 @@ public final class DownCommand extends ApexCommand {
       paramLabel = "SECONDS",
       converter = Durations.InSeconds.class,
       defaultValue = "10",
-      description =
-          "How long nodes may take to stop before they are killed. Default: ${DEFAULT-VALUE}.")
+      description = "Grace period before nodes are killed. Default: ${DEFAULT-VALUE}.")
   private int timeoutSeconds;
 
   @Mixin private DirOption dir;

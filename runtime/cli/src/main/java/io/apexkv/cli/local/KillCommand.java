@@ -31,17 +31,17 @@ import picocli.CommandLine.Parameters;
     name = "kill",
     description = {
       "Sends a signal to nodes of the local cluster: by default KILL, which is a crash.",
-      "If a majority is left, it waits until the cluster serves, and names the leader."
+      "If a quorum remains, it waits until the cluster serves, and prints the leader."
     },
     exitCodeList = {
-      "0:The signal was sent. If a majority is left, it serves.",
+      "0:The signal was sent. If a quorum remains, it serves.",
       "1:The node does not run, there is no leader, or the rest did not serve in time.",
       ExitCodes.WRONG_USE_TEXT
     },
     footer = {
       "  ./apex kill leader",
       "  ./apex kill 2 --signal STOP    pauses it, like a machine that hangs",
-      "  ./apex kill 2 --signal CONT    lets it go on",
+      "  ./apex kill 2 --signal CONT    lets it continue",
       "  ./apex kill all                like a power failure"
     })
 public final class KillCommand extends ApexCommand {
@@ -49,7 +49,7 @@ public final class KillCommand extends ApexCommand {
   private static final Duration DEATH_LIMIT = Duration.ofSeconds(10);
   private static final Duration LEADER_LIMIT = Duration.ofSeconds(10);
 
-  @Parameters(paramLabel = "NODE", description = "A node's number, 'leader' or 'all'.")
+  @Parameters(paramLabel = "NODE", description = "A node id, 'leader' or 'all'.")
   private String choice;
 
   @Option(
@@ -57,8 +57,7 @@ public final class KillCommand extends ApexCommand {
       paramLabel = "SIGNAL",
       defaultValue = "KILL",
       description =
-          "KILL (a crash), TERM (a clean stop), STOP (a pause) or CONT (ends the pause). Default:"
-              + " KILL.")
+          "KILL (a crash), TERM (a clean stop), STOP (a pause) or CONT (resumes). Default: KILL.")
   private Signal signal;
 
   @Mixin private DirOption dir;

@@ -21,18 +21,20 @@ final class LocalEtcdOptions {
   @Option(
       names = "--etcd-port",
       paramLabel = "PORT",
-      description = "The port of that endpoint. It implies --etcd. Default: 2379.")
+      description = "The etcd endpoint's port. Implies --etcd. Default: 2379.")
   private @Nullable Integer port;
 
   @Option(
       names = "--etcd-gateway-port",
       paramLabel = "PORT",
-      description = "The port of its JSON gateway, for Patroni. Default: 0, which means none.")
+      description =
+          "The port of the etcd endpoint's JSON gateway, for Patroni. Default: 0, which"
+              + " means none.")
   private @Nullable Integer gatewayPort;
 
   @Option(
       names = "--no-etcd",
-      description = "Stops that endpoint, and leaves it out of later starts. Its keys stay.")
+      description = "Stops the etcd endpoint, and disables it for later starts. Its keys are kept.")
   private boolean isOff;
 
   /** The saved ports with those that were given; empty for no endpoint. */

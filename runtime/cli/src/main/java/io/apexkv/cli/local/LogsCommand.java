@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "logs",
     description = {
-      "Shows the messages of the local cluster's nodes, sorted by time.",
+      "Shows the logs of the local cluster's nodes, sorted by time.",
       "The log files have one JSON object per line. --json shows these lines unchanged."
     },
     exitCodeList = {ExitCodes.OK_TEXT, ExitCodes.WRONG_USE_TEXT},
@@ -48,7 +48,7 @@ public final class LogsCommand extends ApexCommand {
       arity = "0..1",
       paramLabel = "NODE",
       defaultValue = "all",
-      description = "A node's number, 'leader', 'etcd' or 'all'. Default: all.")
+      description = "A node id, 'leader', 'etcd' or 'all'. Default: all.")
   private String choice;
 
   @Option(

@@ -36,13 +36,14 @@ import picocli.CommandLine.Parameters;
     name = "restart",
     description = {
       "Restarts nodes of the local cluster. Nodes that are down are started.",
-      "'all' first starts the nodes that do not serve. Then it restarts the others one by one,"
-          + " without downtime. If a node does not come back, the remaining nodes are not"
-          + " restarted. The etcd endpoint comes last; its clients must connect again."
+      "'all' first starts the nodes that do not serve. Then it does a rolling restart"
+          + " of the others, without downtime. If a node does not come back, the remaining"
+          + " nodes are not restarted. The etcd endpoint comes last; its clients must connect"
+          + " again."
     },
     exitCodeList = {
       "0:The nodes run again, follow the leader, and have caught up.",
-      "1:A node ended at its start or took too long; the message shows why.",
+      "1:A node exited during startup or timed out; the message shows why.",
       ExitCodes.WRONG_USE_TEXT
     },
     footer = {"  ./apex restart 2", "  ./apex restart all"})
@@ -55,7 +56,7 @@ public final class RestartCommand extends ApexCommand {
 
   private static final int MOST_SECONDS = 86_400;
 
-  @Parameters(paramLabel = "NODE", description = "A node's number, 'leader', 'etcd' or 'all'.")
+  @Parameters(paramLabel = "NODE", description = "A node id, 'leader', 'etcd' or 'all'.")
   private String choice;
 
   @Option(
@@ -63,7 +64,7 @@ public final class RestartCommand extends ApexCommand {
       paramLabel = "SECONDS",
       converter = Durations.InSeconds.class,
       defaultValue = "60",
-      description = "How long to wait for each step. Default: ${DEFAULT-VALUE}.")
+      description = "Timeout of each step. Default: ${DEFAULT-VALUE}.")
   private int timeoutSeconds;
 
   @Mixin private DirOption dir;

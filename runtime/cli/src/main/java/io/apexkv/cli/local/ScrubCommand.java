@@ -34,15 +34,15 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "scrub",
     description = {
-      "Lets running nodes read and check all their files now, and repair what is damaged.",
-      "Each node also does this by itself, once a day. It serves meanwhile. For a stopped node, see"
-          + " 'apex verify'."
+      "Verifies all files of running nodes now, and repairs corruption.",
+      "Each node also scrubs automatically once a day, while serving. For a stopped"
+          + " node, see 'apex verify'."
     },
     sortOptions = false,
     exitCodeList = {
-      "0:Every node has begun. With --wait: every node has ended, and no damage is left.",
-      "1:A node did not begin, or stopped answering. Or it can't repair a damage.",
-      "3:No node answers.",
+      "0:All scrubs started. With --wait: all finished, and no corruption remains.",
+      "1:A node did not start its scrub, became unreachable, or can't repair corruption.",
+      "3:No node is reachable.",
       ExitCodes.WRONG_USE_TEXT
     },
     footer = {"  ./apex scrub --wait", "  ./apex scrub 2 --servers 10.0.0.1:7001 --json"})
@@ -50,12 +50,12 @@ public final class ScrubCommand extends ApexCommand {
 
   private static final long LOOK_MILLIS = 100;
 
-  @Parameters(paramLabel = "NODE", description = "Numbers of nodes. Default: all.")
+  @Parameters(paramLabel = "NODE", description = "Node ids. Default: all.")
   private List<Integer> chosen = List.of();
 
   @Option(
       names = "--wait",
-      description = "Waits for the scrubs, and for the repairs. After Ctrl-C the nodes go on.")
+      description = "Waits for the scrubs and repairs. Ctrl-C does not cancel them.")
   private boolean wait;
 
   @Mixin private ServersOption servers;

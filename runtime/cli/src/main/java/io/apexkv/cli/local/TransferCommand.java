@@ -35,17 +35,18 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "transfer",
     description = {
-      "Gives groups another leader, without an outage.",
-      "Each leader finishes its open requests and hands over to a follower. New requests wait for a"
-          + " moment. A node that is stopped does this by itself.",
-      "A cluster that was ever changed spreads its leaders evenly. It takes a"
-          + " transfer back after about 10 seconds."
+      "Transfers the leadership of Raft groups, without downtime.",
+      "Each leader finishes its in-flight requests and transfers leadership to a"
+          + " follower. New requests wait briefly. A graceful shutdown does this"
+          + " automatically.",
+      "Once its map has been changed, a cluster balances its leaders, and reverts a"
+          + " transfer after about 10 seconds."
     },
     sortOptions = false,
     exitCodeList = {
       "0:All groups have their new leader.",
-      "1:A group did not get it in time.",
-      "3:No node answers.",
+      "1:A leadership transfer timed out.",
+      "3:No node is reachable.",
       ExitCodes.WRONG_USE_TEXT
     },
     footer = {"  ./apex transfer --to 2", "  ./apex transfer 1 4 --json"})
@@ -58,7 +59,7 @@ public final class TransferCommand extends ApexCommand {
 
   @Parameters(
       paramLabel = "GROUP",
-      description = "Numbers of groups. Default: all in which the next leader votes.")
+      description = "Group ids. Default: all in which the next leader votes.")
   private List<Long> groups = List.of();
 
   @Option(
@@ -74,7 +75,7 @@ public final class TransferCommand extends ApexCommand {
       paramLabel = "SECONDS",
       converter = Durations.InSeconds.class,
       defaultValue = "10",
-      description = "How long to try. Default: ${DEFAULT-VALUE}.")
+      description = "Timeout, including retries. Default: ${DEFAULT-VALUE}.")
   private int timeoutSeconds;
 
   @Option(names = "--json", description = "Writes one JSON object.")

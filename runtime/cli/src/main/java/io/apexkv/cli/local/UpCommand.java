@@ -44,8 +44,9 @@ import picocli.CommandLine.Option;
     name = "up",
     description = {
       "Starts a local cluster and waits until it is healthy.",
-      "The first time it makes the nodes' data directories. Later it keeps the data and starts the"
-          + " nodes that do not run. The nodes keep running when you close the terminal.",
+      "The first time it creates the nodes' data directories. Later it keeps the data"
+          + " and starts the nodes that do not run. The nodes keep running when you close the"
+          + " terminal.",
       "To stop them: ./apex down",
       "A cluster with disk format 1 is migrated first; see docs/guides/upgrading.md.",
       "",
@@ -53,8 +54,9 @@ import picocli.CommandLine.Option;
           + " DIR. To change one, give it again, then run: ./apex restart all. --nodes and"
           + " --groups can't change.",
       "",
-      "--add makes a new node join the cluster. It gets its share of the replicas in the"
-          + " background; 'apex ring' shows that. To remove a node: ./apex server leave ID"
+      "--add joins a new node to the cluster. Replicas are rebalanced in the"
+          + " background; 'apex ring' shows the progress. To remove a node: ./apex server"
+          + " leave ID"
     },
     sortOptions = false,
     exitCodeList = {

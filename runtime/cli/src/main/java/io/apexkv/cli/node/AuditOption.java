@@ -16,8 +16,8 @@ final class AuditOption {
       names = "--audit-log",
       paramLabel = "FILE",
       description =
-          "Writes logins, refusals and administration to this file, as JSON lines. --log-file-size"
-              + " bounds it too.")
+          "Logs authentication, denied requests and administrative commands to this file,"
+              + " as JSON lines. Rotated within --log-file-size.")
   private @Nullable Path file;
 
   private @Nullable AuditFile opened;

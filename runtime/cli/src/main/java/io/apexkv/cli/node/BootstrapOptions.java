@@ -25,8 +25,8 @@ final class BootstrapOptions {
       paramLabel = "G",
       defaultValue = "1",
       description =
-          "Raft groups of a cluster that --bootstrap founds. The same for all founders, and can't"
-              + " change later. Default: ${DEFAULT-VALUE}.")
+          "Raft groups of a cluster that --bootstrap creates. The same for all founders,"
+              + " and can't change later. Default: ${DEFAULT-VALUE}.")
   private int groups;
 
   boolean isOn() {

@@ -14,9 +14,9 @@ final class ClusterKeyOption {
       names = "--cluster-key",
       paramLabel = "FILE",
       description =
-          "The secret that servers prove to each other, and that encrypts gossip: a line of 64"
-              + " hexadecimal digits, equal on all servers. A key in a second line is accepted too."
-              + " Default: none, and then only loopback addresses gossip.")
+          "Shared secret that authenticates peers and encrypts gossip: a line of 64"
+              + " hexadecimal digits. A second line holds another accepted key, for rotation."
+              + " Default: none, which limits gossip to loopback.")
   private @Nullable Path file;
 
   /**

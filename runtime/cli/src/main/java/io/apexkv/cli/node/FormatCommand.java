@@ -31,11 +31,12 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "format",
     description = {
-      "Makes the data directory of one node. Run it once for each node.",
+      "Creates the data directory of one node. Run it once for each node.",
       "",
-      "For a founder of a new cluster, give --cluster and --id. For a server that joins a running"
-          + " cluster, give --join and --address: the cluster chooses the id. If a join is"
-          + " interrupted, repeat it; that adds no second server.",
+      "For a founder (initial member) of a new cluster, give --cluster and --id. For a"
+          + " server that joins a running cluster, give --join and --address: the cluster"
+          + " chooses the id. If a join is interrupted, repeat it; that adds no second"
+          + " server.",
       "",
       "Never format a second directory for the same id: the node could vote twice. 'apex up' and"
           + " 'apex node --bootstrap' format by themselves, and prevent that."
@@ -43,7 +44,7 @@ import picocli.CommandLine.Parameters;
     exitCodeList = {
       ExitCodes.OK_TEXT,
       "1:The cluster did not confirm the join in time. Repeat the command.",
-      "3:No node answers at the address of --join.",
+      "3:The address of --join is unreachable.",
       ExitCodes.WRONG_USE_TEXT,
       ExitCodes.BUG_TEXT
     },
@@ -72,7 +73,7 @@ public final class FormatCommand extends ApexCommand {
       paramLabel = "G",
       defaultValue = "1",
       description =
-          "Raft groups that share the keys. The same for all nodes, and can't change later."
+          "Number of Raft groups (shards). The same for all nodes, and can't change later."
               + " Default: ${DEFAULT-VALUE}.")
   private int groups;
 
@@ -83,14 +84,14 @@ public final class FormatCommand extends ApexCommand {
       split = ",",
       paramLabel = "HOST:PORT",
       converter = AddressConverter.class,
-      description = "Joins the cluster of these nodes; one that answers is enough.")
+      description = "Joins the cluster of these nodes; one reachable node is enough.")
   private List<String> join = List.of();
 
   @Option(
       names = "--address",
       paramLabel = "HOST:PORT",
       converter = AddressConverter.class,
-      description = "With --join: where clients and other servers will reach the new server.")
+      description = "With --join: the address that the new server advertises to clients and peers.")
   private String address = "";
 
   @Mixin private LabelOptions labels;
@@ -98,7 +99,7 @@ public final class FormatCommand extends ApexCommand {
   @Parameters(
       index = "0",
       paramLabel = "DIR",
-      description = "The directory to make. If it exists, it must be empty.")
+      description = "The directory to create. If it exists, it must be empty.")
   private Path directory;
 
   @Override

@@ -50,16 +50,17 @@ import picocli.CommandLine.Option;
 @Command(
     name = "node",
     description = {
-      "Runs one server in the foreground. It writes messages to standard output, one JSON object"
+      "Runs one server in the foreground. It logs to standard output, one JSON object"
           + " per line.",
       "",
       "A founder needs --id, --port and --peers. A server that joined needs only --data-dir.",
       "",
-      "Each option can also be a variable, like APEX_NODE_LOG_LEVEL, or a line of the --config"
-          + " file, like 'log-level: debug'. An option wins over a variable, and a variable over"
-          + " the file.",
+      "Each option can also be an environment variable, like APEX_NODE_LOG_LEVEL, or a"
+          + " line of the --config file, like 'log-level: debug'. Options override variables,"
+          + " and variables override the file.",
       "",
-      "SIGTERM stops it cleanly: it answers pending requests for at most 5 s, and exits with 0."
+      "SIGTERM shuts the node down gracefully: it drains pending requests for at most 5"
+          + " s, and exits with 0."
     },
     sortOptions = false,
     exitCodeList = {
@@ -71,15 +72,15 @@ import picocli.CommandLine.Option;
       NodeCommand.NOT_FORMATTED
           + ":The superblock is lost. Or Java ran out of heap: then the last output says"
           + " OutOfMemoryError, and you only need to restart the node.",
-      NodeCommand.DAMAGE + ":Data on disk is damaged. The message says where.",
+      NodeCommand.DAMAGE + ":Data on disk is corrupt. The message says where.",
       NodeCommand.DISK_FAILURE + ":The disk failed, or is too small for a new node.",
-      NodeCommand.OUT_OF_MEMORY + ":The data does not fit into --memory.",
+      NodeCommand.OUT_OF_MEMORY + ":Write-ahead log recovery ran out of memory. Raise --memory.",
       ExitCodes.REMOVED
           + ":The server has left the cluster, or was replaced. Do not start it again.",
       ExitCodes.WRONG_USE_TEXT,
       ExitCodes.BUG_TEXT,
       NodeCommand.NO_PORT
-          + ":A port is taken, or the machine does not have the address. Try again later."
+          + ":A port is in use, or the machine does not have the address. Try again later."
     },
     footerHeading = "%nExample, the first of three:%n",
     footer = {
@@ -111,21 +112,21 @@ public final class NodeCommand extends ApexCommand {
 
   @Option(
       names = "--print-config",
-      description = "Shows each option's value and where it comes from, and starts nothing.")
+      description = "Prints each option's value and source, and exits.")
   private boolean printConfig;
 
   @Option(
       names = "--id",
       paramLabel = "N",
-      description = "This node's id. Default: the one that it got when it joined.")
+      description = "This node's id. Default: the id assigned when it joined.")
   private int node;
 
   @Option(
       names = "--port",
       paramLabel = "PORT",
       description =
-          "Port to listen on, for clients and other servers. Default: that of the address it joined"
-              + " with.")
+          "Port to listen on, for clients and other servers. Default: the port that the"
+              + " node joined with.")
   private int port;
 
   @Option(
@@ -134,15 +135,15 @@ public final class NodeCommand extends ApexCommand {
       paramLabel = "HOST:PORT:ID",
       converter = MemberConverter.class,
       description =
-          "The other founders, separated by commas; always the same ids, also after some have left."
-              + " You may list this one too, with the address that clients can reach. For a server"
-              + " that joined: new addresses of itself and of older servers.")
+          "The other initial members (founders), separated by commas. Keep the same ids,"
+              + " even after some have left. List this node too to set its advertised address."
+              + " For a server that joined: new addresses of itself and of older servers.")
   private List<Member> peers = new ArrayList<>();
 
   @Option(
       names = "--data-dir",
       paramLabel = "DIR",
-      description = "This node's data directory, made by 'apex format' or by --bootstrap.")
+      description = "This node's data directory, created by 'apex format' or by --bootstrap.")
   private @Nullable Path dataDirectory;
 
   @Option(
@@ -166,13 +167,13 @@ public final class NodeCommand extends ApexCommand {
   @Option(
       names = "--log-file",
       paramLabel = "FILE",
-      description = "Writes messages to this file instead of standard output. See --log-file-size.")
+      description = "Logs to this file instead of standard output. See --log-file-size.")
   private @Nullable Path logFile;
 
   @Option(
       names = "--pid-file",
       paramLabel = "FILE",
-      description = "Writes the id of this process to this file, and then when it started.")
+      description = "Writes the process id and start time to this file.")
   private @Nullable Path pidFile;
 
   @Mixin private BootstrapOptions bootstrap;

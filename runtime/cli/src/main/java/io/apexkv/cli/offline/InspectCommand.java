@@ -28,13 +28,15 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "inspect",
     description = {
-      "Explains a backup, or a file of a stopped node: superblock, log, snapshot, table.",
-      "It writes nothing. A node's file must be in its data directory, because the superblock there"
-          + " tells whose file it is. docs/reference/disk-format.md describes all fields."
+      "Decodes a backup, or a file of a stopped node: superblock, write-ahead log,"
+          + " snapshot or SSTable.",
+      "It writes nothing. A node's file must be in its data directory, because the"
+          + " superblock there identifies the node. docs/reference/disk-format.md describes"
+          + " all fields."
     },
     exitCodeList = {
       ExitCodes.OK_TEXT,
-      "1:The file is damaged. 'apex verify' tells what that means for a node.",
+      "1:The file is corrupt. 'apex verify' reports whether the node would start.",
       ExitCodes.WRONG_USE_TEXT
     },
     footer = {

@@ -20,8 +20,9 @@ import picocli.CommandLine.Parameters;
     name = "readmit",
     description = {
       "Lets a stopped node start again with a data directory that was refused as an older copy.",
-      "Use it if the directory is the node's latest one, and a node of another cluster has refused"
-          + " it. The servers of its own cluster judge it again, and still refuse an older copy."
+      "Use it if the directory is the node's latest one, and a node of another cluster"
+          + " has refused it. The servers of its own cluster revalidate it, and still refuse"
+          + " an older copy."
     },
     exitCodeList = {"0:The directory is not marked as refused.", ExitCodes.WRONG_USE_TEXT},
     footer = "  ./apex readmit .apex/node-1/data")

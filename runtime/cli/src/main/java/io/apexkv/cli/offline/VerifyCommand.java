@@ -36,13 +36,13 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "verify",
     description = {
-      "Checks the data directory of a stopped node: every byte of the superblock, the log and the"
-          + " snapshots.",
-      "It names each damage, and says whether the node would start. It writes nothing."
+      "Checks the data directory of a stopped node: every byte of the superblock, the"
+          + " write-ahead log and the snapshots.",
+      "It lists all corruption, and reports whether the node would start. It writes nothing."
     },
     exitCodeList = {
       "0:Everything is intact, and the node would start.",
-      "1:Something is damaged, or the node would not start.",
+      "1:A file is corrupt, or the node would not start.",
       ExitCodes.WRONG_USE_TEXT
     },
     footer = {"  ./apex verify .apex/node-1/data", "  ./apex verify --json /var/lib/apexkv/node1"})

@@ -21,8 +21,8 @@ import picocli.CommandLine.Command;
 @Command(
     name = "train",
     description = {
-      "Lets nodes start faster. It runs three for some seconds on free ports, and saves what Java"
-          + " has learned beside the jars.",
+      "Builds the JVM's ahead-of-time cache, so that nodes start faster. It runs three"
+          + " nodes on free ports for some seconds, and saves the cache beside the jars.",
       "Run it once after you unpack a release. A checkout does it after each build."
     },
     exitCodeList = {

@@ -30,7 +30,8 @@ import picocli.CommandLine.Parameters;
     name = CliCommand.NAME,
     customSynopsis = "apex cli [OPTIONS] [HOST:PORT]... [COMMAND]",
     description = {
-      "Runs GET, PUT, DEL, CAS and other commands on the local cluster, or on that of HOST:PORT.",
+      "Runs GET, PUT, DEL, CAS and other commands on the local cluster, or on the"
+          + " cluster at HOST:PORT.",
       "Give one command as arguments, or several with -c options or through a pipe (one per line; a"
           + " line that begins with # is a comment). Without a command you get a prompt.",
       "In a line, a value is everything up to the end of the line, also a #. Other words with"
@@ -71,7 +72,7 @@ public final class CliCommand extends ApexCommand {
       paramLabel = "HOST:PORT",
       completionCandidates = Verb.Names.class,
       description =
-          "Nodes of the cluster. One that answers is enough. Write them before the"
+          "Nodes of the cluster. One reachable node is enough. Write them before the"
               + " command. Default: the local cluster.")
   private List<String> words = new ArrayList<>();
 
@@ -80,14 +81,13 @@ public final class CliCommand extends ApexCommand {
       split = ",",
       paramLabel = "HOST:PORT",
       converter = AddressConverter.class,
-      description = "The same nodes as an option, as other commands have it.")
+      description = "Nodes of the cluster; an alternative to the HOST:PORT arguments.")
   private List<String> servers = List.of();
 
   @Option(
       names = "--keyspace",
       paramLabel = "NAME",
-      description =
-          "Begins in this keyspace, as after USE. For one with history, see HELP history.")
+      description = "Selects this keyspace, like USE. For a history keyspace, see HELP history.")
   private String keyspace = ChosenKeyspace.DEFAULT.name();
 
   @Option(
@@ -115,7 +115,7 @@ public final class CliCommand extends ApexCommand {
       paramLabel = "SECONDS",
       converter = Durations.InSeconds.class,
       defaultValue = "5",
-      description = "How long a command may take, with all retries. Default: ${DEFAULT-VALUE}.")
+      description = "Timeout of each command, including retries. Default: ${DEFAULT-VALUE}.")
   private int timeoutSeconds;
 
   @Mixin private DirOption dir;

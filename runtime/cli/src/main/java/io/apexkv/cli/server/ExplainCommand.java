@@ -30,8 +30,8 @@ import picocli.CommandLine.Parameters;
     customSynopsis = "apex explain [OPTIONS] [KEY | key KEY | group N | server N | keyspace NAME]",
     description = {
       "Says why a group has no leader, why its last election happened, or where a key lives.",
-      "Without an argument it explains the groups that have no leader, open damage, and the"
-          + " keyspaces that miss copies."
+      "Without an argument it explains leaderless groups, unrepaired corruption, and"
+          + " keyspaces with missing replicas."
     },
     exitCodeList = {ExitCodes.OK_TEXT, MapCommand.NO_ANSWER_TEXT, ExitCodes.WRONG_USE_TEXT},
     footer = {
@@ -48,7 +48,8 @@ public final class ExplainCommand extends MapCommand {
   @Parameters(
       arity = "0..2",
       paramLabel = "WHAT",
-      description = "A key; or the word key, group, server or keyspace, and then which one.")
+      description =
+          "A key; or the word key, group, server or keyspace, followed by its name or id.")
   private List<String> words = List.of();
 
   @Option(

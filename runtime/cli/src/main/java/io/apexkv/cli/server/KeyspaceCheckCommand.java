@@ -10,13 +10,13 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "check",
     description = {
-      "Checks that all copies of a quorum keyspace are equal, and that no hint waits.",
-      "It compares a digest of the keys and stamps in each copy of each partition. While clients"
-          + " write, copies often differ for a moment."
+      "Checks that a quorum keyspace's replicas have converged, with no pending hints.",
+      "It compares digests of the keys and timestamps in each replica. During writes,"
+          + " replicas often differ briefly."
     },
     exitCodeList = {
-      "0:All copies are equal, and no hint waits.",
-      "1:Copies differ or move, hints wait, or a server does not answer.",
+      "0:All replicas are equal, and no hints are pending.",
+      "1:Replicas differ or are moving, hints are pending, or a server is unreachable.",
       MapCommand.NO_ANSWER_TEXT,
       ExitCodes.WRONG_USE_TEXT
     },
@@ -30,7 +30,7 @@ final class KeyspaceCheckCommand extends MapCommand {
       names = "--wait",
       paramLabel = "TIME",
       converter = Millis.class,
-      description = "Checks again and again until they are equal, at most so long, such as 30s.")
+      description = "Retries until the replicas converge or this timeout expires, such as 30s.")
   private long waitMillis;
 
   @Override

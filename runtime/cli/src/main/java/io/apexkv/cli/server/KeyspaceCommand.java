@@ -10,9 +10,9 @@ import picocli.CommandLine.Command;
     name = "keyspace",
     description = {
       "Creates, lists, checks and drops keyspaces.",
-      "A quorum keyspace can stay writable while the network is cut, but it is not linearizable. A"
-          + " keyspace with history is linearizable, and keeps old revisions. To use one: 'apex cli"
-          + " --keyspace NAME'."
+      "A quorum keyspace can stay writable during a network partition, but it is not"
+          + " linearizable. A history keyspace is linearizable, and keeps old revisions. To"
+          + " use one: 'apex cli --keyspace NAME'."
     },
     subcommands = {
       KeyspaceCreateCommand.class,

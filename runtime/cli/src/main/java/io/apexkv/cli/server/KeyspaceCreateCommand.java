@@ -21,13 +21,13 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "create",
     description = {
-      "Creates a quorum keyspace or one with history, and waits until it serves.",
-      "Only a quorum keyspace has settings. R + W must be more than N, and they can't be changed"
-          + " later. To repeat the command with the same settings does no harm."
+      "Creates a quorum or history keyspace, and waits until it serves.",
+      "Only a quorum keyspace has settings. R + W must be more than N, and they can't"
+          + " be changed later. The command is idempotent."
     },
     sortOptions = false,
     exitCodeList = {
-      "0:All servers that answer serve the keyspace.",
+      "0:All reachable servers serve the keyspace.",
       MapCommand.NOT_CHANGED_TEXT,
       MapCommand.NO_ANSWER_TEXT,
       MapCommand.REFUSED_TEXT
@@ -59,33 +59,33 @@ final class KeyspaceCreateCommand extends MapCommand {
       names = "--copies",
       paramLabel = "N",
       defaultValue = "3",
-      description = "Servers that hold each key. Default: ${DEFAULT-VALUE}.")
+      description = "Replication factor: servers that store each key. Default: ${DEFAULT-VALUE}.")
   private int copies;
 
   @Option(
       names = "--read",
       paramLabel = "R",
-      description = "Copies that must answer a read. Default: a majority.")
+      description = "Read quorum: replicas that must answer a read. Default: a majority.")
   private @Nullable Integer read;
 
   @Option(
       names = "--write",
       paramLabel = "W",
-      description = "Copies that must store a write. Default: a majority.")
+      description = "Write quorum: replicas that must store a write. Default: a majority.")
   private @Nullable Integer write;
 
   @Option(
       names = "--sloppy",
       description =
-          "Other servers stand in for copies that are away, so both sides of a cut take writes."
-              + " Reads can then miss writes.")
+          "Enables sloppy quorums with hinted handoff, so both sides of a network partition"
+              + " accept writes. Reads can then miss writes.")
   private boolean isSloppy;
 
   @Option(
       names = "--grace",
       paramLabel = "TIME",
       converter = Millis.class,
-      description = "How long a tombstone stays at least, such as 30s or 2h. Default: 1m.")
+      description = "Minimum tombstone retention, such as 30s or 2h. Default: 1m.")
   private long graceMillis = KeyspaceSettings.DEFAULT_GRACE_MILLIS;
 
   @Override

@@ -18,10 +18,10 @@ import picocli.CommandLine.Parameters;
 /** {@code apex keyspace drop}. */
 @Command(
     name = "drop",
-    description = "Deletes a keyspace with all its keys, for good.",
+    description = "Permanently deletes a keyspace and all its keys.",
     exitCodeList = {
       "0:The keyspace is gone.",
-      "1:You did not agree, or the cluster did not confirm the change in time.",
+      "1:You declined, or the cluster did not confirm the change in time.",
       MapCommand.NO_ANSWER_TEXT,
       MapCommand.REFUSED_TEXT
     },
@@ -33,7 +33,7 @@ final class KeyspaceDropCommand extends MapCommand {
 
   @Option(
       names = "--yes",
-      description = "Does not ask before it deletes. Required if there is no terminal to ask on.")
+      description = "Skips the confirmation prompt. Required without a terminal.")
   private boolean yes;
 
   @Override

@@ -8,10 +8,10 @@ import picocli.CommandLine.Command;
 @Command(
     name = "list",
     description = {
-      "Shows the keyspaces, their settings, and how far their copies agree.",
-      "HINTS are writes that wait for copies that were away. DIFFER counts the copies of partitions"
-          + " that may lack writes. TOMBSTONE is the age of the oldest deletion that is still"
-          + " kept. KEYS is an estimate while copies differ."
+      "Shows the keyspaces, their settings, and their replication state.",
+      "HINTS are writes awaiting hinted handoff. DIFFER counts the replicas that may"
+          + " lack writes. TOMBSTONE is the age of the oldest deletion that is still kept."
+          + " KEYS is an estimate while copies differ."
     },
     exitCodeList = {ExitCodes.OK_TEXT, MapCommand.NO_ANSWER_TEXT, ExitCodes.WRONG_USE_TEXT},
     footer = {"  ./apex keyspace list", "  ./apex keyspace list --servers 10.0.0.1:7001 --json"})

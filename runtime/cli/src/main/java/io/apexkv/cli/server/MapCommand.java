@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
  */
 abstract class MapCommand extends ApexCommand {
 
-  static final String NO_ANSWER_TEXT = "3:No node answers.";
+  static final String NO_ANSWER_TEXT = "3:No node is reachable.";
   static final String NOT_CHANGED_TEXT = "1:The cluster did not confirm the change in time.";
   static final String REFUSED_TEXT = "64:Invalid option, or the cluster refuses the change.";
 

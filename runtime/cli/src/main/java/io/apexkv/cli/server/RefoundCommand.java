@@ -40,16 +40,16 @@ import picocli.CommandLine.Option;
 @Command(
     name = "refound",
     description = {
-      "Lets groups go on that have lost their majority for good. This can lose acknowledged"
-          + " writes.",
-      "Without --accept-loss it only says what may be lost. All servers that are not lost must run."
-          + " If it is interrupted, repeat it.",
-      "A server with damaged files first sets a copy of its data directory aside, in the"
-          + " subdirectory set-aside."
+      "Disaster recovery: restarts Raft groups that have permanently lost their quorum."
+          + " This can lose acknowledged writes.",
+      "Without --accept-loss this is a dry run that reports what may be lost. All"
+          + " surviving servers must run. After an interruption, repeat the command.",
+      "A server with corrupt files first saves a checkpoint of its data directory in"
+          + " the subdirectory set-aside."
     },
     exitCodeList = {
       "0:Every group has a leader again, or there is nothing to refound.",
-      "1:It did not end in time, or a server could not set its files aside.",
+      "1:Recovery timed out, or a server could not save its checkpoint.",
       MapCommand.NO_ANSWER_TEXT,
       "64:--accept-loss is missing, an option is invalid, or the cluster refuses."
     },
@@ -67,17 +67,20 @@ public final class RefoundCommand extends MapCommand {
       names = "--lost",
       split = ",",
       paramLabel = "ID",
-      description = "The servers that will never come back: all that do not answer.")
+      description = "The permanently lost servers. List all unreachable servers.")
   private List<Integer> named = List.of();
 
   @Option(
       names = "--accept-loss",
-      description = "Does it. Needs --lost if a server does not answer.")
+      description =
+          "Confirms that acknowledged writes may be lost. Needs --lost if a server is"
+              + " unreachable.")
   private boolean acceptsLoss;
 
   @Option(
       names = "--no-set-aside",
-      description = "Discards damaged replicas and logs without a copy. Copy them yourself first.")
+      description =
+          "Discards corrupt replicas and logs without a checkpoint. Copy them yourself first.")
   private boolean skipsSetAside;
 
   private List<Integer> lost = List.of();

@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
 /** What {@code leave} and {@code replace} share: both wait until a server is gone. */
 abstract class RemovalCommand extends MapCommand {
 
-  static final String TIMEOUT_TEXT = "1:The change or the moves did not end in time.";
+  static final String TIMEOUT_TEXT = "1:The change or the rebalancing timed out.";
 
   @Parameters(paramLabel = "SERVER", description = "The server's id.")
   int server;
@@ -27,7 +27,8 @@ abstract class RemovalCommand extends MapCommand {
       paramLabel = "SECONDS",
       converter = Durations.InSeconds.class,
       defaultValue = "3600",
-      description = "How long to wait. The moves go on afterwards. Default: ${DEFAULT-VALUE}.")
+      description =
+          "How long to wait. Rebalancing continues after the timeout. Default: ${DEFAULT-VALUE}.")
   private int timeoutSeconds;
 
   @Override

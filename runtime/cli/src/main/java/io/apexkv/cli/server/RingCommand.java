@@ -19,30 +19,33 @@ import picocli.CommandLine.Option;
 @Command(
     name = "ring",
     description = {
-      "Shows each server's share of the partitions, and what moves.",
-      "REPLICAS is what a server has, of its share. LEADS is what it leads, of what it shall lead.",
-      "COPIES and HINTS are what it has of the quorum keyspaces."
+      "Shows replica placement and rebalancing progress.",
+      "REPLICAS and LEADS are a server's actual and target numbers of replicas and leaders.",
+      "COPIES and HINTS count its replicas and hints of quorum keyspaces."
     },
     exitCodeList = {
       ExitCodes.OK_TEXT,
-      "1:With --wait: the cluster did not come to rest in time.",
+      "1:With --wait: rebalancing did not finish in time.",
       MapCommand.NO_ANSWER_TEXT,
       ExitCodes.WRONG_USE_TEXT
     },
     footer = {"  ./apex ring", "  ./apex ring --wait --json", "  ./apex ring --why 12"})
 public final class RingCommand extends MapCommand {
 
-  @Option(names = "--why", paramLabel = "GROUP", description = "Explains where one partition is.")
+  @Option(
+      names = "--why",
+      paramLabel = "GROUP",
+      description = "Explains the placement of one partition.")
   private @Nullable Integer why;
 
-  @Option(names = "--points", description = "Lists all points and partitions, clockwise.")
+  @Option(names = "--points", description = "Lists all virtual nodes and partitions, clockwise.")
   private boolean listsPoints;
 
   @Option(
       names = "--wait",
       description =
-          "First waits until nothing is left to move, and all servers answer that have replicas or"
-              + " are needed for some.")
+          "First waits until rebalancing is complete, and all servers that hold or are"
+              + " needed for replicas are reachable.")
   private boolean waits;
 
   @Option(

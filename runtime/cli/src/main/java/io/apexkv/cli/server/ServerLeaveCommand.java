@@ -10,9 +10,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "leave",
     description = {
-      "Moves a server's replicas to the others, and then removes it.",
-      "It also hands over its copies of quorum keyspaces, and delivers its hints.",
-      "Clients go on meanwhile. The server's process ends by itself when it is gone."
+      "Decommissions a server: moves its replicas to other servers, then removes it.",
+      "The server also transfers its quorum keyspace replicas, and delivers its hints.",
+      "The cluster keeps serving. The server's process exits after its removal."
     },
     exitCodeList = {
       "0:The server is gone; with --no-wait or --cancel, the change was made.",
@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
     footer = {"  ./apex server leave 4", "  ./apex server leave 4 --cancel"})
 final class ServerLeaveCommand extends RemovalCommand {
 
-  @Option(names = "--cancel", description = "Keeps a server that has not finished leaving.")
+  @Option(names = "--cancel", description = "Cancels a removal that has not finished.")
   private boolean isCancelled;
 
   @Override

@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 @Command(
     name = "list",
     description = {
-      "Shows the servers, what they hold, whom they reach and whom they suspect.",
+      "Shows the servers, their replicas, connectivity and suspected failures.",
       "MAP is a server's role in group 0, which holds the cluster's map."
     },
     exitCodeList = {ExitCodes.OK_TEXT, MapCommand.NO_ANSWER_TEXT, ExitCodes.WRONG_USE_TEXT},

@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "policy",
     description = {
-      "Shows or sets the number of copies, and when a server counts as dead.",
+      "Shows or sets the replication factor, and when a server counts as dead.",
       "Without options it changes nothing."
     },
     exitCodeList = {
@@ -40,8 +40,8 @@ final class ServerPolicyCommand extends MapCommand {
       paramLabel = "TIME",
       converter = Millis.class,
       description =
-          "How long a server may be silent before its replicas are rebuilt elsewhere, such as 30s,"
-              + " 10m or 2h. A cluster begins with 5m.")
+          "How long a server may be unreachable before its replicas are rebuilt elsewhere,"
+              + " such as 30s, 10m or 2h. A cluster begins with 5m.")
   private @Nullable Long deadAfterMillis;
 
   @Override

@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 @Command(
     name = "replace",
     description = {
-      "Declares that a dead server will not come back.",
+      "Declares a dead server permanently lost.",
       "Its replicas are rebuilt on the others at once, or as soon as a new server has joined. The"
           + " new server may take its address. This can't be undone."
     },

@@ -18,8 +18,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "set",
     description = {
-      "Gives a server another zone or weight.",
-      "The cluster then moves replicas as far as needed; 'apex ring' shows that."
+      "Changes a server's zone or weight.",
+      "The cluster then rebalances; 'apex ring' shows the progress."
     },
     exitCodeList = {
       ExitCodes.OK_TEXT,
@@ -36,13 +36,16 @@ final class ServerSetCommand extends MapCommand {
   @Option(
       names = "--zone",
       paramLabel = "ZONE",
-      description = "Its zone, such as a rack; '' for a zone of its own. Default: unchanged.")
+      description =
+          "The server's zone (failure domain), such as a rack; '' for a zone of its own."
+              + " Default: unchanged.")
   private @Nullable String zone;
 
   @Option(
       names = "--virtual-nodes",
       paramLabel = "N",
-      description = "Its points on the ring, 1 to 1500; its share follows. Default: unchanged.")
+      description =
+          "The server's weight, as virtual nodes on the hash ring, 1 to 1500. Default: unchanged.")
   private @Nullable Integer virtualNodes;
 
   @Override

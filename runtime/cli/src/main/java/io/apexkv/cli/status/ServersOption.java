@@ -16,8 +16,8 @@ public final class ServersOption {
       paramLabel = "HOST:PORT",
       converter = AddressConverter.class,
       description =
-          "Nodes of the cluster, separated by commas; one that answers is enough. Default: the"
-              + " local cluster.")
+          "Nodes of the cluster, separated by commas; one reachable node is enough."
+              + " Default: the local cluster.")
   private List<String> servers = List.of();
 
   /** Empty for the local cluster. */

@@ -24,17 +24,18 @@ import picocli.CommandLine.Parameters;
     name = "status",
     description = {
       "Shows the nodes of the local cluster, or of the cluster that the given nodes belong to.",
-      "LOG is the share of its budget that a node's log has used. Snapshots keep it below 100%%,"
-          + " where writes would wait; their size is shown below the table. BEHIND is how many"
-          + " committed entries a node has not applied yet. GETS and PUTS count since the node"
-          + " started. A wider terminal shows more, --json shows everything."
+      "LOG is a node's write-ahead log usage, relative to its budget. Snapshots keep it"
+          + " below 100%%, where writes would wait; their size is shown below the table."
+          + " BEHIND is how many committed entries a node has not applied yet. GETS and PUTS"
+          + " count since the node started. A wider terminal shows more, --json shows"
+          + " everything."
     },
     exitCodeList = {
       "0:Healthy: every node serves, follows the leader of every group, and has caught up.",
-      "1:Not healthy: a node lags or does not take part, a group has no leader, a keyspace has no"
-          + " quorum, disk, log or memory is full, damage is not repaired yet, or a server"
-          + " certificate has expired. Or too few nodes answer to tell, or the local etcd endpoint"
-          + " does not listen.",
+      "1:Not healthy: a node lags or does not take part, a group has no leader, a"
+          + " keyspace has no quorum, disk, log or memory is full, corruption is not repaired"
+          + " yet, or a server certificate has expired. Or too few nodes answer to tell, or"
+          + " the local etcd endpoint does not listen.",
       ExitCodes.WRONG_USE_TEXT
     },
     footer = {
@@ -48,7 +49,7 @@ public final class StatusCommand extends ApexCommand {
       arity = "0..*",
       split = ",",
       paramLabel = "HOST:PORT",
-      description = "Nodes of another cluster. One that answers is enough.")
+      description = "Nodes of another cluster. One reachable node is enough.")
   private List<String> addresses = List.of();
 
   @Option(
@@ -56,7 +57,7 @@ public final class StatusCommand extends ApexCommand {
       split = ",",
       paramLabel = "HOST:PORT",
       converter = AddressConverter.class,
-      description = "The same as an option, as other commands have it.")
+      description = "Nodes of the cluster; an alternative to the HOST:PORT arguments.")
   private List<String> servers = List.of();
 
   @Option(names = "--json", description = "Writes one JSON object.")

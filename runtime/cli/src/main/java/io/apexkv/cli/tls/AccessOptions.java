@@ -20,32 +20,32 @@ public final class AccessOptions {
   @Option(
       names = "--cacert",
       paramLabel = "FILE",
-      description = "Uses TLS, and trusts the authorities in this PEM file. Default: APEX_CACERT.")
+      description = "Uses TLS, and trusts the CAs in this PEM file. Default: APEX_CACERT.")
   private @Nullable Path authorities;
 
   @Option(
       names = "--cert",
       paramLabel = "FILE",
-      description = "Uses TLS, and shows this client certificate. Default: APEX_CERT.")
+      description = "Uses TLS, and presents this client certificate. Default: APEX_CERT.")
   private @Nullable Path certificate;
 
   @Option(
       names = "--key",
       paramLabel = "FILE",
-      description = "The key of that certificate. Default: APEX_KEY.")
+      description = "The private key of --cert. Default: APEX_KEY.")
   private @Nullable Path key;
 
   @Option(
       names = "--tls",
-      description = "Uses TLS. Without --cacert, it trusts Java's authorities.")
+      description = "Uses TLS. Without --cacert, it trusts Java's default CAs.")
   private boolean usesTls;
 
   @Option(
       names = "--cluster-key",
       paramLabel = "FILE",
       description =
-          "Uses TLS with the servers' secret, in place of certificates. Default:"
-              + " APEX_CLUSTER_KEY.")
+          "Uses TLS, and authenticates with the cluster key instead of a certificate."
+              + " Default: APEX_CLUSTER_KEY.")
   private @Nullable Path clusterKey;
 
   /**

@@ -20,10 +20,10 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "certs",
     description = {
-      "Makes the keys and certificates of a secure cluster, or renews them.",
-      "The first time, DIR gets an authority, a cluster key, and a certificate for one client."
-          + " Authority and cluster key are never replaced. Keep ca-key.pem away from the nodes:"
-          + " whoever has it can make clients. See docs/guides/tls.md."
+      "Creates the keys and certificates of a secure cluster, or renews them.",
+      "The first run creates a certificate authority (CA), a cluster key and a client"
+          + " certificate in DIR. The CA and cluster key are never replaced. Keep ca-key.pem"
+          + " off the nodes: it can issue client certificates. See docs/guides/tls.md."
     },
     sortOptions = false,
     exitCodeList = {ExitCodes.OK_TEXT, ExitCodes.FAILED_TEXT, ExitCodes.WRONG_USE_TEXT},
@@ -41,21 +41,21 @@ public final class CertsCommand extends ApexCommand {
       split = ",",
       paramLabel = "HOST",
       description =
-          "Makes node.pem for these names and IP addresses: those in --peers, and all that clients"
-              + " dial.")
+          "Creates node.pem for these names and IP addresses: those in --peers, and all"
+              + " that clients dial.")
   private List<String> hosts = List.of();
 
   @Option(
       names = "--client",
       paramLabel = "NAME",
-      description = "Makes NAME.pem for a client. Can be given several times.")
+      description = "Creates NAME.pem for a client. Can be given several times.")
   private List<String> clients = List.of();
 
   @Option(
       names = "--days",
       paramLabel = "N",
       defaultValue = "365",
-      description = "How long these certificates are valid. Default: ${DEFAULT-VALUE}.")
+      description = "Validity period of the certificates. Default: ${DEFAULT-VALUE}.")
   private int days;
 
   @Override

@@ -13,19 +13,19 @@ public final class EndpointTlsOptions {
       names = "--tls-cert",
       paramLabel = "FILE",
       description =
-          "Clients must use TLS, and get this certificate. The PEM files are read again when they"
-              + " change. Default: plain text.")
+          "The server certificate; enables and requires TLS. PEM files are reloaded when"
+              + " they change. Default: plaintext.")
   private @Nullable Path certificate;
 
-  @Option(names = "--tls-key", paramLabel = "FILE", description = "The key of that certificate.")
+  @Option(names = "--tls-key", paramLabel = "FILE", description = "The private key of --tls-cert.")
   private @Nullable Path key;
 
   @Option(
       names = "--tls-client-ca",
       paramLabel = "FILE",
       description =
-          "Clients must show a certificate that an authority in this file has signed. Its common"
-              + " name chooses the user. Default: all are the user 'default'.")
+          "Requires client certificates signed by a CA in this file. The common name"
+              + " selects the user. Default: all clients are the user 'default'.")
   private @Nullable Path clientAuthorities;
 
   /**

@@ -18,13 +18,13 @@ public final class LoginOptions {
   @Option(
       names = "--token-file",
       paramLabel = "FILE",
-      description = "Logs in with the token in this file. Default: the token in APEX_TOKEN.")
+      description = "Authenticates with the token in this file. Default: the token in APEX_TOKEN.")
   private @Nullable Path tokenFile;
 
   @Option(
       names = "--user",
       paramLabel = "NAME",
-      description = "Logs in with a password: that in APEX_PASSWORD, or the one that you type.")
+      description = "Authenticates as this user, with the password from APEX_PASSWORD or a prompt.")
   private @Nullable String user;
 
   /** Whether the command line has any of them. */

@@ -17,19 +17,19 @@ public final class NodeTlsOptions {
       names = "--tls-cert",
       paramLabel = "FILE",
       description =
-          "The node's certificate for clients and HTTP, in PEM, followed by any intermediate ones."
-              + " The node reads its PEM files again when they change. Default: none.")
+          "The node's PEM certificate chain for clients and HTTP. PEM files are reloaded"
+              + " when they change. Default: none.")
   private @Nullable Path certificate;
 
-  @Option(names = "--tls-key", paramLabel = "FILE", description = "The key of that certificate.")
+  @Option(names = "--tls-key", paramLabel = "FILE", description = "The private key of --tls-cert.")
   private @Nullable Path key;
 
   @Option(
       names = "--tls-client-ca",
       paramLabel = "FILE",
       description =
-          "Clients must show a certificate that an authority in this file has signed. Default:"
-              + " they need none.")
+          "Enables mutual TLS: client certificates must be signed by a CA in this file."
+              + " Default: none.")
   private @Nullable Path clientAuthorities;
 
   @Option(
@@ -44,8 +44,9 @@ public final class NodeTlsOptions {
       names = "--peer-tls",
       paramLabel = "MODE",
       description =
-          "TLS between servers, proven by --cluster-key: off, prefer or require. prefer falls back"
-              + " to plain text. Default: require if there is a --tls-cert, else off.")
+          "TLS between servers, authenticated by --cluster-key: off, prefer or require."
+              + " prefer falls back to plain text. Default: require if there is a --tls-cert,"
+              + " else off.")
   private @Nullable String peerMode;
 
   /**

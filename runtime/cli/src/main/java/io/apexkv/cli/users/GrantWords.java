@@ -18,14 +18,14 @@ final class GrantWords {
   @Parameters(
       index = "1",
       paramLabel = "RIGHT",
-      description = "read or write, for keys. Or monitor, backup or admin.")
+      description = "The permission: read or write, for keys; or monitor, backup or admin.")
   private Right right = Right.READ;
 
   @Parameters(
       index = "2",
       arity = "0..1",
       paramLabel = "PREFIX",
-      description = "What the keys begin with. It is no pattern. '' means all keys.")
+      description = "A literal key prefix. '' means all keys.")
   private @Nullable String prefix;
 
   @Option(

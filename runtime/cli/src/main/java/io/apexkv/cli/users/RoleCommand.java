@@ -9,8 +9,8 @@ import picocli.CommandLine.Command;
 @Command(
     name = "role",
     description = {
-      "Gives rights to roles, and lists and removes roles.",
-      "A user has all rights of its roles. See docs/guides/users.md."
+      "Manages roles and their permissions.",
+      "A user has all permissions of its roles. See docs/guides/users.md."
     },
     subcommands = {
       RoleListCommand.class,

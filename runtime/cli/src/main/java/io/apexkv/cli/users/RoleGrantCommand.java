@@ -12,7 +12,7 @@ import picocli.CommandLine.Mixin;
 /** {@code apex role grant}. */
 @Command(
     name = "grant",
-    description = {"Gives a right to a role, and makes the role if it is new."},
+    description = {"Grants a permission to a role, and creates the role if needed."},
     sortOptions = false,
     exitCodeList = {
       ExitCodes.OK_TEXT,

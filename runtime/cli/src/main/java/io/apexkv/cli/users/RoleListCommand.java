@@ -17,7 +17,7 @@ import picocli.CommandLine.Command;
 /** {@code apex role list}. */
 @Command(
     name = "list",
-    description = {"Lists the roles with their rights."},
+    description = {"Lists the roles with their permissions."},
     sortOptions = false,
     exitCodeList = {
       ExitCodes.OK_TEXT,

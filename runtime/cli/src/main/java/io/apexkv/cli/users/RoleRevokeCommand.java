@@ -14,7 +14,9 @@ import picocli.CommandLine.Mixin;
 /** {@code apex role revoke}. */
 @Command(
     name = "revoke",
-    description = {"Takes a right from a role. Connections and watches that lose it end."},
+    description = {
+      "Revokes a permission from a role. Connections and watches that lose it are closed."
+    },
     sortOptions = false,
     exitCodeList = {
       ExitCodes.OK_TEXT,

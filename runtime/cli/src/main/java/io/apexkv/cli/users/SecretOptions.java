@@ -16,15 +16,16 @@ final class SecretOptions {
 
   @Option(
       names = "--password",
-      description = "Asks for a password, in place of a token. A pipe may give it in one line.")
+      description =
+          "Uses a password instead of a token, read from a prompt or one line of standard input.")
   private boolean wantsPassword;
 
   @Option(
       names = "--certificate",
       paramLabel = "CN",
       description =
-          "Client certificates with this common name are this user, in place of a token. Nodes need"
-              + " --tls-client-ca.")
+          "Authenticates the user by client certificates with this common name, instead of"
+              + " a token. Nodes need --tls-client-ca.")
   private @Nullable String commonName;
 
   /**

@@ -39,7 +39,7 @@ final class UserAddCommand extends UsersTask {
       names = "--role",
       split = ",",
       paramLabel = "ROLE",
-      description = "Its roles. Default: none.")
+      description = "The user's roles. Default: none.")
   private List<String> roles = List.of();
 
   @Mixin private SecretOptions secrets;

@@ -9,9 +9,9 @@ import picocli.CommandLine.Command;
 @Command(
     name = "user",
     description = {
-      "Adds, changes, lists and removes users.",
-      "Whoever has not logged in is the user 'default'. At first it may do everything. See"
-          + " docs/guides/users.md."
+      "Manages users and their authentication.",
+      "Unauthenticated clients are the user 'default', which initially has all"
+          + " permissions. See docs/guides/users.md."
     },
     subcommands = {
       UserListCommand.class,

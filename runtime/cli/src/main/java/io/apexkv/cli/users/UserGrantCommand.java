@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
 /** {@code apex user grant}. */
 @Command(
     name = "grant",
-    description = {"Gives roles to a user."},
+    description = {"Grants roles to a user."},
     sortOptions = false,
     exitCodeList = {
       ExitCodes.OK_TEXT,

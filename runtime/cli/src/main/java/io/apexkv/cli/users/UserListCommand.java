@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 /** {@code apex user list}. */
 @Command(
     name = "list",
-    description = {"Lists the users, with their roles and kinds of secrets."},
+    description = {"Lists the users, with their roles and credential types."},
     sortOptions = false,
     exitCodeList = {
       ExitCodes.OK_TEXT,

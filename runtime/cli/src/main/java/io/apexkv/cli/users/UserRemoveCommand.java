@@ -10,7 +10,7 @@ import picocli.CommandLine.Parameters;
 /** {@code apex user remove}. */
 @Command(
     name = "remove",
-    description = {"Removes a user. Its connections and watches end; its keys stay."},
+    description = {"Removes a user, and closes its connections and watches. Its keys are kept."},
     sortOptions = false,
     exitCodeList = {
       ExitCodes.OK_TEXT,

@@ -12,8 +12,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "revoke",
     description = {
-      "Takes roles from a user. Its connections and watches end.",
-      "To require a login of everybody, take admin from the user default."
+      "Revokes roles from a user, and closes its connections and watches.",
+      "To require authentication, revoke admin from the user default."
     },
     sortOptions = false,
     exitCodeList = {

@@ -17,10 +17,9 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "secret",
     description = {
-      "Gives a user another token, password or certificate.",
-      "Its other tokens and certificates stay, so that its programs can move to the new one. Then"
-          + " remove them with --keep-newest. A new password replaces the old one, unless you"
-          + " give --keep-old."
+      "Adds or rotates a user's token, password or certificate.",
+      "Existing tokens and certificates stay valid until you revoke them with"
+          + " --keep-newest. A new password replaces the old one, unless you give --keep-old."
     },
     sortOptions = false,
     exitCodeList = {
@@ -42,7 +41,7 @@ final class UserSecretCommand extends UsersTask {
 
   @Option(
       names = "--keep-newest",
-      description = "Makes none, but removes all secrets except the newest. Their connections end.")
+      description = "Only revokes all credentials except the newest, and closes their connections.")
   private boolean keepsNewest;
 
   @Option(

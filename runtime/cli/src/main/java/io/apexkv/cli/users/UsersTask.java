@@ -30,8 +30,8 @@ abstract class UsersTask extends ApexCommand {
 
   static final String NOT_CHANGED_TEXT = "1:The cluster did not confirm the change in time.";
   static final String LAGS_TEXT =
-      "2:The change is made, but some servers may still use the old rights.";
-  static final String NO_ANSWER_TEXT = "3:No node answers.";
+      "2:The change is made, but some servers may still use the old permissions.";
+  static final String NO_ANSWER_TEXT = "3:No node is reachable.";
   static final String REFUSED_TEXT = "64:Invalid option, or the cluster refuses.";
 
   static final int LAGS = 2;

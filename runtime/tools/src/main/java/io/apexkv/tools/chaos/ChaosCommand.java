@@ -22,33 +22,34 @@ import picocli.CommandLine.Option;
 @Command(
     name = "chaos",
     description = {
-      "Kills and pauses real nodes while clients use them, and checks what the clients saw.",
+      "Injects faults into real nodes under load, and checks linearizability.",
       "",
-      "It starts a cluster, and clients read and write. Meanwhile it kills nodes with kill -9 and"
-          + " pauses them beyond the election timeout, most often the leader. At the end it reads"
-          + " every key, and checks that what the clients saw is linearizable.",
+      "It starts a cluster, and clients read and write. Meanwhile it kills nodes with"
+          + " kill -9 and pauses them beyond the election timeout, most often the leader. At"
+          + " the end it reads every key, and checks that the client history is linearizable.",
       "A run also fails if too little happened: each minute needs 12 leader kills, 4 pauses and"
           + " 20,000 acknowledged operations.",
       "It uses its own directory and ports, apart from the cluster of './apex up', and leaves no"
           + " process behind. See also docs/guides/chaos.md.",
       "",
-      "With --membership two servers join, one leaves, one is killed and replaced, and all restart"
-          + " in turn. No request may fail, and each server must end with its share of the"
-          + " replicas.",
+      "With --membership two servers join, one leaves, one is killed and replaced, and"
+          + " all restart in turn. No request may fail, and the replicas must end up"
+          + " balanced.",
       "",
-      "With --disks it flips, zeroes and swaps sectors, and cuts and deletes files, on running and"
-          + " on killed nodes. Each damage must heal before the next one, without an operator.",
+      "With --disks it corrupts sectors, and truncates and deletes files, on running"
+          + " and killed nodes. Each corruption must be repaired automatically before the"
+          + " next.",
       "",
-      "With --servers it writes to a cluster that runs already, and you break it: kill, pause and"
-          + " restart nodes as you like. At the end it verifies every acknowledged write. Ctrl-C"
-          + " ends it early, with a verdict."
+      "With --servers it writes to an existing cluster, and you inject the faults:"
+          + " kill, pause and restart nodes as you like. At the end it verifies every"
+          + " acknowledged write. Ctrl-C ends it early, with a verdict."
     },
     exitCodeList = {
       "0:The history is linearizable, and enough happened. With --servers: it is linearizable, and"
           + " no acknowledged write is lost.",
-      "1:The history is not linearizable, or the check did not finish in time. Or too little"
-          + " happened, a node ended by itself, or the cluster did not recover. The message says"
-          + " which.",
+      "1:The history is not linearizable, or the check did not finish in time. Or too"
+          + " little happened, a node exited unexpectedly, or the cluster did not recover."
+          + " The message says which.",
       ExitCodes.WRONG_USE_TEXT
     },
     footer = {
@@ -81,16 +82,16 @@ public final class ChaosCommand extends ApexCommand {
       paramLabel = "HOST:PORT",
       converter = AddressConverter.class,
       description =
-          "Nodes of a running cluster, separated by commas; one that answers is enough. Writes to"
-              + " that cluster, and kills nothing.")
+          "Nodes of a running cluster, separated by commas; one reachable node is enough."
+              + " Writes to that cluster, and kills nothing.")
   private List<String> servers = List.of();
 
   @Option(
       names = "--membership",
-      description = "Changes the servers instead of killing leaders. All clients use sessions.")
+      description = "Changes the membership instead of killing leaders. All clients use sessions.")
   private boolean membership;
 
-  @Option(names = "--disks", description = "Damages the nodes' files instead of killing leaders.")
+  @Option(names = "--disks", description = "Corrupts the nodes' files instead of killing leaders.")
   private boolean disks;
 
   @Option(
@@ -167,9 +168,9 @@ public final class ChaosCommand extends ApexCommand {
       paramLabel = "BUG",
       converter = ClientBugName.class,
       description =
-          "Half of the clients do something wrong on purpose, so the run must fail. With"
-              + " retry-under-new-session they send a write without a definite answer again under"
-              + " another session, so it may be applied twice. --sin is a deprecated name.")
+          "Injects a bug into half of the clients, so the run must fail. With"
+              + " retry-under-new-session they retry a write of unknown outcome in another"
+              + " session, so it may be applied twice. --sin is a deprecated name.")
   private @Nullable ClientBug bug;
 
   @Override

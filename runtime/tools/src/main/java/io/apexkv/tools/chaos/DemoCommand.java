@@ -21,8 +21,8 @@ import picocli.CommandLine.Command;
       "While clients write to three nodes, it kills the leader with kill -9, pauses the next one,"
           + " and kills all nodes at once. Then it reads back every acknowledged write, and checks"
           + " the history. On a busy machine it takes longer.",
-      "On a terminal it draws a moving picture; otherwise it prints a line for each event. It uses"
-          + " its own directory and ports, and leaves no process behind."
+      "On a terminal it draws a live chart; otherwise it prints a line for each event."
+          + " It uses its own directory and ports, and leaves no process behind."
     },
     exitCodeList = {
       "0:No acknowledged write is lost, and the history is linearizable.",

@@ -30,8 +30,8 @@ import picocli.CommandLine.Option;
           + " archives. That needs no tool of these languages. --output and --platform pack only"
           + " archives.",
       "",
-      "Unpack an archive anywhere, and run ./apex in its folder. The same sources and the same JDK"
-          + " make the same bytes."
+      "Unpack an archive anywhere, and run ./apex in its folder. Archives are"
+          + " reproducible from the same sources and JDK."
     },
     exitCodeList = {ExitCodes.OK_TEXT, "1:A file could not be written.", ExitCodes.WRONG_USE_TEXT},
     footer = {

@@ -48,7 +48,8 @@ final class CampaignOptions {
       names = MERGE,
       paramLabel = "DIR",
       arity = "1..*",
-      description = "Reports the sum of the campaigns in these folders. --dir keeps the sum.")
+      description =
+          "Merges the campaigns in these folders into one report. --dir saves the result.")
   private List<Path> merged = List.of();
 
   @Option(

@@ -119,7 +119,8 @@ public final class CheckCommand implements Callable<Integer> {
       paramLabel = "SECONDS",
       converter = Durations.InFractionalSeconds.class,
       defaultValue = "60",
-      description = "Time for one file. Then its verdict is unknown. Default: ${DEFAULT-VALUE}.")
+      description =
+          "Timeout per file, after which the verdict is unknown. Default: ${DEFAULT-VALUE}.")
   private double timeLimitSeconds;
 
   @Parameters(

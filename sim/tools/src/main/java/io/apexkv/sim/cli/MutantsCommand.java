@@ -28,7 +28,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "mutants",
     description = {
-      "Plants bugs in the kernel, one at a time. The simulator must find each of them.",
+      "Mutation testing: plants bugs in the kernel, one at a time. The simulator must"
+          + " find each of them.",
       "",
       "Each mutant runs the same seeds until its designated check catches it: then it is killed."
           + " Other failures do not count. Then it runs 50 seeds without the faults that it needs,"

@@ -27,17 +27,17 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     header = "Replays a node's recording in a fresh kernel and compares every effect.",
     description =
-        "Reads a recording made by 'apex node --record FILE' and gives its inputs to a fresh"
-            + " kernel. After each flush it compares the hash of the effects with the recorded"
-            + " hash.",
+        "Reads a recording created by 'apex node --record FILE' and gives its inputs to a"
+            + " fresh kernel. After each flush it compares the hash of the effects with the"
+            + " recorded hash.",
     footerHeading = "%nExample:%n",
     footer = {"  ./apex replay node1.rec"},
     exitCodeOnInvalidInput = ReplayCommand.WRONG_USE,
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       "0:The replay had the same effects.",
-      "1:The effects differ: the recording is of another kernel, or the file is damaged. The"
-          + " command prints the first difference.",
+      "1:The effects differ: the recording is of another kernel, or the file is"
+          + " corrupt. The command prints the first difference.",
       "3:The file can't be read, is not a recording, or is one of an earlier release.",
       "64:Invalid option or argument.",
       "70:A bug in ApexKV. Please report the printed trace."

@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "scenario",
     description = {
-      "Runs scenarios: files that tell step by step what happens to a simulated cluster.",
+      "Runs scenarios: scripted tests of a simulated cluster.",
       "",
       "All checks are on. The command also runs the plans that `./apex sim --seed S --shrink`"
           + " writes.",

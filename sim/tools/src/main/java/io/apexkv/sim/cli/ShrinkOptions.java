@@ -17,8 +17,8 @@ final class ShrinkOptions {
   @Option(
       names = SHRINK,
       description =
-          "Removes from the plan what the failure does not need, and writes the rest as a scenario"
-              + " into the working directory. Failures of determinism are not shrunk.")
+          "Minimizes the failing plan, and writes it as a scenario into the working"
+              + " directory. Failures of determinism are not shrunk.")
   private boolean shrink;
 
   @Option(

@@ -60,8 +60,8 @@ import picocli.CommandLine.Spec;
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       "0:All seeds passed, and the campaign tested enough. --shrink then writes nothing.",
-      "1:A seed failed, its verdict is unknown, the campaign tested too little or could not go"
-          + " on, or the page could not be written.",
+      "1:A seed failed, its verdict is unknown, the campaign tested too little or could"
+          + " not continue, or the page could not be written.",
       "64:Invalid option or argument.",
       "70:A bug in ApexKV. Please report the printed trace."
     },
@@ -102,7 +102,8 @@ public final class SimCommand implements Callable<Integer> {
   @Option(
       names = MEMBERSHIP,
       description =
-          "Lets servers join, leave and die for good in every seed. Default: in some seeds.")
+          "Adds membership changes and permanent server failures to every seed. Default: in"
+              + " some seeds.")
   private boolean membership;
 
   @Option(

@@ -13,7 +13,7 @@ final class RoomMutants {
           225,
           "full-for-good",
           "A disk that was full once counts as full until the next start.",
-          "Deleting keys ends a full disk (healing.md, Room on the disk).",
+          "Deleting keys ends a full disk (healing.md, Disk space).",
           List.of(
               new Edit(
                   PLAN, "missingBytes = Math.max(0,", "missingBytes = Math.max(missingBytes,")),
@@ -25,7 +25,7 @@ final class RoomMutants {
               226,
               "no-room-for-snapshots",
               "The log and new values may take the room that the next snapshots need.",
-              "Snapshots get their room first (healing.md, Room on the disk).",
+              "Snapshots get their room first (healing.md, Disk space).",
               List.of(
                   new Edit(
                       PLAN,

@@ -16,7 +16,7 @@ final class UserMutants {
               260,
               "last-clause-unchecked",
               "The last clause of a transaction is not judged.",
-              "All clauses count, whichever branch runs (users.md, Rights).",
+              "All clauses count, whichever branch runs (users.md, Permissions).",
               List.of(
                   new Edit(
                       GUARD,
@@ -28,7 +28,7 @@ final class UserMutants {
               261,
               "comparison-unchecked",
               "A comparison needs no right, so a user can guess values.",
-              "A comparison needs the right to read (users.md, Rights).",
+              "A comparison needs the right to read (users.md, Permissions).",
               List.of(
                   new Edit(
                       GUARD,
@@ -40,7 +40,7 @@ final class UserMutants {
               262,
               "one-command-unchecked",
               "GET_ITEM needs no right.",
-              "A user reads only keys of its grants (users.md, Rights).",
+              "A user reads only keys of its grants (users.md, Permissions).",
               List.of(
                   new Edit(
                       GUARD,
@@ -52,7 +52,7 @@ final class UserMutants {
               263,
               "watch-unchecked",
               "Whoever may read anything may watch everything.",
-              "A watch must lie within one grant (users.md, Rights).",
+              "A watch must lie within one grant (users.md, Permissions).",
               List.of(
                   new Edit(
                       GUARD,
@@ -64,7 +64,7 @@ final class UserMutants {
               264,
               "scan-judged-by-first-key",
               "A scan that begins within a grant may go on beyond it.",
-              "A scan must lie within one grant (users.md, Rights).",
+              "A scan must lie within one grant (users.md, Permissions).",
               List.of(new Edit(RIGHTS, "&& beginsWithin && endsWithin", "&& beginsWithin")),
               Set.of(),
               Checker.NO_LEAK),
@@ -72,7 +72,7 @@ final class UserMutants {
               265,
               "right-to-shorter-prefix",
               "A grant also counts for the beginning of its prefix.",
-              "A key must have the whole prefix of a grant (users.md, Rights).",
+              "A key must have the whole prefix of a grant (users.md, Permissions).",
               List.of(
                   new Edit(
                       RIGHTS,
@@ -85,7 +85,7 @@ final class UserMutants {
               "lease-by-any-key",
               "A limited user reaches a lease through any of its keys, and so changes keys of"
                   + " others.",
-              "A limited user needs the lease's name (users.md, Rights).",
+              "A limited user needs the lease's name (users.md, Permissions).",
               List.of(
                   new Edit(
                       KERNEL + "state.DraftLeases",
@@ -97,7 +97,8 @@ final class UserMutants {
               267,
               "open-after-restart",
               "A restarted node serves everybody until it has read its users.",
-              "A node that had users serves nobody without them (users.md, When a change holds).",
+              "A node that had users serves nobody without them (users.md, When changes take"
+                  + " effect).",
               List.of(
                   new Edit(
                       KERNEL + "replica.UserService",
@@ -109,7 +110,7 @@ final class UserMutants {
               268,
               "session-of-anybody",
               "A user gets the kept results of the session of another.",
-              "A session belongs to its user (users.md, Rights).",
+              "A session belongs to its user (users.md, Permissions).",
               List.of(new Edit(GUARD, "who.owns(frame.getLong(id))", "true")),
               Set.of(),
               Checker.NO_LEAK),
@@ -117,7 +118,7 @@ final class UserMutants {
               269,
               "watch-outlives-grant",
               "A connection that loses a right stays open, with its watches.",
-              "A connection that loses a right ends (users.md, When a change holds).",
+              "A connection that loses a right ends (users.md, When changes take effect).",
               List.of(
                   new Edit(
                       KERNEL + "commands.Entitlements",
@@ -129,7 +130,7 @@ final class UserMutants {
               270,
               "no-share-of-sessions",
               "One user may take all sessions of a group.",
-              "One caller leaves sessions to others (limits.md, Shares).",
+              "One caller leaves sessions to others (limits.md, Quotas).",
               List.of(new Edit(KERNEL + "replica.NewSessions", "return id != 0", "return false")),
               Set.of(),
               Checker.QUOTAS));
