@@ -10,6 +10,7 @@ import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.raft.GroupSet;
 import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.raft.Groups;
+import io.apexkv.kernel.repair.Healing;
 import io.apexkv.kernel.store.snapshot.Snapshots;
 import io.apexkv.kernel.store.wal.DamagedRange;
 import io.apexkv.kernel.store.wal.ParkedFiles;

@@ -1,27 +1,16 @@
 /**
- * A whole server. {@link io.apexkv.kernel.node.Kernel} makes the parts, gives each input to those
- * that it concerns, and orders a flush. No part knows it. Its comment names the stages of a write.
+ * A whole server. {@link io.apexkv.kernel.node.Kernel} builds the subsystems, dispatches inputs to
+ * them, and orders a <em>flush</em>: the end of a batch of inputs, and the only time at which a
+ * kernel acts on its host.
  *
  * <ul>
- *   <li><b>Groups.</b> {@code GroupMaker} makes and drops them. {@code LogRecovery} gives them the
- *       log at a boot. {@code LogAccess} and {@code SnapshotExchange} join them to the disk.
- *   <li><b>The map.</b> {@code Membership} follows it. {@code Hosting} begins and ends replicas,
- *       {@code MapKeeper} does the leaders' part, and {@code Levels} lets servers be upgraded.
- *   <li><b>The disk.</b> {@code DiskWatch} notices if it is full or hangs. {@code Parking} keeps a
- *       group from holding up the log, and below level 2 {@code Relocation} does. {@code
- *       ClockNotes} saves what tells the downtime.
- *   <li><b>Peers.</b> {@code RollbackGuard} refuses those that are gone or have lost data. {@code
- *       PeerRefusals} decides what to do when this node is refused.
- * </ul>
- *
- * <p>Words:
- *
- * <ul>
- *   <li><b>flush</b>: the end of a batch of inputs. Only there does a kernel act on its host.
- *   <li><b>vacant</b>: a group of which this node has no replica.
- *   <li><b>level</b>: which entries, frames and fields a program understands, or a cluster uses.
- *   <li><b>stranger</b>: a server of another cluster that has the same id.
- *   <li><b>witness</b>: a peer that is proven to mean this node when it refuses it.
+ *   <li><b>Wiring.</b> Each {@code ...Subsystem} constructs its own parts. No part knows its
+ *       subsystem or the kernel.
+ *   <li><b>Raft's storage.</b> {@code LogRecovery} replays the log at startup. {@code LogAccess}
+ *       and {@code SnapshotExchange} connect the groups to the disk.
+ *   <li><b>The disk.</b> {@code DiskWatch} detects a full or stalled disk. {@code Parking} keeps a
+ *       group from blocking log truncation, and below level 2 {@code Relocation} does. {@code
+ *       ClockNotes} persists the clock readings that measure downtime.
  * </ul>
  */
 package io.apexkv.kernel.node;

@@ -13,7 +13,7 @@ final class ChecksumMutants {
               "table-checksum-ignored",
               "A table read accepts a sector with a wrong checksum.",
               new Edit(
-                  "io.apexkv.kernel.store.table.BlockReads",
+                  "io.apexkv.kernel.store.lsm.BlockReader",
                   "!= Sectors.Kind.VALID",
                   "== Sectors.Kind.ZERO")),
           unverified(

@@ -13,7 +13,8 @@ final class LossMutants {
               "A node listens to one that runs on an older copy of its disk.",
               "What a node has acknowledged must not be forgotten: others count on it"
                   + " (disk-format.md).",
-              List.of(new Edit("io.apexkv.kernel.node.HeardPeer", "return loss;", "return \"\";")),
+              List.of(
+                  new Edit("io.apexkv.kernel.cluster.HeardPeer", "return loss;", "return \"\";")),
               Set.of(FaultFamily.BACKUP),
               Checker.LEADER_COMPLETENESS)
           .alsoIn("old-disk-is-refused");
@@ -112,7 +113,7 @@ final class LossMutants {
                       "return mine.isEmpty() ? other.objectionTo(this) : mine;",
                       "return \"\";"),
                   new Edit(
-                      "io.apexkv.kernel.node.PeerRefusals",
+                      "io.apexkv.kernel.cluster.PeerRefusals",
                       "peer.isWitness = other.isWitnessOf(own);",
                       "peer.isWitness = true;")),
               Set.of(FaultFamily.STRANGER),

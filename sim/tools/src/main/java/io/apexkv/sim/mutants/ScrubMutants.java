@@ -12,7 +12,7 @@ final class ScrubMutants {
           "outvoted-replica-stays",
           "A replica keeps its state although a majority has another digest.",
           "A replica that differs from a majority fetches a snapshot (healing.md).",
-          List.of(new Edit("io.apexkv.kernel.node.Digests", "outvoted.add(group);", "")),
+          List.of(new Edit("io.apexkv.kernel.repair.Digests", "outvoted.add(group);", "")),
           Set.of(FaultFamily.DAMAGE),
           Checker.HEALED);
 

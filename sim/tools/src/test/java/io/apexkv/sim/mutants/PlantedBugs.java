@@ -212,8 +212,7 @@ final class PlantedBugs {
   /** A hand-over waits for the answers too, so both waits must go. */
   static final List<Edit> ENDS_WITHOUT_ANSWERING =
       List.of(
-          new Edit(
-              KERNEL + "node.Kernel", " && admission.isIdle() && forwardAnswers.isIdle();", ";"),
+          new Edit(KERNEL + "node.Kernel", " && clients.isIdle();", ";"),
           new Edit(KERNEL + "node.Kernel", " && !groups.isAnyHandingOver()", ""));
 
   // The disk.
@@ -245,10 +244,10 @@ final class PlantedBugs {
       edit("store.wal.LogTruncation", "skipping(skippedBlocks)", "skipping(0)");
 
   static final List<Edit> STAYS_IN_A_SPOILED_FILE =
-      edit("node.LogMending", "wal.leaveSpoiledFile();", "");
+      edit("repair.LogMending", "wal.leaveSpoiledFile();", "");
 
   static final List<Edit> ASKS_NO_GOSSIP =
-      edit("node.ServerLiveness", " && !gossip.mayBeAlive(server)", "");
+      edit("cluster.ServerLiveness", " && !gossip.mayBeAlive(server)", "");
 
   static final List<Edit> NOBODY_IS_DEAD =
       edit("swim.Belief", "? State.DEAD : State.SUSPECT", "? State.SUSPECT : State.SUSPECT");
@@ -294,12 +293,12 @@ final class PlantedBugs {
       List.of(new Edit(KERNEL + "raft.Standing", "newest > log.commitIndex()", "false"));
 
   static final List<Edit> DROPS_WITH_AN_UNSAVED_TERM =
-      List.of(new Edit(KERNEL + "node.Hosting", "isSaved && ", ""));
+      List.of(new Edit(KERNEL + "cluster.Hosting", "isSaved && ", ""));
 
   static final List<Edit> HEARS_GONE_SERVERS =
       List.of(
           new Edit(
-              KERNEL + "node.RollbackGuard",
+              KERNEL + "cluster.RollbackGuard",
               "map.isGone(peer) || (known != null && known.isGone)",
               "false"));
 
@@ -312,7 +311,7 @@ final class PlantedBugs {
 
   /** What the kernel did until seed 8720 was looked at. */
   static final List<Edit> TAKES_ANY_REFUSAL_FOR_ITS_OWN =
-      edit("node.PeerRefusals", "PeerFrame.term(buffer, offset) != life.bootId()", "false");
+      edit("cluster.PeerRefusals", "PeerFrame.term(buffer, offset) != life.bootId()", "false");
 
   /** A group that remembers that it was full, and takes writes under a condition that knows it. */
   private static List<Edit> onceFull(String takes) {

@@ -1,4 +1,4 @@
-package io.apexkv.kernel.node;
+package io.apexkv.kernel.repair;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DamagedPart;
@@ -25,7 +25,7 @@ import java.util.List;
  * <p>A damaged log is cut only when a leader is heard, or an operator has accepted the loss. Until
  * then its bytes may be the only copy, and a cut would be of no use.
  */
-final class LogDoubt {
+public final class LogDoubt {
 
   private final Groups groups;
   private final Wal wal;
@@ -47,7 +47,7 @@ final class LogDoubt {
   /**
    * @param refillCopies is told before the local group loses entries
    */
-  LogDoubt(Config config, Groups groups, Wal wal, Repairs repairs, Runnable refillCopies) {
+  public LogDoubt(Config config, Groups groups, Wal wal, Repairs repairs, Runnable refillCopies) {
     this.groups = groups;
     this.wal = wal;
     this.repairs = repairs;
@@ -56,7 +56,7 @@ final class LogDoubt {
   }
 
   /** The groups have what the disk holds, and take no part yet. */
-  void recovered(long nowNanos) {
+  public void recovered(long nowNanos) {
     hope.renew(nowNanos);
     Group ofMap = groups.find(ClusterMap.GROUP);
     if (ofMap != null) {
@@ -85,7 +85,7 @@ final class LogDoubt {
   }
 
   /** Part of each flush, before the log is staged. */
-  void flush(long nowNanos) {
+  public void flush(long nowNanos) {
     if (damage == null && !wal.notes().isInDoubt()) {
       return;
     }

@@ -1,4 +1,4 @@
-package io.apexkv.kernel.node;
+package io.apexkv.kernel.cluster;
 
 import io.apexkv.kernel.BootId;
 import io.apexkv.kernel.Compatibility;
@@ -25,7 +25,7 @@ import java.nio.ByteBuffer;
  * Compatibility#heldLevel holds} it back. Until then each can go back to the old program. It never
  * falls: a server with an older program halts. A new cluster rises with a majority of its founders.
  */
-final class Levels implements PeerReceiver {
+public final class Levels implements PeerReceiver {
 
   private static final int UNKNOWN = -1;
 
@@ -45,7 +45,7 @@ final class Levels implements PeerReceiver {
 
   private @Nullable ClusterMap lowestOf;
 
-  Levels(Config config, int own, Wal wal, Outbox outbox) {
+  public Levels(Config config, int own, Wal wal, Outbox outbox) {
     this.config = config;
     this.own = own;
     this.wal = wal;
@@ -53,7 +53,7 @@ final class Levels implements PeerReceiver {
     offered = Math.min(own, config.compatibility().heldLevel());
   }
 
-  int offered() {
+  public int offered() {
     return offered;
   }
 
@@ -71,7 +71,7 @@ final class Levels implements PeerReceiver {
   }
 
   /** The peer may come back with another program. */
-  void peerDown(int peer) {
+  public void peerDown(int peer) {
     told.remove(peer);
     lowestOf = null;
   }

@@ -1,4 +1,4 @@
-package io.apexkv.kernel.node;
+package io.apexkv.kernel.cluster;
 
 import io.apexkv.kernel.BootId;
 import io.apexkv.kernel.Claim;
@@ -36,7 +36,7 @@ import java.util.List;
  *                                      servers with its identity count
  * </pre>
  */
-final class PeerRefusals implements PeerReceiver {
+public final class PeerRefusals implements PeerReceiver {
 
   private final Config config;
   private final Lifecycle life;
@@ -48,7 +48,7 @@ final class PeerRefusals implements PeerReceiver {
   private final Levels levels;
   private final Crc crc = new Crc();
 
-  PeerRefusals(
+  public PeerRefusals(
       Config config,
       Lifecycle life,
       TraceQueue traces,
@@ -68,7 +68,7 @@ final class PeerRefusals implements PeerReceiver {
   }
 
   /** What this node says of itself in a handshake. */
-  Claim claim() {
+  public Claim claim() {
     int node = config.node();
     List<Claim.Heard> others = new ArrayList<>();
     for (HeardPeer peer : guard.peers()) {
@@ -100,7 +100,7 @@ final class PeerRefusals implements PeerReceiver {
   }
 
   /** A handshake has ended, with a connection or without. */
-  void greeted(Claim other) {
+  public void greeted(Claim other) {
     HeardPeer peer = guard.find(other.node());
     if (peer == null) {
       return;

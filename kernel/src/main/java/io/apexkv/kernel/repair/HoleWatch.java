@@ -1,4 +1,4 @@
-package io.apexkv.kernel.node;
+package io.apexkv.kernel.repair;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DamagedPart;
@@ -25,7 +25,7 @@ import java.util.List;
  *
  * <p>It needs no timer, because Raft's questions cause a flush each half election timeout.
  */
-final class HoleWatch {
+public final class HoleWatch {
 
   /** A snapshot is much larger than the entries, so they get so many election timeouts first. */
   private static final int ENTRIES_TIMEOUTS = 2;
@@ -57,7 +57,7 @@ final class HoleWatch {
   private final List<Place> lost = new ArrayList<>();
   private final List<Watched> watched = new ArrayList<>();
 
-  HoleWatch(
+  public HoleWatch(
       Timing timing,
       Groups groups,
       Wal wal,
@@ -73,19 +73,19 @@ final class HoleWatch {
   }
 
   /** Recovery steps over a damaged batch. */
-  void batchLost(FileId file, long offset) {
+  public void batchLost(FileId file, long offset) {
     lost.add(new Place(file, offset));
   }
 
   /** That batch had entries of a group. */
-  void hadEntriesOf(long group) {
+  public void hadEntriesOf(long group) {
     if (places.get(group) == null) {
       places.put(group, lost.getLast());
     }
   }
 
   /** The groups have their logs and snapshots. Returns whether the local group has holes. */
-  boolean recovered() {
+  public boolean recovered() {
     boolean isLocalHit = false;
     GroupSet all = groups.all();
     for (int place = all.first(); place >= 0; place = all.next(place)) {

@@ -1,4 +1,4 @@
-package io.apexkv.kernel.node;
+package io.apexkv.kernel.cluster;
 
 import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.KernelClock;
@@ -9,7 +9,7 @@ import io.apexkv.kernel.store.wal.Halt;
 import io.apexkv.kernel.store.wal.Wal;
 
 /** The orderly end of a node: first its log ends, and then the process may. */
-final class OrderlyEnd {
+public final class OrderlyEnd {
 
   private final KernelClock clock;
   private final TraceQueue traces;
@@ -26,7 +26,7 @@ final class OrderlyEnd {
 
   private HaltReason kind = HaltReason.DAMAGE;
 
-  OrderlyEnd(
+  public OrderlyEnd(
       KernelClock clock,
       TraceQueue traces,
       Groups groups,
@@ -42,17 +42,17 @@ final class OrderlyEnd {
   }
 
   /** Whether the node is about to end: it ends its log, and its groups hear nobody any more. */
-  boolean hasBegun() {
+  public boolean hasBegun() {
     return hasBegun;
   }
 
   /** The node was told to stop, and has drained. */
-  void begin() {
+  public void begin() {
     begin(kind, "");
   }
 
   /** The node must halt. Only the first reason counts. */
-  void begin(HaltReason haltKind, String haltReason) {
+  public void begin(HaltReason haltKind, String haltReason) {
     if (!hasBegun) {
       hasBegun = true;
       kind = haltKind;
@@ -63,7 +63,7 @@ final class OrderlyEnd {
   }
 
   /** Goes on, after the log was staged. */
-  void flush() {
+  public void flush() {
     if (hasBegun && (wal.awaitsCut() || (!groups.wantsStage() && wal.idle()))) {
       wal.notes().close();
     }

@@ -1,4 +1,4 @@
-package io.apexkv.kernel.node;
+package io.apexkv.kernel.cluster;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Identity;
@@ -21,7 +21,7 @@ import java.util.List;
  * leads toward their targets, and refuses servers that are gone. In a cluster that was never
  * changed it moves nothing.
  */
-final class Membership {
+public final class Membership {
 
   private final Config config;
   private final Groups groups;
@@ -42,7 +42,7 @@ final class Membership {
   private boolean isAsFounded;
   private long tickAtNanos = TimerQueue.NONE;
 
-  Membership(
+  public Membership(
       Config config,
       Groups groups,
       Wal wal,
@@ -66,7 +66,7 @@ final class Membership {
   }
 
   /** Gossip begins. */
-  void recovered(long nowNanos, long bootCounter) {
+  public void recovered(long nowNanos, long bootCounter) {
     tellGossip();
     gossip.begin(nowNanos, bootCounter);
   }
@@ -83,12 +83,12 @@ final class Membership {
    * Why this node must halt; empty if it may {@link #flush}. A program that knows only half of the
    * map would write it without the rest.
    */
-  String problem() {
+  public String problem() {
     return maps.restoreProblem().isEmpty() ? levels.problem(maps.map()) : maps.restoreProblem();
   }
 
   /** Acts on a new map, and on time. Entries were applied, and the log is not staged yet. */
-  void flush(long nowNanos) {
+  public void flush(long nowNanos) {
     int level = levels.due(maps.map());
     if (level > maps.map().level()) {
       keeper.raiseLevel(level);
@@ -132,7 +132,7 @@ final class Membership {
     }
   }
 
-  long nextDeadlineNanos() {
+  public long nextDeadlineNanos() {
     return tickAtNanos;
   }
 

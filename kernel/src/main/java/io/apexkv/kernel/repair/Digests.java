@@ -1,4 +1,4 @@
-package io.apexkv.kernel.node;
+package io.apexkv.kernel.repair;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DamagedPart;
@@ -31,7 +31,7 @@ import java.util.TreeMap;
  *
  * A digest that is lost or very late is not sent again: the next pass covers its page.
  */
-final class Digests implements PeerReceiver, PageDigest.Listener {
+public final class Digests implements PeerReceiver, PageDigest.Listener {
 
   /** DIGEST: group u64, index u64, term u64, digest u64. */
   private static final int BODY_BYTES = 32;
@@ -66,7 +66,7 @@ final class Digests implements PeerReceiver, PageDigest.Listener {
   /** Groups whose replica here was outvoted since the last flush. */
   private final ArrayDeque<Integer> outvoted = new ArrayDeque<>();
 
-  Digests(
+  public Digests(
       Config config,
       Groups groups,
       Outbox outbox,

@@ -1,4 +1,4 @@
-package io.apexkv.kernel.node;
+package io.apexkv.kernel.repair;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DamagedPart;
@@ -33,7 +33,7 @@ import java.util.ArrayDeque;
  * <p>It asks all connected servers, again and again. It cannot go by the group's configuration or
  * by the map, because either may be what was lost.
  */
-final class LostStates implements PeerReceiver {
+public final class LostStates implements PeerReceiver {
 
   private static final int ROUNDS_IN_TIMEOUT = 4;
 
@@ -56,7 +56,7 @@ final class LostStates implements PeerReceiver {
   private long roundAtNanos = TimerQueue.NONE;
   private boolean wasFetching;
 
-  LostStates(
+  public LostStates(
       Config config,
       KernelClock clock,
       Groups groups,

@@ -1,4 +1,4 @@
-package io.apexkv.kernel.node;
+package io.apexkv.kernel.repair;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DamagedPart;
@@ -38,7 +38,7 @@ import java.util.Objects;
  * <p>A keyspace with R or W of 1 has too few other copies. The local group notes it as lost, so
  * this server stays away for it alone, and the damage stays open until the keyspace is dropped.
  */
-final class Refill implements PeerReceiver {
+public final class Refill implements PeerReceiver {
 
   private enum Step {
     NONE,
@@ -73,7 +73,7 @@ final class Refill implements PeerReceiver {
   /** Whether the damage is reported as open, although there is no step. */
   private boolean awaitsOperator;
 
-  Refill(
+  public Refill(
       Config config,
       KernelClock clock,
       Lifecycle life,

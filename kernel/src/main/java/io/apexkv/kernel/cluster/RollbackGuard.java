@@ -1,4 +1,4 @@
-package io.apexkv.kernel.node;
+package io.apexkv.kernel.cluster;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Member;
@@ -28,7 +28,7 @@ import java.util.function.LongUnaryOperator;
  * If a server comes back with less, nothing that it says counts. It is told so, and {@linkplain
  * PeerRefusals halts}. The same goes for a server that has left the cluster.
  */
-final class RollbackGuard implements PeerGate {
+public final class RollbackGuard implements PeerGate {
 
   /** How often all peers are told the log position, if it has changed. */
   private static final long ANNOUNCE_NANOS = 1_000_000_000L;
@@ -60,7 +60,7 @@ final class RollbackGuard implements PeerGate {
   /**
    * @param durableVersions by group: the version of its last applied entry if that is on disk
    */
-  RollbackGuard(
+  public RollbackGuard(
       Config config,
       TraceQueue traces,
       Wal wal,
@@ -79,7 +79,7 @@ final class RollbackGuard implements PeerGate {
   }
 
   /** Takes over what the disk remembers. */
-  void recovered() {
+  public void recovered() {
     List<Superblock.Voter> saved = wal.notes().voters();
     voters = new HeardPeer[saved.size()];
     for (int i = 0; i < voters.length; i++) {
@@ -88,7 +88,7 @@ final class RollbackGuard implements PeerGate {
   }
 
   /** A connection to a peer came up. */
-  void peerUp(int peer, long bootId) {
+  public void peerUp(int peer, long bootId) {
     if (find(peer) == null) {
       List<HeardPeer> known = new ArrayList<>(List.of(voters));
       boolean isFull = known.size() >= config.members().size() + ClusterMap.MAX_PEERS;
@@ -159,7 +159,7 @@ final class RollbackGuard implements PeerGate {
   }
 
   /** A connection is gone. The peer may come back with another disk, so the next flush saves. */
-  void peerDown() {
+  public void peerDown() {
     saveAtNanos = Long.MIN_VALUE;
   }
 
@@ -195,7 +195,7 @@ final class RollbackGuard implements PeerGate {
   }
 
   /** Tells the log position on each new connection, and to everybody from time to time. */
-  void flush(long nowNanos) {
+  public void flush(long nowNanos) {
     if (nowNanos >= announceAtNanos) {
       announceAtNanos = nowNanos + ANNOUNCE_NANOS;
       announcedPosition = wal.notes().logPosition();
@@ -224,7 +224,7 @@ final class RollbackGuard implements PeerGate {
   }
 
   /** Whether the last that this node knows of a server is that a stranger has taken its place. */
-  boolean isStranger(int peer) {
+  public boolean isStranger(int peer) {
     HeardPeer known = find(peer);
     return known != null && known.strangerBootId != 0 && (known.isIgnored() || !outbox.isUp(peer));
   }

@@ -1,4 +1,4 @@
-package io.apexkv.kernel.node;
+package io.apexkv.kernel.cluster;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Trace;
@@ -25,7 +25,7 @@ import io.apexkv.kernel.wire.Configuration.Row;
  *                 the log says so                     -> has that replica, empty
  * </pre>
  */
-final class Hosting {
+public final class Hosting {
 
   private final Config config;
   private final TraceQueue traces;
@@ -38,7 +38,7 @@ final class Hosting {
   /** Whether some group may need a step. */
   private boolean isPending = true;
 
-  Hosting(
+  public Hosting(
       Config config,
       TraceQueue traces,
       Groups groups,

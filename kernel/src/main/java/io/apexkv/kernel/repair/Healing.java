@@ -1,4 +1,4 @@
-package io.apexkv.kernel.node;
+package io.apexkv.kernel.repair;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DamagedPart;
@@ -27,7 +27,7 @@ import java.nio.ByteBuffer;
  *   only other quorum copies do    refill        Refill
  * </pre>
  */
-final class Healing implements PeerReceiver {
+public final class Healing implements PeerReceiver {
 
   /** Where a snapshot comes from. */
   enum Source {
@@ -46,7 +46,7 @@ final class Healing implements PeerReceiver {
   private final HoleWatch holes;
   private final Repairs repairs;
 
-  Healing(
+  public Healing(
       KernelClock clock,
       Groups groups,
       Wal wal,
@@ -65,12 +65,12 @@ final class Healing implements PeerReceiver {
     this.holes = holes;
   }
 
-  HoleWatch holes() {
+  public HoleWatch holes() {
     return holes;
   }
 
   /** The log is read. A refill that the last boot has not ended begins again. */
-  void recovered() {
+  public void recovered() {
     if (wal.notes().hasLostCopies()) {
       refill();
     }
@@ -81,7 +81,7 @@ final class Healing implements PeerReceiver {
    *
    * @param part as for {@link #lose}
    */
-  Source cover(DamagedPart part, long group, long index) {
+  public Source cover(DamagedPart part, long group, long index) {
     GroupView view = groups.group(group).view();
     if (index <= view.appliedIndex() && !view.isStateLost()) {
       snapshots.want(group, index);
@@ -98,7 +98,7 @@ final class Healing implements PeerReceiver {
    * @param index the last entry that the log cannot give; 0 if it can give all
    * @return false below level 2, where the caller has to halt
    */
-  boolean lose(DamagedPart part, long group, long index) {
+  public boolean lose(DamagedPart part, long group, long index) {
     if (!wal.notes().isAtLevel2()) {
       return false;
     }
@@ -117,7 +117,7 @@ final class Healing implements PeerReceiver {
   }
 
   /** A replica needs a damaged table. If it is the only one, it serves all other keys meanwhile. */
-  void tableDamaged(long group) {
+  public void tableDamaged(long group) {
     if (group != Config.LOCAL_GROUP
         && groups.group(group).view().configuration().rows().size() == 1) {
       repairs.stuck(DamagedPart.TABLE, group);
@@ -127,7 +127,7 @@ final class Healing implements PeerReceiver {
   }
 
   /** Asks the peers for a snapshot that makes all entries of a replica needless. */
-  void askPast(GroupView view) {
+  public void askPast(GroupView view) {
     long index = view.lastIndex();
     states.ask(view, new StateWanted(view.group(), index, view.termAt(index), false));
   }
@@ -137,7 +137,7 @@ final class Healing implements PeerReceiver {
    *
    * @return as {@link #lose}
    */
-  boolean refill() {
+  public boolean refill() {
     if (!wal.notes().isAtLevel2()) {
       return false;
     }
@@ -159,13 +159,13 @@ final class Healing implements PeerReceiver {
   }
 
   /** Entries were applied, and the log is neither staged yet nor ending. */
-  void flush(long nowNanos) {
+  public void flush(long nowNanos) {
     refill.flush(nowNanos);
     states.flush(nowNanos);
     holes.flush(nowNanos);
   }
 
-  long nextDeadlineNanos() {
+  public long nextDeadlineNanos() {
     return groups.isDrained()
         ? Long.MAX_VALUE
         : Math.min(states.nextDeadlineNanos(), refill.nextDeadlineNanos());

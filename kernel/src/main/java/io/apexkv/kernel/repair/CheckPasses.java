@@ -1,4 +1,4 @@
-package io.apexkv.kernel.node;
+package io.apexkv.kernel.repair;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.KernelClock;
@@ -20,7 +20,7 @@ import java.nio.ByteBuffer;
  * in each period of the scrub. Every replica follows the pass as it applies them, so a new leader
  * goes on where the last one was. Between two entries a group rests.
  */
-final class CheckPasses {
+public final class CheckPasses {
 
   /** A pass takes half its period at most, and no longer than this for a page. */
   private static final int MOST_PAUSE_TIMEOUTS = 100;
@@ -54,7 +54,7 @@ final class CheckPasses {
   private final TimerQueue timers = new TimerQueue();
   private boolean isAnyDemanded;
 
-  CheckPasses(Config config, KernelClock clock, GroupServices services, MapService maps) {
+  public CheckPasses(Config config, KernelClock clock, GroupServices services, MapService maps) {
     knobs = config.knobs();
     timing = config.timing();
     this.clock = clock;

@@ -1,4 +1,4 @@
-package io.apexkv.kernel.node;
+package io.apexkv.kernel.repair;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.base.Nullable;
@@ -20,7 +20,7 @@ import java.nio.ByteBuffer;
  * before. So the server sends a ticket to the leader of group 0. That leader appends a map with the
  * next epochs, and names the entry. If this very entry commits, it is behind all earlier maps.
  */
-final class NewEpochs implements PeerReceiver {
+public final class NewEpochs implements PeerReceiver {
 
   private static final int WANTED_BYTES = 16;
   private static final int BEGUN_BYTES = 32;
@@ -42,7 +42,7 @@ final class NewEpochs implements PeerReceiver {
   private long term;
   private long askAtNanos = Long.MIN_VALUE;
 
-  NewEpochs(Config config, Groups groups, MapService maps, Outbox outbox) {
+  public NewEpochs(Config config, Groups groups, MapService maps, Outbox outbox) {
     node = config.node();
     timeoutNanos = config.timing().electionTimeoutNanos();
     this.groups = groups;

@@ -1,4 +1,4 @@
-package io.apexkv.kernel.node;
+package io.apexkv.kernel.cluster;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.KernelClock;
@@ -16,7 +16,7 @@ import io.apexkv.kernel.store.Slabs;
 import io.apexkv.kernel.store.lsm.LsmStore;
 
 /** Makes the groups of a node, each with an empty engine, and drops their replicas. */
-final class GroupMaker {
+public final class GroupMaker {
 
   private static final int PURPOSE_TABLES = 0x7AB1E;
 
@@ -31,7 +31,7 @@ final class GroupMaker {
   private final int maxValueBytes;
   private boolean hasVacated;
 
-  GroupMaker(
+  public GroupMaker(
       Limits limits,
       long seed,
       KernelClock clock,
@@ -53,7 +53,7 @@ final class GroupMaker {
   }
 
   /** A group, which is made if this is its first use. */
-  Group group(long id) {
+  public Group group(long id) {
     Group group = groups.find(id);
     return group == null ? fill(groups.create(clock.nowNanos(), id)) : group;
   }
@@ -67,7 +67,7 @@ final class GroupMaker {
   }
 
   /** Whether that has happened since this was last asked. */
-  boolean takeVacated() {
+  public boolean takeVacated() {
     boolean had = hasVacated;
     hasVacated = false;
     return had;

@@ -1,4 +1,4 @@
-package io.apexkv.kernel.node;
+package io.apexkv.kernel.cluster;
 
 import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.map.ClusterMap;
@@ -14,7 +14,7 @@ import io.apexkv.kernel.store.Slabs;
 import io.apexkv.kernel.swim.Gossip;
 
 /** How the servers seem to the leader of group 0. */
-final class ServerLiveness implements Liveness.Seen {
+public final class ServerLiveness implements Liveness.Seen {
 
   private static final long NANOS_PER_MILLI = 1_000_000;
 
@@ -27,7 +27,7 @@ final class ServerLiveness implements Liveness.Seen {
   private final Slabs slabs;
   private final DiskRoom disk;
 
-  ServerLiveness(
+  public ServerLiveness(
       int node,
       KernelClock clock,
       Groups groups,

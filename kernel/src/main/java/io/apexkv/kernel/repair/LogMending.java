@@ -1,4 +1,4 @@
-package io.apexkv.kernel.node;
+package io.apexkv.kernel.repair;
 
 import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.HaltReason;
@@ -28,7 +28,7 @@ import io.apexkv.kernel.store.wal.Wal;
  *   not applied, unreadable     gives up its state, and fetches a peer's
  * </pre>
  */
-final class LogMending {
+public final class LogMending {
 
   private final Groups groups;
   private final Wal wal;
@@ -45,7 +45,7 @@ final class LogMending {
 
   private long lookAtNanos = TimerQueue.NONE;
 
-  LogMending(
+  public LogMending(
       Timing timing,
       Groups groups,
       Wal wal,

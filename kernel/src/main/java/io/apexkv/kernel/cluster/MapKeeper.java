@@ -1,4 +1,4 @@
-package io.apexkv.kernel.node;
+package io.apexkv.kernel.cluster;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.KernelClock;
@@ -31,7 +31,7 @@ import java.util.List;
  * reports. The leader of group 0 takes the reports in, lets the {@link Rebalancer} mend what is
  * wrong, and raises the cluster's level.
  */
-final class MapKeeper implements PeerReceiver {
+public final class MapKeeper implements PeerReceiver {
 
   private final Config config;
   private final KernelClock clock;
@@ -45,7 +45,7 @@ final class MapKeeper implements PeerReceiver {
   /** By group: the newest configuration that was reported since the last tick. */
   private final LongMap<Configuration> reports = new LongMap<>();
 
-  MapKeeper(
+  public MapKeeper(
       Config config,
       KernelClock clock,
       Groups groups,

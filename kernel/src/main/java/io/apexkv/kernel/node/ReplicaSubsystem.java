@@ -1,0 +1,85 @@
+package io.apexkv.kernel.node;
+
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.Lifecycle;
+import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.TraceQueue;
+import io.apexkv.kernel.cluster.GroupMaker;
+import io.apexkv.kernel.peer.Outbox;
+import io.apexkv.kernel.replica.Appliers;
+import io.apexkv.kernel.replica.Budgets;
+import io.apexkv.kernel.replica.Gate;
+import io.apexkv.kernel.replica.GroupServices;
+import io.apexkv.kernel.replica.Histories;
+import io.apexkv.kernel.replica.KeyspaceService;
+import io.apexkv.kernel.replica.LogPace;
+import io.apexkv.kernel.replica.MapService;
+import io.apexkv.kernel.replica.UserService;
+import io.apexkv.kernel.store.EngineFactory;
+import io.apexkv.kernel.store.Slabs;
+
+/**
+ * The state machines of a node's groups: partitions, the cluster map, users and quorum keyspaces.
+ */
+final class ReplicaSubsystem {
+
+  final LogPace pace;
+  final Appliers appliers;
+  final Histories histories;
+  final GroupServices services;
+  final MapService maps;
+  final UserService users;
+  final KeyspaceService keyspaces;
+  final GroupMaker maker;
+
+  ReplicaSubsystem(
+      NodeContext node,
+      StorageSubsystem storage,
+      RaftSubsystem raft,
+      ClientSubsystem clients,
+      EngineFactory engines) {
+    Config config = node.config();
+    KernelClock clock = node.clock();
+    Lifecycle life = node.life();
+    TraceQueue traces = node.traces();
+    Slabs slabs = storage.slabs;
+    Outbox outbox = raft.outbox;
+    Limits limits = config.limits();
+    Budgets budgets =
+        new Budgets(limits, node.pools(), traces, raft.log, storage.snapshots, raft.lags);
+    pace = budgets.pace();
+    Gate.Maker gates = new Gate.Maker(config, clock, life, slabs, budgets);
+    appliers = new Appliers(clock, raft.groups, raft.log, storage.snapshots, slabs);
+    histories =
+        new Histories(config.placement(), clock, node.pools().memory(), clients.link, outbox);
+    services =
+        new GroupServices(
+            config,
+            clock,
+            traces,
+            slabs,
+            gates,
+            appliers,
+            histories,
+            clients.admission,
+            clients.answers,
+            clients.forwards);
+    maps = new MapService(config, clock, life, traces, outbox, services);
+    users = new UserService(services, maps, life);
+    keyspaces =
+        new KeyspaceService(
+            config, clock, life, traces, outbox, clients.kept, clients.scratch, services, maps);
+    maker =
+        new GroupMaker(
+            limits,
+            node.seed(),
+            clock,
+            slabs,
+            engines,
+            storage.tiers,
+            raft.groups,
+            services,
+            keyspaces);
+  }
+}

@@ -1,0 +1,203 @@
+package io.apexkv.kernel.node;
+
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.Host;
+import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Lifecycle;
+import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.TraceQueue;
+import io.apexkv.kernel.clients.Admission;
+import io.apexkv.kernel.clients.Answers;
+import io.apexkv.kernel.clients.Metrics;
+import io.apexkv.kernel.commands.BackupRequests;
+import io.apexkv.kernel.commands.ClusterRequests;
+import io.apexkv.kernel.commands.CommandHandler;
+import io.apexkv.kernel.commands.Descriptions;
+import io.apexkv.kernel.commands.Entitlements;
+import io.apexkv.kernel.commands.FlatBackups;
+import io.apexkv.kernel.commands.Guard;
+import io.apexkv.kernel.commands.KeyRequests;
+import io.apexkv.kernel.commands.KeyspaceRequests;
+import io.apexkv.kernel.commands.RepairRequests;
+import io.apexkv.kernel.commands.Requests;
+import io.apexkv.kernel.commands.RescueRequests;
+import io.apexkv.kernel.commands.RevisionRequests;
+import io.apexkv.kernel.commands.SessionRequests;
+import io.apexkv.kernel.commands.UserRequests;
+import io.apexkv.kernel.commands.WatchService;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.replica.GroupServices;
+import io.apexkv.kernel.replica.MapService;
+import io.apexkv.kernel.replica.UserService;
+import io.apexkv.kernel.route.Forwards;
+import io.apexkv.kernel.route.HeldRequests;
+import io.apexkv.kernel.route.Intake;
+import io.apexkv.kernel.route.ReplicaReads;
+import io.apexkv.kernel.route.Routes;
+import io.apexkv.kernel.store.lsm.LsmStore;
+import java.util.List;
+
+/** Parses and routes requests, and serves them in each flush. */
+final class RequestSubsystem {
+
+  private final HeldRequests held;
+  private final ReplicaReads replicaReads;
+  final Intake intake;
+  final WatchService watches;
+  final Entitlements entitlements;
+  final Requests requests;
+  private final NodeContext node;
+  private final StorageSubsystem storage;
+  private final ClientSubsystem clients;
+  private final ReplicaSubsystem replicas;
+
+  RequestSubsystem(
+      NodeContext node,
+      StorageSubsystem storage,
+      RaftSubsystem raft,
+      ClientSubsystem clients,
+      ReplicaSubsystem replicas,
+      RepairSubsystem repair,
+      ClusterSubsystem cluster) {
+    this.node = node;
+    this.storage = storage;
+    this.clients = clients;
+    this.replicas = replicas;
+    Config config = node.config();
+    KernelClock clock = node.clock();
+    Lifecycle life = node.life();
+    TraceQueue traces = node.traces();
+    LsmStore tiers = storage.tiers;
+    Admission admission = clients.admission;
+    Answers answers = clients.answers;
+    Forwards forwards = clients.forwards;
+    GroupServices services = replicas.services;
+    MapService maps = replicas.maps;
+    UserService users = replicas.users;
+    Limits limits = config.limits();
+    held =
+        new HeldRequests(
+            clock,
+            traces,
+            services,
+            replicas.pace,
+            clients.kept,
+            clients.scratch,
+            admission,
+            answers);
+    replicaReads =
+        new ReplicaReads(config.timing(), clock, life, services, clients.link, admission);
+    intake = new Intake(clock, life, node.pools(), admission, forwards, replicas.pace);
+    Routes routes = new Routes(life, traces, services, maps, forwards, held, admission, answers);
+
+    Runnable beginMap = () -> replicas.maker.group(ClusterMap.GROUP);
+    Metrics metrics = admission.metrics();
+    int offered = cluster.levels.offered();
+    watches =
+        new WatchService(
+            config, clock, life, admission, answers, clients.replies, routes, replicas.histories);
+    entitlements = new Entitlements(users, admission, clients.order, watches);
+    KeyRequests keys = new KeyRequests(config, traces, answers, maps, routes, replicaReads);
+    List<CommandHandler> others =
+        List.of(
+            new RevisionRequests(limits, answers, maps, routes, keys),
+            new KeyspaceRequests(config, life, admission, answers, maps, replicas.keyspaces),
+            new SessionRequests(limits, node.seed(), life, admission, answers, routes, users),
+            new UserRequests(limits, life, answers, routes, maps, users),
+            watches,
+            new RepairRequests(
+                life,
+                answers,
+                raft.lags,
+                storage.diskWatch,
+                node.repairs(),
+                tiers::report,
+                repair.scrubs::demand),
+            new Descriptions(
+                config, clock, life, answers, metrics, services, maps, raft.log, storage.snapshots),
+            new BackupRequests(
+                clock,
+                life,
+                admission,
+                answers,
+                routes,
+                storage.snapshots,
+                tiers.transfers(),
+                new FlatBackups(config.timing(), clock, answers, tiers.legacyBackups()),
+                raft.transfers),
+            new ClusterRequests(
+                clock,
+                life,
+                answers,
+                routes,
+                maps,
+                cluster.gossip,
+                cluster.liveness,
+                offered,
+                beginMap,
+                cluster.refusals::claim),
+            new RescueRequests(
+                config, clock, life, traces, answers, services, maps, raft.log, beginMap));
+    Guard guard = new Guard(limits, maps, users);
+    requests =
+        new Requests(clock, life, admission, answers, forwards, replicaReads, guard, keys, others);
+  }
+
+  /** Applies, answers and gives up what is due; returns whether there is more to do at once. */
+  boolean serve(Host host) {
+    clients.replies.beginFlush(host);
+    clients.forwardAnswers.flush();
+    storage.tiers.poll(node.clock().nowNanos(), storage.wal.notes().isDurablyAtLevel2());
+    replicas.appliers.beginFlush();
+    held.flush(requests);
+    replicaReads.flush(requests);
+    clients.forwards.flush(requests);
+    int budgetBytes = node.config().knobs().get(Knob.APPLY_BYTES);
+    int usedBytes = replicas.appliers.run(budgetBytes);
+    if (replicaReads.release()) {
+      usedBytes += replicas.appliers.run(budgetBytes - usedBytes);
+    }
+    storage.diskKeeper.applied(usedBytes);
+    refreshGroupZero();
+    watches.flush();
+    boolean hasReads = replicas.services.revisionReads().flush();
+    serveIfReady();
+    if (replicas.keyspaces.wantsGroup()) {
+      replicas.maker.group(Config.LOCAL_GROUP);
+    }
+    replicas.keyspaces.flush();
+    boolean isClearing = replicas.appliers.endFlush();
+    boolean madeRoom = usedBytes > 0 && !held.isEmpty();
+    return !node.config().knobs().allows(Knob.APPLY_BYTES, usedBytes)
+        || madeRoom
+        || isClearing
+        || hasReads;
+  }
+
+  void refreshGroupZero() {
+    replicas.maps.refresh();
+    replicas.users.refresh();
+    entitlements.refresh();
+  }
+
+  /** A server that has joined needs a map that knows it. */
+  void serveIfReady() {
+    if (replicas.maps.knowsThisServer()) {
+      node.life().serve();
+    }
+  }
+
+  long nextDeadlineNanos() {
+    long nowNanos = node.clock().nowNanos();
+    long deadline =
+        Math.min(clients.forwards.nextDeadlineNanos(nowNanos), held.nextDeadlineNanos());
+    deadline = Math.min(deadline, replicaReads.nextDeadlineNanos());
+    deadline = Math.min(deadline, clients.forwardAnswers.nextDeadlineNanos(nowNanos));
+    deadline = Math.min(deadline, replicas.pace.nextDeadlineNanos(nowNanos));
+    deadline = Math.min(deadline, replicas.appliers.nextDeadlineNanos());
+    deadline = Math.min(deadline, replicas.services.revisionReads().nextDeadlineNanos());
+    return Math.min(
+        deadline, Math.min(watches.nextDeadlineNanos(), replicas.keyspaces.nextDeadlineNanos()));
+  }
+}

@@ -1,0 +1,77 @@
+package io.apexkv.kernel.node;
+
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.Repairs;
+import io.apexkv.kernel.TraceQueue;
+import io.apexkv.kernel.raft.Groups;
+import io.apexkv.kernel.store.Slabs;
+import io.apexkv.kernel.store.lsm.LsmStore;
+import io.apexkv.kernel.store.snapshot.Snapshots;
+import io.apexkv.kernel.store.wal.Disk;
+import io.apexkv.kernel.store.wal.Halt;
+import io.apexkv.kernel.store.wal.Wal;
+import io.apexkv.kernel.store.wal.WalListener;
+import java.util.function.Supplier;
+
+/** A node's memory and files: the write-ahead log, snapshots, the LSM tree and disk space. */
+final class StorageSubsystem {
+
+  final Slabs slabs;
+  final Disk disk;
+  final Wal wal;
+  final Snapshots snapshots;
+  final LsmStore tiers;
+  final DiskWatch diskWatch;
+  final DiskKeeper diskKeeper;
+
+  StorageSubsystem(NodeContext node, Supplier<Groups> raftGroups, Listener listener) {
+    Config config = node.config();
+    TraceQueue traces = node.traces();
+    Repairs repairs = node.repairs();
+    slabs = new Slabs(config.memory(), node.pools().valueChunks(), node.pools().reservedBytes());
+    disk = new Disk();
+    wal = new Wal(config, disk, listener, repairs, listener);
+    snapshots = new Snapshots(config, disk, wal, traces, repairs, listener, listener);
+    DiskPlan plan = new DiskPlan(config.limits());
+    diskKeeper =
+        new DiskKeeper(
+            config,
+            node.life(),
+            plan,
+            disk,
+            wal,
+            snapshots.space(),
+            raftGroups,
+            this::tiers,
+            listener);
+    snapshots.files().getRoomFrom(diskKeeper);
+    tiers =
+        new LsmStore(
+            config,
+            node.seed(),
+            node.clock(),
+            disk,
+            slabs,
+            snapshots,
+            diskKeeper,
+            traces,
+            repairs,
+            listener,
+            listener);
+    snapshots.keepTablesIn(tiers);
+    diskWatch =
+        new DiskWatch(config.limits(), plan, node.life(), traces, wal, snapshots, raftGroups);
+  }
+
+  private LsmStore tiers() {
+    return tiers;
+  }
+
+  long nextDeadlineNanos(long nowNanos) {
+    long deadline = Math.min(snapshots.nextDeadlineNanos(nowNanos), tiers.nextDeadlineNanos());
+    return Math.min(deadline, Math.min(diskWatch.nextDeadlineNanos(), wal.nextDeadlineNanos()));
+  }
+
+  /** Receives the storage events that other subsystems act on. */
+  interface Listener extends Halt, WalListener, Snapshots.Losses, LsmStore.CorruptionListener {}
+}
