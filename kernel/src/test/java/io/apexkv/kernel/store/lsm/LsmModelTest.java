@@ -113,6 +113,20 @@ final class LsmModelTest {
     driver.finish();
   }
 
+  /** The renewal starts in the memtable, and must find the remaining keys in a table. */
+  @Example
+  void aFlushOvertakesTheRenewalOfALease() {
+    Driver driver = new Driver(new Setup(1, 1 << 20, 4 << 10, false, 2));
+    Action put = new Action(Kind.PUT_LEASED, 0, 2000, 10);
+    for (int i = 0; i < put.count(); i++) {
+      driver.write(put, key(i), 1);
+    }
+    assertEquals(0, driver.lsm.report().tables());
+    driver.run(new Action(Kind.RENEW, 0, 1, 0));
+    assertTrue(driver.lsm.report().tables() > 0);
+    driver.finish();
+  }
+
   @Example
   void aCorruptSectorFailsOnlyTheReadsThatNeedIt() {
     Driver driver = new Driver(new Setup(1, 64 << 10, 4 << 10, false, 2));
