@@ -145,17 +145,18 @@ final class TableMutants {
 
   private static final Mutant LEASE_MISSES_COLD_KEYS =
       new Mutant(
-          250,
-          "lease-misses-cold-keys",
-          "Only the keys in memory are renewed or revoked with their lease.",
-          "A lease finds its keys in the lists (tables.md, Expiry, leases and locks).",
-          List.of(
-              new Edit(
-                  STORE + "ExpiryCursor",
-                  "merged == null && tables != null",
-                  "merged == null && tables != null && lease == Items.NO_LEASE")),
-          Set.of(),
-          Checker.STATE_DIGEST);
+              250,
+              "lease-misses-cold-keys",
+              "Only the keys in memory are renewed or revoked with their lease.",
+              "A lease finds its keys in the lists (tables.md, Expiry, leases and locks).",
+              List.of(
+                  new Edit(
+                      STORE + "ExpiryCursor",
+                      "merged == null && tables != null",
+                      "merged == null && tables != null && lease == Items.NO_LEASE")),
+              Set.of(),
+              Checker.STATE_DIGEST)
+          .alsoIn("leased-keys-are-flushed");
 
   private static final Mutant COPIES_NOT_LISTED =
       new Mutant(
