@@ -3,10 +3,9 @@ package io.apexkv.kernel;
 import io.apexkv.kernel.wire.ClusterLevel;
 
 /**
- * What a node does for the programs of earlier releases.
+ * A node's settings for backward compatibility with earlier releases.
  *
- * @param heldLevel the cluster's level does not rise above this one, so that servers can go back to
- *     an older program
+ * @param heldLevel the maximum cluster level, so that servers can still be downgraded
  * @param oldClients whether the node serves clients that read only version 1 of DESCRIPTION
  */
 public record Compatibility(int heldLevel, boolean oldClients) {
@@ -23,7 +22,7 @@ public record Compatibility(int heldLevel, boolean oldClients) {
    */
   public static final int PROGRAM_LEVEL = ClusterLevel.TWO;
 
-  /** The level rises as far as the programs allow, and clients are not old. */
+  /** No cap on the cluster level, and no support for old clients. */
   public static final Compatibility DEFAULT = new Compatibility(Integer.MAX_VALUE, false);
 
   public Compatibility {

@@ -34,7 +34,7 @@ public record Config(
     String diskMode,
     boolean joined,
     Compatibility compatibility,
-    Spilling spilling,
+    MemtableFlushPolicy spilling,
     Knobs knobs) {
 
   /** Most groups of a cluster, a bound on tables that have a row for each. */
@@ -102,7 +102,7 @@ public record Config(
         diskMode,
         joined,
         compatibility,
-        Spilling.NEVER);
+        MemtableFlushPolicy.NEVER);
   }
 
   /** The config of a node with the default knobs. */
@@ -118,7 +118,7 @@ public record Config(
       String diskMode,
       boolean joined,
       Compatibility compatibility,
-      Spilling spilling) {
+      MemtableFlushPolicy spilling) {
     this(
         cluster,
         node,
@@ -259,7 +259,7 @@ public record Config(
   }
 
   /** The same with another rule for when keys leave memory. */
-  public Config with(Spilling other) {
+  public Config with(MemtableFlushPolicy other) {
     return with(memory, compatibility, other, knobs);
   }
 
@@ -274,7 +274,10 @@ public record Config(
   }
 
   private Config with(
-      Memory newMemory, Compatibility newCompatibility, Spilling newSpilling, Knobs newKnobs) {
+      Memory newMemory,
+      Compatibility newCompatibility,
+      MemtableFlushPolicy newSpilling,
+      Knobs newKnobs) {
     return new Config(
         cluster,
         node,

@@ -1,10 +1,12 @@
 package io.apexkv.kernel;
 
-/** What can be damaged on a node. Descriptions carry the ordinal, so new parts go to the end. */
+/**
+ * The kinds of data that can be corrupt on a node. Ordinals are on the wire, so append new kinds.
+ */
 public enum DamagedPart {
   /** A copy of the superblock. It belongs to the whole node. */
   SUPERBLOCK("superblock"),
-  /** The log. With group 0 it is that of the whole node, else that group's entries in it. */
+  /** The WAL: all of it if the group is 0, else that group's entries. */
   LOG("log"),
   /** The snapshot of a group. */
   SNAPSHOT("snapshot"),
@@ -14,7 +16,7 @@ public enum DamagedPart {
   LOCAL_GROUP("quorum copies"),
   /** The keys of a replica, which differ from those of a majority. */
   STATE("state"),
-  /** A file with keys of a group that have left memory. */
+  /** An SSTable. */
   TABLE("table");
 
   private final String label;
@@ -23,7 +25,7 @@ public enum DamagedPart {
     this.label = label;
   }
 
-  /** Its name for people. */
+  /** The human-readable name. */
   public String label() {
     return label;
   }

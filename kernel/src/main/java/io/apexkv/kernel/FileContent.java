@@ -3,13 +3,15 @@ package io.apexkv.kernel;
 import io.apexkv.kernel.base.Bytes;
 import java.nio.ByteBuffer;
 
-/** What a new file holds. The host may ask for it on any thread, but on one at a time. */
+/**
+ * Supplies a new file's initial content. The host may call it on any thread, but not concurrently.
+ */
 @FunctionalInterface
 public interface FileContent {
 
   FileContent ZEROS = (fileOffset, buffer, length) -> Bytes.zero(buffer, 0, length);
 
-  /** Zeros that the host need not write. So a later write into the file may find no room. */
+  /** Zeros that the host need not write, so a later write to the file may find the disk full. */
   FileContent UNWRITTEN = (fileOffset, buffer, length) -> Bytes.zero(buffer, 0, length);
 
   /**

@@ -4,7 +4,7 @@ import io.apexkv.kernel.base.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A few ranges of log indexes that do not overlap, each with a number. Nearly always empty. */
+/** A small map from disjoint ranges of log indexes to values. Nearly always empty. */
 public final class IndexRanges {
 
   /** From {@code first} to {@code last}, both included. */
@@ -29,7 +29,7 @@ public final class IndexRanges {
     return place < ranges.size() ? ranges.get(place) : null;
   }
 
-  /** Gives these indexes a value, whatever they had. */
+  /** Sets the value of these indexes, replacing any previous value. */
   public void put(long first, long last, long value) {
     Range before = at(first - 1);
     Range behind = at(last + 1);

@@ -35,9 +35,10 @@ public interface Inputs {
 
   /**
    * A peer has made a claim in a handshake, and has proved the cluster key. If there is no {@link
-   * Claim#objection}, this comes right after {@link #peerUp}; otherwise no connection follows.
+   * HandshakeClaim#rejectionReason}, this comes right after {@link #peerUp}; otherwise no
+   * connection follows.
    */
-  default void greeted(long nowNanos, Claim peer) {}
+  default void greeted(long nowNanos, HandshakeClaim peer) {}
 
   /** The connection to a peer is gone; frames given to it may or may not arrive. */
   void peerDown(long nowNanos, int peer);
@@ -107,7 +108,7 @@ public interface Inputs {
   long bootId();
 
   /** What handshakes claim once there is a {@link #bootId}; null if they claim nothing. */
-  default @Nullable Claim claim() {
+  default @Nullable HandshakeClaim claim() {
     return null;
   }
 }

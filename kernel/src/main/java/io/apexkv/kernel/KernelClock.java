@@ -1,9 +1,9 @@
 package io.apexkv.kernel;
 
-/** The time of the input that is being handled. Parts read it; only the kernel has its setter. */
+/** The time of the input being handled. Components read it; only the kernel can set it. */
 public final class KernelClock {
 
-  /** Owns a clock. */
+  /** Write access to a clock. */
   public static final class Setter {
     private final KernelClock clock = new KernelClock();
 

@@ -1,18 +1,18 @@
 package io.apexkv.kernel;
 
-/** How far a process has come. Parts read it, and the kernel moves it on. */
+/** A node's lifecycle state: recovering, serving or stopping. Only the kernel advances it. */
 public final class Lifecycle {
 
   private NodeState state = NodeState.RECOVERING;
   private long bootedNanos;
   private long bootId;
 
-  /** The node's first moment. */
+  /** Records the boot time. */
   public void booted(long nowNanos) {
     bootedNanos = nowNanos;
   }
 
-  /** The log is read. */
+  /** Records that log recovery has finished. */
   public void recovered(long id) {
     bootId = id;
   }
@@ -35,7 +35,7 @@ public final class Lifecycle {
     return state == NodeState.SERVING;
   }
 
-  /** Whether the log is read. A server that has joined serves only when it has the map, too. */
+  /** Whether log recovery has finished. A server that has joined also needs the map to serve. */
   public boolean isRecovered() {
     return bootId != 0;
   }

@@ -1,56 +1,58 @@
 package io.apexkv.kernel;
 
 /**
- * Whom a host has found at the other end of a client's connection.
+ * The identity of a client connection, as authenticated by the host.
  *
  * @param user {@link #DEFAULT_USER}, {@link #SERVER}, or the id of a user who has logged in
- * @param secret the id of the secret with which that user did; else 0
- * @param place equal for the callers of one address, and not 0; 0 if the host knows none
- * @param isTranslated whether the host makes its frames from those of another protocol. Then the
- *     host sees to it that the client names no hidden key, and checks the keys of a LONG_TXN
+ * @param secret the id of the secret used to log in; else 0
+ * @param addressId equal and nonzero for all callers from one address; 0 if it is unknown
+ * @param isTranslated whether the host translates the frames from another protocol. The host then
+ *     ensures that the client names no hidden key, and checks the keys of a LONG_TXN
  */
-public record Principal(int user, long secret, int place, boolean isTranslated) {
+public record Principal(int user, long secret, int addressId, boolean isTranslated) {
 
-  /** Whoever has not logged in. */
+  /** The user of unauthenticated clients. */
   public static final int DEFAULT_USER = 0;
 
-  /** The bits of a {@link #share}. The id of a session ends with that of its owner. */
-  public static final int SHARE_BITS = 24;
+  /** The width of a {@link #quotaKey}. The low bits of a session id are its owner's quota key. */
+  public static final int QUOTA_KEY_BITS = 24;
 
-  /** The bit that all shares of the default user have. */
-  public static final int ANONYMOUS = 1 << (SHARE_BITS - 1);
+  /** The bit that is set in all quota keys of the default user. */
+  public static final int ANONYMOUS = 1 << (QUOTA_KEY_BITS - 1);
 
-  /** Whoever has proved the cluster key. It may do everything, and is above the id of each user. */
+  /** A caller authenticated by the cluster key. It has all permissions and the highest user id. */
   public static final int SERVER = ANONYMOUS - 1;
 
-  /** Of a connection about which the host has said nothing. */
+  /** The principal of a connection that the host has not identified. */
   public static final Principal UNKNOWN = new Principal(DEFAULT_USER, 0, 0, false);
 
-  /** One share may take so many times what it leaves free. */
-  private static final int TIMES_THE_REST = 3;
+  /** One caller may use at most this multiple of the capacity that it leaves free. */
+  private static final int MAX_USED_TO_FREE_RATIO = 3;
 
-  /** For whom its watches, sessions, results and fetches count: its user, or else its place. */
-  public int share() {
-    return user == DEFAULT_USER ? ANONYMOUS | (place & SERVER) : user;
+  /**
+   * The quota that watches, sessions, results and fetches count against: by user, else by address.
+   */
+  public int quotaKey() {
+    return user == DEFAULT_USER ? ANONYMOUS | (addressId & SERVER) : user;
   }
 
-  /** The share of a session's owner. */
-  public static int shareOf(long session) {
-    return (int) session & ((1 << SHARE_BITS) - 1);
+  /** The quota key of a session's owner. */
+  public static int quotaKeyOf(long session) {
+    return (int) session & ((1 << QUOTA_KEY_BITS) - 1);
   }
 
   /** Whether a session is this user's. */
   public boolean owns(long session) {
-    return user == DEFAULT_USER ? (session & ANONYMOUS) != 0 : shareOf(session) == user;
+    return user == DEFAULT_USER ? (session & ANONYMOUS) != 0 : quotaKeyOf(session) == user;
   }
 
-  /** Whether a share has a bound. Servers have none, nor callers that can't be told apart. */
-  public static boolean isBounded(int share) {
-    return share != SERVER && share != ANONYMOUS;
+  /** Whether a quota applies. Servers and indistinguishable callers have none. */
+  public static boolean isBounded(int quotaKey) {
+    return quotaKey != SERVER && quotaKey != ANONYMOUS;
   }
 
-  /** Whether a share must take no more of something, so that others still find some. */
-  public static boolean hasEnough(int share, long held, long free) {
-    return isBounded(share) && held > 0 && held + 1 > TIMES_THE_REST * (free - 1);
+  /** Whether a caller has reached its quota of a resource, and must leave the rest for others. */
+  public static boolean isQuotaReached(int quotaKey, long held, long free) {
+    return isBounded(quotaKey) && held > 0 && held + 1 > MAX_USED_TO_FREE_RATIO * (free - 1);
   }
 }

@@ -5,10 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The last starts of a data directory. They show that it is a copy which went its own way, however
- * often it was started since and however long its log is. A boot that crashed early may be missing.
+ * The recent boot history of a data directory. It exposes a diverged copy of the directory,
+ * regardless of later restarts and log length. A boot that crashed early may be missing.
  *
- * @param boots the oldest first
+ * @param boots oldest first
  */
 public record RecentBoots(List<Boot> boots) {
 
@@ -21,22 +21,22 @@ public record RecentBoots(List<Boot> boots) {
 
   public static final RecentBoots NONE = new RecentBoots(List.of());
 
-  private static final int MOST = 16;
+  private static final int MAX = 16;
 
   public RecentBoots {
     boots = List.copyOf(boots);
   }
 
-  /** The same after one more start. */
+  /** Returns a copy with one more boot. */
   public RecentBoots with(long bootId, long logPosition) {
     List<Boot> more = new ArrayList<>(boots);
     more.add(new Boot(bootId, logPosition));
-    return new RecentBoots(more.subList(Math.max(0, more.size() - MOST), more.size()));
+    return new RecentBoots(more.subList(Math.max(0, more.size() - MAX), more.size()));
   }
 
   /**
-   * Why this directory is not what became of one that was heard in a boot, with a log of some
-   * length. Empty if it may be.
+   * Why this directory cannot descend from one that was seen with this boot id and log position;
+   * empty if it can.
    */
   public String contradiction(long heardBootId, long heardPosition) {
     long heard = BootId.counter(heardBootId);
@@ -57,12 +57,12 @@ public record RecentBoots(List<Boot> boots) {
     return "";
   }
 
-  /** The length of its form in superblocks and claims. */
+  /** The encoded length in superblocks and claims. */
   public int bytes() {
     return 1 + boots.size() * 2 * Long.BYTES;
   }
 
-  /** Writes that form at the buffer's position. */
+  /** Encodes the history at the buffer's position. */
   public void encode(ByteBuffer out) {
     out.put((byte) boots.size());
     for (Boot boot : boots) {
@@ -71,9 +71,9 @@ public record RecentBoots(List<Boot> boots) {
   }
 
   /**
-   * Reads that form at the buffer's position.
+   * Decodes a history at the buffer's position.
    *
-   * @throws java.nio.BufferUnderflowException if the bytes are too few
+   * @throws java.nio.BufferUnderflowException if the input is truncated
    */
   public static RecentBoots decode(ByteBuffer in) {
     List<Boot> boots = new ArrayList<>();

@@ -7,12 +7,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a node tells of its damage, its scrubs, its tables, and peers that lag: the payload of
- * REPAIRS in {@code docs/reference/wire-protocol.md}. Counts are since its process began.
+ * A node's report of corruption, scrubs, SSTables and lagging peers: the payload of REPAIRS in
+ * {@code docs/reference/wire-protocol.md}. Counts are since process start.
  *
- * @param damages the open ones, the oldest first; at most {@link #MOST_DAMAGES}
- * @param laggingPeers followers that fall behind although this node slows writes down for them
- * @param diskHangs whether a write of the log has been under way for a second or more
+ * @param damages unrepaired corruption, oldest first; at most {@link #MAX_DAMAGES}
+ * @param laggingPeers followers that fall behind although this node throttles writes for them
+ * @param diskHangs whether a log write has been in flight for a second or more
  */
 public record RepairReport(
     long found,
@@ -21,22 +21,22 @@ public record RepairReport(
     Scrubs scrubs,
     List<Integer> laggingPeers,
     boolean diskHangs,
-    TableReport tables) {
+    LsmStats tables) {
 
-  public static final int MOST_DAMAGES = 1024;
+  public static final int MAX_DAMAGES = 1024;
 
-  private static final int FIXED_BYTES = 6 * Long.BYTES + 2 + 2 * Integer.BYTES + TableReport.BYTES;
+  private static final int FIXED_BYTES = 6 * Long.BYTES + 2 + 2 * Integer.BYTES + LsmStats.BYTES;
   private static final int DAMAGE_BYTES = 4 * Long.BYTES + 1;
 
   /**
-   * A damage that is not repaired yet.
+   * Corruption that is not repaired yet.
    *
-   * @param isStuck whether the repair waits for an operator, or for a peer that is away
+   * @param isStuck whether the repair waits for an operator or an unreachable peer
    */
   public record OpenDamage(
-      DamagePlace place, long group, long offset, long ageMillis, boolean isStuck) {
+      DamageLocation place, long group, long offset, long ageMillis, boolean isStuck) {
 
-    /** Whether it is in the data of this Raft group; damage of the whole log is in that of all. */
+    /** Whether this Raft group is affected. Corruption of the whole log affects all groups. */
     public boolean concerns(long raftGroup) {
       return switch (place.part()) {
         case SUPERBLOCK, LOCAL_GROUP -> false;
@@ -47,13 +47,13 @@ public record RepairReport(
   }
 
   /**
-   * The scrubs of a node.
+   * A node's scrub status.
    *
-   * @param readBytes of the one under way, or else of the last one
-   * @param ageMillis since the last one ended, or {@link #NEVER}
+   * @param readBytes bytes read by the running scrub, or else by the last one
+   * @param ageMillis the time since the last scrub ended, or {@link #NEVER}
    */
   public record Scrubs(
-      long ended, boolean isUnderWay, long readBytes, long totalBytes, long ageMillis) {
+      long ended, boolean isRunning, long readBytes, long totalBytes, long ageMillis) {
 
     public static final long NEVER = -1;
   }
@@ -63,7 +63,7 @@ public record RepairReport(
     laggingPeers = List.copyOf(laggingPeers);
   }
 
-  /** That of a node without tables. */
+  /** The report of a node without SSTables. */
   public RepairReport(
       long found,
       long repaired,
@@ -71,15 +71,15 @@ public record RepairReport(
       Scrubs scrubs,
       List<Integer> laggingPeers,
       boolean diskHangs) {
-    this(found, repaired, damages, scrubs, laggingPeers, diskHangs, TableReport.NONE);
+    this(found, repaired, damages, scrubs, laggingPeers, diskHangs, LsmStats.NONE);
   }
 
-  /** The same with these tables. */
-  public RepairReport with(TableReport others) {
+  /** Returns a copy with these LSM statistics. */
+  public RepairReport with(LsmStats others) {
     return new RepairReport(found, repaired, damages, scrubs, laggingPeers, diskHangs, others);
   }
 
-  /** How many damages are open, also those that are not listed. */
+  /** The number of unrepaired corruptions, including unlisted ones. */
   public long open() {
     return found - repaired;
   }
@@ -88,7 +88,7 @@ public record RepairReport(
     ByteBuffer out =
         ByteBuffer.allocate(
             FIXED_BYTES + laggingPeers.size() * Integer.BYTES + damages.size() * DAMAGE_BYTES);
-    out.putLong(found).putLong(repaired).putLong(scrubs.ended()).put(flag(scrubs.isUnderWay()));
+    out.putLong(found).putLong(repaired).putLong(scrubs.ended()).put(flag(scrubs.isRunning()));
     out.putLong(scrubs.readBytes()).putLong(scrubs.totalBytes()).putLong(scrubs.ageMillis());
     out.putInt(laggingPeers.size());
     laggingPeers.forEach(out::putInt);
@@ -106,10 +106,10 @@ public record RepairReport(
   }
 
   /**
-   * Reads the remaining bytes of a buffer. It skips what only a later version knows: further
-   * fields, and damages of other parts.
+   * Decodes a buffer's remaining bytes, skipping fields and kinds of corruption from later
+   * versions.
    *
-   * @return null if they are too few
+   * @return null if the input is truncated
    */
   public static @Nullable RepairReport decode(ByteBuffer payload) {
     ByteBuffer in = payload.slice();
@@ -123,13 +123,7 @@ public record RepairReport(
         laggingPeers.add(in.getInt());
       }
       return new RepairReport(
-          found,
-          repaired,
-          damages(in),
-          scrubs,
-          laggingPeers,
-          in.get() != 0,
-          TableReport.decode(in));
+          found, repaired, damages(in), scrubs, laggingPeers, in.get() != 0, LsmStats.decode(in));
     } catch (BufferUnderflowException tooShort) {
       return null;
     }
@@ -143,8 +137,8 @@ public record RepairReport(
       long offset = in.getLong();
       long ageMillis = in.getLong();
       boolean isStuck = in.get() != 0;
-      if (DamagePlace.isKnown(code)) {
-        damages.add(new OpenDamage(DamagePlace.of(code), group, offset, ageMillis, isStuck));
+      if (DamageLocation.isKnown(code)) {
+        damages.add(new OpenDamage(DamageLocation.of(code), group, offset, ageMillis, isStuck));
       }
     }
     return damages;

@@ -15,7 +15,7 @@ public record Timing(
     long heartbeatNanos,
     GossipTiming gossip,
     long scrubNanos,
-    ReadLeases readLeases) {
+    ReadLeaseMode readLeases) {
 
   private static final long MILLI = 1_000_000L;
 
@@ -54,7 +54,7 @@ public record Timing(
   /** Without leases. */
   public Timing(
       long electionTimeoutNanos, long heartbeatNanos, GossipTiming gossip, long scrubNanos) {
-    this(electionTimeoutNanos, heartbeatNanos, gossip, scrubNanos, ReadLeases.NONE);
+    this(electionTimeoutNanos, heartbeatNanos, gossip, scrubNanos, ReadLeaseMode.NONE);
   }
 
   /** Without scrubs. */
@@ -86,7 +86,7 @@ public record Timing(
   }
 
   /** The same with another use of leases. */
-  public Timing with(ReadLeases other) {
+  public Timing with(ReadLeaseMode other) {
     return new Timing(electionTimeoutNanos, heartbeatNanos, gossip, scrubNanos, other);
   }
 

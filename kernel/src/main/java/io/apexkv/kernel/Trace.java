@@ -130,11 +130,11 @@ public enum Trace {
   WRITES_WAIT,
   /** The group had no leader for long, and keys that expire have lost this time: millis, 0. */
   LONG_OUTAGE,
-  /** A damage was found: the code of its {@link DamagePlace}, offset in the file. */
+  /** A damage was found: the code of its {@link DamageLocation}, offset in the file. */
   DAMAGE_FOUND,
-  /** A damage is gone: the code of its {@link DamagePlace}, milliseconds since it was found. */
+  /** A damage is gone: the code of its {@link DamageLocation}, milliseconds since it was found. */
   DAMAGE_REPAIRED,
-  /** A repair waits for a peer or an operator: the code of its {@link DamagePlace}, offset. */
+  /** A repair waits for a peer or an operator: the code of its {@link DamageLocation}, offset. */
   REPAIR_STUCK,
   /** A scrub has read all files: bytes, milliseconds that it took. */
   SCRUBBED,

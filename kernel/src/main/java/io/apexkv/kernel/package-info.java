@@ -9,8 +9,9 @@
  *       io.apexkv.kernel.Limits}, {@link io.apexkv.kernel.Timing} and {@link
  *       io.apexkv.kernel.Memory}, which {@link io.apexkv.kernel.MemoryPools} divides.
  *   <li>What it tells: {@link io.apexkv.kernel.Trace} for what happened, {@link
- *       io.apexkv.kernel.HaltReason} when it can't go on, and a {@link io.apexkv.kernel.Claim} of
- *       who it is. {@link io.apexkv.kernel.Repairs} is the ledger of damage on its disk.
+ *       io.apexkv.kernel.HaltReason} when it can't go on, and a {@link
+ *       io.apexkv.kernel.HandshakeClaim} of who it is. {@link io.apexkv.kernel.RepairTracker} is
+ *       the ledger of damage on its disk.
  *   <li>What parts read: the {@link io.apexkv.kernel.KernelClock} and the {@link
  *       io.apexkv.kernel.Lifecycle}.
  * </ul>

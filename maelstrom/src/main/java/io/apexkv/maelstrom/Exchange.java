@@ -11,7 +11,7 @@ import java.util.List;
  * <p>A command that may change something is sent again only if the last attempt certainly changed
  * nothing. So a request takes effect at most once.
  */
-sealed interface Exchange permits KeyExchange, TransactionExchange {
+sealed interface Exchange permits RegisterExchange, TransactionExchange {
 
   /** The kernel refuses less than this. But a much longer request would not fit into a frame. */
   int MOST_REQUEST_BYTES = ClientFrame.MAX_PAYLOAD_BYTES / 4;
@@ -44,7 +44,9 @@ sealed interface Exchange permits KeyExchange, TransactionExchange {
       throw new MalformedException(
           "a request has at most " + MOST_REQUEST_BYTES + " bytes, this one has " + bytes);
     }
-    return request.type().equals("txn") ? TransactionExchange.of(request) : KeyExchange.of(request);
+    return request.type().equals("txn")
+        ? TransactionExchange.of(request)
+        : RegisterExchange.of(request);
   }
 
   /** The first commands. */

@@ -16,11 +16,11 @@ import java.util.List;
  */
 record MicroOperation(String function, ClauseKind kind, String key, String value) {
 
-  /** Keeps these keys from those of lin-kv, whose cas compares the stored text. */
+  /** Separates these keys from lin-kv's keys, whose cas compares the stored text. */
   private static final String KEY_PREFIX = "txn:";
 
-  /** No canonical text has it. */
-  private static final String BEFORE_ELEMENT = "\n";
+  /** Never occurs in canonical JSON. */
+  private static final String ELEMENT_SEPARATOR = "\n";
 
   /** Reads an operation that is given in canonical text. */
   static MicroOperation parse(String canonical) throws MalformedException {
@@ -44,7 +44,7 @@ record MicroOperation(String function, ClauseKind kind, String key, String value
     String text =
         switch (kind) {
           case PUT -> value;
-          case APPEND -> BEFORE_ELEMENT + value;
+          case APPEND -> ELEMENT_SEPARATOR + value;
           default -> "";
         };
     return Command.clause(kind, KEY_PREFIX + key, text);
@@ -56,19 +56,19 @@ record MicroOperation(String function, ClauseKind kind, String key, String value
    * @param stored what a read has found; null if nothing
    */
   String completed(@Nullable String stored) {
-    String told = kind != ClauseKind.GET ? value : stored == null ? "null" : json(stored);
-    return "[" + function + "," + key + "," + told + "]";
+    String reported = kind != ClauseKind.GET ? value : stored == null ? "null" : json(stored);
+    return "[" + function + "," + key + "," + reported + "]";
   }
 
   /** Appends continue a list that was written. Any other written value is the first element. */
   private static String json(String stored) {
-    int end = stored.indexOf(BEFORE_ELEMENT);
+    int end = stored.indexOf(ELEMENT_SEPARATOR);
     if (end < 0) {
       return stored;
     }
     String written =
         stored.startsWith("[") ? stored.substring(1, end - 1) : stored.substring(0, end);
-    String appended = stored.substring(end + 1).replace(BEFORE_ELEMENT, ",");
+    String appended = stored.substring(end + 1).replace(ELEMENT_SEPARATOR, ",");
     return "[" + (written.isEmpty() ? appended : written + "," + appended) + "]";
   }
 }

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.StringJoiner;
 
 /**
- * A {@code txn} of the workloads txn-list-append and txn-rw-register. It is one TXN of the kernel,
- * with a clause for each operation, and is sent once.
+ * Executes a {@code txn} of Maelstrom's txn-list-append and txn-rw-register workloads as one kernel
+ * TXN, with a clause per operation and no retry.
  */
 final class TransactionExchange implements Exchange {
 

@@ -19,13 +19,13 @@ import java.util.regex.Pattern;
 /** The Markdown files below a folder, and what is wrong with them. Each finding is one line. */
 final class Manual {
 
-  static final int MOST_README_WORDS = 900;
+  static final int MAX_README_WORDS = 900;
 
   /** Folders that tools fill. */
   private static final Pattern GENERATED =
       Pattern.compile("\\.(?!(ci|github|mvn)$).*|target|node_modules|venv|__pycache__");
 
-  private static final long MOST_SOURCE_BYTES = 1 << 20;
+  private static final long MAX_SOURCE_BYTES = 1 << 20;
 
   private static final Pattern PAGE_NAME = Pattern.compile("docs/[\\w/-]+\\.md");
   private static final Pattern OTHER_SITE = Pattern.compile("[a-z]+:.*");
@@ -47,7 +47,7 @@ final class Manual {
           if (!GENERATED.matcher(name).matches()) {
             collect(child);
           }
-        } else if (Files.isRegularFile(child) && Files.size(child) <= MOST_SOURCE_BYTES) {
+        } else if (Files.isRegularFile(child) && Files.size(child) <= MAX_SOURCE_BYTES) {
           sources.add(child);
           if (name.endsWith(".md")) {
             pages.put(child, new MarkdownPage(Files.readString(child)));
@@ -132,6 +132,6 @@ final class Manual {
   /** The README, if it is too long. */
   List<String> longReadme() {
     int words = pages.getOrDefault(root.resolve("README.md"), new MarkdownPage("")).words();
-    return words > MOST_README_WORDS ? List.of("README.md: " + words + " words") : List.of();
+    return words > MAX_README_WORDS ? List.of("README.md: " + words + " words") : List.of();
   }
 }

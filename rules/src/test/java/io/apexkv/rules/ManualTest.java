@@ -107,9 +107,9 @@ class ManualTest {
 
   @Test
   void aLongReadmeIsFound() throws IOException {
-    plant("README.md", "word\n".repeat(Manual.MOST_README_WORDS));
+    plant("README.md", "word\n".repeat(Manual.MAX_README_WORDS));
     assertNone(new Manual(planted).longReadme());
-    plant("README.md", "word ".repeat(Manual.MOST_README_WORDS + 1));
+    plant("README.md", "word ".repeat(Manual.MAX_README_WORDS + 1));
     assertEquals(List.of("README.md: 901 words"), new Manual(planted).longReadme());
   }
 

@@ -30,13 +30,13 @@ class StoreBoundaryTest {
   void iterationUsesCursors() {
     callers()
         .and()
-        .doNotHaveSimpleName("HidingEngine") // forwards the calls
+        .doNotHaveSimpleName("HiddenKeyEngine") // forwards the calls
         .and()
         .doNotHaveSimpleName("MvccKey") // MVCC metadata and leases are never flushed
         .and()
         .doNotHaveSimpleName("KeyCursor") // nor are hints
         .and()
-        .doNotHaveSimpleName("SortedKeys") // continues with the secondary index
+        .doNotHaveSimpleName("SortedKeyCache") // continues with the secondary index
         .and()
         .doNotHaveSimpleName("LeaseKeys") // only estimates work
         .should()

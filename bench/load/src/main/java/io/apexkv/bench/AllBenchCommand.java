@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code apex bench all}: every figure of the manual, anew. */
+/** {@code apex bench all}: reruns every benchmark in the manual. */
 @Command(
     name = "all",
     description = {
@@ -49,7 +49,8 @@ final class AllBenchCommand extends ApexCommand {
   private boolean lists;
 
   private final Path home = Installation.current().root();
-  private final SpeedPage page = new SpeedPage(home.resolve("docs/reference/benchmarks.md"));
+  private final BenchmarkPage page =
+      new BenchmarkPage(home.resolve("docs/reference/benchmarks.md"));
 
   @Override
   public Integer call() throws IOException, InterruptedException {
@@ -64,7 +65,7 @@ final class AllBenchCommand extends ApexCommand {
       String command = commands.get(i);
       screen.sayUnchanged("[" + (i + 1) + "/" + commands.size() + "] ./apex " + command);
       List<Figure> figures = measure(command);
-      if (figures.isEmpty()) { // a disk that stalls can change the leader, which ends a load
+      if (figures.isEmpty()) { // a disk stall can cause an election, which aborts a load
         screen.err().println("That gave no figures. Trying once more.");
         figures = measure(command);
       }
@@ -75,7 +76,7 @@ final class AllBenchCommand extends ApexCommand {
       ReportTables.figures(figures).lines(screen.colour()).forEach(screen::sayUnchanged);
       if (updates) {
         page.update(command, figures);
-        new SpeedPage(home.resolve("README.md")).updateExcerpt(command, figures);
+        new BenchmarkPage(home.resolve("README.md")).updateExcerpt(command, figures);
       }
     }
     failed.forEach(
@@ -105,7 +106,7 @@ final class AllBenchCommand extends ApexCommand {
         .toList();
   }
 
-  /** In a process of its own, as a reader of the page would run it. Empty if it fails. */
+  /** Runs a command in its own process, as a reader of the page would. Empty if it fails. */
   private List<Figure> measure(String command) throws IOException, InterruptedException {
     List<String> line = new ArrayList<>(List.of(home.resolve("apex").toAbsolutePath().toString()));
     line.addAll(List.of(command.split(" ", -1)));

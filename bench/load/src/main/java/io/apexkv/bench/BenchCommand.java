@@ -149,7 +149,7 @@ public final class BenchCommand extends ApexCommand {
               + " write. With --servers you can check again after a crash: 'apex bench verify'.")
   private boolean verify;
 
-  @Mixin private BesideOptions besides;
+  @Mixin private BackgroundOptions besides;
 
   @Option(
       names = "--servers",
@@ -352,10 +352,10 @@ public final class BenchCommand extends ApexCommand {
       results.add(
           noFloors ? run.run(name, load.getValue()) : run.runWithFloors(name, load.getValue()));
       BenchResult alone = results.getLast();
-      for (Supplier<Beside.Work> work : besides.works(run, load.getValue())) {
+      for (Supplier<BackgroundTask.Work> work : besides.works(run, load.getValue())) {
         BenchRun.Disturbed again = run.runBeside(name, load.getValue(), work.get());
-        besideWords.add(again.beside().words(alone.measured(), again.result().measured()));
-        besideFailed |= again.beside().trouble() != null;
+        besideWords.add(again.beside().describe(alone.measured(), again.result().measured()));
+        besideFailed |= again.beside().error() != null;
         results.add(again.result());
       }
     }
@@ -392,11 +392,11 @@ public final class BenchCommand extends ApexCommand {
     if (!smoke && !calibrate) {
       return List.of();
     }
-    List<Figure> figures = new ArrayList<>(new FeatureFigures(run, 1).rates());
-    GroupFigures groups = new GroupFigures(options.directory(), 1, said);
-    try (TimedCluster one = groups.warm(1);
-        TimedCluster many = groups.warm(64)) {
-      figures.add(groups.puts(one, many, 64, Figure.NO_AIM));
+    List<Figure> figures = new ArrayList<>(new FeatureBenchmark(run, 1).rates());
+    MultiRaftBenchmark groups = new MultiRaftBenchmark(options.directory(), 1, said);
+    try (BenchmarkCluster one = groups.warm(1);
+        BenchmarkCluster many = groups.warm(64)) {
+      figures.add(groups.puts(one, many, 64, Figure.NO_TARGET));
       figures.add(groups.restart(one, many, 64));
     }
     figures.add(groups.idle());

@@ -7,11 +7,11 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A module that {@code ./apex} does not build, because only one benchmark needs its libraries.
+ * A Maven module that is built on demand, because only one benchmark needs its libraries.
  *
  * @param home the checkout
- * @param name of its folder in {@code bench}, of its command, and of the property that adds it to
- *     the build
+ * @param name the name of its folder in {@code bench}, of its command, and of the property that
+ *     adds it to the build
  */
 record BenchModule(Path home, String name) {
 
@@ -20,7 +20,7 @@ record BenchModule(Path home, String name) {
   }
 
   /**
-   * @throws UserMistake if this is no checkout
+   * @throws UserMistake if {@code home} is not a source checkout
    */
   void require() {
     if (!Files.exists(folder().resolve("pom.xml"))) {
@@ -34,7 +34,7 @@ record BenchModule(Path home, String name) {
     }
   }
 
-  /** Builds {@code target/classes} and {@code target/lib}. If it fails, Maven has said why. */
+  /** Builds {@code target/classes} and {@code target/lib}. On failure, Maven prints the cause. */
   boolean build() throws IOException {
     return run(
         List.of(
@@ -51,7 +51,7 @@ record BenchModule(Path home, String name) {
             "package"));
   }
 
-  /** Runs a program on this terminal, and tells whether it succeeded. */
+  /** Runs a program on this terminal, and returns whether it succeeded. */
   static boolean run(List<String> command) throws IOException {
     Process process = new ProcessBuilder(command).inheritIO().start();
     try {

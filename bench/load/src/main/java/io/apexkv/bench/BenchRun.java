@@ -232,13 +232,13 @@ final class BenchRun implements AutoCloseable {
   }
 
   /** A load that was measured beside other work. */
-  record Disturbed(BenchResult result, Beside.Report beside) {}
+  record Disturbed(BenchResult result, BackgroundTask.Report beside) {}
 
   /** Measures a load that has just run once more, while some work is repeated. */
-  Disturbed runBeside(String name, Load load, Beside.Work work) throws IOException {
-    Beside beside = Beside.start(work);
+  Disturbed runBeside(String name, Load load, BackgroundTask.Work work) throws IOException {
+    BackgroundTask beside = BackgroundTask.start(work);
     BenchResult result;
-    Beside.Report report;
+    BackgroundTask.Report report;
     try {
       result = run(name + " + " + work.name(), load);
     } finally {

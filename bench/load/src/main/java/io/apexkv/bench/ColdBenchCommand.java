@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code apex bench cold}: what data beyond memory costs. */
+/** {@code apex bench cold}: benchmarks a data set that is larger than memory. */
 @Command(
     name = "cold",
     description = {
@@ -51,21 +51,21 @@ final class ColdBenchCommand extends FigureCommand {
   private int seconds;
 
   @Override
-  void measure(Path place, Consumer<String> said) throws IOException {
+  void measure(Path dataDir, Consumer<String> progress) throws IOException {
     OptionRange.require("--seconds", seconds, 1, 86_400);
     long neededBytes = 8 * dataBytes();
-    if (memoryBytes > 64L << 30 || Files.getFileStore(place).getUsableSpace() < neededBytes) {
+    if (memoryBytes > 64L << 30 || Files.getFileStore(dataDir).getUsableSpace() < neededBytes) {
       throw new UserMistake(
           "--memory is too large: at most 64g, and '"
-              + place
+              + dataDir
               + "' must have 64 times as much room.",
           "Give less --memory, or another --dir.");
     }
-    if (Fio.in(place, 0).isEmpty()) {
+    if (Fio.in(dataDir, 0).isEmpty()) {
       spec.commandLine().getErr().println("This machine has no fio, so two figures are skipped.");
     }
-    measureOneNode(place, said);
-    measureFetch(place, said);
+    measureOneNode(dataDir, progress);
+    measureFetch(dataDir, progress);
   }
 
   private long dataBytes() {
@@ -91,16 +91,16 @@ final class ColdBenchCommand extends FigureCommand {
         seconds * SECOND_NANOS);
   }
 
-  private void measureOneNode(Path place, Consumer<String> said) throws IOException {
-    try (TimedCluster large = new TimedCluster(place, 1, memoryBytes, said);
-        TimedCluster small = new TimedCluster(place, 1, memoryBytes, said)) {
+  private void measureOneNode(Path dataDir, Consumer<String> progress) throws IOException {
+    try (BenchmarkCluster large = new BenchmarkCluster(dataDir, 1, memoryBytes, progress);
+        BenchmarkCluster small = new BenchmarkCluster(dataDir, 1, memoryBytes, progress)) {
       Load gets = load(keys(), 100, 0);
       large.fill(gets);
       small.fill(gets.on(keys() / TIMES_MEMORY));
       Fio fio = Fio.in(large.directory(), dataBytes()).orElse(null);
       if (fio != null) {
         figures.add(
-            Figure.Pair.inTurns(
+            Figure.Pair.alternate(
                     rounds,
                     () -> large.measure("cold GET", gets).perSecond(),
                     () -> fio.readsPerSecond(gets.nanos()))
@@ -109,13 +109,13 @@ final class ColdBenchCommand extends FigureCommand {
       long putsPerSecond =
           (long) Math.max(1, large.measure("cold PUT", load(keys(), 0, 0)).perSecond() / 3);
       figures.add(
-          Figure.Pair.inTurns(
+          Figure.Pair.alternate(
                   rounds,
                   () -> hotMillis(large, load(keys(), 0, putsPerSecond)),
                   () -> hotMillis(large, load(HOT_KEYS, 0, putsPerSecond)))
               .atMost(2, "hot p99 in merges", "without", "ms"));
       figures.add(
-          Figure.Pair.inTurns(
+          Figure.Pair.alternate(
                   rounds,
                   () -> restartSeconds(large, keys()),
                   () -> restartSeconds(small, keys() / TIMES_MEMORY))
@@ -123,14 +123,14 @@ final class ColdBenchCommand extends FigureCommand {
     }
   }
 
-  /** How much log a start applies depends on the moment of the kill, so each turn writes anew. */
-  private double restartSeconds(TimedCluster cluster, int keys) throws IOException {
+  /** The log to replay depends on the moment of the kill, so each round writes again first. */
+  private double restartSeconds(BenchmarkCluster cluster, int keys) throws IOException {
     cluster.measure("PUT", load(keys, 0, 0));
     return cluster.restartSeconds();
   }
 
   /** The p99 of GETs of a few keys, while another load writes. */
-  private double hotMillis(TimedCluster cluster, Load puts) throws IOException {
+  private double hotMillis(BenchmarkCluster cluster, Load puts) throws IOException {
     Load gets = load(HOT_KEYS, 100, HOT_GETS_PER_SECOND);
     return beside(
         cluster,
@@ -138,28 +138,28 @@ final class ColdBenchCommand extends FigureCommand {
         () -> cluster.measure("hot GET", gets).p99Millis());
   }
 
-  private static double beside(TimedCluster cluster, Load puts, Figure.Turn turn)
+  private static double beside(BenchmarkCluster cluster, Load puts, Figure.Sampler turn)
       throws IOException {
-    Beside beside = cluster.start("PUT", puts);
+    BackgroundTask beside = cluster.start("PUT", puts);
     double result;
-    String trouble;
+    String error;
     try {
       result = turn.take();
     } finally {
-      trouble = beside.stop().trouble();
+      error = beside.stop().error();
     }
-    if (trouble != null) {
-      throw new IOException("a PUT beside the measurement failed: " + trouble);
+    if (error != null) {
+      throw new IOException("a PUT beside the measurement failed: " + error);
     }
     return result;
   }
 
-  /** A node is down while the others get the data. Only once, because each turn needs new data. */
-  private void measureFetch(Path place, Consumer<String> said) throws IOException {
-    if (Fio.in(place, 0).isEmpty()) {
+  /** Measures the catch-up of a node that missed all writes. Runs once, as it needs new data. */
+  private void measureFetch(Path dataDir, Consumer<String> progress) throws IOException {
+    if (Fio.in(dataDir, 0).isEmpty()) {
       return;
     }
-    try (TimedCluster cluster = new TimedCluster(place, 3, memoryBytes, said)) {
+    try (BenchmarkCluster cluster = new BenchmarkCluster(dataDir, 3, memoryBytes, progress)) {
       Fio fio = Fio.in(cluster.directory(), dataBytes()).orElseThrow();
       int node = cluster.killFollower();
       Load puts = load(keys(), 0, PUTS_PER_SECOND_IN_A_FETCH);
@@ -169,7 +169,7 @@ final class ColdBenchCommand extends FigureCommand {
               cluster, puts.during(0, seconds * SECOND_NANOS), () -> cluster.catchUpSeconds(node));
       double fetchedMib = cluster.tables(node).bytes() / MIB;
       figures.add(
-          Figure.Pair.inTurns(
+          Figure.Pair.alternate(
                   rounds, () -> fetchedMib / took, () -> fio.writtenBytesPerSecond() / MIB)
               .atLeast(0.5, "start and fetch", "fio", "MiB/s"));
     }

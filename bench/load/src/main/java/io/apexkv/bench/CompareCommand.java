@@ -3,7 +3,7 @@ package io.apexkv.bench;
 import io.apexkv.bench.load.Load;
 import io.apexkv.bench.load.LoadRun;
 import io.apexkv.bench.rivals.Rival;
-import io.apexkv.bench.rivals.Rocks;
+import io.apexkv.bench.rivals.RocksDbRival;
 import io.apexkv.console.command.ApexCommand;
 import io.apexkv.console.command.ByteSize;
 import io.apexkv.console.command.ExitCodes;
@@ -79,7 +79,7 @@ final class CompareCommand extends ApexCommand {
   @Option(names = "--lease-reads", description = "Enables lease reads on the ApexKV nodes.")
   private boolean usesLeases;
 
-  @Mixin private Opponents others;
+  @Mixin private ComparedSystems others;
   @Mixin private LoadOptions options;
   @Mixin private ReportOptions report;
 
@@ -100,10 +100,10 @@ final class CompareCommand extends ApexCommand {
     List<Rival.Kind> known =
         new ArrayList<>(
             isSecure
-                ? List.of(new PlainApex.Kind(nodes, memory), Rival.etcdWithTls())
+                ? List.of(new PlaintextBaseline.Kind(nodes, memory), Rival.etcdWithTls())
                 : Rival.all());
     if (memoryBytes > 0 && !isSecure) {
-      known.add(new Rocks.Kind(memoryBytes));
+      known.add(new RocksDbRival.Kind(memoryBytes));
     }
     others.choose(screen, known, loads.values());
     Path directory = options.directory();

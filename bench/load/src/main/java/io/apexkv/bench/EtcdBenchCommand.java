@@ -1,8 +1,8 @@
 package io.apexkv.bench;
 
 import io.apexkv.bench.etcd.ConfigMaps;
+import io.apexkv.bench.rivals.ApexEtcdEndpoint;
 import io.apexkv.bench.rivals.KubeApiServer;
-import io.apexkv.bench.rivals.OwnEndpoint;
 import io.apexkv.bench.rivals.Rival;
 import io.apexkv.console.command.ByteSize;
 import io.apexkv.console.command.ExitCodes;
@@ -21,7 +21,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code apex bench etcd}: see {@link EtcdFigures} and {@link HistoryFigures}. */
+/** {@code apex bench etcd}: runs {@link EtcdComparison} and {@link HistoryBenchmark}. */
 @Command(
     name = "etcd",
     description = {
@@ -41,7 +41,7 @@ final class EtcdBenchCommand extends FigureCommand {
   private static final String TXN = "txn";
   private static final String HISTORY = "history";
 
-  /** In the order in which they run. Puts leave much history behind. */
+  /** The parts, in execution order. Puts come late, because they leave a long history. */
   private static final List<String> COMPARED =
       List.of("get", "watch", "list", KUBERNETES, "put", TXN);
 
@@ -107,7 +107,7 @@ final class EtcdBenchCommand extends FigureCommand {
   private int historyNodes;
 
   @Override
-  void measure(Path place, Consumer<String> said) throws IOException, InterruptedException {
+  void measure(Path dataDir, Consumer<String> progress) throws IOException, InterruptedException {
     OptionRange.require("--seconds", seconds, 1, 600);
     OptionRange.require("--keys", keys, 1, 5_000_000);
     OptionRange.require("--watchers", watchers, 1, 100_000);
@@ -115,19 +115,20 @@ final class EtcdBenchCommand extends FigureCommand {
     OptionRange.require("--history-nodes", historyNodes, 1, 9);
     List<String> compared = compared();
     if (parts.contains(HISTORY)) {
-      requireRoom(place);
+      requireFreeSpace(dataDir);
     }
     // After the other parts, etcd's transactions are ten times slower than in a new store.
     boolean hasTransactions = compared.remove(TXN);
     if (!compared.isEmpty()) {
-      compare(compared, place, said);
+      compare(compared, dataDir, progress);
     }
     if (hasTransactions) {
-      compare(List.of(TXN), place, said);
+      compare(List.of(TXN), dataDir, progress);
     }
     if (parts.contains(HISTORY)) {
-      try (TimedCluster cluster = new TimedCluster(place, historyNodes, memoryBytes, said)) {
-        figures.addAll(new HistoryFigures(cluster, said).measure(historyBytes));
+      try (BenchmarkCluster cluster =
+          new BenchmarkCluster(dataDir, historyNodes, memoryBytes, progress)) {
+        figures.addAll(new HistoryBenchmark(cluster, progress).measure(historyBytes));
       }
     }
   }
@@ -158,27 +159,28 @@ final class EtcdBenchCommand extends FigureCommand {
     return chosen;
   }
 
-  private void requireRoom(Path place) throws IOException {
+  private void requireFreeSpace(Path dataDir) throws IOException {
     if (historyBytes / 2 < memoryBytes || historyBytes > 1L << 40) {
       throw new UserMistake(
           "--history must be from twice --memory to 1024g.",
           "Give more --history, or less --memory.");
     }
     long neededBytes = historyNodes * historyBytes * 3 / 2;
-    if (Files.getFileStore(place).getUsableSpace() < neededBytes) {
+    if (Files.getFileStore(dataDir).getUsableSpace() < neededBytes) {
       throw new UserMistake(
-          "'" + place + "' must have " + Amounts.bytes(neededBytes) + " of room.",
+          "'" + dataDir + "' must have " + Amounts.bytes(neededBytes) + " of room.",
           "Give less --history, fewer --history-nodes, or another --dir.");
     }
   }
 
-  private void compare(List<String> chosen, Path place, Consumer<String> said) throws IOException {
+  private void compare(List<String> chosen, Path dataDir, Consumer<String> progress)
+      throws IOException {
     ConfigMaps.keepConnections();
-    try (TimedCluster cluster = new TimedCluster(place, 3, memoryBytes, said);
-        Rival ours = new OwnEndpoint(place, cluster.nodes().addresses());
-        Rival etcd = Rival.etcd().start(place)) {
-      EtcdFigures both =
-          new EtcdFigures(ours, etcd, rounds, TimeUnit.SECONDS.toNanos(seconds), said);
+    try (BenchmarkCluster cluster = new BenchmarkCluster(dataDir, 3, memoryBytes, progress);
+        Rival ours = new ApexEtcdEndpoint(dataDir, cluster.nodes().addresses());
+        Rival etcd = Rival.etcd().start(dataDir)) {
+      EtcdComparison both =
+          new EtcdComparison(ours, etcd, rounds, TimeUnit.SECONDS.toNanos(seconds), progress);
       for (String part : chosen) {
         figures.addAll(
             switch (part) {
@@ -187,7 +189,7 @@ final class EtcdBenchCommand extends FigureCommand {
               case "list" -> both.lists(keys);
               case "put" -> both.puts();
               case TXN -> both.transactions();
-              default -> both.kubernetes(place, objects);
+              default -> both.kubernetes(dataDir, objects);
             });
         cluster.requireRunning();
         etcd.requireRunning(0);

@@ -1,6 +1,6 @@
 package io.apexkv.bench;
 
-import io.apexkv.admin.NodeAccess;
+import io.apexkv.admin.NodeConnector;
 import io.apexkv.bench.load.Load;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.ApexException;
@@ -43,13 +43,13 @@ final class FanOut implements AutoCloseable {
 
   /** No watches yet. */
   FanOut(List<String> servers) {
-    writer = NodeAccess.client(servers).build();
+    writer = NodeConnector.client(servers).build();
   }
 
   /** Spreads watches over new clients, and returns when all have begun. */
   void watch(List<String> servers, int count, int clientCount) {
     for (int i = 0; i < clientCount; i++) {
-      clients.add(NodeAccess.client(servers).build());
+      clients.add(NodeConnector.client(servers).build());
     }
     for (; watchers < count; watchers++) {
       Watch watch = clients.get(watchers % clientCount).watch(KEY);

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 
-/** {@code apex bench features}: see {@link FeatureFigures}. */
+/** {@code apex bench features}: measures feature overhead with {@link FeatureBenchmark}. */
 @Command(
     name = "features",
     description = {
@@ -18,10 +18,11 @@ import picocli.CommandLine.Command;
 final class FeaturesBenchCommand extends FigureCommand {
 
   @Override
-  void measure(Path place, Consumer<String> said) throws IOException, InterruptedException {
+  void measure(Path dataDir, Consumer<String> progress) throws IOException, InterruptedException {
     try (BenchRun run =
-        BenchRun.onNewCluster(place, 3, List.of(FeatureFigures.PUTS), LoadProtocol.BINARY, said)) {
-      FeatureFigures features = new FeatureFigures(run, rounds);
+        BenchRun.onNewCluster(
+            dataDir, 3, List.of(FeatureBenchmark.PUTS), LoadProtocol.BINARY, progress)) {
+      FeatureBenchmark features = new FeatureBenchmark(run, rounds);
       figures.addAll(features.rates());
       figures.addAll(features.latencies());
     }

@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * One result of a {@link FigureCommand}: the medians of two measurements that took turns.
+ * A benchmark result: ApexKV's median and a baseline's median, measured in alternating rounds.
  *
- * @param against what the other one is
- * @param unit of both
- * @param aim the least ratio, or the highest one if lower is better; or {@link #NO_AIM}
+ * @param against the name of the baseline
+ * @param unit the unit of both medians
+ * @param target the minimum ratio, or the maximum if lower is better; or {@link #NO_TARGET}
  */
 record Figure(
     String name,
@@ -20,21 +20,21 @@ record Figure(
     String against,
     double other,
     String unit,
-    double aim,
+    double target,
     boolean isLowerBetter) {
 
-  static final double NO_AIM = 0;
+  static final double NO_TARGET = 0;
 
   /** Measures something once. */
   @FunctionalInterface
-  interface Turn {
+  interface Sampler {
     double take() throws IOException;
   }
 
   /** Two medians. */
   record Pair(double ours, double other) {
 
-    static Pair inTurns(int rounds, Turn ours, Turn other) throws IOException {
+    static Pair alternate(int rounds, Sampler ours, Sampler other) throws IOException {
       double[] first = new double[rounds];
       double[] second = new double[rounds];
       for (int round = 0; round < rounds; round++) {
@@ -49,12 +49,12 @@ record Figure(
       return (values[(values.length - 1) / 2] + values[values.length / 2]) / 2;
     }
 
-    Figure atLeast(double aim, String name, String against, String unit) {
-      return new Figure(name, ours, against, other, unit, aim, false);
+    Figure atLeast(double target, String name, String against, String unit) {
+      return new Figure(name, ours, against, other, unit, target, false);
     }
 
-    Figure atMost(double aim, String name, String against, String unit) {
-      return new Figure(name, ours, against, other, unit, aim, true);
+    Figure atMost(double target, String name, String against, String unit) {
+      return new Figure(name, ours, against, other, unit, target, true);
     }
   }
 
@@ -62,15 +62,15 @@ record Figure(
     return ours / other;
   }
 
-  boolean isReached() {
-    return isLowerBetter ? ratio() <= aim : ratio() >= aim;
+  boolean meetsTarget() {
+    return isLowerBetter ? ratio() <= target : ratio() >= target;
   }
 
   static String amount(double value) {
     return String.format(Locale.ROOT, value < 1 ? "%.2f" : value < 100 ? "%.1f" : "%,.0f", value);
   }
 
-  /** The rate and the p99 of ApexKV at each load, against those of each other system. */
+  /** ApexKV's throughput and p99 for each load, compared with each other system. */
   static List<Figure> ofComparison(List<BenchResult> results) {
     List<Figure> rates = new ArrayList<>();
     List<Figure> latencies = new ArrayList<>();
@@ -82,10 +82,10 @@ record Figure(
       } else if (ours != null && ours.operations() > 0 && other.operations() > 0) {
         rates.add(
             new Pair(ours.perSecond(), other.perSecond())
-                .atLeast(NO_AIM, other.name(), result.system(), "/s"));
+                .atLeast(NO_TARGET, other.name(), result.system(), "/s"));
         latencies.add(
             new Pair(ours.p99Millis(), other.p99Millis())
-                .atMost(NO_AIM, other.name() + ", p99", result.system(), "ms"));
+                .atMost(NO_TARGET, other.name() + ", p99", result.system(), "ms"));
       }
     }
     rates.addAll(latencies);

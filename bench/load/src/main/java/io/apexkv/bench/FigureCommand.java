@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** A benchmark that starts its own nodes, and shows {@link Figure}s with their aims. */
+/** Base class of benchmark commands that start their own nodes and print {@link Figure}s. */
 @Command(
     exitCodeList = {
       "0:Every request was answered correctly. A missed target is not a failure.",
@@ -38,17 +38,18 @@ abstract class FigureCommand extends ApexCommand {
 
   final List<Figure> figures = new ArrayList<>();
 
-  /** Adds the {@link #figures}. */
-  abstract void measure(Path place, Consumer<String> said) throws IOException, InterruptedException;
+  /** Runs the benchmark, and adds its results to {@link #figures}. */
+  abstract void measure(Path dataDir, Consumer<String> onProgress)
+      throws IOException, InterruptedException;
 
   @Override
   public final Integer call() throws IOException, InterruptedException {
     OptionRange.require("--rounds", rounds, 1, 1000);
-    Path place = directory.make();
+    Path dataDir = directory.create();
     Screen screen = Screen.of(spec);
     screen.err().println(Machine.now().words());
     try (ProgressLine progress = new ProgressLine(screen)) {
-      measure(place, new BenchCommand.Said(progress));
+      measure(dataDir, new BenchCommand.Said(progress));
     }
     if (json) {
       screen.sayUnchanged(ReportJson.of(figures));

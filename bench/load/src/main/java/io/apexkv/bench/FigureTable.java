@@ -7,13 +7,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Figures as a table in Markdown. */
+/** Formats benchmark results as a Markdown table. */
 final class FigureTable {
   private FigureTable() {}
 
-  /**
-   * With a column for each system if a figure was compared with several, else with one row each.
-   */
+  /** The table's lines: one column per system if several were compared, else one row per figure. */
   static List<String> of(List<Figure> figures) {
     Map<String, List<Figure>> rows = byName(figures);
     if (rows.size() == figures.size()) {

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 
-/** {@code apex bench groups}: what many partitions cost. */
+/** {@code apex bench groups}: measures the overhead of many Raft groups. */
 @Command(
     name = "groups",
     description = {
@@ -17,13 +17,13 @@ import picocli.CommandLine.Command;
 final class GroupsBenchCommand extends FigureCommand {
 
   @Override
-  void measure(Path place, Consumer<String> said) throws IOException, InterruptedException {
-    GroupFigures groups = new GroupFigures(place, rounds, said);
-    try (TimedCluster one = groups.warm(1)) {
-      try (TimedCluster many = groups.warm(16)) {
+  void measure(Path dataDir, Consumer<String> progress) throws IOException, InterruptedException {
+    MultiRaftBenchmark groups = new MultiRaftBenchmark(dataDir, rounds, progress);
+    try (BenchmarkCluster one = groups.warm(1)) {
+      try (BenchmarkCluster many = groups.warm(16)) {
         figures.add(groups.puts(one, many, 16, 0.95));
       }
-      try (TimedCluster many = groups.warm(64)) {
+      try (BenchmarkCluster many = groups.warm(64)) {
         figures.add(groups.puts(one, many, 64, 0.85));
         figures.add(groups.restart(one, many, 64));
       }

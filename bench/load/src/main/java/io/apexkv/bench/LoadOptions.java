@@ -242,6 +242,6 @@ final class LoadOptions {
    * @throws UserMistake if it can't be made or written
    */
   Path directory() throws IOException {
-    return directory.make();
+    return directory.create();
   }
 }

@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The classes of a built {@link BenchModule}, with its own libraries. Those of this program stay
- * hidden: its gRPC, for one, would not find the parts that jetcd adds.
+ * An isolated class loader for a built {@link BenchModule} and its libraries. It hides this
+ * program's libraries: our gRPC, for example, would not find the providers that jetcd adds.
  */
 final class ModuleLoader extends URLClassLoader {
   private static final List<String> SHARED =
@@ -22,17 +22,17 @@ final class ModuleLoader extends URLClassLoader {
   }
 
   ModuleLoader(BenchModule module) throws IOException {
-    super(places(module.folder().resolve("target")), getPlatformClassLoader());
+    super(urls(module.folder().resolve("target")), getPlatformClassLoader());
   }
 
-  private static URL[] places(Path target) throws IOException {
-    List<URL> places = new ArrayList<>(List.of(target.resolve("classes").toUri().toURL()));
+  private static URL[] urls(Path target) throws IOException {
+    List<URL> urls = new ArrayList<>(List.of(target.resolve("classes").toUri().toURL()));
     try (DirectoryStream<Path> jars = Files.newDirectoryStream(target.resolve("lib"), "*.jar")) {
       for (Path jar : jars) {
-        places.add(jar.toUri().toURL());
+        urls.add(jar.toUri().toURL());
       }
     }
-    return places.toArray(URL[]::new);
+    return urls.toArray(URL[]::new);
   }
 
   @Override

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 import org.HdrHistogram.Histogram;
 import picocli.CommandLine.Command;
 
-/** {@code apex bench recovery}: what clients notice of failures and changes. */
+/** {@code apex bench recovery}: measures how failovers, restarts and joins affect clients. */
 @Command(
     name = "recovery",
     description = {
@@ -30,34 +30,36 @@ final class RecoveryBenchCommand extends FigureCommand {
   private static final long MEMORY_BYTES = 512L << 20;
   private static final int NODES = 3;
   private static final double ELECTION_TIMEOUT_MILLIS = Timing.DEFAULT.electionTimeoutNanos() / 1e6;
-  private static final int MOST_WAIT_MILLIS = 500;
+  private static final int MAX_WAIT_MILLIS = 500;
   private static final int JOIN_GROUPS = 8;
   private static final int JOIN_PUTS_PER_SECOND = 2000;
   private static final Load JOIN_PUTS = Preset.PUT_32.during(0, 1).at(JOIN_PUTS_PER_SECOND);
 
-  /** Does something to a node. */
-  private interface Harm {
-    void to(int node) throws IOException;
+  /** Injects a fault into a node, or undoes it. */
+  private interface NodeAction {
+    void applyTo(int node) throws IOException;
   }
 
   @Override
-  void measure(Path place, Consumer<String> said) throws IOException, InterruptedException {
-    try (TimedCluster cluster = new TimedCluster(place, NODES, MEMORY_BYTES, said)) {
+  void measure(Path dataDir, Consumer<String> progress) throws IOException, InterruptedException {
+    try (BenchmarkCluster cluster = new BenchmarkCluster(dataDir, NODES, MEMORY_BYTES, progress)) {
       cluster.fill(Preset.GET_32.during(0, 1));
-      measureFailover(cluster, said);
+      measureFailover(cluster, progress);
       figures.add(firstSeconds(cluster).atLeast(0.8, "get-32, seconds 2 to 5", "steady", "/s"));
     }
-    try (TimedCluster cluster = new TimedCluster(place, NODES, JOIN_GROUPS, MEMORY_BYTES, said)) {
+    try (BenchmarkCluster cluster =
+        new BenchmarkCluster(dataDir, NODES, JOIN_GROUPS, MEMORY_BYTES, progress)) {
       measureJoin(cluster);
     }
   }
 
-  private void measureFailover(TimedCluster cluster, Consumer<String> said) throws IOException {
+  private void measureFailover(BenchmarkCluster cluster, Consumer<String> progress)
+      throws IOException {
     TrialCluster nodes = cluster.nodes();
-    said.accept("failing over");
+    progress.accept("failing over");
     try (ApexClient client = cluster.connect()) {
       Figure.Pair waits =
-          Figure.Pair.inTurns(
+          Figure.Pair.alternate(
               rounds,
               () -> waitMillis(cluster, client, nodes::kill, nodes::start),
               () -> waitMillis(cluster, client, nodes::pause, nodes::resume));
@@ -65,23 +67,24 @@ final class RecoveryBenchCommand extends FigureCommand {
           new Figure.Pair(waits.ours(), ELECTION_TIMEOUT_MILLIS)
               .atMost(1, "killed leader", "timeout", "ms"));
       figures.add(
-          new Figure.Pair(waits.other(), MOST_WAIT_MILLIS)
+          new Figure.Pair(waits.other(), MAX_WAIT_MILLIS)
               .atMost(1, "paused leader", "allowed", "ms"));
     }
   }
 
-  /** From just before the harm to the answer of the next PUT. */
-  private static double waitMillis(TimedCluster cluster, ApexClient client, Harm harm, Harm mend)
+  /** The failover time: from just before the fault to the response to the next PUT. */
+  private static double waitMillis(
+      BenchmarkCluster cluster, ApexClient client, NodeAction fault, NodeAction recovery)
       throws IOException {
     cluster.measure("warm-up", Preset.PUT_1.during(0, 1));
     try {
       client.put("recovery", "before");
       int leader = cluster.leader();
       long beganNanos = System.nanoTime();
-      harm.to(leader);
+      fault.applyTo(leader);
       client.put("recovery", "after");
       double millis = (System.nanoTime() - beganNanos) / 1e6;
-      mend.to(leader);
+      recovery.applyTo(leader);
       cluster.heal();
       return millis;
     } catch (ApexException failed) {
@@ -90,11 +93,11 @@ final class RecoveryBenchCommand extends FigureCommand {
   }
 
   /**
-   * All nodes restart. Seconds count from the first answer, which waits for the log to be applied.
-   * The steady rate is that of seconds 13 to 16.
+   * Measures throughput after a restart of all nodes. Time counts from the first response, which
+   * follows log replay. The steady rate is measured in seconds 13 to 16.
    */
-  private Figure.Pair firstSeconds(TimedCluster cluster) throws IOException {
-    return Figure.Pair.inTurns(
+  private Figure.Pair firstSeconds(BenchmarkCluster cluster) throws IOException {
+    return Figure.Pair.alternate(
         rounds,
         () -> {
           cluster.restartAllSeconds();
@@ -103,8 +106,8 @@ final class RecoveryBenchCommand extends FigureCommand {
         () -> cluster.measure("steady", Preset.GET_32.during(7, 4)).perSecond());
   }
 
-  /** Only once: it needs a new cluster. The fourth Java starts on the cores of the other three. */
-  private void measureJoin(TimedCluster cluster) throws IOException, InterruptedException {
+  /** Runs only once, as it needs a new cluster. The fourth JVM shares the others' CPU cores. */
+  private void measureJoin(BenchmarkCluster cluster) throws IOException, InterruptedException {
     cluster.fill(JOIN_PUTS);
     Target founders = cluster.forwarding();
     Load usual = Preset.PUT_32.during(15, 10).at(JOIN_PUTS_PER_SECOND);
@@ -118,7 +121,8 @@ final class RecoveryBenchCommand extends FigureCommand {
             .atMost(2, "p99, replicas move", "before", "ms"));
   }
 
-  private static double p99MillisDuring(Callable<?> change, TimedCluster cluster, Target founders)
+  private static double p99MillisDuring(
+      Callable<?> change, BenchmarkCluster cluster, Target founders)
       throws IOException, InterruptedException {
     FutureTask<?> task = new FutureTask<>(change);
     Thread.ofPlatform().daemon().start(task);

@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 
-/** {@code apex bench redis}: Redis' own benchmark, on ApexKV and on Redis. */
+/** {@code apex bench redis}: runs redis-benchmark against ApexKV and Redis. */
 @Command(
     name = "redis",
     description = {
@@ -22,7 +22,7 @@ import picocli.CommandLine.Command;
     footer = {"  ./apex bench redis", "  ./apex bench redis --rounds 5 --json"})
 final class RedisBenchCommand extends FigureCommand {
 
-  /** Each has requests for a second or two. The first one writes nearly all keys. */
+  /** A redis-benchmark run of a second or two. The first test writes nearly all keys. */
   private record Test(String command, int pipeline, int requests) {}
 
   private static final List<Test> TESTS =
@@ -35,7 +35,7 @@ final class RedisBenchCommand extends FigureCommand {
   private static final int WARM_UP_TURNS = 3;
 
   @Override
-  void measure(Path place, Consumer<String> said) throws IOException {
+  void measure(Path dataDir, Consumer<String> progress) throws IOException {
     RedisBenchmark tool = RedisBenchmark.find().orElse(null);
     if (tool == null || Rival.redis().missing() != null) {
       throw new UserMistake(
@@ -43,22 +43,23 @@ final class RedisBenchCommand extends FigureCommand {
           "this machine lacks redis-benchmark or redis-server.",
           "Install the package redis-server, of Debian or conda-forge.");
     }
-    try (BenchRun apex = BenchRun.onNewCluster(place, 3, List.of(), LoadProtocol.RESP, said);
-        Rival redis = Rival.redis().start(place)) {
+    try (BenchRun apex = BenchRun.onNewCluster(dataDir, 3, List.of(), LoadProtocol.RESP, progress);
+        Rival redis = Rival.redis().start(dataDir)) {
       for (Test test : TESTS) {
         String name = test.command.toUpperCase(Locale.ROOT) + " -P " + test.pipeline;
-        said.accept(name);
-        Figure.Turn ours =
+        progress.accept(name);
+        Figure.Sampler ours =
             () ->
                 tool.perSecond(
                     apex.target().address(0), test.command, test.pipeline, test.requests);
-        Figure.Turn other =
+        Figure.Sampler other =
             () -> tool.perSecond(redis.address(0), test.command, test.pipeline, test.requests);
         for (int turn = 0; turn < WARM_UP_TURNS; turn++) {
           ours.take();
         }
         figures.add(
-            Figure.Pair.inTurns(rounds, ours, other).atLeast(Figure.NO_AIM, name, "redis", "/s"));
+            Figure.Pair.alternate(rounds, ours, other)
+                .atLeast(Figure.NO_TARGET, name, "redis", "/s"));
       }
     }
   }

@@ -58,8 +58,8 @@ final class ReportJson {
     Facts json = new Facts().add("name", one.name()).add("ours", one.ours());
     json.add("against", one.against()).add("other", one.other()).add("unit", one.unit());
     json.add("lowerIsBetter", one.isLowerBetter()).add("ratio", one.ratio());
-    if (one.aim() != Figure.NO_AIM) {
-      json.add("aim", one.aim()).add("reached", one.isReached());
+    if (one.target() != Figure.NO_TARGET) {
+      json.add("aim", one.target()).add("reached", one.meetsTarget());
     }
     return json;
   }

@@ -59,8 +59,10 @@ final class ReportTables {
   }
 
   private static String aim(Figure figure) {
-    String bound = (figure.isLowerBetter() ? "<= " : ">= ") + figure.aim();
-    return figure.aim() == Figure.NO_AIM ? "" : bound + (figure.isReached() ? "" : " missed");
+    String bound = (figure.isLowerBetter() ? "<= " : ">= ") + figure.target();
+    return figure.target() == Figure.NO_TARGET
+        ? ""
+        : bound + (figure.meetsTarget() ? "" : " missed");
   }
 
   /** Floors, and the share of each that was reached. */

@@ -1,6 +1,6 @@
 package io.apexkv.bench;
 
-import io.apexkv.admin.NodeAccess;
+import io.apexkv.admin.NodeConnector;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.core.KeyValue;
 import io.apexkv.client.core.Scan;
@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.function.BooleanSupplier;
 
 /** One Java client that scans all keys with their values, as fast as it can. */
-final class ScanBeside implements Beside.Work {
+final class ScanBeside implements BackgroundTask.Work {
 
   private final ApexClient client;
   private final int leastKeys;
@@ -23,7 +23,7 @@ final class ScanBeside implements Beside.Work {
    * @param leastKeys what each scan must find
    */
   ScanBeside(List<String> servers, int leastKeys) {
-    client = NodeAccess.client(servers).build();
+    client = NodeConnector.client(servers).build();
     this.leastKeys = leastKeys;
   }
 
@@ -33,7 +33,7 @@ final class ScanBeside implements Beside.Work {
   }
 
   @Override
-  public void once(BooleanSupplier isStopped) throws IOException {
+  public void runOnce(BooleanSupplier isStopped) throws IOException {
     long before = keys;
     for (Iterator<KeyValue> items = client.scan(Scan.all()).iterator(); items.hasNext(); keys++) {
       if (isStopped.getAsBoolean()) {
@@ -48,7 +48,7 @@ final class ScanBeside implements Beside.Work {
   }
 
   @Override
-  public String end(long nanos) {
+  public String finish(long nanos) {
     client.close();
     return String.format(
         Locale.ROOT,

@@ -1,6 +1,6 @@
 package io.apexkv.bench;
 
-import io.apexkv.admin.NodeAccess;
+import io.apexkv.admin.NodeConnector;
 import io.apexkv.admin.NodeDialer;
 import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.users.UserClient;
@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** A cluster of a benchmark with TLS everywhere, whose load comes from a user with a token. */
+/** Starts a benchmark cluster with TLS on all connections and token authentication. */
 final class SecureBench {
   private SecureBench() {}
 
-  /** From now on this process reaches that cluster as that user, and all others in plain text. */
+  /** Starts the cluster. This process then logs in to it, and uses plaintext for other clusters. */
   static BenchRun start(Path directory, int nodes, long memoryBytes, Consumer<String> progress)
       throws IOException {
     BenchRun run =
@@ -39,7 +39,7 @@ final class SecureBench {
                             .withSecrets(List.of(Secrets.ofToken(token)))));
     NodeDialer user =
         new ClusterFiles(run.ownCluster().directory()).certificates().dialer().as("", token);
-    NodeAccess.choose(address -> servers.contains(address) ? user : NodeDialer.PLAIN);
+    NodeConnector.configure(address -> servers.contains(address) ? user : NodeDialer.PLAIN);
     return run;
   }
 }

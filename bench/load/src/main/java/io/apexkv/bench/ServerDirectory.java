@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import picocli.CommandLine.Option;
 
-/** Where the servers of a benchmark keep their data. */
+/** The {@code --dir} option: the data directory of a benchmark's servers. */
 final class ServerDirectory {
 
   @Option(
@@ -26,34 +26,34 @@ final class ServerDirectory {
   }
 
   /**
-   * The directory; it is there when this returns.
+   * Returns the directory, creating it if needed.
    *
-   * @throws UserMistake if it can't be made or written
+   * @throws UserMistake if it can't be created or written
    */
-  Path make() throws IOException {
-    Path place = given != null ? given.toAbsolutePath() : usual();
-    if (Files.exists(place) && !Files.isDirectory(place)) {
-      throw refused(place, "it is a file");
+  Path create() throws IOException {
+    Path path = given != null ? given.toAbsolutePath() : defaultPath();
+    if (Files.exists(path) && !Files.isDirectory(path)) {
+      throw refused(path, "it is a file");
     }
     try {
-      Files.createDirectories(place);
+      Files.createDirectories(path);
     } catch (FileSystemException failed) {
-      throw refused(place, OutputFile.reason(failed));
+      throw refused(path, OutputFile.reason(failed));
     }
-    if (!Files.isWritable(place)) {
-      throw refused(place, "no permission");
+    if (!Files.isWritable(path)) {
+      throw refused(path, "no permission");
     }
-    return place;
+    return path;
   }
 
-  /** Where files are that nobody gave a place. */
-  static Path usual() {
+  /** The default directory for benchmark files. */
+  static Path defaultPath() {
     return Path.of(System.getProperty("apex.home", ""), "target", "bench").toAbsolutePath();
   }
 
-  private static UserMistake refused(Path place, String reason) {
+  private static UserMistake refused(Path path, String reason) {
     return new UserMistake(
-        "servers can't keep their data in '" + place + "': " + reason + ".",
+        "servers can't keep their data in '" + path + "': " + reason + ".",
         "Give --dir a directory, new or old, where you may write.");
   }
 }

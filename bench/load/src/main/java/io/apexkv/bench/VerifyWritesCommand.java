@@ -50,7 +50,7 @@ final class VerifyWritesCommand extends ApexCommand {
   @Override
   public Integer call() throws IOException {
     servers.forEach(ServerAddress::resolve);
-    Path file = ServerDirectory.usual().resolve(FILE_NAME);
+    Path file = ServerDirectory.defaultPath().resolve(FILE_NAME);
     if (!Files.exists(file)) {
       throw new UserMistake(
           "there is no file '" + file + "': no load with --verify wrote to a running cluster yet.",

@@ -50,8 +50,8 @@ final class YcsbCommand extends ApexCommand {
   private static final int NODES = 3;
   private static final Set<String> SYSTEMS = Set.of("etcd", "redis");
 
-  /** Each field is a key, and two workloads add records: a node needs room for so many more. */
-  private static final int ROOM_FACTOR = 3;
+  /** Memory headroom, because each field is a key and two workloads insert records. */
+  private static final int CAPACITY_FACTOR = 3;
 
   @Parameters(paramLabel = "WORKLOAD", arity = "0..*", description = "A to F. Default: all.")
   private List<String> names = new ArrayList<>();
@@ -105,7 +105,7 @@ final class YcsbCommand extends ApexCommand {
               + " before the measurement. Default: ${DEFAULT-VALUE}.")
   private int settleSeconds;
 
-  @Mixin private Opponents others;
+  @Mixin private ComparedSystems others;
   @Mixin private ServerDirectory directory;
   @Mixin private ReportOptions report;
 
@@ -120,7 +120,7 @@ final class YcsbCommand extends ApexCommand {
         loads.values());
     BenchModule module = new BenchModule(Installation.current().root(), "ycsb");
     module.require();
-    Path place = directory.make();
+    Path dataDir = directory.create();
     Machine machine = Machine.now();
     screen.err().println("building bench/ycsb");
     if (!module.build()) {
@@ -128,7 +128,7 @@ final class YcsbCommand extends ApexCommand {
     }
     List<BenchResult> results;
     try (ProgressLine progress = new ProgressLine(screen)) {
-      results = measure(progress, module, place, loads);
+      results = measure(progress, module, dataDir, loads);
     }
     report.printComparison(screen, machine, "APEXKV", results, others.absent());
     return results.stream().allMatch(BenchResult::isClean) ? ExitCodes.OK : ExitCodes.FAILED;
@@ -177,28 +177,32 @@ final class YcsbCommand extends ApexCommand {
   }
 
   private List<BenchResult> measure(
-      ProgressLine progress, BenchModule module, Path place, Map<String, Load> loads)
+      ProgressLine progress, BenchModule module, Path dataDir, Map<String, Load> loads)
       throws IOException {
-    Consumer<String> said = new BenchCommand.Said(progress);
+    Consumer<String> onProgress = new BenchCommand.Said(progress);
     Load first = loads.values().iterator().next();
     long memory =
-        memoryBytes > 0 ? memoryBytes : BenchRun.memory(List.of(first.on(ROOM_FACTOR * records)));
-    try (BenchRun apex = BenchRun.onNewCluster(place, NODES, memory, LoadProtocol.BINARY, said);
-        YcsbTurns ycsb = new YcsbTurns(module, first, said)) {
+        memoryBytes > 0
+            ? memoryBytes
+            : BenchRun.memory(List.of(first.on(CAPACITY_FACTOR * records)));
+    try (BenchRun apex =
+            BenchRun.onNewCluster(dataDir, NODES, memory, LoadProtocol.BINARY, onProgress);
+        YcsbRunner ycsb = new YcsbRunner(module, first, onProgress)) {
       Turns.Contender ours =
-          ycsb.enter(BenchRun.NAME, String.join(",", apex.servers()), apex::target);
+          ycsb.connectAndLoad(BenchRun.NAME, String.join(",", apex.servers()), apex::target);
       if (settleSeconds > 0) {
         Load reads = load(YcsbWorkload.C).during(0, TimeUnit.SECONDS.toNanos(settleSeconds));
         ours.run(YcsbWorkload.C.name(), reads).measured().requireClean();
       }
       return others.run(
           progress,
-          place,
+          dataDir,
           loads,
           ours,
           (system, rival) -> {
             InetSocketAddress leader = rival.address(0);
-            return ycsb.enter(system, leader.getHostString() + ":" + leader.getPort(), () -> rival);
+            return ycsb.connectAndLoad(
+                system, leader.getHostString() + ":" + leader.getPort(), () -> rival);
           });
     }
   }

@@ -9,15 +9,13 @@ import java.util.function.Consumer;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 
-/**
- * The Java client's TLS for the load generator. It is in this package because that is not public.
- */
+/** Exposes the Java client's package-private TLS channel to the load generator. */
 public final class LoadTls implements ByteChannel {
 
   private final SocketChannel socket;
   private final TlsChannel tls;
 
-  /** Makes the handshake, on a socket that blocks. */
+  /** Performs the handshake. The socket must be in blocking mode. */
   public LoadTls(
       ClientTls how, InetSocketAddress address, SocketChannel socket, Consumer<SSLParameters> offer)
       throws IOException {
@@ -32,7 +30,7 @@ public final class LoadTls implements ByteChannel {
     }
   }
 
-  /** If it fills the buffer, more may wait although the socket is quiet. */
+  /** If a read fills the buffer, more data may be buffered although the socket is not readable. */
   @Override
   public int read(ByteBuffer into) throws IOException {
     int begin = into.position();
@@ -58,7 +56,7 @@ public final class LoadTls implements ByteChannel {
     return bytes.position() - begin;
   }
 
-  /** Whether bytes that it has taken wait for the next write. */
+  /** Whether accepted bytes are still buffered for the next write. */
   public boolean hasUnsent() {
     return tls.hasUnsent();
   }

@@ -13,7 +13,7 @@ class FigureTest {
   @Test
   void bothSidesTakeTurnsAndTheMediansAreCompared() throws IOException {
     Iterator<Double> results = List.of(9.0, 10.0, 1.0, 30.0, 5.0, 20.0).iterator();
-    Figure.Pair pair = Figure.Pair.inTurns(3, results::next, results::next);
+    Figure.Pair pair = Figure.Pair.alternate(3, results::next, results::next);
     assertEquals(new Figure.Pair(5, 20), pair);
     List<Figure> figures =
         List.of(pair.atLeast(0.6, "reads", "fio", "/s"), pair.atMost(1.2, "restart", "less", "s"));

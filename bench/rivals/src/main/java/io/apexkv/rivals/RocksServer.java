@@ -18,14 +18,15 @@ import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /**
- * RocksDB with direct reads and no compression. A PUT reads its key first, as ApexKV's does, and is
- * then written in a synced batch.
+ * A benchmark server on RocksDB, with direct reads and no compression. A PUT reads its key first,
+ * as ApexKV's does, and is then written in a synced batch.
  *
- * <p>Arguments: the port, a directory, and the bytes of memory. Half of it is the cache.
+ * <p>Arguments: the port, a directory, and the memory budget in bytes, half of which is block
+ * cache.
  */
 public final class RocksServer implements Store {
 
-  /** As many as a node of ApexKV has. */
+  /** The same number of reader threads as an ApexKV node. */
   private static final int READERS = 16;
 
   private record Put(byte[] key, byte[] value, Answer answer) {}

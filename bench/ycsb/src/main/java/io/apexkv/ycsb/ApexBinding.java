@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 
-/** ApexKV through its Java client. The property {@code apexkv.servers} has the addresses. */
+/** The YCSB binding for ApexKV's Java client. {@code apexkv.servers} lists the addresses. */
 @SuppressWarnings("NullAway.Init") // YCSB calls init first
 public final class ApexBinding extends OrderedBinding {
 
@@ -26,7 +26,7 @@ public final class ApexBinding extends OrderedBinding {
   @Override
   void connect(String addresses) {
     servers = addresses;
-    client = CLIENTS.take(addresses);
+    client = CLIENTS.acquire(addresses);
   }
 
   @Override
@@ -59,6 +59,6 @@ public final class ApexBinding extends OrderedBinding {
 
   @Override
   public void cleanup() {
-    CLIENTS.giveBack(servers);
+    CLIENTS.release(servers);
   }
 }

@@ -14,15 +14,16 @@ import site.ycsb.DBException;
 import site.ycsb.Status;
 
 /**
- * What all bindings share: YCSB's types and its status. The abstract methods see a record as bytes
- * by the name of a field, and throw if the store fails. YCSB makes one binding for each thread.
+ * Base class of the YCSB bindings, which converts YCSB's types and status codes. The abstract
+ * methods see a record as a map from field name to bytes, and throw if the store fails. YCSB
+ * creates one binding per thread.
  */
 abstract class Binding extends DB {
 
   private final String serversProperty;
 
   /**
-   * @param system the first word of the property with its addresses
+   * @param system the prefix of the {@code .servers} property
    */
   Binding(String system) {
     serversProperty = system + ".servers";
@@ -33,7 +34,7 @@ abstract class Binding extends DB {
   /** Empty if there is no such record. */
   abstract Map<String, byte[]> record(String table, String key);
 
-  /** So many records from this key on, in the order of their keys. */
+  /** Up to {@code count} records from {@code firstKey} on, in key order. */
   abstract List<Map<String, byte[]>> records(String table, String firstKey, int count);
 
   abstract void write(String table, String key, Map<String, byte[]> fields, boolean isNew);

@@ -17,13 +17,13 @@ import site.ycsb.WorkloadException;
 import site.ycsb.measurements.Measurements;
 import site.ycsb.workloads.CoreWorkload;
 
-/** YCSB's own {@link CoreWorkload} on the bindings of one system. */
+/** Runs YCSB's {@link CoreWorkload} on the bindings of one system. */
 public final class CoreClient implements YcsbClient {
 
   /** As in YCSB's files. It limits no run here, but tells workload E how many records to expect. */
   private static final String OPERATION_COUNT = "1000";
 
-  /** The service. */
+  /** The provider that {@code ServiceLoader} finds. */
   public static final class Connector implements YcsbClient.Factory {
 
     @Override

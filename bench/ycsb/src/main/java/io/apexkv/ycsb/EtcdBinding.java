@@ -18,12 +18,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
-/** etcd through jetcd, with linearizable reads. {@code etcd.servers} has the addresses. */
+/** The YCSB binding for jetcd, with linearizable reads. {@code etcd.servers} lists addresses. */
 @SuppressWarnings("NullAway.Init") // YCSB calls init first
 public final class EtcdBinding extends OrderedBinding {
 
-  /** jetcd itself would wait for ever. */
-  private static final long PATIENCE_SECONDS = 60;
+  /** jetcd has no default timeout. */
+  private static final long TIMEOUT_SECONDS = 60;
 
   private static final SharedClients<Client> CLIENTS =
       new SharedClients<>(EtcdBinding::client, Client::close);
@@ -44,7 +44,7 @@ public final class EtcdBinding extends OrderedBinding {
   @Override
   void connect(String addresses) {
     servers = addresses;
-    store = CLIENTS.take(addresses).getKVClient();
+    store = CLIENTS.acquire(addresses).getKVClient();
   }
 
   @Override
@@ -79,11 +79,11 @@ public final class EtcdBinding extends OrderedBinding {
   }
 
   private static <T> T await(CompletableFuture<T> answer) {
-    return answer.orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS).join();
+    return answer.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
   }
 
   @Override
   public void cleanup() {
-    CLIENTS.giveBack(servers);
+    CLIENTS.release(servers);
   }
 }

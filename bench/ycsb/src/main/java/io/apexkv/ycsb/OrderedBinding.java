@@ -11,22 +11,22 @@ import java.util.function.BiConsumer;
 import site.ycsb.workloads.CoreWorkload;
 
 /**
- * Records in a store of ordered keys. Each field is a key, <code>table/{key/}field</code>, so an
- * update needs no read. The braces keep a record in one partition of ApexKV. The slash in them
- * sorts before letters and digits, so records are in the order of their keys.
+ * Base class of YCSB bindings for ordered key-value stores. Each field is a key, <code>
+ * table/{key/}field</code>, so an update needs no read. The braces keep a record in one ApexKV
+ * partition. The slash in them sorts before letters and digits, so records are in key order.
  */
 abstract class OrderedBinding extends Binding {
 
   private static final String END_OF_KEY = "/}";
 
   /** 0 until the first read: YCSB sets the properties after it has made the binding. */
-  private int mostFields;
+  private int maxFields;
 
   OrderedBinding(String system) {
     super(system);
   }
 
-  /** Visits the keys with a prefix in order, from one key on, and at most so many. */
+  /** Visits up to {@code limit} keys with a prefix in order, starting at {@code from}. */
   abstract void visit(byte[] prefix, byte[] from, int limit, BiConsumer<byte[], byte[]> visitor);
 
   /** Sets keys in one atomic step. */
@@ -46,7 +46,7 @@ abstract class OrderedBinding extends Binding {
     visit(
         prefix,
         prefix,
-        mostFields(),
+        maxFields(),
         (stored, value) ->
             record.put(
                 new String(stored, prefix.length, stored.length - prefix.length, UTF_8), value));
@@ -59,7 +59,7 @@ abstract class OrderedBinding extends Binding {
     visit(
         (table + "/{").getBytes(UTF_8),
         prefix(table, firstKey).getBytes(UTF_8),
-        Math.multiplyExact(count, mostFields()),
+        Math.multiplyExact(count, maxFields()),
         (stored, value) -> {
           String key = new String(stored, UTF_8);
           int field = key.indexOf(END_OF_KEY) + END_OF_KEY.length();
@@ -70,16 +70,16 @@ abstract class OrderedBinding extends Binding {
     return new ArrayList<>(records.values()).subList(0, Math.min(count, records.size()));
   }
 
-  private int mostFields() {
-    if (mostFields == 0) {
-      mostFields =
+  private int maxFields() {
+    if (maxFields == 0) {
+      maxFields =
           Integer.parseInt(
               getProperties()
                   .getProperty(
                       CoreWorkload.FIELD_COUNT_PROPERTY,
                       CoreWorkload.FIELD_COUNT_PROPERTY_DEFAULT));
     }
-    return mostFields;
+    return maxFields;
   }
 
   @Override

@@ -14,14 +14,14 @@ import redis.clients.jedis.Transaction;
 import redis.clients.jedis.params.ZRangeParams;
 
 /**
- * Redis through Jedis, with a connection for each thread. {@code redis.servers} has the address. A
- * record is a hash, and a sorted set has the keys of a table for scans.
+ * The YCSB binding for Redis, with one Jedis connection per thread. {@code redis.servers} has the
+ * address. A record is a hash, and a sorted set indexes a table's keys for scans.
  */
 @SuppressWarnings("NullAway.Init") // YCSB calls init first
 public final class RedisBinding extends Binding {
 
-  /** Redis may not answer while it syncs a rewritten log. */
-  private static final int PATIENCE_MILLIS = 60_000;
+  /** Redis may not respond while it syncs a rewritten AOF. */
+  private static final int TIMEOUT_MILLIS = 60_000;
 
   private Jedis redis;
 
@@ -34,7 +34,7 @@ public final class RedisBinding extends Binding {
     redis =
         new Jedis(
             HostAndPort.from(address),
-            DefaultJedisClientConfig.builder().socketTimeoutMillis(PATIENCE_MILLIS).build());
+            DefaultJedisClientConfig.builder().socketTimeoutMillis(TIMEOUT_MILLIS).build());
   }
 
   @Override
@@ -66,7 +66,7 @@ public final class RedisBinding extends Binding {
       List<Response<Long>> answers =
           List.of(both.hset(hash(table, key), values), both.zadd(table, 0, key));
       both.exec();
-      answers.forEach(Response::get); // throws what Redis has refused
+      answers.forEach(Response::get); // throws if Redis rejected a command
     }
   }
 

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** One client for each address, which the threads share as those of an application would. */
+/** Reference-counted clients, one per address, which threads share as in an application. */
 final class SharedClients<C> {
 
   private record Use<C>(C client, int users) {}
@@ -19,7 +19,7 @@ final class SharedClients<C> {
     this.close = close;
   }
 
-  synchronized C take(String servers) {
+  synchronized C acquire(String servers) {
     Use<C> use = uses.get(servers);
     use =
         use == null
@@ -30,7 +30,7 @@ final class SharedClients<C> {
   }
 
   /** The last user closes the client. */
-  synchronized void giveBack(String servers) {
+  synchronized void release(String servers) {
     Use<C> use = uses.remove(servers);
     if (use != null && use.users() > 1) {
       uses.put(servers, new Use<>(use.client(), use.users() - 1));

@@ -12,8 +12,8 @@ import site.ycsb.DB;
 import site.ycsb.Status;
 
 /**
- * Throws if an operation fails or reads anything but whole records. YCSB's workload would go on,
- * and a store that answers nothing would be the fastest.
+ * A YCSB binding wrapper that throws if an operation fails or reads an incomplete record. YCSB
+ * itself would continue, so a store that returns nothing would be the fastest.
  */
 final class StrictBinding extends DB {
 
@@ -36,7 +36,7 @@ final class StrictBinding extends DB {
     return status;
   }
 
-  /** The first key is that of a record, so one at least is found. */
+  /** The first key always exists, so a scan must find at least one record. */
   @Override
   public Status scan(
       String table,

@@ -40,7 +40,7 @@ import java.util.stream.StreamSupport;
 public abstract class AbstractApexClient implements ApexClient {
 
   private final ReadFrom readFrom;
-  private final PollTurns pollTurns = new PollTurns(100);
+  private final LongPollLimiter pollTurns = new LongPollLimiter(100);
 
   /** A client without a connection. */
   protected AbstractApexClient(ReadFrom readFrom) {
@@ -75,7 +75,7 @@ public abstract class AbstractApexClient implements ApexClient {
     var unusedTimer =
         timer
             .completeOnTimeout(true, TimeUnit.NANOSECONDS.convert(delay), TimeUnit.NANOSECONDS)
-            .thenRun(() -> Background.start(() -> over.complete(null)));
+            .thenRun(() -> BackgroundTasks.start(() -> over.complete(null)));
     return over;
   }
 
@@ -99,7 +99,7 @@ public abstract class AbstractApexClient implements ApexClient {
   }
 
   /** Those of all watches on this client's connections. */
-  PollTurns pollTurns() {
+  LongPollLimiter pollTurns() {
     return pollTurns;
   }
 

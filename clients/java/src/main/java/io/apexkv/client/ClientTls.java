@@ -10,8 +10,8 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 
 /**
- * How a client secures its connections: TLS 1.3, and never plain text. A node's certificate must be
- * for the host that was dialled, also if the client has learned that host from another node.
+ * A client's TLS configuration: TLS 1.3, with no fallback to plaintext. A node's certificate must
+ * match the dialled host, even if the client learned that host from another node.
  *
  * <pre>{@code
  * ClientTls tls = ClientTls.fromPem(Path.of("ca.pem"), Path.of("client.pem"), Path.of("client-key.pem"));
@@ -28,7 +28,7 @@ public final class ClientTls {
     this.serverName = serverName;
   }
 
-  /** With the authorities and the key store of this Java. */
+  /** Uses the JVM's default trust store and key store. */
   public static ClientTls platform() {
     try {
       return of(SSLContext.getDefault());
@@ -37,7 +37,7 @@ public final class ClientTls {
     }
   }
 
-  /** With any keys and authorities, also those that are renewed while the client runs. */
+  /** Uses a custom context, whose keys and CAs may be rotated while the client runs. */
   public static ClientTls of(SSLContext context) {
     return from(() -> context);
   }
@@ -54,7 +54,7 @@ public final class ClientTls {
    * @throws IOException with a sentence for the user if the file is not usable
    */
   public static ClientTls fromPem(Path authorities) throws IOException {
-    return from(PemContext.reloading(authorities));
+    return from(PemSslContexts.reloading(authorities));
   }
 
   /**
@@ -63,10 +63,10 @@ public final class ClientTls {
    * @param key unencrypted, in PKCS #8, PKCS #1 or SEC 1; may be the same file as the certificate
    */
   public static ClientTls fromPem(Path authorities, Path certificate, Path key) throws IOException {
-    return from(PemContext.reloading(authorities, certificate, key));
+    return from(PemSslContexts.reloading(authorities, certificate, key));
   }
 
-  /** The same, if all nodes have a certificate for this name, whatever their addresses are. */
+  /** Returns a copy that verifies node certificates against this name, not the dialled host. */
   public ClientTls withServerName(String name) {
     return new ClientTls(context, name);
   }

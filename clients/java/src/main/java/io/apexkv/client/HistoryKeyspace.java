@@ -25,15 +25,15 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 
 /**
- * The keys of one keyspace with history; see {@link ApexClient#history}. Each change makes a new
- * revision, and you can read or watch from any revision that is not compacted.
+ * A handle to a keyspace with history (MVCC); see {@link ApexClient#history}. Each change creates a
+ * new revision, and you can read or watch from any revision that is not compacted.
  *
  * <p>All requests are linearizable, and no write is applied twice. {@link
- * FailedException#hasReason} tells why one was refused. Keys have 1 to 3,072 bytes, and values at
- * most 1.5 MiB. Do not change an array while its request is pending.
+ * FailedException#hasReason} reports why a request was rejected. Keys have 1 to 3,072 bytes, and
+ * values at most 1.5 MiB. Do not change an array while its request is pending.
  *
- * <p>Any number of threads may share a handle. It stays with the first keyspace that it finds,
- * because a later one of the same name counts its revisions anew.
+ * <p>A handle is thread-safe. It stays bound to the first keyspace that it resolves, because a
+ * recreated keyspace of the same name restarts its revisions.
  */
 public final class HistoryKeyspace {
 
@@ -52,7 +52,7 @@ public final class HistoryKeyspace {
     return name;
   }
 
-  /** Creates the keyspace; false if its name is taken. It needs the right admin. */
+  /** Creates the keyspace; false if its name is taken. Requires the admin permission. */
   public boolean create() {
     CompletableFuture<HistoryCalls> made = client.newFuture();
     HistoryCalls.create(
@@ -68,12 +68,12 @@ public final class HistoryKeyspace {
     }
   }
 
-  /** Deletes the keyspace with all its revisions, for good. It needs the right admin. */
+  /** Permanently deletes the keyspace and all its revisions. Requires the admin permission. */
   public void drop() {
     client.await(ask(HistoryCalls::drop), true);
   }
 
-  /** The newest revision, the last compaction, and the size. */
+  /** The current revision, the compact revision, and the size. */
   public HistoryStatus status() {
     return client.await(statusAsync(), false);
   }
@@ -124,7 +124,7 @@ public final class HistoryKeyspace {
     return put(key.getBytes(UTF_8), value.getBytes(UTF_8), lease);
   }
 
-  /** Sets a key that ends with a lease, or with 0 never. Returns the new revision. */
+  /** Sets a key and attaches it to a lease (0 for none). Returns the new revision. */
   public long put(byte[] key, byte[] value, long lease) {
     return client.await(putAsync(key, value, lease), true);
   }
@@ -159,7 +159,7 @@ public final class HistoryKeyspace {
     return ask((calls, then) -> calls.run(step, then));
   }
 
-  /** Gives up the states before a revision, and returns the newest revision. */
+  /** Discards the history before a revision, and returns the current revision. */
   public long compact(long revision) {
     return client.await(compactAsync(revision), true);
   }
@@ -175,10 +175,10 @@ public final class HistoryKeyspace {
   }
 
   /**
-   * Begins a watch.
+   * Starts a watch.
    *
-   * @param revision the first one whose changes come; 0 for the next one
-   * @param withPrevious whether each change has the version that it replaced
+   * @param revision the start revision; 0 for the next revision
+   * @param withPrevious whether each change includes the version that it replaced
    * @throws FailedException with the reason COMPACTED if the revision is too old
    */
   public HistoryWatch watch(KeyInterval keys, long revision, boolean withPrevious) {
@@ -188,7 +188,7 @@ public final class HistoryKeyspace {
     return HistoryWatch.open(client, client.await(feed, false));
   }
 
-  /** Begins a lease. It ends with all its keys unless you {@link #renew} it in time. */
+  /** Grants a lease. It expires with all its keys unless you {@link #renew} it in time. */
   public LeaseState grant(Duration timeToLive) {
     return client.await(grantAsync(timeToLive), true);
   }
@@ -199,7 +199,7 @@ public final class HistoryKeyspace {
     return ask((calls, then) -> calls.grant(0, millis, then));
   }
 
-  /** Gives a lease its whole time again. Fails with the reason NO_LEASE if it has ended. */
+  /** Resets a lease's TTL. Fails with the reason NO_LEASE if it has expired or was revoked. */
   public LeaseState renew(long lease) {
     return client.await(renewAsync(lease), true);
   }
@@ -209,7 +209,7 @@ public final class HistoryKeyspace {
     return ask((calls, then) -> calls.renew(lease, then));
   }
 
-  /** Ends a lease, removes its keys in one revision, and returns the newest revision. */
+  /** Revokes a lease, deletes its keys in one revision, and returns the current revision. */
   public long revoke(long lease) {
     return client.await(revokeAsync(lease), true);
   }

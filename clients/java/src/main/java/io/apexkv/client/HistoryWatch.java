@@ -16,27 +16,27 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /**
- * The changes of some keys in a {@link HistoryKeyspace}. Each comes once, in the order of the
- * revisions. The watch goes on after elections and restarts, even of all nodes. To go on in another
- * process, begin a watch at {@link ChangeBatch#complete} + 1.
+ * A watch on a key range of a {@link HistoryKeyspace}. It delivers each change once, in revision
+ * order, and survives elections and restarts, even of all nodes. To resume in another process,
+ * start a watch at {@link ChangeBatch#complete} + 1.
  *
  * <p>One thread at a time reads a watch. Any thread may close it.
  */
 public final class HistoryWatch implements AutoCloseable {
 
   private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
-  private static final long LONGEST_NANOS = TimeUnit.DAYS.toNanos(36_500);
+  private static final long MAX_WAIT_NANOS = TimeUnit.DAYS.toNanos(36_500);
 
-  /** To ask again does not help after these. */
-  private static final List<ErrorWord> FINAL_WORDS =
+  /** Prefixes of the errors that a retry cannot fix. */
+  private static final List<ErrorWord> NON_RETRYABLE_ERRORS =
       List.of(ErrorWord.REFUSED, ErrorWord.MALFORMED, ErrorWord.TOO_LARGE, ErrorWord.UNSUPPORTED);
 
   private final AbstractApexClient client;
   private final ChangeFeed feed;
-  private final PollTurns turns;
+  private final LongPollLimiter turns;
 
   /** The next batch with changes. The watch reads no further ahead. */
-  private volatile CompletableFuture<ChangeBatch> coming;
+  private volatile CompletableFuture<ChangeBatch> nextBatch;
 
   private volatile boolean isClosed;
 
@@ -44,7 +44,7 @@ public final class HistoryWatch implements AutoCloseable {
     this.client = client;
     this.feed = feed;
     turns = client.pollTurns();
-    coming = client.newFuture();
+    nextBatch = client.newFuture();
   }
 
   /** Returns when the keyspace has accepted the feed's first request. */
@@ -69,38 +69,38 @@ public final class HistoryWatch implements AutoCloseable {
     if (isClosed) {
       throw closed();
     }
-    if (!hasComeWithin(timeout)) {
+    if (!awaitBatch(timeout)) {
       return Optional.empty();
     }
-    ChangeBatch batch = client.await(coming, false);
-    coming = client.newFuture();
+    ChangeBatch batch = client.await(nextBatch, false);
+    nextBatch = client.newFuture();
     poll();
     return Optional.of(batch);
   }
 
   /**
-   * Whether the leader has not answered within the client's timeout. Then no changes come, although
-   * keys may change. They come when it answers again.
+   * Whether the leader has not responded within the client's timeout. Keys may still change, and
+   * those changes are delivered when the leader responds again.
    */
   public boolean isCutOff() {
     return turns.isCutOff;
   }
 
-  /** Ends the watch without waiting. Closing again does nothing. */
+  /** Cancels the watch without blocking. Idempotent. */
   @Override
   public void close() {
     isClosed = true;
-    coming.completeExceptionally(closed());
+    nextBatch.completeExceptionally(closed());
   }
 
-  private boolean hasComeWithin(Duration timeout) {
+  private boolean awaitBatch(Duration timeout) {
     client.requireMayWait();
-    long nanos = Math.max(0, Math.min(TimeUnit.NANOSECONDS.convert(timeout), LONGEST_NANOS));
+    long nanos = Math.max(0, Math.min(TimeUnit.NANOSECONDS.convert(timeout), MAX_WAIT_NANOS));
     try {
-      coming.get(nanos, TimeUnit.NANOSECONDS);
+      nextBatch.get(nanos, TimeUnit.NANOSECONDS);
       return true;
     } catch (ExecutionException | TimeoutException noBatch) {
-      return coming.isDone();
+      return nextBatch.isDone();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new FailedException("INTERRUPTED: the thread was interrupted while it waited", e);
@@ -126,7 +126,7 @@ public final class HistoryWatch implements AutoCloseable {
     if (batch.changes().isEmpty()) {
       poll();
     } else {
-      coming.complete(batch);
+      nextBatch.complete(batch);
     }
   }
 
@@ -134,10 +134,10 @@ public final class HistoryWatch implements AutoCloseable {
     String lockout = client.lockout();
     if (failure.reason() != HistoryFailure.Reason.FAILED
         || ErrorCause.CLOSED.matches(failure.message())
-        || FINAL_WORDS.stream().anyMatch(word -> word.matches(failure.message()))) {
-      coming.completeExceptionally(new FailedException(failure));
+        || NON_RETRYABLE_ERRORS.stream().anyMatch(word -> word.matches(failure.message()))) {
+      nextBatch.completeExceptionally(new FailedException(failure));
     } else if (lockout != null) {
-      coming.completeExceptionally(new FailedException(lockout));
+      nextBatch.completeExceptionally(new FailedException(lockout));
     } else {
       turns.isCutOff = true;
       var unusedRetry = client.after(RETRY_PAUSE).thenRun(this::poll);

@@ -20,19 +20,19 @@ final class SocketClient extends AbstractApexClient {
 
   private final ClientSettings settings;
   private final ClientLoop loop;
-  private final PollTurns turns;
+  private final LongPollLimiter turns;
 
   SocketClient(ClientSettings settings, @Nullable ClientTls tls, Supplier<byte[]> login) {
     this(
         settings,
         new ClientLoop(settings, tls, login),
-        new PollTurns(pollMillis(settings)),
+        new LongPollLimiter(pollMillis(settings)),
         ReadFrom.LEADER);
     loop.start();
   }
 
   private SocketClient(
-      ClientSettings settings, ClientLoop loop, PollTurns turns, ReadFrom readFrom) {
+      ClientSettings settings, ClientLoop loop, LongPollLimiter turns, ReadFrom readFrom) {
     super(readFrom);
     this.settings = settings;
     this.loop = loop;
@@ -56,14 +56,14 @@ final class SocketClient extends AbstractApexClient {
   }
 
   @Override
-  PollTurns pollTurns() {
+  LongPollLimiter pollTurns() {
     return turns;
   }
 
   /** How long a node may hold a request for changes, without seeming dead to this client. */
   private static long pollMillis(ClientSettings settings) {
     long nanos = Math.min(settings.attemptTimeoutNanos(), settings.operationTimeoutNanos());
-    return Math.min(TimeUnit.NANOSECONDS.toMillis(nanos / 3), RevisionRequest.MOST_WAIT_MILLIS);
+    return Math.min(TimeUnit.NANOSECONDS.toMillis(nanos / 3), RevisionRequest.MAX_WAIT_MILLIS);
   }
 
   @Override

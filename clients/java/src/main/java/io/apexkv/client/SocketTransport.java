@@ -93,7 +93,7 @@ final class SocketTransport implements Transport {
         events.later(() -> resolved(connection, last));
       }
       unanswered.add(parsed.host());
-      Background.start(() -> resolve(connection, parsed.host()));
+      BackgroundTasks.start(() -> resolve(connection, parsed.host()));
     }
   }
 

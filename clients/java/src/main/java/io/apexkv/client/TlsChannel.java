@@ -9,21 +9,21 @@ import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
 
-/** TLS on a socket that does not block. The handshake computes on the caller's thread. */
+/** TLS over a non-blocking socket. Handshake tasks run on the caller's thread. */
 final class TlsChannel {
 
-  /** Four largest records, and the room that an engine asks for besides. */
+  /** Four maximum-size TLS records, plus the extra space that an SSLEngine requires. */
   private static final int BUFFER_BYTES = 104 << 10;
 
-  private static final int RECORD_ROOM_BYTES = 34 << 10;
+  private static final int RECORD_BUFFER_BYTES = 34 << 10;
 
   private final SSLEngine engine;
   private final SocketChannel channel;
 
-  /** Each has its bytes from the position to the limit. */
+  /** All three buffers are kept in read mode: data lies between position and limit. */
   private final ByteBuffer received = ByteBuffer.allocate(BUFFER_BYTES).flip();
 
-  private final ByteBuffer decrypted = ByteBuffer.allocate(RECORD_ROOM_BYTES).flip();
+  private final ByteBuffer decrypted = ByteBuffer.allocate(RECORD_BUFFER_BYTES).flip();
   private final ByteBuffer unsent = ByteBuffer.allocate(BUFFER_BYTES).flip();
 
   TlsChannel(SSLEngine engine, SocketChannel channel) throws SSLException {
@@ -32,7 +32,7 @@ final class TlsChannel {
     engine.beginHandshake();
   }
 
-  /** Goes on with the handshake as far as it can. True if it has ended. */
+  /** Advances the handshake without blocking. Returns true once it is complete. */
   boolean handshake() throws IOException {
     try {
       while (flush()) {
@@ -63,7 +63,7 @@ final class TlsChannel {
     return count > 0;
   }
 
-  /** Moves received plain text into a buffer with room. False if there is none left. */
+  /** Moves received plaintext into a buffer with free space. False if no plaintext is left. */
   boolean take(ByteBuffer into) throws IOException {
     while (!decrypted.hasRemaining()) {
       if (!decrypt()) {
@@ -77,7 +77,7 @@ final class TlsChannel {
     return true;
   }
 
-  /** One record; false if no whole one has come. */
+  /** Decrypts one TLS record; false if no complete record has arrived. */
   private boolean decrypt() throws IOException {
     if (!received.hasRemaining()) {
       return false;
@@ -90,7 +90,7 @@ final class TlsChannel {
     return result.bytesConsumed() > 0;
   }
 
-  /** Takes as much of a buffer as the socket does, and one batch of records more. */
+  /** Encrypts and writes until the socket is full, buffering at most one batch of records. */
   void write(ByteBuffer plain) throws IOException {
     while (flush() && plain.hasRemaining()) {
       encrypt(plain);
@@ -104,7 +104,7 @@ final class TlsChannel {
         if (engine.wrap(plain, unsent).bytesProduced() == 0) {
           throw new SSLException("the connection has ended");
         }
-      } while (plain.hasRemaining() && unsent.remaining() >= RECORD_ROOM_BYTES);
+      } while (plain.hasRemaining() && unsent.remaining() >= RECORD_BUFFER_BYTES);
     } finally {
       unsent.flip();
     }

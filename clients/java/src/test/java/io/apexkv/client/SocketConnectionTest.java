@@ -40,8 +40,8 @@ class SocketConnectionTest {
           added += length;
           connection.flush();
           boolean isSlow = added % (24 << 20) < 12 << 20 && added < all.length;
-          int most = isSlow ? 10_000 : 400_000;
-          node.read(received.limit(Math.min(all.length, received.position() + most)));
+          int max = isSlow ? 10_000 : 400_000;
+          node.read(received.limit(Math.min(all.length, received.position() + max)));
         }
         assertArrayEquals(all, received.array());
         assertFalse(connection.hasBacklog());

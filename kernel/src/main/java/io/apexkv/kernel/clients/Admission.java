@@ -11,16 +11,16 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
- * Bounds what is pending: bytes of requests admitted and not answered, on the node and on each
- * connection, and of frames kept for one. A node at its bound refuses; a connection at its own is
- * not read from until half of it is left. The {@code Intake} keeps clients away from these bounds.
+ * Admission control: limits the bytes of pending requests per node and per connection, and the
+ * frames buffered per connection. At the node limit, requests are rejected. At a connection limit,
+ * reading pauses until usage halves. {@code Backpressure} slows clients before these limits.
  */
 public final class Admission {
 
-  /** Requests that may wait for answers, however small they are: each takes some heap. */
-  private static final int MOST_REQUESTS = 1 << 17;
+  /** The maximum number of pending requests, however small: each takes some heap. */
+  private static final int MAX_REQUESTS = 1 << 17;
 
-  /** An answer is slow after one part in so many of the time that its request may take. */
+  /** An answer is slow if it takes the request timeout divided by this, or longer. */
   private static final int SLOW_PARTS = 8;
 
   private final LongMap<Connection> connections = new LongMap<>();
@@ -29,7 +29,7 @@ public final class Admission {
   private final Metrics metrics;
   private final ReplyQueue replies;
 
-  /** Bytes that may be kept for one connection. */
+  /** The maximum bytes buffered for one connection. */
   private final int keptBound;
 
   private final MemoryPools pools;
@@ -39,17 +39,17 @@ public final class Admission {
   /** The part of {@link #pendingBytes} that peers have forwarded. */
   private long forwardedBytes;
 
-  /** Bytes of memory that are kept for this node's own clients. */
+  /** Bytes buffered for this node's own clients. */
   private long keptBytes;
 
-  /** The part of them for held requests. */
+  /** The part of {@link #keptBytes} used by held requests. */
   private long heldBytes;
 
-  private final long patienceNanos;
+  private final long timeoutNanos;
 
   public Admission(Config config, KernelClock clock, MemoryPools pools, ReplyQueue replies) {
     limits = config.limits();
-    patienceNanos = config.timing().patienceNanos();
+    timeoutNanos = config.timing().patienceNanos();
     this.replies = replies;
     keptBound = config.memory().chunkBytes() / 2;
     this.pools = pools;
@@ -57,7 +57,7 @@ public final class Admission {
     metrics = new Metrics(clock);
   }
 
-  /** Of the requests that were counted out. */
+  /** Metrics of finished requests. */
   public Metrics metrics() {
     return metrics;
   }
@@ -101,37 +101,39 @@ public final class Admission {
     return connection == null || connection.isRevoked;
   }
 
-  /** The {@link Principal#share} for which a request of a client counts. */
-  public int shareOf(Request request) {
-    return Objects.requireNonNull(connection(request.origin)).who.share();
+  /** The {@link Principal#quotaKey} of a client's request. */
+  public int quotaKeyOf(Request request) {
+    return Objects.requireNonNull(connection(request.origin)).who.quotaKey();
   }
 
-  /** Whether the node has room for a request. Its own clients and its peers each have a bound. */
+  /**
+   * Whether the node has capacity for a request. Its clients and its peers have separate limits.
+   */
   public boolean hasRoom(Request request) {
     return request.forwarded() ? fits(forwardedBytes + request.bytes) : hasRoom(request.bytes);
   }
 
-  /** The same for a request of its own clients that has so many bytes. */
+  /** Whether the node has capacity for a request of this size from its own clients. */
   public boolean hasRoom(int bytes) {
     return fits(pendingBytes - forwardedBytes + bytes);
   }
 
-  /** The error for a request that finds no room. */
+  /** The error for a request that exceeds the capacity. */
   public String refusal() {
     return "BUSY: requests of " + pendingBytes + " bytes wait for answers";
   }
 
   private boolean fits(long bytes) {
-    return bytes <= limits.pendingBytes() && pendingRequests < MOST_REQUESTS;
+    return bytes <= limits.pendingBytes() && pendingRequests < MAX_REQUESTS;
   }
 
-  /** Whether the node's own clients have used half of their room. */
+  /** Whether the node's own clients have used half of their capacity. */
   public boolean isHalfFull() {
     return pendingBytes - forwardedBytes >= limits.pendingBytes() / 2
-        || pendingRequests >= MOST_REQUESTS / 2;
+        || pendingRequests >= MAX_REQUESTS / 2;
   }
 
-  /** Whether so much waits that a client is not read from. */
+  /** Whether the backlog is large enough to stop reading from a client. */
   public boolean isCrowded(long origin) {
     Connection connection = connections.get(origin);
     return connection != null && (connection.paused || keptBytes >= pools.keptShareBytes() / 2);
@@ -149,7 +151,7 @@ public final class Admission {
     return pendingRequests == 0;
   }
 
-  /** Counts a request in; it must be {@link #finish}ed once. */
+  /** Counts a request as pending; it must be {@link #finish}ed once. */
   public void admit(Request request) {
     pendingBytes += request.bytes;
     pendingRequests++;
@@ -164,7 +166,7 @@ public final class Admission {
     }
   }
 
-  /** Counts a request out: its answer is on its way. */
+  /** Stops counting a request, because its answer is being sent. */
   public void finish(Request request) {
     pendingBytes -= request.bytes;
     pendingRequests--;
@@ -179,26 +181,26 @@ public final class Admission {
   }
 
   /**
-   * While answers are slow, no request takes the place of one that ends. So a queue gets shorter
-   * before its requests run out of time. One that has run out tells of a failure, not of a queue.
-   * Nor is it a queue if a request takes as long alone, as with distant servers.
+   * Shrinks the window while answers are slow, so that a queue drains before its requests time out.
+   * Timeouts are ignored, because they indicate a failure rather than queueing. So is latency that
+   * a lone request also has, as with distant servers.
    */
   private void adjustWindow(Connection connection, long tookNanos) {
-    long leastNanos = patienceNanos / SLOW_PARTS;
-    if (tookNanos < patienceNanos
+    long minNanos = timeoutNanos / SLOW_PARTS;
+    if (tookNanos < timeoutNanos
         && connection.pendingRequests == 0
-        && (connection.isAlone || connection.window == 1 || tookNanos < leastNanos)) {
+        && (connection.isAlone || connection.window == 1 || tookNanos < minNanos)) {
       connection.aloneNanos = tookNanos;
     }
-    if (tookNanos < Math.min(Math.max(leastNanos, 2 * connection.aloneNanos), patienceNanos / 2)) {
-      connection.window = Math.min(Connection.MOST_WINDOW, connection.window + 1);
-    } else if (tookNanos < patienceNanos && !connection.isAlone) {
+    if (tookNanos < Math.min(Math.max(minNanos, 2 * connection.aloneNanos), timeoutNanos / 2)) {
+      connection.window = Math.min(Connection.MAX_WINDOW, connection.window + 1);
+    } else if (tookNanos < timeoutNanos && !connection.isAlone) {
       connection.window = Math.max(1, Math.min(connection.window, connection.pendingRequests));
     }
   }
 
-  /** A request for a group has come; the {@code Intake} expects more of its kind. */
-  public void comes(Request request, boolean writesHere) {
+  /** Records the kind of a request for a group; {@code Backpressure} expects more of that kind. */
+  public void noteArrival(Request request, boolean writesHere) {
     Connection connection = request.ordered() ? connections.get(request.origin) : null;
     if (connection != null) {
       connection.writesHere = writesHere;
@@ -218,7 +220,7 @@ public final class Admission {
     }
   }
 
-  /** Counts one of the held requests in, with its memory; negative bytes count it out. */
+  /** Counts a held request and its memory; negative bytes release it. */
   public void hold(long origin, int bytes) {
     Connection connection = connections.get(origin);
     if (connection != null) {
@@ -228,7 +230,7 @@ public final class Admission {
     keep(origin, bytes);
   }
 
-  /** Counts bytes of memory that are kept for a connection; negative if they are not any more. */
+  /** Counts bytes buffered for a connection; negative bytes release them. */
   public void keep(long origin, int bytes) {
     Connection connection = connections.get(origin);
     if (connection != null) {
@@ -238,20 +240,20 @@ public final class Admission {
     }
   }
 
-  /** The client for whose connection most memory is kept; null if none is kept for any. */
+  /** The client connection with the most buffered bytes; null if none has any. */
   @Nullable
-  Connection keepsMost() {
-    Connection most = null;
+  Connection largestBufferUser() {
+    Connection max = null;
     for (int i = connections.first(); i >= 0; i = connections.next(i)) {
       Connection each = connections.valueAt(i);
-      if (each.id > 0 && each.keptBytes > (most == null ? 0 : most.keptBytes)) {
-        most = each;
+      if (each.id > 0 && each.keptBytes > (max == null ? 0 : max.keptBytes)) {
+        max = each;
       }
     }
-    return most;
+    return max;
   }
 
-  /** Beyond a bound a client is not read from until half of it is left; a peer always is. */
+  /** Pauses reading from a client above a limit, until its usage halves. Peers are never paused. */
   private void pauseOrResume(Connection connection) {
     int pendingBound = limits.connectionBytes();
     if (connection.paused) {

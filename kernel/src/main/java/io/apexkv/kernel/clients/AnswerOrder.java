@@ -73,7 +73,7 @@ public final class AnswerOrder {
       frame = kept.add(buffer, offset, refusalBytes);
     }
     while (frame == KeptFrames.NONE) {
-      Connection most = admission.keepsMost(); // who fills the memory pays for it
+      Connection most = admission.largestBufferUser(); // who fills the memory pays for it
       if (most == null || most == connection || !forget(most)) {
         close(connection.id);
         return;

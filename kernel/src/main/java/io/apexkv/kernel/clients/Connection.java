@@ -4,39 +4,39 @@ import io.apexkv.kernel.KeptFrames;
 import io.apexkv.kernel.Principal;
 import io.apexkv.kernel.base.LongLongMap;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.users.Rights;
+import io.apexkv.kernel.users.Permissions;
 
 /** A client's connection to this node. */
 public final class Connection {
 
-  static final int MOST_WINDOW = 1 << 16;
+  static final int MAX_WINDOW = 1 << 16;
 
   public final long id;
 
-  /** Who its client is, and what that one may do. */
+  /** The client's identity and permissions. */
   public Principal who = Principal.UNKNOWN;
 
-  public Rights rights = Rights.NONE;
+  public Permissions permissions = Permissions.NONE;
 
-  /** It has lost rights, and the host was told to close it. */
+  /** Whether the connection has lost permissions, and the host was asked to close it. */
   public boolean isRevoked;
 
   /** Bytes of requests admitted and not yet answered. */
   int pendingBytes;
 
-  /** The number of those requests. */
+  /** The number of pending requests. */
   public int pendingRequests;
 
-  /** How many of them are among the held requests. */
+  /** The number of pending requests that are held at a leader. */
   public int heldRequests;
 
-  /** How many it should have pending at most. Slow answers lower it, and quick ones raise it. */
-  public int window = MOST_WINDOW;
+  /** The target limit on pending requests. Slow answers lower it, and quick ones raise it. */
+  public int window = MAX_WINDOW;
 
   /** Whether its last request came when no other was pending. */
   boolean isAlone;
 
-  /** What an answer took when no queue of this connection was before it. */
+  /** The latency of a request that did not queue behind others of this connection. */
   long aloneNanos;
 
   /** Whether its last request was a write, without flags, to a group that this node leads. */
@@ -54,7 +54,7 @@ public final class Connection {
   /** Whether the host was asked to stop reading from it. */
   public boolean paused;
 
-  /** Requests so far whose answers have to come in order; each has its place as its number. */
+  /** The number of requests so far that need answers in order; also their sequence counter. */
   public long orderedRequests;
 
   /** The number of the ordered answer that leaves next. */
@@ -63,7 +63,7 @@ public final class Connection {
   /** Answers that came before their turn: number and place among the {@link KeptFrames}. */
   @Nullable LongLongMap earlyAnswers;
 
-  /** When it began to ask for sessions that are scarce, and for how many it asked since. */
+  /** The start of the rate limit period for scarce sessions, and the requests since then. */
   private long askingSinceNanos;
 
   private int sessionsAsked;
@@ -73,16 +73,16 @@ public final class Connection {
   }
 
   /**
-   * Asks for a session of a group that has few left; false if it had its share of late.
+   * Counts a request for a session of a nearly full group; false if it exceeds the rate limit.
    *
-   * @param share sessions in a period
+   * @param quota sessions per period
    */
-  public boolean askForScarceSession(int share, long periodNanos, long nowNanos) {
+  public boolean askForScarceSession(int quota, long periodNanos, long nowNanos) {
     if (sessionsAsked == 0 || nowNanos - askingSinceNanos > periodNanos) {
       askingSinceNanos = nowNanos;
       sessionsAsked = 0;
     }
     sessionsAsked++;
-    return sessionsAsked <= share;
+    return sessionsAsked <= quota;
   }
 }

@@ -2,7 +2,9 @@ package io.apexkv.kernel.clients;
 
 import io.apexkv.kernel.KernelClock;
 
-/** What METRICS and DESCRIBE tell of the requests that this node answered as a leader. */
+/**
+ * Counts and latencies of the requests that this node served as leader, for METRICS and DESCRIBE.
+ */
 public final class Metrics {
   private final Histogram gets = new Histogram();
   private final Histogram puts = new Histogram();

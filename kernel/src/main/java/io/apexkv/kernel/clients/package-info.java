@@ -1,17 +1,16 @@
 /**
- * Connections and answers: who waits, how much may wait, and the way back. Nothing here knows a
- * group.
+ * Client connections, admission control and the response path. Independent of Raft groups.
  *
  * <ul>
- *   <li>A {@code Request} says who waits. {@code Admission} counts it in and out, for its {@code
- *       Connection} and for the node.
+ *   <li>A {@code Request} identifies the waiting client. {@code Admission} counts it while it is
+ *       pending, for its {@code Connection} and for the node.
  *   <li>{@code Answers} encodes each answer. It leaves through the {@code ReplyQueue} to a client,
  *       in its {@code AnswerOrder} if the client needs one, or through {@code ForwardAnswers} to a
  *       peer.
  *   <li>{@code ForwardLink} carries clients' frames between servers.
  * </ul>
  *
- * <p>Words:
+ * <p>Terms:
  *
  * <ul>
  *   <li><b>origin</b>: who waits for an answer: a connection, or a peer that forwarded for one.

@@ -1,7 +1,7 @@
 package io.apexkv.kernel.cluster;
 
 import io.apexkv.kernel.BootId;
-import io.apexkv.kernel.Claim;
+import io.apexkv.kernel.HandshakeClaim;
 import io.apexkv.kernel.RecentBoots;
 import io.apexkv.kernel.store.wal.Superblock;
 
@@ -29,7 +29,7 @@ final class HeardPeer {
   /** Whether that one says that this node must halt. */
   boolean accuses;
 
-  /** See {@link Claim.Heard#hasAccepted}. It holds until this process ends. */
+  /** See {@link HandshakeClaim.Heard#hasAccepted}. It holds until this process ends. */
   boolean hasAccepted;
 
   // Of the present connection.
@@ -45,7 +45,7 @@ final class HeardPeer {
 
   /**
    * Whether the peer is known to mean this node when it refuses it. A release makes no {@link
-   * Claim}, so it is only if it still runs as the process that this node's disk remembers.
+   * HandshakeClaim}, so it is only if it still runs as the process that this node's disk remembers.
    */
   boolean isWitness;
 
@@ -150,8 +150,8 @@ final class HeardPeer {
   }
 
   /** What a handshake tells. */
-  Claim.Heard told() {
-    return new Claim.Heard(node, heardBootId, heardPosition, hasAccepted);
+  HandshakeClaim.Heard told() {
+    return new HandshakeClaim.Heard(node, heardBootId, heardPosition, hasAccepted);
   }
 
   /** What the superblock keeps. */

@@ -30,7 +30,7 @@ public final class Hosting {
   private final Config config;
   private final TraceQueue traces;
   private final Groups groups;
-  private final GroupMaker maker;
+  private final GroupFactory maker;
   private final Snapshots snapshots;
   private final Wal wal;
   private final Transfers transfers;
@@ -42,7 +42,7 @@ public final class Hosting {
       Config config,
       TraceQueue traces,
       Groups groups,
-      GroupMaker maker,
+      GroupFactory maker,
       Wal wal,
       Snapshots snapshots,
       Transfers transfers) {

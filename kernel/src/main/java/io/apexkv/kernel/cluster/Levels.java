@@ -18,12 +18,12 @@ import io.apexkv.kernel.wire.PeerFrame;
 import java.nio.ByteBuffer;
 
 /**
- * Lets servers be upgraded one by one. A program's <em>level</em> says which entries, frames and
- * fields it understands. The cluster's level is in the map, and no server uses anything above it.
+ * Supports rolling upgrades. A program's <em>level</em> says which entries, frames and fields it
+ * understands. The cluster's level is in the map, and no server uses anything above it.
  *
- * <p>The cluster's level rises when all servers run a program of a higher one, and none {@linkplain
- * Compatibility#heldLevel holds} it back. Until then each can go back to the old program. It never
- * falls: a server with an older program halts. A new cluster rises with a majority of its founders.
+ * <p>The cluster's level rises when all servers support a higher one, and none {@linkplain
+ * Compatibility#heldLevel holds} it back. Until then each can be downgraded. The level never falls:
+ * a server with an older program halts. A new cluster needs only a majority of its founders.
  */
 public final class Levels implements PeerReceiver {
 
@@ -34,13 +34,13 @@ public final class Levels implements PeerReceiver {
   private final Outbox outbox;
   private final int own;
 
-  /** What this node tells others: its own level, or the one at which the operator holds it. */
+  /** The level that this node announces: its own, or the operator's cap. */
   private final int offered;
 
-  /** By peer: what it has told on the present connection. */
-  private final LongLongMap told = new LongLongMap(UNKNOWN);
+  /** By peer: the level that it announced on the current connection. */
+  private final LongLongMap peerLevels = new LongLongMap(UNKNOWN);
 
-  /** The lowest level of all servers of a map; that map is null if there is news. */
+  /** The cached lowest level of a map's servers, and that map; null if the cache is stale. */
   private int lowest;
 
   private @Nullable ClusterMap lowestOf;
@@ -65,19 +65,19 @@ public final class Levels implements PeerReceiver {
     if (level < 0 || level > Integer.MAX_VALUE) {
       return FrameError.TERM;
     }
-    told.put(peer, level);
+    peerLevels.put(peer, level);
     lowestOf = null;
     return null;
   }
 
   /** The peer may come back with another program. */
   public void peerDown(int peer) {
-    told.remove(peer);
+    peerLevels.remove(peer);
     lowestOf = null;
   }
 
-  /** Sends POSITION; false if there is no room for it. */
-  boolean tell(int peer) {
+  /** Sends POSITION; false if the send buffer is full. */
+  boolean announce(int peer) {
     if (outbox.begin(peer, PeerFrame.POSITION, 0, config.node(), peer, offered, 0) < 0) {
       return false;
     }
@@ -85,7 +85,7 @@ public final class Levels implements PeerReceiver {
     return true;
   }
 
-  /** Why this program must halt in a cluster with this map; empty if it may go on. */
+  /** Why this program must halt in a cluster with this map; empty if it may continue. */
   String problem(ClusterMap map) {
     return map.level() <= own
         ? ""
@@ -117,10 +117,10 @@ public final class Levels implements PeerReceiver {
         if (server.id() == config.node() || !server.isAwaitedByUpgrade()) {
           continue;
         }
-        if (told.get(server.id()) == UNKNOWN && isLateFounder(server.id())) {
+        if (peerLevels.get(server.id()) == UNKNOWN && isLateFounder(server.id())) {
           absent++;
         } else {
-          lowest = (int) Math.min(lowest, told.get(server.id()));
+          lowest = (int) Math.min(lowest, peerLevels.get(server.id()));
         }
       }
       if (absent > 0 && (lowest < ClusterLevel.TWO || 2 * absent >= map.servers().size())) {

@@ -27,16 +27,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What leaders do for the map by themselves. Each steers its group toward the map's target, and
- * reports. The leader of group 0 takes the reports in, lets the {@link Rebalancer} mend what is
- * wrong, and raises the cluster's level.
+ * Reconciles Raft groups with the cluster map. Each leader moves its group toward the map's target,
+ * and reports its configuration. The leader of group 0 records the reports, runs the {@link
+ * Rebalancer}, and raises the cluster's level.
  */
 public final class MapKeeper implements PeerReceiver {
 
   private final Config config;
   private final KernelClock clock;
   private final Groups groups;
-  private final GroupMaker maker;
+  private final GroupFactory maker;
   private final MapService maps;
   private final KeyspaceService keyspaces;
   private final Liveness.Seen seen;
@@ -49,7 +49,7 @@ public final class MapKeeper implements PeerReceiver {
       Config config,
       KernelClock clock,
       Groups groups,
-      GroupMaker maker,
+      GroupFactory maker,
       Outbox outbox,
       MapService maps,
       KeyspaceService keyspaces,
@@ -64,7 +64,9 @@ public final class MapKeeper implements PeerReceiver {
     this.seen = seen;
   }
 
-  /** Tells the leader of group 0 a committed configuration. The caller repeats it if it is lost. */
+  /**
+   * Reports a committed configuration to the leader of group 0. The caller retries if it is lost.
+   */
   private void report(long group, Configuration configuration) {
     int node = config.node();
     int leader = mapGroup().leaderNode();
@@ -106,10 +108,10 @@ public final class MapKeeper implements PeerReceiver {
     }
   }
 
-  /** Writes the next map, if this node leads group 0 and there is news. */
+  /** Writes the next map, if this node leads group 0 and anything has changed. */
   void tick() {
     if (!mapGroup().isLeader()) {
-      reports.clear(); // much later one could undo a refounding
+      reports.clear(); // a stale report could undo a refounding
     }
     if (!maps.isIdleLeader()) {
       return;

@@ -1,7 +1,7 @@
 package io.apexkv.kernel.cluster;
 
+import io.apexkv.kernel.ClusterIdentity;
 import io.apexkv.kernel.Config;
-import io.apexkv.kernel.Identity;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.TimerQueue;
@@ -17,9 +17,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * How a node follows the cluster's map: it hosts what the map gives it, steers the groups that it
- * leads toward their targets, and refuses servers that are gone. In a cluster that was never
- * changed it moves nothing.
+ * Applies the cluster map to this node: hosts the assigned replicas, moves the groups that it leads
+ * toward their targets, and rejects removed servers. In a cluster that was never changed it moves
+ * nothing.
  */
 public final class Membership {
 
@@ -67,11 +67,11 @@ public final class Membership {
 
   /** Gossip begins. */
   public void recovered(long nowNanos, long bootCounter) {
-    tellGossip();
+    updateGossip();
     gossip.begin(nowNanos, bootCounter);
   }
 
-  private void tellGossip() {
+  private void updateGossip() {
     List<Integer> servers = new ArrayList<>();
     for (Member member : maps.members()) {
       servers.add(member.node());
@@ -121,8 +121,8 @@ public final class Membership {
    * a node that reads the log of group 0 meets earlier identities than the one that it has saved.
    */
   private void saveIdentity() {
-    Identity identity = map.identity();
-    Identity saved = wal.notes().identity();
+    ClusterIdentity identity = map.identity();
+    ClusterIdentity saved = wal.notes().identity();
     boolean isNews =
         identity.lineage() != saved.lineage() || identity.succeeds(saved, config.node());
     if (identity.lineage() != 0
@@ -147,10 +147,10 @@ public final class Membership {
     }
     hosting.mapChanged();
     guard.mapChanged(map, version);
-    tellGossip();
+    updateGossip();
   }
 
-  /** So this node has that entry of group 0 after a restart, even if it finds no leader. */
+  /** Persists a commit index of group 0, so that a restart recovers the entry without a leader. */
   private void noteCommitted(long index) {
     GroupView ofMap = groups.group(ClusterMap.GROUP).view();
     long committed = Math.min(index, ofMap.durableIndex());

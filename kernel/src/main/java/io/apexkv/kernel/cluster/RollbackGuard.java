@@ -26,7 +26,7 @@ import java.util.function.LongUnaryOperator;
  *
  * <p>Each server remembers on its disk what it has {@linkplain HeardPeer heard} of every other one.
  * If a server comes back with less, nothing that it says counts. It is told so, and {@linkplain
- * PeerRefusals halts}. The same goes for a server that has left the cluster.
+ * PeerRejectionHandler halts}. The same goes for a server that has left the cluster.
  */
 public final class RollbackGuard implements PeerGate {
 
@@ -207,7 +207,7 @@ public final class RollbackGuard implements PeerGate {
     for (HeardPeer peer : voters) {
       if (peer.toldPosition < announcedPosition
           && peer.node() != node
-          && levels.tell(peer.node())) {
+          && levels.announce(peer.node())) {
         peer.toldPosition = announcedPosition;
       }
     }

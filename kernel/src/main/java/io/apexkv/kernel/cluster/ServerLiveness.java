@@ -13,7 +13,7 @@ import io.apexkv.kernel.replica.MapService;
 import io.apexkv.kernel.store.Slabs;
 import io.apexkv.kernel.swim.Gossip;
 
-/** How the servers seem to the leader of group 0. */
+/** The liveness and capacity of each server, as seen by the leader of group 0. */
 public final class ServerLiveness implements Liveness.Seen {
 
   private static final long NANOS_PER_MILLI = 1_000_000;
@@ -63,8 +63,8 @@ public final class ServerLiveness implements Liveness.Seen {
   }
 
   /**
-   * A server that leaves is waited for: if it is dead, only while its hints may be the last trace
-   * of a write. One that has left group 0 gets no more maps, and would never say that it is done.
+   * Whether to wait for a leaving server's hints. A dead server is awaited only while they may be a
+   * write's last copy. A server outside group 0 gets no maps, and would never report completion.
    */
   @Override
   public boolean mayHaveHints(int server) {

@@ -3,10 +3,10 @@
  *
  * <ul>
  *   <li><b>The cluster map.</b> {@code Membership} follows it. {@code Hosting} and {@code
- *       GroupMaker} create and drop replicas, {@code MapKeeper} does the leaders' part, and {@code
- *       Levels} coordinates upgrades.
+ *       GroupFactory} create and drop replicas, {@code MapKeeper} does the leaders' part, and
+ *       {@code Levels} coordinates upgrades.
  *   <li><b>Peers.</b> {@code RollbackGuard} rejects peers that were removed or have lost data.
- *       {@code PeerRefusals} decides what to do when this node is rejected.
+ *       {@code PeerRejectionHandler} decides what to do when this node is rejected.
  * </ul>
  *
  * <p>Terms:

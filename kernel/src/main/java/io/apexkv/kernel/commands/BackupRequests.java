@@ -24,9 +24,9 @@ import java.util.ArrayDeque;
 import java.util.Collections;
 
 /**
- * Gives this node's snapshots to clients, whether it leads or not: a snapshot holds committed
- * entries only, and the client says which entry it must include. Between two requests the node
- * keeps no memory for the client.
+ * Serves this node's snapshots to backup clients, even as a follower: a snapshot holds only
+ * committed entries, and the client names the entry that it must include. The node keeps no memory
+ * for a client between requests.
  */
 public final class BackupRequests implements CommandHandler {
 
@@ -39,11 +39,11 @@ public final class BackupRequests implements CommandHandler {
   private final Answers answers;
   private final Transfers transfers;
   private final TableTransfers tables;
-  private final FlatBackups flat;
+  private final LegacyBackupRequests flat;
   private final Admission admission;
 
-  /** For each fetch that waits, the oldest first: its {@link Principal#share}. */
-  private final ArrayDeque<Integer> waitingShares = new ArrayDeque<>();
+  /** The {@link Principal#quotaKey} of each waiting fetch, oldest first. */
+  private final ArrayDeque<Integer> waitingQuotaKeys = new ArrayDeque<>();
 
   public BackupRequests(
       KernelClock clock,
@@ -53,7 +53,7 @@ public final class BackupRequests implements CommandHandler {
       Routes routes,
       Snapshots snapshots,
       TableTransfers tables,
-      FlatBackups flat,
+      LegacyBackupRequests flat,
       Transfers transfers) {
     this.tables = tables;
     this.flat = flat;
@@ -109,7 +109,7 @@ public final class BackupRequests implements CommandHandler {
     }
     long group = service.number();
     SnapshotHeader newest = snapshots.newest(group);
-    // A client that knows no tables would take their rows for all the data.
+    // A client that predates SSTables would mistake the manifest for the data.
     boolean mayHaveRows = tables.saved(group) == null || tables.hasManifest(group);
     boolean isSaved =
         newest != null && newest.version() >= version && !snapshots.files().isDamaged(group);
@@ -151,20 +151,20 @@ public final class BackupRequests implements CommandHandler {
     }
     Request waiting = new Request();
     request.copyTo(waiting);
-    int share = admission.shareOf(request);
-    int free = Transfers.MOST_CLIENTS_WAITING - waitingShares.size();
-    if (Principal.hasEnough(share, Collections.frequency(waitingShares, share), free)) {
+    int share = admission.quotaKeyOf(request);
+    int free = Transfers.MOST_CLIENTS_WAITING - waitingQuotaKeys.size();
+    if (Principal.isQuotaReached(share, Collections.frequency(waitingQuotaKeys, share), free)) {
       answers.error(request, "BUSY: too many fetches of this caller wait for pieces of snapshots");
     } else if (transfers.fetchForClient(
         frame, body, (sectors, bytes) -> send(waiting, sectors, bytes))) {
-      waitingShares.addLast(share);
+      waitingQuotaKeys.addLast(share);
     } else {
       answers.error(request, "BUSY: too many clients wait for pieces of snapshots");
     }
   }
 
   private boolean send(Request to, ByteBuffer sectors, int bytes) {
-    waitingShares.removeFirst();
+    waitingQuotaKeys.removeFirst();
     int answer = bytes == 0 ? ClientAnswer.NOT_FOUND : ClientAnswer.PIECE;
     answers.encoded(to, answer, bytes, (buffer, at) -> Sectors.gather(sectors, bytes, buffer, at));
     return true;

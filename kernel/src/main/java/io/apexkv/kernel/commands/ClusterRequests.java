@@ -1,6 +1,6 @@
 package io.apexkv.kernel.commands;
 
-import io.apexkv.kernel.Claim;
+import io.apexkv.kernel.HandshakeClaim;
 import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Lifecycle;
 import io.apexkv.kernel.NodeState;
@@ -21,7 +21,7 @@ import io.apexkv.kernel.wire.ClientFrame;
 import java.nio.ByteBuffer;
 import java.util.function.Supplier;
 
-/** What an operator asks of a working cluster: its map, a change of it, or another leader. */
+/** Handles admin commands: reading or changing the cluster map, and transferring leadership. */
 public final class ClusterRequests implements CommandHandler {
 
   private static final int PAYLOAD = ClientFrame.HEADER_BYTES;
@@ -35,11 +35,11 @@ public final class ClusterRequests implements CommandHandler {
   private final Liveness.Seen seen;
   private final int programLevel;
   private final Runnable beginMapGroup;
-  private final Supplier<Claim> claim;
+  private final Supplier<HandshakeClaim> claim;
 
   /**
-   * @param programLevel the highest level to which this node lets the cluster rise
-   * @param beginMapGroup makes group 0 on this node, unless it exists
+   * @param programLevel the highest cluster level that this node allows
+   * @param beginMapGroup creates group 0 on this node, unless it exists
    */
   public ClusterRequests(
       KernelClock clock,
@@ -51,7 +51,7 @@ public final class ClusterRequests implements CommandHandler {
       Liveness.Seen seen,
       int programLevel,
       Runnable beginMapGroup,
-      Supplier<Claim> claim) {
+      Supplier<HandshakeClaim> claim) {
     this.clock = clock;
     this.life = life;
     this.answers = answers;

@@ -3,12 +3,12 @@ package io.apexkv.kernel.commands;
 import io.apexkv.kernel.clients.Request;
 import java.nio.ByteBuffer;
 
-/** Understands some commands. */
+/** Handles a subset of the client protocol's commands. */
 public interface CommandHandler {
 
   /**
-   * Answers a request, now or later; false if it has another command. The frame is whole, and valid
-   * during the call.
+   * Answers a request, now or later; false if its command is not this handler's. The frame is
+   * complete, and valid only during the call.
    */
   boolean handle(Request request, ByteBuffer frame, int offset, int length);
 }

@@ -33,16 +33,16 @@ public final class Descriptions implements CommandHandler {
 
   private static final int VERSION = 2;
 
-  // Rows with their lengths, and without what is in their strings.
+  // Row sizes, including length prefixes but not string contents.
   private static final int NODE_BYTES = 112;
   private static final int PARTITION_BYTES = 12;
   private static final int MEMBER_BYTES = 12;
   private static final int GROUP_BYTES = 52;
 
-  /** In place of the incarnation. */
+  /** Sent while the incarnation is unknown. */
   private static final long NOT_KNOWN_YET = -1;
 
-  // Roles behind those of Raft.
+  // Role codes that follow Raft's.
   private static final int LEARNER = 4;
   private static final int NO_REPLICA = 5;
 
@@ -158,7 +158,7 @@ public final class Descriptions implements CommandHandler {
     endRow(buffer, row);
   }
 
-  /** Clients take a node that says 0 and knows a leader for one of a cluster that has none. */
+  /** If a node reports 0 and knows a leader, clients assume that the cluster has no incarnation. */
   private long incarnation() {
     long incarnation = maps.map().incarnation();
     boolean isUnsure =
@@ -222,7 +222,7 @@ public final class Descriptions implements CommandHandler {
     return learns ? LEARNER : view.role().ordinal();
   }
 
-  /** Leaves room for the length of a row; returns its place for {@link #endRow}. */
+  /** Reserves space for a row's length; returns its offset for {@link #endRow}. */
   private int beginRow() {
     int row = at;
     at += 4;

@@ -27,7 +27,7 @@ import io.apexkv.kernel.wire.Placement;
 import io.apexkv.kernel.wire.ScanRange;
 import java.nio.ByteBuffer;
 
-/** The commands that read and write the keys of a partition. Each is parsed here once. */
+/** Handles the commands that read and write a partition's keys. Each is parsed here once. */
 public final class KeyRequests implements CommandHandler {
 
   private static final int PAYLOAD = ClientFrame.HEADER_BYTES;
@@ -43,12 +43,12 @@ public final class KeyRequests implements CommandHandler {
   private final int maxValueBytes;
   private final Placement placement;
 
-  // The request at hand, parsed.
+  // The current request, parsed.
   private final Operation operation = new Operation();
   private final TransactionEntry transaction;
   private final ScanRange range = new ScanRange();
 
-  /** What an entry's payload has that is not in the client's frame. */
+  /** The part of an entry's payload that is not in the client's frame. */
   private final ByteBuffer head = ByteBuffer.allocate(LogEntry.OPERATION_PARTS);
 
   private final Proposal proposal = new Proposal();
@@ -156,7 +156,7 @@ public final class KeyRequests implements CommandHandler {
             request,
             group
                 .newSessions()
-                .obstacleToResults(session, number, lowest, transaction.resultsBound()))) {
+                .resultsRejectionReason(session, number, lowest, transaction.resultsBound()))) {
       propose(frame, entry, ClientFrame.flags(frame, offset));
       group.writes().add(request, proposal, transaction.growth(growth).andSession(sessionBytes));
     }
@@ -167,7 +167,7 @@ public final class KeyRequests implements CommandHandler {
     proposal.flags((frameFlags & ClientFrame.FLAG_NAMES_LEASES) == 0 ? 0 : EntryCodec.NAMES_LEASES);
   }
 
-  /** Whether the session has applied this command already. Then it gives its answer again. */
+  /** Whether the session has already applied this command. If so, resends the cached answer. */
   boolean isAnswered(Request request, GroupService group, ByteBuffer frame, int entry) {
     SessionTable sessions = group.state().sessions();
     long session = LogEntry.session(frame, entry);
@@ -185,7 +185,7 @@ public final class KeyRequests implements CommandHandler {
     return true;
   }
 
-  /** It needs no room, because its parts have it. */
+  /** A LONG_TXN reserves no memory, because its stored parts already have. */
   private void longTransaction(Request request, ByteBuffer frame, int offset, int length) {
     int payload = offset + PAYLOAD;
     int level = maps.map().level();
@@ -204,11 +204,11 @@ public final class KeyRequests implements CommandHandler {
 
   private void scan(Request request, ByteBuffer frame, int offset, int length) {
     int bytes = length - PAYLOAD;
-    // That of the longest CAS, for which buffers are made. Only tests have values so short.
-    int mostBytes = 2 * maxValueBytes + Limits.MAX_KEY_BYTES;
+    // Buffers are sized for the longest CAS. Only tests have a value limit low enough to hit this.
+    int maxBytes = 2 * maxValueBytes + Limits.MAX_KEY_BYTES;
     String problem = range.parse(frame, offset + PAYLOAD, bytes);
-    if (problem == null && bytes > mostBytes) {
-      problem = "TOO_LARGE: a SCAN has at most " + mostBytes + " bytes, this one has " + bytes;
+    if (problem == null && bytes > maxBytes) {
+      problem = "TOO_LARGE: a SCAN has at most " + maxBytes + " bytes, this one has " + bytes;
     }
     if (!answers.refuses(request, problem)) {
       request.keyHash = Request.ALL_KEYS;
@@ -267,12 +267,12 @@ public final class KeyRequests implements CommandHandler {
         : operation.parse(code, frame, offset, length, maxValueBytes);
   }
 
-  /** The group of what was parsed. That of a transaction is its first key's. */
+  /** The group of the parsed request. A transaction belongs to its first key's group. */
   private long groupOf(Request request, int code, ByteBuffer frame) {
     boolean isTransaction = code == ClientCommand.TXN;
     int key = isTransaction ? transaction.clauses().keyOffset(0) : operation.keyOffset();
     int keyLength = isTransaction ? transaction.clauses().keyLength(0) : operation.keyLength();
-    // With one partition the hash only tells which forwarded requests belong together.
+    // With one partition, the hash only identifies related forwarded requests.
     boolean matters = placement.partitions() > 1 || request.ordered();
     request.keyHash = matters ? Placement.hash(frame, key, keyLength) : 0;
     return placement.groupOf(request.keyHash);

@@ -14,9 +14,9 @@ import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.KeyspaceCodec;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.quorum.CallListener;
-import io.apexkv.kernel.quorum.PageListener;
 import io.apexkv.kernel.quorum.QuorumNode;
 import io.apexkv.kernel.quorum.RegisterOp;
+import io.apexkv.kernel.quorum.ScanPageListener;
 import io.apexkv.kernel.quorum.Stamp;
 import io.apexkv.kernel.replica.KeyspaceService;
 import io.apexkv.kernel.replica.MapService;
@@ -29,10 +29,8 @@ import io.apexkv.kernel.wire.ScanRange;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 
-/**
- * Understands IN_KEYSPACE, gives it to the {@link QuorumNode}, and answers it. Also GET_KEYSPACES.
- */
-public final class KeyspaceRequests implements CommandHandler, CallListener, PageListener {
+/** Handles quorum keyspace commands: IN_KEYSPACE, through {@link QuorumNode}, and GET_KEYSPACES. */
+public final class KeyspaceRequests implements CommandHandler, CallListener, ScanPageListener {
   static final String OTHER_OPERATION =
       "UNSUPPORTED: a quorum keyspace has only GET, PUT, DEL and SCAN, because its copies agree on"
           + " no order of writes. Use the default keyspace for CAS, transactions, sessions and"
@@ -52,7 +50,7 @@ public final class KeyspaceRequests implements CommandHandler, CallListener, Pag
   /** The code of the operation that was parsed last. */
   private int code;
 
-  /** By cookie: who waits. */
+  /** Pending requests by cookie. */
   private final ArrayList<Request> waiting = new ArrayList<>();
 
   private final LongQueue freeCookies = new LongQueue();

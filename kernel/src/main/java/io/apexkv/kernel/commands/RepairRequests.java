@@ -1,8 +1,8 @@
 package io.apexkv.kernel.commands;
 
 import io.apexkv.kernel.Lifecycle;
-import io.apexkv.kernel.Repairs;
-import io.apexkv.kernel.TableReport;
+import io.apexkv.kernel.LsmStats;
+import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.clients.Answers;
 import io.apexkv.kernel.clients.Request;
 import io.apexkv.kernel.raft.DiskRoom;
@@ -14,16 +14,16 @@ import java.nio.ByteBuffer;
 import java.util.function.Supplier;
 
 /**
- * Answers GET_REPAIRS and SCRUB. The first works while the node recovers, and finds most damage.
+ * Handles SCRUB and GET_REPAIRS. The latter also works during recovery, which finds most damage.
  */
 public final class RepairRequests implements CommandHandler {
 
   private final Lifecycle life;
   private final Answers answers;
-  private final Repairs repairs;
+  private final RepairTracker repairs;
   private final LaggingPeers lags;
   private final DiskRoom disk;
-  private final Supplier<TableReport> tables;
+  private final Supplier<LsmStats> tables;
   private final Runnable beginScrub;
 
   public RepairRequests(
@@ -31,8 +31,8 @@ public final class RepairRequests implements CommandHandler {
       Answers answers,
       LaggingPeers lags,
       DiskRoom disk,
-      Repairs repairs,
-      Supplier<TableReport> tables,
+      RepairTracker repairs,
+      Supplier<LsmStats> tables,
       Runnable beginScrub) {
     this.tables = tables;
     this.disk = disk;

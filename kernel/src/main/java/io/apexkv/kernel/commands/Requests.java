@@ -21,8 +21,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Takes the frames of clients, directly or forwarded by a peer. It notes who waits, asks the {@link
- * Guard}, and gives each to the {@link CommandHandler} that understands it.
+ * Dispatches client requests, direct or forwarded by a peer. It records the origin, consults the
+ * {@link Authorizer}, and passes each request to its {@link CommandHandler}.
  */
 public final class Requests implements PeerReceiver, Retry {
 
@@ -32,15 +32,15 @@ public final class Requests implements PeerReceiver, Retry {
   private final Answers answers;
   private final Forwards forwards;
   private final ReplicaReads replicaReads;
-  private final Guard guard;
+  private final Authorizer authorizer;
   private final KeyRequests keys;
   private final List<CommandHandler> others;
   private final Request request = new Request();
 
-  /** By peer: the highest number that it forwarded; what is not above it came before. */
+  /** By peer: the highest forward number seen. Numbers up to it are duplicates. */
   private final LongLongMap lastForwards = new LongLongMap(0);
 
-  /** Requests that came so far. */
+  /** The number of requests so far. */
   private long arrivals;
 
   public Requests(
@@ -50,7 +50,7 @@ public final class Requests implements PeerReceiver, Retry {
       Answers answers,
       Forwards forwards,
       ReplicaReads replicaReads,
-      Guard guard,
+      Authorizer authorizer,
       KeyRequests keys,
       List<CommandHandler> others) {
     this.clock = clock;
@@ -59,7 +59,7 @@ public final class Requests implements PeerReceiver, Retry {
     this.answers = answers;
     this.forwards = forwards;
     this.replicaReads = replicaReads;
-    this.guard = guard;
+    this.authorizer = authorizer;
     this.keys = keys;
     this.others = others;
   }
@@ -76,19 +76,19 @@ public final class Requests implements PeerReceiver, Retry {
     if (answers.refuses(request, ClientFrame.flagsProblem(frame, offset))) {
       return;
     }
-    if (connection.rights.isUnlimited()) {
+    if (connection.permissions.isUnlimited()) {
       handle(frame, offset, length);
-    } else if (!answers.refuses(request, guard.refusal(connection, frame, offset, length))) {
+    } else if (!answers.refuses(request, authorizer.refusal(connection, frame, offset, length))) {
       handleLimited(frame, offset, length);
     }
   }
 
   /** The flag or the owner has to be in the frame, because that may be forwarded or held. */
   private void handleLimited(ByteBuffer frame, int offset, int length) {
-    ByteBuffer owned = guard.withOwner(offset);
+    ByteBuffer owned = authorizer.withOwner(offset);
     if (owned != null) {
       handle(owned, 0, length);
-    } else if (guard.reachesLease()) {
+    } else if (authorizer.reachesLease()) {
       ByteBuffer copy = KeySpan.copyOf(frame, offset, length);
       ClientFrame.addFlag(copy, 0, ClientFrame.FLAG_NAMES_LEASES);
       handle(copy, 0, length);

@@ -24,7 +24,9 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** GET_GROUP and REFOUND. They are about this node's own replica, and need no leader. */
+/**
+ * Disaster recovery commands: GET_GROUP and REFOUND. They act on the local replica, with no leader.
+ */
 public final class RescueRequests implements CommandHandler {
 
   private static final int REFOUND_BYTES = 16;
@@ -129,19 +131,18 @@ public final class RescueRequests implements CommandHandler {
   }
 
   /**
-   * Up to which version a log is known to be committed. A replica that missed the jump of an
-   * earlier refounding can't tell which numbers that one took back, so it doubts all since the last
-   * jump that it has applied.
+   * The highest version known to be committed. A replica that missed an earlier refounding's jump
+   * cannot know which versions it invalidated, so it distrusts all since its last applied jump.
    */
   private long sureVersion(long id, GroupService group) {
-    boolean hasHoles = group.raft().view().firstHole() != 0; // committed entries will be cut
+    boolean hasHoles = group.raft().view().firstHole() != 0; // committed entries will be truncated
     boolean isRefoundedAgain = maps.map().identity().formers().size() > 1;
     return isRefoundedAgain && group.raft().mayLackJump()
         ? group.version() - group.raft().view().appliedIndex()
         : Math.max(group.version(), hasHoles ? 0 : log.committedVersion(id));
   }
 
-  /** Nobody can change the map yet, so this node judges by what it sees. */
+  /** The map cannot be changed yet, so this node decides from its own view. */
   private @Nullable String problemOfMapGroup(List<Integer> lost, List<Integer> damaged) {
     for (int server : lost) {
       if (server == config.node() || maps.isConnected(server)) {

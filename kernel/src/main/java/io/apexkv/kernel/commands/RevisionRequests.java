@@ -24,12 +24,14 @@ import io.apexkv.kernel.wire.RevisionKeys;
 import io.apexkv.kernel.wire.RevisionRequest;
 import java.nio.ByteBuffer;
 
-/** The commands of keyspaces with history. */
+/** Handles the commands of MVCC keyspaces (keyspaces with history). */
 public final class RevisionRequests implements CommandHandler {
 
   private static final int PAYLOAD = ClientFrame.HEADER_BYTES;
 
-  /** A version and its deletion, besides the value and four copies of the key. */
+  /**
+   * The overhead of a version and its tombstone, excluding the value and four copies of the key.
+   */
   private static final int VERSION_BYTES = 2 * MvccStore.VERSION_BYTES;
 
   private final Answers answers;
@@ -108,12 +110,12 @@ public final class RevisionRequests implements CommandHandler {
     GroupService group = routes.lead(request, RevisionKeys.GROUP, false, frame, offset, length);
     if (group == null
         || keys.isAnswered(request, group, head, 0)
-        || answers.refuses(request, obstacle(group))) {
+        || answers.refuses(request, rejectionReason(group))) {
       return;
     }
     proposal.set(EntryCodec.COMMAND, head, frame, offset + partsAt, bytes);
     if (parsed.clause().kind() == RevisionClause.CREATE) {
-      // Replicas must split values alike, so the entry tells them where.
+      // Replicas must split values identically, so the entry carries the split size.
       ByteBuffer copy = KeySpan.copyOf(frame, offset + partsAt, bytes);
       copy.putInt(
           RevisionRequest.CLAUSE_AT + RevisionClause.POSITION_AT, Math.max(1, maxValueBytes));
@@ -131,7 +133,7 @@ public final class RevisionRequests implements CommandHandler {
   }
 
   /** A keyspace that exists proves the level, also while this node has no map yet. */
-  private @Nullable String obstacle(GroupService group) {
+  private @Nullable String rejectionReason(GroupService group) {
     if (maps.map().level() < ClusterLevel.TWO
         && (group.raft().view().isLoading() || !group.state().hasRevisions())) {
       return "BUSY: keyspaces with history need level 2; if this lasts, see 'apex server list'";
@@ -142,13 +144,13 @@ public final class RevisionRequests implements CommandHandler {
       return ErrorCause.QUORUM_KEYSPACE_EXISTS.message();
     }
     long session = LogEntry.session(head, 0);
-    int mostMarks = parsed.clause().body().length() / RevisionClause.FIXED_BYTES;
-    int resultsBytes = Math.min(mostMarks, RevisionRequest.MOST_STEPS) * Integer.BYTES;
+    int maxMarks = parsed.clause().body().length() / RevisionClause.FIXED_BYTES;
+    int resultsBytes = Math.min(maxMarks, RevisionRequest.MAX_STEPS) * Integer.BYTES;
     return session == 0
         ? null
         : group
             .newSessions()
-            .obstacleToResults(
+            .resultsRejectionReason(
                 session,
                 LogEntry.number(head, 0),
                 LogEntry.lowestUnanswered(head, 0),
@@ -156,8 +158,8 @@ public final class RevisionRequests implements CommandHandler {
   }
 
   /**
-   * A deletion takes room too, but counts as none: it is the only way out of a full store. No more
-   * than a usual value counts, because leaders may never accept more at once.
+   * Deletions use space but count as zero, because only they can free a full store. Growth is
+   * capped at the regular value limit, because leaders may never accept more at once.
    */
   private MemoryDemand growth() {
     RevisionClause clause = parsed.clause();

@@ -26,7 +26,7 @@ public final class SessionRequests implements CommandHandler {
 
   private static final int PAYLOAD = ClientFrame.HEADER_BYTES;
 
-  /** Where the payload of OPEN_SESSION may have the session's id. */
+  /** The offset of the optional session id in the payload of OPEN_SESSION. */
   static final int CHOSEN_ID = 16;
 
   private static final int PURPOSE_ID = 0x0A7E;
@@ -71,7 +71,7 @@ public final class SessionRequests implements CommandHandler {
     return true;
   }
 
-  /** The node that knows the client chooses the id, so that it ends with the client's share. */
+  /** The node that knows the client chooses the session id, so that it ends with the quota key. */
   private void openForOwner(Request request, ByteBuffer frame, int offset, int length) {
     Principal who = Objects.requireNonNull(admission.connection(request.origin)).who;
     if (request.forwarded() || length != PAYLOAD + CHOSEN_ID || !users.namesOwners(who)) {
@@ -85,7 +85,7 @@ public final class SessionRequests implements CommandHandler {
         owned, 0, request.command, flags, 0, owned.capacity() - PAYLOAD, request.sequence);
     Bytes.copy(frame, offset + PAYLOAD, owned, PAYLOAD, CHOSEN_ID);
     owned.putLong(
-        PAYLOAD + CHOSEN_ID, ((bits >>> 1) & -(1L << Principal.SHARE_BITS)) | who.share());
+        PAYLOAD + CHOSEN_ID, ((bits >>> 1) & -(1L << Principal.QUOTA_KEY_BITS)) | who.quotaKey());
     openSession(request, owned, 0, owned.capacity());
   }
 
@@ -102,12 +102,13 @@ public final class SessionRequests implements CommandHandler {
     }
     int window = frame.getInt(offset + PAYLOAD + 8);
     GroupService named = routes.named(request, frame, offset);
-    if (named == null || hadItsShare(request, named)) {
+    if (named == null || isRateLimited(request, named)) {
       return;
     }
     GroupService group = routes.lead(request, named.number(), false, frame, offset, length);
-    int atMost = group == null ? 0 : group.newSessions().atMost(users.hasShares() ? id : 0);
-    if (group != null && !answers.refuses(request, group.newSessions().obstacle(atMost, id))) {
+    int atMost = group == null ? 0 : group.newSessions().atMost(users.supportsQuotas() ? id : 0);
+    if (group != null
+        && !answers.refuses(request, group.newSessions().rejectionReason(atMost, id))) {
       int granted = window <= 0 ? limits.sessionWindow() : Math.min(window, limits.sessionWindow());
       long salt = id == 0 ? group.newSessions().salt() : group.newSessions().saltOf(id);
       LogEntry.putOpen(head, 0, granted, atMost, limits.sessionMillis(), salt);
@@ -117,20 +118,20 @@ public final class SessionRequests implements CommandHandler {
   }
 
   /**
-   * Refuses a session if the group has few left and this connection asked for its share of late. So
-   * others find one, however fast it asks. A request counts once, where its client sent it, and not
-   * if it is only redirected.
+   * Rejects a new session if the group has few left and this connection exceeds its rate limit, so
+   * that it cannot starve others. A request counts once, on the node that received it, unless it is
+   * redirected.
    */
-  private boolean hadItsShare(Request request, GroupService group) {
+  private boolean isRateLimited(Request request, GroupService group) {
     boolean isCounted =
         !request.hasWaited
             && (request.ordered() || (!request.forwarded() && group.raft().isLeader()));
-    boolean isUnknown = group.raft().view().replica() == 0; // so they may be scarce
+    boolean isUnknown = group.raft().view().replica() == 0; // so sessions may be scarce
     if (!isCounted || !(isUnknown || group.newSessions().areScarce())) {
       return false;
     }
     Connection connection = Objects.requireNonNull(admission.connection(request.origin));
-    return answers.refuses(request, group.newSessions().countShare(connection));
+    return answers.refuses(request, group.newSessions().checkRateLimit(connection));
   }
 
   private void closeSession(Request request, ByteBuffer frame, int offset, int length) {

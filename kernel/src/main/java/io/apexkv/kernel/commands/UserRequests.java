@@ -21,7 +21,7 @@ import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.ErrorCause;
 import java.nio.ByteBuffer;
 
-/** GET_USERS and SET_USERS. */
+/** Reads and replaces the user table: GET_USERS and SET_USERS. */
 public final class UserRequests implements CommandHandler {
 
   private static final int PAYLOAD = ClientFrame.HEADER_BYTES;
@@ -31,7 +31,7 @@ public final class UserRequests implements CommandHandler {
   private final Routes routes;
   private final MapService maps;
   private final UserService users;
-  private final int mostBytes;
+  private final int maxBytes;
 
   public UserRequests(
       Limits limits,
@@ -45,7 +45,7 @@ public final class UserRequests implements CommandHandler {
     this.routes = routes;
     this.maps = maps;
     this.users = users;
-    mostBytes = limits.maxValueBytes();
+    maxBytes = limits.maxValueBytes();
   }
 
   @Override
@@ -75,17 +75,17 @@ public final class UserRequests implements CommandHandler {
   private void change(Request request, ByteBuffer frame, int offset, int length) {
     int table = offset + PAYLOAD + UserCodec.VERSION_BYTES;
     int bytes = offset + length - table;
-    UserTable next = bytes > mostBytes ? null : UserCodec.decode(frame, table, bytes);
+    UserTable next = bytes > maxBytes ? null : UserCodec.decode(frame, table, bytes);
     if (next == null) {
       answers.error(
           request,
-          bytes > mostBytes
-              ? "TOO_LARGE: all users and roles have at most " + mostBytes + " bytes; remove some"
+          bytes > maxBytes
+              ? "TOO_LARGE: all users and roles have at most " + maxBytes + " bytes; remove some"
               : "MALFORMED: SET_USERS has a version and a table of users");
       return;
     }
     GroupService leader =
-        answers.refuses(request, obstacle())
+        answers.refuses(request, rejectionReason())
             ? null
             : routes.lead(request, ClusterMap.GROUP, false, frame, offset, length);
     if (leader == null) {
@@ -104,8 +104,8 @@ public final class UserRequests implements CommandHandler {
     }
   }
 
-  /** An older program would take the table, and let everybody in. */
-  private @Nullable String obstacle() {
+  /** Users need level 2: an older release would store the table, but not enforce it. */
+  private @Nullable String rejectionReason() {
     if (!life.isServing()) {
       return life.refusal();
     }

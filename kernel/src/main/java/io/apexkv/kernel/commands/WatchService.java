@@ -83,7 +83,7 @@ public final class WatchService implements CommandHandler {
 
   private int count;
 
-  /** The part of that count of each {@link Principal#share}. */
+  /** The part of that count of each {@link Principal#quotaKey}. */
   private final LongLongMap countsOfShares = new LongLongMap(0);
 
   public WatchService(
@@ -201,7 +201,7 @@ public final class WatchService implements CommandHandler {
         new WatchCursor.Reader(
             request.origin, request.sequence, (options & WatchFrames.PREVIOUS) != 0);
     WatchCursor watch = history.watch(reader, key, isPrefix, after);
-    add(watch, admission.shareOf(request));
+    add(watch, admission.quotaKeyOf(request));
     grant(request, watch, frame.getInt(payload + WatchFrames.CREDIT));
     return null;
   }
@@ -230,8 +230,8 @@ public final class WatchService implements CommandHandler {
     if (owner != null && owner.count + weight > MOST_OF_CONNECTION) {
       return "BUSY: a connection has at most " + MOST_OF_CONNECTION + " watches; end some";
     }
-    int share = admission.shareOf(request);
-    if (Principal.hasEnough(share, countsOfShares.get(share), MOST_OF_NODE - count)) {
+    int share = admission.quotaKeyOf(request);
+    if (Principal.isQuotaReached(share, countsOfShares.get(share), MOST_OF_NODE - count)) {
       return "BUSY: this caller has its share of the node's watches; end some, or ask another node";
     }
     return count + weight > MOST_OF_NODE

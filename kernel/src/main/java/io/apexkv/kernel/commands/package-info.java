@@ -1,6 +1,6 @@
 /**
- * Understands requests. {@code Requests} takes each frame, and the first {@code CommandHandler}
- * that knows its command checks it and acts:
+ * Parses, authorizes and dispatches client requests. {@code Requests} takes each frame, and the
+ * first {@code CommandHandler} that knows its command checks it and acts:
  *
  * <pre>
  *   KeyRequests        GET, GET_ITEM, PUT, DEL, CAS, TXN, LONG_TXN, COMMAND, SCAN, READ_INDEX
@@ -14,7 +14,7 @@
  *   RepairRequests     GET_REPAIRS, SCRUB
  * </pre>
  *
- * <p>Words:
+ * <p>Terms:
  *
  * <ul>
  *   <li><b>refusal</b>: the whole text of an ERROR. It begins with an {@code ErrorWord}.

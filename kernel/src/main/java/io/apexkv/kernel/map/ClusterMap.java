@@ -1,7 +1,7 @@
 package io.apexkv.kernel.map;
 
+import io.apexkv.kernel.ClusterIdentity;
 import io.apexkv.kernel.Config;
-import io.apexkv.kernel.Identity;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.Configuration;
@@ -27,7 +27,7 @@ public record ClusterMap(
     List<ServerRow> servers,
     List<Assignment> assignments,
     KeyspaceTable keyspaces,
-    Identity identity) {
+    ClusterIdentity identity) {
 
   /**
    * What the cluster does by itself.
@@ -55,7 +55,14 @@ public record ClusterMap(
   /** What a server that has joined knows until it gets the map. */
   public static final ClusterMap UNKNOWN =
       new ClusterMap(
-          0, 0, new Policy(0, 0), 0, List.of(), List.of(), KeyspaceTable.NONE, Identity.NONE);
+          0,
+          0,
+          new Policy(0, 0),
+          0,
+          List.of(),
+          List.of(),
+          KeyspaceTable.NONE,
+          ClusterIdentity.NONE);
 
   public ClusterMap {
     servers = List.copyOf(servers);
@@ -94,7 +101,7 @@ public record ClusterMap(
         servers,
         assignments,
         KeyspaceTable.NONE,
-        Identity.NONE);
+        ClusterIdentity.NONE);
   }
 
   /** What tells this cluster from all others, for clients; 0 if it has none yet. */
@@ -200,7 +207,7 @@ public record ClusterMap(
         highestServer, highestReplica, policy, level, servers, assignments, table, identity);
   }
 
-  public ClusterMap with(Identity newIdentity) {
+  public ClusterMap with(ClusterIdentity newIdentity) {
     return new ClusterMap(
         highestServer, highestReplica, policy, level, servers, assignments, keyspaces, newIdentity);
   }

@@ -2,8 +2,8 @@ package io.apexkv.kernel.map;
 
 import static io.apexkv.kernel.map.FieldReader.require;
 
+import io.apexkv.kernel.ClusterIdentity;
 import io.apexkv.kernel.Config;
-import io.apexkv.kernel.Identity;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap.Policy;
@@ -147,7 +147,7 @@ public final class MapCodec {
             .row(fieldsOf(map.policy()))
             .row(servers)
             .row(assignments);
-    Identity identity = map.identity();
+    ClusterIdentity identity = map.identity();
     boolean isExtended = KeyspaceCodec.isExtended(map.keyspaces());
     if (identity.lineage() != 0 || isExtended) {
       out.number(map.level()).row(KeyspaceCodec.fieldsOf(map.keyspaces())).row(fieldsOf(identity));
@@ -278,32 +278,33 @@ public final class MapCodec {
     }
     int level = in.optionalInt();
     KeyspaceTable keyspaces = in.hasMore() ? KeyspaceCodec.table(in.row()) : KeyspaceTable.NONE;
-    Identity identity = in.hasMore() ? identity(in.row()) : Identity.NONE;
+    ClusterIdentity identity = in.hasMore() ? identity(in.row()) : ClusterIdentity.NONE;
     keyspaces = in.hasMore() ? KeyspaceCodec.extended(keyspaces, in.row()) : keyspaces;
     return new ClusterMap(
         highestServer, highestReplica, policy, level, servers, assignments, keyspaces, identity);
   }
 
-  private static FieldWriter fieldsOf(Identity identity) {
+  private static FieldWriter fieldsOf(ClusterIdentity identity) {
     FieldWriter formers = new FieldWriter();
-    for (Identity.Former former : identity.formers()) {
+    for (ClusterIdentity.FormerIncarnation former : identity.formers()) {
       formers.number(former.incarnation()).number(former.highestServer());
     }
     FieldWriter out = new FieldWriter().number(identity.lineage()).number(identity.incarnation());
     return identity.formers().isEmpty() ? out : out.row(formers);
   }
 
-  private static Identity identity(FieldReader in) {
+  private static ClusterIdentity identity(FieldReader in) {
     long lineage = in.longUpTo(Long.MAX_VALUE);
     long incarnation = in.longUpTo(Long.MAX_VALUE);
-    List<Identity.Former> formers = new ArrayList<>();
+    List<ClusterIdentity.FormerIncarnation> formers = new ArrayList<>();
     if (in.hasMore()) {
       for (FieldReader row = in.row(); row.hasMore(); ) {
         formers.add(
-            new Identity.Former(row.longUpTo(Long.MAX_VALUE), row.intUpTo(Character.MAX_VALUE)));
+            new ClusterIdentity.FormerIncarnation(
+                row.longUpTo(Long.MAX_VALUE), row.intUpTo(Character.MAX_VALUE)));
       }
     }
-    return new Identity(lineage, incarnation, formers);
+    return new ClusterIdentity(lineage, incarnation, formers);
   }
 
   private static Policy policy(FieldReader in) {

@@ -50,7 +50,7 @@ final class ResponsePage {
         .buffer()
         .put(0, (byte) status)
         .putLong(RevisionAnswer.REVISION_AT, revision)
-        .putLong(RevisionAnswer.FLOOR_AT, compactRevision);
+        .putLong(RevisionAnswer.COMPACT_REVISION_AT, compactRevision);
   }
 
   void setNumbers(long number, int position) {

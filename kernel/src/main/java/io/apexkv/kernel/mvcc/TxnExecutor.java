@@ -24,8 +24,8 @@ final class TxnExecutor {
   private final MvccKey member = new MvccKey();
 
   // For each chosen operation: its offset in the request, and its mark in the response.
-  private final int[] starts = new int[RevisionRequest.MOST_STEPS];
-  private final int[] marks = new int[RevisionRequest.MOST_STEPS];
+  private final int[] starts = new int[RevisionRequest.MAX_STEPS];
+  private final int[] marks = new int[RevisionRequest.MAX_STEPS];
 
   private int seenBytes;
   private int chosen;

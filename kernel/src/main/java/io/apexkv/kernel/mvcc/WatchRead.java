@@ -75,7 +75,7 @@ final class WatchRead {
   boolean postpone(RevisionClause wanted) {
     boolean isIdle = page.isEmpty() && !isFull && newest == metadata.revision;
     if (isIdle) {
-      wanted.goOnAt(nextRevision(wanted));
+      wanted.resumeAt(nextRevision(wanted));
     }
     return isIdle;
   }

@@ -85,7 +85,7 @@ final class WriteExecutor {
       }
       others += metadata.state == KeyspaceMetadata.DROPPED ? 0 : 1;
     }
-    if (others >= RevisionRequest.MOST_KEYSPACES) {
+    if (others >= RevisionRequest.MAX_KEYSPACES) {
       return RevisionAnswer.TOO_MANY_KEYSPACES;
     }
     do {

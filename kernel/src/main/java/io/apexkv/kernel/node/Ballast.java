@@ -9,12 +9,12 @@ import io.apexkv.kernel.store.wal.Halt;
 import java.util.List;
 
 /**
- * Files that only keep room, so that nobody else takes what the next snapshots need. Nothing reads
- * them, so whatever a crash leaves of one is as good as any other.
+ * Ballast files, which reserve disk space for the next snapshots. They are never read, so their
+ * content after a crash does not matter.
  */
 final class Ballast {
-  /** A snapshot that needs the room waits for the file that is being made. */
-  private static final long MOST_FILE_BYTES = 256L << 20;
+  /** Limits how long a snapshot that needs the space waits for a ballast file to be created. */
+  private static final long MAX_FILE_BYTES = 256L << 20;
 
   private final Disk disk;
   private final Halt halt;
@@ -28,13 +28,15 @@ final class Ballast {
     return disk.space().bytes(FileId.Kind.BALLAST);
   }
 
-  /** Adds a file of about so many bytes, at least a block. Tells whether there was room for it. */
+  /**
+   * Creates a file of about this size, at least a block. Runs {@code refused} if the disk is full.
+   */
   void add(long bytes, Runnable added, Runnable refused) {
     List<FileId> files = files();
     FileId file = new FileId(FileId.Kind.BALLAST, files.isEmpty() ? 1 : files.getLast().id() + 1);
     disk.create(
         file,
-        Math.min(MOST_FILE_BYTES, bytes & -Memory.ALIGNMENT_BYTES),
+        Math.min(MAX_FILE_BYTES, bytes & -Memory.ALIGNMENT_BYTES),
         (status, ignored, length) -> {
           if (status == DiskStatus.OK) {
             added.run();
@@ -55,7 +57,7 @@ final class Ballast {
     return true;
   }
 
-  /** Begins to delete what is left of a lost file, so that it is made anew; false if none is. */
+  /** Starts deleting the remains of a lost file, so that it is recreated; false if none is lost. */
   boolean dropLost(Runnable then) {
     FileId lost = disk.space().lostBallast();
     if (lost != null) {

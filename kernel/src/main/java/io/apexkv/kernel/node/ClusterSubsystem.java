@@ -7,10 +7,10 @@ import io.apexkv.kernel.cluster.Hosting;
 import io.apexkv.kernel.cluster.Levels;
 import io.apexkv.kernel.cluster.MapKeeper;
 import io.apexkv.kernel.cluster.Membership;
-import io.apexkv.kernel.cluster.OrderlyEnd;
-import io.apexkv.kernel.cluster.PeerRefusals;
+import io.apexkv.kernel.cluster.PeerRejectionHandler;
 import io.apexkv.kernel.cluster.RollbackGuard;
 import io.apexkv.kernel.cluster.ServerLiveness;
+import io.apexkv.kernel.cluster.ShutdownSequence;
 import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.raft.Groups;
 import io.apexkv.kernel.replica.MapService;
@@ -25,8 +25,8 @@ final class ClusterSubsystem {
   final Levels levels;
   final ServerLiveness liveness;
   final RollbackGuard rollbackGuard;
-  final OrderlyEnd ending;
-  final PeerRefusals refusals;
+  final ShutdownSequence ending;
+  final PeerRejectionHandler refusals;
   final MapKeeper keeper;
   final Membership membership;
 
@@ -59,9 +59,10 @@ final class ClusterSubsystem {
     rollbackGuard =
         new RollbackGuard(
             config, traces, wal, outbox, levels, maps, replicas.services::durableVersion);
-    ending = new OrderlyEnd(clock, traces, groups, wal, rollbackGuard, halt);
+    ending = new ShutdownSequence(clock, traces, groups, wal, rollbackGuard, halt);
     refusals =
-        new PeerRefusals(config, node.life(), traces, wal, maps, rollbackGuard, levels, ending);
+        new PeerRejectionHandler(
+            config, node.life(), traces, wal, maps, rollbackGuard, levels, ending);
     Hosting hosting =
         new Hosting(config, traces, groups, replicas.maker, wal, storage.snapshots, raft.transfers);
     keeper =

@@ -14,9 +14,9 @@ import io.apexkv.kernel.store.wal.Wal;
 import java.util.function.Supplier;
 
 /**
- * Notices when the disk under the log is full or hangs, and tells Raft's groups and the host.
+ * Detects when the disk under the log is full or hangs, and notifies Raft's groups and the host.
  *
- * <p>If the data is too large for the {@link DiskPlan}, leaders take only what has no value.
+ * <p>If the data is too large for the {@link DiskBudget}, leaders take only what has no value.
  *
  * <p>If there is no file for the next segment of the log, the rest of the last one has to do. With
  * every part of it that is used up, less may be written:
@@ -25,7 +25,7 @@ import java.util.function.Supplier;
  * the first half    all
  * two eighths more  leaders take from clients only what has no value, such as DEL
  * an eighth more    followers take what leaders took before they heard of the full disk
- * the last eighth   votes and the first entries of terms, so that reads go on
+ * the last eighth   votes and the first entries of terms, so that reads continue
  * </pre>
  *
  * <p>Below level 2, the log can forget nothing while a replica waits for a snapshot. When it has
@@ -34,11 +34,11 @@ import java.util.function.Supplier;
  */
 final class DiskWatch implements DiskRoom {
 
-  /** A disk hangs if the log waits for it so long: many thousand times the usual. */
+  /** A log write that takes this long, thousands of times the usual, means that the disk hangs. */
   private static final long HANG_NANOS = 1_000_000_000L;
 
   private final Limits limits;
-  private final DiskPlan plan;
+  private final DiskBudget plan;
   private final Lifecycle life;
   private final TraceQueue traces;
   private final Snapshots snapshots;
@@ -51,7 +51,9 @@ final class DiskWatch implements DiskRoom {
   /** Whether the log has used up its budget. */
   private boolean wasUsedUp;
 
-  /** The same, unless a snapshot advances; or the data must wait for the log to give files back. */
+  /**
+   * Whether the budget is used up and no snapshot progresses, or the log must release files first.
+   */
   private boolean isOverBudget;
 
   /**
@@ -60,11 +62,11 @@ final class DiskWatch implements DiskRoom {
   private long idleNanos;
 
   /**
-   * @param groups are made later, on top of this
+   * @param groups supplied lazily, because they depend on this object
    */
   DiskWatch(
       Limits limits,
-      DiskPlan plan,
+      DiskBudget plan,
       Lifecycle life,
       TraceQueue traces,
       Wal wal,
@@ -85,7 +87,7 @@ final class DiskWatch implements DiskRoom {
     return diskLevel();
   }
 
-  /** The room on the disk, whatever the log's budget says. */
+  /** The disk's free space level, regardless of the log's budget. */
   int diskLevel() {
     return Math.max(plan.isFull() ? RoomLevel.SHORT : RoomLevel.ENOUGH, segmentLevel());
   }
@@ -109,10 +111,10 @@ final class DiskWatch implements DiskRoom {
 
   /** See {@link io.apexkv.kernel.replica.LogView#graceBytes}. */
   long graceBytes(long nowNanos) {
-    return snapshots.willFreeLog(nowNanos) && !plan.isLogInTheWay() ? plan.graceBytes() : 0;
+    return snapshots.willFreeLog(nowNanos) && !plan.mustShrinkLog() ? plan.graceBytes() : 0;
   }
 
-  DiskPlan plan() {
+  DiskBudget plan() {
     return plan;
   }
 
@@ -126,7 +128,9 @@ final class DiskWatch implements DiskRoom {
     return isOverBudget;
   }
 
-  /** Leaders hold uncommitted entries in memory, so that much more room is enough for them. */
+  /**
+   * Leaders hold uncommitted entries in memory, so the tail's size is enough extra space for them.
+   */
   @Override
   public boolean takesOverdue() {
 
@@ -156,7 +160,7 @@ final class DiskWatch implements DiskRoom {
     return hangs;
   }
 
-  /** Looks at the disk; part of every flush, before the log gets a new batch. */
+  /** Checks the disk; part of every flush, before the log gets a new batch. */
   void time(long nowNanos) {
     watchBudget(nowNanos);
     int newLevel = diskLevel();
@@ -169,25 +173,25 @@ final class DiskWatch implements DiskRoom {
             isFull ? Trace.DISK_FULL : Trace.DISK_HAS_ROOM,
             plan.isFull() ? plan.missingBytes() : 8 * eighth);
       }
-      tellGroups(nowNanos);
+      notifyGroups(nowNanos);
     }
     long waitedNanos = nowNanos - idleNanos;
     if ((logWaits() && waitedNanos >= HANG_NANOS) != hangs) {
       hangs = !hangs;
       trace(hangs ? Trace.DISK_HANGS : Trace.DISK_GOES_ON, waitedNanos / 1_000_000);
-      tellGroups(nowNanos);
+      notifyGroups(nowNanos);
     }
     if (!logWaits()) {
       idleNanos = nowNanos;
     }
   }
 
-  /** The node did not run for so long. A write may have begun only at the end of that time. */
+  /** The node was paused for this long. A write may have begun only at the end of the pause. */
   void missed(long missedNanos) {
     idleNanos += hangs ? 0 : missedNanos;
   }
 
-  /** For a write, or for the file of its next segment. A full disk has answered. */
+  /** Whether the log waits for a write or its next segment file. A full disk is not a wait. */
   private boolean logWaits() {
     return wal.isWriting()
         || (life.isRecovered() && !wal.idle() && !wal.isFull() && !wal.awaitsCut());
@@ -204,10 +208,10 @@ final class DiskWatch implements DiskRoom {
     isOverBudget =
         isStuck
             || wal.usedBytes() - plan.graceBytes() >= plan.fullLogBytes()
-            || (plan.isLogInTheWay() && snapshots.isSaving());
+            || (plan.mustShrinkLog() && snapshots.isSaving());
   }
 
-  /** When {@link #time} has something to notice though nothing happens until then. */
+  /** When {@link #time} must run to detect a hang, if no input comes before. */
   long nextDeadlineNanos() {
     return logWaits() && !hangs ? idleNanos + HANG_NANOS : TimerQueue.NONE;
   }
@@ -216,7 +220,7 @@ final class DiskWatch implements DiskRoom {
     traces.add(event, 0, wal.usedBytes(), second);
   }
 
-  private void tellGroups(long nowNanos) {
+  private void notifyGroups(long nowNanos) {
     if (life.isRecovered()) {
       groups.get().onDisk(nowNanos);
     }

@@ -2,13 +2,13 @@ package io.apexkv.kernel.node;
 
 import io.apexkv.kernel.AdminOrder;
 import io.apexkv.kernel.BootId;
-import io.apexkv.kernel.Claim;
 import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
+import io.apexkv.kernel.HandshakeClaim;
 import io.apexkv.kernel.Host;
 import io.apexkv.kernel.Inputs;
 import io.apexkv.kernel.KernelClock;
@@ -16,7 +16,7 @@ import io.apexkv.kernel.Lifecycle;
 import io.apexkv.kernel.MemoryPools;
 import io.apexkv.kernel.NodeState;
 import io.apexkv.kernel.Principal;
-import io.apexkv.kernel.Repairs;
+import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.SectorListener;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
@@ -29,8 +29,8 @@ import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.raft.Groups;
 import io.apexkv.kernel.raft.RaftListener;
 import io.apexkv.kernel.raft.Role;
-import io.apexkv.kernel.repair.Healing;
-import io.apexkv.kernel.repair.Scrubs;
+import io.apexkv.kernel.repair.ScrubScheduler;
+import io.apexkv.kernel.repair.StateRepair;
 import io.apexkv.kernel.replica.GroupServices;
 import io.apexkv.kernel.replica.KeyspaceService;
 import io.apexkv.kernel.replica.UserService;
@@ -48,8 +48,9 @@ import java.util.List;
 /**
  * A whole server as one state machine: Raft groups over one log, their contents, and their clients.
  * It is driven through {@link Inputs} and acts on its {@link Host}, in {@link #flush} alone; it has
- * no thread, clock, file or socket of its own. This class only joins its parts and orders a flush.
- * The contract, which every host and this class keep, is in {@code docs/internals/contract.md}.
+ * no thread, clock, file or socket of its own. This class only wires the components and sequences a
+ * flush. The contract, which every host and this class keep, is in {@code
+ * docs/internals/contract.md}.
  *
  * <p>A write passes these stages, each once and in this order:
  *
@@ -57,7 +58,7 @@ import java.util.List;
  *   stage     when          where           what
  *   parse     request       KeyRequests     refuses what is malformed, and finds the group
  *   route     request       Routes          forwards, redirects or holds it, unless it is led here
- *   admit     request       Gate            refuses it, or appends its entry
+ *   admit     request       ProposalGate    refuses it, or appends its entry
  *   store     a flush       Groups, Wal     sends the entry to followers, and writes it to disk
  *   commit    disk, peers   Groups          a majority has it
  *   apply     a flush       Applier         lets the StateMachine prepare and apply it
@@ -65,7 +66,7 @@ import java.util.List;
  * </pre>
  *
  * A write that was forwarded or held begins again with its parse. A write of a quorum keyspace
- * comes from the {@code QuorumNode} to the gate of the local group, and goes on in the same way.
+ * comes from the {@code QuorumNode} to the gate of the local group, and continues in the same way.
  */
 public final class Kernel implements Inputs {
 
@@ -76,8 +77,8 @@ public final class Kernel implements Inputs {
   private final KernelClock clock = time.clock();
   private final Lifecycle life = new Lifecycle();
   private final TraceQueue traces = new TraceQueue();
-  private final Repairs repairs = new Repairs(clock, traces);
-  private final News news = new News();
+  private final RepairTracker repairs = new RepairTracker(clock, traces);
+  private final EventDispatcher events = new EventDispatcher();
 
   private final MemoryPools pools;
   private final EngineFactory engines;
@@ -94,11 +95,11 @@ public final class Kernel implements Inputs {
   // The parts that the kernel drives directly.
   private final Wal wal;
   private final Groups groups;
-  private final Parking parking;
+  private final LogParking parking;
   private final Relocation relocation;
-  private final ClockNotes clocks;
+  private final ClockOffsetSaver clocks;
   private final PeerRouter router;
-  private final LogEndNote logEnd = new LogEndNote();
+  private final LogEndCheckpoint logEnd = new LogEndCheckpoint();
 
   private boolean hasMore;
 
@@ -107,9 +108,9 @@ public final class Kernel implements Inputs {
   private boolean halted;
 
   /**
-   * A kernel that waits for {@link #booted}.
+   * Creates a kernel that waits for {@link #booted}.
    *
-   * @param seed where its randomness comes from; another one for every process
+   * @param seed the random seed; different for every process
    * @throws IllegalArgumentException if the config's memory and limits do not fit together
    */
   public Kernel(Config config, long seed, Host host, EngineFactory engines) {
@@ -124,20 +125,20 @@ public final class Kernel implements Inputs {
     this.host = host;
     this.engines = engines;
     NodeContext node = new NodeContext(config, seed, pools, clock, life, traces, repairs);
-    storage = new StorageSubsystem(node, this::groups, news);
-    raft = new RaftSubsystem(node, storage, news, news);
+    storage = new StorageSubsystem(node, this::groups, events);
+    raft = new RaftSubsystem(node, storage, events, events);
     wal = storage.wal;
     groups = raft.groups;
     clients = new ClientSubsystem(node, raft);
     replicas = new ReplicaSubsystem(node, storage, raft, clients, engines);
-    repair = new RepairSubsystem(node, storage, raft, replicas, news);
-    cluster = new ClusterSubsystem(node, storage, raft, replicas, level, news);
+    repair = new RepairSubsystem(node, storage, raft, replicas, events);
+    cluster = new ClusterSubsystem(node, storage, raft, replicas, level, events);
     frontend = new RequestSubsystem(node, storage, raft, clients, replicas, repair, cluster);
     relocation =
         new Relocation(config.timing(), traces, groups, wal, storage.snapshots, storage.diskWatch);
-    clocks = new ClockNotes(groups, wal);
+    clocks = new ClockOffsetSaver(groups, wal);
     parking =
-        new Parking(
+        new LogParking(
             config,
             clock,
             traces,
@@ -180,7 +181,7 @@ public final class Kernel implements Inputs {
             repair.healing,
             wal,
             parking,
-            news));
+            events));
   }
 
   @Override
@@ -207,12 +208,12 @@ public final class Kernel implements Inputs {
   }
 
   @Override
-  public void greeted(long nowNanos, Claim peer) {
+  public void greeted(long nowNanos, HandshakeClaim peer) {
     cluster.refusals.greeted(peer);
   }
 
   @Override
-  public Claim claim() {
+  public HandshakeClaim claim() {
     return cluster.refusals.claim();
   }
 
@@ -294,7 +295,7 @@ public final class Kernel implements Inputs {
     }
   }
 
-  /** Acts on the inputs, and on what follows: a commit frees an entry, and that its reads. */
+  /** Processes the inputs and their effects: a commit unblocks an entry, which unblocks reads. */
   @Override
   public void flush(long nowNanos) {
     if (halted) {
@@ -357,7 +358,7 @@ public final class Kernel implements Inputs {
     }
     cluster.ending.flush();
     storage.snapshots.flush(nowNanos);
-    frontend.refreshGroupZero(); // it may have been loaded
+    frontend.refreshGroupZero(); // its snapshot may have been loaded
     groups.send(nowNanos);
     if (!cluster.ending.hasBegun()
         && wal.notes().isInDoubt()
@@ -448,12 +449,12 @@ public final class Kernel implements Inputs {
     return replicas.maps.version();
   }
 
-  /** The users that this node has, and how sure it is of them. */
+  /** This node's user table, and whether it is current. */
   public UserService users() {
     return replicas.users;
   }
 
-  /** What can be seen of a group: 1 to the number of groups, or 0 if {@link #hasMapGroup}. */
+  /** A read-only view of a group: 1 to the number of groups, or 0 if {@link #hasMapGroup}. */
   public GroupView view(long group) {
     return groups.group(group).view();
   }
@@ -478,13 +479,13 @@ public final class Kernel implements Inputs {
     return cluster.gossip.opinions(clock.nowNanos());
   }
 
-  /** What this node has of the quorum keyspaces. */
+  /** The status of the quorum keyspaces on this node. */
   public KeyspaceReport keyspaceReport() {
     return replicas.keyspaces.report();
   }
 
   /** The damage that this node has found and repaired, and its scrubs. */
-  public Repairs repairs() {
+  public RepairTracker repairs() {
     return repairs;
   }
 
@@ -493,19 +494,19 @@ public final class Kernel implements Inputs {
     storage.disk.onAccepted(listener);
   }
 
-  /** The files of the tables that its states or its newest snapshots name. */
+  /** The SSTable files referenced by the current states or the newest snapshots. */
   public List<FileId> neededTables() {
     List<FileId> files = new ArrayList<>();
     storage.tiers.tables().forEach(table -> files.add(table.file()));
     return files;
   }
 
-  /** Whether damage has taken entries that a replica needs back. */
+  /** Whether any replica still needs entries that were lost to corruption. */
   public boolean hasHoles() {
     return groups.isAny(view -> view.firstHole() != 0);
   }
 
-  /** Why the log waits to be cut; null if it does not. */
+  /** Why the log waits to be truncated; null if it does not. */
   public @Nullable LogLoss logLoss() {
     return wal.loss();
   }
@@ -538,11 +539,11 @@ public final class Kernel implements Inputs {
     return wal;
   }
 
-  Scrubs scrubs() {
+  ScrubScheduler scrubs() {
     return repair.scrubs;
   }
 
-  Healing healing() {
+  StateRepair stateRepair() {
     return repair.healing;
   }
 
@@ -550,10 +551,11 @@ public final class Kernel implements Inputs {
     return storage.snapshots;
   }
 
-  /** What the lower parts tell, given to those that act on it. */
-  private final class News implements RaftListener, StorageSubsystem.Listener, LogRecovery.Owner {
+  /** Dispatches events from the lower layers to the components that handle them. */
+  private final class EventDispatcher
+      implements RaftListener, StorageSubsystem.Listener, LogRecovery.Owner {
 
-    /** Keeps the first reason to stop; the next flush tells the host. */
+    /** Keeps the first reason to stop; the next flush reports it to the host. */
     @Override
     public void halt(HaltReason reason, String message) {
       if (haltReason == null) {
@@ -564,7 +566,7 @@ public final class Kernel implements Inputs {
 
     @Override
     public void stateLost(long group, String damage) {
-      if (!repair.healing.lose(DamagedPart.SNAPSHOT, group, 0)) {
+      if (!repair.healing.discardState(DamagedPart.SNAPSHOT, group, 0)) {
         halt(HaltReason.DAMAGE, damage + ". " + Damage.ADVICE);
       }
     }
@@ -576,7 +578,7 @@ public final class Kernel implements Inputs {
 
     @Override
     public void stateBlocked(long group) {
-      repair.healing.lose(DamagedPart.TABLE, group, 0);
+      repair.healing.discardState(DamagedPart.TABLE, group, 0);
     }
 
     @Override

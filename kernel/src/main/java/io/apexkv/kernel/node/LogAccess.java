@@ -19,8 +19,8 @@ import java.nio.ByteBuffer;
 import java.util.function.Supplier;
 
 /**
- * The log as Raft and the service know it: records to stage, and entries that left memory to read
- * back, for a peer that lags or for an applier that is behind.
+ * Adapts the WAL for Raft and the replicas: stages records, and reads back entries that have left
+ * memory, for a lagging peer or applier.
  */
 final class LogAccess implements LogSink, LogReads, LogView {
 
@@ -33,7 +33,7 @@ final class LogAccess implements LogSink, LogReads, LogView {
   private final int applyReadBytes;
 
   /**
-   * @param groups are made later, on top of this
+   * @param groups supplied lazily, because they depend on this object
    */
   LogAccess(
       Config config,
@@ -151,11 +151,11 @@ final class LogAccess implements LogSink, LogReads, LogView {
 
   @Override
   public long fullBytes(boolean hasValue) {
-    DiskPlan plan = diskWatch.plan();
+    DiskBudget plan = diskWatch.plan();
     if (!hasValue || plan.isFull()) {
       return plan.fullLogBytes(); // a full disk refuses values at once, and says so
     }
-    return plan.isLogInTheWay() ? 0 : plan.budgetBytes();
+    return plan.mustShrinkLog() ? 0 : plan.budgetBytes();
   }
 
   @Override
@@ -169,8 +169,8 @@ final class LogAccess implements LogSink, LogReads, LogView {
   }
 
   @Override
-  public long valueRoomBytes() {
-    return diskWatch.plan().valueRoomBytes();
+  public long valueHeadroomBytes() {
+    return diskWatch.plan().valueHeadroomBytes();
   }
 
   @Override

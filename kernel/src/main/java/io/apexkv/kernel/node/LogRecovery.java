@@ -6,13 +6,13 @@ import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.KernelClock;
-import io.apexkv.kernel.cluster.GroupMaker;
+import io.apexkv.kernel.cluster.GroupFactory;
 import io.apexkv.kernel.raft.GroupRecovery;
 import io.apexkv.kernel.raft.GroupSet;
 import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.raft.Groups;
 import io.apexkv.kernel.raft.LogStart;
-import io.apexkv.kernel.repair.Healing;
+import io.apexkv.kernel.repair.StateRepair;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.snapshot.Snapshots;
 import io.apexkv.kernel.store.wal.Damage;
@@ -24,10 +24,10 @@ import io.apexkv.kernel.store.wal.Wal;
 import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
 
-/** At boot: what the log holds, given to Raft's groups. */
+/** Replays the WAL into the Raft groups at boot. */
 final class LogRecovery implements RecoverySink {
 
-  /** Hears how recovery ends. */
+  /** Receives the results of recovery. */
   interface Owner extends Halt {
     /** See {@link RecoverySink#superblockRead}. */
     void superblockRead(boolean hasUsers);
@@ -40,11 +40,11 @@ final class LogRecovery implements RecoverySink {
 
   private final Config config;
   private final KernelClock clock;
-  private final GroupMaker maker;
+  private final GroupFactory maker;
   private final Snapshots snapshots;
-  private final Healing healing;
+  private final StateRepair stateRepair;
   private final Wal wal;
-  private final Parking parking;
+  private final LogParking parking;
   private final Owner owner;
   private final Groups groups;
   private final long seed;
@@ -54,11 +54,11 @@ final class LogRecovery implements RecoverySink {
       long seed,
       KernelClock clock,
       Groups groups,
-      GroupMaker maker,
+      GroupFactory maker,
       Snapshots snapshots,
-      Healing healing,
+      StateRepair stateRepair,
       Wal wal,
-      Parking parking,
+      LogParking parking,
       Owner owner) {
     this.config = config;
     this.seed = seed;
@@ -66,7 +66,7 @@ final class LogRecovery implements RecoverySink {
     this.groups = groups;
     this.maker = maker;
     this.snapshots = snapshots;
-    this.healing = healing;
+    this.stateRepair = stateRepair;
     this.wal = wal;
     this.parking = parking;
     this.owner = owner;
@@ -136,7 +136,7 @@ final class LogRecovery implements RecoverySink {
           "the log's tail does not fit into memory; give the node more memory");
     }
     if (EntryCodec.kind(buffer, offset) == EntryCodec.PLACEHOLDER) {
-      healing.holes().hadEntriesOf(group);
+      stateRepair.holes().hadEntriesOf(group);
     }
   }
 
@@ -147,7 +147,7 @@ final class LogRecovery implements RecoverySink {
 
   @Override
   public void batchLost(FileId file, long offset) {
-    healing.holes().batchLost(file, offset);
+    stateRepair.holes().batchLost(file, offset);
   }
 
   @Override
@@ -177,7 +177,7 @@ final class LogRecovery implements RecoverySink {
         snapshots.forget(group); // a crash came before the files were deleted
       }
     }
-    healing.recovered();
+    stateRepair.recovered();
     for (SnapshotHeader newest : snapshots.found()) {
       if (!groups.group(newest.group()).view().isStateLost()) {
         recovered(newest);
@@ -191,8 +191,8 @@ final class LogRecovery implements RecoverySink {
       }
     }
 
-    if (healing.holes().recovered()) {
-      healing.refill(); // no peer has the log of the local group
+    if (stateRepair.holes().recovered()) {
+      stateRepair.refill(); // no peer has the log of the local group
     }
     owner.recovered(bootCounter, entries);
   }
@@ -229,7 +229,7 @@ final class LogRecovery implements RecoverySink {
     if (parking.repairsGap(group)) {
       return;
     }
-    if (healing.lose(DamagedPart.SNAPSHOT, group, 0)) {
+    if (stateRepair.discardState(DamagedPart.SNAPSHOT, group, 0)) {
       snapshots.files().lostNewest(group);
       return;
     }
@@ -243,7 +243,7 @@ final class LogRecovery implements RecoverySink {
             + Damage.ADVICE);
   }
 
-  /** An own snapshot gets its header only when the log is durable up to its index. */
+  /** A local snapshot gets its header only when the log is durable up to its index. */
   private void lostEnd(SnapshotHeader newest) {
     owner.halt(
         HaltReason.DAMAGE,

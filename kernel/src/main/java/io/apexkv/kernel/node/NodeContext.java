@@ -4,7 +4,7 @@ import io.apexkv.kernel.Config;
 import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Lifecycle;
 import io.apexkv.kernel.MemoryPools;
-import io.apexkv.kernel.Repairs;
+import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.TraceQueue;
 
 /** The configuration, clock and node-wide state that all subsystems share. */
@@ -15,4 +15,4 @@ record NodeContext(
     KernelClock clock,
     Lifecycle life,
     TraceQueue traces,
-    Repairs repairs) {}
+    RepairTracker repairs) {}

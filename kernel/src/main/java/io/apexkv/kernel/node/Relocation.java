@@ -18,7 +18,7 @@ import java.nio.ByteBuffer;
 
 /**
  * Writes the last entries of a group again, at the end of the log, if they hold up its front. From
- * level 2 on, {@link Parking} takes its place.
+ * level 2 on, {@link LogParking} takes its place.
  *
  * <p>A group without a majority has entries that are not known to be committed. No snapshot can
  * cover them. But all groups share the log, and others go on writing: on the minority side of a

@@ -5,17 +5,17 @@ import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Lifecycle;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.TraceQueue;
-import io.apexkv.kernel.cluster.GroupMaker;
+import io.apexkv.kernel.cluster.GroupFactory;
 import io.apexkv.kernel.peer.Outbox;
-import io.apexkv.kernel.replica.Appliers;
-import io.apexkv.kernel.replica.Budgets;
-import io.apexkv.kernel.replica.Gate;
+import io.apexkv.kernel.replica.ApplyScheduler;
 import io.apexkv.kernel.replica.GroupServices;
 import io.apexkv.kernel.replica.Histories;
 import io.apexkv.kernel.replica.KeyspaceService;
-import io.apexkv.kernel.replica.LogPace;
+import io.apexkv.kernel.replica.LogThrottle;
 import io.apexkv.kernel.replica.MapService;
+import io.apexkv.kernel.replica.ProposalGate;
 import io.apexkv.kernel.replica.UserService;
+import io.apexkv.kernel.replica.WriteBudgets;
 import io.apexkv.kernel.store.EngineFactory;
 import io.apexkv.kernel.store.Slabs;
 
@@ -24,14 +24,14 @@ import io.apexkv.kernel.store.Slabs;
  */
 final class ReplicaSubsystem {
 
-  final LogPace pace;
-  final Appliers appliers;
+  final LogThrottle pace;
+  final ApplyScheduler appliers;
   final Histories histories;
   final GroupServices services;
   final MapService maps;
   final UserService users;
   final KeyspaceService keyspaces;
-  final GroupMaker maker;
+  final GroupFactory maker;
 
   ReplicaSubsystem(
       NodeContext node,
@@ -46,11 +46,11 @@ final class ReplicaSubsystem {
     Slabs slabs = storage.slabs;
     Outbox outbox = raft.outbox;
     Limits limits = config.limits();
-    Budgets budgets =
-        new Budgets(limits, node.pools(), traces, raft.log, storage.snapshots, raft.lags);
+    WriteBudgets budgets =
+        new WriteBudgets(limits, node.pools(), traces, raft.log, storage.snapshots, raft.lags);
     pace = budgets.pace();
-    Gate.Maker gates = new Gate.Maker(config, clock, life, slabs, budgets);
-    appliers = new Appliers(clock, raft.groups, raft.log, storage.snapshots, slabs);
+    ProposalGate.Factory gates = new ProposalGate.Factory(config, clock, life, slabs, budgets);
+    appliers = new ApplyScheduler(clock, raft.groups, raft.log, storage.snapshots, slabs);
     histories =
         new Histories(config.placement(), clock, node.pools().memory(), clients.link, outbox);
     services =
@@ -71,7 +71,7 @@ final class ReplicaSubsystem {
         new KeyspaceService(
             config, clock, life, traces, outbox, clients.kept, clients.scratch, services, maps);
     maker =
-        new GroupMaker(
+        new GroupFactory(
             limits,
             node.seed(),
             clock,

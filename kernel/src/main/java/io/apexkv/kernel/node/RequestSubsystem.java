@@ -10,15 +10,15 @@ import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.clients.Admission;
 import io.apexkv.kernel.clients.Answers;
 import io.apexkv.kernel.clients.Metrics;
+import io.apexkv.kernel.commands.Authorizer;
 import io.apexkv.kernel.commands.BackupRequests;
 import io.apexkv.kernel.commands.ClusterRequests;
 import io.apexkv.kernel.commands.CommandHandler;
+import io.apexkv.kernel.commands.ConnectionPermissions;
 import io.apexkv.kernel.commands.Descriptions;
-import io.apexkv.kernel.commands.Entitlements;
-import io.apexkv.kernel.commands.FlatBackups;
-import io.apexkv.kernel.commands.Guard;
 import io.apexkv.kernel.commands.KeyRequests;
 import io.apexkv.kernel.commands.KeyspaceRequests;
+import io.apexkv.kernel.commands.LegacyBackupRequests;
 import io.apexkv.kernel.commands.RepairRequests;
 import io.apexkv.kernel.commands.Requests;
 import io.apexkv.kernel.commands.RescueRequests;
@@ -30,9 +30,9 @@ import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.replica.GroupServices;
 import io.apexkv.kernel.replica.MapService;
 import io.apexkv.kernel.replica.UserService;
+import io.apexkv.kernel.route.Backpressure;
 import io.apexkv.kernel.route.Forwards;
 import io.apexkv.kernel.route.HeldRequests;
-import io.apexkv.kernel.route.Intake;
 import io.apexkv.kernel.route.ReplicaReads;
 import io.apexkv.kernel.route.Routes;
 import io.apexkv.kernel.store.lsm.LsmStore;
@@ -43,9 +43,9 @@ final class RequestSubsystem {
 
   private final HeldRequests held;
   private final ReplicaReads replicaReads;
-  final Intake intake;
+  final Backpressure intake;
   final WatchService watches;
-  final Entitlements entitlements;
+  final ConnectionPermissions entitlements;
   final Requests requests;
   private final NodeContext node;
   private final StorageSubsystem storage;
@@ -88,7 +88,7 @@ final class RequestSubsystem {
             answers);
     replicaReads =
         new ReplicaReads(config.timing(), clock, life, services, clients.link, admission);
-    intake = new Intake(clock, life, node.pools(), admission, forwards, replicas.pace);
+    intake = new Backpressure(clock, life, node.pools(), admission, forwards, replicas.pace);
     Routes routes = new Routes(life, traces, services, maps, forwards, held, admission, answers);
 
     Runnable beginMap = () -> replicas.maker.group(ClusterMap.GROUP);
@@ -97,7 +97,7 @@ final class RequestSubsystem {
     watches =
         new WatchService(
             config, clock, life, admission, answers, clients.replies, routes, replicas.histories);
-    entitlements = new Entitlements(users, admission, clients.order, watches);
+    entitlements = new ConnectionPermissions(users, admission, clients.order, watches);
     KeyRequests keys = new KeyRequests(config, traces, answers, maps, routes, replicaReads);
     List<CommandHandler> others =
         List.of(
@@ -124,7 +124,7 @@ final class RequestSubsystem {
                 routes,
                 storage.snapshots,
                 tiers.transfers(),
-                new FlatBackups(config.timing(), clock, answers, tiers.legacyBackups()),
+                new LegacyBackupRequests(config.timing(), clock, answers, tiers.legacyBackups()),
                 raft.transfers),
             new ClusterRequests(
                 clock,
@@ -139,7 +139,7 @@ final class RequestSubsystem {
                 cluster.refusals::claim),
             new RescueRequests(
                 config, clock, life, traces, answers, services, maps, raft.log, beginMap));
-    Guard guard = new Guard(limits, maps, users);
+    Authorizer guard = new Authorizer(limits, maps, users);
     requests =
         new Requests(clock, life, admission, answers, forwards, replicaReads, guard, keys, others);
   }

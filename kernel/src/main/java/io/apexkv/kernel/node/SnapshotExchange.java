@@ -12,7 +12,7 @@ import io.apexkv.kernel.store.wal.Wal;
 import io.apexkv.kernel.transfer.TransferOwner;
 import java.util.function.Supplier;
 
-/** Transfers as Raft and the snapshots of this node know them. */
+/** Connects snapshot transfers to this node's Raft groups and snapshots. */
 final class SnapshotExchange implements TransferOwner {
 
   private final KernelClock clock;
@@ -23,7 +23,7 @@ final class SnapshotExchange implements TransferOwner {
   private final Supplier<Groups> groups;
 
   /**
-   * @param groups are made later, on top of this
+   * @param groups supplied lazily, because they depend on this object
    */
   SnapshotExchange(
       KernelClock clock,

@@ -1,7 +1,7 @@
 package io.apexkv.kernel.node;
 
 import io.apexkv.kernel.Config;
-import io.apexkv.kernel.Repairs;
+import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.raft.Groups;
 import io.apexkv.kernel.store.Slabs;
@@ -22,19 +22,19 @@ final class StorageSubsystem {
   final Snapshots snapshots;
   final LsmStore tiers;
   final DiskWatch diskWatch;
-  final DiskKeeper diskKeeper;
+  final DiskSpaceManager diskKeeper;
 
   StorageSubsystem(NodeContext node, Supplier<Groups> raftGroups, Listener listener) {
     Config config = node.config();
     TraceQueue traces = node.traces();
-    Repairs repairs = node.repairs();
+    RepairTracker repairs = node.repairs();
     slabs = new Slabs(config.memory(), node.pools().valueChunks(), node.pools().reservedBytes());
     disk = new Disk();
     wal = new Wal(config, disk, listener, repairs, listener);
     snapshots = new Snapshots(config, disk, wal, traces, repairs, listener, listener);
-    DiskPlan plan = new DiskPlan(config.limits());
+    DiskBudget plan = new DiskBudget(config.limits());
     diskKeeper =
-        new DiskKeeper(
+        new DiskSpaceManager(
             config,
             node.life(),
             plan,

@@ -62,7 +62,7 @@ final class AntiEntropy {
   private final Config config;
   private final KernelClock clock;
   private final TraceQueue traces;
-  private final CopyMap copyMap;
+  private final PlacementView copyMap;
   private final LocalLog log;
   private final Registers registers;
   private final Pull pull;
@@ -73,7 +73,7 @@ final class AntiEntropy {
       Config config,
       KernelClock clock,
       TraceQueue traces,
-      CopyMap copyMap,
+      PlacementView copyMap,
       LocalLog log,
       Registers registers,
       Pull pull) {

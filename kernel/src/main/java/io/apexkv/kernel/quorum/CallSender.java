@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 
 /** Sends the questions of all calls: one ASK to each server in a flush, oldest first. */
 final class CallSender {
-  private final CopyMap copyMap;
+  private final PlacementView copyMap;
   private final RowWriter out;
   private final KeptFrames kept;
 
@@ -18,7 +18,7 @@ final class CallSender {
   /** Hears of a call that has left this list. */
   private final Consumer<QuorumCall> released;
 
-  CallSender(CopyMap copyMap, RowWriter out, KeptFrames kept, Consumer<QuorumCall> released) {
+  CallSender(PlacementView copyMap, RowWriter out, KeptFrames kept, Consumer<QuorumCall> released) {
     this.copyMap = copyMap;
     this.out = out;
     this.kept = kept;

@@ -27,11 +27,11 @@ final class Cleaner {
   private final Timing timing;
   private final KernelClock clock;
   private final TraceQueue traces;
-  private final CopyMap copyMap;
+  private final PlacementView copyMap;
   private final LocalLog log;
   private final Registers registers;
   private final ByteBuffer scratch;
-  private final CopyWalk walk;
+  private final StoredKeyIterator walk;
   private final ValueRef item = new ValueRef();
 
   /** That of the present walk; 0 if there is none. */
@@ -54,7 +54,7 @@ final class Cleaner {
       Config config,
       KernelClock clock,
       TraceQueue traces,
-      CopyMap copyMap,
+      PlacementView copyMap,
       LocalLog log,
       Registers registers,
       ByteBuffer scratch) {
@@ -66,7 +66,7 @@ final class Cleaner {
     this.log = log;
     this.registers = registers;
     this.scratch = scratch;
-    walk = new CopyWalk(registers.engine());
+    walk = new StoredKeyIterator(registers.engine());
   }
 
   /** Begins a walk, if there is none and a keyspace needs one. */

@@ -49,7 +49,7 @@ final class Comparison {
   private final ValueRef item = new ValueRef();
 
   /** By peer: its walk, and the LIST for which that waits. */
-  private final LongMap<CopyWalk> walks = new LongMap<>();
+  private final LongMap<StoredKeyIterator> walks = new LongMap<>();
 
   private final LongMap<ByteBuffer> waiting = new LongMap<>();
 
@@ -102,10 +102,10 @@ final class Comparison {
     return shelf != null && shelf.note.epoch() == buffer.getInt(body + 11) ? shelf : null;
   }
 
-  private CopyWalk walkOf(int peer) {
-    CopyWalk walk = walks.get(peer);
+  private StoredKeyIterator walkOf(int peer) {
+    StoredKeyIterator walk = walks.get(peer);
     if (walk == null) {
-      walk = new CopyWalk(registers.engine());
+      walk = new StoredKeyIterator(registers.engine());
       walks.put(peer, walk);
     }
     return walk;
@@ -163,7 +163,7 @@ final class Comparison {
   /** An answer needs a first head, unless it is the last one. */
   private void list(int peer) {
     ByteBuffer asked = Objects.requireNonNull(waiting.get(peer));
-    CopyWalk walk = walkOf(peer);
+    StoredKeyIterator walk = walkOf(peer);
     Shelf shelf = shelf(asked, 0);
     State first = shelf == null ? State.FAILED : seek(shelf, asked, walk);
     if (first != State.WAIT) {
@@ -172,7 +172,7 @@ final class Comparison {
     }
   }
 
-  private long list(Shelf shelf, ByteBuffer asked, CopyWalk walk, State first) {
+  private long list(Shelf shelf, ByteBuffer asked, StoredKeyIterator walk, State first) {
     State next = first;
     while (next == State.ITEM && add(false)) {
       next = walk.step(item);
@@ -182,7 +182,7 @@ final class Comparison {
   }
 
   /** Points at the next item in a leaf of the asked partition that differs. */
-  private State seek(Shelf shelf, ByteBuffer asked, CopyWalk walk) {
+  private State seek(Shelf shelf, ByteBuffer asked, StoredKeyIterator walk) {
     int key = QUESTION_AT + LEAVES_BYTES;
     int firstLeaf = StoredKey.partition(asked, key) * StoredKey.LEAVES_OF_PARTITION;
     int leaf = StoredKey.leaf(walk.cursor.key(), 0);

@@ -34,7 +34,7 @@ final class Coordinator implements Copies.AnswerSink {
   private final Config config;
   private final KernelClock clock;
   private final StampClock stamps;
-  private final CopyMap copyMap;
+  private final PlacementView copyMap;
   private final RowWriter out;
   private final ByteBuffer scratch;
   private final KeptFrames kept;
@@ -69,7 +69,7 @@ final class Coordinator implements Copies.AnswerSink {
       Config config,
       KernelClock clock,
       StampClock stamps,
-      CopyMap copyMap,
+      PlacementView copyMap,
       RowWriter out,
       ByteBuffer scratch,
       KeptFrames kept,

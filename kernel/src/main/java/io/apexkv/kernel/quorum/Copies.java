@@ -43,7 +43,7 @@ final class Copies {
   private final Knobs knobs;
   private final Config config;
   private final StampClock stamps;
-  private final CopyMap copyMap;
+  private final PlacementView copyMap;
   private final LocalLog log;
   private final Registers registers;
   private final RowWriter out;
@@ -63,7 +63,7 @@ final class Copies {
   Copies(
       Config config,
       StampClock stamps,
-      CopyMap copyMap,
+      PlacementView copyMap,
       LocalLog log,
       Registers registers,
       RowWriter out,

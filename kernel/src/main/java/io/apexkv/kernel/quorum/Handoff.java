@@ -19,7 +19,7 @@ final class Handoff implements CallListener {
 
   private final Knobs knobs;
   private final TraceQueue traces;
-  private final CopyMap copyMap;
+  private final PlacementView copyMap;
   private final LocalLog log;
   private final Registers registers;
   private final ByteBuffer scratch;
@@ -42,7 +42,7 @@ final class Handoff implements CallListener {
 
   Handoff(
       TraceQueue traces,
-      CopyMap copyMap,
+      PlacementView copyMap,
       LocalLog log,
       Registers registers,
       ByteBuffer scratch,

@@ -18,7 +18,7 @@ final class Inventory {
   private final Config config;
   private final KernelClock clock;
   private final StampClock stamps;
-  private final CopyMap copyMap;
+  private final PlacementView copyMap;
   private final LocalLog log;
   private final Registers registers;
   private final ByteBuffer scratch;
@@ -37,7 +37,7 @@ final class Inventory {
       Config config,
       KernelClock clock,
       StampClock stamps,
-      CopyMap copyMap,
+      PlacementView copyMap,
       LocalLog log,
       Registers registers,
       ByteBuffer scratch,

@@ -4,10 +4,10 @@ import io.apexkv.kernel.wire.ScanRange;
 import java.util.Arrays;
 
 /**
- * Clients' keys from {@code lower} on, and below {@code upper}, in a direction. Nobody changes the
- * arrays. The range has a <i>start</i>, where a scan begins, and an <i>end</i>.
+ * A range of user keys, {@code [lower, upper)}, with a scan direction from its <i>start</i> to its
+ * <i>end</i>. The arrays are never modified.
  *
- * @param upper empty if no key is too high
+ * @param upper empty if there is no upper bound
  */
 @SuppressWarnings("ArrayRecordComponent") // ranges are never compared as wholes
 record KeyRange(byte[] lower, byte[] upper, boolean isBackwards) {
@@ -45,7 +45,7 @@ record KeyRange(byte[] lower, byte[] upper, boolean isBackwards) {
         : bound.length > 0 && !isAbove(bound);
   }
 
-  /** The same up to another end. */
+  /** Returns this range with a different end. */
   KeyRange until(byte[] bound) {
     return isBackwards ? new KeyRange(bound, upper, true) : new KeyRange(lower, bound, false);
   }

@@ -5,27 +5,27 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 
 /**
- * The first keys of a range, collected in any order. If there are too many, the last one goes, and
- * the range ends before it. So it always has every key of its range that it was given.
+ * A bounded, sorted set of the first keys of a range, added in any order. On overflow it drops the
+ * last key and shrinks the range, so it always holds every added key within its range.
  */
 final class KeyWindow {
-  /** About what the heap needs for a key, besides its bytes. */
+  /** The approximate heap overhead per key. */
   private static final int KEY_BYTES = 64;
 
   private final NavigableSet<byte[]> keys;
-  private final int mostKeys;
-  private final int mostBytes;
+  private final int maxKeys;
+  private final int maxBytes;
   private KeyRange range;
   private int bytes;
-  private boolean isCut;
+  private boolean isTruncated;
 
-  /** It has room for one key, whatever the bounds are. */
-  KeyWindow(KeyRange range, int mostKeys, int mostBytes) {
+  /** A window can always hold one key, regardless of the limits. */
+  KeyWindow(KeyRange range, int maxKeys, int maxBytes) {
     NavigableSet<byte[]> ascending = new TreeSet<>(Arrays::compareUnsigned);
     keys = range.isBackwards() ? ascending.descendingSet() : ascending;
     this.range = range;
-    this.mostKeys = mostKeys;
-    this.mostBytes = mostBytes;
+    this.maxKeys = maxKeys;
+    this.maxBytes = maxBytes;
   }
 
   KeyRange range() {
@@ -33,30 +33,30 @@ final class KeyWindow {
   }
 
   /** Whether its range ends earlier than it did at first. */
-  boolean isCut() {
-    return isCut;
+  boolean isTruncated() {
+    return isTruncated;
   }
 
-  /** In the direction of the range; to be read only. */
+  /** The keys in scan order. Callers must not modify the set. */
   NavigableSet<byte[]> keys() {
     return keys;
   }
 
-  /** Takes a key over, if it is in the range. */
+  /** Adds a key without copying it, if it is in the range. */
   void add(byte[] key) {
     if (range.contains(key) && keys.add(key)) {
       bytes += KEY_BYTES + key.length;
-      while (keys.size() > 1 && (keys.size() > mostKeys || bytes > mostBytes)) {
-        cut(range.endBefore(keys.last()));
+      while (keys.size() > 1 && (keys.size() > maxKeys || bytes > maxBytes)) {
+        truncate(range.endBefore(keys.last()));
       }
     }
   }
 
-  /** Lets the range end at a bound, unless it ends earlier. */
-  void cut(byte[] bound) {
+  /** Ends the range at a bound, unless it already ends earlier. */
+  void truncate(byte[] bound) {
     if (range.endsAfter(bound)) {
       range = range.until(bound);
-      isCut = true;
+      isTruncated = true;
       while (!keys.isEmpty() && !range.contains(keys.last())) {
         bytes -= KEY_BYTES + keys.removeLast().length;
       }

@@ -26,7 +26,7 @@ final class Neighbours {
   private final Config config;
   private final KernelClock clock;
   private final StampClock stamps;
-  private final CopyMap copyMap;
+  private final PlacementView copyMap;
   private final RowWriter out;
 
   /** By server, including this one. */
@@ -38,7 +38,8 @@ final class Neighbours {
   private int nearClocks;
   private int farClocks;
 
-  Neighbours(Config config, KernelClock clock, StampClock stamps, CopyMap copyMap, RowWriter out) {
+  Neighbours(
+      Config config, KernelClock clock, StampClock stamps, PlacementView copyMap, RowWriter out) {
     this.config = config;
     this.clock = clock;
     this.stamps = stamps;

@@ -40,13 +40,13 @@ public final class QuorumNode {
   private final Config config;
   private final KernelClock clock;
   private final ByteBuffer scratch;
-  private final CopyMap copyMap = new CopyMap();
+  private final PlacementView copyMap = new PlacementView();
   private final StampClock stamps;
   private final Registers registers;
   private final RowWriter out;
   private final Neighbours neighbours;
   private final Coordinator coordinator;
-  private final QuorumScans scans;
+  private final QuorumScanCoordinator scans;
   private final Handoff handoff;
   private final Comparison comparison;
   private final AntiEntropy antiEntropy;
@@ -54,7 +54,7 @@ public final class QuorumNode {
   private final Inventory inventory;
   private final CopyMoves moves = new CopyMoves();
 
-  private final DroppedNames droppedNames = new DroppedNames();
+  private final DroppedKeyspaceNames droppedNames = new DroppedKeyspaceNames();
 
   private long mapVersion;
   private long keptMapVersion;
@@ -98,9 +98,9 @@ public final class QuorumNode {
         own -> new Copies(config, stamps, copyMap, log, registers, out, scratch, own);
     coordinator =
         new Coordinator(config, clock, stamps, copyMap, out, scratch, kept, plan, log, copies);
-    Function<Lister.AnswerSink, Lister> lister =
-        own -> new Lister(config, clock, copyMap, registers, out, scratch, own);
-    scans = new QuorumScans(config, clock, copyMap, out, coordinator, lister);
+    Function<KeyListResponder.AnswerSink, KeyListResponder> lister =
+        own -> new KeyListResponder(config, clock, copyMap, registers, out, scratch, own);
+    scans = new QuorumScanCoordinator(config, clock, copyMap, out, coordinator, lister);
     handoff = new Handoff(traces, copyMap, log, registers, scratch, coordinator, config.knobs());
     comparison = new Comparison(config.limits(), registers, out, config.knobs());
     Pull pull = new Pull(config, clock, stamps, log, registers, out, scratch);
@@ -284,7 +284,7 @@ public final class QuorumNode {
    * @return null, and the listener will hear the result; or else the whole message of an error
    */
   public @Nullable String scan(
-      Keyspace keyspace, ScanRange range, PageListener listener, int cookie) {
+      Keyspace keyspace, ScanRange range, ScanPageListener listener, int cookie) {
     return copyMap.placed().containsKey(keyspace.id())
         ? scans.begin(keyspace.id(), range, listener, cookie)
         : CallErrors.unplaced(keyspace, copyMap.map().keyspaces());
@@ -313,7 +313,7 @@ public final class QuorumNode {
   public boolean accept(int peer, ByteBuffer buffer, int offset, int length) {
     int body = offset + PeerFrame.HEADER_BYTES;
     int end = offset + length;
-    FrameNumbers numbers = out.numbers;
+    FrameDeduplicator numbers = out.numbers;
     long number = PeerFrame.term(buffer, offset);
     return switch (PeerFrame.kind(buffer, offset)) {
       case PeerFrame.ASK ->
@@ -322,7 +322,7 @@ public final class QuorumNode {
           !numbers.isNew(peer, number) || coordinator.accept(peer, number > 0, buffer, body, end);
       case PeerFrame.COMPARE -> comparison.accept(peer, buffer, body, end);
       case PeerFrame.COMPARE_ANSWER -> antiEntropy.accept(peer, buffer, body, end);
-      case PeerFrame.LIST -> scans.acceptQuestion(peer, buffer.slice(body, end - body));
+      case PeerFrame.LIST -> scans.acceptRequest(peer, buffer.slice(body, end - body));
       case PeerFrame.LIST_ANSWER -> scans.acceptAnswer(peer, buffer.slice(body, end - body));
       default -> {
         hasNews = true;
@@ -342,7 +342,7 @@ public final class QuorumNode {
   /** The map with the next step of each keyspace's move, and of its forgetting. */
   public ClusterMap plan(ClusterMap map, Liveness.Seen seen) {
     moves.time(clock.nowNanos());
-    KeyspaceTable table = StampLead.next(map, neighbours::reportOf);
+    KeyspaceTable table = TimestampOffset.next(map, neighbours::reportOf);
     if (!table.droppedNames().isEmpty() && droppedNames.areFree(map, neighbours::reportOf)) {
       table = table.withDroppedNames(List.of());
     }
@@ -358,12 +358,12 @@ public final class QuorumNode {
 
   /** Whether a server may keep hints, or take some. */
   public boolean mayHaveHints(int server) {
-    return HintKeepers.mayHaveHints(copyMap.map(), neighbours.reportOf(server));
+    return PendingHints.mayHaveHints(copyMap.map(), neighbours.reportOf(server));
   }
 
   /** Whether a write may depend on the hints of servers that are away. */
   public boolean mayNeedAbsentHints() {
-    return HintKeepers.mayNeedAbsent(copyMap.map(), neighbours::reportOf);
+    return PendingHints.mayNeedAbsent(copyMap.map(), neighbours::reportOf);
   }
 
   // The flush.

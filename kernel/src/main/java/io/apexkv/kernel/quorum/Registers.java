@@ -31,7 +31,7 @@ final class Registers {
   private final Ahead ahead;
   private final ValueRef item = new ValueRef();
 
-  private final Shelves shelves = new Shelves();
+  private final KeyspaceSummaries shelves = new KeyspaceSummaries();
 
   /** Hears the time of each write that is stored. */
   private final LongConsumer times;

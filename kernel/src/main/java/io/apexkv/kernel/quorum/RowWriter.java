@@ -16,7 +16,7 @@ final class RowWriter {
   private final int node;
   private final Outbox outbox;
 
-  final FrameNumbers numbers = new FrameNumbers();
+  final FrameDeduplicator numbers = new FrameDeduplicator();
 
   /** Frames have numbers from level 2 of the cluster on. Before, they have 0. */
   boolean isNumbering;

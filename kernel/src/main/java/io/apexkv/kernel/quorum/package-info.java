@@ -10,14 +10,15 @@
  *   <li>The {@link io.apexkv.kernel.quorum.Coordinator} on the node that was asked sends a {@link
  *       io.apexkv.kernel.quorum.RegisterOp} to the key's {@link io.apexkv.kernel.quorum.Copies},
  *       and answers when the {@link io.apexkv.kernel.quorum.QuorumRule} is met.
- *   <li>{@link io.apexkv.kernel.quorum.QuorumScans} makes the pages of scans. It asks each server's
- *       {@link io.apexkv.kernel.quorum.Lister} for keys, and then reads these.
+ *   <li>{@link io.apexkv.kernel.quorum.QuorumScanCoordinator} makes the pages of scans. It asks
+ *       each server's {@link io.apexkv.kernel.quorum.KeyListResponder} for keys, and then reads
+ *       these.
  *   <li>In a sloppy keyspace, a <i>stand-in</i> keeps a <i>hint</i> for a copy that is away. {@link
  *       io.apexkv.kernel.quorum.Handoff} delivers it later.
  *   <li>{@link io.apexkv.kernel.quorum.AntiEntropy} compares copies, and fills new ones.
  *   <li>{@link io.apexkv.kernel.quorum.Forgetting} decides which tombstones may go, and the {@link
  *       io.apexkv.kernel.quorum.Cleaner} removes them.
- *   <li>The {@link io.apexkv.kernel.quorum.CopyMap} says which servers have the copies.
+ *   <li>The {@link io.apexkv.kernel.quorum.PlacementView} says which servers have the copies.
  *   <li>{@link io.apexkv.kernel.quorum.QuorumNode} joins these parts.
  * </ul>
  *

@@ -17,7 +17,7 @@ final class Elections {
   private final RaftLog log;
   private final Standing standing;
   private final Takeover takeover;
-  private final RealTime time;
+  private final LogTimeSync time;
   private final VoteCount count;
 
   Elections(
@@ -26,7 +26,7 @@ final class Elections {
       RaftLog log,
       Standing standing,
       Takeover takeover,
-      RealTime time) {
+      LogTimeSync time) {
     this.replicas = replicas;
     this.hardState = hardState;
     this.log = log;

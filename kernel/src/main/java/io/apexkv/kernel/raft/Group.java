@@ -50,7 +50,7 @@ public final class Group {
   private final HardState hardState = new HardState();
   private final LogClock clock = new LogClock();
   private final RaftLog log;
-  private final RealTime time;
+  private final LogTimeSync time;
   private final Standing standing;
   private final Elections elections;
   private final DiskRoom room;
@@ -61,8 +61,8 @@ public final class Group {
   private final GroupHeartbeats heartbeats;
   private final GroupSnapshots snapshots;
   private final GroupWriter writer;
-  private final HoleFilling filling;
-  private final HoleAnswers holeAnswers;
+  private final LogHoleFiller filling;
+  private final LogHoleResponder holeAnswers;
   private final LeadershipTransfer transfer;
   private final Takeover takeover;
   private final Reconfiguration reconfiguration;
@@ -80,13 +80,13 @@ public final class Group {
     listener = node.listener();
     log = new RaftLog(group, node.tail(), config.durability(group));
     log.configurations().begin(config.firstConfiguration(group), this::reconfigured);
-    time = new RealTime(group, node, replicas, log, clock);
+    time = new LogTimeSync(group, node, replicas, log, clock);
     standing = new Standing(group, node, replicas, hardState, log, this::roleChanged);
     readIndex =
         new ReadIndex(
             replicas,
             new ReadLease(config.timing().readLeases(), node.clock()),
-            new AskedFollowers(replicas, config.timing().heartbeatNanos()));
+            new ReadIndexTargets(replicas, config.timing().heartbeatNanos()));
     view = new LiveGroupView(group, replicas, hardState, standing, log, readIndex.lease());
     room = node.room();
     receiver = new AppendReceiver(group, replicas, log, hardState, room, listener);
@@ -96,8 +96,8 @@ public final class Group {
     snapshots =
         new GroupSnapshots(group, node, hardState, log, clock, standing, receiver, activity);
     writer = new GroupWriter(node, group, replicas, hardState, time);
-    filling = new HoleFilling(group, node, replicas, log, clock);
-    holeAnswers = new HoleAnswers(group, node, replicas, log, writer);
+    filling = new LogHoleFiller(group, node, replicas, log, clock);
+    holeAnswers = new LogHoleResponder(group, node, replicas, log, writer);
     Successors successors = new Successors(node, group, replicas, log, writer);
     transfer =
         new LeadershipTransfer(node, view, replicas, standing, leadership, readIndex, successors);
@@ -186,7 +186,7 @@ public final class Group {
     return log.uncommittedBytes() < uncommittedLimitBytes && log.hasRoom(bytes);
   }
 
-  public RealTime time() {
+  public LogTimeSync time() {
     return time;
   }
 
@@ -589,7 +589,7 @@ public final class Group {
     activity.happened();
   }
 
-  HoleAnswers holeAnswers() {
+  LogHoleResponder holeAnswers() {
     return holeAnswers;
   }
 

@@ -30,7 +30,7 @@ public final class GroupRescue {
             | (disk.hangs() ? GroupReport.DISK_HANGS : 0);
     LastCampaign last = standing.lastCampaign();
     long agoNanos = last.term() == 0 ? 0 : nowNanos - last.beganNanos();
-    long wholeTo = Math.min(view.lastIndex(), group.log().holes().wholeTo());
+    long wholeTo = Math.min(view.lastIndex(), group.log().holes().intactTo());
     return new GroupReport(
         view.replica(),
         group.leaderNode(),
@@ -50,7 +50,7 @@ public final class GroupRescue {
    * had are gone, and those replicas must never be heard again.
    *
    * <p>The survivors still agree with each other if this one's log is the most up to date of all. A
-   * log with {@link Holes} ends before the first one, also in the {@link #report}.
+   * log with {@link RaftLogHoles} ends before the first one, also in the {@link #report}.
    *
    * @param term above that of every survivor, so that none has another entry of it
    * @param jumps whether versions shall first skip all that the lost entries may have given

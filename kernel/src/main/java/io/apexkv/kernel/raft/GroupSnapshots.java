@@ -73,7 +73,7 @@ final class GroupSnapshots {
 
   /** Whether the state after an entry that is committed would close a hole. */
   private boolean closesHole(long index) {
-    return index > log.holes().wholeTo();
+    return index > log.holes().intactTo();
   }
 
   /** Whether this replica needs the state after an entry that is committed. */
@@ -100,7 +100,7 @@ final class GroupSnapshots {
       // A crash came when the snapshot was durable, but the term of its offer was not yet.
       standing.enterTerm(nowNanos, term);
     }
-    boolean endsLoss = loss.isEndedBy(index, term) || (loss.isOn() && lacks(index, term));
+    boolean endsLoss = loss.isEndedBy(index, term) || (loss.isLost() && lacks(index, term));
     if (lacks(index, term)) {
       listener.trace(Trace.LOG_GIVEN_UP, group, index, log.lastIndex());
       log.beginBehind(index, term, logTimeMillis);
@@ -115,7 +115,7 @@ final class GroupSnapshots {
     Check.that(log.commitIndex() >= index, "a snapshot holds committed entries only", index);
     receiver.matchesTo(index);
     activity.happened();
-    boolean isState = loss.isOn() ? endsLoss : log.appliedIndex() < index;
+    boolean isState = loss.isLost() ? endsLoss : log.appliedIndex() < index;
     if (endsLoss) {
       loss.end(index, logTimeMillis, configuration);
       if (log.lastIndex() == index) {

@@ -23,12 +23,12 @@ final class GroupWriter {
   private final long group;
   private final Replicas replicas;
   private final HardState hardState;
-  private final RealTime time;
+  private final LogTimeSync time;
 
   /** Whether a message to a connected peer was not written, so that it is to be tried again. */
   private boolean foundNoRoom;
 
-  GroupWriter(RaftNode node, long group, Replicas replicas, HardState hardState, RealTime time) {
+  GroupWriter(RaftNode node, long group, Replicas replicas, HardState hardState, LogTimeSync time) {
     outbox = node.outbox();
     transfer = node.transfer();
     this.group = group;
@@ -147,7 +147,9 @@ final class GroupWriter {
     }
     Append.put(outbox.buffer(), body, previousIndex, previousTerm, commit, readRound, count);
     Append.putAge(
-        outbox.buffer(), body, time.tell(nowNanos, hardState.term(), previousIndex + count));
+        outbox.buffer(),
+        body,
+        time.ageForAppend(nowNanos, hardState.term(), previousIndex + count));
     return body + Append.FIXED_BYTES;
   }
 

@@ -79,7 +79,7 @@ public final class Groups implements PeerReceiver {
             listener,
             active,
             answering,
-            new RestingRows(active, answering, timers),
+            new IdleHeartbeatCache(active, answering, timers),
             new GroupSet(),
             timers,
             new NodeClock(),

@@ -22,7 +22,7 @@ final class Heartbeats {
   private final GroupSet active;
   private final GroupSet answering;
   private final GroupSet led;
-  private final RestingRows resting;
+  private final IdleHeartbeatCache resting;
   private final int node;
 
   private final long intervalNanos;
@@ -90,7 +90,7 @@ final class Heartbeats {
     for (int place = answering.first(); place >= 0; place = answering.next(place)) {
       Replica sender = owed(place, peer);
       if (sender != null) {
-        if (!resting.sayAgain(peer, place, outbox.buffer(), row)) {
+        if (!resting.resend(peer, place, outbox.buffer(), row)) {
           putAnswer(groups.at(place), sender, row);
         }
         sender.heartbeatOwed = false;
@@ -180,7 +180,7 @@ final class Heartbeats {
       return false;
     }
     for (int place = led.first(); place >= 0; place = led.next(place)) {
-      if (!resting.sayAgain(peer, place, outbox.buffer(), row)) {
+      if (!resting.resend(peer, place, outbox.buffer(), row)) {
         put(groups.at(place), peer, row);
       }
       row += HeartbeatRow.BYTES;

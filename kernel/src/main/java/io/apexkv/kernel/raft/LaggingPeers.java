@@ -9,44 +9,44 @@ import java.util.List;
 import java.util.function.LongBinaryOperator;
 
 /**
- * Limits the rate of writes so that a slow peer catches up. If its gap does not shrink twice in a
- * row, writes get half of the peer's rate, but at least a tenth of their former rate.
+ * Throttles writes so that a slow peer catches up. If its gap fails to shrink twice in a row,
+ * writes get half of the peer's rate, but at least a tenth of their former rate.
  *
- * <p>A peer counts only while it answers, has room and takes entries or pieces of a snapshot. The
- * limit holds for all groups that this node leads, because they share the log that the peer needs.
+ * <p>A peer counts only while it responds, has capacity, and receives entries or a snapshot. The
+ * limit applies to all groups that this node leads, because they share the log that the peer needs.
  */
 public final class LaggingPeers {
-  /** A look takes so many election timeouts. */
-  private static final int LOOK_TIMEOUTS = 2;
+  /** The sampling interval, in election timeouts. */
+  private static final int SAMPLE_TIMEOUTS = 2;
 
   private static final long NANOS_PER_MILLI = 1_000_000;
 
   private final Outbox outbox;
   private final TraceQueue traces;
   private final LongBinaryOperator bytesBehind;
-  private final long lookNanos;
+  private final long sampleNanos;
   private final long keptBytes;
-  private final List<Lag> lags = new ArrayList<>();
+  private final List<PeerLag> lags = new ArrayList<>();
 
-  private long lookedNanos = Long.MIN_VALUE;
+  private long sampledAtNanos = Long.MIN_VALUE;
   private long writtenBytes;
   private long writtenEntries;
   private long entryBytes = 1;
-  private long limit = Lag.NO_LIMIT;
+  private long limit = PeerLag.NO_LIMIT;
 
   /**
-   * @param bytesBehind of a group and an index: the bytes of log from there to its end
+   * @param bytesBehind maps a group and an index to the log bytes from there to the end
    */
   public LaggingPeers(
       Config config, Outbox outbox, TraceQueue traces, LongBinaryOperator bytesBehind) {
     this.outbox = outbox;
     this.traces = traces;
     this.bytesBehind = bytesBehind;
-    lookNanos = LOOK_TIMEOUTS * config.timing().electionTimeoutNanos();
+    sampleNanos = SAMPLE_TIMEOUTS * config.timing().electionTimeoutNanos();
     keptBytes = Math.max(config.limits().keptLogBytes(), config.limits().tailBytes());
   }
 
-  /** The bytes of entries that may be written in a second; {@link Long#MAX_VALUE} if any may. */
+  /** The write rate limit in bytes per second; {@link Long#MAX_VALUE} if there is none. */
   public long limit() {
     return limit;
   }
@@ -54,7 +54,7 @@ public final class LaggingPeers {
   /** The peers that fall behind even at the lowest limit. */
   public List<Integer> tooSlow() {
     List<Integer> nodes = new ArrayList<>();
-    for (Lag lag : lags) {
+    for (PeerLag lag : lags) {
       if (lag.isTooSlow()) {
         nodes.add(lag.node);
       }
@@ -74,68 +74,68 @@ public final class LaggingPeers {
   }
 
   /**
-   * Looks at all followers, if it is time.
+   * Samples all followers, if a sample is due.
    *
-   * @param mostKeptBytes how far the log reaches back for a follower
+   * @param maxKeptBytes how much log is retained for followers
    */
-  public void flush(long nowNanos, Groups groups, long mostKeptBytes) {
-    if (lookedNanos == Long.MIN_VALUE) {
-      lookedNanos = nowNanos;
+  public void flush(long nowNanos, Groups groups, long maxKeptBytes) {
+    if (sampledAtNanos == Long.MIN_VALUE) {
+      sampledAtNanos = nowNanos;
     }
-    if (nowNanos - lookedNanos < lookNanos) {
+    if (nowNanos - sampledAtNanos < sampleNanos) {
       return;
     }
-    long millis = Math.max(1, (nowNanos - lookedNanos) / NANOS_PER_MILLI);
-    lookedNanos = nowNanos;
+    long millis = Math.max(1, (nowNanos - sampledAtNanos) / NANOS_PER_MILLI);
+    sampledAtNanos = nowNanos;
     GroupSet led = groups.led();
     for (int place = led.first(); place >= 0; place = led.next(place)) {
       Group group = groups.at(place);
       for (Replica follower : group.replicas().followers()) {
-        look(nowNanos, group, follower);
+        sample(nowNanos, group, follower);
       }
     }
     entryBytes = writtenEntries == 0 ? entryBytes : Math.max(1, writtenBytes / writtenEntries);
-    limit = Lag.NO_LIMIT;
+    limit = PeerLag.NO_LIMIT;
     for (int i = 0; i < lags.size(); i++) {
-      judge(lags.get(i), millis, mostKeptBytes);
+      updateLimit(lags.get(i), millis, maxKeptBytes);
     }
     writtenBytes = 0;
     writtenEntries = 0;
   }
 
   /** The gap is what a majority has and this follower lacks. A snapshot brings no entries. */
-  private void look(long nowNanos, Group group, Replica follower) {
+  private void sample(long nowNanos, Group group, Replica follower) {
     RaftLog log = group.log();
     long index = follower.progress.assumedIndex();
     long before = follower.lookedIndex;
     boolean needsSnapshot = index + 1 < log.firstIndex();
     follower.lookedIndex = needsSnapshot ? 0 : follower.progress.matchIndex();
     if (!outbox.isUp(follower.node())
-        || nowNanos - follower.heardNanos >= lookNanos
+        || nowNanos - follower.heardNanos >= sampleNanos
         || follower.diskLevel != RoomLevel.ENOUGH
         || follower.memoryLevel == RoomLevel.NONE
         || index >= log.commitIndex()) {
       return;
     }
-    Lag lag = of(follower.node());
+    PeerLag lag = of(follower.node());
     long id = group.view().group();
     long gapBytes =
         bytesBehind.applyAsLong(id, index) - bytesBehind.applyAsLong(id, log.commitIndex());
-    lag.isFit = true;
+    lag.isEligible = true;
     lag.needsSnapshot |= needsSnapshot;
     lag.gapBytes = Math.max(lag.gapBytes, gapBytes);
     lag.takenEntries += before == 0 ? 0 : Math.max(0, follower.lookedIndex - before);
   }
 
-  /** A log that keeps nothing, because its disk is full, tells nothing of what is far. */
-  private void judge(Lag lag, long millis, long mostKeptBytes) {
-    boolean wasLimited = lag.limit() != Lag.NO_LIMIT;
+  /** If a full disk lets the log retain nothing, the configured retention is the lag threshold. */
+  private void updateLimit(PeerLag lag, long millis, long maxKeptBytes) {
+    boolean wasLimited = lag.limit() != PeerLag.NO_LIMIT;
     boolean wasTooSlow = lag.isTooSlow();
     long peerRate = (lag.takenEntries * entryBytes + lag.fetchedBytes) * 1000 / millis;
-    long farBytes = mostKeptBytes == 0 ? keptBytes : Math.min(keptBytes, mostKeptBytes / 2);
-    lag.judge(peerRate, writtenBytes * 1000 / millis, farBytes);
+    long farBytes = maxKeptBytes == 0 ? keptBytes : Math.min(keptBytes, maxKeptBytes / 2);
+    lag.updateLimit(peerRate, writtenBytes * 1000 / millis, farBytes);
     limit = Math.min(limit, lag.limit());
-    if (wasLimited != (lag.limit() != Lag.NO_LIMIT)) {
+    if (wasLimited != (lag.limit() != PeerLag.NO_LIMIT)) {
       traces.add(Trace.PEER_LAGS, 0, lag.node, wasLimited ? 0 : lag.limit());
     }
     if (lag.isTooSlow() && !wasTooSlow) {
@@ -143,13 +143,13 @@ public final class LaggingPeers {
     }
   }
 
-  private Lag of(int node) {
+  private PeerLag of(int node) {
     for (int i = 0; i < lags.size(); i++) {
       if (lags.get(i).node == node) {
         return lags.get(i);
       }
     }
-    lags.add(new Lag(node));
+    lags.add(new PeerLag(node));
     return lags.getLast();
   }
 }

@@ -14,8 +14,8 @@ final class Leadership {
   private final Replicas replicas;
   private final HardState hardState;
   private final RaftLog log;
-  private final RealTime time;
-  private final Outage outage;
+  private final LogTimeSync time;
+  private final OutageTracker outage;
   private final Standing standing;
   private final Replication replication;
 
@@ -29,7 +29,7 @@ final class Leadership {
       Replicas replicas,
       HardState hardState,
       RaftLog log,
-      RealTime time,
+      LogTimeSync time,
       Standing standing,
       Replication replication) {
     durability = config.durability();
@@ -82,11 +82,11 @@ final class Leadership {
   }
 
   private boolean giveFreshTime(long nowNanos, long nowMillis) {
-    if (outage.owesFreshTime(nowNanos)) {
+    if (outage.needsTtlReset(nowNanos)) {
       if (!log.append(hardState.term(), nowMillis, new Proposal(), EntryCodec.ENDS_OUTAGE)) {
         return false;
       }
-      outage.gaveFreshTime(nowNanos);
+      outage.ttlResetAppended(nowNanos);
     }
     return true;
   }

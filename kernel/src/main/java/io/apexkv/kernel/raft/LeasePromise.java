@@ -1,16 +1,20 @@
 package io.apexkv.kernel.raft;
 
 /**
- * A follower's part of a {@link ReadLease}. When it first hears a marked round of reads, it
- * promises to vote for nobody for a while, not even for itself. That outlasts the leader's
- * connection, the term and the process. Only the leader can end it early, by a hand-over.
+ * A follower's side of a {@link ReadLease}. When it first sees a marked ReadIndex round, it
+ * promises not to vote for a while, even for itself. The promise survives disconnects, term changes
+ * and restarts. Only a leadership transfer ends it early.
  */
 final class LeasePromise {
 
-  /** The mark of a round. Marked rounds are higher than all others, so rounds still only grow. */
+  /**
+   * The bit that marks a round. Marked rounds are higher than all others, so rounds stay monotonic.
+   */
   static final long ASKED = 1L << 62;
 
-  /** Part of the peer protocol. A killed leader is replaced at most so much later. */
+  /**
+   * The promise's duration, fixed by the peer protocol. It delays failover by at most this long.
+   */
   static final long NANOS = 100_000_000;
 
   private long endNanos = Long.MIN_VALUE;

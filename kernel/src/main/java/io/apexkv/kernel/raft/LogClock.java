@@ -4,7 +4,7 @@ package io.apexkv.kernel.raft;
  * Log time: what a leader stamps into its entries, and the only clock that expiry knows.
  *
  * <p>From level 2 on it goes at the pace of the monotonic clock alone ({@link #count}), and {@link
- * RealTime} tells a new leader where to go on. The rest of this is about lower levels.
+ * LogTimeSync} tells a new leader where to go on. The rest of this is about lower levels.
  *
  * <p>There it goes at the pace of the monotonic clock and follows the wall clock from afar: while
  * it is behind that, a tenth faster, and while it is ahead, a tenth slower. So a wall clock that

@@ -65,7 +65,8 @@ public interface LogSink {
   int entries(long group, long firstIndex, int count, ByteBuffer buffer, int offset, int length);
 
   /**
-   * Stages encoded entries for {@link Holes}, which begin the buffer, as the group's last record.
+   * Stages encoded entries for {@link RaftLogHoles}, which begin the buffer, as the group's last
+   * record.
    *
    * @return how many of them, from the first on, fitted into the batch
    */

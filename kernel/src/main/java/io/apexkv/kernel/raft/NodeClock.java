@@ -1,25 +1,25 @@
 package io.apexkv.kernel.raft;
 
-/** What the {@link RealTime} of all groups of a node shares. */
+/** The node-wide clock state that the {@link LogTimeSync} of every group shares. */
 public final class NodeClock {
 
-  /** In the place of an offset between log time and the wall clock: there is none. */
+  /** Means that no offset between log time and the wall clock is known. */
   public static final long NO_OFFSET = Long.MIN_VALUE;
 
   private boolean isRealTime;
-  private boolean hasNews;
+  private boolean hasNewLeader;
   private long wallMillis;
 
   NodeClock() {}
 
-  /** Whether log time is real time. It is from level 2 of the cluster on. */
+  /** Whether log time tracks real time, as it does from cluster level 2 on. */
   public boolean isRealTime() {
     return isRealTime;
   }
 
-  /** The cluster has reached that level. */
+  /** Records that the cluster has reached level 2. */
   public void beginRealTime() {
-    hasNews |= !isRealTime;
+    hasNewLeader |= !isRealTime;
     isRealTime = true;
   }
 
@@ -32,15 +32,15 @@ public final class NodeClock {
     return wallMillis;
   }
 
-  /** Whether a group has taken up the time of a new leader since this was last asked. */
-  public boolean takeNews() {
-    boolean had = hasNews;
-    hasNews = false;
+  /** Whether a group has adopted a new leader's time since the last call. */
+  public boolean takeNewLeader() {
+    boolean had = hasNewLeader;
+    hasNewLeader = false;
     return had;
   }
 
   void heardNewLeader() {
     beginRealTime(); // a leader may know the level before this node does
-    hasNews = true;
+    hasNewLeader = true;
   }
 }

@@ -1,8 +1,8 @@
 package io.apexkv.kernel.raft;
 
-/** What the groups of a node know of its memory. */
+/** The node's memory pressure, shared by its Raft groups. */
 final class NodeMemory {
 
-  /** Whether it holds more than its budget, so that its leaders refuse values. */
+  /** Whether memory use exceeds the budget, so that leaders on this node reject values. */
   boolean overflows;
 }

@@ -34,7 +34,7 @@ final class RaftLog {
   private final DurabilityMode durability;
   private final TermRuns terms = new TermRuns();
   private final Configurations configurations = new Configurations();
-  private final Holes holes = new Holes();
+  private final RaftLogHoles holes = new RaftLogHoles();
   private final Crc crc = new Crc();
 
   private long firstIndex = 1;
@@ -81,7 +81,7 @@ final class RaftLog {
     return configurations;
   }
 
-  Holes holes() {
+  RaftLogHoles holes() {
     return holes;
   }
 
@@ -107,7 +107,7 @@ final class RaftLog {
 
   /** The last index that counts as stored here: see {@link CommitRule#heldIndex}. */
   long heldIndex() {
-    return Math.min(CommitRule.heldIndex(durability, this), holes.wholeTo());
+    return Math.min(CommitRule.heldIndex(durability, this), holes.intactTo());
   }
 
   long commitIndex() {
@@ -342,7 +342,7 @@ final class RaftLog {
   void commitTo(long toIndex) {
     Check.that(toIndex >= commitIndex, "the commit index never goes back", toIndex);
     Check.that(toIndex <= lastIndex, "what is committed is in the log", toIndex);
-    commitIndex = Math.min(toIndex, holes.wholeTo());
+    commitIndex = Math.min(toIndex, holes.intactTo());
   }
 
   /**

@@ -186,7 +186,7 @@ final class RaftMessages {
     }
     if (kind == PeerFrame.APPEND) {
       long lastIndex = Append.previousIndex(buffer, body) + Append.count(buffer, body);
-      group.time().told(nowNanos, term, lastIndex, Append.ageMillis(buffer, body));
+      group.time().onAppend(nowNanos, term, lastIndex, Append.ageMillis(buffer, body));
     }
   }
 
@@ -199,7 +199,7 @@ final class RaftMessages {
     FrameError error = null;
     for (int row = body; row < body + bodyBytes; row += HeartbeatRow.BYTES) {
       int place = groups.placeOf(HeartbeatRow.group(buffer, row));
-      if (place < 0 || !node.resting().hearAgain(nowNanos, peer, kind, place, buffer, row)) {
+      if (place < 0 || !node.resting().receiveRepeated(nowNanos, peer, kind, place, buffer, row)) {
         FrameError rowError = acceptRow(nowNanos, peer, kind, buffer, row);
         error = rowError == null ? error : rowError;
       }

@@ -34,7 +34,7 @@ record RaftNode(
     RaftListener listener,
     GroupSet active,
     GroupSet answering,
-    RestingRows resting,
+    IdleHeartbeatCache resting,
     GroupSet led,
     TimerQueue timers,
     NodeClock clock,

@@ -15,7 +15,7 @@ final class ReadIndex {
 
   private final Replicas replicas;
   private final ReadLease lease;
-  private final AskedFollowers asked;
+  private final ReadIndexTargets asked;
 
   /** A read under the lease has found it due for renewal. */
   private boolean renews;
@@ -36,7 +36,7 @@ final class ReadIndex {
   private final LongQueue confirmedCookies = new LongQueue();
   private final LongQueue failedCookies = new LongQueue();
 
-  ReadIndex(Replicas replicas, ReadLease lease, AskedFollowers asked) {
+  ReadIndex(Replicas replicas, ReadLease lease, ReadIndexTargets asked) {
     this.asked = asked;
     this.replicas = replicas;
     this.lease = lease;
@@ -85,7 +85,7 @@ final class ReadIndex {
     return waiting() > 0 || lease.isAsking();
   }
 
-  AskedFollowers asked() {
+  ReadIndexTargets asked() {
     return asked;
   }
 

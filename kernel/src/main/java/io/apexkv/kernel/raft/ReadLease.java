@@ -1,14 +1,14 @@
 package io.apexkv.kernel.raft;
 
-import io.apexkv.kernel.ReadLeases;
+import io.apexkv.kernel.ReadLeaseMode;
 
 /**
- * The time in which a leader knows without asking that no other one is elected (thesis, 6.4.1). A
- * majority has answered a round of reads, and each has given a {@link LeasePromise} after that
- * round began. So the lease counts from the round's beginning, never from an answer.
+ * A leader lease: the period in which no other leader can be elected (Raft thesis, 6.4.1). A
+ * majority has answered a ReadIndex round, each giving a {@link LeasePromise} after the round
+ * began. So the lease counts from the round's start, never from an answer.
  *
- * <p>It is shorter than the promises by a fifth, because clocks may differ in speed. It is not safe
- * if this node's clock stands still while the others run.
+ * <p>It is a fifth shorter than the promises, to allow for clock drift. It is not safe if this
+ * node's clock stops while the others run.
  */
 final class ReadLease {
 
@@ -23,15 +23,15 @@ final class ReadLease {
 
   private long endNanos = Long.MIN_VALUE;
 
-  /** The round that will renew it, and the end that it will give. */
+  /** The round that will renew the lease, and the resulting expiry. */
   private long askedRound = NO_ROUND;
 
   private long askedEndNanos;
 
   private boolean isGivenUp;
 
-  ReadLease(ReadLeases use, NodeClock clock) {
-    isWanted = use == ReadLeases.USED;
+  ReadLease(ReadLeaseMode use, NodeClock clock) {
+    isWanted = use == ReadLeaseMode.USED;
     this.clock = clock;
   }
 
@@ -46,7 +46,7 @@ final class ReadLease {
     return nowNanos < endNanos;
   }
 
-  /** {@link Long#MIN_VALUE} if there is no lease. */
+  /** When the lease expires; {@link Long#MIN_VALUE} if there is none. */
   long endNanos() {
     return endNanos;
   }
@@ -81,9 +81,7 @@ final class ReadLease {
     }
   }
 
-  /**
-   * Voters drop their promises for a takeover, and that may come at any later time of this term.
-   */
+  /** Ends leases for this term: a leadership transfer may void the promises at any later time. */
   void giveUp() {
     isGivenUp = true;
     endNanos = Long.MIN_VALUE;

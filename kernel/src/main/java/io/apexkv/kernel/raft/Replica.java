@@ -43,7 +43,7 @@ final class Replica {
   /** The latest round of reads that it has answered. */
   long answeredRound;
 
-  /** Whether its answer was among those that confirmed the last round: {@link AskedFollowers}. */
+  /** Whether its answer was among those that confirmed the last round: {@link ReadIndexTargets}. */
   boolean hasConfirmed;
 
   /** What it said last of its memory for values: a {@link RoomLevel}. */

@@ -11,8 +11,8 @@ import java.nio.ByteBuffer;
  * were two thirds of the cost of idle groups ({@code IdleGroupsBenchmark}).
  *
  * <p>The group does not sleep: the same messages travel at the same times. A row with any news
- * takes the ordinary way, and any visit ends the rest. {@link RestingRows} repeats what this class
- * has done once.
+ * takes the ordinary way, and any visit ends the rest. {@link IdleHeartbeatCache} repeats what this
+ * class has done once.
  */
 final class Rest {
 
@@ -21,7 +21,7 @@ final class Rest {
   private final Leadership leadership;
   private final Activity activity;
   private final TimerQueue timers;
-  private final RestingRows rows;
+  private final IdleHeartbeatCache rows;
 
   /** Whether the fields below were looked up since the last visit. */
   private boolean isKnown;
@@ -65,7 +65,7 @@ final class Rest {
     }
     standing.heardLeader(nowNanos, waitNanos);
     timers.set(activity.place(), nowNanos + waitNanos);
-    rows.heard(from, activity.place(), standing, waitNanos, buffer, row);
+    rows.received(from, activity.place(), standing, waitNanos, buffer, row);
     return true;
   }
 
@@ -80,7 +80,7 @@ final class Rest {
         long lostAtNanos = leadership.quorumLostAtNanos(nowNanos);
         timers.set(activity.place(), lostAtNanos);
         if (group.replicas().isMajorityWith(from)) {
-          rows.heard(from, activity.place(), null, lostAtNanos - nowNanos, buffer, row);
+          rows.received(from, activity.place(), null, lostAtNanos - nowNanos, buffer, row);
         }
         return true;
       }
@@ -91,7 +91,7 @@ final class Rest {
   /** The group has written a row for a peer. */
   void said(int peer, ByteBuffer buffer, int row) {
     if (rests()) {
-      rows.said(peer, activity.place(), buffer, row);
+      rows.sent(peer, activity.place(), buffer, row);
     }
   }
 

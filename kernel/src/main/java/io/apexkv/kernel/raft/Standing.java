@@ -1,6 +1,6 @@
 package io.apexkv.kernel.raft;
 
-import io.apexkv.kernel.ReadLeases;
+import io.apexkv.kernel.ReadLeaseMode;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
@@ -76,7 +76,7 @@ final class Standing {
     seed = node.seed();
     electionTimeoutNanos = node.config().timing().electionTimeoutNanos();
     listener = node.listener();
-    mayHavePromised = node.config().timing().readLeases() != ReadLeases.NONE;
+    mayHavePromised = node.config().timing().readLeases() != ReadLeaseMode.NONE;
     reluctance = new Reluctance(node.room(), node.memory());
     doubt = new Doubt(group, hardState, log, listener);
     failover = new QuickFailover(group, replicas, electionTimeoutNanos);
@@ -135,7 +135,7 @@ final class Standing {
   /**
    * Whether this replica votes. If the configuration that took its vote is not known to be
    * committed, it may still campaign: its log may be the only one that can win (thesis, 4.2.2). A
-   * replica with {@link Holes} may not, because a leader must have every entry.
+   * replica with {@link RaftLogHoles} may not, because a leader must have every entry.
    */
   boolean mayCampaign() {
     if (doubt.abstains()) {

@@ -3,12 +3,12 @@ package io.apexkv.kernel.raft;
 import io.apexkv.kernel.wire.Configuration;
 
 /**
- * A replica whose state is lost, and cannot be made again from its own disk. Its log is intact, so
- * it votes and acknowledges as always. But it applies nothing and never leads, until the snapshot
- * of another server has come that {@linkplain #isEndedBy reaches far enough}.
+ * Raft's handling of a replica whose state machine is lost and cannot be rebuilt from its own disk.
+ * Its log is intact, so it still votes and acknowledges. But it neither applies entries nor leads
+ * until it has a {@linkplain #isEndedBy recent enough} snapshot from another server.
  *
- * <p>That server need not lead. This matters if this replica has the longest log, and so lets
- * nobody else win.
+ * <p>That server need not lead. This matters if this replica has the longest log, and so blocks
+ * every election.
  */
 public final class StateLoss {
 
@@ -36,14 +36,14 @@ public final class StateLoss {
     this.activity = activity;
   }
 
-  public boolean isOn() {
+  public boolean isLost() {
     return standing.reluctance().isStateLost();
   }
 
   /**
-   * The state is lost. A leader steps down.
+   * Marks the state as lost. A leader steps down.
    *
-   * @param index the last entry that the log cannot give; 0 if it can give all
+   * @param index the last unreadable log entry; 0 if all are readable
    */
   public void begin(long nowNanos, long index) {
     damagedIndex = Math.max(damagedIndex, index);
@@ -54,14 +54,14 @@ public final class StateLoss {
     }
     Replica leader = standing.leader();
     if (leader != null) {
-      leader.heartbeatOwed = true; // it must not hand over to this replica
+      leader.heartbeatOwed = true; // it must not transfer leadership here
     }
     activity.happened();
   }
 
   /** Whether no other server has offered a state for long. */
   boolean isStuck() {
-    return isStuck && isOn();
+    return isStuck && isLost();
   }
 
   public void setStuck(boolean stuck) {
@@ -74,7 +74,7 @@ public final class StateLoss {
     return Math.max(unreadable, log.appliedIndex());
   }
 
-  /** Whether that entry is committed, and survives a crash of all servers. */
+  /** Whether the wanted entry is committed, and survives a crash of all servers. */
   public boolean isWantedCommitted() {
     return wantedIndex() <= Math.min(log.commitIndex(), log.durableIndex());
   }
@@ -84,10 +84,10 @@ public final class StateLoss {
    * but before it, the wanted entry was never committed.
    */
   public boolean isEndedBy(long index, long term) {
-    return isOn() && (index >= wantedIndex() || term > log.termAt(wantedIndex()));
+    return isLost() && (index >= wantedIndex() || term > log.termAt(wantedIndex()));
   }
 
-  /** Such a snapshot is durable, and the log goes on from it. */
+  /** Ends the loss: a recent enough snapshot is durable, and the log continues from it. */
   void end(long index, long logTimeMillis, Configuration configuration) {
     log.configurations().covered(configuration); // only the lost snapshot may have had it
     log.covers(logTimeMillis);
@@ -98,8 +98,8 @@ public final class StateLoss {
   }
 
   /**
-   * Another server is in a term. Whoever takes its word for what is committed must know that term:
-   * an earlier leader may lack those entries.
+   * Adopts another server's term. This must precede trusting its commit index, because an earlier
+   * leader may lack those entries.
    *
    * @return false if the term is implausible
    */
@@ -114,7 +114,9 @@ public final class StateLoss {
     return true;
   }
 
-  /** That server says that an entry is committed. So this replica can apply it without a leader. */
+  /**
+   * Accepts a peer's report that an entry is committed, so that it can be applied without a leader.
+   */
   public void hearCommitted(long index, long term) {
     if (!standing.isLeader() && index > log.commitIndex() && log.termAt(index) == term) {
       receiver.committed(index);

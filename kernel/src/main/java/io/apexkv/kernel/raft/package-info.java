@@ -28,8 +28,8 @@
  *       it.
  *   <li>Replicas whose next entries are gone: {@code GroupSnapshots}, {@code LogStart}. Those whose
  *       state is lost: {@link io.apexkv.kernel.raft.StateLoss}.
- *   <li>Entries that damage took: {@code Holes}. {@code HoleFilling} asks for them, and {@code
- *       HoleAnswers} sends them.
+ *   <li>Entries that damage took: {@code RaftLogHoles}. {@code LogHoleFiller} asks for them, and
+ *       {@code LogHoleResponder} sends them.
  *   <li>Reads: {@code ReadIndex}.
  *   <li>The log: {@code RaftLog}, with {@code TermRuns} (the term of every entry) and {@code
  *       TailIndex} (where the newest entries are in the {@link io.apexkv.kernel.raft.EntryTail}).

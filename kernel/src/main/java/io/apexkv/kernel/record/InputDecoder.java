@@ -1,8 +1,8 @@
 package io.apexkv.kernel.record;
 
 import io.apexkv.kernel.AdminOrder;
-import io.apexkv.kernel.Claim;
 import io.apexkv.kernel.DiskStatus;
+import io.apexkv.kernel.HandshakeClaim;
 import io.apexkv.kernel.Inputs;
 import io.apexkv.kernel.Principal;
 import java.nio.ByteBuffer;
@@ -83,7 +83,7 @@ public final class InputDecoder {
 
   private void greeted(long now) {
     int length = source.u32();
-    Claim claim = Claim.decode(source.bytes(length), 0, length);
+    HandshakeClaim claim = HandshakeClaim.decode(source.bytes(length), 0, length);
     if (claim == null) {
       throw new IllegalArgumentException("a claim has more than " + length + " bytes");
     }

@@ -1,8 +1,8 @@
 package io.apexkv.kernel.record;
 
 import io.apexkv.kernel.AdminOrder;
-import io.apexkv.kernel.Claim;
 import io.apexkv.kernel.DiskStatus;
+import io.apexkv.kernel.HandshakeClaim;
 import io.apexkv.kernel.Inputs;
 import io.apexkv.kernel.Principal;
 import io.apexkv.kernel.base.Nullable;
@@ -54,14 +54,14 @@ public final class InputEncoder implements Inputs {
   }
 
   @Override
-  public void greeted(long nowNanos, Claim peer) {
+  public void greeted(long nowNanos, HandshakeClaim peer) {
     byte[] bytes = peer.encode();
     begin(InputCode.GREETED, nowNanos).end(ByteBuffer.wrap(bytes), 0, bytes.length);
     target.greeted(nowNanos, peer);
   }
 
   @Override
-  public @Nullable Claim claim() {
+  public @Nullable HandshakeClaim claim() {
     return target.claim();
   }
 
@@ -98,7 +98,7 @@ public final class InputEncoder implements Inputs {
   @Override
   public void identified(long nowNanos, long connection, Principal who) {
     begin(InputCode.IDENTIFIED, nowNanos).u64(connection).u32(who.user()).u64(who.secret());
-    u32(who.place()).u8(who.isTranslated() ? 1 : 0).end();
+    u32(who.addressId()).u8(who.isTranslated() ? 1 : 0).end();
     target.identified(nowNanos, connection, who);
   }
 

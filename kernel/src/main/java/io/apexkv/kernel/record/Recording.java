@@ -10,8 +10,8 @@ import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.Memory;
-import io.apexkv.kernel.ReadLeases;
-import io.apexkv.kernel.Spilling;
+import io.apexkv.kernel.MemtableFlushPolicy;
+import io.apexkv.kernel.ReadLeaseMode;
 import io.apexkv.kernel.Timing;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -61,8 +61,8 @@ public final class Recording {
     GossipTiming gossip = config.timing().gossip();
     int flags = (config.joined() ? JOINED : 0) | (gossip.isOn() ? GOSSIP : 0);
     flags |= config.timing().scrubNanos() > 0 ? SCRUBS : 0;
-    flags |= config.timing().readLeases() == ReadLeases.NONE ? 0 : LEASES;
-    flags |= config.spilling().equals(Spilling.NEVER) ? 0 : SPILLS;
+    flags |= config.timing().readLeases() == ReadLeaseMode.NONE ? 0 : LEASES;
+    flags |= config.spilling().equals(MemtableFlushPolicy.NEVER) ? 0 : SPILLS;
     List<Knob> lowered = lowered(config.knobs());
     flags |= lowered.isEmpty() ? 0 : KNOBS;
     head.put((byte) (flags | (config.compatibility().oldClients() ? OLD_CLIENTS : 0)));
@@ -165,7 +165,8 @@ public final class Recording {
     if ((flags & LEASES) != 0) {
       timing = timing.with(readLeases(source.u32()));
     }
-    Spilling spilling = (flags & SPILLS) == 0 ? Spilling.NEVER : spilling(source);
+    MemtableFlushPolicy spilling =
+        (flags & SPILLS) == 0 ? MemtableFlushPolicy.NEVER : spilling(source);
     Knobs knobs = (flags & KNOBS) == 0 ? Knobs.DEFAULT : knobs(source);
     Limits limits =
         Limits.DEFAULT
@@ -217,19 +218,19 @@ public final class Recording {
     return knobs;
   }
 
-  private static ReadLeases readLeases(int code) {
-    if (code < 0 || code >= ReadLeases.values().length) {
+  private static ReadLeaseMode readLeases(int code) {
+    if (code < 0 || code >= ReadLeaseMode.values().length) {
       throw new IllegalArgumentException("this recording has an unknown use of leases: " + code);
     }
-    return ReadLeases.values()[code];
+    return ReadLeaseMode.values()[code];
   }
 
-  private static Spilling spilling(InputSource source) {
+  private static MemtableFlushPolicy spilling(InputSource source) {
     int mode = source.u32();
-    if (mode < 0 || mode >= Spilling.Mode.values().length) {
+    if (mode < 0 || mode >= MemtableFlushPolicy.Mode.values().length) {
       throw new IllegalArgumentException("this recording has an unknown mode of spilling: " + mode);
     }
-    return new Spilling(Spilling.Mode.values()[mode], source.u64());
+    return new MemtableFlushPolicy(MemtableFlushPolicy.Mode.values()[mode], source.u64());
   }
 
   private static DurabilityMode durability(int code) {

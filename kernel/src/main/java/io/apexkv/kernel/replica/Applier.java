@@ -17,7 +17,7 @@ import java.nio.ByteBuffer;
 /**
  * Applies the committed entries of one group in log order, to its {@link EntryMachine}. It serves
  * each confirmed read exactly between the entries that it must and must not see: with index i,
- * after entry i and before entry i + 1. Only {@link ReadTurns} may answer one later.
+ * after entry i and before entry i + 1. Only {@link FairReadScheduler} may answer one later.
  *
  * <p>While the engine fetches a key for an entry, nothing behind it moves, so results never depend
  * on the order in which a disk answers. A read of a key on disk holds nothing up ({@link
@@ -25,7 +25,7 @@ import java.nio.ByteBuffer;
  */
 final class Applier implements WriteBackpressure {
 
-  /** Who waits for entries. */
+  /** The pending writes, which wait for their entries. */
   interface Writes {
 
     /** An entry was applied. It begins at an offset, with its header. */
@@ -34,16 +34,16 @@ final class Applier implements WriteBackpressure {
 
   /** The reads that wait, the one with the lowest index first. */
   interface Reads {
-    /** The index that the first one waits for; {@link Long#MAX_VALUE} if none waits. */
+    /** The index that the first read waits for; {@link Long#MAX_VALUE} if none waits. */
     long firstIndex();
 
-    /** Makes the first one's key resident: {@link Engine#READY} or a ticket. */
+    /** Makes the first read's key resident: {@link Engine#READY} or a ticket. */
     long prefetchFirst();
 
-    /** Serves the first one; returns the bytes of its answer. */
+    /** Serves the first read; returns the bytes of its answer. */
     int serveFirst();
 
-    /** Whether reads that were put off must be answered before this entry. */
+    /** Whether deferred reads must be answered before this entry. */
     boolean holdUp(long index);
   }
 
@@ -59,7 +59,7 @@ final class Applier implements WriteBackpressure {
 
   private long applied;
 
-  /** The last entry whose key was touched. */
+  /** The last entry whose key was prefetched. */
   private long touched;
 
   private long awaitedTicket = Engine.READY;
@@ -87,12 +87,12 @@ final class Applier implements WriteBackpressure {
     return applied;
   }
 
-  /** The version of that entry: how far the state is for clients. */
+  /** The client-visible version of the last applied entry. */
   long version() {
     return machine.versions().at(applied);
   }
 
-  /** The state is that after an entry; those behind it are applied from now on. */
+  /** Resumes applying after {@code index}, which the state already includes. */
   void beginBehind(long index) {
     machine.forgetBegun();
     applied = index;
@@ -100,8 +100,8 @@ final class Applier implements WriteBackpressure {
     awaitedTicket = Engine.READY;
   }
 
-  /** The state is given up, or a snapshot is loaded in its place. Others need the log meanwhile. */
-  void letGo() {
+  /** Frees the log reader for other groups while the state is discarded or a snapshot loads. */
+  void release() {
     entryRun.release();
     machine.forgetBegun();
   }
@@ -114,12 +114,11 @@ final class Applier implements WriteBackpressure {
   }
 
   /**
-   * Goes on until all is done, something must be waited for, or the budget is used up. {@link
-   * #endFlush} has to follow.
+   * Runs until it is done, has to wait, or exhausts the budget. {@link #endFlush} has to follow.
    *
-   * @param budgetBytes entries and answers at most, counted before each
+   * @param budgetBytes the limit on entries and answers, checked before each
    * @param reads null if the group has none
-   * @return the bytes used; at least the budget if it stopped for that, and so wants to run again
+   * @return the bytes used; at least the budget if that stopped it, and it should run again
    */
   int run(int budgetBytes, Writes writes, @Nullable Reads reads) {
     int usedBytes = 0;
@@ -193,7 +192,9 @@ final class Applier implements WriteBackpressure {
     return true;
   }
 
-  /** Lets this entry and the next ones wait for memory together, each once. */
+  /**
+   * Prefetches the keys of this entry and the next ones, once each, so that cache misses overlap.
+   */
   private void touchNext() {
     if (touched > applied) {
       return;
@@ -209,7 +210,7 @@ final class Applier implements WriteBackpressure {
     ahead.touch();
   }
 
-  /** Moves {@link #next} on to the entry behind the last touched one, if that is in memory. */
+  /** Advances {@link #next} past the last prefetched entry; false if the next is not in memory. */
   private boolean findFollowing() {
     if (touched - applied >= entryRun.count()) {
       return group.entryInTail(touched + 1, next);

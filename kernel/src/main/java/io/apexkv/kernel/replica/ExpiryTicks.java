@@ -9,8 +9,8 @@ import io.apexkv.kernel.mvcc.MvccStore;
 import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.raft.Proposal;
 import io.apexkv.kernel.session.SessionTable;
-import io.apexkv.kernel.state.FreshTime;
 import io.apexkv.kernel.state.StateMachine;
+import io.apexkv.kernel.state.TtlReset;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.ValueRef;
@@ -34,19 +34,17 @@ final class ExpiryTicks {
   private static final long RETRY_MILLIS = 50;
 
   /**
-   * While any key is to expire, entries are at most this far apart. They keep the clocks of the
-   * replicas together. And a start that counts no downtime goes on from the last entry, so it would
-   * renew the keys of an idle group otherwise.
+   * While any key has a TTL, entries are at most this far apart. They keep the replicas' clocks in
+   * sync. Also, a start that skips downtime continues from the last entry, which would otherwise
+   * extend the TTLs of an idle group.
    */
   private static final long LONGEST_GAP_MILLIS = 60_000;
 
-  /**
-   * They are a tenth of the time to the first expiry apart, if that is less, but no less than this.
-   */
+  /** Entries are a tenth of the time to the first expiry apart, but at least this far. */
   private static final long SHORTEST_GAP_MILLIS = 2_000;
 
   /** Log time is at most a tenth faster than time. */
-  private static final long LEAST_NANOS_PER_MILLI = 900_000;
+  private static final long MIN_NANOS_PER_MILLI = 900_000;
 
   private static final int LANES = 16;
 
@@ -54,10 +52,10 @@ final class ExpiryTicks {
   private final StateMachine machine;
   private final Engine engine;
   private final SessionTable sessions;
-  private final FreshTime freshTime;
+  private final TtlReset ttlReset;
   private final KernelClock clock;
   private final TraceQueue traces;
-  private final Gate gate;
+  private final ProposalGate gate;
   private final TimerQueue timers;
   private final Proposal tick = new Proposal();
   private final ValueRef value = new ValueRef();
@@ -71,7 +69,7 @@ final class ExpiryTicks {
   /** The entry that ended the last long outage of which this leader has warned. */
   private long warnedIndex;
 
-  // The last entry with history that took several flushes, and since when that is no known stall.
+  // The last MVCC entry that took several flushes, and the start of its unreported stall time.
   private long longIndex;
   private long longSinceNanos;
 
@@ -85,7 +83,7 @@ final class ExpiryTicks {
       TraceQueue traces,
       Group raft,
       StateMachine machine,
-      Gate gate,
+      ProposalGate gate,
       TimerQueue timers) {
     this.clock = clock;
     this.traces = traces;
@@ -95,7 +93,7 @@ final class ExpiryTicks {
     this.machine = machine;
     engine = machine.engine();
     sessions = machine.sessions();
-    freshTime = machine.freshTime();
+    ttlReset = machine.ttlReset();
   }
 
   /** The entry that a read on the leader must see; 0 if there is none, or {@link #REFUSED}. */
@@ -150,7 +148,7 @@ final class ExpiryTicks {
       return read.isQuestion() ? nowMillis : 0;
     }
     if (read.command == ClientCommand.HISTORY_READ) {
-      return 0; // a key there exists until an entry has ended its lease
+      return 0; // an MVCC key exists until an entry has expired its lease
     }
     if (read.command == ClientCommand.SCAN) {
       return nowMillis; // any key may be on its page
@@ -209,24 +207,24 @@ final class ExpiryTicks {
   private void endOutage() {
     long nowMillis = nowMillis();
     if (machine.dueMillis() != Items.NEVER
-        && raft.time().outage().owesFreshTime(clock.nowNanos())
+        && raft.time().outage().needsTtlReset(clock.nowNanos())
         && !append(nowMillis)) {
-      return; // the next entry that the log takes brings the fresh time
+      return; // the next entry that the log accepts resets the TTLs
     }
     raft.time().outage().end();
-    long outageIndex = freshTime.longOutageIndex();
+    long outageIndex = ttlReset.longOutageIndex();
     if (outageIndex != warnedIndex && raft.view().termAt(outageIndex) == term) {
       warnedIndex = outageIndex;
-      traces.add(Trace.LONG_OUTAGE, raft.view().group(), freshTime.longOutageMillis(), 0);
+      traces.add(Trace.LONG_OUTAGE, raft.view().group(), ttlReset.longOutageMillis(), 0);
     }
   }
 
   private void sleep(long millis) {
 
-    timers.set(raft.place(), clock.nowNanos() + millis * LEAST_NANOS_PER_MILLI);
+    timers.set(raft.place(), clock.nowNanos() + millis * MIN_NANOS_PER_MILLI);
   }
 
-  /** This leader's log time. Ticks of an earlier term may have been cut off, so it forgets them. */
+  /** This leader's log time. Forgets ticks of an earlier term, which may have been truncated. */
   private long nowMillis() {
     if (term != raft.view().term()) {
       term = raft.view().term();

@@ -13,12 +13,12 @@ import io.apexkv.kernel.wire.Configuration;
 final class GroupContents implements GroupState {
 
   private final KernelClock clock;
-  private final Appliers.Hosted owner;
+  private final ApplyScheduler.Hosted owner;
   private final Group raft;
   private final EntryMachine machine;
   private final Applier applier;
 
-  GroupContents(KernelClock clock, Applier applier, Appliers.Hosted owner) {
+  GroupContents(KernelClock clock, Applier applier, ApplyScheduler.Hosted owner) {
     this.clock = clock;
     this.applier = applier;
     this.owner = owner;

@@ -17,7 +17,9 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 
-/** The reads of a group: each waits until Raft has confirmed it, and then for its index. */
+/**
+ * A group's linearizable reads: each waits for Raft's confirmation, and then for its read index.
+ */
 public final class GroupReads implements Applier.Reads {
 
   private final Applier applier;
@@ -26,12 +28,12 @@ public final class GroupReads implements Applier.Reads {
   private final ExpiryTicks ticks;
   private final PendingWrites writes;
   private final PendingReads reads;
-  private final ReadAnswers readAnswers;
+  private final ReadExecutor readAnswers;
   private final Admission admission;
   private final Answers answers;
   private final Group raft;
   private final Engine engine;
-  private final ReadTurns turns;
+  private final FairReadScheduler turns;
   private final Ahead ahead;
   private final WaitingReads waiting = new WaitingReads();
   private final ReadSlot confirmed = new ReadSlot();
@@ -42,7 +44,7 @@ public final class GroupReads implements Applier.Reads {
       ExpiryTicks ticks,
       PendingWrites writes,
       PendingReads reads,
-      ReadAnswers readAnswers,
+      ReadExecutor readAnswers,
       Admission admission,
       Answers answers) {
     this.applier = applier;
@@ -55,7 +57,7 @@ public final class GroupReads implements Applier.Reads {
     this.answers = answers;
     raft = applier.raft();
     engine = applier.machine().engine();
-    turns = new ReadTurns(applier, writes, reads, readAnswers, admission);
+    turns = new FairReadScheduler(applier, writes, reads, readAnswers, admission);
     ahead = new Ahead(engine);
   }
 
@@ -103,8 +105,8 @@ public final class GroupReads implements Applier.Reads {
   }
 
   /**
-   * A read of versions need not wait for a long deletion, or any other committed entry of this
-   * term. Only this leader can tell a client of one, and it has not applied it yet.
+   * An MVCC read need not wait for a long deletion, or any other committed entry of this term. Only
+   * this leader could reveal the entry to a client, and it has not applied it yet.
    */
   private boolean mayPassEntries(int slot) {
     Request request = reads.request(slot);
@@ -135,7 +137,7 @@ public final class GroupReads implements Applier.Reads {
     return turns.holdsUp(index);
   }
 
-  ReadTurns turns() {
+  FairReadScheduler turns() {
     return turns;
   }
 
@@ -145,7 +147,7 @@ public final class GroupReads implements Applier.Reads {
     return slot;
   }
 
-  /** The state is given up, and has not served these reads yet. */
+  /** Fails all waiting reads, because the state is being discarded. */
   void refuseAll() {
     readAnswers.revisionReads.refuseAll(applier);
     long number = raft.view().group();
@@ -157,10 +159,10 @@ public final class GroupReads implements Applier.Reads {
   }
 
   /**
-   * Leadership is lost. Settles all reads and writes, in the order in which they came. The reads
-   * have done nothing, and for clients that expect it they are done again elsewhere.
+   * Settles all reads and writes in arrival order after leadership is lost. Reads had no effect, so
+   * they are retried elsewhere for clients that expect it.
    */
-  void failAll(GroupWrites between, Heirs heirs) {
+  void failAll(GroupWrites between, RequestRerouter rerouter) {
     readAnswers.revisionReads.refuseAll(applier);
     while (raft.pollRead(confirmed)) {
       waiting.add(0, (int) confirmed.cookie());
@@ -172,15 +174,15 @@ public final class GroupReads implements Applier.Reads {
     }
     slots.sort(Comparator.comparingLong(slot -> reads.request(slot).arrival));
     for (int slot : slots) {
-      between.failBefore(reads.request(slot).arrival, heirs);
-      failRead(slot, heirs);
+      between.failBefore(reads.request(slot).arrival, rerouter);
+      failRead(slot, rerouter);
     }
-    between.failBefore(Long.MAX_VALUE, heirs);
+    between.failBefore(Long.MAX_VALUE, rerouter);
   }
 
-  private void failRead(int slot, Heirs heirs) {
+  private void failRead(int slot, RequestRerouter rerouter) {
     if (reads.request(slot).ordered()) {
-      heirs.adopt(reads.request(slot), raft.view().group(), reads.frame(slot));
+      rerouter.adopt(reads.request(slot), raft.view().group(), reads.frame(slot));
       reads.remove(slot);
     } else {
       fail(slot, ErrorCause.LEADERSHIP_LOST.message());

@@ -10,28 +10,28 @@ import io.apexkv.kernel.watch.GroupHistory;
  * answered when they are applied, {@link GroupReads} are answered between the entries that they
  * must and must not see.
  */
-public final class GroupService implements Appliers.Hosted {
+public final class GroupService implements ApplyScheduler.Hosted {
 
   private final Applier applier;
-  private final Gate gate;
+  private final ProposalGate gate;
   private final NewSessions newSessions;
   private final GroupWrites writes;
   private final GroupReads reads;
   private final ExpiryTicks ticks;
   private final GroupHistory history;
-  private final Heirs heirs;
+  private final RequestRerouter rerouter;
   private boolean deposed;
   private boolean dropped;
 
   GroupService(
       Applier applier,
-      Gate gate,
+      ProposalGate gate,
       NewSessions newSessions,
       GroupWrites writes,
       GroupReads reads,
       ExpiryTicks ticks,
       GroupHistory history,
-      Heirs heirs) {
+      RequestRerouter rerouter) {
     this.applier = applier;
     this.gate = gate;
     this.newSessions = newSessions;
@@ -39,7 +39,7 @@ public final class GroupService implements Appliers.Hosted {
     this.reads = reads;
     this.ticks = ticks;
     this.history = history;
-    this.heirs = heirs;
+    this.rerouter = rerouter;
   }
 
   public long number() {
@@ -63,7 +63,7 @@ public final class GroupService implements Appliers.Hosted {
     return applier.machine();
   }
 
-  public Gate gate() {
+  public ProposalGate gate() {
     return gate;
   }
 
@@ -136,9 +136,9 @@ public final class GroupService implements Appliers.Hosted {
   public void settleDeposed() {
     if (deposed) {
       deposed = false;
-      reads.failAll(writes, heirs);
+      reads.failAll(writes, rerouter);
       newSessions.deposed();
-      heirs.recall(number());
+      rerouter.recall(number());
     }
   }
 }

@@ -13,11 +13,11 @@ import io.apexkv.kernel.mvcc.MvccStore;
 import io.apexkv.kernel.quorum.LocalLog;
 import io.apexkv.kernel.quorum.QuorumNode;
 import io.apexkv.kernel.raft.Group;
-import io.apexkv.kernel.session.ResultShares;
+import io.apexkv.kernel.session.CachedResultUsage;
 import io.apexkv.kernel.session.SessionTable;
-import io.apexkv.kernel.state.Drafts;
 import io.apexkv.kernel.state.PageDigest;
 import io.apexkv.kernel.state.StateMachine;
+import io.apexkv.kernel.state.TransactionWorkspace;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Slabs;
 import io.apexkv.kernel.watch.GroupHistory;
@@ -25,23 +25,23 @@ import io.apexkv.kernel.wire.RevisionKeys;
 import java.util.Objects;
 import java.util.function.Function;
 
-/** Makes the services of a node's groups from their parts, and finds them by number. */
+/** Creates the {@link GroupService} of each of a node's groups, and looks it up by number. */
 public final class GroupServices {
 
   private final Config config;
   private final KernelClock clock;
   private final TraceQueue traces;
   private final Slabs slabs;
-  private final ResultShares resultShares = new ResultShares();
-  private final Gate.Maker gates;
-  private final Appliers appliers;
+  private final CachedResultUsage resultUsage = new CachedResultUsage();
+  private final ProposalGate.Factory gates;
+  private final ApplyScheduler appliers;
   private final Histories histories;
   private final Admission admission;
   private final Answers answers;
-  private final Heirs heirs;
+  private final RequestRerouter rerouter;
   private final PendingReads reads = new PendingReads();
-  private final ReadAnswers readAnswers;
-  private final Drafts drafts;
+  private final ReadExecutor readAnswers;
+  private final TransactionWorkspace drafts;
   private PageDigest.Listener checks = (group, page) -> {};
   private final LongMap<GroupService> services = new LongMap<>();
 
@@ -50,12 +50,12 @@ public final class GroupServices {
       KernelClock clock,
       TraceQueue traces,
       Slabs slabs,
-      Gate.Maker gates,
-      Appliers appliers,
+      ProposalGate.Factory gates,
+      ApplyScheduler appliers,
       Histories histories,
       Admission admission,
       Answers answers,
-      Heirs heirs) {
+      RequestRerouter rerouter) {
     this.config = config;
     this.clock = clock;
     this.traces = traces;
@@ -65,17 +65,17 @@ public final class GroupServices {
     this.histories = histories;
     this.admission = admission;
     this.answers = answers;
-    this.heirs = heirs;
-    readAnswers = new ReadAnswers(config, clock, reads, admission, answers, histories);
-    drafts = new Drafts(config.placement());
+    this.rerouter = rerouter;
+    readAnswers = new ReadExecutor(config, clock, reads, admission, answers, histories);
+    drafts = new TransactionWorkspace(config.placement());
   }
 
-  /** Sets who hears of the CHECK entries of all groups. */
+  /** Sets the listener for the CHECK entries of all groups. */
   public void onCheck(PageDigest.Listener listener) {
     checks = listener;
   }
 
-  /** The node has a partition or group 0, whose contents are in an empty engine. */
+  /** Creates the service of a partition or group 0, on an empty engine. */
   public void create(Group raft, Engine contents) {
     long number = raft.view().group();
     Engine engine = histories.begin(number, contents, new ReplicaClock(number));
@@ -83,7 +83,7 @@ public final class GroupServices {
     SessionTable sessions =
         new SessionTable(
             slabs,
-            resultShares,
+            resultUsage,
             (session, evicted) ->
                 traces.add(Trace.SESSION_EXPIRED, number, session, evicted ? 1 : 0));
     StateMachine machine = new StateMachine(number, engine, sessions, drafts, config.knobs());
@@ -92,7 +92,7 @@ public final class GroupServices {
       machine.keep(new MvccStore(contents, config.knobs()));
     }
     Applier applier = appliers.create(raft, machine);
-    Gate gate = gates.of(raft);
+    ProposalGate gate = gates.of(raft);
     NewSessions newSessions = new NewSessions(config, clock, traces, raft, sessions, slabs);
     ExpiryTicks ticks = new ExpiryTicks(clock, traces, raft, machine, gate, appliers.timers());
     GroupWrites writes =
@@ -101,13 +101,13 @@ public final class GroupServices {
         new GroupReads(
             applier, clock, ticks, writes.pending(), reads, readAnswers, admission, answers);
     GroupService group =
-        new GroupService(applier, gate, newSessions, writes, ofGroup, ticks, history, heirs);
+        new GroupService(applier, gate, newSessions, writes, ofGroup, ticks, history, rerouter);
     contents.onReady(group::ready);
     services.put(number, group);
     appliers.add(applier, group);
   }
 
-  /** The node has its local group, on whose log a quorum node is made. */
+  /** Creates the local group, and a quorum node on its log. */
   QuorumNode createLocal(Group raft, Function<LocalLog, QuorumNode> nodes) {
     return new LocalGroup(raft, slabs, appliers, gates, nodes).node();
   }
@@ -123,7 +123,7 @@ public final class GroupServices {
     return reads;
   }
 
-  /** Those of them that are due in keyspaces with history. */
+  /** The confirmed reads of MVCC keyspaces. */
   public RevisionReads revisionReads() {
     return readAnswers.revisionReads;
   }
@@ -144,7 +144,7 @@ public final class GroupServices {
     return service.applied() <= service.raft().view().durableIndex() ? service.version() : 0;
   }
 
-  /** How far the present replica of a group is. Watches outlive a dropped one for a moment. */
+  /** The progress of a group's current replica. Watches briefly outlive a dropped replica. */
   private final class ReplicaClock implements GroupHistory.Clock {
     private final long group;
 

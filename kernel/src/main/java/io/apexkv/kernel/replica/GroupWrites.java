@@ -16,7 +16,7 @@ import io.apexkv.kernel.wire.EntryCodec;
 import io.apexkv.kernel.wire.ErrorCause;
 import java.nio.ByteBuffer;
 
-/** The writes of a group's leader: each waits from the {@link Gate} until its entry is applied. */
+/** A leader's pending writes, from the {@link ProposalGate} until their entries are applied. */
 public final class GroupWrites implements Applier.Writes {
 
   /** The error for a session that a group does not have. */
@@ -25,7 +25,7 @@ public final class GroupWrites implements Applier.Writes {
 
   private final Group raft;
   private final StateMachine machine;
-  private final Gate gate;
+  private final ProposalGate gate;
   private final NewSessions newSessions;
   private final GroupHistory history;
   private final TraceQueue traces;
@@ -38,7 +38,7 @@ public final class GroupWrites implements Applier.Writes {
   GroupWrites(
       Group raft,
       StateMachine machine,
-      Gate gate,
+      ProposalGate gate,
       NewSessions newSessions,
       GroupHistory history,
       TraceQueue traces,
@@ -66,7 +66,7 @@ public final class GroupWrites implements Applier.Writes {
    * @return whether the entry is in the log
    */
   public boolean add(Request request, Proposal proposal, MemoryDemand growth) {
-    Gate.Verdict verdict = gate.append(proposal, growth, request.ordered());
+    ProposalGate.Verdict verdict = gate.append(proposal, growth, request.ordered());
     switch (verdict) {
       case APPENDED -> {
         admission.admit(request);
@@ -142,13 +142,13 @@ public final class GroupWrites implements Applier.Writes {
     }
   }
 
-  /** Leadership is lost. Nobody can say what becomes of the entries that were appended. */
-  void failBefore(long arrival, Heirs heirs) {
+  /** Fails earlier writes after leadership is lost. The outcome of their entries is unknown. */
+  void failBefore(long arrival, RequestRerouter rerouter) {
     while (writes.firstArrival() < arrival) {
       gate.settle(writes.firstGrowthBytes());
       writes.removeFirst(answering);
       if (answering.ordered()) {
-        heirs.adopt(answering, number, null);
+        rerouter.adopt(answering, number, null);
       } else {
         fail("UNKNOWN: leadership was lost before the entry was known to be committed");
       }

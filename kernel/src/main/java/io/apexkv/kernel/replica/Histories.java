@@ -8,7 +8,7 @@ import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.watch.ChangeRing;
 import io.apexkv.kernel.watch.GroupHistory;
-import io.apexkv.kernel.watch.HidingEngine;
+import io.apexkv.kernel.watch.HiddenKeyEngine;
 import io.apexkv.kernel.watch.ReadyWatches;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
@@ -79,7 +79,7 @@ public final class Histories {
     if (demands.containsKey(group)) {
       history.startRecording();
     }
-    return new HidingEngine(contents, history, placement);
+    return new HiddenKeyEngine(contents, history, placement);
   }
 
   /** The history of a group that exists. */

@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Joins the quorum keyspaces to the rest of a node. Until the map has the first one, there is no
- * local group, and this does nothing.
+ * Connects the quorum keyspaces to the rest of a node. Until the map has a quorum keyspace, there
+ * is no local group, and this service does nothing.
  */
 public final class KeyspaceService implements PeerReceiver {
   private final Config config;
@@ -83,7 +83,7 @@ public final class KeyspaceService implements PeerReceiver {
     }
   }
 
-  /** What this node has of the keyspaces. */
+  /** The status of the quorum keyspaces on this node. */
   public KeyspaceReport report() {
     return node == null || !life.isRecovered()
         ? new KeyspaceReport(
@@ -123,12 +123,12 @@ public final class KeyspaceService implements PeerReceiver {
     return node == null ? map : node.plan(map, seen);
   }
 
-  /** On the leader of group 0: whether a server may keep hints, or take some. */
+  /** On the leader of group 0: whether a server may hold or accept hints. */
   public boolean mayHaveHints(int server) {
     return node != null && node.mayHaveHints(server);
   }
 
-  /** On the leader of group 0: whether a write may depend on hints of servers that are away. */
+  /** On the leader of group 0: whether a write may depend on hints of unreachable servers. */
   public boolean mayNeedAbsentHints() {
     return node != null && node.mayNeedAbsentHints();
   }

@@ -9,7 +9,7 @@ import io.apexkv.kernel.quorum.Stamp;
 import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.raft.Proposal;
 import io.apexkv.kernel.state.EntryMachine;
-import io.apexkv.kernel.state.RegisterMachine;
+import io.apexkv.kernel.state.QuorumStateMachine;
 import io.apexkv.kernel.store.MemoryDemand;
 import io.apexkv.kernel.store.Slabs;
 import io.apexkv.kernel.wire.EntryCodec;
@@ -20,13 +20,13 @@ import java.util.function.Function;
  * The {@linkplain Config#LOCAL_GROUP local group}: this server's log of its quorum keyspaces. It is
  * a Raft group with one voter, so its disk writes, snapshots and recovery are those of any other.
  */
-final class LocalGroup implements LocalLog, Appliers.Hosted, Applier.Writes {
+final class LocalGroup implements LocalLog, ApplyScheduler.Hosted, Applier.Writes {
 
   private final Group raft;
   private final Slabs slabs;
   private final QuorumNode node;
   private final Applier applier;
-  private final Gate gate;
+  private final ProposalGate gate;
   private final Proposal proposal = new Proposal();
   private final MemoryDemand growth = new MemoryDemand();
 
@@ -36,13 +36,13 @@ final class LocalGroup implements LocalLog, Appliers.Hosted, Applier.Writes {
   LocalGroup(
       Group raft,
       Slabs slabs,
-      Appliers appliers,
-      Gate.Maker gates,
+      ApplyScheduler appliers,
+      ProposalGate.Factory gates,
       Function<LocalLog, QuorumNode> nodes) {
     this.raft = raft;
     this.slabs = slabs;
     node = nodes.apply(this);
-    EntryMachine machine = new RegisterMachine(node, slabs);
+    EntryMachine machine = new QuorumStateMachine(node, slabs);
     applier = appliers.create(raft, machine);
     gate = gates.of(raft);
     appliers.add(applier, this);
@@ -77,7 +77,7 @@ final class LocalGroup implements LocalLog, Appliers.Hosted, Applier.Writes {
         RegisterOp.valueLength(buffer, op));
     proposal.set(EntryCodec.REGISTER_OP, buffer, op, RegisterOp.bytes(buffer, op));
     if (!gate.appendLocal(proposal, growth, hasValue)) {
-      awaitsMemory(RegisterOp.bytes(buffer, op)); // asks for a spill
+      awaitsMemory(RegisterOp.bytes(buffer, op)); // requests a memtable flush
       return NO_ROOM;
     }
     pending.addLast(raft.view().lastIndex());

@@ -3,10 +3,10 @@ package io.apexkv.kernel.replica;
 import io.apexkv.kernel.raft.Group;
 import java.nio.ByteBuffer;
 
-/** What replicas know of the node's log on disk. */
+/** The replicas' read-only view of the node's WAL: its entries, size and limits. */
 public interface LogView {
 
-  /** Takes entries that were read. They stay where they are until {@link #endRead}. */
+  /** Receives entries that were read. The buffer is valid until {@link #endRead}. */
   interface Run {
     void answer(long firstIndex, int count, ByteBuffer buffer, int offset);
   }
@@ -14,7 +14,7 @@ public interface LogView {
   /** Reads entries of a group from this index on. Then the next flush visits the group. */
   void readForApply(Group group, long index, Run run);
 
-  /** What was read last is not needed any more; until then nothing else is read. */
+  /** Releases the last read. No other read starts before this call. */
   void endRead();
 
   /** The version up to which the disk notes that a group's log is committed; 0 if it does not. */
@@ -23,21 +23,23 @@ public interface LogView {
   /** Bytes of the log so far. */
   long usedBytes();
 
-  /** Its budget: the configured one, or less on a small disk. */
+  /** The log's size budget: as configured, or less on a small disk. */
   long budgetBytes();
 
-  /** The length from which it takes no entries with a value; or none without one. */
+  /** The log size at which entries with a value, or those without, are rejected. */
   long fullBytes(boolean hasValue);
 
-  /** How far it may go beyond that now, because a snapshot advances that will shorten it. */
+  /**
+   * How far the log may exceed {@link #fullBytes} while a snapshot that will shorten it progresses.
+   */
   long graceBytes();
 
-  /** Whether its last file is used up, and a snapshot that advances will free another. */
+  /** Whether the last log file is full, and a snapshot in progress will free another. */
   boolean awaitsFile();
 
-  /** Bytes of values that the disk has room for, in its snapshots. */
-  long valueRoomBytes();
+  /** How many more value bytes fit on disk, in snapshots. */
+  long valueHeadroomBytes();
 
-  /** Whether the disk has no room for more log, or for more data. */
+  /** Whether the disk has no space for more log, or for more data. */
   boolean isFull();
 }

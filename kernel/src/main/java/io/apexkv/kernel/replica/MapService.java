@@ -60,14 +60,14 @@ public final class MapService {
   private long committedAtBoot;
 
   /**
-   * Whether group 0 was in doubt at the last look. Then only its leader knows what is committed.
+   * Whether group 0 was in doubt when last checked. Then only its leader knows what is committed.
    */
   private boolean wasInDoubt;
 
   /** The version of a map that this node has also after a crash, without any other server. */
   private long keptVersion;
 
-  /** The last map is of a later program. A successor of an earlier one would use ids again. */
+  /** Whether the last map has a newer format. Building on an earlier map would reuse ids. */
   private boolean isUnreadable;
 
   /** Why this node can't begin with what was restored; empty if it can. */
@@ -103,7 +103,7 @@ public final class MapService {
     return map;
   }
 
-  /** The index of the entry that wrote it; 0 if no entry did. */
+  /** The index of the entry that wrote the map; 0 if no entry did. */
   public long version() {
     return version;
   }
@@ -117,7 +117,7 @@ public final class MapService {
     keptVersion = keptNow;
   }
 
-  /** Whether that map is new enough to know this server. */
+  /** Whether the map is new enough to include this server. */
   public boolean knowsThisServer() {
     return map.highestServer() >= config.node();
   }
@@ -242,7 +242,7 @@ public final class MapService {
   }
 
   /**
-   * Judges a client's change. If it is granted, the answer OK comes when the new map is committed.
+   * Validates a client's change. If accepted, OK is sent when the new map is committed.
    *
    * @return the error for the client; null if the request is taken care of
    */
@@ -285,7 +285,7 @@ public final class MapService {
         : next.with(next.identity().renewed(bits, next.highestServer()));
   }
 
-  /** Writes a map for the cluster's own reasons, if there is room; {@link #isIdleLeader} holds. */
+  /** Writes an internal map change, if space allows. Requires {@link #isIdleLeader}. */
   public void write(ClusterMap next) {
     GroupService leader = group();
     Proposal proposal = proposal(next);

@@ -17,31 +17,34 @@ import io.apexkv.kernel.store.MemoryDemand;
 import io.apexkv.kernel.store.Slabs;
 import io.apexkv.kernel.wire.ErrorCause;
 
-/** Whether a group has a place for a new session, and memory: what its leader decides. */
+/** A leader's admission control for client sessions: count limits, memory and per-caller quotas. */
 public final class NewSessions {
 
   static final String NO_MEMORY =
       "BUSY: no memory is left for more sessions, or more unanswered commands of one;"
           + " delete keys, close sessions, or give the nodes more --memory";
 
-  /** One part in so many of a group's sessions are accepted with full memory, and at least one. */
-  private static final int FIRST_PARTS = 16;
+  /**
+   * With full memory, a group still accepts its session limit divided by this, and at least one.
+   */
+  private static final int FIRST_DIVISOR = 16;
 
-  /** And those of all groups together take one part in so many of the reserve. */
-  private static final int RESERVE_PARTS = 4;
+  /** The first sessions of all groups use at most the memory reserve divided by this. */
+  private static final int RESERVE_DIVISOR = 4;
 
   /**
-   * While a group has few sessions left, a connection may ask for a 200th of all of them in the
-   * time that a fresh one is safe, and at least for so many, and for one of each partition.
+   * While sessions are scarce, a connection may request the session limit divided by this, per
+   * period in which a new session is safe from eviction; at least {@link #MIN_RATE}, and one per
+   * partition.
    */
-  private static final int SHARES = 200;
+  private static final int RATE_DIVISOR = 200;
 
   private static final int PURPOSE_SALT = 0x5A17;
 
-  private static final int LEAST_SHARE = 8;
+  private static final int MIN_RATE = 8;
 
-  /** The unconfirmed results of one share take at most one part in so many of the memory. */
-  private static final int RESULTS_PARTS = 8;
+  /** One caller's unconfirmed results use at most the memory divided by this. */
+  private static final int RESULTS_DIVISOR = 8;
 
   private static final int SHORT_RESULTS_BYTES = 2048;
 
@@ -54,7 +57,7 @@ public final class NewSessions {
   private final long firstSessionsBytes;
   private final MemoryDemand growth = new MemoryDemand();
 
-  /** Those that this leader has appended and not applied. */
+  /** Sessions that this leader has appended but not applied. */
   private int opening;
 
   NewSessions(
@@ -70,7 +73,7 @@ public final class NewSessions {
     this.raft = raft;
     this.sessions = sessions;
     this.slabs = slabs;
-    firstSessionsBytes = slabs.reservedBytes() / RESERVE_PARTS;
+    firstSessionsBytes = slabs.reservedBytes() / RESERVE_DIVISOR;
   }
 
   /** Whether more than half of the sessions that the group may have are open. */
@@ -79,40 +82,39 @@ public final class NewSessions {
   }
 
   /**
-   * The sessions that the group may have now: as many as there are if memory has no room for more.
-   * Then a new one replaces one that is idle. If the owner has its share, it must be one of that
-   * owner.
+   * The group's current session limit. With full memory it is the current count, so a new session
+   * evicts an idle one. An owner at its quota must evict one of its own.
    *
-   * @param id of the new one; 0 if it names no owner
+   * @param id the new session's id; 0 if it names no owner
    */
   public int atMost(long id) {
-    if (hasItsShare(id)) {
+    if (isAtQuota(id)) {
       return SessionTable.REPLACES_OWN;
     }
     return hasMemory() ? config.limits().sessions() : sessions.size();
   }
 
   /** Entries that are not applied yet may all open sessions of this owner. */
-  private boolean hasItsShare(long id) {
-    int share = Principal.shareOf(id);
+  private boolean isAtQuota(long id) {
+    int share = Principal.quotaKeyOf(id);
     long coming =
         raft.leadsUpToDate() ? opening : raft.view().lastIndex() - raft.view().appliedIndex();
     long free = config.limits().sessions() - sessions.size() - coming;
     return id != 0
-        && Principal.hasEnough(share, sessions.size() + coming, free)
-        && Principal.hasEnough(share, sessions.sessionsOf(share) + coming, free);
+        && Principal.isQuotaReached(share, sessions.size() + coming, free)
+        && Principal.isQuotaReached(share, sessions.sessionsOf(share) + coming, free);
   }
 
   /**
-   * Why the results of a transaction can't be kept; null if they can. Even beyond its share, a
-   * client may have one short result in each session. So it can always confirm what it has.
+   * Why a transaction's results can't be cached; null if they can. Even over quota, a client may
+   * keep one short result per session, so it can always confirm earlier results.
    */
-  public @Nullable String obstacleToResults(
+  public @Nullable String resultsRejectionReason(
       long session, long number, long lowestUnanswered, int resultsBytes) {
-    int share = Principal.shareOf(session);
-    long mostBytes =
-        Math.max(slabs.mostBytes() / RESULTS_PARTS, 2L * config.limits().maxValueBytes());
-    long excessBytes = sessions.keptResults().bytesOf(share) - mostBytes;
+    int share = Principal.quotaKeyOf(session);
+    long maxBytes =
+        Math.max(slabs.mostBytes() / RESULTS_DIVISOR, 2L * config.limits().maxValueBytes());
+    long excessBytes = sessions.keptResults().bytesOf(share) - maxBytes;
     boolean mayKeep =
         excessBytes < 0
             || !Principal.isBounded(share)
@@ -121,7 +123,7 @@ public final class NewSessions {
     return mayKeep
         ? null
         : "BUSY: the sessions of this caller keep over "
-            + mostBytes
+            + maxBytes
             + " bytes of results; confirm them, or read without a session";
   }
 
@@ -133,7 +135,7 @@ public final class NewSessions {
     return growth.none().andSession(SessionTable.NEW_SESSION_BYTES);
   }
 
-  /** That of a new session. Without memory it takes that of the one it replaces. */
+  /** The memory that a new session needs. With full memory it reuses an evicted session's. */
   public MemoryDemand growth() {
     return isFirst() || !hasMemory() ? growth.none() : ofOne();
   }
@@ -144,25 +146,25 @@ public final class NewSessions {
    */
   private boolean isFirst() {
     long inReserve = firstSessionsBytes / config.groups() / SessionTable.NEW_SESSION_BYTES;
-    int most = Math.max(1, config.limits().sessions() / FIRST_PARTS);
-    return sessions.size() + opening < Math.min(most, inReserve);
+    int max = Math.max(1, config.limits().sessions() / FIRST_DIVISOR);
+    return sessions.size() + opening < Math.min(max, inReserve);
   }
 
   /** Why no session can be opened now, as far as is known before; null if one can. */
-  public @Nullable String obstacle(int atMost, long id) {
+  public @Nullable String rejectionReason(int atMost, long id) {
     Limits limits = config.limits();
     long logTimeMillis = raft.time().stamp(clock.nowNanos(), clock.wallMillis());
     boolean hasMemory = hasMemory();
-    boolean hasItsShare = atMost == SessionTable.REPLACES_OWN;
+    boolean isAtQuota = atMost == SessionTable.REPLACES_OWN;
     boolean hasPlace =
-        hasItsShare
-            ? sessions.isIdlestOf(Principal.shareOf(id), limits.sessionMillis(), logTimeMillis)
+        isAtQuota
+            ? sessions.isIdlestOf(Principal.quotaKeyOf(id), limits.sessionMillis(), logTimeMillis)
             : sessions.hasPlace(atMost, limits.sessionMillis(), logTimeMillis);
     if (hasPlace) {
       return null;
     }
     traces.add(Trace.SESSION_REFUSED, raft.view().group(), sessions.size(), 0);
-    if (hasItsShare) {
+    if (isAtQuota) {
       return ErrorCause.SESSION_QUOTA.message();
     }
     return hasMemory ? tooMany() : NO_MEMORY;
@@ -180,7 +182,7 @@ public final class NewSessions {
     opening++;
   }
 
-  /** One of them was applied. */
+  /** A new session was applied. */
   void applied() {
     opening--;
   }
@@ -202,11 +204,11 @@ public final class NewSessions {
     return LogEntry.saltOf(session, raft.nextIndex(clock.nowNanos(), clock.wallMillis()));
   }
 
-  /** Counts a request for a scarce session; returns the error if it had its share, else null. */
-  public @Nullable String countShare(Connection connection) {
+  /** Counts a request for a scarce session; returns an error above the rate limit, else null. */
+  public @Nullable String checkRateLimit(Connection connection) {
     Limits limits = config.limits();
-    int most = Math.max(config.groups(), limits.sessions() / SHARES);
-    int share = Math.max(LEAST_SHARE, most);
+    int max = Math.max(config.groups(), limits.sessions() / RATE_DIVISOR);
+    int share = Math.max(MIN_RATE, max);
     long periodMillis = SessionTable.freshMillis(limits.sessionMillis());
     if (connection.askForScarceSession(share, periodMillis * 1_000_000, clock.nowNanos())) {
       return null;

@@ -35,7 +35,7 @@ public record RestoredKeyspaces(KeyspaceTable table, long version) {
     return item(key(), KeyspaceCodec.encode(table), index);
   }
 
-  /** Any item of that snapshot. Key and value fill their buffers. */
+  /** Encodes an item of group 0's restored snapshot. Key and value fill their buffers. */
   static ByteBuffer item(ByteBuffer key, ByteBuffer value, long index) {
     ByteBuffer item = ByteBuffer.allocate(Items.bytes(key.capacity(), value.capacity()));
     Items.begin(item, 0, key, 0, key.capacity(), value.capacity());
@@ -43,7 +43,7 @@ public record RestoredKeyspaces(KeyspaceTable table, long version) {
     return item.put(Items.valueOffset(item, 0), value, 0, value.capacity());
   }
 
-  /** Reads that item; null if group 0 has none. */
+  /** Reads the restored keyspaces; null if group 0 has none. */
   static @Nullable RestoredKeyspaces in(Engine engine) {
     ByteBuffer key = key();
     ValueRef value = new ValueRef();
@@ -58,7 +58,7 @@ public record RestoredKeyspaces(KeyspaceTable table, long version) {
     return ByteBuffer.wrap(KEY.getBytes(StandardCharsets.US_ASCII));
   }
 
-  /** Why so many founders can't begin with these keyspaces; empty if they can. */
+  /** Why this many founders can't host these keyspaces; empty if they can. */
   String problem(int founders) {
     for (Keyspace keyspace : table.rows()) {
       int copies = keyspace.settings().copies();

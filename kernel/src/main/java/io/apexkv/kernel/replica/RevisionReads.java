@@ -22,9 +22,9 @@ import java.util.ArrayDeque;
 import java.util.Objects;
 
 /**
- * The confirmed reads of keyspaces with history, on the leader of their group. A few are made at a
- * time, because each takes the heap of its answer. A read of changes that finds none is
- * <i>parked</i>, until an entry may have brought some or its time is over.
+ * Executes the confirmed reads of MVCC keyspaces on their group's leader. Only a few run at a time,
+ * because each builds its answer on the heap. A read of changes that finds none is <i>parked</i> (a
+ * long poll), until an entry may have added some or it times out.
  */
 public final class RevisionReads {
 
@@ -53,13 +53,13 @@ public final class RevisionReads {
   private final LongQueue woken = new LongQueue();
   private boolean isTurnOfWoken;
 
-  /** Slot and end of each. */
+  /** Pairs of slot and deadline. */
   private final LongQueue parked = new LongQueue();
 
   private long firstEndNanos = Long.MAX_VALUE;
   private long seenEntries;
 
-  /** The replica that has confirmed them. */
+  /** The replica that confirmed the reads. */
   private @Nullable Applier source;
 
   private int leftBytes;
@@ -85,9 +85,7 @@ public final class RevisionReads {
     fresh.addLast(slot);
   }
 
-  /**
-   * Goes on with all, after the entries of a flush; returns whether there is more to do at once.
-   */
+  /** Resumes all reads, after the entries of a flush; returns whether more work is ready. */
   public boolean flush() {
     Applier from = source;
     if (from == null) {
@@ -102,7 +100,7 @@ public final class RevisionReads {
     wake(revisions.entries());
     leftBytes = knobs.get(Knob.APPLY_BYTES);
     for (int left = active.size(); left > 0; left--) {
-      goOn(active.removeFirst(), nowMillis);
+      resume(active.removeFirst(), nowMillis);
     }
     while (leftBytes > 0 && mayBegin()) {
       Active next =
@@ -111,7 +109,7 @@ public final class RevisionReads {
       next.slot = (int) (isTurnOfWoken ? woken : fresh).removeFirst();
       next.reader.start(reads.key(next.slot), reads.keyLength(next.slot));
       leftBytes -= Engine.LOOKUP_WORK_BYTES;
-      goOn(next, nowMillis);
+      resume(next, nowMillis);
     }
     return mayBegin();
   }
@@ -120,7 +118,7 @@ public final class RevisionReads {
     return firstEndNanos;
   }
 
-  /** A replica leads no more, or gives up its state. */
+  /** Fails all reads, because the replica has lost leadership or discards its state. */
   void refuseAll(Applier from) {
     if (!from.equals(source)) {
       return;
@@ -166,7 +164,7 @@ public final class RevisionReads {
     firstEndNanos = Math.min(firstEndNanos, endNanos);
   }
 
-  private void goOn(Active read, long nowMillis) {
+  private void resume(Active read, long nowMillis) {
     int doneBytes = read.reader.workBytes();
     State state = read.reader.resume(nowMillis);
     leftBytes -= read.reader.workBytes() - doneBytes;

@@ -90,7 +90,7 @@ final class Scans {
     String problem = range.parse(reads.key(slot), 0, reads.keyLength(slot));
     Check.that(problem == null, "a SCAN that waits is well formed");
     return hasRevisions
-        ? range.leaveOut(RevisionKeys.prefix(), RevisionKeys.behind())
+        ? range.leaveOut(RevisionKeys.prefix(), RevisionKeys.prefixEnd())
         : KeySpan.OPEN;
   }
 

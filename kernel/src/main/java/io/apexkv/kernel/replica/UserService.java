@@ -44,7 +44,7 @@ public final class UserService {
   /** Whether this node had a table before its restart, and may not have read the last one again. */
   private boolean isAwaited;
 
-  /** The last table is of a later program. */
+  /** Whether the last table has a newer format than this program can read. */
   private boolean isUnreadable;
 
   public UserService(GroupServices groups, MapService maps, Lifecycle life) {
@@ -76,13 +76,13 @@ public final class UserService {
     return version;
   }
 
-  /** Whether the id of a new session shall name its owner. Older leaders can't be told an id. */
+  /** Whether a new session's id should encode its owner. Older leaders accept no chosen id. */
   public boolean namesOwners(Principal who) {
-    return version > 0 || (maps.map().level() >= ClusterLevel.TWO && who.place() != 0);
+    return version > 0 || (maps.map().level() >= ClusterLevel.TWO && who.addressId() != 0);
   }
 
   /** Whether all replicas know {@link SessionTable#REPLACES_OWN}. */
-  public boolean hasShares() {
+  public boolean supportsQuotas() {
     return version > 0 || maps.map().level() >= ClusterLevel.TWO;
   }
 

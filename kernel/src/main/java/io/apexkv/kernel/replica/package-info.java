@@ -1,21 +1,22 @@
 /**
- * A group on this node: it admits entries, applies them, and serves reads.
+ * The local replica of a Raft group: it admits entries, applies them, and serves reads.
  *
  * <pre>
- *   a write   GroupWrites -> Gate -> raft -> Applier -> StateMachine -> GroupWrites -> Answers
- *   a read    GroupReads -> raft -> Applier -> ReadTurns -> ReadAnswers -> Answers
+ *   a write   GroupWrites -> ProposalGate -> raft -> Applier -> StateMachine
+ *             -> GroupWrites -> Answers
+ *   a read    GroupReads -> raft -> Applier -> FairReadScheduler -> ReadExecutor -> Answers
  * </pre>
  *
  * <ul>
- *   <li>Each group has one {@code Gate} and one {@code Applier}. Behind the gate are the {@code
- *       Budgets} of the node. {@code Appliers} gives the groups their turns.
- *   <li>A {@code GroupService} is a partition or group 0; {@code GroupServices} makes and finds
+ *   <li>Each group has one {@code ProposalGate} and one {@code Applier}. Behind the gate are the
+ *       {@code WriteBudgets} of the node. {@code ApplyScheduler} gives the groups their turns.
+ *   <li>A {@code GroupService} is a partition or group 0; {@code GroupServices} creates and finds
  *       them. The {@code LocalGroup} has no clients of its own.
  *   <li>{@code MapService} has the cluster's map, {@code KeyspaceService} the quorum keyspaces, and
  *       {@code Histories} the changes that watches read.
  * </ul>
  *
- * <p>Words:
+ * <p>Terms:
  *
  * <ul>
  *   <li><b>growth</b>: the memory that an entry may take. It counts as stored once it is accepted.

@@ -13,7 +13,7 @@ import io.apexkv.kernel.clients.ForwardLink;
 import io.apexkv.kernel.clients.Request;
 import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.raft.Groups;
-import io.apexkv.kernel.replica.Heirs;
+import io.apexkv.kernel.replica.RequestRerouter;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ErrorWord;
@@ -26,7 +26,7 @@ import java.util.ArrayDeque;
  * here, and ends by its answer, or at its deadline. If a leader is lost on the way, {@link
  * ForwardLine} tells what is sent again, to the next one.
  */
-public final class Forwards implements Heirs {
+public final class Forwards implements RequestRerouter {
 
   /** How long after a flush in which the way to a leader was full another one is wanted. */
   private static final long RETRY_NANOS = 1_000_000;

@@ -9,30 +9,30 @@ import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.clients.Admission;
 import io.apexkv.kernel.clients.Answers;
 import io.apexkv.kernel.clients.Request;
-import io.apexkv.kernel.replica.Gate;
 import io.apexkv.kernel.replica.GroupService;
 import io.apexkv.kernel.replica.GroupServices;
-import io.apexkv.kernel.replica.LogPace;
+import io.apexkv.kernel.replica.LogThrottle;
+import io.apexkv.kernel.replica.ProposalGate;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 
 /**
- * Requests that wait at a group's leader. Afterwards they are handled in the order in which they
- * came. They wait for one of two things:
+ * Queues requests at a group's leader, and later handles them in arrival order. They wait for one
+ * of two things:
  *
  * <ul>
- *   <li><b>Room in the log</b> ({@link Gate#holds}). A write waits, and so does all that comes
- *       behind it on its connection. After most of a request's time it waits no more, and is
- *       refused if there is still no room.
- *   <li><b>The end of a hand-over.</b> Then they learn of the next leader, or this node serves them
- *       after all. A refusal would not do: it promises a peer that this node accepts nothing more
- *       in this term ({@link ForwardLine}), but a hand-over may fail. Requests without flags wait
- *       for that in {@link Forwards}.
+ *   <li><b>Log capacity</b> ({@link ProposalGate#holds}). A write waits, with all later requests of
+ *       its connection. After most of the request timeout it is released, and rejected if there is
+ *       still no capacity.
+ *   <li><b>The end of a leadership transfer.</b> Then they learn of the next leader, or this node
+ *       serves them after all. A rejection would promise a peer that this node accepts nothing more
+ *       in this term ({@link ForwardLine}), but a transfer may fail. Requests without flags wait in
+ *       {@link Forwards} instead.
  * </ul>
  */
 public final class HeldRequests {
 
-  /** Room comes in many ways, so it is looked for again after this time. */
+  /** The polling interval for capacity, which can be freed in many ways. */
   private static final long RETRY_NANOS = 1_000_000;
 
   /** The client libraries leave a node that is silent for 1.5 s, and they retry after a refusal. */
@@ -42,13 +42,13 @@ public final class HeldRequests {
   private static final class Line {
     final ArrayDeque<ForwardedRequest> requests = new ArrayDeque<>();
 
-    /** By {@link HeldRequests#lane}: how many of them it has. */
+    /** The number of requests per {@link HeldRequests#lane}. */
     final LongLongMap ofLane = new LongLongMap(0);
   }
 
   private final KernelClock clock;
   private final TraceQueue traces;
-  private final LogPace pace;
+  private final LogThrottle pace;
   private final Admission admission;
   private final Answers answers;
   private final GroupServices groups;
@@ -70,7 +70,7 @@ public final class HeldRequests {
       KernelClock clock,
       TraceQueue traces,
       GroupServices groups,
-      LogPace pace,
+      LogThrottle pace,
       KeptFrames kept,
       ByteBuffer scratch,
       Admission admission,
@@ -101,22 +101,22 @@ public final class HeldRequests {
   }
 
   /**
-   * An origin and a mode. Behind a request of the other mode, one without flags would pass its own
-   * predecessors, which wait in {@link Forwards} during a hand-over.
+   * An origin and a mode. Behind a request of the other mode, a request without flags would
+   * overtake its predecessors, which wait in {@link Forwards} during a leadership transfer.
    */
   private static long lane(Request request) {
     return 2L * request.origin + (request.ordered() ? 1 : 0);
   }
 
-  /** Whether a write must wait at this leader: for room, or behind others that do. */
-  boolean lacksRoom(GroupService group, int bytes) {
+  /** Whether a write must wait at this leader: for capacity, or behind other held requests. */
+  boolean mustWait(GroupService group, int bytes) {
     return !releasing
         && ((!lines.isEmpty() && lines.get(group.number()) != null)
             || group.gate().holds(bytes, /* isPaced= */ true));
   }
 
   /**
-   * @param read whether the request needs no room in the log
+   * @param read whether the request needs no log space
    */
   void add(Request request, long group, boolean read, ByteBuffer frame, int offset, int length) {
     int copy = kept.isNearlyFull() ? KeptFrames.NONE : kept.add(frame, offset, length);
@@ -128,7 +128,7 @@ public final class HeldRequests {
     if (line == null) {
       line = new Line();
       lines.put(group, line);
-      if (!isHandingOver(groups.get(group))) {
+      if (!isTransferringLeadership(groups.get(group))) {
         traces.add(Trace.WRITES_WAIT, group, request.origin, length);
       }
     }
@@ -154,36 +154,36 @@ public final class HeldRequests {
     }
   }
 
-  /** When {@link #flush} must run at the latest. The end of a hand-over has its own timer. */
+  /** When {@link #flush} must run at the latest. A leadership transfer has its own timer. */
   public long nextDeadlineNanos() {
     for (int i = lines.first(); i >= 0; i = lines.next(i)) {
-      if (!isHandingOver(groups.get(lines.keyAt(i)))) {
+      if (!isTransferringLeadership(groups.get(lines.keyAt(i)))) {
         return clock.nowNanos() + RETRY_NANOS;
       }
     }
     return Long.MAX_VALUE;
   }
 
-  private static boolean isHandingOver(GroupService group) {
+  private static boolean isTransferringLeadership(GroupService group) {
     return group.raft().leadershipTransfer().holdsRequests();
   }
 
   private boolean mayGo(GroupService group, ForwardedRequest first) {
-    if (isHandingOver(group)) {
+    if (isTransferringLeadership(group)) {
       return false;
     }
     long waitedNanos = clock.nowNanos() - first.request.startedNanos;
     boolean isOfLibrary = !first.request.ordered() && !first.request.forwarded();
-    long mostNanos = group.gate().patienceNanos();
-    mostNanos = isOfLibrary ? Math.min(mostNanos, LIBRARY_NANOS) : mostNanos;
-    // Writes that came together leave the pace together, and need some time to find room.
-    boolean isPaced = waitedNanos < Math.min(mostNanos, LIBRARY_NANOS) / 4 * 3;
+    long maxNanos = group.gate().timeoutNanos();
+    maxNanos = isOfLibrary ? Math.min(maxNanos, LIBRARY_NANOS) : maxNanos;
+    // Writes that arrived together leave the throttle together, and need time to find capacity.
+    boolean isPaced = waitedNanos < Math.min(maxNanos, LIBRARY_NANOS) / 4 * 3;
     if (!isPaced && isOfLibrary && admission.isCrowded(first.request.origin)) {
-      pace.giveWay(clock.nowNanos()); // the writes in its socket have waited as long
+      pace.suspend(clock.nowNanos()); // the writes in its socket have waited as long
     }
     return first.read
         || !group.gate().holds(first.request.bytes, isPaced)
-        || waitedNanos >= mostNanos;
+        || waitedNanos >= maxNanos;
   }
 
   private void release(Line line, Retry here) {

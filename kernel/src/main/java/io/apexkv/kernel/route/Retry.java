@@ -3,7 +3,7 @@ package io.apexkv.kernel.route;
 import io.apexkv.kernel.clients.Request;
 import java.nio.ByteBuffer;
 
-/** Handles a request again that has waited: to be led here, for room, or at a replica. */
+/** Dispatches a request again after it has waited: for local leadership, capacity, or a replica. */
 public interface Retry {
 
   /** The frame begins at 0, and is valid during the call. */

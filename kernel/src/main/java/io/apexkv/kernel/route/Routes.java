@@ -57,7 +57,7 @@ public final class Routes {
     return number == ClusterMap.GROUP ? null : groups.find(number);
   }
 
-  /** The same for the group that a frame's payload begins with; if there is none, it answers. */
+  /** The service of the group named first in a frame's payload; else answers with an error. */
   public @Nullable GroupService named(Request request, ByteBuffer frame, int offset) {
     long number = frame.getLong(offset + ClientFrame.HEADER_BYTES);
     GroupService named = group(number);
@@ -90,11 +90,11 @@ public final class Routes {
     GroupService group = groups.get(number);
     group.settleDeposed();
     boolean needsRoom = !read && request.command != ClientCommand.TRANSFER_LEADER;
-    admission.comes(request, needsRoom && group.raft().isLeader());
+    admission.noteArrival(request, needsRoom && group.raft().isLeader());
     if (life.state() == NodeState.STOPPING) {
       answers.error(request, life.refusal());
     } else if (held.hasEarlier(request, number) && !request.isQuestion()) {
-      // Not so a replica that asks how far the log is committed: no client's write is before that.
+      // A replica's READ_INDEX is exempt: it is not ordered after any client's write.
       held.add(request, number, !needsRoom, frame, offset, length);
     } else if (request.ordered()) {
       if (group.raft().leadsUpToDate() && (held.isReleasing() || !forwards.isWaiting(number))) {
@@ -115,7 +115,7 @@ public final class Routes {
     return null;
   }
 
-  /** The group, unless the request has to wait for room in its log. */
+  /** The group, unless the request has to wait for log capacity. */
   private @Nullable GroupService inTurn(
       Request request,
       GroupService group,
@@ -123,7 +123,7 @@ public final class Routes {
       ByteBuffer frame,
       int offset,
       int length) {
-    if (needsRoom && held.lacksRoom(group, length)) {
+    if (needsRoom && held.mustWait(group, length)) {
       held.add(request, group.number(), false, frame, offset, length);
       return null;
     }

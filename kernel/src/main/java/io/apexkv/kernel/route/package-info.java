@@ -3,15 +3,15 @@
  *
  * <pre>
  *   led here                    the caller gets the group
- *   led here, but no room yet   HeldRequests
+ *   led here, but no capacity   HeldRequests
  *   led elsewhere, or nowhere   Forwards, or a REDIRECT if the client wants that
  *   a read for this replica     ReplicaReads
  * </pre>
  *
- * A request that has waited begins again, through {@code Retry}. {@code Intake} tells the host
- * which clients should wait in their sockets instead.
+ * A request that has waited begins again, through {@code Retry}. {@code Backpressure} tells the
+ * host which clients should wait in their sockets instead.
  *
- * <p>Words:
+ * <p>Terms:
  *
  * <ul>
  *   <li><b>line</b>: the requests that wait for one group, in the order in which they came.

@@ -32,7 +32,7 @@ public final class KeptResults {
   private static final long DIGEST_SEED = 0x4170_6578_4B56_0002L;
 
   private final Slabs slabs;
-  private final ResultShares shares;
+  private final CachedResultUsage shares;
   private final ByteBuffer shortResults = ByteBuffer.allocate(Long.BYTES);
   private long slots;
   private long resultBytes;
@@ -41,7 +41,7 @@ public final class KeptResults {
   private int offset;
   private int length;
 
-  KeptResults(Slabs slabs, ResultShares shares) {
+  KeptResults(Slabs slabs, CachedResultUsage shares) {
     this.shares = shares;
     this.slabs = slabs;
   }

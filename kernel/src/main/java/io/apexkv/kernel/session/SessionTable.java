@@ -52,7 +52,7 @@ public final class SessionTable {
 
   private final Records records;
   private final KeptResults results;
-  private final ResultShares shares;
+  private final CachedResultUsage shares;
   private final Departures departures;
 
   /** Sessions under which no command was applied. */
@@ -77,11 +77,11 @@ public final class SessionTable {
 
   /** An empty table. */
   public SessionTable(Slabs slabs, Departures departures) {
-    this(slabs, new ResultShares(), departures);
+    this(slabs, new CachedResultUsage(), departures);
   }
 
   /** The same, whose results count together with those of other groups. */
-  public SessionTable(Slabs slabs, ResultShares shares, Departures departures) {
+  public SessionTable(Slabs slabs, CachedResultUsage shares, Departures departures) {
     this.shares = shares;
     this.records = new Records(slabs);
     this.results = new KeptResults(slabs, shares);
@@ -100,18 +100,18 @@ public final class SessionTable {
     return records.size();
   }
 
-  /** Those of one {@link Principal#share}. It looks at all. */
+  /** Those of one {@link Principal#quotaKey}. It looks at all. */
   public int sessionsOf(int share) {
     int count = 0;
     for (long next = firstToSave(); next != Records.NONE; next = nextToSave(row)) {
       row.pointAt(records, next);
       rowId = row.id();
-      count += Principal.shareOf(rowId) == share ? 1 : 0;
+      count += Principal.quotaKeyOf(rowId) == share ? 1 : 0;
     }
     return count;
   }
 
-  public ResultShares keptResults() {
+  public CachedResultUsage keptResults() {
     return shares;
   }
 
@@ -168,9 +168,9 @@ public final class SessionTable {
     return size() < atMost || findIdlest(timeToLiveMillis, atMillis);
   }
 
-  /** Whether a new session would replace one of a {@link Principal#share}, in a full table. */
+  /** Whether a new session would replace one of a {@link Principal#quotaKey}, in a full table. */
   public boolean isIdlestOf(int share, long timeToLiveMillis, long atMillis) {
-    return findIdlest(timeToLiveMillis, atMillis) && Principal.shareOf(rowId) == share;
+    return findIdlest(timeToLiveMillis, atMillis) && Principal.quotaKeyOf(rowId) == share;
   }
 
   private boolean findIdlest(long timeToLiveMillis, long atMillis) {
@@ -202,7 +202,7 @@ public final class SessionTable {
       return false; // ids are mixed from 63 bits: nobody will see this
     }
     if (atMost == REPLACES_OWN
-        && !isIdlestOf(Principal.shareOf(id), timeToLiveMillis, logTimeMillis)) {
+        && !isIdlestOf(Principal.quotaKeyOf(id), timeToLiveMillis, logTimeMillis)) {
       return false;
     }
     if (size() >= atMost) {

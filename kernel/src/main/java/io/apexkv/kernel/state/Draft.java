@@ -47,7 +47,7 @@ final class Draft {
   private long logTimeMillis;
   private boolean isOutgrown;
 
-  /** The bound of all values of a {@link LongDraft}; -1 if an entry has the bounds. */
+  /** The bound of all values of a {@link LongTxnEvaluator}; -1 if an entry has the bounds. */
   private int longValueBytes;
 
   Draft() {

@@ -7,10 +7,13 @@ import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.EntryCodec;
 import io.apexkv.kernel.wire.ResultCodes;
 
-/** The leases of a {@link Draft}: the one that its guard names, and the one that it changes. */
+/**
+ * The leases of a transaction's {@link Draft}: the one named by its LEASE condition (the guard),
+ * and the one that it changes.
+ */
 final class DraftLeases {
 
-  /** In the place of the time at which a lease ends: now. */
+  /** The expiry time that marks a lease as revoked. */
   static final long REVOKED = -1;
 
   private boolean keepsTime;
@@ -18,19 +21,17 @@ final class DraftLeases {
   private long guarded;
   private long guardedEndMillis;
 
-  /** The keys of the guarded lease. They are counted only if one joins it. */
+  /** The guarded lease's key count, computed only when a key attaches to it. */
   private int countedKeys;
 
-  /**
-   * The keys of the lease that a key would join, if the engine can't count them at once; else 0.
-   */
+  /** The lease's precomputed key count, if the engine can't count at once; else 0. */
   private int knownKeys;
 
   private long changed;
   private long changedOldEndMillis;
   private long changedEndMillis;
 
-  /** Takes up the flags of an entry, and the keys of its lease if they were counted for it. */
+  /** Sets an entry's flags, and its lease's key count if that was precomputed. */
   void prepare(int flags, int keys) {
     knownKeys = keys;
     keepsTime = (flags & EntryCodec.KEEPS_LEASE_TIME) != 0;
@@ -51,7 +52,7 @@ final class DraftLeases {
     return needsName && item.lease() != item.changed() ? Items.NO_LEASE : item.lease();
   }
 
-  /** Takes the lease that a guard finds; false unless it lives, and is the named one (0: any). */
+  /** Records the lease that a condition finds; false unless it is alive and as named (0: any). */
   boolean guard(long named, long found, long endMillis) {
     guarded = found;
     guardedEndMillis = endMillis;
@@ -93,12 +94,12 @@ final class DraftLeases {
     return changed;
   }
 
-  /** Its present {@link LeaseEnd}. */
+  /** The current {@link LeaseEnd} of the changed lease. */
   long changedOldEndMillis() {
     return changedOldEndMillis;
   }
 
-  /** The new {@link LeaseEnd} of that lease, or {@link #REVOKED}. */
+  /** The new {@link LeaseEnd} of the changed lease, or {@link #REVOKED}. */
   long changedEndMillis() {
     return changedEndMillis;
   }

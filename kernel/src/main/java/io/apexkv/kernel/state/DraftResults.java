@@ -5,14 +5,16 @@ import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.ResultCodes;
 import java.nio.ByteBuffer;
 
-/** The payload of RESULTS while a {@link Draft} is made. Adding is false beyond its bound. */
+/**
+ * Builds the RESULTS payload of a transaction's {@link Draft}. Adding fails beyond the size limit.
+ */
 final class DraftResults {
 
   private ByteBuffer buffer = ByteBuffer.allocate(2);
   private int boundBytes;
   private boolean isOutgrown;
 
-  /** A buffer with the same content and position that has room for so many bytes. */
+  /** A buffer with the same content and position, and at least this capacity. */
   static ByteBuffer atLeast(ByteBuffer buffer, int bytes) {
     if (buffer.capacity() >= bytes) {
       return buffer;
@@ -21,10 +23,10 @@ final class DraftResults {
     return larger.put(0, buffer, 0, buffer.capacity()).position(buffer.position());
   }
 
-  /** Forgets all results, and leaves room for the status. */
-  void begin(int mostBytes) {
+  /** Clears the results, and reserves the status byte. */
+  void begin(int maxBytes) {
     buffer.clear().position(1);
-    boundBytes = mostBytes;
+    boundBytes = maxBytes;
     isOutgrown = false;
   }
 
@@ -32,7 +34,7 @@ final class DraftResults {
     buffer.put(0, (byte) (isThen ? ResultCodes.THEN_RAN : ResultCodes.ELSE_RAN));
   }
 
-  /** Takes the place of all results. */
+  /** Replaces all results with a failure status. */
   void abort(int status, int clause) {
     buffer.clear().put((byte) status).put((byte) clause);
   }

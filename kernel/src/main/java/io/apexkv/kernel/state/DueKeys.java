@@ -13,17 +13,17 @@ import java.nio.ByteBuffer;
  */
 final class DueKeys {
 
-  private final KeySteps steps;
+  private final IncrementalKeyTask steps;
   private final Engine engine;
   private final ValueRef item = new ValueRef();
 
   DueKeys(Engine engine, Knobs knobs) {
-    steps = new KeySteps(engine, keys -> knobs.allows(Knob.EXPIRY_BATCH_KEYS, keys));
+    steps = new IncrementalKeyTask(engine, keys -> knobs.allows(Knob.EXPIRY_BATCH_KEYS, keys));
     this.engine = engine;
   }
 
   /** What an empty entry does. */
-  KeySteps removeSome(long logTimeMillis) {
+  IncrementalKeyTask removeSome(long logTimeMillis) {
     steps.cursor.openDue(logTimeMillis);
     return steps.begin(steps.delete);
   }

@@ -9,20 +9,20 @@ import io.apexkv.kernel.store.WriteBackpressure;
 import java.nio.ByteBuffer;
 
 /**
- * What the entries of one group change. An entry takes two calls. {@link #prepare} does all that
- * may have to wait, and can be repeated. {@link #apply} follows at once when that is done.
+ * The state machine of a Raft group. Each entry takes two calls: {@link #prepare} does everything
+ * that may have to wait, and can be repeated. {@link #apply} follows as soon as it is ready.
  */
 public interface EntryMachine {
 
-  /** What became of an entry. From {@link #NONE} on, it was applied. */
+  /** The result of an entry. From {@link #NONE} on, it was applied. */
   enum Outcome {
-    /** It is prepared. */
+    /** The entry is prepared. */
     READY,
-    /** It waits for a key, a snapshot, a spill, or the next flush. */
+    /** The entry waits for a key, a snapshot, a memtable flush, or the next kernel flush. */
     WAITS,
-    /** Nothing to say: a NOOP or a configuration. */
+    /** No result: a NOOP or a configuration. */
     NONE,
-    /** Versions have jumped. Nobody waits for that. */
+    /** Versions have jumped. No client waits for this entry. */
     JUMPED,
     OK,
     NOT_FOUND,
@@ -37,7 +37,7 @@ public interface EntryMachine {
     OUTGROWN,
     /** A session was opened. */
     OPENED,
-    /** None was opened: the group has all that it may have, and none is idle. */
+    /** No session was opened: the group is at its limit, and none is idle. */
     TOO_MANY_SESSIONS,
     SESSION_EXPIRED,
     ALREADY_ANSWERED,
@@ -46,23 +46,23 @@ public interface EntryMachine {
 
   Engine engine();
 
-  /** They also keep the log time. */
+  /** The client sessions. Their table also keeps the log time. */
   SessionTable sessions();
 
   Versions versions();
 
-  /** The keyspaces with history; null unless this is their group. */
+  /** The MVCC keyspaces; null unless this group stores them. */
   default @Nullable MvccStore revisions() {
     return null;
   }
 
-  /** Whether the engine has any item of theirs. */
+  /** Whether the engine has any MVCC item. */
   default boolean hasRevisions() {
     MvccStore revisions = revisions();
     return revisions != null && revisions.hasAny();
   }
 
-  /** Adds the key of an entry that is applied soon, if it has one. */
+  /** Adds an upcoming entry's key, if any, to a prefetch batch. */
   void addKey(Ahead ahead, ByteBuffer buffer, int entry);
 
   /**
@@ -77,7 +77,7 @@ public interface EntryMachine {
   /** Applies a prepared entry. */
   Outcome apply(long index, ByteBuffer buffer, int entry);
 
-  /** The work of those two calls, in bytes of entries that would take as long. */
+  /** The work of {@link #prepare} and {@link #apply}, in equivalent entry bytes. */
   int workBytes();
 
   /** What {@link #prepare} waits for in the engine, or {@link Engine#READY}. */
@@ -90,11 +90,11 @@ public interface EntryMachine {
     return null;
   }
 
-  /** Whether that entry has made only a part of its changes. Nobody may see this state. */
+  /** Whether an entry is partially applied. This state must not be visible. */
   default boolean isChanging() {
     return false;
   }
 
-  /** Forgets that entry: it is done, or the state is given up. */
+  /** Forgets the entry in progress: it is done, or the state is discarded. */
   default void forgetBegun() {}
 }

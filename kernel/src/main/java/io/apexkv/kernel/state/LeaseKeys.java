@@ -17,12 +17,12 @@ final class LeaseKeys {
    */
   private static final int WORK_BYTES = 128;
 
-  private final KeySteps steps;
+  private final IncrementalKeyTask steps;
   private final Consumer<ValueRef> renew;
   private long newEnd;
 
   LeaseKeys(Engine engine) {
-    steps = new KeySteps(engine);
+    steps = new IncrementalKeyTask(engine);
     renew =
         key ->
             engine.replaceExpiry(
@@ -44,7 +44,7 @@ final class LeaseKeys {
    *
    * @param end {@link DraftLeases#REVOKED}, or the new {@link LeaseEnd}
    */
-  KeySteps change(long lease, long expiresAtMillis, long end) {
+  IncrementalKeyTask change(long lease, long expiresAtMillis, long end) {
     newEnd = end;
     steps.cursor.openLease(lease, expiresAtMillis);
     return steps.begin(end == DraftLeases.REVOKED ? steps.delete : renew);
@@ -52,7 +52,7 @@ final class LeaseKeys {
 
   /** Steps that count the keys of a lease; null if {@link Engine#keysOfLease} has counted all. */
   @Nullable
-  KeySteps count(long lease, long expiresAtMillis) {
+  IncrementalKeyTask count(long lease, long expiresAtMillis) {
     steps.cursor.openLease(lease, expiresAtMillis);
     return steps.cursor.mayWait() ? steps.begin(_ -> {}) : null;
   }

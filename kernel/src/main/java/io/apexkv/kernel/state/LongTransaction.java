@@ -15,13 +15,13 @@ import java.nio.ByteBuffer;
 import java.util.Objects;
 
 /**
- * Applies one entry with a {@link LongTxn}, over as many flushes as it needs. First a {@link
- * LongDraft} decides all that will happen. Then the keys change one by one. Meanwhile the group
- * serves no read, and begins no watch and no snapshot. So nobody sees a half, and after a crash the
- * log does it all again.
+ * Applies a {@link LongTxn} entry over as many flushes as it needs. First a {@link
+ * LongTxnEvaluator} decides all changes. Then the keys change one by one. Meanwhile the group
+ * serves no read, and starts no watch or snapshot. So partial state is never visible, and a crash
+ * replays the entry.
  *
- * <p>A leader accepts the entry however full its memory is, because the parts that it removes are
- * as large as all that it stores.
+ * <p>A leader accepts the entry even with full memory, because the parts that it removes are as
+ * large as all that it stores.
  *
  * <pre>
  *   the head of a COMMAND · the payload of LONG_TXN · the longest value u32
@@ -33,20 +33,20 @@ public final class LongTransaction {
 
   private static final int PAYLOAD_BYTES = MAX_VALUE + Integer.BYTES;
 
-  /** Of a part with results. It leaves room for its key in a slot of 256 KiB. */
+  /** The size of a part with results. With its key, it fits a slot of 256 KiB. */
   private static final int RESULTS_PART_BYTES = (256 << 10) - 128;
 
-  /** What it changes. */
-  record Target(long group, Engine engine, SessionTable sessions, Drafts drafts) {}
+  /** The state that the transaction changes. */
+  record Target(long group, Engine engine, SessionTable sessions, TransactionWorkspace drafts) {}
 
   private final Target target;
   private final Engine engine;
-  private final Drafts drafts;
+  private final TransactionWorkspace drafts;
   private final ByteBuffer entry = ByteBuffer.allocate(EntryCodec.HEADER_BYTES + PAYLOAD_BYTES);
-  private final LongDraft.Order order;
+  private final LongTxnEvaluator.Parameters parameters;
 
   /** Null while it waits for its turn. */
-  private @Nullable LongDraft made;
+  private @Nullable LongTxnEvaluator evaluator;
 
   private int nextClause;
   private int removedParts;
@@ -64,8 +64,8 @@ public final class LongTransaction {
     drafts = target.drafts;
     Bytes.copy(buffer, offset, entry, 0, entry.capacity());
     int fields = EntryCodec.HEADER_BYTES + LogEntry.OPERATION_PARTS;
-    order =
-        new LongDraft.Order(
+    parameters =
+        new LongTxnEvaluator.Parameters(
             HiddenKeys.id(entry, fields + LongTxn.KEY),
             entry.getInt(fields + LongTxn.PARTS),
             entry.getInt(fields + LongTxn.CLAUSES_BYTES),
@@ -82,20 +82,20 @@ public final class LongTransaction {
     return payload;
   }
 
-  /** Goes on until it is done, has to wait, or has used the budget; returns the bytes used. */
+  /** Runs until it is done, has to wait, or has used the budget; returns the bytes used. */
   int run(int budgetBytes, WriteBackpressure snapshot) {
     LongTransaction holder = drafts.holder;
-    if (made == null) {
+    if (evaluator == null) {
       if (holder != null) {
         drafts.isWanted = true;
         return 0;
       }
       drafts.holder = this;
-      made = new LongDraft(engine, drafts.placement, target.group, order);
+      evaluator = new LongTxnEvaluator(engine, drafts.placement, target.group, parameters);
     }
     int usedBytes = 0;
     while (usedBytes < budgetBytes && !isDone) {
-      int bytes = made.isMade() ? change(made, snapshot) : made.step();
+      int bytes = evaluator.isEvaluated() ? change(evaluator, snapshot) : evaluator.step();
       if (bytes == 0) {
         return usedBytes;
       }
@@ -105,15 +105,15 @@ public final class LongTransaction {
   }
 
   /** Changes at most one key; returns the work, or 0 if it has to wait. */
-  private int change(LongDraft decided, WriteBackpressure snapshot) {
+  private int change(LongTxnEvaluator decided, WriteBackpressure snapshot) {
     if (!snapshot.mayChange()) {
       return 0;
     }
     if (!isChanging) {
       isChanging = true;
-      target.sessions.expire(order.logTimeMillis());
+      target.sessions.expire(parameters.logTimeMillis());
     }
-    if (removedParts < order.parts()) {
+    if (removedParts < parameters.parts()) {
       return removePart(decided);
     }
     Draft draft = decided.draft();
@@ -127,7 +127,7 @@ public final class LongTransaction {
     return 1;
   }
 
-  private int changeKey(LongDraft decided, Draft draft) {
+  private int changeKey(LongTxnEvaluator decided, Draft draft) {
     int clause = nextClause;
     if (!draft.changes(clause)) {
       nextClause++;
@@ -138,7 +138,7 @@ public final class LongTransaction {
     }
     Clauses clauses = draft.clauses();
     int item = draft.item(clause);
-    int workBytes = LongDraft.KEY_WORK_BYTES;
+    int workBytes = LongTxnEvaluator.KEY_WORK_BYTES;
     if (item == Draft.ABSENT) {
       engine.delete(
           draft.hash(clause),
@@ -154,71 +154,71 @@ public final class LongTransaction {
     return workBytes;
   }
 
-  private boolean hasResultsToStore(LongDraft decided) {
+  private boolean hasResultsToStore(LongTxnEvaluator decided) {
     return decided.changes()
         && decided.hasLongResults()
         && storedResultBytes < decided.draft().resultsLength();
   }
 
-  private int storeResults(LongDraft decided, Draft draft) {
-    int mostBytes = Math.clamp(order.maxValueBytes(), 1, RESULTS_PART_BYTES);
-    int bytes = Math.min(mostBytes, draft.resultsLength() - storedResultBytes);
-    ByteBuffer key = decided.partKey(order.parts() + resultParts);
+  private int storeResults(LongTxnEvaluator decided, Draft draft) {
+    int maxBytes = Math.clamp(parameters.maxValueBytes(), 1, RESULTS_PART_BYTES);
+    int bytes = Math.min(maxBytes, draft.resultsLength() - storedResultBytes);
+    ByteBuffer key = decided.partKey(parameters.parts() + resultParts);
     ByteBuffer item = ByteBuffer.allocate(Items.bytes(HiddenKeys.BYTES, bytes) + Long.BYTES);
     Items.begin(item, 0, key, 0, HiddenKeys.BYTES, bytes);
-    Items.setHistory(item, 0, order.version(), order.version());
-    Items.setExpiry(item, 0, order.logTimeMillis() + LongTxn.PART_MILLIS);
+    Items.setHistory(item, 0, parameters.version(), parameters.version());
+    Items.setExpiry(item, 0, parameters.logTimeMillis() + LongTxn.PART_MILLIS);
     Bytes.copy(draft.results(), storedResultBytes, item, Items.valueOffset(item, 0), bytes);
     engine.store(engine.hash(key, 0, HiddenKeys.BYTES), item, 0);
     storedResultBytes += bytes;
     resultParts++;
-    return LongDraft.KEY_WORK_BYTES + bytes;
+    return LongTxnEvaluator.KEY_WORK_BYTES + bytes;
   }
 
-  private int removePart(LongDraft decided) {
+  private int removePart(LongTxnEvaluator decided) {
     ByteBuffer key = decided.partKey(removedParts++);
     engine.delete(engine.hash(key, 0, HiddenKeys.BYTES), key, 0, HiddenKeys.BYTES);
-    return LongDraft.KEY_WORK_BYTES;
+    return LongTxnEvaluator.KEY_WORK_BYTES;
   }
 
   /** When it {@linkplain #isDone is done}: the error for the client, or null. */
   @Nullable
   String refusal() {
-    return Objects.requireNonNull(made).refusal();
+    return Objects.requireNonNull(evaluator).refusal();
   }
 
   /** If there is no error: the payload of RESULTS, from 0 to its position. */
   ByteBuffer results() {
-    LongDraft decided = Objects.requireNonNull(made);
+    LongTxnEvaluator decided = Objects.requireNonNull(evaluator);
     ByteBuffer status = ByteBuffer.allocate(1 + Integer.BYTES);
-    if (decided.needsRoom()) {
-      return status.put((byte) LongTxn.NEEDS_ROOM);
+    if (decided.needsPadding()) {
+      return status.put((byte) LongTxn.NEEDS_PADDING);
     }
     return resultParts > 0
         ? status.put((byte) LongTxn.RESULTS_IN_PARTS).putInt(resultParts)
         : decided.draft().results();
   }
 
-  /** It is done, or the state that it changes is given up. */
+  /** Releases the workspace: the transaction is done, or its state is discarded. */
   void end() {
-    if (made != null) {
+    if (evaluator != null) {
       drafts.holder = null;
       drafts.isWanted = false;
-      made = null;
+      evaluator = null;
     }
   }
 
-  /** Has the entry, from 0. */
+  /** A copy of the entry, at offset 0. */
   ByteBuffer entry() {
     return entry;
   }
 
   /** {@link Engine#READY}, or what it waits for. */
   long ticket() {
-    return made == null ? Engine.READY : made.ticket();
+    return evaluator == null ? Engine.READY : evaluator.ticket();
   }
 
-  /** Whether the state is neither that before the entry, nor that after it. */
+  /** Whether the entry is partially applied. */
   boolean isChanging() {
     return isChanging && !isDone;
   }

@@ -6,13 +6,14 @@ import io.apexkv.kernel.store.Engine;
 import java.nio.ByteBuffer;
 
 /**
- * What a CHECK entry does: it hashes one page of the items, and changes nothing. Replicas with
- * equal contents get equal digests. The entry's payload is {@code isDemanded u8 · key}.
+ * The result of a CHECK entry: the hash of one page of items, for replica consistency checks.
+ * Replicas with equal contents get equal digests. The entry changes nothing, and its payload is
+ * {@code isDemanded u8 · key}.
  *
  * @param isFirst whether the page begins with the lowest key
- * @param isDemanded whether the pass goes on without pauses
- * @param nextKey where the next page begins; empty behind the last one
- * @param workBytes the work, in bytes of entries that would take as long
+ * @param isDemanded whether the pass runs on demand, without pauses
+ * @param nextKey where the next page begins; empty after the last page
+ * @param workBytes the work, in equivalent entry bytes
  */
 public record PageDigest(
     long index,
@@ -23,7 +24,7 @@ public record PageDigest(
     ByteBuffer nextKey,
     int workBytes) {
 
-  /** Hears of each CHECK that a replica applies. */
+  /** Notified of each CHECK that a replica applies. */
   @FunctionalInterface
   public interface Listener {
     void hashed(long group, PageDigest page);
@@ -34,7 +35,7 @@ public record PageDigest(
 
   static final int KEY_WORK_BYTES = 256;
 
-  /** How many pages these contents have at most, about. */
+  /** An approximate upper bound on the engine's page count. */
   public static long pages(Engine engine, Knobs knobs) {
     return 1
         + engine.size() / knobs.get(Knob.DIGEST_PAGE_KEYS)

@@ -14,7 +14,7 @@ import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
 
-/** Makes the {@link PageDigest} of a CHECK entry. If keys are on disk, that takes some flushes. */
+/** Computes the {@link PageDigest} of a CHECK entry, over several flushes if keys are on disk. */
 final class PageHasher {
   private final Knobs knobs;
   private final long index;

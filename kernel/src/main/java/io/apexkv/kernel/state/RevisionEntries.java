@@ -27,8 +27,8 @@ final class RevisionEntries {
     revisions.addKeys(ahead, buffer, entry + PARTS, partsBytes(buffer, entry));
   }
 
-  /** Goes on with a HISTORY_WRITE, an empty entry or a JUMP; true when only its end is left. */
-  boolean goOn(long index, ByteBuffer buffer, int entry) {
+  /** Continues a HISTORY_WRITE, an empty entry or a JUMP; true when only its final step is left. */
+  boolean resume(long index, ByteBuffer buffer, int entry) {
     int payload = entry + EntryCodec.HEADER_BYTES;
     long millis = EntryCodec.logTimeMillis(buffer, entry);
     return switch (EntryCodec.kind(buffer, entry)) {
@@ -63,7 +63,7 @@ final class RevisionEntries {
     return admission == SessionTable.NEW;
   }
 
-  /** Keeps the results of a write. Returns what {@link SessionTable#admit} has said of it. */
+  /** Caches a write's results. Returns its result from {@link SessionTable#admit}. */
   int remember(ByteBuffer buffer, int payload) {
     long session = LogEntry.session(buffer, payload);
     if (admission == SessionTable.NEW && session != 0) {

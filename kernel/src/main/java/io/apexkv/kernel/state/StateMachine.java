@@ -26,9 +26,8 @@ import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
 /**
- * What a group's log builds: keys, values and sessions. Everything here follows from the entries
- * and from nothing else (no clock, no settings of this node), so that replicas are equal at equal
- * index.
+ * A group's replicated state machine: keys, values and sessions. It depends only on the log entries
+ * (no clock, no local settings), so replicas are equal at equal indexes.
  */
 public final class StateMachine implements EntryMachine {
 
@@ -36,10 +35,10 @@ public final class StateMachine implements EntryMachine {
   private final Engine engine;
   private final SessionTable sessions;
   private final DueKeys dueKeys;
-  private final FreshTime freshTime;
+  private final TtlReset ttlReset;
   private Consumer<PageDigest> checks = page -> {};
   private LongPredicate isOvertaken = index -> false;
-  private final Drafts drafts;
+  private final TransactionWorkspace drafts;
   private final Transactions transactions;
   private final LongTransaction.Target target;
   private final Versions versions = new Versions();
@@ -50,23 +49,23 @@ public final class StateMachine implements EntryMachine {
   /** The next entry, if it is a long transaction that has begun. */
   private @Nullable LongTransaction running;
 
-  /** The same for a CHECK, and for a JUMP that takes numbers back. */
+  /** The progress of a CHECK, and of a JUMP that invalidates versions. */
   private @Nullable PageHasher hasher;
 
-  private @Nullable DoubtfulNumbers doubtful;
+  private @Nullable VersionInvalidator invalidator;
 
   /** What is left of the next entry, which is applied but for some keys; and its results. */
-  private @Nullable KeySteps rest;
+  private @Nullable IncrementalKeyTask rest;
 
   private ByteBuffer resultsOfRest = KeySpan.OPEN;
 
-  // What became of the last entry.
+  // The result of the last entry.
   private long ticket = Engine.READY;
   private int workBytes;
   private boolean duplicate;
   private String refusal = "";
 
-  // What the entry needs that was prepared last; its key and value are in the operation.
+  // The last prepared entry; its key and value are in the operation.
   private boolean isTransaction;
   private boolean isHistoryWrite;
   private int askedKind;
@@ -75,16 +74,16 @@ public final class StateMachine implements EntryMachine {
   private long askedLowest;
   private WriteBackpressure askedSnapshot = () -> true;
 
-  /** The engine's hash of the key of the command at hand. */
+  /** The engine's hash of the current command's key. */
   private long keyHash;
 
   public StateMachine(
-      long group, Engine engine, SessionTable sessions, Drafts drafts, Knobs knobs) {
+      long group, Engine engine, SessionTable sessions, TransactionWorkspace drafts, Knobs knobs) {
     this.knobs = knobs;
     this.engine = engine;
     this.sessions = sessions;
     dueKeys = new DueKeys(engine, knobs);
-    freshTime = new FreshTime(engine);
+    ttlReset = new TtlReset(engine);
     this.drafts = drafts;
     transactions = new Transactions(engine, sessions, drafts.draft);
     target = new LongTransaction.Target(group, engine, sessions, drafts);
@@ -105,7 +104,7 @@ public final class StateMachine implements EntryMachine {
     return versions;
   }
 
-  /** This group has the keyspaces with history. */
+  /** Attaches the MVCC keyspaces to this group. */
   public void keep(MvccStore revisions) {
     history = new RevisionEntries(revisions, sessions, versions);
   }
@@ -141,14 +140,14 @@ public final class StateMachine implements EntryMachine {
     return refusal;
   }
 
-  /** Sets who hears of each CHECK, and who knows whether the log has another behind an index. */
+  /** Sets the CHECK listener, and the test for whether the log has a CHECK after an index. */
   public void onCheck(Consumer<PageDigest> listener, LongPredicate hasCheckBehind) {
     checks = listener;
     isOvertaken = hasCheckBehind;
   }
 
-  public FreshTime freshTime() {
-    return freshTime;
+  public TtlReset ttlReset() {
+    return ttlReset;
   }
 
   /** Whether the last command applied had been applied before, so that its old answer was given. */
@@ -189,7 +188,7 @@ public final class StateMachine implements EntryMachine {
     ticket = Engine.READY;
     workBytes = 0;
     if (rest != null) {
-      return goOn(rest, budgetBytes, snapshot);
+      return resume(rest, budgetBytes, snapshot);
     }
     askedSnapshot = snapshot;
     askedKind = EntryCodec.kind(buffer, entry);
@@ -230,8 +229,8 @@ public final class StateMachine implements EntryMachine {
   }
 
   /**
-   * A page with a damaged table is not compared. That damage is repaired in any case. And a replica
-   * that lags passes pages on disk, because a slow disk would never catch up with the scrub.
+   * A page with a corrupt SSTable is not compared, since it is repaired anyway. A lagging replica
+   * skips pages on disk, because a slow disk would never catch up with the scrub.
    */
   private Outcome prepareCheck(long index, ByteBuffer buffer, int entry) {
     boolean mayPass = hasher == null && engine.mayWait() && !PageHasher.isDemanded(buffer, entry);
@@ -252,16 +251,18 @@ public final class StateMachine implements EntryMachine {
       return Outcome.READY;
     }
     long newVersion = index + versions.offsetAfter(index, payload.getLong(offset));
-    doubtful =
-        doubtful == null ? new DoubtfulNumbers(engine, sureVersion, newVersion, knobs) : doubtful;
-    Outcome outcome = doubtful.takeBack(budgetBytes, snapshot);
-    workBytes = doubtful.workBytes();
-    ticket = doubtful.ticket();
+    invalidator =
+        invalidator == null
+            ? new VersionInvalidator(engine, sureVersion, newVersion, knobs)
+            : invalidator;
+    Outcome outcome = invalidator.invalidate(budgetBytes, snapshot);
+    workBytes = invalidator.workBytes();
+    ticket = invalidator.ticket();
     return outcome;
   }
 
-  private Outcome goOn(KeySteps steps, int budgetBytes, WriteBackpressure snapshot) {
-    Outcome outcome = steps.goOn(budgetBytes, snapshot);
+  private Outcome resume(IncrementalKeyTask steps, int budgetBytes, WriteBackpressure snapshot) {
+    Outcome outcome = steps.resume(budgetBytes, snapshot);
     ticket = steps.ticket();
     workBytes = steps.workBytes();
     return outcome;
@@ -269,8 +270,8 @@ public final class StateMachine implements EntryMachine {
 
   private Outcome prepareTransaction(
       long index, ByteBuffer buffer, int entry, int budgetBytes, WriteBackpressure snapshot) {
-    KeySteps counting = transactions.counting();
-    if (counting != null && goOn(counting, budgetBytes, snapshot) != Outcome.READY) {
+    IncrementalKeyTask counting = transactions.counting();
+    if (counting != null && resume(counting, budgetBytes, snapshot) != Outcome.READY) {
       return Outcome.WAITS;
     }
     int payload = entry + EntryCodec.HEADER_BYTES;
@@ -285,12 +286,12 @@ public final class StateMachine implements EntryMachine {
         : Outcome.WAITS;
   }
 
-  /** Keyspaces with history make their changes here; false if some are left. */
+  /** Applies an entry's MVCC changes; false if some are left. */
   private boolean runHistory(
       long index, ByteBuffer buffer, int entry, int budgetBytes, WriteBackpressure snapshot) {
     RevisionEntries entries = Objects.requireNonNull(history);
     entries.revisions.resume(budgetBytes, snapshot);
-    boolean isDone = entries.goOn(index, buffer, entry);
+    boolean isDone = entries.resume(index, buffer, entry);
     ticket = entries.revisions.ticket();
     workBytes = entries.revisions.workBytes();
     return isDone;
@@ -315,7 +316,7 @@ public final class StateMachine implements EntryMachine {
   @Override
   public boolean isChanging() {
     return (running != null && running.isChanging())
-        || doubtful != null
+        || invalidator != null
         || (history != null && history.revisions.isApplying())
         || rest != null;
   }
@@ -328,7 +329,7 @@ public final class StateMachine implements EntryMachine {
     transactions.end();
     rest = null;
     hasher = null;
-    doubtful = null;
+    invalidator = null;
     if (running != null) {
       running.end();
       running = null;
@@ -360,9 +361,9 @@ public final class StateMachine implements EntryMachine {
     long beforeMillis = sessions.logTimeMillis();
     long logTimeMillis = EntryCodec.logTimeMillis(buffer, entry);
     sessions.expire(logTimeMillis);
-    takeBackNumbers();
+    invalidateVersions();
     if (!isTransaction && EntryCodec.flags(buffer, entry) == EntryCodec.ENDS_OUTAGE) {
-      giveFreshTime(index, buffer, payload, beforeMillis); // it leaves due keys to the next entry
+      resetTtls(index, buffer, payload, beforeMillis); // it leaves due keys to the next entry
     } else if (askedKind == EntryCodec.NOOP) {
       start(dueKeys.removeSome(logTimeMillis));
     }
@@ -402,10 +403,10 @@ public final class StateMachine implements EntryMachine {
   }
 
   /** Runs the steps of an entry at once. If they have to wait, they become its {@link #rest}. */
-  private void start(@Nullable KeySteps steps) {
+  private void start(@Nullable IncrementalKeyTask steps) {
     if (steps != null) {
       int budgetBytes = knobs.get(Knob.APPLY_BYTES) / 4; // enough to split few entries
-      rest = steps.goOn(budgetBytes, askedSnapshot) == Outcome.READY ? null : steps;
+      rest = steps.resume(budgetBytes, askedSnapshot) == Outcome.READY ? null : steps;
       workBytes += steps.workBytes();
     }
   }
@@ -419,14 +420,14 @@ public final class StateMachine implements EntryMachine {
     return askedKind == EntryCodec.JUMP ? jump(index, payload, offset) : Outcome.NONE;
   }
 
-  private void giveFreshTime(long index, ByteBuffer payload, int offset, long beforeMillis) {
+  private void resetTtls(long index, ByteBuffer payload, int offset, long beforeMillis) {
     long nowMillis = sessions.logTimeMillis();
     long version =
         askedKind == EntryCodec.JUMP
             ? index + versions.offsetAfter(index, payload.getLong(offset))
             : versions.at(index);
-    freshTime.note(index, beforeMillis, nowMillis);
-    start(freshTime.give(version, beforeMillis, nowMillis));
+    ttlReset.note(index, beforeMillis, nowMillis);
+    start(ttlReset.apply(version, beforeMillis, nowMillis));
   }
 
   private Outcome jump(long index, ByteBuffer payload, int offset) {
@@ -434,10 +435,10 @@ public final class StateMachine implements EntryMachine {
     return Outcome.JUMPED;
   }
 
-  private void takeBackNumbers() {
-    if (doubtful != null) {
-      doubtful = null;
-      sessions.clear(); // they keep answers with such numbers
+  private void invalidateVersions() {
+    if (invalidator != null) {
+      invalidator = null;
+      sessions.clear(); // their cached answers have invalidated versions
     }
   }
 

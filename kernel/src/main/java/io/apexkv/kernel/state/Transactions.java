@@ -39,11 +39,11 @@ final class Transactions {
   private int fetchedKeys;
 
   /** Counts the keys of the lease that a key of the next entry joins; null unless it has to. */
-  private @Nullable KeySteps counting;
+  private @Nullable IncrementalKeyTask counting;
 
-  private @Nullable KeySteps rest;
+  private @Nullable IncrementalKeyTask rest;
 
-  // Of the last draft.
+  // State of the last draft.
   private long session;
   private long number;
 
@@ -55,14 +55,14 @@ final class Transactions {
     ahead = new Ahead(engine);
   }
 
-  /** Takes up the flags in the header of the next entry. */
+  /** Sets the flags from the next entry's header. */
   void flags(int flags) {
     draft.leases().prepare(flags, counting == null ? 0 : counting.keys());
   }
 
   /** What has to be done before the next draft; null if nothing has. */
   @Nullable
-  KeySteps counting() {
+  IncrementalKeyTask counting() {
     return counting;
   }
 
@@ -77,16 +77,18 @@ final class Transactions {
     return counting != null;
   }
 
-  /** Ends the entry, or gives it up. Returns the changes that a commit has left, or null. */
+  /** Finishes or abandons the entry. Returns the changes that a commit has left, or null. */
   @Nullable
-  KeySteps end() {
-    KeySteps left = rest;
+  IncrementalKeyTask end() {
+    IncrementalKeyTask left = rest;
     counting = null;
     rest = null;
     return left;
   }
 
-  /** Takes up an entry; returns {@link Engine#READY}, or a ticket to wait for. */
+  /**
+   * Parses an entry and fetches its keys; returns {@link Engine#READY}, or a ticket to wait for.
+   */
   long prefetch(long index, ByteBuffer entry, int payload, int length) {
     Clauses clauses = draft.parse(entry, payload, length);
     session = LogEntry.session(entry, payload);
@@ -106,7 +108,7 @@ final class Transactions {
     return engine.mayWait() ? pinAll(clauses) : Engine.READY;
   }
 
-  /** The keys of one transaction wait for the disk together. */
+  /** Starts the disk reads of a transaction's keys in parallel. */
   private void beginReads(Clauses clauses) {
     for (int i = 1; engine.mayWait() && i < clauses.count(); i++) {
       ahead.add(clauses.buffer(), clauses.keyOffset(i), clauses.keyLength(i));
@@ -127,7 +129,7 @@ final class Transactions {
     draft.make(engine, version, logTimeMillis);
   }
 
-  /** Gives a snapshot the items that will change; false if it has no room for all of them yet. */
+  /** Passes the items that will change to a snapshot; false if its buffer is full. */
   boolean giveToSnapshot(WriteBackpressure snapshot) {
     Clauses clauses = draft.clauses();
     for (int i = 0; engine.isSweeping() && i < clauses.count(); i++) {
@@ -142,7 +144,7 @@ final class Transactions {
     return true;
   }
 
-  /** Makes the draft the state. One that is outgrown leaves no trace, so that it can be retried. */
+  /** Applies the draft. A draft that exceeds its bounds has no effect, so it can be retried. */
   Outcome commit() {
     if (draft.isOutgrown()) {
       return Outcome.OUTGROWN;

@@ -1,25 +1,27 @@
 package io.apexkv.kernel.state;
 
 /**
- * The numbers that a group gives to clients: versions, fencing tokens, ids of leases and places of
- * watches. Each is the index of a log entry plus an offset, which is 0 until the group loses a part
- * of its history by a restore or a refounding.
+ * Maps log indexes to the numbers that clients see: versions, fencing tokens, lease ids and watch
+ * positions. Each is an index plus an offset, which is 0 until a restore or a refounding loses part
+ * of the group's history.
  *
- * <p>Nobody knows which numbers the lost part gave. So a <i>jump</i> takes the offset from a wall
- * clock: a group gives fewer numbers in a millisecond than the offset grows in it. All numbers from
- * before the last jump are at most the offset, and all later ones are above it.
+ * <p>The numbers issued in the lost part are unknown. So a <i>jump</i> derives the offset from a
+ * wall clock, scaled to grow faster than a group can issue numbers. All numbers from before the
+ * last jump are at most the offset, and all later ones are above it.
  */
 public final class Versions {
   /** About two million entries a second. */
   private static final long PER_MILLI = 2048;
 
-  /** JavaScript and Lua count exactly up to 2^53. This leaves room for 2^48 entries. */
+  /** JavaScript and Lua integers are exact up to 2^53. This leaves headroom for 2^48 entries. */
   private static final long HIGHEST_JUMP = (1L << 53) - (1L << 48);
 
-  /** If the clock is of no use, a jump skips at least so many numbers. */
+  /** The minimum jump if the wall clock is unusable. */
   private static final long BLIND_JUMP = 1L << 40;
 
-  /** And up to so many more by the clock, so that two restores of one backup still differ. */
+  /**
+   * The range of a clock-based addition to a blind jump, so that two restores of a backup differ.
+   */
   private static final long BLIND_SPREAD = 1L << 44;
 
   private long offset;
@@ -33,7 +35,7 @@ public final class Versions {
     return index + offset;
   }
 
-  /** The state is that of a snapshot. */
+  /** Sets the offset from a loaded snapshot. */
   public void loaded(long itsOffset) {
     offset = itsOffset;
   }

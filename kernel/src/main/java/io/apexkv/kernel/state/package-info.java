@@ -1,18 +1,18 @@
 /**
- * What an entry does. Everything here follows from the entries alone, so replicas are equal at an
- * equal index. Nothing here knows a client or a leader.
+ * The replicated state machines. Everything here follows from the entries alone, so replicas are
+ * equal at an equal index. Nothing here knows a client or a leader.
  *
  * <ul>
- *   <li>An {@code EntryMachine} prepares and applies entries. {@code StateMachine} is that of
- *       partitions and of group 0, and {@code RegisterMachine} that of the local group.
+ *   <li>An {@code EntryMachine} prepares and applies entries. {@code StateMachine} serves
+ *       partitions and group 0, and {@code QuorumStateMachine} the local group.
  *   <li>{@code LogEntry} and {@code TransactionEntry} have the formats of entries.
  *   <li>{@code Transactions} applies a {@code Draft} at once. A {@code LongTransaction} takes
  *       several flushes.
- *   <li>{@code DueKeys}, {@code LeaseKeys}, {@code FreshTime} and {@code DoubtfulNumbers} change
+ *   <li>{@code DueKeys}, {@code LeaseKeys}, {@code TtlReset} and {@code VersionInvalidator} change
  *       many keys for one entry.
  * </ul>
  *
- * <p>Words:
+ * <p>Terms:
  *
  * <ul>
  *   <li><b>log time</b>: the time that entries carry. It is the only clock here.

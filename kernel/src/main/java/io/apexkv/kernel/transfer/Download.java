@@ -12,20 +12,20 @@ import io.apexkv.kernel.wire.PeerFrame;
 import io.apexkv.kernel.wire.Piece;
 import java.nio.ByteBuffer;
 
-/** Gets the payload of one file of another server, piece by piece and in order, for a writer. */
+/** Downloads a snapshot or SSTable from a peer into a writer, piece by piece and in order. */
 final class Download {
-  /** After so many election timeouts without a piece another source may take over. */
-  static final int PATIENCE = 4;
+  /** After this many election timeouts without a piece, another source may take over. */
+  static final int SILENCE_TIMEOUTS = 4;
 
-  /** Pieces that are asked for and have not come. */
-  private static final int PIECES = 2;
+  /** The number of pieces requested ahead. */
+  private static final int MAX_PIECES_IN_FLIGHT = 2;
 
-  private static final int MOST_PIECE_BYTES = 256 << 10;
+  private static final int MAX_PIECE_BYTES = 256 << 10;
 
   /** What all downloads of a node share. */
   record Link(Config config, Outbox outbox, TraceQueue traces) {}
 
-  /** A snapshot or a table, and the server that has it. */
+  /** A snapshot or an SSTable, and the server that has it. */
   record Origin(int server, long group, long sequence, long payloadBytes) {}
 
   private final Link link;
@@ -35,7 +35,7 @@ final class Download {
   private final int pieceBytes;
   private final Crc crc = new Crc().begin();
 
-  /** Payload that has come, and payload that was asked for. */
+  /** Payload bytes received, and requested. */
   private long receivedBytes;
 
   private long askedBytes;
@@ -43,7 +43,7 @@ final class Download {
   /** When the last piece came; at first, when it began. */
   private long heardNanos;
 
-  /** How long it waits for a piece. This grows, or repeated pieces would fill a slow link. */
+  /** The retry timeout. It backs off, because repeated pieces would saturate a slow link. */
   private long waitNanos;
 
   private long askAgainAtNanos;
@@ -54,8 +54,9 @@ final class Download {
     this.writer = writer;
     electionTimeoutNanos = link.config().timing().electionTimeoutNanos();
     int appendBytes = Math.max(Sectors.BLOCK_BYTES, link.config().limits().appendBytes());
-    int sentBytes = Math.min(MOST_PIECE_BYTES, appendBytes);
-    pieceBytes = Sectors.payloadCapacity(Math.min(sentBytes, writer.capacityBytes() / PIECES));
+    int sentBytes = Math.min(MAX_PIECE_BYTES, appendBytes);
+    pieceBytes =
+        Sectors.payloadCapacity(Math.min(sentBytes, writer.capacityBytes() / MAX_PIECES_IN_FLIGHT));
     waitNanos = electionTimeoutNanos / 2;
     heardNanos = nowNanos;
     askAgainAtNanos = nowNanos + waitNanos;
@@ -78,7 +79,7 @@ final class Download {
   }
 
   boolean isSilent(long nowNanos) {
-    return nowNanos - heardNanos >= PATIENCE * electionTimeoutNanos;
+    return nowNanos - heardNanos >= SILENCE_TIMEOUTS * electionTimeoutNanos;
   }
 
   /** Whether a valid PIECE is of this file. */
@@ -88,7 +89,7 @@ final class Download {
         && Piece.sequence(buffer, body) == origin.sequence();
   }
 
-  /** Gives such a piece to the writer; false unless it is the next one. */
+  /** Passes a piece of this file to the writer; false unless it is the next one. */
   boolean take(long nowNanos, ByteBuffer buffer, int body, int bytes) {
     if (Piece.offset(buffer, body) != receivedBytes || bytes > askedBytes - receivedBytes) {
       return false;
@@ -102,10 +103,10 @@ final class Download {
   }
 
   /**
-   * To make or to sync a large file takes seconds. The source keeps its snapshot, and the log
-   * behind it, only while it is asked: so this asks for the last block, which it does not use.
+   * Requests the last block as a keep-alive. Creating or syncing a large file takes seconds, and
+   * the source retains its snapshot and the following log only while it gets requests.
    */
-  void remind(long nowNanos) {
+  void keepAlive(long nowNanos) {
     if (nowNanos >= askAgainAtNanos) {
       askAgainAtNanos = nowNanos + electionTimeoutNanos;
       if (origin.payloadBytes() > 0) {
@@ -115,17 +116,18 @@ final class Download {
     }
   }
 
-  /** Asks for as much as the writer has room for, and again for what has not come. */
+  /** Requests as much as the writer can buffer, and retries overdue pieces. */
   void ask(long nowNanos) {
     if (nowNanos >= askAgainAtNanos) {
       if (receivedBytes > 0) {
         link.traces().add(Trace.FETCH_RESUMED, origin.group(), origin.server(), receivedBytes);
       }
       askedBytes = receivedBytes;
-      waitNanos = Math.min(2 * waitNanos, PATIENCE * electionTimeoutNanos / 2);
+      waitNanos = Math.min(2 * waitNanos, SILENCE_TIMEOUTS * electionTimeoutNanos / 2);
       askAgainAtNanos = nowNanos + waitNanos;
     }
-    long untilBytes = Math.min(origin.payloadBytes(), receivedBytes + PIECES * (long) pieceBytes);
+    long untilBytes =
+        Math.min(origin.payloadBytes(), receivedBytes + MAX_PIECES_IN_FLIGHT * (long) pieceBytes);
     while (askedBytes < untilBytes) {
       int bytes = (int) Math.min(pieceBytes, origin.payloadBytes() - askedBytes);
       boolean hasRoom = askedBytes + bytes - receivedBytes <= writer.roomBytes();

@@ -39,7 +39,7 @@ final class SnapshotFetch {
   private @Nullable Download download;
 
   private Manifest rows = new Manifest(0, 0);
-  private @Nullable TableFetch tables;
+  private @Nullable SsTableFetch tables;
 
   /** What the snapshot is stamped with here. */
   private long sequence;
@@ -137,7 +137,7 @@ final class SnapshotFetch {
     if (owesRelease && !isWriting()) {
       owesRelease = false;
       if (tables != null) {
-        tables.leave();
+        tables.abort();
         tables = null;
       }
       owner.release();
@@ -173,7 +173,7 @@ final class SnapshotFetch {
       return;
     }
     if (isMakingFile) {
-      download().remind(nowNanos);
+      download().keepAlive(nowNanos);
       return;
     }
     if (!isEnding && !owner.lacks(fetched.group(), fetched.index(), fetched.term())) {
@@ -193,7 +193,7 @@ final class SnapshotFetch {
       pace.used(writer.write());
     }
     if (isEnding) {
-      download().remind(nowNanos);
+      download().keepAlive(nowNanos);
     } else if (tables == null) {
       download().ask(nowNanos);
     }
@@ -206,9 +206,9 @@ final class SnapshotFetch {
       return false;
     }
     if (tables == null && rows.isComplete()) {
-      tables = new TableFetch(link, owner.tables(), source(), fetched, rows.runs());
+      tables = new SsTableFetch(link, owner.tables(), source(), fetched, rows.runs());
     }
-    switch (tables == null ? TableFetch.Progress.WHOLE : tables.flush(nowNanos)) {
+    switch (tables == null ? SsTableFetch.Progress.WHOLE : tables.flush(nowNanos)) {
       case FETCHING -> {}
       case FAILED -> abandon(fetched.group());
       case WHOLE -> {

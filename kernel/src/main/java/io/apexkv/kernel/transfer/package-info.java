@@ -4,8 +4,8 @@
  * <ul>
  *   <li>{@link io.apexkv.kernel.transfer.SnapshotSource}: gives pieces of this node's snapshots to
  *       other nodes.
- *   <li>{@link io.apexkv.kernel.transfer.SnapshotFetch}: gets a snapshot, and by {@code TableFetch}
- *       its tables. Each file is a {@code Download}.
+ *   <li>{@link io.apexkv.kernel.transfer.SnapshotFetch}: gets a snapshot, and by {@code
+ *       SsTableFetch} its tables. Each file is a {@code Download}.
  *   <li>{@link io.apexkv.kernel.transfer.Transfers}: both, as the rest of the kernel sees them.
  * </ul>
  *

@@ -1,31 +1,33 @@
 package io.apexkv.kernel.users;
 
 /**
- * One right of a role.
+ * One permission of a role, scoped to a keyspace and a key prefix.
  *
- * @param keyspace {@link #DEFAULT_KEYSPACE}, {@link #EVERY_KEYSPACE}, or the id of a quorum
- *     keyspace. No name, because a later keyspace may get that of a dropped one
- * @param prefix of the keys, each byte as one character; empty for all keys
+ * @param keyspace {@link #DEFAULT_KEYSPACE}, {@link #EVERY_KEYSPACE}, or a keyspace's id. Not a
+ *     name, because a dropped keyspace's name may be reused
+ * @param prefix the key prefix, one character per byte; empty for all keys
  */
-public record Grant(Right right, int keyspace, String prefix) {
+public record Grant(Permission permission, int keyspace, String prefix) {
 
-  /** The linearizable one. */
+  /** The default, linearizable keyspace. */
   public static final int DEFAULT_KEYSPACE = 0;
 
-  /** Also those that are created later. */
+  /** All keyspaces, including those created later. */
   public static final int EVERY_KEYSPACE = -1;
 
-  /** A right without bounds. */
-  public static Grant of(Right right) {
-    return new Grant(right, EVERY_KEYSPACE, "");
+  /** A grant for all keyspaces and keys. */
+  public static Grant of(Permission permission) {
+    return new Grant(permission, EVERY_KEYSPACE, "");
   }
 
   boolean isIn(int otherKeyspace) {
     return keyspace == EVERY_KEYSPACE || keyspace == otherKeyspace;
   }
 
-  /** Whether it allows all that another one does. */
+  /** Whether this grant allows everything that {@code other} does. */
   boolean covers(Grant other) {
-    return right.includes(other.right) && isIn(other.keyspace) && other.prefix.startsWith(prefix);
+    return permission.includes(other.permission)
+        && isIn(other.keyspace)
+        && other.prefix.startsWith(prefix);
   }
 }

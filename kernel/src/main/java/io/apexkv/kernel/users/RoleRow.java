@@ -2,7 +2,7 @@ package io.apexkv.kernel.users;
 
 import java.util.List;
 
-/** A name for some grants. */
+/** A role in the user table: a named list of grants. */
 public record RoleRow(String name, List<Grant> grants) {
 
   public RoleRow {

@@ -5,20 +5,20 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * What the cluster keeps of one way to log in. Only hosts understand its text.
+ * A user's stored credential. Only hosts interpret its text.
  *
  * @param text the digest of a token or password, or the common name of a certificate
  */
 public record Secret(Kind kind, String text) {
 
-  /** The order is part of the format. */
+  /** The type of credential. The ordinals are part of the format. */
   public enum Kind {
     TOKEN,
     PASSWORD,
     CERTIFICATE
   }
 
-  /** Tells it from the other secrets of its user, also from later ones. */
+  /** Distinguishes this secret from the user's other secrets, including later ones. */
   public long id() {
     ByteBuffer bytes = ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
     return Bytes.hash64(bytes, 0, bytes.capacity(), kind.ordinal());

@@ -11,15 +11,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The bytes of a table of users: see {@code docs/reference/map-format.md}. Each {@code encode}
- * returns a buffer that holds exactly the bytes. Each {@code decode} returns null for bytes that
- * are malformed. It skips no field, because an unknown one might limit a right.
+ * Encodes and decodes the user table: see {@code docs/reference/map-format.md}. Each {@code encode}
+ * returns an exactly sized buffer. Each {@code decode} returns null for malformed input. Unknown
+ * fields are not skipped, because they might restrict a permission.
  */
 public final class UserCodec {
 
   private static final int FORMAT = 1;
 
-  /** What stands before the table in SET_USERS and in USERS: a version. */
+  /** The size of the version that precedes the table in SET_USERS and USERS. */
   public static final int VERSION_BYTES = Long.BYTES;
 
   private UserCodec() {}
@@ -44,7 +44,7 @@ public final class UserCodec {
     return all.putLong(report.version()).put((byte) (report.isKept() ? 1 : 0)).put(table).clear();
   }
 
-  /** The payload of SET_USERS: a table that shall follow the one of a version. */
+  /** The payload of SET_USERS: the expected version, and the new table. */
   public static ByteBuffer encodeChange(long version, UserTable next) {
     ByteBuffer table = encode(next);
     return ByteBuffer.allocate(VERSION_BYTES + table.capacity())
@@ -64,7 +64,7 @@ public final class UserCodec {
   private static FieldWriter fieldsOf(RoleRow role) {
     FieldWriter out = new FieldWriter().text(role.name());
     for (Grant grant : role.grants()) {
-      out.number(grant.right().ordinal()).number(grant.keyspace() + 1L).bytes(grant.prefix());
+      out.number(grant.permission().ordinal()).number(grant.keyspace() + 1L).bytes(grant.prefix());
     }
     return out;
   }
@@ -122,7 +122,7 @@ public final class UserCodec {
     List<Grant> grants = new ArrayList<>();
     while (in.hasMore()) {
       grants.add(
-          new Grant(oneOf(Right.values(), in), in.intUpTo(Integer.MAX_VALUE) - 1, in.bytes()));
+          new Grant(oneOf(Permission.values(), in), in.intUpTo(Integer.MAX_VALUE) - 1, in.bytes()));
     }
     return new RoleRow(name, grants);
   }

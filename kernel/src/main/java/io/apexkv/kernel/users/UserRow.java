@@ -3,10 +3,10 @@ package io.apexkv.kernel.users;
 import java.util.List;
 
 /**
- * A user.
+ * A user in the user table.
  *
- * @param id never given again, because sessions belong to it
- * @param roles their names
+ * @param id never reused, because sessions belong to it
+ * @param roles the names of the user's roles
  */
 public record UserRow(int id, String name, List<String> roles, List<Secret> secrets) {
 

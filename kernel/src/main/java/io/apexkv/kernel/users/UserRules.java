@@ -7,17 +7,17 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Which tables of users a cluster takes. */
+/** Validates changes to the user table. */
 public final class UserRules {
 
-  /** Of a user or a role. */
-  public static final int MOST_NAME_CHARACTERS = 64;
+  /** The maximum length of a user or role name. */
+  public static final int MAX_NAME_CHARACTERS = 64;
 
-  /** Of one user. */
-  public static final int MOST_SECRETS = 8;
+  /** The maximum number of secrets per user. */
+  public static final int MAX_SECRETS = 8;
 
-  /** Of one user: each request of it is compared with all. */
-  public static final int MOST_GRANTS = 256;
+  /** The maximum number of grants per user. Each request is checked against all of them. */
+  public static final int MAX_GRANTS = 256;
 
   private UserRules() {}
 
@@ -45,7 +45,7 @@ public final class UserRules {
         return problem;
       }
       for (Grant grant : role.grants()) {
-        if (!grant.right().isForKeys() && !grant.equals(Grant.of(grant.right()))) {
+        if (!grant.permission().isForKeys() && !grant.equals(Grant.of(grant.permission()))) {
           return "only the rights to read and to write have a keyspace and a prefix";
         }
         if (grant.prefix().length() > Limits.MAX_KEY_BYTES) {
@@ -81,7 +81,7 @@ public final class UserRules {
 
   private static boolean isAdmin(UserRow user, TreeMap<String, RoleRow> roles) {
     for (String name : user.roles()) {
-      if (Objects.requireNonNull(roles.get(name)).grants().contains(Grant.of(Right.ADMIN))) {
+      if (Objects.requireNonNull(roles.get(name)).grants().contains(Grant.of(Permission.ADMIN))) {
         return true;
       }
     }
@@ -89,8 +89,8 @@ public final class UserRules {
   }
 
   private static String problemOfSecrets(UserRow user, Set<Long> taken) {
-    if (user.secrets().size() > MOST_SECRETS) {
-      return "a user has at most " + MOST_SECRETS + " tokens, passwords and certificates";
+    if (user.secrets().size() > MAX_SECRETS) {
+      return "a user has at most " + MAX_SECRETS + " tokens, passwords and certificates";
     }
     for (Secret secret : user.secrets()) {
       if (!taken.add(secret.id())) {
@@ -109,9 +109,9 @@ public final class UserRules {
       }
       grants += role.grants().size();
     }
-    return grants <= MOST_GRANTS
+    return grants <= MAX_GRANTS
         ? ""
-        : "the roles of the user '" + user.name() + "' would have over " + MOST_GRANTS + " grants";
+        : "the roles of the user '" + user.name() + "' would have over " + MAX_GRANTS + " grants";
   }
 
   private static String problemOfName(String what, String name, Set<String> taken) {
@@ -119,13 +119,13 @@ public final class UserRules {
       return "the name of a "
           + what
           + " has 1 to "
-          + MOST_NAME_CHARACTERS
+          + MAX_NAME_CHARACTERS
           + " of the characters A-Z a-z 0-9 _ . @ -";
     }
     return taken.add(name) ? "" : "there is a " + what + " '" + name + "' already";
   }
 
-  /** Whether a user or a role may be called so. */
+  /** Whether this is a valid user or role name. */
   public static boolean isName(String name) {
     for (int i = 0; i < name.length(); i++) {
       char c = name.charAt(i);
@@ -133,6 +133,6 @@ public final class UserRules {
         return false;
       }
     }
-    return !name.isEmpty() && name.length() <= MOST_NAME_CHARACTERS;
+    return !name.isEmpty() && name.length() <= MAX_NAME_CHARACTERS;
   }
 }

@@ -18,9 +18,9 @@ public record UserTable(int highestUser, List<UserRow> users, List<RoleRow> role
   public static final String DEFAULT_NAME = "default";
 
   /** The role that may do everything. It can't be changed. */
-  public static final RoleRow ADMIN = role("admin", Right.ADMIN);
+  public static final RoleRow ADMIN = role("admin", Permission.ADMIN);
 
-  /** That of a cluster without users: everybody may do everything. */
+  /** The table of a cluster without users: everybody may do everything. */
   public static final UserTable OPEN =
       new UserTable(
           Principal.DEFAULT_USER,
@@ -28,21 +28,21 @@ public record UserTable(int highestUser, List<UserRow> users, List<RoleRow> role
               new UserRow(Principal.DEFAULT_USER, DEFAULT_NAME, List.of(ADMIN.name()), List.of())),
           List.of(
               ADMIN,
-              role("backup", Right.BACKUP),
-              role("monitor", Right.MONITOR),
-              role("reader", Right.READ),
-              role("writer", Right.WRITE)));
+              role("backup", Permission.BACKUP),
+              role("monitor", Permission.MONITOR),
+              role("reader", Permission.READ),
+              role("writer", Permission.WRITE)));
 
   public UserTable {
     users = List.copyOf(users);
     roles = List.copyOf(roles);
   }
 
-  private static RoleRow role(String name, Right right) {
+  private static RoleRow role(String name, Permission right) {
     return new RoleRow(name, List.of(Grant.of(right)));
   }
 
-  /** Null if there is none. */
+  /** The user with this id, or null. */
   public @Nullable UserRow user(int id) {
     int low = 0;
     for (int high = users.size(); low < high; ) {
@@ -56,7 +56,7 @@ public record UserTable(int highestUser, List<UserRow> users, List<RoleRow> role
     return low < users.size() && users.get(low).id() == id ? users.get(low) : null;
   }
 
-  /** Null if there is none. */
+  /** The user with this name, or null. */
   public @Nullable UserRow userNamed(String name) {
     for (UserRow user : users) {
       if (user.name().equals(name)) {
@@ -66,7 +66,7 @@ public record UserTable(int highestUser, List<UserRow> users, List<RoleRow> role
     return null;
   }
 
-  /** Null if there is none. */
+  /** The role with this name, or null. */
   public @Nullable RoleRow roleNamed(String name) {
     for (RoleRow role : roles) {
       if (role.name().equals(name)) {
@@ -90,17 +90,17 @@ public record UserTable(int highestUser, List<UserRow> users, List<RoleRow> role
   }
 
   /** What a principal may do. */
-  public Rights rightsOf(Principal who) {
+  public Permissions permissionsOf(Principal who) {
     if (who.user() == Principal.SERVER) {
-      return Rights.ALL;
+      return Permissions.ALL;
     }
-    return knows(who) ? rightsOf(Objects.requireNonNull(user(who.user()))) : Rights.NONE;
+    return knows(who) ? permissionsOf(Objects.requireNonNull(user(who.user()))) : Permissions.NONE;
   }
 
   /** What a user of this table may do. */
-  public Rights rightsOf(UserRow user) {
+  public Permissions permissionsOf(UserRow user) {
     if (user.roles().contains(ADMIN.name())) {
-      return Rights.ALL;
+      return Permissions.ALL;
     }
     List<Grant> grants = new ArrayList<>();
     for (RoleRow role : roles) {
@@ -108,7 +108,7 @@ public record UserTable(int highestUser, List<UserRow> users, List<RoleRow> role
         grants.addAll(role.grants());
       }
     }
-    return new Rights(grants);
+    return new Permissions(grants);
   }
 
   /** A user for {@link #with}, with the next id. */
@@ -116,13 +116,13 @@ public record UserTable(int highestUser, List<UserRow> users, List<RoleRow> role
     return new UserRow(highestUser + 1, name, List.of(), List.of());
   }
 
-  /** The same with a new user, or with another row of one that it has. */
+  /** Returns a copy with this user added or replaced. */
   public UserTable with(UserRow user) {
     return new UserTable(
         Math.max(highestUser, user.id()), replaced(users, user(user.id()), user), roles);
   }
 
-  /** The same with a new role, or with other grants of one that it has. */
+  /** Returns a copy with this role added or replaced. */
   public UserTable with(RoleRow role) {
     return new UserTable(highestUser, users, replaced(roles, roleNamed(role.name()), role));
   }

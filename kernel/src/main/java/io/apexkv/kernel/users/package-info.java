@@ -1,6 +1,6 @@
 /**
- * Users, roles and rights: the {@link io.apexkv.kernel.users.UserTable} that group 0 holds, and its
- * bytes. The host finds out who a client is. The kernel judges each request by {@link
- * io.apexkv.kernel.users.Rights}.
+ * Role-based access control: the {@link io.apexkv.kernel.users.UserTable} that group 0 stores, and
+ * its encoding. The host authenticates clients. The kernel authorizes each request against {@link
+ * io.apexkv.kernel.users.Permissions}.
  */
 package io.apexkv.kernel.users;

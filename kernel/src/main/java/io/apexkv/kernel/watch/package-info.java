@@ -11,8 +11,9 @@
  *   <li>A <i>topic</i> is a key or prefix that somebody watches. {@code Topics} finds those of a
  *       key.
  *   <li>A {@link io.apexkv.kernel.watch.WatchCursor} is one watch: a place in a chain.
- *   <li>{@link io.apexkv.kernel.watch.HidingEngine} keeps hidden keys away from all this. One kind
- *       of them is the <i>mark</i> with which Redis' WATCH notices changes; that is replicated.
+ *   <li>{@link io.apexkv.kernel.watch.HiddenKeyEngine} keeps hidden keys away from all this. One
+ *       kind of them is the <i>mark</i> with which Redis' WATCH notices changes; that is
+ *       replicated.
  * </ul>
  *
  * <p>Requests and answers are in {@code service.WatchService}. See {@code docs/guides/watches.md}.

@@ -3,7 +3,7 @@ package io.apexkv.kernel.wire;
 import io.apexkv.kernel.base.Bytes;
 import java.nio.ByteBuffer;
 
-/** Points at some bytes of a buffer. One instance is used again and again. */
+/** A mutable, reusable view of a byte range in a buffer. */
 public final class ByteRange {
 
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
@@ -12,7 +12,7 @@ public final class ByteRange {
   private int offset;
   private int length;
 
-  /** An empty one. */
+  /** Creates an empty range. */
   public ByteRange() {}
 
   public ByteRange set(ByteBuffer newBuffer, int newOffset, int newLength) {
@@ -22,7 +22,7 @@ public final class ByteRange {
     return this;
   }
 
-  /** Points at the bytes behind a length u32; false if they do not end by {@code end}. */
+  /** Points at a string with a u32 length prefix; false if it extends past {@code end}. */
   boolean setString(ByteBuffer source, int at, int end) {
     int room = end - at - Integer.BYTES;
     int bytes = room < 0 ? -1 : source.getInt(at);
@@ -42,7 +42,7 @@ public final class ByteRange {
     return length;
   }
 
-  /** The offset behind its last byte. */
+  /** The exclusive end offset. */
   public int end() {
     return offset + length;
   }
@@ -56,7 +56,7 @@ public final class ByteRange {
     return Bytes.compare(buffer, offset, length, other.buffer, other.offset, other.length);
   }
 
-  /** A copy. */
+  /** Copies the bytes into a new array. */
   public byte[] toArray() {
     byte[] bytes = new byte[length];
     buffer.get(offset, bytes);

@@ -1,6 +1,6 @@
 package io.apexkv.kernel.wire;
 
-/** The 128 bits that name a cluster in the header of every frame between servers. */
+/** The 128-bit cluster id in the header of every peer frame. */
 public interface ClusterBits {
 
   /** The first 64 bits. */
@@ -9,7 +9,7 @@ public interface ClusterBits {
   /** The last 64 bits. */
   long low();
 
-  /** As people read them: 32 hexadecimal digits. */
+  /** Formats an id as 32 hexadecimal digits. */
   static String text(long high, long low) {
     return hex(high) + hex(low);
   }

@@ -1,8 +1,8 @@
 package io.apexkv.kernel.wire;
 
 /**
- * The levels of a cluster. No server writes or sends what a level adds before the cluster has it:
- * see {@code docs/guides/upgrading.md}.
+ * The feature levels of a cluster, for rolling upgrades. No server writes or sends a level's
+ * formats before the cluster has reached it: see {@code docs/guides/upgrading.md}.
  */
 public final class ClusterLevel {
 

@@ -6,10 +6,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
 /**
- * Names the keys in which a group keeps what a node's Redis port needs for a while. They are
- * ordinary keys with a time to live, but no scan and no watch shows them. One instance is used
- * again and again, for one group. Below level 2, replicas may run a program that shows such keys
- * and removes no mark.
+ * Builds the internal keys in which a group stores temporary state for the Redis port. They are
+ * ordinary keys with a TTL, but hidden from scans and watches. An instance is reusable, for one
+ * group. Below level 2, replicas may run a release that shows these keys and removes no mark.
  *
  * <pre>
  *   FF FF "apexkv" FF 00 FF 00 · a hash tag of the group, such as {00a7} · kind u8 · id u64
@@ -23,7 +22,7 @@ public final class HiddenKeys {
   /** Kind: an empty value that any change of one other key removes. See {@link #markOf}. */
   public static final int MARK = 2;
 
-  /** Kind: where a SCAN of Redis goes on. */
+  /** Kind: the position at which a Redis SCAN resumes. */
   public static final int CURSOR = 3;
 
   /** Bytes that all hidden keys begin with. */
@@ -40,7 +39,7 @@ public final class HiddenKeys {
   private final ByteBuffer key = ByteBuffer.allocate(BYTES).put(0, prefix(), 0, PREFIX_BYTES);
 
   /**
-   * The names in a group. Their tag is the lowest one that leads there.
+   * Builds keys for a group, with the lowest hash tag that maps to it.
    *
    * @throws IllegalArgumentException if no partition belongs to the group
    */
@@ -61,7 +60,7 @@ public final class HiddenKeys {
   }
 
   /** The lowest key above all hidden ones, in a new buffer. */
-  public static ByteBuffer behind() {
+  public static ByteBuffer prefixEnd() {
     return prefix().putInt(8, PREFIX_TAIL + 1);
   }
 
@@ -77,7 +76,7 @@ public final class HiddenKeys {
     return buffer.getLong(offset + ID);
   }
 
-  /** A key. It fills the buffer, which is valid until the next call. */
+  /** Builds a hidden key. It fills the buffer, which is valid until the next call. */
   public ByteBuffer name(int kind, long id) {
     return key.put(ID - 1, (byte) kind).putLong(ID, id);
   }

@@ -24,31 +24,31 @@ public final class LongTxn {
   /** Bytes of the payload. */
   public static final int BYTES = CLAUSES_BYTES + Integer.BYTES;
 
-  /** Most parts. */
-  public static final int MOST_PARTS = 1024;
+  /** The maximum number of parts. */
+  public static final int MAX_PARTS = 1024;
 
-  /** Most clauses. */
-  public static final int MOST_CLAUSES = 1 << 18;
+  /** The maximum number of clauses. */
+  public static final int MAX_CLAUSES = 1 << 18;
 
-  /** Most bytes of the clauses. */
-  public static final int MOST_CLAUSES_BYTES = 16 << 20;
+  /** The maximum total size of the clauses. */
+  public static final int MAX_CLAUSES_BYTES = 16 << 20;
 
-  /** Most bytes of all items that its operations make, and of its results. */
-  public static final int MOST_MADE_BYTES = 24 << 20;
+  /** The maximum total size of the items written and the results. */
+  public static final int MAX_OUTPUT_BYTES = 24 << 20;
 
-  /** A time to live for parts, in ms. Those of results have it. */
+  /** The TTL of parts in ms, which parts with results always get. */
   public static final long PART_MILLIS = 60_000;
 
   /** Status of RESULTS: nothing was changed, because it needs more padding. */
-  public static final int NEEDS_ROOM = 16;
+  public static final int NEEDS_PADDING = 16;
 
   /** Status of RESULTS: it ran. Its results are in the next parts, whose number u32 follows. */
   public static final int RESULTS_IN_PARTS = 17;
 
   private LongTxn() {}
 
-  /** The bytes of parts that pay for an item of so many bytes, with its place in all tables. */
-  public static long roomOf(long itemBytes) {
+  /** The part bytes needed to store an item of this size, including index overhead. */
+  public static long partBytesFor(long itemBytes) {
     return itemBytes + itemBytes / 4 + 64;
   }
 
@@ -64,7 +64,7 @@ public final class LongTxn {
     }
     int parts = frame.getInt(payload + PARTS);
     int bytes = frame.getInt(payload + CLAUSES_BYTES);
-    return parts >= 1 && parts <= MOST_PARTS && bytes >= 0 && bytes <= MOST_CLAUSES_BYTES
+    return parts >= 1 && parts <= MAX_PARTS && bytes >= 0 && bytes <= MAX_CLAUSES_BYTES
         ? null
         : "TOO_LARGE: a LONG_TXN has 1 to 1024 parts, and at most 16 MiB of clauses";
   }

@@ -1,11 +1,11 @@
 package io.apexkv.kernel.wire;
 
 /**
- * The answers of a keyspace with history. With any status but {@link #OK}, nothing has changed.
+ * The wire format of an MVCC keyspace's answers. With any status but {@link #OK}, nothing changed.
  *
  * <pre>
- *   RESULTS   status u8 · revision u64 · floor u64 · number i64 · marks (u32 each)
- *   ROWS      status u8 · revision u64 · floor u64 · number i64 · position u32 · rows
+ *   RESULTS   status u8 · revision u64 · compact revision u64 · number i64 · marks (u32 each)
+ *   ROWS      status u8 · revision u64 · compact revision u64 · number i64 · position u32 · rows
  * </pre>
  */
 public final class RevisionAnswer {
@@ -23,10 +23,10 @@ public final class RevisionAnswer {
   public static final int NO_KEY = 10;
 
   public static final int REVISION_AT = 1;
-  public static final int FLOOR_AT = 9;
+  public static final int COMPACT_REVISION_AT = 9;
   public static final int NUMBER_AT = 17;
 
-  /** A transaction has one for each step that ran: an IF's branch, else the changes so far. */
+  /** A transaction has one mark per executed step: an IF's branch, else the change count so far. */
   public static final int MARKS_AT = 25;
 
   public static final int POSITION_AT = 25;

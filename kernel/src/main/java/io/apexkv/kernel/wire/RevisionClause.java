@@ -3,15 +3,15 @@ package io.apexkv.kernel.wire;
 import java.nio.ByteBuffer;
 
 /**
- * One request to a keyspace with history, or one step of its transaction. All have one form, and
- * {@code docs/reference/history-format.md} tells which fields each kind uses.
+ * A reusable view of one request to an MVCC keyspace, or one step of its transaction. All kinds
+ * share one layout; {@code docs/reference/history-format.md} lists the fields that each uses.
  *
  * <pre>
  *   kind u8 · options u8 · number i64 · position u32 · amount i64 · key · end · body
  * </pre>
  *
- * <p>It names the keys from {@code key} on and below {@code end}. As in etcd, an empty end means
- * that key alone, and a single byte 0 means no end. One instance is used again and again.
+ * <p>It covers the keys in {@code [key, end)}. As in etcd, an empty end means that key alone, and a
+ * single byte 0 means no upper bound.
  */
 public final class RevisionClause {
 
@@ -34,7 +34,7 @@ public final class RevisionClause {
   public static final int RENEW = 0x17;
   public static final int REVOKE = 0x18;
 
-  // Steps of a transaction. An IF has comparisons, steps, ELSE, steps and END behind it.
+  // Steps of a transaction. An IF is followed by comparisons, steps, ELSE, steps and END.
   public static final int IF = 0x20;
   public static final int ELSE = 0x21;
   public static final int END = 0x22;
@@ -42,7 +42,7 @@ public final class RevisionClause {
   public static final int DELETE = 0x24;
   public static final int READ = 0x25;
 
-  // Comparisons. Their options are a sum of the orders for which they hold.
+  // Comparisons. Their options are a bit mask of LESS, EQUAL and GREATER.
   public static final int HAS_WRITES = 0x26;
   public static final int HAS_CREATED = 0x27;
   public static final int HAS_REVISION = 0x28;
@@ -52,7 +52,9 @@ public final class RevisionClause {
   public static final int EQUAL = 2;
   public static final int GREATER = 4;
 
-  /** Option of RANGE and CHANGES: it goes on with a read, which a compaction lets finish. */
+  /**
+   * Option of RANGE and CHANGES: continues an earlier read, which may finish despite a compaction.
+   */
   public static final int BEGUN = 1;
 
   /** Option of RANGE: with values. Of CHANGES: with previous versions. Of LEASE: with its keys. */
@@ -70,16 +72,16 @@ public final class RevisionClause {
   /** Option of PUT: the key must exist, and keeps its value. */
   public static final int KEEPS_VALUE = 1;
 
-  /** The same for its lease. */
+  /** Option of PUT: the key must exist, and keeps its lease. */
   public static final int KEEPS_LEASE = 2;
 
-  /** The position behind all changes of a revision. */
+  /** The position after all changes of a revision. */
   public static final int WHOLE = Integer.MAX_VALUE;
 
   /** Bytes of a clause besides those of its three strings. */
   public static final int FIXED_BYTES = 34;
 
-  /** Where a clause has its position. */
+  /** The offset of the position field. */
   public static final int POSITION_AT = 10;
 
   private static final int NUMBER_AT = 2;
@@ -102,7 +104,7 @@ public final class RevisionClause {
         && body.setString(buffer, end.end(), limit);
   }
 
-  /** Points at the step that begins after so many bytes of a body; false if there is none. */
+  /** Points at the step at offset {@code doneBytes} of a body; false if there is none. */
   public boolean setIn(ByteRange steps, int doneBytes) {
     return set(steps.buffer(), steps.offset() + doneBytes, steps.end());
   }
@@ -128,7 +130,7 @@ public final class RevisionClause {
     return key.buffer().getLong(at + NUMBER_AT);
   }
 
-  /** So many changes of that revision come before. */
+  /** The number of preceding changes in the revision. */
   public int position() {
     return key.buffer().getInt(at + POSITION_AT);
   }
@@ -138,8 +140,8 @@ public final class RevisionClause {
     return key.buffer().getLong(at + AMOUNT_AT);
   }
 
-  /** Lets a CHANGES go on at a later revision. */
-  public void goOnAt(long revision) {
+  /** Makes a CHANGES request resume at a later revision. */
+  public void resumeAt(long revision) {
     key.buffer().put(at + 1, (byte) ((options() & DETAILS) | BEGUN));
     key.buffer().putLong(at + NUMBER_AT, revision).putInt(at + POSITION_AT, 0);
   }
@@ -169,7 +171,7 @@ public final class RevisionClause {
     return end.length() == 1 && end.buffer().get(end.offset()) == 0;
   }
 
-  /** Whether it names a key. */
+  /** Whether the clause's range contains a key. */
   public boolean covers(ByteRange other) {
     int order = other.compare(key);
     return isOneKey() ? order == 0 : order >= 0 && (isEndless() || other.compare(end) < 0);

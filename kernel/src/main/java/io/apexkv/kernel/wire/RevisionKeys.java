@@ -3,21 +3,21 @@ package io.apexkv.kernel.wire;
 import java.nio.ByteBuffer;
 
 /**
- * The keys under which group 1 stores all keyspaces with history. Only their own commands reach
- * them. They begin with {@code FF FF "apexkv" FF 00 FF 01}, and an <i>area</i> u8.
+ * The reserved key range in which group 1 stores all MVCC keyspaces. Only MVCC commands can access
+ * it. Its keys begin with {@code FF FF "apexkv" FF 00 FF 01}, and an <i>area</i> u8.
  */
 public final class RevisionKeys {
 
-  /** The group that has them. */
+  /** The group that stores the MVCC keyspaces. */
   public static final long GROUP = 1;
 
-  /** Bytes that all of them begin with. */
+  /** The length of the reserved prefix. */
   public static final int PREFIX_BYTES = 12;
 
   /** The items of this area and of higher ones never leave memory. */
   public static final int FIRST_RESIDENT_AREA = 0x10;
 
-  /** The error for a request that names one. */
+  /** The error for a request that names a reserved key. */
   static final String REFUSAL =
       "MALFORMED: keys that begin with FF FF 'apexkv' FF 00 FF 01 are reserved; choose another";
 
@@ -26,24 +26,24 @@ public final class RevisionKeys {
 
   private RevisionKeys() {}
 
-  /** The lowest such key, in a new buffer. */
+  /** The lowest reserved key, in a new buffer. */
   public static ByteBuffer prefix() {
     return ByteBuffer.allocate(PREFIX_BYTES).putLong(0, PREFIX_HEAD).putInt(8, PREFIX_TAIL);
   }
 
-  /** The lowest key above all of them, in a new buffer. */
-  public static ByteBuffer behind() {
+  /** The lowest key above the reserved range, in a new buffer. */
+  public static ByteBuffer prefixEnd() {
     return prefix().putInt(8, PREFIX_TAIL + 1);
   }
 
-  /** Whether the key in this range is one. */
+  /** Whether a key is in the reserved range. */
   public static boolean isReserved(ByteBuffer buffer, int offset, int length) {
     return length >= PREFIX_BYTES
         && buffer.getLong(offset) == PREFIX_HEAD
         && buffer.getInt(offset + 8) == PREFIX_TAIL;
   }
 
-  /** Whether it is one that never leaves memory. */
+  /** Whether a key is reserved and always stays in memory. */
   public static boolean isResident(ByteBuffer buffer, int offset, int length) {
     return isReserved(buffer, offset, length - 1)
         && buffer.get(offset + PREFIX_BYTES) >= FIRST_RESIDENT_AREA;

@@ -4,42 +4,44 @@ import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
 
 /**
- * A parsed payload of HISTORY_READ or HISTORY_WRITE. One instance is used again and again.
+ * A reusable parser for requests to MVCC keyspaces: HISTORY_READ and HISTORY_WRITE.
  *
  * <pre>
  *   keyspace u32 · owner u32 · a {@link RevisionClause}
  * </pre>
  *
- * <p>A request with an owner other than 0 knows only the leases that this owner was granted.
+ * <p>A request with a nonzero owner sees only the leases granted to that owner.
  */
 public final class RevisionRequest {
 
   public static final int OWNER_AT = 4;
   public static final int CLAUSE_AT = 8;
 
-  /** The ids of quorum keyspaces are lower, so a right can name either kind. */
+  /**
+   * The lowest MVCC keyspace id. Quorum keyspaces have lower ids, so a grant can name either kind.
+   */
   public static final int FIRST_KEYSPACE = 1 << 24;
 
-  public static final int MOST_KEYSPACES = 32;
+  public static final int MAX_KEYSPACES = 32;
 
-  /** Its item has up to a KiB besides. */
-  public static final int MOST_KEY_BYTES = 3072;
+  /** The longest user key. Its stored form adds up to 1 KiB. */
+  public static final int MAX_KEY_BYTES = 3072;
 
   /** Enough for etcd's 128 comparisons, and as many operations in each branch. */
-  public static final int MOST_STEPS = 512;
+  public static final int MAX_STEPS = 512;
 
-  /** Of IFs within each other. */
-  public static final int MOST_DEPTH = 63;
+  /** The maximum nesting depth of IFs. */
+  public static final int MAX_DEPTH = 63;
 
-  /** That of etcd. */
-  public static final long MOST_LEASE_MILLIS = 9_000_000_000_000L;
+  /** etcd's maximum lease TTL. */
+  public static final long MAX_LEASE_MILLIS = 9_000_000_000_000L;
 
-  /** For a change. A client takes a longer silence for a fault. */
-  public static final long MOST_WAIT_MILLIS = 1000;
+  /** The longest wait for a change. Clients treat a longer silence as a failure. */
+  public static final long MAX_WAIT_MILLIS = 1000;
 
-  private static final long MOST_GRACE_MILLIS = 3_600_000;
-  private static final long MOST_LOADED_NUMBER = 1L << 60;
-  private static final int MOST_NAME_BYTES = 32;
+  private static final long MAX_GRACE_MILLIS = 3_600_000;
+  private static final long MAX_LOADED_NUMBER = 1L << 60;
+  private static final int MAX_NAME_BYTES = 32;
   private static final int ALL_OPTIONS = 7;
 
   private final RevisionClause clause = new RevisionClause();
@@ -47,13 +49,13 @@ public final class RevisionRequest {
   private final RevisionRow row = new RevisionRow();
   private int keyspace;
   private int owner;
-  private int mostValueBytes;
+  private int maxMvccValueBytes;
 
   /** Nothing is parsed yet. */
   public RevisionRequest() {}
 
-  /** The longest value, if other keyspaces have this one. */
-  public static int mostValueBytes(int maxValueBytes) {
+  /** The value size limit of MVCC keyspaces, given the limit of other keyspaces. */
+  public static int maxMvccValueBytes(int maxValueBytes) {
     return maxValueBytes + maxValueBytes / 2;
   }
 
@@ -74,16 +76,16 @@ public final class RevisionRequest {
   }
 
   /**
-   * The same for a client's payload.
+   * Points at a client's payload, and validates it.
    *
-   * @param maxValueBytes the longest value of other keyspaces
-   * @return null if it is well formed, else the whole message of an error for the client
+   * @param maxValueBytes the value size limit of other keyspaces
+   * @return null if it is well formed, else the complete error message for the client
    */
   public @Nullable String parse(
       int command, ByteBuffer buffer, int offset, int length, int maxValueBytes) {
-    int mostBytes = 2 * maxValueBytes + Operation.MAX_KEY_BYTES;
-    if (length > mostBytes) {
-      return tooLarge("a request", mostBytes, length);
+    int maxBytes = 2 * maxValueBytes + Operation.MAX_KEY_BYTES;
+    if (length > maxBytes) {
+      return tooLarge("a request", maxBytes, length);
     }
     if (!set(buffer, offset, length)) {
       return "MALFORMED: the payload is keyspace, owner and one whole clause";
@@ -92,7 +94,7 @@ public final class RevisionRequest {
         command == ClientCommand.HISTORY_READ
             ? clause.kind() >= RevisionClause.LIST && clause.kind() <= RevisionClause.LEASES
             : clause.kind() >= RevisionClause.CREATE && clause.kind() <= RevisionClause.REVOKE;
-    mostValueBytes = mostValueBytes(maxValueBytes);
+    maxMvccValueBytes = maxMvccValueBytes(maxValueBytes);
     String problem = problemOfFields(clause, isKnown);
     return problem == null ? problemOfKind() : problem;
   }
@@ -109,14 +111,14 @@ public final class RevisionRequest {
     return clause;
   }
 
-  /** A bound may be one byte longer than a key, so that it can be the first behind any. */
+  /** A bound may be one byte longer than a key, so that it can be any key's immediate successor. */
   private static @Nullable String problemOfFields(RevisionClause of, boolean isKnown) {
     if (!isKnown || of.options() > ALL_OPTIONS) {
       return "UNSUPPORTED: no clause here has kind " + of.kind() + " and options " + of.options();
     }
     int bytes = Math.max(of.key().length(), of.end().length());
-    if (bytes > MOST_KEY_BYTES + 1) {
-      return tooLarge("a key", MOST_KEY_BYTES, bytes);
+    if (bytes > MAX_KEY_BYTES + 1) {
+      return tooLarge("a key", MAX_KEY_BYTES, bytes);
     }
     return unless(of.position() >= 0 && of.amount() >= 0, "position and amount are 0 or more");
   }
@@ -129,15 +131,15 @@ public final class RevisionRequest {
       case RevisionClause.LOAD -> problemOfRows();
       case RevisionClause.CREATE ->
           unless(
-              isName(clause.key()) && amount <= MOST_GRACE_MILLIS,
+              isName(clause.key()) && amount <= MAX_GRACE_MILLIS,
               "a name has 1 to 32 letters, digits, '-' and '_', and the grace is at most an hour");
       case RevisionClause.OPEN -> unless(isLoadable(number), "a revision is 1 to 2^60");
       case RevisionClause.GRANT ->
-          unless(amount > 0 && amount <= MOST_LEASE_MILLIS, "a lease lives 1 ms to 285 years");
+          unless(amount > 0 && amount <= MAX_LEASE_MILLIS, "a lease lives 1 ms to 285 years");
       case RevisionClause.RANGE -> unless(number >= 0, "a revision is 0 or more");
       case RevisionClause.CHANGES ->
           unless(
-              number > 0 && amount <= MOST_WAIT_MILLIS,
+              number > 0 && amount <= MAX_WAIT_MILLIS,
               "changes begin at revision 1 or later, and are awaited for at most 1000 ms");
       default -> null;
     };
@@ -177,7 +179,7 @@ public final class RevisionRequest {
         depth--;
         elses >>>= 1;
       }
-      if (count > MOST_STEPS || depth > MOST_DEPTH) {
+      if (count > MAX_STEPS || depth > MAX_DEPTH) {
         return ErrorCause.TOO_MANY_STEPS.message();
       }
       mayCompare = kind == RevisionClause.IF || step.compares();
@@ -201,16 +203,16 @@ public final class RevisionRequest {
   }
 
   private @Nullable String problemOfPut(ByteRange key, ByteRange value) {
-    if (key.length() > MOST_KEY_BYTES) {
-      return tooLarge("a key", MOST_KEY_BYTES, key.length());
+    if (key.length() > MAX_KEY_BYTES) {
+      return tooLarge("a key", MAX_KEY_BYTES, key.length());
     }
-    return value.length() > mostValueBytes
-        ? tooLarge("a value", mostValueBytes, value.length())
+    return value.length() > maxMvccValueBytes
+        ? tooLarge("a value", maxMvccValueBytes, value.length())
         : unless(!key.isEmpty(), "a key has at least one byte");
   }
 
   private static boolean isLoadable(long number) {
-    return number > 0 && number <= MOST_LOADED_NUMBER;
+    return number > 0 && number <= MAX_LOADED_NUMBER;
   }
 
   private static boolean isName(ByteRange name) {
@@ -220,14 +222,14 @@ public final class RevisionRequest {
         return false;
       }
     }
-    return !name.isEmpty() && name.length() <= MOST_NAME_BYTES;
+    return !name.isEmpty() && name.length() <= MAX_NAME_BYTES;
   }
 
   private static @Nullable String unless(boolean holds, String rule) {
     return holds ? null : "MALFORMED: " + rule;
   }
 
-  private static String tooLarge(String what, int mostBytes, int bytes) {
-    return "TOO_LARGE: " + what + " has at most " + mostBytes + " bytes, this one has " + bytes;
+  private static String tooLarge(String what, int maxBytes, int bytes) {
+    return "TOO_LARGE: " + what + " has at most " + maxBytes + " bytes, this one has " + bytes;
   }
 }

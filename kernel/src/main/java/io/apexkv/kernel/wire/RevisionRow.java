@@ -1,8 +1,7 @@
 package io.apexkv.kernel.wire;
 
 /**
- * One row of an answer from a keyspace with history, or of a LOAD. One instance is used again and
- * again.
+ * A reusable view of one row in an MVCC keyspace's answer, or in a LOAD.
  *
  * <pre>
  *   kind u8 · four numbers i64 · key · value
@@ -10,22 +9,22 @@ package io.apexkv.kernel.wire;
  */
 public final class RevisionRow {
 
-  /** Its numbers: revision, created, writes (0 for a deletion), lease. */
+  /** A version of a key. Its numbers: revision, created, writes (0 for a deletion), lease. */
   public static final int VERSION = 1;
 
-  /** The same, for what the next row has replaced. */
+  /** Like {@link #VERSION}, for the version that the next row replaced. */
   public static final int PREVIOUS = 2;
 
   /** The last row, if more follow: the key or the lease's id from which to ask again. */
   public static final int REST = 3;
 
-  /** Its numbers: id, time to live, time left. */
+  /** A lease. Its numbers: id, TTL, remaining time. */
   public static final int LEASE = 4;
 
-  /** A key of that lease. */
+  /** A key attached to the preceding lease. */
   public static final int MEMBER = 5;
 
-  /** Its key is a name. Its numbers: id, 1 while it is loaded, and in STATUS keys and bytes. */
+  /** A keyspace, keyed by name. Its numbers: id, 1 while loading, and in STATUS keys and bytes. */
   public static final int KEYSPACE = 6;
 
   /** Bytes of a row besides those of key and value. */
@@ -40,7 +39,7 @@ public final class RevisionRow {
   /** Nothing is parsed yet. */
   public RevisionRow() {}
 
-  /** Points at the row that begins after so many bytes; false if there is no whole one. */
+  /** Points at the row at offset {@code doneBytes}; false if there is no complete row. */
   public boolean setIn(ByteRange rows, int doneBytes) {
     at = rows.offset() + doneBytes;
     return key.setString(rows.buffer(), at + KEY_AT, rows.end())
@@ -55,7 +54,7 @@ public final class RevisionRow {
     return key.buffer().get(at);
   }
 
-  /** One of the four, from 0. */
+  /** One of the row's four numbers, indexed from 0. */
   public long number(int which) {
     return key.buffer().getLong(at + 1 + which * Long.BYTES);
   }

@@ -4,10 +4,10 @@ import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
 
 /**
- * The body of STATE_WANTED: the sender's replica of a group has lost its state.
+ * The body of STATE_WANTED: a snapshot request from a replica that has lost its state.
  *
- * @param index of the entry that a snapshot has to cover
- * @param term of that entry in the sender's log
+ * @param index the entry that the snapshot has to cover
+ * @param term that entry's term in the sender's log
  * @param isCommitted whether the sender knows that the entry is committed
  */
 public record StateWanted(long group, long index, long term, boolean isCommitted) {
@@ -24,7 +24,7 @@ public record StateWanted(long group, long index, long term, boolean isCommitted
     buffer.putLong(body + 24, isCommitted ? 1 : 0);
   }
 
-  /** Returns null if the body is none that a replica in {@code senderTerm} may send. */
+  /** Decodes a body; null if it is invalid for a replica in {@code senderTerm}. */
   public static @Nullable StateWanted decode(
       ByteBuffer buffer, int body, int length, long senderTerm) {
     if (length != BYTES) {

@@ -3,7 +3,7 @@ package io.apexkv.kernel.wire;
 import java.nio.ByteBuffer;
 
 /**
- * The bodies with which a replica gets back entries that damage took from its log:
+ * The peer messages with which a replica fetches log entries that it lost to corruption:
  *
  * <pre>
  * WANT_ENTRIES     firstIndex u64 · term u64 (of that entry)
@@ -30,12 +30,12 @@ public final class WantedEntries {
     return buffer.getLong(body);
   }
 
-  /** Of a request. */
+  /** The term field of a request. */
   public static long term(ByteBuffer buffer, int body) {
     return buffer.getLong(body + 8);
   }
 
-  /** Of an answer. */
+  /** The entry count of an answer. */
   public static int count(ByteBuffer buffer, int body) {
     return buffer.getInt(body + 8);
   }

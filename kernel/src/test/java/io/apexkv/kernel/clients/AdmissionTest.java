@@ -57,8 +57,8 @@ final class AdmissionTest {
   @Test
   void oneSlowRequestIsNoQueue() {
     admission.opened(1);
-    assertEquals(Connection.MOST_WINDOW, windowAfter(1, 1, 400));
-    assertEquals(Connection.MOST_WINDOW, windowAfter(1, 1, 2_000));
+    assertEquals(Connection.MAX_WINDOW, windowAfter(1, 1, 400));
+    assertEquals(Connection.MAX_WINDOW, windowAfter(1, 1, 2_000));
   }
 
   @Test

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apexkv.kernel.Identity;
+import io.apexkv.kernel.ClusterIdentity;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.Prng;
@@ -74,7 +74,8 @@ class MapCodecTest {
       ByteBuffer bytes = MapCodec.encode(change);
       assertEquals(change, MapCodec.decodeChange(bytes, 0, bytes.capacity()));
     }
-    ClusterMap risen = moving().withLevel(2).with(Identity.NONE.renewed(-1, 3).renewed(12, 300));
+    ClusterMap risen =
+        moving().withLevel(2).with(ClusterIdentity.NONE.renewed(-1, 3).renewed(12, 300));
     MapReport report = new MapReport(77, 300, List.of(1, 301), risen, OPINIONS, 3);
     ByteBuffer bytes = MapCodec.encode(report);
     assertEquals(report, MapCodec.decodeReport(bytes, 0, bytes.capacity()));

@@ -474,6 +474,6 @@ final class MvccModelTest {
 
   /** Keys ascend with their numbers. One has the maximum length. */
   private static String key(int number) {
-    return (10_000 + number) + "\377".repeat(number == 9 ? RevisionRequest.MOST_KEY_BYTES - 5 : 0);
+    return (10_000 + number) + "\377".repeat(number == 9 ? RevisionRequest.MAX_KEY_BYTES - 5 : 0);
   }
 }

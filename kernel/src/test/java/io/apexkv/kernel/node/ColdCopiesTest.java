@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.FileId;
-import io.apexkv.kernel.Spilling;
+import io.apexkv.kernel.MemtableFlushPolicy;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.Holding;
 import io.apexkv.kernel.map.MapChange;
@@ -29,7 +29,7 @@ final class ColdCopiesTest {
   private final MiniKeyspace carts;
 
   ColdCopiesTest() {
-    cluster.spill(new Spilling(Spilling.Mode.ALWAYS, 64 << 10));
+    cluster.spill(new MemtableFlushPolicy(MemtableFlushPolicy.Mode.ALWAYS, 64 << 10));
     carts = MiniKeyspace.carts(operator, false);
     write(1, 0, KEYS, "first");
   }
@@ -112,8 +112,8 @@ final class ColdCopiesTest {
           }
         });
     operator.client(2).send(ClientCommand.SCRUB);
-    cluster.await(() -> !damaged.kernel.repairs().isWhole(), "the damage is found");
-    cluster.await(() -> damaged.kernel.repairs().isWhole(), "the end of the refill");
+    cluster.await(() -> !damaged.kernel.repairs().isHealthy(), "the damage is found");
+    cluster.await(() -> damaged.kernel.repairs().isHealthy(), "the end of the refill");
     assertAllHave();
   }
 

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.FileId;
-import io.apexkv.kernel.Spilling;
+import io.apexkv.kernel.MemtableFlushPolicy;
 import io.apexkv.kernel.node.MiniClient.Payload;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
@@ -32,8 +32,8 @@ final class ColdExpiryTest {
     client = MiniClient.ordered(cluster, cluster.elect(1), ++connections);
   }
 
-  private static Spilling spilling(long memtableBytes) {
-    return new Spilling(Spilling.Mode.ALWAYS, memtableBytes);
+  private static MemtableFlushPolicy spilling(long memtableBytes) {
+    return new MemtableFlushPolicy(MemtableFlushPolicy.Mode.ALWAYS, memtableBytes);
   }
 
   private void run(String transaction) {

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Limits;
-import io.apexkv.kernel.Spilling;
+import io.apexkv.kernel.MemtableFlushPolicy;
 import io.apexkv.kernel.kit.Configs;
 import io.apexkv.kernel.node.MiniClient.Payload;
 import io.apexkv.kernel.store.EngineFactory;
@@ -26,14 +26,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Keys that have left memory behave as all others do. */
 final class ColdKeysTest {
-  private static final Spilling EARLY = new Spilling(Spilling.Mode.ALWAYS, 16 << 10);
+  private static final MemtableFlushPolicy EARLY =
+      new MemtableFlushPolicy(MemtableFlushPolicy.Mode.ALWAYS, 16 << 10);
 
   private final Map<String, String> model = new TreeMap<>();
   private MiniCluster cluster = new MiniCluster(1, 1);
   private MiniClient client = MiniClient.ordered(cluster, cluster.server(1), 1);
   private int connections = 1;
 
-  private void start(int servers, Limits limits, Spilling spilling) {
+  private void start(int servers, Limits limits, MemtableFlushPolicy spilling) {
     cluster = new MiniCluster(servers, 1, limits);
     cluster.spill(spilling);
     connect();
@@ -87,7 +88,7 @@ final class ColdKeysTest {
   @ParameterizedTest
   @CsvSource({"6000, 1, 3", "300, 1, 8000", "600, 900, 600"})
   void anyMixOfWritesAndRestartsLeavesWhatAMapWouldHave(int keys, int keyBytes, int valueBytes) {
-    start(1, Configs.SMALL, new Spilling(Spilling.Mode.ALWAYS, 64 << 10));
+    start(1, Configs.SMALL, new MemtableFlushPolicy(MemtableFlushPolicy.Mode.ALWAYS, 64 << 10));
     Random random = new Random(keys);
     for (int step = 1; step <= 3 * keys; step++) {
       String key = "k".repeat(keyBytes) + random.nextInt(keys);
@@ -128,7 +129,7 @@ final class ColdKeysTest {
   @Test
   void aPageWithoutValuesHasManyKeysButEndsAfterSomeBlocks() {
     cluster = new MiniCluster(1, 1, Configs.SMALL, EngineFactory.MEMORY, 1 << 20, 64);
-    cluster.spill(new Spilling(Spilling.Mode.ALWAYS, 4 << 20));
+    cluster.spill(new MemtableFlushPolicy(MemtableFlushPolicy.Mode.ALWAYS, 4 << 20));
     connect();
     for (int i = 0; i < 1600; i++) {
       write("k" + (1000 + i), "v".repeat(3000));
@@ -148,7 +149,7 @@ final class ColdKeysTest {
 
   @Test
   void scansThatReadFromSeveralRunsHaveThemMerged() {
-    start(1, Configs.SMALL, new Spilling(Spilling.Mode.ALWAYS, 1 << 20));
+    start(1, Configs.SMALL, new MemtableFlushPolicy(MemtableFlushPolicy.Mode.ALWAYS, 1 << 20));
     MiniServer server = cluster.server(1);
     for (int i = 0; server.traced("SPILLED") < 4; i++) {
       write("k" + (1000 + i * 7919 % 9000), "v".repeat(3000));

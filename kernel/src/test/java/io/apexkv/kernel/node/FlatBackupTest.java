@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.FileId;
-import io.apexkv.kernel.Spilling;
+import io.apexkv.kernel.MemtableFlushPolicy;
 import io.apexkv.kernel.base.Crc;
 import io.apexkv.kernel.node.MiniClient.Payload;
 import io.apexkv.kernel.store.Items;
@@ -38,7 +38,7 @@ final class FlatBackupTest {
   private final Random random = new Random(1);
 
   FlatBackupTest() {
-    cluster.spill(new Spilling(Spilling.Mode.ALWAYS, 16 << 10));
+    cluster.spill(new MemtableFlushPolicy(MemtableFlushPolicy.Mode.ALWAYS, 16 << 10));
     client = MiniClient.ordered(cluster, cluster.elect(1), 1);
     for (int i = 0; i < 600; i++) {
       write();

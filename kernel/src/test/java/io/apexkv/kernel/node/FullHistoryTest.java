@@ -2,7 +2,7 @@ package io.apexkv.kernel.node;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apexkv.kernel.Spilling;
+import io.apexkv.kernel.MemtableFlushPolicy;
 import io.apexkv.kernel.kit.Configs;
 import io.apexkv.kernel.wire.RevisionClause;
 import org.junit.jupiter.api.Tag;
@@ -31,7 +31,8 @@ final class FullHistoryTest {
   })
   void valuesAreTakenAgain(String way, int keyBytes, int valueBytes, long memtableKibibytes) {
     cluster.server(1).diskBytes = 6 << 20;
-    cluster.spill(new Spilling(Spilling.Mode.ALWAYS, memtableKibibytes << 10));
+    cluster.spill(
+        new MemtableFlushPolicy(MemtableFlushPolicy.Mode.ALWAYS, memtableKibibytes << 10));
     MiniHistory history = new MiniHistory(cluster, 100);
     long lease =
         way.equals("revoke")

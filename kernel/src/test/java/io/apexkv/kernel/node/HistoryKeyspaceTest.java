@@ -13,7 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apexkv.kernel.Spilling;
+import io.apexkv.kernel.MemtableFlushPolicy;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.node.MiniClient.Payload;
 import io.apexkv.kernel.node.MiniHistory.Row;
@@ -46,7 +46,7 @@ final class HistoryKeyspaceTest {
   private final MiniHistory history = start(cluster);
 
   private static MiniHistory start(MiniCluster cluster) {
-    cluster.spill(new Spilling(Spilling.Mode.ALWAYS, 32 << 10));
+    cluster.spill(new MemtableFlushPolicy(MemtableFlushPolicy.Mode.ALWAYS, 32 << 10));
     return new MiniHistory(cluster, GRACE_MILLIS);
   }
 
@@ -216,7 +216,8 @@ final class HistoryKeyspaceTest {
   @Test
   void aPageEndsAmongManyFreedKeysAndADeletionPassesThem() {
     fill(200, 0);
-    cluster.spill(Spilling.ALWAYS); // it has tables now, and keeps what follows in memory
+    cluster.spill(
+        MemtableFlushPolicy.ALWAYS); // it has tables now, and keeps what follows in memory
     history.connect(cluster.elect(1));
     for (int i = 0; i < 100; i++) {
       history.write(put("a".repeat(3000) + i, "", 0));
@@ -298,7 +299,7 @@ final class HistoryKeyspaceTest {
 
   @Test
   void theLongestKeyAndValueFitAndLongerOnesAreRefused() {
-    String key = "k".repeat(RevisionRequest.MOST_KEY_BYTES);
+    String key = "k".repeat(RevisionRequest.MAX_KEY_BYTES);
     String value = "v".repeat(12 << 10);
     long lease = grant(60_000);
     for (int i = 0; i < 8; i++) {

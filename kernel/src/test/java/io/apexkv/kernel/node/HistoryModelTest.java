@@ -2,7 +2,7 @@ package io.apexkv.kernel.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.apexkv.kernel.Spilling;
+import io.apexkv.kernel.MemtableFlushPolicy;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.kit.Configs;
 import io.apexkv.kernel.node.MiniHistory.Row;
@@ -33,7 +33,7 @@ final class HistoryModelTest {
   @ParameterizedTest
   @ValueSource(longs = {Long.MAX_VALUE, 16 << 10})
   void everyRevisionAboveTheFloorStaysAndAllOthersAreFreed(long memtableBytes) {
-    cluster.spill(new Spilling(Spilling.Mode.ALWAYS, memtableBytes));
+    cluster.spill(new MemtableFlushPolicy(MemtableFlushPolicy.Mode.ALWAYS, memtableBytes));
     MiniHistory history = new MiniHistory(cluster, 20);
     for (int step = 1; step <= 600; step++) {
       long revision = history.write(nextTransaction());

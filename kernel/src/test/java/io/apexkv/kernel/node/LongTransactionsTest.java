@@ -143,7 +143,7 @@ final class LongTransactionsTest {
   @Tag("full")
   void itsPartsPayForItsMemorySoThatNoReplicaStalls() {
     client.send(ClientCommand.LONG_TXN, stage(puts(500, "v"), 0));
-    assertEquals(LongTxn.NEEDS_ROOM, client.frame().get(ClientFrame.HEADER_BYTES));
+    assertEquals(LongTxn.NEEDS_PADDING, client.frame().get(ClientFrame.HEADER_BYTES));
     assertEquals("THEN absent", get("k0"));
     assertNoPartIsLeft();
 
@@ -172,7 +172,7 @@ final class LongTransactionsTest {
     assertTrue(hasRunWithLongResults());
     List<String> longer = puts(500, "v".repeat(20));
     client.send(ClientCommand.LONG_TXN, stage(longer, 10_000));
-    assertEquals(LongTxn.NEEDS_ROOM, client.frame().get(ClientFrame.HEADER_BYTES));
+    assertEquals(LongTxn.NEEDS_PADDING, client.frame().get(ClientFrame.HEADER_BYTES));
   }
 
   @Test

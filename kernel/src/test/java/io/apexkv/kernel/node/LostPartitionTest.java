@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Limits;
-import io.apexkv.kernel.Repairs;
+import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.kit.Configs;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.MapChange;
@@ -135,14 +135,14 @@ final class LostPartitionTest {
     assertTrue(survivor.kernel.view(stuck).isStateLost());
     assertEquals(1, survivor.kernel.repairs().open().stream().filter(this::isParked).count());
     lost.forEach(id -> cluster.restart(cluster.server(id)));
-    cluster.await(() -> survivor.kernel.repairs().isWhole(), "it is repaired");
+    cluster.await(() -> survivor.kernel.repairs().isHealthy(), "it is repaired");
     assertEquals("OK", put(stuck));
     cluster.run(100);
     assertEquals(survivor.digest(stuck), cluster.server(lost.getFirst()).digest(stuck));
     assertEquals(List.of(), parkedOfStuck());
   }
 
-  private boolean isParked(Repairs.Open damage) {
+  private boolean isParked(RepairTracker.Open damage) {
     return damage.place().part() == DamagedPart.PARKED;
   }
 

@@ -50,7 +50,7 @@ final class LostStateTest {
 
   static void save(MiniCluster cluster, MiniServer server, long group) {
     long applied = server.kernel.view(group).appliedIndex();
-    server.kernel.healing().cover(DamagedPart.STATE, group, applied);
+    server.kernel.stateRepair().cover(DamagedPart.STATE, group, applied);
     cluster.await(() -> server.traced("SNAPSHOT_WRITTEN " + group + " " + applied) > 0, "saved");
   }
 
@@ -71,7 +71,7 @@ final class LostStateTest {
   private static void awaitHealed(MiniCluster cluster) {
     for (MiniServer server : cluster.servers) {
       cluster.await(() -> !server.kernel.view(1).isLoading(), "a state on " + server.node);
-      cluster.await(() -> server.kernel.repairs().isWhole(), "no damage on " + server.node);
+      cluster.await(() -> server.kernel.repairs().isHealthy(), "no damage on " + server.node);
     }
     cluster.assertEqualReplicas(1);
     cluster.assertNobodyHalted();
@@ -195,7 +195,7 @@ final class LostStateTest {
     MiniServer leader = cluster.elect(1);
     GroupView view = leader.kernel.view(1);
     long applied = view.appliedIndex();
-    assertTrue(leader.kernel.healing().lose(DamagedPart.STATE, 1, applied));
+    assertTrue(leader.kernel.stateRepair().discardState(DamagedPart.STATE, 1, applied));
     assertNotEquals(Role.LEADER, view.role());
     awaitHealed(cluster);
     assertEquals(1, leader.traced("SNAPSHOT_FETCHED 1"));

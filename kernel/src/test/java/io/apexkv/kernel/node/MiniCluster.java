@@ -2,12 +2,12 @@ package io.apexkv.kernel.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.apexkv.kernel.Claim;
 import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.Config;
+import io.apexkv.kernel.HandshakeClaim;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Member;
-import io.apexkv.kernel.Spilling;
+import io.apexkv.kernel.MemtableFlushPolicy;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.kit.Configs;
 import io.apexkv.kernel.kit.HeapMemory;
@@ -192,13 +192,13 @@ final class MiniCluster {
     if (connected(one, other)) {
       return;
     }
-    List<Claim> claims = List.of(server(one).kernel.claim(), server(other).kernel.claim());
+    List<HandshakeClaim> claims = List.of(server(one).kernel.claim(), server(other).kernel.claim());
     boolean areMade = !server(one).isRelease && !server(other).isRelease;
-    boolean connects = !areMade || claims.get(0).objection(claims.get(1)).isEmpty();
+    boolean connects = !areMade || claims.get(0).rejectionReason(claims.get(1)).isEmpty();
     if (connects) {
       turn(one, other);
     }
-    for (Claim peer : claims) {
+    for (HandshakeClaim peer : claims) {
       Kernel kernel = server(one + other - peer.node()).kernel;
       if (connects) {
         kernel.peerUp(now, peer.node(), peer.bootId());
@@ -272,7 +272,7 @@ final class MiniCluster {
   }
 
   /** Restarts all servers at level 2, with a rule for when keys leave their memory. */
-  void spill(Spilling spilling) {
+  void spill(MemtableFlushPolicy spilling) {
     for (MiniServer server : servers) {
       server.config = server.config.with(spilling);
     }

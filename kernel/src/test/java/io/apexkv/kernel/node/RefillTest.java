@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.FileId;
-import io.apexkv.kernel.Repairs;
+import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.map.Holding;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.map.MapChange;
@@ -39,12 +39,12 @@ final class RefillTest {
     damaged.files.remove(damaged.kernel.snapshots().files().next(Config.LOCAL_GROUP));
     FileId file = SnapshotHarm.FLIPPED.strike(damaged, Config.LOCAL_GROUP);
     cluster.restart(damaged);
-    cluster.await(() -> !damaged.kernel.repairs().isWhole(), "the damage is found");
+    cluster.await(() -> !damaged.kernel.repairs().isHealthy(), "the damage is found");
     return file;
   }
 
   private void awaitRefilled(MiniKeyspace carts) {
-    cluster.await(() -> damaged.kernel.repairs().isWhole(), "the end of the refill");
+    cluster.await(() -> damaged.kernel.repairs().isHealthy(), "the end of the refill");
     carts.awaitEqualCopies();
     cluster.assertNobodyHalted();
   }
@@ -100,7 +100,7 @@ final class RefillTest {
     damaged.diskHeld = true;
     carts.send(operator.client(2), ClientCommand.PUT, "pending", "v");
     cluster.run(10);
-    assertTrue(damaged.kernel.healing().refill());
+    assertTrue(damaged.kernel.stateRepair().refill());
     damaged.diskHeld = false;
     awaitRefilled(carts);
     carts.awaitServed();
@@ -120,7 +120,7 @@ final class RefillTest {
 
     cluster.await(() -> damaged.traced("REPAIR_STUCK " + Config.LOCAL_GROUP) == 2, "both parts");
 
-    assertTrue(damaged.kernel.repairs().open().stream().allMatch(Repairs.Open::isStuck));
+    assertTrue(damaged.kernel.repairs().open().stream().allMatch(RepairTracker.Open::isStuck));
   }
 
   /** Server 1 has refilled "carts", and has lost its copies of the returned keyspace. */
@@ -163,7 +163,7 @@ final class RefillTest {
     MiniKeyspace seen = waitsBesideCarts(1, 3);
     assertEquals("v", seen.get(1, "k"), "another copy answers");
     assertEquals("OK", operator.ask(1, new MapChange.DropKeyspace(seen.row().id())));
-    cluster.await(() -> damaged.kernel.repairs().isWhole(), "the end of the damage");
+    cluster.await(() -> damaged.kernel.repairs().isHealthy(), "the end of the damage");
   }
 
   @Test

@@ -92,7 +92,7 @@ final class RefoundAfterDamageTest {
     write("new", "<new>");
     operator.settle(1);
     for (MiniServer server : cluster.servers) {
-      cluster.await(() -> server.kernel.repairs().isWhole(), "no damage on " + server.node);
+      cluster.await(() -> server.kernel.repairs().isHealthy(), "no damage on " + server.node);
       server.traces.clear();
     }
     cluster.restartAll();

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.AdminOrder;
-import io.apexkv.kernel.Claim;
+import io.apexkv.kernel.HandshakeClaim;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.RecentBoots;
 import io.apexkv.kernel.kit.Configs;
@@ -174,7 +174,7 @@ final class RefoundedNumbersTest {
     cluster.restart(ofLost);
     cluster.await(() -> ofLost.kernel.claim().lineage() != 0, "it knows its cluster");
     cluster.run(10);
-    Claim givenUp = cluster.server(2).kernel.claim();
+    HandshakeClaim givenUp = cluster.server(2).kernel.claim();
     for (int node = 2; node <= 4; node++) {
       cluster.kill(cluster.server(node));
     }
@@ -184,12 +184,13 @@ final class RefoundedNumbersTest {
     cluster.restart(survivor);
     cluster.restart(ofLost);
     assertFalse(cluster.connected(1, 4));
-    Claim own = survivor.kernel.claim();
-    assertEquals("", own.objection(givenUp), "it must hear that it has left");
+    HandshakeClaim own = survivor.kernel.claim();
+    assertEquals("", own.rejectionReason(givenUp), "it must hear that it has left");
     assertEquals(
         "",
-        own.objection(
-            new Claim(4, 1L << 40, 1, own.identity(), 0, List.of(), false, RecentBoots.NONE)));
+        own.rejectionReason(
+            new HandshakeClaim(
+                4, 1L << 40, 1, own.identity(), 0, List.of(), false, RecentBoots.NONE)));
   }
 
   @Test

@@ -72,7 +72,7 @@ final class ScrubTest {
   private void assertHealed(MiniServer server, Consumer<MiniServer> harm) {
     harm.accept(server);
     scrub(server);
-    cluster.await(() -> server.kernel.repairs().isWhole(), "the repair");
+    cluster.await(() -> server.kernel.repairs().isHealthy(), "the repair");
     assertEquals(1, server.kernel.repairs().repairedCount());
     cluster.restart(server);
     cluster.electAll();
@@ -157,7 +157,7 @@ final class ScrubTest {
     cluster.await(() -> follower.kernel.bootId() != 0, "the log is read");
     content(follower, log(1))[40_000] ^= 1;
     cluster.assertEqualReplicas(1);
-    cluster.await(() -> follower.kernel.repairs().isWhole(), "the repair");
+    cluster.await(() -> follower.kernel.repairs().isHealthy(), "the repair");
     assertEquals(1, follower.traced("SNAPSHOT_FETCHED 1"));
   }
 
@@ -171,7 +171,7 @@ final class ScrubTest {
     scrub(leader);
     cluster.await(() -> leader.kernel.repairs().open().getFirst().isStuck(), "it is reported");
     cluster.healAll();
-    cluster.await(() -> leader.kernel.repairs().isWhole(), "the repair");
+    cluster.await(() -> leader.kernel.repairs().isHealthy(), "the repair");
     cluster.assertEqualReplicas(1);
   }
 
@@ -238,7 +238,7 @@ final class ScrubTest {
     alter(follower, 'v');
     alter(leader, 'v');
     scrub(leader);
-    cluster.await(() -> leader.kernel.repairs().isWhole(), "a pass without a dispute");
+    cluster.await(() -> leader.kernel.repairs().isHealthy(), "a pass without a dispute");
   }
 
   @Test

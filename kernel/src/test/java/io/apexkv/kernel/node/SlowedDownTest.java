@@ -115,10 +115,10 @@ final class SlowedDownTest {
       }
       cluster.step();
     }
-    long mostBytes = 2 * SHORT_LOG.logBudgetBytes() + 3L * SHORT_LOG.walSegmentBytes();
+    long maxBytes = 2 * SHORT_LOG.logBudgetBytes() + 3L * SHORT_LOG.walSegmentBytes();
     for (MiniServer server : cluster.servers) {
       long bytes = server.bytesOf(FileId.Kind.WAL);
-      assertTrue(bytes > SHORT_LOG.logBudgetBytes() && bytes <= mostBytes, bytes + " bytes");
+      assertTrue(bytes > SHORT_LOG.logBudgetBytes() && bytes <= maxBytes, bytes + " bytes");
     }
   }
 
@@ -140,13 +140,13 @@ final class SlowedDownTest {
   @ParameterizedTest
   @Tag("full")
   @ValueSource(ints = {4, 16})
-  void aLibraryGetsEachAnswerBeforeItLeavesTheNodeWhileASnapshotAdvances(int mostUnderWay) {
+  void aLibraryGetsEachAnswerBeforeItLeavesTheNodeWhileASnapshotAdvances(int maxUnderWay) {
     MiniClient library = new MiniClient(cluster, leader, 1);
     ArrayDeque<Integer> askedAt = new ArrayDeque<>();
     int unread = 0;
-    for (int milli = 0; milli < 28_000 / mostUnderWay; milli++) {
+    for (int milli = 0; milli < 28_000 / maxUnderWay; milli++) {
       crawl(milli);
-      for (; askedAt.size() < mostUnderWay; unread++) {
+      for (; askedAt.size() < maxUnderWay; unread++) {
         askedAt.addLast(milli);
       }
       for (; unread > 0 && leader.kernel.takesRequest(1, unread * VALUE.length()); unread--) {

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apexkv.kernel.Claim;
 import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.HandshakeClaim;
 import io.apexkv.kernel.kit.Configs;
 import io.apexkv.kernel.store.wal.BootRecord;
 import io.apexkv.kernel.store.wal.Superblock;
@@ -357,8 +357,8 @@ class StrangerTest {
     twin.elect(1);
     MiniServer joined = new MiniOperator(twin).join(1);
     twin.run(10);
-    Claim own = cluster.server(1).kernel.claim();
-    assertTrue(own.objection(joined.kernel.claim()).contains("copy of the cluster"));
+    HandshakeClaim own = cluster.server(1).kernel.claim();
+    assertTrue(own.rejectionReason(joined.kernel.claim()).contains("copy of the cluster"));
   }
 
   /** Until they meet server 3, they are exactly what older copies of the twin's directories are. */

@@ -10,7 +10,7 @@ import io.apexkv.kernel.node.MiniClient.Payload;
 import io.apexkv.kernel.store.wal.Sectors;
 import io.apexkv.kernel.transfer.Transfers;
 import io.apexkv.kernel.users.Grant;
-import io.apexkv.kernel.users.Right;
+import io.apexkv.kernel.users.Permission;
 import io.apexkv.kernel.users.RoleRow;
 import io.apexkv.kernel.users.Secret;
 import io.apexkv.kernel.users.UserCodec;
@@ -115,7 +115,7 @@ final class UsersTest {
     history.ok(MiniHistory.clause(RevisionClause.GRANT, 7, 60_000));
     UserTable table =
         withAdmin(UserTable.OPEN)
-            .with(new RoleRow("in", List.of(new Grant(Right.WRITE, history.id, "in"))));
+            .with(new RoleRow("in", List.of(new Grant(Permission.WRITE, history.id, "in"))));
     assertEquals("OK", replace(0, table.with(table.users().getFirst().withRoles(List.of("in")))));
     history.client = at(1);
     history.ok(MiniHistory.clause(RevisionClause.GRANT, 8, 60_000));
@@ -156,7 +156,7 @@ final class UsersTest {
   void onlyAWholeTableIsRead() {
     UserTable table =
         withAdmin(UserTable.OPEN)
-            .with(new RoleRow("r", List.of(new Grant(Right.WRITE, 3, "\u00ff:"))));
+            .with(new RoleRow("r", List.of(new Grant(Permission.WRITE, 3, "\u00ff:"))));
     ByteBuffer bytes = UserCodec.encode(table);
     assertEquals(table, UserCodec.decode(bytes, 0, bytes.remaining()));
     for (int length = 0; length < bytes.remaining(); length++) {

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apexkv.kernel.ReadLeases;
+import io.apexkv.kernel.ReadLeaseMode;
 import org.junit.jupiter.api.Test;
 
 /** When a leader may answer reads alone (thesis, 6.4.1). */
@@ -14,7 +14,7 @@ class ReadLeaseTest {
   private static ReadLease heldSinceZero() {
     NodeClock clock = new NodeClock();
     clock.beginRealTime();
-    ReadLease lease = new ReadLease(ReadLeases.USED, clock);
+    ReadLease lease = new ReadLease(ReadLeaseMode.USED, clock);
     lease.began(0, 5);
     lease.confirmed(5);
     assertTrue(lease.holds(0));
@@ -53,6 +53,6 @@ class ReadLeaseTest {
 
   @Test
   void itIsNotUsedWhileAFollowerMayRunAnOlderProgram() {
-    assertFalse(new ReadLease(ReadLeases.USED, new NodeClock()).isUsed());
+    assertFalse(new ReadLease(ReadLeaseMode.USED, new NodeClock()).isUsed());
   }
 }

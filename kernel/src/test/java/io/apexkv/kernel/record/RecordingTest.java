@@ -12,7 +12,7 @@ import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.Memory;
-import io.apexkv.kernel.ReadLeases;
+import io.apexkv.kernel.ReadLeaseMode;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.kit.HeapMemory;
 import java.io.ByteArrayOutputStream;
@@ -31,7 +31,7 @@ final class RecordingTest {
           2,
           List.of(new Member(1, "höst:1"), new Member(2, ""), new Member(9, "c:3")),
           7,
-          new Timing(100, 10, new GossipTiming(30, 7, 61, 62), 0, ReadLeases.HONOURED),
+          new Timing(100, 10, new GossipTiming(30, 7, 61, 62), 0, ReadLeaseMode.HONOURED),
           Limits.DEFAULT
               .but()
               .maxValueBytes(1)

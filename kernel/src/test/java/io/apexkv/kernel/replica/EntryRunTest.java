@@ -56,7 +56,7 @@ class EntryRunTest {
     }
 
     @Override
-    public long valueRoomBytes() {
+    public long valueHeadroomBytes() {
       return Long.MAX_VALUE;
     }
 

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.HaltReason;
-import io.apexkv.kernel.Repairs;
+import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.base.Crc;
 import io.apexkv.kernel.base.Nullable;
@@ -78,11 +78,11 @@ final class TransferNode implements TransferOwner {
             sectors(),
             ByteBuffer.allocate(1 << 16),
             new TraceQueue(),
-            Repairs.detached(),
+            RepairTracker.detached(),
             this::halted);
     ByteBuffer rows = ByteBuffer.allocate(4096);
     disk.list(rows, 0, 4096, (status, ignored, length) -> files.find(rows, length, () -> {}));
-    Wal wal = new Wal(config, disk, NO_LOG, Repairs.detached(), this::halted);
+    Wal wal = new Wal(config, disk, NO_LOG, RepairTracker.detached(), this::halted);
     transfers =
         new Transfers(config, disk, wal, files, outbox, new TraceQueue(), this::halted, this);
     lastSequence = (long) life << 40;

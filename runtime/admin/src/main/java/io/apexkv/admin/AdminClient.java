@@ -33,7 +33,7 @@ public record AdminClient(NodeDialer dialer, String address, Duration timeout) {
 
   /** A client with the credentials of this process. */
   public static AdminClient of(String address, Duration timeout) {
-    return new AdminClient(NodeAccess.dialer(address), address, timeout);
+    return new AdminClient(NodeConnector.dialer(address), address, timeout);
   }
 
   /** Runs a blocking call for all nodes concurrently. The results have the order of the nodes. */

@@ -2,7 +2,7 @@ package io.apexkv.admin;
 
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.DescriptionCodec;
-import io.apexkv.kernel.Claim;
+import io.apexkv.kernel.HandshakeClaim;
 import io.apexkv.kernel.RepairReport;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.KeyspaceCodec;
@@ -88,8 +88,8 @@ public final class NodeConnection implements AutoCloseable {
   }
 
   /** Asks what the node would say of itself in a handshake. A release does not know this. */
-  public Claim claim() throws IOException {
-    return decode(ask(ClientCommand.GET_CLAIM), ClientAnswer.CLAIM, Claim::decode);
+  public HandshakeClaim claim() throws IOException {
+    return decode(ask(ClientCommand.GET_CLAIM), ClientAnswer.CLAIM, HandshakeClaim::decode);
   }
 
   /** Asks what the node has of the quorum keyspaces. */

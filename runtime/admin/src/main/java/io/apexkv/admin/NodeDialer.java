@@ -6,7 +6,7 @@ import io.apexkv.client.ClientTls;
 import io.apexkv.client.core.Address;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ClientFrame;
-import io.apexkv.server.tls.ClusterIdentity;
+import io.apexkv.server.tls.PeerTlsIdentity;
 import io.apexkv.server.tls.ServerTls;
 import io.apexkv.server.tls.TlsContexts;
 import java.io.IOException;
@@ -20,20 +20,20 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 
-/** Makes every kind of connection to nodes in one way: in plain text, or with TLS. */
+/** Opens sockets, admin connections and clients to nodes, with one TLS and login configuration. */
 public final class NodeDialer {
 
-  /** A node may need so long to check a password for the first time. */
-  private static final Duration PASSWORD_TIME = Duration.ofSeconds(10);
+  /** The extra time that a node may need to verify a password for the first time. */
+  private static final Duration PASSWORD_CHECK_TIMEOUT = Duration.ofSeconds(10);
 
   public static final NodeDialer PLAIN = new NodeDialer(null, null);
 
   private final @Nullable Supplier<SSLContext> context;
 
-  /** What the certificate of each node must be for; null for the host that is dialled. */
+  /** The name to verify in node certificates; null for the dialled host. */
   private final @Nullable String serverName;
 
-  /** Of its login. Both are empty without one, and the user also with a token. */
+  /** The credentials. Both are empty without a login, and the user is empty with a token. */
   private final String user;
 
   private final Supplier<String> secret;
@@ -53,7 +53,7 @@ public final class NodeDialer {
     this.serverName = serverName;
   }
 
-  /** As a client with TLS. */
+  /** A dialer for a TLS client. */
   public static NodeDialer of(SSLContext context) {
     return withTls(() -> context);
   }
@@ -63,42 +63,42 @@ public final class NodeDialer {
     return new NodeDialer(context, null);
   }
 
-  /** As somebody who has the cluster key. */
-  public static NodeDialer of(ClusterIdentity cluster) {
+  /** A dialer that authenticates with the cluster key. */
+  public static NodeDialer of(PeerTlsIdentity cluster) {
     return withClusterKey(() -> cluster);
   }
 
-  /** Like {@link #of(ClusterIdentity)}, with the current key for each new connection. */
-  public static NodeDialer withClusterKey(Supplier<ClusterIdentity> cluster) {
-    return new NodeDialer(() -> cluster.get().dialling(), ClusterIdentity.NAME);
+  /** Like {@link #of(PeerTlsIdentity)}, with the current key for each new connection. */
+  public static NodeDialer withClusterKey(Supplier<PeerTlsIdentity> cluster) {
+    return new NodeDialer(() -> cluster.get().dialling(), PeerTlsIdentity.NAME);
   }
 
-  /** As a node, to itself and to other servers. */
+  /** The dialer that a node uses to reach itself and other servers. */
   public static NodeDialer of(ServerTls node) {
-    return node.ofOwnCalls().map(NodeDialer::of).orElse(PLAIN);
+    return node.outboundIdentity().map(NodeDialer::of).orElse(PLAIN);
   }
 
   /**
-   * The same with a login.
+   * Returns a copy with credentials.
    *
-   * @param itsUser may be empty if the secret is a token
+   * @param newUser may be empty if the secret is a token
    */
-  public NodeDialer as(String itsUser, String itsSecret) {
-    return as(itsUser, () -> itsSecret);
+  public NodeDialer as(String newUser, String newSecret) {
+    return as(newUser, () -> newSecret);
   }
 
   /** Like {@link #as(String, String)}, with the current secret for each new connection. */
-  public NodeDialer as(String itsUser, Supplier<String> itsSecret) {
-    return new NodeDialer(context, serverName, itsUser, itsSecret);
+  public NodeDialer as(String newUser, Supplier<String> newSecret) {
+    return new NodeDialer(context, serverName, newUser, newSecret);
   }
 
-  /** What a connection in the binary protocol begins with. It gets no answer, and may be empty. */
+  /** The binary protocol's login frame, which gets no response. Empty without credentials. */
   public byte[] login() {
     String current = secret.get();
     return current.isEmpty() ? new byte[0] : ClientFrame.login(user, current);
   }
 
-  /** The same for Redis' protocol, where it gets the answer OK. */
+  /** The Redis AUTH command, which gets the response OK. Empty without credentials. */
   public byte[] redisLogin() {
     String current = secret.get();
     StringBuilder command = new StringBuilder("*3\r\n");
@@ -117,7 +117,7 @@ public final class NodeDialer {
     return serverName == null ? tls : tls.withServerName(serverName);
   }
 
-  /** Begins a client of these nodes, "host:port,host:port". */
+  /** A client builder for these seeds, "host:port,host:port". */
   public ApexClientBuilder client(String seeds) {
     ClientTls tls = tls();
     ApexClientBuilder builder =
@@ -125,19 +125,19 @@ public final class NodeDialer {
     return secret.get().isEmpty() ? builder : builder.login(user, secret);
   }
 
-  /** Connects. It waits {@code limit} at most, now and for each answer. */
-  public NodeConnection connection(String address, Duration limit) throws IOException {
+  /** Connects to a node. The timeout applies to connecting and to each response. */
+  public NodeConnection connection(String address, Duration timeout) throws IOException {
     return new NodeConnection(
-        socket(address, user.isEmpty() ? limit : limit.plus(PASSWORD_TIME)), login());
+        socket(address, user.isEmpty() ? timeout : timeout.plus(PASSWORD_CHECK_TIMEOUT)), login());
   }
 
-  /** The same for any protocol. */
-  public Socket socket(String address, Duration limit) throws IOException {
+  /** Opens a socket for any protocol. The timeout applies to connecting and to each read. */
+  public Socket socket(String address, Duration timeout) throws IOException {
     Address parsed = Address.parse(address);
     Socket plain = new Socket();
     try {
-      plain.connect(new InetSocketAddress(parsed.host(), parsed.port()), (int) limit.toMillis());
-      plain.setSoTimeout((int) limit.toMillis());
+      plain.connect(new InetSocketAddress(parsed.host(), parsed.port()), (int) timeout.toMillis());
+      plain.setSoTimeout((int) timeout.toMillis());
       return context == null ? plain : secure(context.get(), plain, parsed);
     } catch (IOException failed) {
       plain.close();

@@ -40,7 +40,7 @@ import io.apexkv.console.shell.Arguments;
 import io.apexkv.console.shell.FileName;
 import io.apexkv.console.shell.FileProblem;
 import io.apexkv.console.text.ByteWriter;
-import io.apexkv.console.text.ControlFilter;
+import io.apexkv.console.text.ControlCharacterFilter;
 import io.apexkv.console.text.Paragraph;
 import io.apexkv.console.text.StandardError;
 import io.apexkv.console.text.TerminalWidth;
@@ -198,8 +198,8 @@ public final class Main {
   static int run(String[] args, PrintStream out, PrintStream err, boolean colour) {
     CommandLine apex =
         commandLine(neededBy(args))
-            .setOut(new ByteWriter(out, new ControlFilter(colour, args)))
-            .setErr(new ByteWriter(err, new ControlFilter(colour || isErrStyled(), args)))
+            .setOut(new ByteWriter(out, new ControlCharacterFilter(colour, args)))
+            .setErr(new ByteWriter(err, new ControlCharacterFilter(colour || isErrStyled(), args)))
             .setColorScheme(CommandLine.Help.defaultColorScheme(colour ? Ansi.ON : Ansi.OFF));
     if (args.length == 0) {
       return usage(apex);
@@ -247,7 +247,7 @@ public final class Main {
     CommandLine apex = new CommandLine(new Main());
     apex.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, CommandGroups::render);
     commands.forEach(apex::addSubcommand);
-    CommandAccess.offer(apex);
+    SecurityOptionInstaller.install(apex);
     CommandLine help = apex.getSubcommands().get("help");
     if (help != null) {
       completeHelpOfHelp(help.getCommandSpec().usageMessage());
@@ -272,7 +272,7 @@ public final class Main {
     }
     CommandLine command = parsed.asCommandLineList().getLast();
     try {
-      CommandAccess.apply(command.getCommandSpec(), System.getenv());
+      SecurityOptionInstaller.apply(command.getCommandSpec(), System.getenv());
     } catch (UserMistake mistake) {
       return explain(mistake, command);
     }

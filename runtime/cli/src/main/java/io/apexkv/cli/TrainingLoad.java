@@ -22,13 +22,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The requests of a node's {@link Training}. Java compiles only the branches that it has seen, and
- * begins again when another one is taken. So each usual kind of request comes, to every node.
+ * The workload of a node's {@link Training} run. The JIT compiles only the branches that it has
+ * seen, and deoptimizes on any other. So every node gets each common request type.
  */
 final class TrainingLoad {
 
   private static final long LOAD_NANOS = TimeUnit.SECONDS.toNanos(5);
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final int KEYS = 20_000;
   private static final int BATCH = 64;
   private static final int[] VALUE_BYTES = {16, 100, 256, 1000};
@@ -43,8 +43,8 @@ final class TrainingLoad {
     try (ApexClient client = ApexClient.connect(String.join(",", addresses))) {
       client.put("first", "waits for a leader");
       for (String address : addresses) {
-        sockets.add(NodeDialer.PLAIN.socket(address, PATIENCE));
-        sockets.add(NodeDialer.PLAIN.socket(address, PATIENCE));
+        sockets.add(NodeDialer.PLAIN.socket(address, TIMEOUT));
+        sockets.add(NodeDialer.PLAIN.socket(address, TIMEOUT));
       }
       long endNanos = System.nanoTime() + LOAD_NANOS;
       while (System.nanoTime() - endNanos < 0) {
@@ -52,7 +52,7 @@ final class TrainingLoad {
         for (int i = 0; i < sockets.size(); i += 2) {
           load.sendFrames(sockets.get(i), ClientCommand.PUT);
           load.sendFrames(sockets.get(i), ClientCommand.GET);
-          load.speakRedis(sockets.get(i + 1));
+          load.sendRedis(sockets.get(i + 1));
         }
       }
     } finally {
@@ -62,7 +62,7 @@ final class TrainingLoad {
     }
   }
 
-  /** Some are new, and some were written before. */
+  /** The next key, which may be new or already written. */
   private String key() {
     return "key" + Long.remainderUnsigned(++requests * 0x9E3779B97F4A7C15L, KEYS);
   }
@@ -86,7 +86,7 @@ final class TrainingLoad {
     batch.forEach(CompletableFuture::join);
   }
 
-  /** As a client without sessions does. Followers forward half of the batches. */
+  /** Sends raw frames, like a client without sessions. Followers forward half of the batches. */
   private void sendFrames(Socket socket, int command) throws IOException {
     int flags = requests / BATCH % 2 == 0 ? ClientFrame.FLAG_REDIRECT : 0;
     ByteArrayOutputStream frames = new ByteArrayOutputStream();
@@ -110,7 +110,7 @@ final class TrainingLoad {
     }
   }
 
-  private void speakRedis(Socket socket) throws IOException {
+  private void sendRedis(Socket socket) throws IOException {
     StringBuilder commands = new StringBuilder();
     for (int i = 0; i < BATCH; i++) {
       commands.append(i < BATCH / 2 ? words("SET", key(), "value") : words("GET", key()));

@@ -2,7 +2,7 @@ package io.apexkv.etcd;
 
 import io.apexkv.admin.tls.EndpointTls;
 import io.apexkv.console.command.UserMistake;
-import io.apexkv.etcd.gateway.GatewayPort;
+import io.apexkv.etcd.gateway.GatewayServer;
 import io.apexkv.etcd.link.ClusterLink;
 import io.apexkv.etcd.service.EtcdServices;
 import io.apexkv.kernel.base.Nullable;
@@ -18,7 +18,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** A running endpoint: its threads, its services and its ports. */
+/** A running etcd-compatible server: its event loops, services, gRPC port and JSON gateway. */
 public final class EtcdEndpoint implements AutoCloseable {
 
   /**
@@ -29,29 +29,27 @@ public final class EtcdEndpoint implements AutoCloseable {
       InetSocketAddress address,
       @Nullable EndpointTls tls,
       EtcdServices.Settings services,
-      GatewayPort.@Nullable Settings gateway) {}
+      GatewayServer.@Nullable Settings gateway) {}
 
-  /**
-   * On a smaller machine one thread has all sockets and the services, which saves two hand-overs.
-   */
-  private static final int CORES_A_THREAD = 3;
+  /** On a small machine one thread runs all sockets and services, which saves two thread hops. */
+  private static final int CORES_PER_THREAD = 3;
 
-  private static final int MOST_THREADS = 8;
+  private static final int MAX_THREADS = 8;
 
   private final EventLoopGroup threads;
   private final EtcdServices services;
-  private final GrpcPort port;
+  private final GrpcServer port;
   private final CertificateReporter reporter;
-  private final @Nullable GatewayPort gateway;
+  private final @Nullable GatewayServer gateway;
 
   /**
-   * Begins to serve. It does not close the link.
+   * Starts serving. The caller remains responsible for closing the link.
    *
-   * @throws UserMistake if it can't listen
+   * @throws UserMistake if a port can't be bound
    */
   public EtcdEndpoint(ClusterLink link, Settings settings) {
     int count =
-        Math.clamp(Runtime.getRuntime().availableProcessors() / CORES_A_THREAD, 1, MOST_THREADS);
+        Math.clamp(Runtime.getRuntime().availableProcessors() / CORES_PER_THREAD, 1, MAX_THREADS);
     threads =
         new MultiThreadIoEventLoopGroup(
             count, new DefaultThreadFactory("etcd", true), NioIoHandler.newFactory());
@@ -59,27 +57,27 @@ public final class EtcdEndpoint implements AutoCloseable {
     services = new EtcdServices(link, thread, settings.services());
     gateway = openGateway(settings, thread);
     try {
-      port = new GrpcPort(settings.address(), settings.tls(), services, threads);
+      port = new GrpcServer(settings.address(), settings.tls(), services, threads);
     } catch (IOException refused) {
-      throw giveUp(settings.address(), "--port", refused);
+      throw bindFailure(settings.address(), "--port", refused);
     }
     reporter = new CertificateReporter(link.seeds(), port.url(), settings.tls());
   }
 
-  private @Nullable GatewayPort openGateway(Settings settings, EventLoop thread) {
-    GatewayPort.Settings wanted = settings.gateway();
+  private @Nullable GatewayServer openGateway(Settings settings, EventLoop thread) {
+    GatewayServer.Settings wanted = settings.gateway();
     if (wanted == null) {
       return null;
     }
     try {
-      return new GatewayPort(wanted, settings.tls(), services, thread);
+      return new GatewayServer(wanted, settings.tls(), services, thread);
     } catch (IOException refused) {
-      throw giveUp(wanted.address(), "--gateway-port", refused);
+      throw bindFailure(wanted.address(), "--gateway-port", refused);
     }
   }
 
-  private UserMistake giveUp(InetSocketAddress address, String option, IOException refused) {
-    endThreads();
+  private UserMistake bindFailure(InetSocketAddress address, String option, IOException refused) {
+    stopThreads();
     return new UserMistake(
         "can't listen on "
             + NetUtil.toSocketAddressString(address)
@@ -89,7 +87,7 @@ public final class EtcdEndpoint implements AutoCloseable {
         "Choose another " + option + " or --bind.");
   }
 
-  /** For other ports. */
+  /** The services, for use by other transports. */
   public EtcdServices services() {
     return services;
   }
@@ -101,10 +99,10 @@ public final class EtcdEndpoint implements AutoCloseable {
 
   /** Where it listens for JSON; empty without a gateway. */
   public Optional<String> gatewayUrl() {
-    return Optional.ofNullable(gateway).map(GatewayPort::url);
+    return Optional.ofNullable(gateway).map(GatewayServer::url);
   }
 
-  /** Ends all streams at once, and gives other calls a few seconds. */
+  /** Closes all streams immediately, and drains other calls for a few seconds. */
   @Override
   public void close() throws InterruptedException {
     reporter.close();
@@ -114,10 +112,10 @@ public final class EtcdEndpoint implements AutoCloseable {
       gateway.drain();
     }
     port.drain();
-    endThreads();
+    stopThreads();
   }
 
-  private void endThreads() {
+  private void stopThreads() {
     threads.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(2, TimeUnit.SECONDS);
   }
 }

@@ -8,23 +8,22 @@ import java.util.logging.SimpleFormatter;
 import org.slf4j.LoggerFactory;
 
 /**
- * Puts gRPC's messages into our log, which never waits and leaves out repetitions. gRPC itself
- * would print a stack trace for each caller that leaves early, on the thread that serves all
- * others.
+ * Redirects gRPC's logging to our log, which is non-blocking and suppresses repeats. gRPC itself
+ * would print a stack trace for each early disconnect, on the event loop that serves all clients.
  */
 final class GrpcLog extends Handler {
 
-  /** Java forgets the settings of a logger that nobody holds. */
-  private static final Logger OF_GRPC = Logger.getLogger("io.grpc");
+  /** A strong reference, because a garbage-collected logger loses its settings. */
+  private static final Logger GRPC_LOGGER = Logger.getLogger("io.grpc");
 
   private GrpcLog() {
     setFormatter(new SimpleFormatter());
   }
 
   static synchronized void install() {
-    if (OF_GRPC.getUseParentHandlers()) {
-      OF_GRPC.setUseParentHandlers(false);
-      OF_GRPC.addHandler(new GrpcLog());
+    if (GRPC_LOGGER.getUseParentHandlers()) {
+      GRPC_LOGGER.setUseParentHandlers(false);
+      GRPC_LOGGER.addHandler(new GrpcLog());
     }
   }
 

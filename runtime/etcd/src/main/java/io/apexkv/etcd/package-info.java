@@ -1,7 +1,6 @@
 /**
- * {@code ./apex etcd}: serves a keyspace with history in etcd's protocol, and keeps nothing on
- * disk. {@link io.apexkv.etcd.EtcdEndpoint} joins three parts: {@code link} reaches the cluster,
- * {@code service} has the meaning of each call, and {@link io.apexkv.etcd.GrpcPort} has the
- * sockets.
+ * {@code ./apex etcd}: a stateless proxy that serves a keyspace with history in etcd's protocol.
+ * {@link io.apexkv.etcd.EtcdEndpoint} wires three parts: {@code link} connects to the cluster,
+ * {@code service} implements the RPCs, and {@link io.apexkv.etcd.GrpcServer} owns the sockets.
  */
 package io.apexkv.etcd;

@@ -10,39 +10,37 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Judges a node's groups from descriptions. Only what is wrong with this node counts. What is wrong
- * with a group everywhere would take all nodes from their clients, also for the other groups.
+ * The readiness check for a node's Raft groups. Only problems local to this node count. A group
+ * that is down everywhere would otherwise take all nodes out of service, even for healthy groups.
  */
 final class GroupReadiness {
 
   /**
-   * @param obstacle why the node is not ready, as the rest of "This node ..."; null if it is ready
-   * @param leaderless the groups for which no server names itself as the leader
+   * @param notReadyReason completes "This node ..."; null if the node is ready
+   * @param leaderless the groups for which no server claims leadership
    */
-  record Verdict(@Nullable String obstacle, List<Long> leaderless) {
-    static Verdict no(String obstacle) {
-      return new Verdict(obstacle, List.of());
+  record Verdict(@Nullable String notReadyReason, List<Long> leaderless) {
+    static Verdict notReady(String notReadyReason) {
+      return new Verdict(notReadyReason, List.of());
     }
   }
 
   private final Map<Long, ReplicaLag> lags = new HashMap<>();
 
-  /** From then on a learner is a replica that moves here, and others serve its group meanwhile. */
+  /** Once the node was ready, a learner is a replica moving here, and others serve its group. */
   private boolean wasReady;
 
   /**
-   * @param others what the leaders said just before; all servers if one of the leaders is unknown
+   * @param others fresh descriptions from the leaders; from all servers if a leader is unknown
    */
-  Verdict judge(long nowNanos, ClusterDescription own, List<ClusterDescription> others) {
-    return judge(nowNanos, own, leaders(others));
+  Verdict evaluate(long nowNanos, ClusterDescription own, List<ClusterDescription> others) {
+    return evaluate(nowNanos, own, leaders(others));
   }
 
   /**
-   * The same.
-   *
-   * @param leaders by group: what its leader said just before
+   * @param leaders each group's status, freshly reported by its leader
    */
-  Verdict judge(long nowNanos, ClusterDescription own, Map<Long, GroupStatus> leaders) {
+  Verdict evaluate(long nowNanos, ClusterDescription own, Map<Long, GroupStatus> leaders) {
     List<Long> leaderless = new ArrayList<>();
     String first = null;
     for (GroupStatus group : own.groups()) {
@@ -51,13 +49,14 @@ final class GroupReadiness {
       if (group.leader() == 0 && leader == null) {
         leaderless.add(group.group());
       } else {
-        String obstacle = obstacle(nowNanos, group, leader, ClusterSurvey.isDiskFull(own));
-        first = first == null ? obstacle : first;
+        String notReadyReason =
+            notReadyReason(nowNanos, group, leader, ClusterSurvey.isDiskFull(own));
+        first = first == null ? notReadyReason : first;
       }
     }
     if (leaderless.size() == own.groups().size()) {
       lags.clear();
-      return Verdict.no(
+      return Verdict.notReady(
           "knows no leader of group 1" + (leaderless.size() > 1 ? " or any other" : ""));
     }
     wasReady |= first == null;
@@ -85,20 +84,20 @@ final class GroupReadiness {
   /**
    * @param leader null if it did not answer
    */
-  private @Nullable String obstacle(
+  private @Nullable String notReadyReason(
       long nowNanos, GroupStatus group, @Nullable GroupStatus leader, boolean isDiskFull) {
     ReplicaLag lag = lags.computeIfAbsent(group.group(), _ -> new ReplicaLag());
     boolean isFull = isDiskFull || group.stalled(); // often on all nodes, and deletes must get in
     if (group.role() == Role.NO_REPLICA || (wasReady && group.role() == Role.LEARNER)) {
-      lag.excuse();
+      lag.exempt();
       return null;
     }
     if (group.leader() == 0) {
-      lag.loseTouch();
+      lag.leaderLost();
       return "knows no leader of group " + group.group() + ", though it has one";
     }
     if (isFull) {
-      lag.excuse();
+      lag.exempt();
     } else if (leader != null) {
       lag.compare(nowNanos, group, leader.commit());
     }

@@ -7,7 +7,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** The two questions of a supervisor: should this node be restarted, and should it get requests? */
-record HealthEndpoint(ServedNode node, Readiness readiness) {
+record HealthEndpoint(ServedNode node, ReadinessCheck readiness) {
 
   private static final long STUCK_SECONDS = 10;
 

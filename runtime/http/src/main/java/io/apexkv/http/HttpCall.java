@@ -43,7 +43,7 @@ final class HttpCall {
   private boolean staysOpen;
 
   /** Null for a path that is for everybody. */
-  private @Nullable HttpRights rights;
+  private @Nullable HttpAuthorizer rights;
 
   /** 0 until the answer has begun. */
   private int status;
@@ -51,7 +51,7 @@ final class HttpCall {
   HttpCall(HttpConnection connection, HttpRequest request) {
     this.connection = connection;
     this.request = request;
-    staysOpen = request.wantsToStayConnected();
+    staysOpen = request.wantsKeepAlive();
   }
 
   HttpConnection connection() {
@@ -60,11 +60,11 @@ final class HttpCall {
 
   /** Finds out who sends it. */
   void logIn() throws HttpRefusal {
-    rights = HttpRights.of(this);
+    rights = HttpAuthorizer.of(this);
   }
 
   /** After {@link #logIn}. */
-  HttpRights rights() {
+  HttpAuthorizer rights() {
     return Objects.requireNonNull(rights);
   }
 
@@ -129,7 +129,7 @@ final class HttpCall {
   }
 
   boolean accepts(String type) {
-    return request.lists("Accept", type);
+    return request.hasToken("Accept", type);
   }
 
   /** Only the first letter of a name stays a capital: scripts look for "Etag". */
@@ -147,8 +147,8 @@ final class HttpCall {
 
   /** Tells a client to send its body, if it waits for that. */
   void inviteBody() throws IOException {
-    if (!request.isOld() && request.lists("Expect", "100-continue")) {
-      connection.sending();
+    if (!request.isHttp10() && request.hasToken("Expect", "100-continue")) {
+      connection.startWriteTimeout();
       connection.output().write("HTTP/1.1 100 Continue\r\n\r\n".getBytes(ISO_8859_1));
     }
   }
@@ -171,14 +171,14 @@ final class HttpCall {
     status = code;
     staysOpen &= !connection.isLastRequest();
     setHeader("Date", HttpDateGenerator.INSTANCE.getCurrentDate());
-    if (!staysOpen || request.isOld()) {
+    if (!staysOpen || request.isHttp10()) {
       setHeader("Connection", staysOpen ? "keep-alive" : "close");
     }
     StringBuilder head = new StringBuilder("HTTP/1.1 ").append(code).append(' ');
     head.append(EnglishReasonPhraseCatalog.INSTANCE.getReason(code, Locale.ROOT)).append("\r\n");
     answerHeaders.forEach((name, value) -> head.append(name + ": " + value + "\r\n"));
 
-    connection.sending();
+    connection.startWriteTimeout();
     SessionOutputBuffer buffer = new SessionOutputBufferImpl(BUFFER_BYTES);
     buffer.write(head.append("\r\n").toString().getBytes(ISO_8859_1), connection.output());
     return buffer;
@@ -196,7 +196,7 @@ final class HttpCall {
       send(200);
       return new StreamedAnswer(OutputStream.nullOutputStream());
     }
-    if (request.isOld()) {
+    if (request.isHttp10()) {
       staysOpen = false;
       return new StreamedAnswer(new IdentityOutputStream(begin(200), connection.output()));
     }

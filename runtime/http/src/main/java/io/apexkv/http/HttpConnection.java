@@ -2,7 +2,7 @@ package io.apexkv.http;
 
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.access.AuditEvent;
-import io.apexkv.server.access.Badge;
+import io.apexkv.server.access.AuthContext;
 import io.apexkv.server.access.RemoteCaller;
 import io.apexkv.server.tls.ServerTls;
 import java.io.IOException;
@@ -18,32 +18,32 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocket;
 
-/** One client's connection: its requests, one after the other. */
+/** Serves the requests of one HTTP connection sequentially, on a virtual thread. */
 final class HttpConnection {
 
   /** Longer than the pools of common clients and load balancers keep an idle connection. */
-  private static final Duration IDLE = Duration.ofMinutes(2);
+  private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(2);
 
-  private static final Duration FOR_HANDSHAKE = Duration.ofSeconds(5);
+  private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(5);
 
   private static final long NO_DEADLINE = Long.MIN_VALUE;
 
   private final HttpListener listener;
   private final Socket accepted;
 
-  /** The accepted one, or TLS on top of it. */
+  /** The accepted socket, or the TLS socket that wraps it. */
   private volatile Socket socket;
 
   private final Thread thread = Thread.ofVirtual().name("http").unstarted(this::run);
 
-  /** It has no name until its handshake has ended. */
+  /** The client, which is anonymous until the TLS handshake completes. */
   private volatile RemoteCaller caller;
 
-  /** Null until its first request that is not for everybody. */
-  private @Nullable Badge badge;
+  /** Null until the first request to a protected endpoint. */
+  private @Nullable AuthContext authContext;
 
   private volatile boolean isIdle = true;
-  private volatile long answerDeadlineNanos = NO_DEADLINE;
+  private volatile long writeDeadlineNanos = NO_DEADLINE;
 
   HttpConnection(HttpListener listener, Socket socket) {
     this.listener = listener;
@@ -65,35 +65,35 @@ final class HttpConnection {
       accepted.setTcpNoDelay(true);
       InputStream input = listener.tls.isOn() ? plainOrTls() : accepted.getInputStream();
       RequestReader reader = new RequestReader(socket, input);
-      Duration patience = RequestReader.FOR_REQUEST;
-      while (!listener.isStopping() && reader.awaitRequest(patience)) {
+      Duration timeout = RequestReader.REQUEST_TIMEOUT;
+      while (!listener.isStopping() && reader.awaitRequest(timeout)) {
         isIdle = false;
-        listener.used(this);
-        boolean goesOn = answer(reader);
+        listener.touch(this);
+        boolean keepAlive = answer(reader);
         isIdle = true;
-        answerDeadlineNanos = NO_DEADLINE;
-        listener.used(this);
-        if (!goesOn || !reader.skipBody()) {
+        writeDeadlineNanos = NO_DEADLINE;
+        listener.touch(this);
+        if (!keepAlive || !reader.skipBody()) {
           socket.shutdownOutput();
           reader.skipAll();
           return;
         }
-        patience = IDLE;
+        timeout = IDLE_TIMEOUT;
       }
     } catch (IOException gone) {
-      // The client has left or was too slow, or another one needed the place.
+      // The client has disconnected, timed out, or was evicted.
     } finally {
       listener.closed(this);
     }
   }
 
-  /** The first byte tells, as on the node's own port. */
+  /** Detects TLS by the first byte, as on the node's main port. */
   private InputStream plainOrTls() throws IOException {
-    accepted.setSoTimeout((int) RequestReader.FOR_REQUEST.toMillis());
+    accepted.setSoTimeout((int) RequestReader.REQUEST_TIMEOUT.toMillis());
     PushbackInputStream plain = new PushbackInputStream(accepted.getInputStream());
     int first = plain.read();
     if (first == ServerTls.FIRST_BYTE) {
-      answerDeadlineNanos = System.nanoTime() + FOR_HANDSHAKE.toNanos();
+      writeDeadlineNanos = System.nanoTime() + HANDSHAKE_TIMEOUT.toNanos();
       SSLSocket secured = listener.tls.accepting(accepted);
       try {
         secured.startHandshake();
@@ -102,7 +102,7 @@ final class HttpConnection {
         throw failed;
       }
       caller = listener.tls.caller(caller.address(), secured.getSession());
-      answerDeadlineNanos = NO_DEADLINE;
+      writeDeadlineNanos = NO_DEADLINE;
       socket = secured;
       return secured.getInputStream();
     }
@@ -113,28 +113,30 @@ final class HttpConnection {
   }
 
   /** Refuses a caller that lacks TLS or a certificate, and could not log in. */
-  Badge requireAdmission() throws HttpRefusal {
+  AuthContext requireAdmission() throws HttpRefusal {
     SSLSession session = socket instanceof SSLSocket secured ? secured.getSession() : null;
-    if (badge == null) {
-      badge =
-          new Badge(listener.logins, listener.tls.arrival(caller, AuditEvent.Door.HTTP, session));
+    if (authContext == null) {
+      authContext =
+          new AuthContext(
+              listener.logins,
+              listener.tls.connectionInfo(caller, AuditEvent.EntryPoint.HTTP, session));
     }
-    Optional<String> lack = listener.tls.refusalOfClient(session).or(badge::refusal);
-    if (lack.isPresent()) {
-      auditRefusal(lack.get());
-      throw new HttpRefusal(403, "REFUSED", "You are not let in: " + lack.get() + ".");
+    Optional<String> rejection = listener.tls.clientRejection(session).or(authContext::refusal);
+    if (rejection.isPresent()) {
+      auditRefusal(rejection.get());
+      throw new HttpRefusal(403, "REFUSED", "You are not let in: " + rejection.get() + ".");
     }
     listener.tls.admitted(session);
-    return badge;
+    return authContext;
   }
 
-  /** Its places count for this user from now on. */
+  /** Charges this connection to a user's quotas from now on. */
   void identify(RemoteCaller user) {
     caller = user;
   }
 
   void auditRefusal(String reason) {
-    listener.audit.refusal(caller, AuditEvent.Door.HTTP, reason);
+    listener.audit.refusal(caller, AuditEvent.EntryPoint.HTTP, reason);
   }
 
   /** Returns whether another request may follow. */
@@ -158,15 +160,15 @@ final class HttpConnection {
     return listener.isStopping();
   }
 
-  /** Until its request has ended, this connection is not closed to make room for another. */
-  void keep() throws IOException {
-    if (!listener.keep(this)) {
+  /** Protects this connection from eviction until its request completes. */
+  void pin() throws IOException {
+    if (!listener.pin(this)) {
       throw new SocketException("closed to make room");
     }
   }
 
   /** Runs an action when the client has closed its side. No further request can be read. */
-  void whenClientEnds(Runnable action) {
+  void onClientClose(Runnable action) {
     Thread.ofVirtual()
         .name("http-end")
         .start(
@@ -174,16 +176,16 @@ final class HttpConnection {
               try {
                 socket.setSoTimeout(0);
                 while (socket.getInputStream().read() >= 0) {
-                  // Requests behind the last one get no answer.
+                  // Discard pipelined requests.
                 }
               } catch (IOException gone) {
-                // That is an end too.
+                // An error counts as a close too.
               }
               action.run();
             });
   }
 
-  /** Closes the connection, and waits a moment until its request has given back what it holds. */
+  /** Closes the connection, and briefly waits for its request to release its resources. */
   void abortAndWait() throws InterruptedIOException {
     abort();
     try {
@@ -193,13 +195,13 @@ final class HttpConnection {
     }
   }
 
-  /** Begins the time that the client has to take an answer, or one event of it. */
-  void sending() {
-    answerDeadlineNanos = System.nanoTime() + listener.forAnswer.toNanos();
+  /** Starts the timeout for the client to read a response, or one streamed event. */
+  void startWriteTimeout() {
+    writeDeadlineNanos = System.nanoTime() + listener.writeTimeout.toNanos();
   }
 
   void abortIfLate() {
-    long deadlineNanos = answerDeadlineNanos;
+    long deadlineNanos = writeDeadlineNanos;
     if (deadlineNanos != NO_DEADLINE && System.nanoTime() - deadlineNanos > 0) {
       abort();
     }

@@ -2,8 +2,8 @@ package io.apexkv.http;
 
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.access.Audit;
-import io.apexkv.server.access.CallerShares;
-import io.apexkv.server.access.Logins;
+import io.apexkv.server.access.AuthState;
+import io.apexkv.server.access.FairShareTracker;
 import io.apexkv.server.tls.ServerTls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -16,12 +16,11 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Accepts connections, and gives each a virtual thread.
+ * Accepts HTTP connections, and gives each a virtual thread.
  *
- * <p>It never turns a new connection away, because that may be a health check. If all places are
- * taken, the caller with most connections loses the one that has gone longest without a request.
- * Only a connection that is {@linkplain #keep kept} is safe from that, and the routes keep fewer
- * than there are places.
+ * <p>It never rejects a new connection, which may be a health check. At the connection limit, it
+ * evicts the least recently used connection of the caller with the most connections. {@linkplain
+ * #pin Pinned} connections are exempt, and the routes pin fewer than the limit.
  */
 final class HttpListener implements AutoCloseable {
 
@@ -31,48 +30,48 @@ final class HttpListener implements AutoCloseable {
   }
 
   private static final int BACKLOG = 4096;
-  private static final Duration PATROL = Duration.ofSeconds(1);
+  private static final Duration WATCHDOG_INTERVAL = Duration.ofSeconds(1);
   private static final long PAUSE_MILLIS = 20;
   private static final long STOP_SECONDS = 1;
 
   final Handler handler;
-  final Duration forAnswer;
+  final Duration writeTimeout;
   final ServerTls tls;
   final Audit audit;
-  final Logins logins;
+  final AuthState logins;
   final Quota largeHeads = new Quota(128, "requests with large headers");
 
   private final ServerSocket socket = new ServerSocket();
-  private final int mostConnections;
-  private final Semaphore places;
+  private final int maxConnections;
+  private final Semaphore slots;
   private final Set<HttpConnection> open = ConcurrentHashMap.newKeySet();
 
-  /** Those that may be closed to make room. Guarded by this. */
-  private final CallerShares<HttpConnection> spare = new CallerShares<>();
+  /** The connections that may be evicted. Guarded by this. */
+  private final FairShareTracker<HttpConnection> evictable = new FairShareTracker<>();
 
   private final Thread acceptor;
-  private final Thread patrol;
+  private final Thread watchdog;
 
   /**
-   * @param forAnswer how long a client may take to read an answer, or one event of it
-   * @throws IOException if the port is not free
+   * @param writeTimeout how long a client may take to read a response, or one streamed event
+   * @throws IOException if the port is in use
    */
   HttpListener(
       InetSocketAddress address,
       ServerTls tls,
       Audit audit,
-      Logins logins,
-      int mostConnections,
-      Duration forAnswer,
+      AuthState logins,
+      int maxConnections,
+      Duration writeTimeout,
       Handler handler)
       throws IOException {
-    this.mostConnections = mostConnections;
-    this.forAnswer = forAnswer;
+    this.maxConnections = maxConnections;
+    this.writeTimeout = writeTimeout;
     this.tls = tls;
     this.audit = audit;
     this.logins = logins;
     this.handler = handler;
-    places = new Semaphore(mostConnections);
+    slots = new Semaphore(maxConnections);
     try {
       socket.bind(address, BACKLOG);
     } catch (IOException taken) {
@@ -80,7 +79,7 @@ final class HttpListener implements AutoCloseable {
       throw taken;
     }
     acceptor = Thread.ofVirtual().name("http-listener").start(this::acceptAll);
-    patrol = Thread.ofVirtual().name("http-patrol").start(this::patrol);
+    watchdog = Thread.ofVirtual().name("http-patrol").start(this::watchdog);
   }
 
   int port() {
@@ -107,65 +106,62 @@ final class HttpListener implements AutoCloseable {
 
   private void admit(Socket accepted) throws IOException, InterruptedException {
     try {
-      takePlace();
+      acquireSlot();
     } catch (InterruptedException stopped) {
       accepted.close();
       throw stopped;
     }
     HttpConnection connection = new HttpConnection(this, accepted);
     open.add(connection);
-    used(connection);
+    touch(connection);
     connection.start();
   }
 
-  private void takePlace() throws InterruptedException {
-    boolean hasPlace = places.tryAcquire();
-    while (!hasPlace) {
+  private void acquireSlot() throws InterruptedException {
+    boolean hasSlot = slots.tryAcquire();
+    while (!hasSlot) {
       HttpConnection oldest = takeOldest();
       if (oldest != null) {
         oldest.abort();
       }
-      hasPlace = places.tryAcquire(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+      hasSlot = slots.tryAcquire(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
     }
   }
 
   private synchronized @Nullable HttpConnection takeOldest() {
-    HttpConnection oldest = spare.oldestOfLargest();
+    HttpConnection oldest = evictable.oldestOfLargest();
     if (oldest != null) {
-      spare.remove(oldest);
+      evictable.remove(oldest);
     }
     return oldest;
   }
 
-  /**
-   * A request has begun or ended. So this connection is its caller's last one to be closed for
-   * room.
-   */
-  synchronized void used(HttpConnection connection) {
-    spare.add(connection.caller(), connection, 1);
+  /** Marks a connection as most recently used, at the start and the end of a request. */
+  synchronized void touch(HttpConnection connection) {
+    evictable.add(connection.caller(), connection, 1);
   }
 
   /**
-   * Protects a connection until its request has ended.
+   * Protects a connection from eviction until its request completes.
    *
    * @return false if it is being closed already
    */
-  synchronized boolean keep(HttpConnection connection) {
-    return spare.remove(connection);
+  synchronized boolean pin(HttpConnection connection) {
+    return evictable.remove(connection);
   }
 
   /** The last thing that a connection's thread does. */
   synchronized void closed(HttpConnection connection) {
-    spare.remove(connection);
+    evictable.remove(connection);
     open.remove(connection);
-    places.release();
+    slots.release();
   }
 
-  /** A socket has no time limit for writes. */
-  private void patrol() {
+  /** Enforces write timeouts, which sockets lack. */
+  private void watchdog() {
     try {
       while (true) {
-        Thread.sleep(PATROL);
+        Thread.sleep(WATCHDOG_INTERVAL);
         open.forEach(HttpConnection::abortIfLate);
       }
     } catch (InterruptedException stopped) {
@@ -181,8 +177,8 @@ final class HttpListener implements AutoCloseable {
       acceptor.interrupt();
       acceptor.join();
       open.forEach(HttpConnection::abortIfIdle);
-      if (places.tryAcquire(mostConnections, STOP_SECONDS, TimeUnit.SECONDS)) {
-        places.release(mostConnections);
+      if (slots.tryAcquire(maxConnections, STOP_SECONDS, TimeUnit.SECONDS)) {
+        slots.release(maxConnections);
       }
     } catch (IOException failed) {
       // The connections are closed all the same.
@@ -190,6 +186,6 @@ final class HttpListener implements AutoCloseable {
       Thread.currentThread().interrupt();
     }
     open.forEach(HttpConnection::abort);
-    patrol.interrupt();
+    watchdog.interrupt();
   }
 }

@@ -8,14 +8,15 @@ import java.util.List;
 import org.apache.hc.core5.http.Header;
 
 /**
- * A request whose head has been read.
+ * An HTTP request whose headers have been read.
  *
- * @param uri has a path
- * @param isOld whether it is HTTP 1.0, which has no chunks
+ * @param uri always has a path
+ * @param isHttp10 whether it is HTTP/1.0, which has no chunked encoding
  */
-record HttpRequest(String method, URI uri, boolean isOld, List<Header> headers, InputStream body) {
+record HttpRequest(
+    String method, URI uri, boolean isHttp10, List<Header> headers, InputStream body) {
 
-  /** Stands for one that is not valid HTTP. Its connection is closed after the answer. */
+  /** The placeholder for a malformed request. Its connection is closed after the response. */
   static final HttpRequest UNREADABLE =
       new HttpRequest("GET", URI.create("/"), true, List.of(), InputStream.nullInputStream());
 
@@ -31,16 +32,16 @@ record HttpRequest(String method, URI uri, boolean isOld, List<Header> headers, 
     return all;
   }
 
-  /** Whether a header, which is a list, has this word. */
-  boolean lists(String name, String word) {
+  /** Whether a list-valued header contains this token. */
+  boolean hasToken(String name, String token) {
     String list = header(name);
     return list != null
         && Arrays.stream(list.split("[,;]", -1))
             .map(String::strip)
-            .anyMatch(word::equalsIgnoreCase);
+            .anyMatch(token::equalsIgnoreCase);
   }
 
-  boolean wantsToStayConnected() {
-    return isOld ? lists("Connection", "keep-alive") : !lists("Connection", "close");
+  boolean wantsKeepAlive() {
+    return isHttp10 ? hasToken("Connection", "keep-alive") : !hasToken("Connection", "close");
   }
 }

@@ -9,7 +9,7 @@ import io.apexkv.client.core.Stamped;
 import io.apexkv.client.core.Transaction;
 import io.apexkv.client.core.TransactionResult;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.users.Right;
+import io.apexkv.kernel.users.Permission;
 import io.apexkv.kernel.wire.ClauseKind;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -57,7 +57,7 @@ final class KeyEndpoint {
 
   void answer(HttpCall call) throws IOException, HttpRefusal {
     byte[] key = call.keyAfter(PREFIX);
-    call.rights().requireKey(call.isRead() ? Right.READ : Right.WRITE, key);
+    call.rights().requireKey(call.isRead() ? Permission.READ : Permission.WRITE, key);
     try (Quota.Claim large = (call.isRead() ? largeReads : largeWrites).claim(call.connection())) {
       if (QueryString.namesQuorumKeyspace(call)) {
         answerInQuorumKeyspace(call, key, large);

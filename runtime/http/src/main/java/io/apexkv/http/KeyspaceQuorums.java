@@ -12,20 +12,20 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Whether the servers that answered are enough for a quorum keyspace. The dashboard and the command
- * line both judge by this, so that they agree.
+ * Computes a quorum keyspace's availability from the servers that responded. The dashboard and the
+ * command line share it, so that they agree.
  *
- * @param reports by server
+ * @param reports by server id
  */
 public record KeyspaceQuorums(Keyspace keyspace, Map<Integer, KeyspaceReport> reports) {
 
-  /** What a server has of it; null if that server did not answer, or does not serve it now. */
+  /** A server's state for the keyspace; null if it did not respond, or does not serve it now. */
   public @Nullable Holding holding(int server) {
     KeyspaceReport report = reports.get(server);
     return report == null ? null : report.holding(keyspace.id());
   }
 
-  /** Of all servers that serve it. */
+  /** The states of all servers that serve the keyspace. */
   public Stream<Holding> holdings() {
     return reports.values().stream()
         .map(report -> report.holding(keyspace.id()))
@@ -37,19 +37,21 @@ public record KeyspaceQuorums(Keyspace keyspace, Map<Integer, KeyspaceReport> re
     return holdings().filter(holding -> holding.steps().lacksMemory()).count();
   }
 
-  /** Those of some servers that did not answer, or do not serve it; ascending. */
+  /** The given servers that did not respond, or do not serve the keyspace; ascending. */
   public List<Integer> absent(Collection<Integer> servers) {
     return servers.stream().filter(server -> holding(server) == null).distinct().sorted().toList();
   }
 
-  /** Whether all servers that answered serve it and have room, and each key has a quorum. */
-  public boolean isWell() {
+  /**
+   * Whether all responding servers serve the keyspace with free memory, and each key has a quorum.
+   */
+  public boolean isHealthy() {
     return absent(reports.keySet()).isEmpty()
         && serversWithoutMemory() == 0
         && partitionsWithoutQuorum() == 0;
   }
 
-  /** How many {@link #lacksQuorum(int) lack a quorum}. */
+  /** How many partitions {@link #lacksQuorum(int) lack a quorum}. */
   public long partitionsWithoutQuorum() {
     return IntStream.range(0, Keyspace.PARTITIONS).filter(this::lacksQuorum).count();
   }

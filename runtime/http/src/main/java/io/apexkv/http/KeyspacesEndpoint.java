@@ -110,7 +110,7 @@ final class KeyspacesEndpoint {
     states.forEach(state -> reports.put(state.node(), state.report()));
     var quorums = here.keyspaces().stream().map(one -> new KeyspaceQuorums(one, reports)).toList();
 
-    ObjectNode json = node.identity().put("health", health(quorums, new ServerClocks(reports)));
+    ObjectNode json = node.identity().put("health", health(quorums, new ClockSkew(reports)));
     ArrayNode keyspaces = json.putArray("keyspaces");
     keyspaces.addObject().put("name", KeyspaceSettings.DEFAULT_NAME).put("kind", "linearizable");
     quorums.forEach(one -> describe(keyspaces.addObject(), one, states));
@@ -121,12 +121,12 @@ final class KeyspacesEndpoint {
   }
 
   /** Of the quorum keyspaces alone, in the words of {@code apex status}. */
-  private static String health(List<KeyspaceQuorums> quorums, ServerClocks clocks) {
+  private static String health(List<KeyspaceQuorums> quorums, ClockSkew clocks) {
     if (clocks.stampsAhead().isPresent()
         || quorums.stream().anyMatch(one -> one.partitionsWithoutQuorum() > 0)) {
       return "unavailable";
     }
-    return quorums.stream().allMatch(KeyspaceQuorums::isWell) ? "healthy" : "degraded";
+    return quorums.stream().allMatch(KeyspaceQuorums::isHealthy) ? "healthy" : "degraded";
   }
 
   private static void describe(

@@ -9,7 +9,7 @@ import java.util.Optional;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Asks nodes about their damage and scrubs. A node of an earlier release tells nothing. */
+/** Fetches the nodes' corruption and scrub reports. Older releases have none. */
 final class NodeRepairs {
 
   private NodeRepairs() {}
@@ -33,13 +33,13 @@ final class NodeRepairs {
             .put("node", node)
             .put("repaired", report.repaired())
             .put("diskHangs", report.diskHangs())
-            .put("scrubbing", scrubs.isUnderWay())
+            .put("scrubbing", scrubs.isRunning())
             .put("scrubReadBytes", scrubs.readBytes())
             .put("scrubTotalBytes", scrubs.totalBytes())
             .put("scrubAgeMillis", scrubs.ageMillis() == Scrubs.NEVER ? null : scrubs.ageMillis())
             .put("tables", report.tables().tables())
             .put("tableBytes", report.tables().bytes())
-            .put("tableRuns", report.tables().mostRuns())
+            .put("tableRuns", report.tables().maxRuns())
             .put("cacheBytes", report.tables().cacheBytes())
             .put("overflowBytes", report.tables().overflowBytes())
             .putPOJO("laggingPeers", report.laggingPeers());

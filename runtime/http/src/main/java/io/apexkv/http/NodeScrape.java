@@ -7,7 +7,7 @@ import io.apexkv.client.core.ClusterDescription.GroupStatus;
 import io.apexkv.client.core.ClusterDescription.Role;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Trace;
-import io.apexkv.server.access.Logins;
+import io.apexkv.server.access.AuthState;
 import io.apexkv.server.meter.AnswerKind;
 import io.apexkv.server.meter.DiskTimes;
 import io.apexkv.server.meter.DurationCounts;
@@ -69,11 +69,11 @@ final class NodeScrape {
         .flatMap(_ -> keyspaces.own())
         .ifPresent(state -> scrape.metrics.addAll(new KeyspaceScrape(state).metrics()));
     description
-        .flatMap(told -> NodeRepairs.own(node).map(report -> new RepairScrape(report, told)))
+        .flatMap(told -> NodeRepairs.own(node).map(report -> new RepairMetrics(report, told)))
         .ifPresent(
             repairs -> {
               scrape.metrics.addAll(repairs.metrics());
-              scrape.metrics.addAll(new TableScrape(repairs.report().tables()).metrics());
+              scrape.metrics.addAll(new LsmMetrics(repairs.report().tables()).metrics());
             });
     scrape.metrics.addAll(
         new HistoryScrape(keyspaces.histories(), node.meters().historyTraffic()).metrics());
@@ -143,12 +143,12 @@ final class NodeScrape {
     metrics.add(gauge.build());
   }
 
-  private void logins(Logins logins) {
+  private void logins(AuthState logins) {
     var counts =
         CounterSnapshot.builder()
             .name(PREFIX + "logins")
             .help("Clients that came in as the default user or as another one, and wrong logins.");
-    for (Logins.Way way : Logins.Way.values()) {
+    for (AuthState.LoginResult way : AuthState.LoginResult.values()) {
       counts.dataPoint(
           CounterSnapshot.CounterDataPointSnapshot.builder()
               .labels(Labels.of("way", HttpCall.label(way)))

@@ -1,7 +1,7 @@
 package io.apexkv.http;
 
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.server.access.CallerShares;
+import io.apexkv.server.access.FairShareTracker;
 import io.apexkv.server.access.RemoteCaller;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Limits how many requests may do something at a time that takes much heap. Callers that wait take
- * turns. One that waits for a second closes a connection of the largest {@linkplain CallerShares
- * share}.
+ * turns. One that waits for a second closes a connection of the largest {@linkplain
+ * FairShareTracker share}.
  */
 final class Quota {
 
@@ -24,7 +24,7 @@ final class Quota {
 
   // Guarded by this.
   private int freePlaces;
-  private final CallerShares<Claim> holders = new CallerShares<>();
+  private final FairShareTracker<Claim> holders = new FairShareTracker<>();
   private final SequencedMap<RemoteCaller, SequencedSet<Claim>> waiting = new LinkedHashMap<>();
 
   Quota(int most, String what) {
@@ -79,7 +79,7 @@ final class Quota {
   }
 
   private synchronized @Nullable HttpConnection yieldingTo(Claim claim) {
-    Claim other = claim.held ? null : holders.yieldingTo(claim.caller, claim.places);
+    Claim other = claim.held ? null : holders.victimFor(claim.caller, claim.places);
     if (other == null) {
       return null;
     }

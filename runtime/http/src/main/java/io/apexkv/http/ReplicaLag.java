@@ -12,7 +12,7 @@ final class ReplicaLag {
   /** A follower learns of a commit only with its leader's next message. */
   static final long SECOND_LOOK_NANOS = 200_000_000;
 
-  private static final long MOST_NANOS = TimeUnit.SECONDS.toNanos(3);
+  private static final long MAX_LAG_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   /** A replica with a larger gap has caught up only if it trails by less than half a second. */
   private static final long SMALL_GAP_ENTRIES = 1000;
@@ -21,52 +21,52 @@ final class ReplicaLag {
 
   private boolean hasCaughtUp;
 
-  /** What the leader had committed at {@link #owedSinceNanos}; 0 if the replica owes nothing. */
-  private long owedIndex;
+  /** The leader's commit index at {@link #targetSetNanos}; 0 if there is no target. */
+  private long targetIndex;
 
-  private long owedSinceNanos;
+  private long targetSetNanos;
 
-  /** The leader's commit index at {@link #owedSinceNanos}, whether or not the replica had it. */
+  /** The leader's commit index at {@link #targetSetNanos}, whether or not the replica had it. */
   private long sampledCommit;
 
   boolean hasCaughtUp() {
     return hasCaughtUp;
   }
 
-  /** Compares the replica with what its leader said just before. */
+  /** Compares the replica's applied index with the leader's freshly reported commit index. */
   void compare(long nowNanos, GroupStatus replica, long leaderCommit) {
-    long elapsedNanos = nowNanos - owedSinceNanos;
-    boolean isLate = elapsedNanos > MOST_NANOS;
+    long elapsedNanos = nowNanos - targetSetNanos;
+    boolean isLate = elapsedNanos > MAX_LAG_NANOS;
     long gap = leaderCommit - replica.applied();
     if (replica.inDoubt()) {
       hasCaughtUp = false;
-    } else if (gap <= 0 || replica.applied() >= owedIndex) {
+    } else if (gap <= 0 || replica.applied() >= targetIndex) {
       if (gap <= SMALL_GAP_ENTRIES) {
-        hasCaughtUp |= gap <= 0 || (owedIndex != 0 && !isLate);
+        hasCaughtUp |= gap <= 0 || (targetIndex != 0 && !isLate);
       } else if (sampledCommit != 0) {
         // Probes may be minutes apart, so estimate the lag from the write rate between two of them.
         double lagNanos = (double) elapsedNanos * gap / Math.max(gap, leaderCommit - sampledCommit);
-        hasCaughtUp = lagNanos <= (hasCaughtUp ? MOST_NANOS : CATCH_UP_NANOS);
+        hasCaughtUp = lagNanos <= (hasCaughtUp ? MAX_LAG_NANOS : CATCH_UP_NANOS);
       }
-      owedIndex = gap <= 0 ? 0 : leaderCommit;
+      targetIndex = gap <= 0 ? 0 : leaderCommit;
       sampledCommit = leaderCommit;
-      owedSinceNanos = nowNanos;
+      targetSetNanos = nowNanos;
     } else if (isLate) {
       hasCaughtUp = false;
     }
   }
 
-  /** It does not count now. When it counts again, it gets time to catch up. */
-  void excuse() {
+  /** Exempts the replica for now. When it is checked again, it gets time to catch up. */
+  void exempt() {
     sampledCommit = 0;
     hasCaughtUp = true;
-    owedIndex = 0;
+    targetIndex = 0;
   }
 
-  /** It does not hear its leader, so it must show again that it has caught up. */
-  void loseTouch() {
+  /** The replica has lost its leader, so it must prove again that it has caught up. */
+  void leaderLost() {
     sampledCommit = 0;
     hasCaughtUp = false;
-    owedIndex = 0;
+    targetIndex = 0;
   }
 }

@@ -31,8 +31,8 @@ import org.apache.hc.core5.http.message.RequestLine;
 import org.apache.hc.core5.util.CharArrayBuffer;
 
 /**
- * Reads the requests of one connection, with the parsers of Apache HttpCore. It bounds their time
- * and their heap: thousands of connections may each be in the middle of one.
+ * Parses the HTTP requests of one connection with Apache HttpCore. It limits their time and heap
+ * use, because thousands of connections may each hold a partial request.
  */
 final class RequestReader {
 
@@ -45,17 +45,17 @@ final class RequestReader {
     }
   }
 
-  static final Duration FOR_REQUEST = Duration.ofSeconds(10);
+  static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
   /** Holds the prefix and both bounds of a list with all bytes escaped, and a browser's headers. */
   private static final int HEAD_BYTES = 48 << 10;
 
-  private static final int MOST_HEADERS = 200;
+  private static final int MAX_HEADERS = 200;
 
-  /** A head that takes more heap than this needs one of the places for large ones. */
+  /** A request head that takes more heap than this counts against the quota for large heads. */
   private static final int SMALL_HEAP_BYTES = 6 << 10;
 
-  private static final int HEAP_BYTES_A_LINE = 100;
+  private static final int HEAP_BYTES_PER_LINE = 100;
   private static final int BUFFER_BYTES = 1 << 10;
 
   /** If a refused body stayed unread, the client would see a reset instead of the reason. */
@@ -86,9 +86,9 @@ final class RequestReader {
   }
 
   /** Waits for the first byte of the next request. False if the client has closed its side. */
-  boolean awaitRequest(Duration patience) throws IOException {
+  boolean awaitRequest(Duration timeout) throws IOException {
     renewBuffer(HEAD_BYTES);
-    socket.setSoTimeout((int) patience.toMillis());
+    socket.setSoTimeout((int) timeout.toMillis());
     return buffer.hasBufferedData() || buffer.fillBuffer(input) > 0;
   }
 
@@ -108,7 +108,7 @@ final class RequestReader {
    * @param claim is taken if the head is large
    */
   HttpRequest read(Quota.Claim claim) throws IOException {
-    deadlineNanos = System.nanoTime() + FOR_REQUEST.toNanos();
+    deadlineNanos = System.nanoTime() + REQUEST_TIMEOUT.toNanos();
     large = claim;
     headBytes = buffer.length();
     headLines = 0;
@@ -116,11 +116,11 @@ final class RequestReader {
       RequestLine line = requestLine();
       Header[] headers =
           AbstractMessageParser.parseHeaders(
-              buffer, timed, MOST_HEADERS + 1, HEAD_BYTES, LazyLineParser.INSTANCE);
+              buffer, timed, MAX_HEADERS + 1, HEAD_BYTES, LazyLineParser.INSTANCE);
       renewBuffer(BUFFER_BYTES);
       body = body(headers);
-      boolean isOld = line.getProtocolVersion().getMinor() == 0;
-      return new HttpRequest(line.getMethod(), uri(line), isOld, List.of(headers), body);
+      boolean isHttp10 = line.getProtocolVersion().getMinor() == 0;
+      return new HttpRequest(line.getMethod(), uri(line), isHttp10, List.of(headers), body);
     } catch (MessageConstraintException tooMuch) {
       throw headTooLarge();
     } catch (HttpException | IllegalArgumentException invalid) {
@@ -210,7 +210,7 @@ final class RequestReader {
   }
 
   private void checkHeap() throws Invalid {
-    if (large != null && 2 * headBytes + HEAP_BYTES_A_LINE * headLines > SMALL_HEAP_BYTES) {
+    if (large != null && 2 * headBytes + HEAP_BYTES_PER_LINE * headLines > SMALL_HEAP_BYTES) {
       try {
         large.take();
       } catch (HttpRefusal busy) {
@@ -232,7 +232,7 @@ final class RequestReader {
     }
   }
 
-  /** The socket inside of a request. Its end is an error: a request that is cut off is none. */
+  /** The socket's input during a request, with a deadline. EOF means a truncated request. */
   private final class TimedInput extends InputStream {
     @Override
     public int read() throws IOException {

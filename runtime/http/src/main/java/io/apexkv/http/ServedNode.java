@@ -3,7 +3,7 @@ package io.apexkv.http;
 import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.NodeDialer;
 import io.apexkv.kernel.ClusterId;
-import io.apexkv.server.access.Logins;
+import io.apexkv.server.access.AuthState;
 import io.apexkv.server.meter.NodeMeters;
 import io.apexkv.server.node.NodeSettings;
 import io.apexkv.server.tls.CertificateExpiry;
@@ -21,7 +21,7 @@ public record ServedNode(
     NodeSettings settings,
     ClusterId cluster,
     NodeMeters meters,
-    Logins logins,
+    AuthState logins,
     Supplier<List<Said>> messages) {
 
   /** One message of the log. */

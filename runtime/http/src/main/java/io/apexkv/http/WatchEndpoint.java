@@ -95,7 +95,7 @@ final class WatchEndpoint {
       } else {
         request = request.withWindow(WINDOW_BYTES / groups).withLongChangesInTurn();
       }
-      call.connection().keep();
+      call.connection().pin();
       try (Watch watch = open(request)) {
         call.setHeader("X-Accel-Buffering", "no"); // or nginx holds the events back
         call.endConnection();
@@ -113,7 +113,7 @@ final class WatchEndpoint {
 
   private void noticeEnd(HttpConnection connection) {
     hasEnded.put(connection, false);
-    connection.whenClientEnds(() -> hasEnded.replace(connection, true));
+    connection.onClientClose(() -> hasEnded.replace(connection, true));
   }
 
   /** The watch that has to end, so that a new one has room. */
@@ -199,7 +199,7 @@ final class WatchEndpoint {
           answer.flush();
           event = watch.next(KEEP_ALIVE);
         }
-        call.connection().sending();
+        call.connection().startWriteTimeout();
         call.rights().requirePrefix(watched);
         if (event.isPresent()) {
           WatchEvent change = event.get();

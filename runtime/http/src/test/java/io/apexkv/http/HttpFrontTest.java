@@ -10,7 +10,7 @@ import io.apexkv.client.ApexClient;
 import io.apexkv.client.core.Outcome;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.server.access.Audit;
-import io.apexkv.server.access.Logins;
+import io.apexkv.server.access.AuthState;
 import io.apexkv.server.meter.NodeMeters;
 import io.apexkv.server.node.RunningNode;
 import io.apexkv.server.tls.ServerTls;
@@ -336,7 +336,7 @@ class HttpFrontTest {
             address,
             ServerTls.NONE,
             Audit.NONE,
-            new Logins(Audit.NONE),
+            new AuthState(Audit.NONE),
             1,
             Duration.ofMinutes(1),
             HttpRefusal.of(outcome)::answer)) {
@@ -356,7 +356,7 @@ class HttpFrontTest {
             List::of);
     clock.set(TimeUnit.SECONDS.toNanos(10));
     ClusterSurvey survey = new ClusterSurvey(stuck);
-    Readiness readiness = new Readiness(survey, new KeyspacesEndpoint(stuck, survey));
+    ReadinessCheck readiness = new ReadinessCheck(survey, new KeyspacesEndpoint(stuck, survey));
     assertThrows(HttpRefusal.class, new HealthEndpoint(stuck, readiness)::live);
   }
 

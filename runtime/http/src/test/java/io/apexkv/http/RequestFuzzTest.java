@@ -24,7 +24,7 @@ public class RequestFuzzTest {
   public static void fuzzerTestOneInput(byte[] input) {
     try (Socket unconnected = new Socket()) {
       RequestReader reader = new RequestReader(unconnected, new ByteArrayInputStream(input));
-      while (reader.awaitRequest(RequestReader.FOR_REQUEST)) {
+      while (reader.awaitRequest(RequestReader.REQUEST_TIMEOUT)) {
         HttpCall call = new HttpCall(null, reader.read(null));
         GUARD.check(call);
         var _ = new QueryString(call, "keyspace", "prefix");

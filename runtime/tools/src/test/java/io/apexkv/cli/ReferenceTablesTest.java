@@ -150,8 +150,8 @@ class ReferenceTablesTest {
     assertLimit("bytes of a key in a keyspace", KeyspaceFrames.MAX_KEY_BYTES);
   }
 
-  private static void assertLimit(String what, int most) throws IOException {
-    String row = row(what, String.format(Locale.ROOT, "%,d", most));
+  private static void assertLimit(String what, int max) throws IOException {
+    String row = row(what, String.format(Locale.ROOT, "%,d", max));
     assertTrue(
         Files.readString(REFERENCE.resolve("limits.md")).contains(row), "limits.md lacks " + row);
   }

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** What the servers did to keys, as the first of them did it. It guides the check of a history. */
+/** Records each key change when the first server applies it, to guide the history checker. */
 final class AppliedSteps implements WorldObserver {
 
   /** The newest step of a group, and the server that may add more changes to it. */

@@ -96,15 +96,15 @@ final class StandIn {
           looker = null;
           return;
         }
-        Waiting waiting = Waiting.of(asker);
-        if (waiting == Waiting.AT_MONITOR) {
+        WaitState waiting = WaitState.of(asker);
+        if (waiting == WaitState.AT_MONITOR) {
           takeMonitorTurn();
-        } else if (waiting == Waiting.PARKED
-            || (waiting == Waiting.ASLEEP && ++sleepyLooks > LOOKS_AT_A_SLEEPER)) {
+        } else if (waiting == WaitState.PARKED
+            || (waiting == WaitState.ASLEEP && ++sleepyLooks > LOOKS_AT_A_SLEEPER)) {
           takeTurn(() -> underWay == 0);
         }
         // Such a turn may end after each answer.
-        pauseNanos = waiting == Waiting.AT_MONITOR ? LOOK_NANOS / 20 : LOOK_NANOS;
+        pauseNanos = waiting == WaitState.AT_MONITOR ? LOOK_NANOS / 20 : LOOK_NANOS;
       }
     }
   }
@@ -118,7 +118,7 @@ final class StandIn {
     }
     takeTurn(
         () -> {
-          boolean waitsOn = Waiting.isStill(asker);
+          boolean waitsOn = WaitState.isWaiting(asker);
           sendWhatWasLeft(false);
           return !waitsOn || underWay == 0;
         });

@@ -6,7 +6,7 @@ import io.apexkv.sim.event.Latency;
 import io.apexkv.sim.plan.Arrival;
 import io.apexkv.sim.plan.BatchShape;
 import io.apexkv.sim.plan.Cluster;
-import io.apexkv.sim.plan.ExtraWork;
+import io.apexkv.sim.plan.ExtraWorkload;
 import io.apexkv.sim.plan.KeyShape;
 import io.apexkv.sim.plan.LossShape;
 import io.apexkv.sim.plan.Outsiders;
@@ -91,7 +91,7 @@ final class TestPlan {
             ValueShape.values()[0],
             /* transactionClients= */ 0,
             /* keyspaceClients= */ 0,
-            ExtraWork.USUAL);
+            ExtraWorkload.USUAL);
     return new Plan(
         seed,
         cluster.withLevel(level),

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.function.Executable;
 /** The client's keyspaces with history, against whole kernels. */
 class RevisingTest {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private final SimulatedCluster cluster = SimulatedCluster.startAtLevel2(1, 3, 1, Faults.NONE);
   private final ApexClient client = cluster.newClient();
@@ -150,7 +150,7 @@ class RevisingTest {
   }
 
   private static List<String> next(HistoryWatch watch) {
-    return watch.next(PATIENCE).orElseThrow().changes().stream()
+    return watch.next(TIMEOUT).orElseThrow().changes().stream()
         .map(KeyChange::version)
         .map(each -> each.revision() + " " + each.keyText() + "=" + each.valueText())
         .toList();

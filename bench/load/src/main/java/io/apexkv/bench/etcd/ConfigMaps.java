@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Creates and lists objects of 1 KiB through a kube-apiserver. */
+/** A workload that creates and lists 1 KiB ConfigMaps through kube-apiserver. */
 public final class ConfigMaps {
 
   private static final int WRITERS = 16;
@@ -21,30 +21,30 @@ public final class ConfigMaps {
     this.server = server;
   }
 
-  /** Java keeps only five idle connections, unless it hears of more before its first request. */
+  /** Raises the JDK's limit of five idle HTTP connections. Call it before the first request. */
   public static void keepConnections() {
     System.setProperty("http.maxConnections", Integer.toString(WRITERS));
   }
 
-  /** Creates so many more. */
+  /** Creates {@code count} more objects, and returns the rate. */
   public double createdPerSecond(int count) throws IOException {
     int first = created;
     created += count;
-    return Callers.perSecond(
+    return ParallelCalls.perSecond(
         WRITERS,
         count,
         i ->
-            server.ask(
+            server.request(
                 PATH,
                 "{\"metadata\":{" + NAME + (first + i) + "\"},\"data\":{\"a\":\"" + DATA + "\"}}"));
   }
 
-  /** Lists all of them in pages of 500, as kubectl does. */
+  /** Lists all objects in pages of 500, as kubectl does. */
   public double listMillis() throws IOException {
     long beganNanos = System.nanoTime();
     int seen = 0;
     for (String from = ""; from != null; ) {
-      String page = server.ask(PATH + "?limit=500&continue=" + from, null);
+      String page = server.request(PATH + "?limit=500&continue=" + from, null);
       for (int at = page.indexOf(NAME); at >= 0; at = page.indexOf(NAME, at + 1)) {
         seen++;
       }

@@ -1,5 +1,5 @@
 /**
- * The work of {@code apex bench etcd} that is no plain load: lists, watchers, Kubernetes' objects
- * and a long history. Each class works on one store, and checks every answer.
+ * Workloads of {@code apex bench etcd} beyond plain gets and puts: lists, watches, Kubernetes
+ * objects and a long history. Each class runs against one store, and verifies every response.
  */
 package io.apexkv.bench.etcd;

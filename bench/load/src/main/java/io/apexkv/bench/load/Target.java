@@ -1,6 +1,6 @@
 package io.apexkv.bench.load;
 
-import io.apexkv.admin.NodeAccess;
+import io.apexkv.admin.NodeConnector;
 import io.apexkv.admin.NodeDialer;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
@@ -50,6 +50,6 @@ public interface Target {
 
   /** How connections to this address begin. */
   default NodeDialer dialer(String address) {
-    return NodeAccess.dialer(address);
+    return NodeConnector.dialer(address);
   }
 }

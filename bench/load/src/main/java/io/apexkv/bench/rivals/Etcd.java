@@ -29,7 +29,7 @@ final class Etcd extends ReplicatedRival {
 
     certificates = hasTls ? new CertFolder(programs.directory().resolve("tls")) : null;
     if (certificates != null) {
-      certificates.makeNode(List.of("127.0.0.1", "localhost"), 1);
+      certificates.issueNode(List.of("127.0.0.1", "localhost"), 1);
     }
   }
 

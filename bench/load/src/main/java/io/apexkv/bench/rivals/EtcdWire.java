@@ -63,8 +63,8 @@ final class EtcdWire implements Wire {
   /** By stream: the beginning of an answer that a server has cut into several frames. */
   private final Map<Integer, ByteArrayOutputStream> pieces = new HashMap<>();
 
-  /** The keys of {@link GuardedWrites} that are in no request; null for plain PUTs. */
-  private final @Nullable ArrayDeque<GuardedWrites.Known> idle;
+  /** The keys of {@link ConditionalWrites} that are in no request; null for plain PUTs. */
+  private final @Nullable ArrayDeque<ConditionalWrites.KeyRevision> idle;
 
   private final long[] guardedKeyOfSlot;
 
@@ -76,7 +76,7 @@ final class EtcdWire implements Wire {
     this(load, authority, null);
   }
 
-  EtcdWire(Load load, String authority, @Nullable ArrayDeque<GuardedWrites.Known> idle) {
+  EtcdWire(Load load, String authority, @Nullable ArrayDeque<ConditionalWrites.KeyRevision> idle) {
     this.idle = idle;
     guardedKeyOfSlot = new long[load.depth()];
     valueBytes = load.valueBytes();
@@ -184,7 +184,7 @@ final class EtcdWire implements Wire {
     }
   }
 
-  private void transaction(ByteBuffer out, int slot, GuardedWrites.Known known) {
+  private void transaction(ByteBuffer out, int slot, ConditionalWrites.KeyRevision known) {
     guardedKeyOfSlot[slot] = known.key();
     int keyBytes = 2 + Load.KEY_BYTES;
     int compareBytes = 2 + keyBytes + 1 + varintBytes(known.revision());
@@ -331,7 +331,8 @@ final class EtcdWire implements Wire {
         answers.failed(slot, "the comparison of a transaction did not hold");
       } else {
         int revision = field(in, field(in, payload + GRPC_HEAD, end, 1), end, 3); // in the header
-        idle.addLast(new GuardedWrites.Known(guardedKeyOfSlot[slot], varintAt(in, revision - 1)));
+        idle.addLast(
+            new ConditionalWrites.KeyRevision(guardedKeyOfSlot[slot], varintAt(in, revision - 1)));
         answers.done(slot);
       }
       return;

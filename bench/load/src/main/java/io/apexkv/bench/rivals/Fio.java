@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 /** Measures the bare disk with fio, without the page cache. */
 public final class Fio {
 
-  // Places in fio's terse output, version 3.
+  // Field indexes in fio's terse output, version 3.
   private static final int READS_PER_SECOND = 7;
   private static final int WRITTEN_KIB_PER_SECOND = 47;
 
@@ -26,13 +26,13 @@ public final class Fio {
     this.bytes = bytes;
   }
 
-  /** One whose file of so many bytes stays in a directory; empty if fio is not installed. */
+  /** Uses a test file of this size, which is left in the directory. Empty without fio. */
   public static Optional<Fio> in(Path directory, long bytes) {
     return Optional.ofNullable(Programs.find("fio"))
         .map(program -> new Fio(program, directory.resolve("fio"), bytes));
   }
 
-  /** Random reads of 4 KiB a second, with as many under way as a node has. */
+  /** Random 4 KiB reads per second, at a node's queue depth. */
   public double readsPerSecond(long nanos) throws IOException {
     String runtime = "--runtime=" + TimeUnit.NANOSECONDS.toMillis(nanos) + "ms";
     return run(
@@ -45,7 +45,7 @@ public final class Fio {
         runtime);
   }
 
-  /** Bytes a second with which it writes a new file from beginning to end, and syncs it. */
+  /** Sequential write throughput to a new file, including the final fsync. */
   public double writtenBytesPerSecond() throws IOException {
     Files.deleteIfExists(file);
     return 1024 * run(WRITTEN_KIB_PER_SECOND, "--rw=write", "--bs=1m", "--end_fsync=1");
@@ -67,12 +67,13 @@ public final class Fio {
             .directory(file.toAbsolutePath().resolveSibling(".").toFile())
             .redirectErrorStream(true)
             .start();
-    String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    return said.lines()
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    return output
+        .lines()
         .filter(line -> line.startsWith("3;"))
         .map(line -> Double.parseDouble(line.split(";", -1)[field]))
         .filter(value -> value > 0)
         .findFirst()
-        .orElseThrow(() -> new IOException("fio failed: " + said.strip()));
+        .orElseThrow(() -> new IOException("fio failed: " + output.strip()));
   }
 }

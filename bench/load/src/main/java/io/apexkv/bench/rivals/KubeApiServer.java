@@ -24,14 +24,14 @@ public final class KubeApiServer implements AutoCloseable {
 
   private static final Path SCRIPT =
       Installation.current().root().resolve("deploy/kube-apiserver.sh").toAbsolutePath();
-  private static final int PATIENCE_MILLIS = 120_000;
+  private static final int TIMEOUT_MILLIS = 120_000;
 
   private final Programs programs;
   private final int port;
   private final String token;
   private final SSLSocketFactory sockets;
 
-  /** Starts one on a store of this machine, and waits until it is ready. */
+  /** Starts a server backed by a local store, and waits until it is ready. */
   public KubeApiServer(Path parent, int storePort) throws IOException {
     programs = new Programs(parent, "kube");
     try {
@@ -44,7 +44,7 @@ public final class KubeApiServer implements AutoCloseable {
               "KUBE_PORT=" + port,
               SCRIPT.toString(),
               "--etcd-servers=http://127.0.0.1:" + storePort));
-      long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PATIENCE_MILLIS);
+      long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS);
       while (!Files.exists(home.resolve("ready"))) {
         programs.requireRunning();
         if (System.nanoTime() - endNanos > 0) {
@@ -80,12 +80,12 @@ public final class KubeApiServer implements AutoCloseable {
     }
   }
 
-  /** A POST of JSON, or without it a GET. Returns the answer. For any thread. */
-  public String ask(String path, @Nullable String json) throws IOException {
+  /** POSTs the JSON, or sends a GET if it is null. Returns the response body. Thread-safe. */
+  public String request(String path, @Nullable String json) throws IOException {
     URI uri = URI.create("https://127.0.0.1:" + port + path);
     HttpsURLConnection call = (HttpsURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
     call.setSSLSocketFactory(sockets);
-    call.setReadTimeout(PATIENCE_MILLIS);
+    call.setReadTimeout(TIMEOUT_MILLIS);
     call.setRequestProperty("Authorization", "Bearer " + token);
     call.setRequestProperty("Accept", "application/json");
     if (json != null) {

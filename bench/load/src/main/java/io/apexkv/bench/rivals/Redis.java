@@ -12,7 +12,7 @@ import java.util.Objects;
 /**
  * One Redis or Valkey: no consensus, no second copy, but every write on the disk before its answer.
  */
-final class Redis extends LoneRival {
+final class Redis extends SingleNodeRival {
 
   private Redis(Path parent, Kind kind) throws IOException {
     super(parent, kind.name(), kind.program(), (port, directory) -> command(kind, port, directory));

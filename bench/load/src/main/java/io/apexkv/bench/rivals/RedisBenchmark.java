@@ -10,9 +10,9 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Redis' own load generator, with 50 connections, 100,000 keys and values of 256 bytes. */
+/** Runs redis-benchmark with 50 connections, 100,000 keys and 256-byte values. */
 public final class RedisBenchmark {
-  /** The second field of its CSV. */
+  /** Matches the throughput: the second field of the CSV output. */
   private static final Pattern RATE =
       Pattern.compile("^\"[A-Z]+\",\"([0-9.]+)\"", Pattern.MULTILINE);
 
@@ -22,7 +22,7 @@ public final class RedisBenchmark {
     this.program = program;
   }
 
-  /** Empty if it is not installed. */
+  /** Empty if redis-benchmark is not installed. */
   public static Optional<RedisBenchmark> find() {
     return Optional.ofNullable(Programs.find("redis-benchmark")).map(RedisBenchmark::new);
   }
@@ -39,10 +39,10 @@ public final class RedisBenchmark {
     command.addAll(List.of("-P", Integer.toString(pipeline), "-n", Integer.toString(requests)));
     command.addAll(List.of("-c", "50", "-r", "100000", "-d", "256"));
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    Matcher rate = RATE.matcher(said);
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    Matcher rate = RATE.matcher(output);
     if (process.onExit().join().exitValue() != 0 || !rate.find()) {
-      throw new IOException("redis-benchmark failed: " + said.strip());
+      throw new IOException("redis-benchmark failed: " + output.strip());
     }
     return Double.parseDouble(rate.group(1));
   }

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Three nodes of another system, counted from 0. The load goes to the leader. */
+/** Base class of compared systems with three nodes, numbered from 0. Load goes to the leader. */
 abstract class ReplicatedRival extends ProgramRival {
 
   static final int NODES = 3;
@@ -15,13 +15,13 @@ abstract class ReplicatedRival extends ProgramRival {
   final List<Integer> clientPorts;
   final List<Integer> peerPorts;
 
-  /** One more for each node, which it may use for metrics. */
+  /** An extra port for each node, for example for metrics. */
   final List<Integer> sparePorts;
 
   private final List<Long> pids = new ArrayList<>();
   private int leader;
 
-  /** Nothing runs yet. */
+  /** Picks the ports, but starts no process. */
   ReplicatedRival(Path parent, String name) throws IOException {
     super(parent, name);
     List<Integer> ports = Programs.freePorts(3 * NODES);
@@ -55,7 +55,7 @@ abstract class ReplicatedRival extends ProgramRival {
     return clientPorts.get(leader);
   }
 
-  /** Where the leader is; looked up anew for the first connection of each load. */
+  /** The leader's address, which is looked up again for the first connection of each load. */
   @Override
   public final InetSocketAddress address(int index) throws IOException {
     if (index == 0) {

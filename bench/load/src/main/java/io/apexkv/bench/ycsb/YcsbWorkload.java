@@ -16,7 +16,7 @@ public enum YcsbWorkload {
 
   public static final int FIELD_BYTES = 100;
 
-  /** The exponent of its distributions. */
+  /** The exponent of YCSB's Zipfian distributions. */
   public static final double ZIPF = 0.99;
 
   private final int readPercent;
@@ -31,7 +31,7 @@ public enum YcsbWorkload {
     this.distribution = distribution;
   }
 
-  /** The share of operations that write nothing. */
+  /** The percentage of read-only operations. */
   public int readPercent() {
     return readPercent;
   }
@@ -39,16 +39,16 @@ public enum YcsbWorkload {
   /** The properties of YCSB's {@code CoreWorkload} that tell the workloads apart. */
   public Map<String, String> properties() {
     return Map.of(
-        "readproportion", share("read"),
-        "scanproportion", share("scan"),
-        "updateproportion", share("update"),
-        "insertproportion", share("insert"),
-        "readmodifywriteproportion", share("readmodifywrite"),
+        "readproportion", proportion("read"),
+        "scanproportion", proportion("scan"),
+        "updateproportion", proportion("update"),
+        "insertproportion", proportion("insert"),
+        "readmodifywriteproportion", proportion("readmodifywrite"),
         "requestdistribution", distribution,
         "maxscanlength", "100");
   }
 
-  private String share(String operation) {
+  private String proportion(String operation) {
     int percent = operation.equals(write) ? 100 - readPercent : 0;
     return Double.toString((operation.equals(read) ? readPercent : percent) / 100.0);
   }

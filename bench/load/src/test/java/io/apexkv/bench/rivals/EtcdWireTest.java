@@ -72,7 +72,8 @@ class EtcdWireTest {
 
   @Test
   void aTransactionComparesTheLastRevisionAndMustHold() throws Exception {
-    ArrayDeque<GuardedWrites.Known> idle = new ArrayDeque<>(List.of(new GuardedWrites.Known(7, 0)));
+    ArrayDeque<ConditionalWrites.KeyRevision> idle =
+        new ArrayDeque<>(List.of(new ConditionalWrites.KeyRevision(7, 0)));
     wire = new EtcdWire(Loads.of(1, 4, 10), "h:1", idle);
     wire.put(out, 1, 0);
     read("00000e000000000001" + "0000000009" + "0a05080118ac02" + "1001"); // revision 300

@@ -3,10 +3,10 @@ package io.apexkv.bench.parts;
 import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Prng;
 import io.apexkv.kernel.session.SessionTable;
-import io.apexkv.kernel.state.Drafts;
 import io.apexkv.kernel.state.EntryMachine.Outcome;
 import io.apexkv.kernel.state.LogEntry;
 import io.apexkv.kernel.state.StateMachine;
+import io.apexkv.kernel.state.TransactionWorkspace;
 import io.apexkv.kernel.store.MemoryEngine;
 import io.apexkv.kernel.store.Slabs;
 import io.apexkv.kernel.wire.ClientCommand;
@@ -52,7 +52,7 @@ public class ApplyBenchmark {
           1,
           new MemoryEngine(slabs, MAX_VALUE_BYTES, 7),
           new SessionTable(slabs, (session, evicted) -> {}),
-          new Drafts(Placement.dealt(1)),
+          new TransactionWorkspace(Placement.dealt(1)),
           Knobs.DEFAULT);
   private final ByteBuffer put = command(ClientCommand.PUT);
   private final ByteBuffer putOfSession = command(ClientCommand.PUT);

@@ -4,7 +4,7 @@ import io.apexkv.kernel.Timing;
 import io.apexkv.sim.oracle.Oracles;
 import io.apexkv.sim.plan.Cluster;
 import io.apexkv.sim.plan.Plan;
-import io.apexkv.sim.plan.Recipe;
+import io.apexkv.sim.plan.SwarmConfig;
 import io.apexkv.sim.run.Features;
 import io.apexkv.sim.run.KernelSubject;
 import io.apexkv.sim.world.World;
@@ -41,7 +41,7 @@ public class IdleClusterBenchmark {
   }
 
   private static Plan calmPlan() {
-    Cluster shape = Features.plan(Recipe.of(1)).cluster();
+    Cluster shape = Features.plan(SwarmConfig.of(1)).cluster();
     return calmPlan(
         new Cluster(
             NODES, 1, Timing.DEFAULT, shape.limits(), shape.chunkBytes(), shape.memoryChunks()));
@@ -49,7 +49,7 @@ public class IdleClusterBenchmark {
 
   /** A run without end, clients and faults. */
   static Plan calmPlan(Cluster cluster) {
-    Plan drawn = Features.plan(Recipe.of(1));
+    Plan drawn = Features.plan(SwarmConfig.of(1));
     return drawn
         .with(cluster, drawn.workload())
         .withoutTails()

@@ -34,7 +34,7 @@ public final class ClientCore {
   private final Writes writes;
   private final Refusals refusals;
   private final Coordinators coordinators;
-  final RollCall rollCall;
+  final ClusterVerifier rollCall;
 
   /** Operations whose group is not known: they wait for a node to describe the cluster. */
   final CallQueue unrouted = new CallQueue();
@@ -56,8 +56,9 @@ public final class ClientCore {
     writes = new Writes(settings, handler);
     refusals = new Refusals(handler, topology, writes);
     coordinators = new Coordinators(links, handler);
-    Welcomes welcomes = new Welcomes(this, calls, writes, coordinators);
-    rollCall = new RollCall(links, topology, welcomes);
+    ClusterVerifierCallbacks welcomes =
+        new ClusterVerifierCallbacks(this, calls, writes, coordinators);
+    rollCall = new ClusterVerifier(links, topology, welcomes);
     for (String seed : settings.seeds()) {
       links.addSeed(seed);
     }

@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The time that a client spends with one cluster. Another cluster may give out the same tokens and
- * lease ids, so a request that carries one is sent only within its era. Any thread may use it.
+ * The period during which a client is bound to one cluster. Another cluster may issue the same
+ * tokens and lease ids, so a request that carries either is sent only within its era. Thread-safe.
  */
 public final class Era {
 
@@ -31,7 +31,7 @@ public final class Era {
     listener.run();
   }
 
-  /** Takes {@link #whenOver} back. */
+  /** Removes a listener that was registered with {@link #whenOver}. */
   public synchronized void forget(Runnable listener) {
     listeners.remove(listener);
   }
@@ -41,12 +41,12 @@ public final class Era {
   }
 
   void end() {
-    List<Runnable> told;
+    List<Runnable> toNotify;
     synchronized (this) {
       isOver = true;
-      told = new ArrayList<>(listeners);
+      toNotify = new ArrayList<>(listeners);
       listeners.clear();
     }
-    told.forEach(Runnable::run);
+    toNotify.forEach(Runnable::run);
   }
 }

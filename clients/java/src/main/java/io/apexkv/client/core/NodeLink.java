@@ -30,7 +30,9 @@ final class NodeLink {
   /** Whether a node of the right cluster has ever answered there. */
   boolean hasAnswered;
 
-  /** While CONNECTING: the node has answered, and waits for the end of a {@link RollCall}. */
+  /**
+   * While CONNECTING: the node has answered, and waits for the end of a {@link ClusterVerifier}.
+   */
   boolean isHeld;
 
   /** When a frame last came, or calls began to be in flight. */

@@ -1,4 +1,4 @@
 package io.apexkv.client.core;
 
-/** A request, and who hears of its end. */
+/** A request and its completion callback. */
 public record SubmittedRequest(ClientRequest request, Completion completion) {}

@@ -3,18 +3,18 @@ package io.apexkv.client.core;
 import io.apexkv.kernel.base.Mix;
 
 /**
- * Which cluster a node belongs to. People may give two clusters one id, so the incarnation counts
- * too. See "The right cluster" in {@code docs/reference/wire-protocol.md}.
+ * The cluster identity that a node reports. Operators may give two clusters the same id, so the
+ * incarnation counts too. See "The right cluster" in {@code docs/reference/wire-protocol.md}.
  *
  * @param incarnation 0 if the cluster has none, or if the node does not know it yet
- * @param isSure false if it may be the latter
+ * @param isSure false if the node may not know the incarnation yet
  */
 public record ToldIdentity(long high, long low, long incarnation, boolean isSure) {
 
   /** How long nodes may take to learn the incarnation that their cluster has just got. */
   static final long SETTLING_NANOS = 2_000_000_000L;
 
-  /** What a node has told of itself. */
+  /** Extracts the identity from a node's cluster description. */
   public static ToldIdentity of(ClusterDescription told) {
     if (told.incarnation() == ClusterDescription.NOT_KNOWN_YET) {
       return new ToldIdentity(told.clusterHigh(), told.clusterLow(), 0, false);
@@ -26,7 +26,7 @@ public record ToldIdentity(long high, long low, long incarnation, boolean isSure
     return new ToldIdentity(told.clusterHigh(), told.clusterLow(), told.incarnation(), isSure);
   }
 
-  /** Whether a client of this cluster may use a node that tells the other identity. */
+  /** Whether a client of this cluster may use a node that reports the other identity. */
   public boolean admits(ToldIdentity other) {
     return hasIdOf(other) && (!isSure || incarnation == other.incarnation);
   }
@@ -41,7 +41,7 @@ public record ToldIdentity(long high, long low, long incarnation, boolean isSure
     return admits(other) || other.admits(this);
   }
 
-  /** Whether two nodes that have not agreed for so long are of different clusters. */
+  /** Whether two nodes that have disagreed for this duration belong to different clusters. */
   public boolean staysApartFrom(ToldIdentity other, long disagreedNanos) {
     return excludes(other) || disagreedNanos >= SETTLING_NANOS;
   }
@@ -51,7 +51,7 @@ public record ToldIdentity(long high, long low, long incarnation, boolean isSure
     return hasIdOf(other) && incarnation == 0;
   }
 
-  /** What is known after a node of this cluster has told the other identity. */
+  /** Merges in the identity that another node of this cluster has reported. */
   ToldIdentity with(ToldIdentity other) {
     return mayBecome(other) && other.isSure ? other : this;
   }
@@ -61,7 +61,7 @@ public record ToldIdentity(long high, long low, long incarnation, boolean isSure
     return incarnation == 0 ? digestOfId() : (int) Mix.mix64(mixedId() ^ incarnation) | 1;
   }
 
-  /** How a position names it that was made without an incarnation, or by an older client. */
+  /** The digest in positions that were created without an incarnation, or by an older client. */
   int digestOfId() {
     return (int) mixedId() | 1;
   }

@@ -63,7 +63,7 @@ public final class WatchCore {
   /** By the sequences of their WATCH and of their unanswered WATCH_MORE. */
   final LongMap<WatchStream> bySequence = new LongMap<>();
 
-  final SharedTurns sharedTurns = new SharedTurns();
+  final LargeChangePermits sharedTurns = new LargeChangePermits();
 
   private final Backoff backoff;
   private final TimerQueue timers = new TimerQueue();

@@ -174,7 +174,8 @@ final class WatchStream extends WatchCore.Sleeper {
   }
 
   private boolean hasSharedTurn() {
-    return !inbox.request.sharesTurns() || (turnEndsAt == 0 && watches.sharedTurns.ask(this));
+    return !inbox.request.sharesTurns()
+        || (turnEndsAt == 0 && watches.sharedTurns.tryAcquire(this));
   }
 
   void getsSharedTurn() {

@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Gives each change of some keys once, in their order. The cluster keeps nothing for it, so it goes
- * on after any restart, and a slow reader holds up nobody. Ask for one batch at a time.
+ * A cursor that delivers each change of a key range once, in order. The cluster keeps no state for
+ * it, so it survives any restart, and a slow reader blocks nobody. Request one batch at a time.
  */
 public final class ChangeFeed {
 
@@ -17,15 +17,15 @@ public final class ChangeFeed {
   private final KeyInterval keys;
   private final boolean withPrevious;
 
-  /** Those of a revision whose end has not come yet. */
-  private final ArrayDeque<KeyChange> held = new ArrayDeque<>();
+  /** The changes of a partially received revision. */
+  private final ArrayDeque<KeyChange> buffered = new ArrayDeque<>();
 
-  private long heldBytes;
+  private long bufferedBytes;
 
-  /** Has come before the change that replaces it. */
+  /** The previous version of the next change's key, which arrives before the change. */
   private @Nullable KeyVersion previous;
 
-  // The place of the next change.
+  // The position of the next change.
   private long revision;
   private int position;
 
@@ -39,11 +39,10 @@ public final class ChangeFeed {
   }
 
   /**
-   * Asks for the next batch, which may be empty. After a failure, the next call tries the same
-   * again.
+   * Requests the next batch, which may be empty. After a failure, the next call retries that batch.
    *
-   * @param waitMillis how long the leader waits if it has no change: 0 to 1,000, and well below the
-   *     client's time for one attempt
+   * @param waitMillis the long-poll timeout at the leader: 0 to 1,000, and well below the client's
+   *     per-attempt timeout
    */
   public void next(long waitMillis, HistoryCallback<ChangeBatch> then) {
     ClauseBuilder clause =
@@ -51,16 +50,16 @@ public final class ChangeFeed {
             .keys(keys)
             .number(revision)
             .position(position)
-            .amount(held.isEmpty() ? waitMillis : 0)
+            .amount(buffered.isEmpty() ? waitMillis : 0)
             .option(RevisionClause.BEGUN, hasBegun)
             .option(RevisionClause.DETAILS, withPrevious)
             .option(RevisionClause.HAS_PREVIOUS, previous != null);
     calls.send(clause, then.after(page -> then.succeeded(take(page))));
   }
 
-  /** About how much it has collected of a revision whose end has not come yet. */
-  long heldBytes() {
-    return heldBytes;
+  /** The approximate size of the partially received revision. */
+  long bufferedBytes() {
+    return bufferedBytes;
   }
 
   private ChangeBatch take(HistoryReply page) {
@@ -68,7 +67,7 @@ public final class ChangeFeed {
       if (row.kind() == RevisionRow.PREVIOUS) {
         previous = KeyVersion.of(row);
       } else {
-        held.addLast(new KeyChange(KeyVersion.of(row), previous));
+        buffered.addLast(new KeyChange(KeyVersion.of(row), previous));
         previous = null;
       }
     }
@@ -76,12 +75,13 @@ public final class ChangeFeed {
     revision = page.number();
     position = page.position();
     List<KeyChange> whole = new ArrayList<>();
-    while (!held.isEmpty() && held.getFirst().version().revision() < revision) {
-      whole.add(held.removeFirst());
+    while (!buffered.isEmpty() && buffered.getFirst().version().revision() < revision) {
+      whole.add(buffered.removeFirst());
     }
-    heldBytes =
-        (whole.isEmpty() ? heldBytes : 0) + (held.isEmpty() ? 0 : page.payload().capacity());
+    bufferedBytes =
+        (whole.isEmpty() ? bufferedBytes : 0)
+            + (buffered.isEmpty() ? 0 : page.payload().capacity());
     return new ChangeBatch(
-        whole, Math.min(revision - 1, page.revision()), page.revision(), page.floor());
+        whole, Math.min(revision - 1, page.revision()), page.revision(), page.compactRevision());
   }
 }

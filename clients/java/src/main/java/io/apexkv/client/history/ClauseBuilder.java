@@ -4,7 +4,9 @@ import io.apexkv.kernel.wire.RevisionClause;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** Writes a {@link RevisionClause}. Fields that are not set stay 0 or empty. */
+/**
+ * Encodes a {@link RevisionClause}, one operation of an MVCC request. Unset fields are 0 or empty.
+ */
 final class ClauseBuilder {
 
   static final byte[] NONE = {};
@@ -63,7 +65,7 @@ final class ClauseBuilder {
     return this;
   }
 
-  /** Whether it needs an entry in the log. */
+  /** Whether the clause needs a Raft log entry. */
   boolean isLogged() {
     return kind >= RevisionClause.CREATE;
   }

@@ -2,14 +2,14 @@ package io.apexkv.client.history;
 
 import java.util.function.Consumer;
 
-/** Hears the end of a call exactly once, on the sender's thread. It must neither wait nor throw. */
+/** Receives a call's result exactly once, on the sender's thread. Must not block or throw. */
 public interface HistoryCallback<T> {
 
   void succeeded(T result);
 
   void failed(HistoryFailure failure);
 
-  /** One of two functions. */
+  /** Creates a callback from a success handler and a failure handler. */
   static <T> HistoryCallback<T> of(Consumer<T> success, Consumer<HistoryFailure> otherwise) {
     return new HistoryCallback<>() {
       @Override
@@ -24,7 +24,7 @@ public interface HistoryCallback<T> {
     };
   }
 
-  /** One for an earlier call, which goes on with its result and passes its failure on to this. */
+  /** Chains a preceding call: its result goes to {@code next}, and its failure to this callback. */
   default <E> HistoryCallback<E> after(Consumer<E> next) {
     return of(next, this::failed);
   }

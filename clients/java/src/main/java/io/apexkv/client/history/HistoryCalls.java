@@ -13,15 +13,15 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * The requests to one keyspace with history. All are linearizable, and a write is applied once
- * however often the sender repeats it. It keeps no state, so any thread may use it.
+ * The asynchronous API of one keyspace with history (MVCC). All requests are linearizable, and a
+ * write is applied once however often the sender retries it. Stateless and thread-safe.
  *
- * @param keyspace its id, from {@link #find} or {@link #create}
- * @param owner see {@link RevisionRequest}; a node sets it for a user with only some of the keys
+ * @param keyspace the keyspace id, from {@link #find} or {@link #create}
+ * @param owner see {@link RevisionRequest}; a node sets it for a user with access to only some keys
  */
 public record HistoryCalls(HistorySender sender, int keyspace, int owner) {
 
-  /** For so long, reads that have begun can go on after a compaction. */
+  /** The default grace period in which in-flight reads can continue after a compaction. */
   public static final long USUAL_GRACE_MILLIS = 10_000;
 
   /** Without an owner. */
@@ -38,7 +38,7 @@ public record HistoryCalls(HistorySender sender, int keyspace, int owner) {
             reply -> reply.rows().stream().map(HistoryName::of).toList());
   }
 
-  /** The one with a name. */
+  /** Looks up a keyspace by name. */
   public static void find(HistorySender sender, String name, HistoryCallback<HistoryCalls> then) {
     list(
         sender,
@@ -55,9 +55,10 @@ public record HistoryCalls(HistorySender sender, int keyspace, int owner) {
   }
 
   /**
-   * Makes a new one.
+   * Creates a keyspace.
    *
-   * @param forLoading if so, it takes only {@link #grant} and {@link #load}, until {@link #open}
+   * @param forLoading if true, it accepts only {@link #grant} and {@link #load}, until {@link
+   *     #open}
    */
   public static void create(
       HistorySender sender,
@@ -74,12 +75,12 @@ public record HistoryCalls(HistorySender sender, int keyspace, int owner) {
         .ask(clause, then, reply -> new HistoryCalls(sender, (int) reply.number()));
   }
 
-  /** Removes the keyspace with all that it has. Tells its last revision. */
+  /** Deletes the keyspace and all its data. Yields its last revision. */
   public void drop(HistoryCallback<Long> then) {
     ask(new ClauseBuilder(RevisionClause.DROP), then, HistoryReply::revision);
   }
 
-  /** Adds keys with their numbers, up to 2 MiB at once. Tells how many were not there before. */
+  /** Bulk-loads keys with their metadata, up to 2 MiB per call. Yields the number of new keys. */
   public void load(List<KeyVersion> versions, HistoryCallback<Long> then) {
     int bytes = 0;
     for (KeyVersion each : versions) {
@@ -94,7 +95,7 @@ public record HistoryCalls(HistorySender sender, int keyspace, int owner) {
     ask(new ClauseBuilder(RevisionClause.LOAD).body(rows.array()), then, HistoryReply::number);
   }
 
-  /** Ends the loading at a revision, or at the highest one of its keys, and tells which. */
+  /** Finishes the bulk load at a revision, or at the highest loaded revision, and yields which. */
   public void open(long revision, HistoryCallback<Long> then) {
     ask(new ClauseBuilder(RevisionClause.OPEN).number(revision), then, HistoryReply::revision);
   }
@@ -105,31 +106,32 @@ public record HistoryCalls(HistorySender sender, int keyspace, int owner) {
         then,
         reply -> {
           RevisionRow row = reply.rows().get(0);
-          return new HistoryStatus(reply.revision(), reply.floor(), row.number(2), row.number(3));
+          return new HistoryStatus(
+              reply.revision(), reply.compactRevision(), row.number(2), row.number(3));
         });
   }
 
   /** Reads as many pages as it takes, all at one revision. */
   public void range(RangeQuery query, HistoryCallback<RangeResult> then) {
-    new RangePages(this, query, then).begin();
+    new RangePaginator(this, query, then).begin();
   }
 
   /** Runs a transaction. If it has changed keys and its reads then fail, it ends as UNKNOWN. */
   public void run(HistoryStep step, HistoryCallback<StepResult> then) {
-    new StepCall(this, step, then).begin();
+    new TransactionCall(this, step, then).begin();
   }
 
-  /** Gives up the states before a revision. Tells the newest revision. */
+  /** Discards the history before a revision. Yields the current revision. */
   public void compact(long revision, HistoryCallback<Long> then) {
     ask(new ClauseBuilder(RevisionClause.COMPACT).number(revision), then, HistoryReply::revision);
   }
 
-  /** The changes of some keys from a revision on, which may lie ahead. It sends nothing yet. */
+  /** Creates a feed from a start revision, which may be in the future. Sends nothing yet. */
   public ChangeFeed changes(KeyInterval keys, long revision, boolean withPrevious) {
     return new ChangeFeed(this, keys, revision, withPrevious);
   }
 
-  /** Makes a lease. With the id 0, the cluster chooses one. */
+  /** Grants a lease. With the id 0, the cluster chooses the id. */
   public void grant(long id, long timeToLiveMillis, HistoryCallback<LeaseState> then) {
     ask(
         new ClauseBuilder(RevisionClause.GRANT).number(id).amount(timeToLiveMillis),
@@ -139,7 +141,7 @@ public record HistoryCalls(HistorySender sender, int keyspace, int owner) {
                 reply.revision(), reply.number(), timeToLiveMillis, timeToLiveMillis, List.of()));
   }
 
-  /** Gives a lease its whole time again. */
+  /** Resets a lease's TTL. */
   public void renew(long id, HistoryCallback<LeaseState> then) {
     ask(
         new ClauseBuilder(RevisionClause.RENEW).number(id),
@@ -147,12 +149,12 @@ public record HistoryCalls(HistorySender sender, int keyspace, int owner) {
         reply -> new LeaseState(reply.revision(), id, reply.number(), reply.number(), List.of()));
   }
 
-  /** Ends a lease, and removes its keys in one revision. Tells the newest revision. */
+  /** Revokes a lease, and deletes its keys in one revision. Yields the current revision. */
   public void revoke(long id, HistoryCallback<Long> then) {
     ask(new ClauseBuilder(RevisionClause.REVOKE).number(id), then, HistoryReply::revision);
   }
 
-  /** Looks at a lease. Many keys come in pages, which do not show one moment. */
+  /** Reads a lease. Its keys are paginated, and the pages are not a consistent snapshot. */
   public void lease(long id, boolean withKeys, HistoryCallback<LeaseState> then) {
     ClauseBuilder clause =
         new ClauseBuilder(RevisionClause.LEASE).number(id).option(RevisionClause.DETAILS, withKeys);
@@ -177,7 +179,7 @@ public record HistoryCalls(HistorySender sender, int keyspace, int owner) {
             }));
   }
 
-  /** All leases without their keys, likewise. */
+  /** Lists all leases without their keys. The pages are not a consistent snapshot. */
   public void leases(HistoryCallback<List<LeaseState>> then) {
     leasesFrom(0, new ArrayList<>(), then);
   }
@@ -214,10 +216,10 @@ public record HistoryCalls(HistorySender sender, int keyspace, int owner) {
     }
     ClientRequest request = ClientRequest.history(clause.isLogged(), clause.writes(), (int) bytes);
     clause.writeTo(request.historyPayload().putInt(keyspace).putInt(owner));
-    sender.submit(clause.stores() ? request.storing() : request, outcome -> tell(outcome, then));
+    sender.submit(clause.stores() ? request.storing() : request, outcome -> deliver(outcome, then));
   }
 
-  private static void tell(Outcome outcome, HistoryCallback<HistoryReply> then) {
+  private static void deliver(Outcome outcome, HistoryCallback<HistoryReply> then) {
     if (outcome instanceof Outcome.Failed failed) {
       then.failed(HistoryFailure.failed(failed.message()));
     } else if (outcome instanceof Outcome.Unknown unknown) {
@@ -227,7 +229,8 @@ public record HistoryCalls(HistorySender sender, int keyspace, int owner) {
       if (reply.status() == RevisionAnswer.OK) {
         then.succeeded(reply);
       } else {
-        then.failed(HistoryFailure.ofStatus(reply.status(), reply.revision(), reply.floor()));
+        then.failed(
+            HistoryFailure.ofStatus(reply.status(), reply.revision(), reply.compactRevision()));
       }
     }
   }

@@ -4,11 +4,12 @@ import io.apexkv.client.core.Outcome;
 import io.apexkv.kernel.wire.RevisionAnswer;
 
 /**
- * Why a call has no result. It has changed nothing, unless the reason is {@link Reason#UNKNOWN}.
+ * The error of a call to a keyspace with history. The call has changed nothing, unless the reason
+ * is {@link Reason#UNKNOWN}.
  *
  * @param message {@code WORD: sentence}
- * @param revision the keyspace's newest one; 0 if the keyspace did not answer
- * @param floor the revision of its last compaction, likewise
+ * @param revision the current revision; 0 if the keyspace did not respond
+ * @param floor the compact revision; 0 if the keyspace did not respond
  */
 public record HistoryFailure(Reason reason, String message, long revision, long floor) {
 

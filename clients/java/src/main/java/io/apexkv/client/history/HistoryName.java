@@ -4,10 +4,10 @@ import io.apexkv.kernel.wire.RevisionRow;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A keyspace with history.
+ * The catalog entry of a keyspace with history.
  *
- * @param id a later keyspace of the same name has another one
- * @param isLoading whether an import has begun and not ended
+ * @param id a recreated keyspace of the same name gets a new id
+ * @param isLoading whether an import is unfinished
  */
 public record HistoryName(int id, String name, boolean isLoading) {
 

@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads the payload of a {@link RevisionAnswer}. */
+/** Decodes the response to an MVCC request; see {@link RevisionAnswer}. */
 record HistoryReply(ByteBuffer payload) {
 
   int status() {
@@ -18,8 +18,8 @@ record HistoryReply(ByteBuffer payload) {
     return payload.getLong(RevisionAnswer.REVISION_AT);
   }
 
-  long floor() {
-    return payload.getLong(RevisionAnswer.FLOOR_AT);
+  long compactRevision() {
+    return payload.getLong(RevisionAnswer.COMPACT_REVISION_AT);
   }
 
   long number() {
@@ -30,7 +30,7 @@ record HistoryReply(ByteBuffer payload) {
     return payload.getInt(RevisionAnswer.POSITION_AT);
   }
 
-  /** The mark of a step that ran, from 0. */
+  /** The result of the n-th executed step, from 0: the branch taken, or the changes so far. */
   int mark(int step) {
     return payload.getInt(RevisionAnswer.MARKS_AT + step * Integer.BYTES);
   }

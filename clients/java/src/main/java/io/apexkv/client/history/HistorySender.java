@@ -3,10 +3,10 @@ package io.apexkv.client.history;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Completion;
 
-/** Takes requests to a cluster, as {@code ApexClient.submit} does. */
+/** Submits requests to a cluster, as {@code ApexClient.submit} does. */
 @FunctionalInterface
 public interface HistorySender {
 
-  /** The completion hears of the request's end exactly once. */
+  /** Submits a request. The completion is called exactly once. */
   void submit(ClientRequest request, Completion completion);
 }

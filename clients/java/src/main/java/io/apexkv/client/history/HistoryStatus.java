@@ -1,10 +1,10 @@
 package io.apexkv.client.history;
 
 /**
- * The state of a keyspace with history.
+ * The status of a keyspace with history.
  *
- * @param revision the newest one; a new keyspace has 1
- * @param floor the revision of the last compaction, or 0
- * @param bytes of the keys and values of all versions that are kept
+ * @param revision the current revision; 1 in a new keyspace
+ * @param floor the compact revision, or 0
+ * @param bytes the size of the keys and values of all retained versions
  */
 public record HistoryStatus(long revision, long floor, long keys, long bytes) {}

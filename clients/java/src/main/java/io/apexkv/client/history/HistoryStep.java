@@ -26,10 +26,10 @@ public sealed interface HistoryStep {
   /** Removes any number of keys. */
   record Delete(KeyInterval keys) implements HistoryStep {}
 
-  /** Reads keys. One before a {@link Put} or a {@link Delete} gets what that replaces. */
+  /** Reads keys. Before a {@link Put} or a {@link Delete}, it returns the previous values. */
   record Read(RangeQuery query) implements HistoryStep {}
 
-  /** Runs one of two lists. Without comparisons, that is the first. */
+  /** Runs {@code then} if all comparisons hold or there are none, else {@code otherwise}. */
   record If(List<KeyComparison> comparisons, List<HistoryStep> then, List<HistoryStep> otherwise)
       implements HistoryStep {}
 }

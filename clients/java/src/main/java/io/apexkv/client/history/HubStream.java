@@ -3,14 +3,14 @@ package io.apexkv.client.history;
 import java.util.TreeSet;
 import java.util.function.LongConsumer;
 
-/** The watches of a {@link WatchHub} that share one way to their reader. */
+/** A watch stream: the watches of a {@link WatchHub} that share one flow-controlled consumer. */
 public final class HubStream {
 
-  /** The way to the reader. */
+  /** The stream's consumer. */
   public interface Listener {
 
     /**
-     * Whether it takes more. If not, it gets only the changes of reads that are under way, until
+     * Whether the consumer accepts more. If not, it gets only the changes of in-flight reads, until
      * {@link HubStream#resume}.
      */
     boolean isWritable();
@@ -18,26 +18,26 @@ public final class HubStream {
     /** Each created watch has got all its changes up to this revision, and no later one. */
     void progressed(long revision);
 
-    /** The cluster has not answered for a while. This repeats, and the stream goes on. */
+    /** The cluster has not responded for a while. Called repeatedly; the stream stays open. */
     void leaderLost();
 
-    /** The keyspace is gone, and the stream is closed. Its watches hear nothing more. */
+    /** The keyspace was dropped, and the stream is closed. Its watches get no more callbacks. */
     void ended(HistoryFailure failure);
   }
 
   final long serial;
   final Listener listener;
 
-  /** Those that are created and have not ended. */
+  /** The active watches. */
   final TreeSet<HubWatch> watches = HubWatch.newSet();
 
-  /** Late ones that wait until the stream is writable, the longest waiting first. */
+  /** Unsynced watches that wait until the stream is writable, in FIFO order. */
   final TreeSet<HubWatch> parked = HubWatch.newQueue();
 
   private final WatchHub hub;
 
-  /** The progress that it is owed is at least this revision. */
-  private long wanted;
+  /** The pending progress notification must report at least this revision. */
+  private long minProgressRevision;
 
   private boolean isClosed;
 
@@ -55,14 +55,14 @@ public final class HubStream {
   }
 
   /**
-   * Asks for progress that includes every write that has ended. It comes when no watch is behind,
-   * or waits for a future revision. One report may answer several requests.
+   * Requests a progress notification that covers every completed write. It is sent once no watch is
+   * unsynced or waits for a future revision. One notification may answer several requests.
    */
   public void requestProgress() {
     inTurn(
         revision -> {
-          wanted = revision;
-          hub.owed.add(this);
+          minProgressRevision = revision;
+          hub.awaitingProgress.add(this);
         });
   }
 
@@ -79,14 +79,14 @@ public final class HubStream {
         });
   }
 
-  /** Tells that the stream has become writable. */
+  /** Signals that the stream has become writable. */
   public void resume() {
-    parked.forEach(hub.late::putBack);
+    parked.forEach(hub.unsynced::requeue);
     parked.clear();
-    hub.goOn();
+    hub.advance();
   }
 
-  /** No listener hears anything after this. */
+  /** Closes the stream. No listener is called afterwards. */
   public void close() {
     isClosed = true;
     while (!watches.isEmpty()) {
@@ -95,13 +95,13 @@ public final class HubStream {
     hub.forget(this);
   }
 
-  /** Gives the progress that it is owed; false if that has to wait. */
+  /** Sends the pending progress notification; false if it has to wait. */
   boolean tryProgress() {
-    if (hub.complete() < wanted || !listener.isWritable()) {
+    if (hub.complete() < minProgressRevision || !listener.isWritable()) {
       return false;
     }
     for (HubWatch watch : watches) {
-      if (!watch.isLevelWithTail()) {
+      if (!watch.isAtTail()) {
         return false;
       }
     }
@@ -109,8 +109,8 @@ public final class HubStream {
     return true;
   }
 
-  void reportToQuietWatches() {
-    watches.forEach(HubWatch::reportIfQuiet);
+  void notifyIdleWatches() {
+    watches.forEach(HubWatch::notifyIfIdle);
   }
 
   void leaveTail() {

@@ -12,30 +12,31 @@ public final class HubWatch {
   /**
    * What to watch.
    *
-   * @param start the first revision, which may lie ahead; 0 for the one after its creation
-   * @param withPrevious if not, changes may still come with their previous versions
-   * @param wantsProgress whether it gets reports while it has no changes
+   * @param start the start revision, which may be in the future; 0 for the first revision after the
+   *     watch is created
+   * @param withPrevious if false, changes may still include their previous versions
+   * @param wantsProgress whether the watch gets progress notifications while idle
    */
   public record Query(KeyInterval keys, long start, boolean withPrevious, boolean wantsProgress) {}
 
-  /** Hears of one watch. */
+  /** Receives the events of one watch. */
   public interface Listener {
 
-    /** Comes first, with the keyspace's newest revision. */
+    /** Called first, with the keyspace's current revision. */
     default void created(long revision) {}
 
     /**
-     * All its further changes up to a revision; at least one. Watches that are served together get
-     * the same instances of them.
+     * Delivers all further changes up to a revision; never empty. Watches that are served together
+     * share the change objects.
      */
     void changed(List<KeyChange> changes, long complete);
 
-    /** It has got all its changes up to this revision, and no later one. */
+    /** The watch has received all its changes up to this revision, and none beyond. */
     default void progressed(long revision) {}
 
     /**
-     * Comes last: its next revision is COMPACTED, or that or its bounds are TOO_LARGE. In both
-     * cases a new watch can start at the failure's floor.
+     * Called last: the next revision is COMPACTED, or that revision or the range bounds are
+     * TOO_LARGE. In both cases a new watch can start at {@link HistoryFailure#floor}.
      */
     void ended(HistoryFailure failure);
   }
@@ -43,21 +44,21 @@ public final class HubWatch {
   final HubStream stream;
   final Query query;
 
-  /** Its place among the late watches. It changes only while the watch is in no queue. */
-  long place;
+  /** The sort key among unsynced watches. It changes only while the watch is in no queue. */
+  long queuePosition;
 
   private final WatchHub hub;
   private final Listener listener;
   private final long serial;
 
-  /** It needs no change below this revision. While it is joined, the tail may be further. */
+  /** The lowest revision that the watch still needs. While it is synced, the tail may be ahead. */
   private long next;
 
-  /** Its part of a batch of all keys, while the hub goes through that. */
+  /** This watch's changes from the all-keys batch that the hub is dispatching. */
   private List<KeyChange> collected = new ArrayList<>();
 
-  private boolean isJoined;
-  private boolean isQuiet = true;
+  private boolean isSynced;
+  private boolean isIdle = true;
   private boolean hasEnded;
 
   HubWatch(WatchHub hub, HubStream stream, Query query, Listener listener) {
@@ -66,7 +67,7 @@ public final class HubWatch {
     this.query = query;
     this.listener = listener;
     serial = hub.nextSerial();
-    place = serial;
+    queuePosition = serial;
   }
 
   static TreeSet<HubWatch> newSet() {
@@ -74,17 +75,17 @@ public final class HubWatch {
   }
 
   static TreeSet<HubWatch> newQueue() {
-    return new TreeSet<>(Comparator.comparingLong(watch -> watch.place));
+    return new TreeSet<>(Comparator.comparingLong(watch -> watch.queuePosition));
   }
 
-  /** Its listener hears nothing after this. */
+  /** Cancels the watch. Its listener is not called afterwards. */
   public void cancel() {
-    if (isJoined) {
-      hub.joined.remove(this);
+    if (isSynced) {
+      hub.synced.remove(this);
     }
-    isJoined = false;
+    isSynced = false;
     hasEnded = true;
-    hub.late.remove(this);
+    hub.unsynced.remove(this);
     stream.parked.remove(this);
     stream.watches.remove(this);
   }
@@ -102,7 +103,7 @@ public final class HubWatch {
       next = query.start() > 0 ? query.start() : revision + 1;
       stream.watches.add(this);
       listener.created(revision);
-      joinOrQueue();
+      syncOrQueue();
     }
   }
 
@@ -113,7 +114,7 @@ public final class HubWatch {
     }
   }
 
-  /** Notes a change of such a batch. With the first one, it adds itself to the list. */
+  /** Collects a change from an all-keys batch. The first change adds this watch to the list. */
   void collect(KeyChange change, List<HubWatch> touched) {
     if (change.version().revision() >= next) {
       if (collected.isEmpty()) {
@@ -132,13 +133,13 @@ public final class HubWatch {
     }
   }
 
-  /** The same for one that waits for its turn. */
+  /** Delivers the collected changes to a queued unsynced watch. */
   void catchUpWithCollected(long complete) {
     List<KeyChange> changes = takeCollected();
     if (stream.listener.isWritable()) {
-      hub.late.remove(this);
+      hub.unsynced.remove(this);
       send(changes, complete);
-      joinOrQueue();
+      syncOrQueue();
     }
   }
 
@@ -149,15 +150,15 @@ public final class HubWatch {
   }
 
   void leaveTail() {
-    if (isJoined) {
-      isJoined = false;
-      hub.joined.remove(this);
+    if (isSynced) {
+      isSynced = false;
+      hub.synced.remove(this);
       next = Math.max(next, hub.complete() + 1);
-      hub.late.add(this);
+      hub.unsynced.add(this);
     }
   }
 
-  /** Whether it can go on with a batch that was read for another late watch. */
+  /** Whether this watch can reuse a batch that was read for another unsynced watch. */
   boolean canShare(HubWatch reader, ChangeBatch batch) {
     return next >= reader.next
         && next <= batch.complete()
@@ -171,40 +172,40 @@ public final class HubWatch {
     send(
         batch.changes().stream().filter(each -> each.version().revision() >= next).toList(),
         batch.complete());
-    joinOrQueue();
+    syncOrQueue();
   }
 
   /** Progress below a sent change, or below the start, would make a reader resume too early. */
-  boolean isLevelWithTail() {
-    return isJoined && next <= hub.complete() + 1;
+  boolean isAtTail() {
+    return isSynced && next <= hub.complete() + 1;
   }
 
-  void reportIfQuiet() {
-    if (query.wantsProgress() && isQuiet && isLevelWithTail() && stream.listener.isWritable()) {
+  void notifyIfIdle() {
+    if (query.wantsProgress() && isIdle && isAtTail() && stream.listener.isWritable()) {
       listener.progressed(hub.complete());
     }
-    isQuiet = true;
+    isIdle = true;
   }
 
-  /** False if the tail has passed a revision that it needs. */
-  boolean tryJoin() {
-    isJoined = next > hub.complete();
-    if (isJoined) {
-      hub.joined.add(this);
+  /** Marks the watch as synced; false if the tail has passed a revision that the watch needs. */
+  boolean trySync() {
+    isSynced = next > hub.complete();
+    if (isSynced) {
+      hub.synced.add(this);
     }
-    return isJoined;
+    return isSynced;
   }
 
-  private void joinOrQueue() {
-    if (!tryJoin()) {
-      hub.late.add(this);
+  private void syncOrQueue() {
+    if (!trySync()) {
+      hub.unsynced.add(this);
     }
   }
 
   private void send(List<KeyChange> changes, long complete) {
     next = complete + 1;
     if (!changes.isEmpty()) {
-      isQuiet = false;
+      isIdle = false;
       listener.changed(changes, complete);
     }
   }

@@ -3,8 +3,8 @@ package io.apexkv.client.history;
 import io.apexkv.kernel.wire.RevisionClause;
 
 /**
- * A condition that all keys of an interval must meet. If it has no key, their numbers count as 0,
- * and no comparison of values holds.
+ * A transaction condition that all keys of a range must meet, like etcd's Compare. In an empty
+ * range, numeric fields count as 0, and every value comparison fails.
  */
 public record KeyComparison(
     KeyInterval keys, Field field, Relation relation, long number, byte[] value) {
@@ -18,7 +18,7 @@ public record KeyComparison(
     LEASE
   }
 
-  /** Of that part to the number or the value. */
+  /** The operator that compares the field with the number or the value. */
   public enum Relation {
     EQUAL(RevisionClause.EQUAL),
     GREATER(RevisionClause.GREATER),
@@ -38,7 +38,7 @@ public record KeyComparison(
         KeyInterval.of(key), Field.REVISION, Relation.EQUAL, revision, ClauseBuilder.NONE);
   }
 
-  /** Compares the revisions that have created some keys. */
+  /** Compares the create revisions of the keys in a range. */
   public static KeyComparison created(KeyInterval keys, Relation relation, long revision) {
     return new KeyComparison(keys, Field.CREATED, relation, revision, ClauseBuilder.NONE);
   }

@@ -3,8 +3,8 @@ package io.apexkv.client.history;
 import java.util.Arrays;
 
 /**
- * The keys from {@code key} on and below {@code end}. As in etcd, an empty end means that key
- * alone, and a single byte 0 means no end.
+ * The key range {@code [key, end)}. As in etcd, an empty end means the single key, and a single
+ * byte 0 means no upper bound.
  */
 public record KeyInterval(byte[] key, byte[] end) {
 
@@ -18,7 +18,7 @@ public record KeyInterval(byte[] key, byte[] end) {
     return prefix(ClauseBuilder.NONE);
   }
 
-  /** The keys that begin with some bytes. */
+  /** The keys with a prefix. */
   public static KeyInterval prefix(byte[] prefix) {
     int length = prefix.length;
     while (length > 0 && prefix[length - 1] == (byte) 0xFF) {

@@ -4,11 +4,12 @@ import io.apexkv.kernel.wire.RevisionRow;
 import java.nio.charset.StandardCharsets;
 
 /**
- * What one revision has made of a key.
+ * One MVCC version of a key, like etcd's KeyValue.
  *
  * @param created the revision that created the key; 0 for a deletion
- * @param writes how often it was written since, from 1; 0 for a deletion. etcd calls it "version"
- * @param lease the id of its lease, or 0
+ * @param writes the number of writes since creation, from 1; 0 for a deletion. etcd calls it
+ *     "version"
+ * @param lease the lease id, or 0
  */
 public record KeyVersion(
     byte[] key, byte[] value, long revision, long created, long writes, long lease) {

@@ -6,8 +6,8 @@ import java.util.List;
 /**
  * A lease of a keyspace with history.
  *
- * @param revision the keyspace's newest one
- * @param keys empty unless they were asked for
+ * @param revision the keyspace's current revision
+ * @param keys empty unless requested
  */
 public record LeaseState(
     long revision, long id, long timeToLiveMillis, long leftMillis, List<byte[]> keys) {

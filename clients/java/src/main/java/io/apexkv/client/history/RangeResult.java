@@ -3,10 +3,10 @@ package io.apexkv.client.history;
 import java.util.List;
 
 /**
- * What a {@link RangeQuery} has found, in the order of the keys.
+ * The result of a {@link RangeQuery}, in key order.
  *
- * @param revision the keyspace's newest one when the read began
- * @param count of all keys if the query counts. Else it is at most one more than the limit
+ * @param revision the keyspace's current revision when the read began
+ * @param count the number of keys in the range if the query counts; else at most the limit plus one
  */
 public record RangeResult(long revision, List<KeyVersion> versions, long count) {
 

@@ -4,13 +4,13 @@ import io.apexkv.kernel.base.Nullable;
 import java.util.List;
 
 /**
- * What a {@link HistoryStep} did.
+ * The result of a {@link HistoryStep}.
  *
- * @param revision the keyspace's after this step
- * @param changes how many keys it has set or removed
- * @param found of a read; else null
- * @param held of an If: whether its comparisons held; else true
- * @param results of an If: those of the list that ran
+ * @param revision the keyspace's revision after this step
+ * @param changes how many keys the step has set or deleted
+ * @param found the result of a Read; else null
+ * @param held for an If, whether its comparisons held; else true
+ * @param results for an If, the results of the branch that ran
  */
 public record StepResult(
     long revision,

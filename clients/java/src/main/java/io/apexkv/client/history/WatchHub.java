@@ -9,9 +9,10 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
- * Serves many watches of one keyspace with few requests. One feed of all keys, the <i>tail</i>,
- * serves those that are up to date. A watch that is behind, or whose stream takes no more, keeps
- * only its next revision. {@link LateWatches} reads for it until it can join the tail again.
+ * Multiplexes many watches of one keyspace over few requests. One feed of all keys, the
+ * <i>tail</i>, serves the synced watches. A watch that is behind, or whose stream is not writable,
+ * is unsynced and keeps only its next revision. {@link UnsyncedWatches} reads for it until it has
+ * caught up.
  *
  * <p>One thread makes all calls to the hub, its streams and its watches, and runs the sender's
  * completions. Listeners must not call back into them.
@@ -19,48 +20,48 @@ import java.util.function.LongConsumer;
 public final class WatchHub {
 
   /**
-   * Times are counted in calls of {@link #tick}.
+   * The hub's limits. Ticks are calls of {@link #tick}.
    *
-   * @param waitMillis of the tail, see {@link ChangeFeed#next}
-   * @param mostFeeds how many late watches read at once
-   * @param mostRevisionBytes a watch ends with TOO_LARGE if it has to collect more of one revision
-   * @param progressTicks between two reports to a quiet watch that wants them
-   * @param silentTicks so long without an answer means that there is no leader
+   * @param waitMillis the tail's long-poll timeout; see {@link ChangeFeed#next}
+   * @param mostFeeds how many unsynced watches read concurrently
+   * @param mostRevisionBytes a watch fails with TOO_LARGE if it must buffer more of one revision
+   * @param progressTicks the interval of progress notifications to idle watches that want them
+   * @param silentTicks the time without a response after which the leader counts as lost
    */
   public record Settings(
       long waitMillis, int mostFeeds, long mostRevisionBytes, int progressTicks, int silentTicks) {}
 
   final HistoryCalls calls;
   final Settings settings;
-  final WatchesByKey joined = new WatchesByKey();
-  final LateWatches late = new LateWatches(this);
+  final WatchesByKey synced = new WatchesByKey();
+  final UnsyncedWatches unsynced = new UnsyncedWatches(this);
 
   private final TreeSet<HubStream> streams = newStreams();
 
-  /** Those that have asked for progress, and have not got it. */
-  final TreeSet<HubStream> owed = newStreams();
+  /** The streams with a pending progress request. */
+  final TreeSet<HubStream> awaitingProgress = newStreams();
 
   private final List<Runnable> retries = new ArrayList<>();
 
-  /** These wait for a revision that has not been asked for yet. */
-  private final List<LongConsumer> turns = new ArrayList<>();
+  /** Actions that wait for the current revision to be fetched. */
+  private final List<LongConsumer> pendingActions = new ArrayList<>();
 
-  private boolean isAsking;
+  private boolean isFetchingRevision;
 
   /** Null while no stream needs it. */
   private @Nullable ChangeFeed tail;
 
-  /** Each joined watch has got all its changes up to this revision. */
+  /** Each synced watch has received all its changes up to this revision. */
   private long complete;
 
   private long serials;
   private long ticks;
   private long answeredTick;
 
-  /** Since when each answer to the tail has left changes out; -1 if the last one had all. */
+  /** The tick since which the tail has lagged; -1 if its last response was up to date. */
   private long behindSinceTick = -1;
 
-  /** It sends nothing while it has no stream. */
+  /** Creates a hub, which sends nothing while it has no stream. */
   public WatchHub(HistoryCalls calls, Settings settings) {
     this.calls = calls;
     this.settings = settings;
@@ -90,7 +91,7 @@ public final class WatchHub {
       streams.forEach(stream -> stream.listener.leaderLost());
     }
     if (ticks % settings.progressTicks() == 0) {
-      streams.forEach(HubStream::reportToQuietWatches);
+      streams.forEach(HubStream::notifyIdleWatches);
     }
   }
 
@@ -109,43 +110,43 @@ public final class WatchHub {
 
   void forget(HubStream stream) {
     streams.remove(stream);
-    owed.remove(stream);
+    awaitingProgress.remove(stream);
   }
 
   /** See {@link HubStream#inTurn}. All that wait share one request. */
   void inTurn(LongConsumer action) {
-    turns.add(action);
-    if (!isAsking) {
-      askRevision();
+    pendingActions.add(action);
+    if (!isFetchingRevision) {
+      fetchRevision();
     }
   }
 
-  private void askRevision() {
+  private void fetchRevision() {
     if (streams.isEmpty()) {
-      turns.clear();
+      pendingActions.clear();
     }
-    int count = turns.size();
-    isAsking = count > 0;
-    if (isAsking) {
+    int count = pendingActions.size();
+    isFetchingRevision = count > 0;
+    if (isFetchingRevision) {
       calls.status(
           answer(
-              status -> takeTurns(count, status.revision()),
-              failure -> retry(failure, this::askRevision)));
+              status -> runPendingActions(count, status.revision()),
+              failure -> retry(failure, this::fetchRevision)));
     }
   }
 
-  private void takeTurns(int count, long revision) {
+  private void runPendingActions(int count, long revision) {
     if (tail == null) {
       startTailAfter(revision);
     }
-    List<LongConsumer> due = List.copyOf(turns.subList(0, count));
-    turns.subList(0, count).clear();
+    List<LongConsumer> due = List.copyOf(pendingActions.subList(0, count));
+    pendingActions.subList(0, count).clear();
     due.forEach(action -> action.accept(Math.max(revision, complete)));
-    goOn();
-    askRevision();
+    advance();
+    fetchRevision();
   }
 
-  /** Each watch finds out for itself what it has missed before that revision. */
+  /** Restarts the tail. Each watch catches up on earlier revisions by itself. */
   private void startTailAfter(long revision) {
     streams.forEach(HubStream::leaveTail);
     complete = Math.max(complete, revision);
@@ -164,30 +165,30 @@ public final class WatchHub {
   }
 
   private void takeTail(ChangeFeed feed, ChangeBatch batch) {
-    joined.collect(batch).forEach(watch -> watch.sendCollected(batch.complete()));
+    synced.collect(batch).forEach(watch -> watch.sendCollected(batch.complete()));
     complete = Math.max(complete, batch.complete());
     behindSinceTick = complete < batch.revision() ? ticks - ticksBehind() : -1;
-    if (feed.heldBytes() > settings.mostRevisionBytes()) {
+    if (feed.bufferedBytes() > settings.mostRevisionBytes()) {
       startTailAfter(batch.revision()); // most watches need little or nothing of that revision
     } else {
       pollTail();
     }
-    goOn();
+    advance();
   }
 
   private void tailFailed(HistoryFailure failure) {
     if (failure.reason() == HistoryFailure.Reason.COMPACTED) {
       startTailAfter(failure.revision());
-      goOn();
+      advance();
     } else {
       retry(failure, this::pollTail);
     }
   }
 
-  /** Does what the last event has made possible. */
-  void goOn() {
-    late.serve();
-    owed.removeIf(HubStream::tryProgress);
+  /** Starts catch-up reads and sends pending progress notifications, where possible. */
+  void advance() {
+    unsynced.serve();
+    awaitingProgress.removeIf(HubStream::tryProgress);
   }
 
   /** Tries again at the next tick. Without the keyspace all streams end, so the retry stops. */

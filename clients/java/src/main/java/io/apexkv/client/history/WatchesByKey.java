@@ -9,22 +9,23 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Finds the watches of a key. Each is filed under its <i>stem</i>, the bytes with which both bounds
- * of its interval begin. So only those are tested whose stem is a prefix of the key.
+ * An index from keys to their watches. Each watch is indexed by the common prefix of its range
+ * bounds, so a lookup tests only the watches indexed under a prefix of the key.
  */
 final class WatchesByKey {
 
-  private final TreeMap<byte[], TreeSet<HubWatch>> byStem = new TreeMap<>(Arrays::compareUnsigned);
+  private final TreeMap<byte[], TreeSet<HubWatch>> byPrefix =
+      new TreeMap<>(Arrays::compareUnsigned);
 
   void add(HubWatch watch) {
-    byStem.computeIfAbsent(stemOf(watch), stem -> HubWatch.newSet()).add(watch);
+    byPrefix.computeIfAbsent(prefixOf(watch), prefix -> HubWatch.newSet()).add(watch);
   }
 
   void remove(HubWatch watch) {
-    byte[] stem = stemOf(watch);
-    TreeSet<HubWatch> watches = byStem.get(stem);
+    byte[] prefix = prefixOf(watch);
+    TreeSet<HubWatch> watches = byPrefix.get(prefix);
     if (watches != null && watches.remove(watch) && watches.isEmpty()) {
-      byStem.remove(stem);
+      byPrefix.remove(prefix);
     }
   }
 
@@ -38,11 +39,11 @@ final class WatchesByKey {
   }
 
   private void forEachOf(byte[] key, Consumer<HubWatch> action) {
-    Map.Entry<byte[], TreeSet<HubWatch>> entry = byStem.floorEntry(key);
+    Map.Entry<byte[], TreeSet<HubWatch>> entry = byPrefix.floorEntry(key);
     while (entry != null) {
       int shared = sharedBytes(entry.getKey(), key);
       if (shared < entry.getKey().length) {
-        entry = byStem.floorEntry(Arrays.copyOf(key, shared)); // longer prefixes lie above it
+        entry = byPrefix.floorEntry(Arrays.copyOf(key, shared)); // longer prefixes lie above it
         continue;
       }
       for (HubWatch watch : entry.getValue()) {
@@ -50,11 +51,11 @@ final class WatchesByKey {
           action.accept(watch);
         }
       }
-      entry = byStem.lowerEntry(entry.getKey());
+      entry = byPrefix.lowerEntry(entry.getKey());
     }
   }
 
-  private static byte[] stemOf(HubWatch watch) {
+  private static byte[] prefixOf(HubWatch watch) {
     KeyInterval keys = watch.query.keys();
     return keys.isOneKey()
         ? keys.key()

@@ -71,7 +71,7 @@ final class CoordinatorsTest {
   void aNodeThatIsOutOfReachDelaysOnlyTheFirstRequestOfANewClient() {
     world.silent.add(N1);
     put("first");
-    world.advanceUntilSent(RollCall.GRACE_NANOS);
+    world.advanceUntilSent(ClusterVerifier.GRACE_NANOS);
     answer(next(), 0, "");
     assertEquals(Set.of(N2, N3), nodesOfManyWrites());
     world.advance(400 * MILLI);

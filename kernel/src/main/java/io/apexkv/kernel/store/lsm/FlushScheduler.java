@@ -6,7 +6,7 @@ import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.MemoryPools;
-import io.apexkv.kernel.Spilling;
+import io.apexkv.kernel.MemtableFlushPolicy;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.base.Nullable;
@@ -26,7 +26,7 @@ final class FlushScheduler implements MemoryReclaimer {
   private static final long SMALL_FLUSH_NANOS = 1_000_000_000;
 
   private final Knobs knobs;
-  private final Spilling spilling;
+  private final MemtableFlushPolicy spilling;
   private final Limits limits;
   private final KernelClock clock;
   private final List<GroupSchedule> groups;
@@ -93,7 +93,7 @@ final class FlushScheduler implements MemoryReclaimer {
 
   /** Older programs can't read tables. */
   void setLevel2(boolean isAtLevel2) {
-    isAllowed = isAtLevel2 && spilling.mode() != Spilling.Mode.NEVER;
+    isAllowed = isAtLevel2 && spilling.mode() != MemtableFlushPolicy.Mode.NEVER;
   }
 
   /** Continues with the current table; returns whether that has ended. */
@@ -224,7 +224,7 @@ final class FlushScheduler implements MemoryReclaimer {
     return flushableBytes > spilling.memtableBytes()
         || (flushableBytes >= budget.poolBytes() / 16
             && (slabs.overflowBytes() > 0
-                || (spilling.mode() == Spilling.Mode.ALWAYS && isUnderPressure)));
+                || (spilling.mode() == MemtableFlushPolicy.Mode.ALWAYS && isUnderPressure)));
   }
 
   private @Nullable GroupSchedule largest() {
@@ -285,7 +285,7 @@ final class FlushScheduler implements MemoryReclaimer {
       return hasTables && freeBytes - bytes < slabs.unloadedBytes();
     }
     boolean isFragmented = hasTables || dataBytes < budget.poolBytes() / 4 * 3;
-    return (spilling.mode() == Spilling.Mode.ALWAYS || isFragmented)
+    return (spilling.mode() == MemtableFlushPolicy.Mode.ALWAYS || isFragmented)
         && request(clock.nowNanos() >= smallAtNanos ? 1 : budget.poolBytes() / 64);
   }
 
@@ -325,7 +325,7 @@ final class FlushScheduler implements MemoryReclaimer {
 
   @Override
   public long freeableBytes() {
-    boolean flushes = spilling.mode() == Spilling.Mode.ALWAYS && canFlush();
+    boolean flushes = spilling.mode() == MemtableFlushPolicy.Mode.ALWAYS && canFlush();
     return flushes ? flushableBytes + budget.lentBytes() : 0;
   }
 
@@ -337,7 +337,7 @@ final class FlushScheduler implements MemoryReclaimer {
   @Override
   public boolean refusesValues() {
     return hasTables
-        && spilling.mode() == Spilling.Mode.MEMORY_ONLY
+        && spilling.mode() == MemtableFlushPolicy.Mode.MEMORY_ONLY
         && dataBytes >= budget.poolBytes();
   }
 

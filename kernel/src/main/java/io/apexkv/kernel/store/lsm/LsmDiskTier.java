@@ -207,7 +207,7 @@ final class LsmDiskTier implements DiskTier, Engine.ReadCallback {
   private boolean passHidden(KeySpan span) {
     return span.isBackwards()
         ? memtable.lastBefore(HiddenKeys.prefix(), 0, HiddenKeys.PREFIX_BYTES, item)
-        : memtable.firstFrom(HiddenKeys.behind(), 0, HiddenKeys.PREFIX_BYTES, item);
+        : memtable.firstFrom(HiddenKeys.prefixEnd(), 0, HiddenKeys.PREFIX_BYTES, item);
   }
 
   @Override

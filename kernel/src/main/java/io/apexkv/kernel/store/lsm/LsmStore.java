@@ -4,8 +4,8 @@ import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.KernelClock;
-import io.apexkv.kernel.Repairs;
-import io.apexkv.kernel.TableReport;
+import io.apexkv.kernel.LsmStats;
+import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.Prng;
@@ -55,7 +55,7 @@ public final class LsmStore implements SnapshotListener {
   private final Disk disk;
   private final Slabs slabs;
   private final SnapshotScheduler snapshots;
-  private final Repairs repairs;
+  private final RepairTracker repairs;
   private final Halt halt;
   private final CorruptionListener corruption;
   private final Sectors sectors;
@@ -87,7 +87,7 @@ public final class LsmStore implements SnapshotListener {
       SnapshotScheduler snapshots,
       TableSpaceBudget space,
       TraceQueue traces,
-      Repairs repairs,
+      RepairTracker repairs,
       CorruptionListener corruption,
       Halt halt) {
     this.config = config;
@@ -372,7 +372,7 @@ public final class LsmStore implements SnapshotListener {
     return bytes;
   }
 
-  public TableReport report() {
+  public LsmStats report() {
     long tables = 0;
     long maxRuns = 0;
     for (int i = 0; i < groups.size(); i++) {
@@ -380,7 +380,7 @@ public final class LsmStore implements SnapshotListener {
       tables += each.versions.current().tables().size();
       maxRuns = Math.max(maxRuns, each.versions.current().runs().size());
     }
-    return new TableReport(
+    return new LsmStats(
         tables,
         disk.space().bytes(FileId.Kind.TABLE) - holeBytes(),
         maxRuns,

@@ -5,7 +5,7 @@ import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.FileContent;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
-import io.apexkv.kernel.Repairs;
+import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.store.lsm.sstable.SsTable;
 import io.apexkv.kernel.store.snapshot.SnapshotFiles;
@@ -20,14 +20,14 @@ import java.util.TreeMap;
 final class TableFiles {
   private final Disk disk;
   private final TableSpaceBudget space;
-  private final Repairs repairs;
+  private final RepairTracker repairs;
   private final Halt halt;
   private final LongMap<VersionSet> groups = new LongMap<>();
 
   /** The files to delete, one at a time, with their callbacks. */
   private final TreeMap<FileId, List<Runnable>> deleting = new TreeMap<>();
 
-  TableFiles(Disk disk, TableSpaceBudget space, Repairs repairs, Halt halt) {
+  TableFiles(Disk disk, TableSpaceBudget space, RepairTracker repairs, Halt halt) {
     this.disk = disk;
     this.space = space;
     this.repairs = repairs;

@@ -6,7 +6,7 @@ import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Host;
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
-import io.apexkv.kernel.Repairs;
+import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.base.LongLongMap;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.TimerQueue;
@@ -36,7 +36,7 @@ public final class Scrubber {
   private final Disk disk;
   private final Wal wal;
   private final Sectors sectors;
-  private final Repairs repairs;
+  private final RepairTracker repairs;
   private final ScrubRateLimiter pace;
   private final List<ScrubTarget> owners;
 
@@ -70,7 +70,12 @@ public final class Scrubber {
   private long totalBytes;
 
   public Scrubber(
-      Config config, Disk disk, Wal wal, SnapshotFiles snapshots, LsmStore lsm, Repairs repairs) {
+      Config config,
+      Disk disk,
+      Wal wal,
+      SnapshotFiles snapshots,
+      LsmStore lsm,
+      RepairTracker repairs) {
     knobs = config.knobs();
     this.disk = disk;
     this.wal = wal;

@@ -5,7 +5,7 @@ import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.Host;
-import io.apexkv.kernel.Repairs;
+import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.base.Check;
@@ -79,7 +79,7 @@ public final class SnapshotFiles {
   private final Sectors sectors;
   private final ByteBuffer buffer;
   private final TraceQueue traces;
-  private final Repairs repairs;
+  private final RepairTracker repairs;
   private final Halt halt;
   private final LongMap<Pair> pairs = new LongMap<>();
   private final List<SnapshotHeader> found = new ArrayList<>();
@@ -98,7 +98,7 @@ public final class SnapshotFiles {
       Sectors sectors,
       ByteBuffer buffer,
       TraceQueue traces,
-      Repairs repairs,
+      RepairTracker repairs,
       Halt halt) {
     this.repairs = repairs;
     this.traces = traces;

@@ -5,7 +5,7 @@ import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Memory;
-import io.apexkv.kernel.Repairs;
+import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.base.Nullable;
@@ -109,7 +109,7 @@ public final class Snapshots implements SnapshotScheduler {
       Disk disk,
       Wal wal,
       TraceQueue traces,
-      Repairs repairs,
+      RepairTracker repairs,
       Losses losses,
       Halt halt) {
     knobs = config.knobs();

@@ -1,6 +1,6 @@
 package io.apexkv.kernel.store.wal;
 
-import io.apexkv.kernel.Identity;
+import io.apexkv.kernel.ClusterIdentity;
 import io.apexkv.kernel.RecentBoots;
 import io.apexkv.kernel.base.Nullable;
 import java.nio.BufferUnderflowException;
@@ -15,10 +15,11 @@ import java.util.List;
  * @param committedVersions by partition, from group 1 on: up to this version, its entries in this
  *     log are committed. It may be empty
  */
-public record DirectoryLineage(Identity identity, RecentBoots boots, List<Long> committedVersions) {
+public record DirectoryLineage(
+    ClusterIdentity identity, RecentBoots boots, List<Long> committedVersions) {
 
   public static final DirectoryLineage NONE =
-      new DirectoryLineage(Identity.NONE, RecentBoots.NONE, List.of());
+      new DirectoryLineage(ClusterIdentity.NONE, RecentBoots.NONE, List.of());
 
   public DirectoryLineage {
     committedVersions = List.copyOf(committedVersions);
@@ -29,7 +30,7 @@ public record DirectoryLineage(Identity identity, RecentBoots boots, List<Long> 
     return identity.lineage() != 0;
   }
 
-  DirectoryLineage with(Identity other) {
+  DirectoryLineage with(ClusterIdentity other) {
     return new DirectoryLineage(other, boots, committedVersions);
   }
 
@@ -56,7 +57,7 @@ public record DirectoryLineage(Identity identity, RecentBoots boots, List<Long> 
   /** Reads all that remains of a buffer; null if it is malformed. */
   static @Nullable DirectoryLineage decode(ByteBuffer in) {
     try {
-      Identity identity = Identity.decode(in);
+      ClusterIdentity identity = ClusterIdentity.decode(in);
       RecentBoots boots = RecentBoots.decode(in);
       List<Long> versions = new ArrayList<>();
       while (in.hasRemaining()) {

@@ -2,7 +2,7 @@ package io.apexkv.kernel.store.wal;
 
 import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.FileId;
-import io.apexkv.kernel.Repairs;
+import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.base.LongLongMap;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +28,7 @@ public final class LogSalvage {
   private final GroupLog[] groups;
   private final Segments segments;
   private final SegmentReset renewal;
-  private final Repairs repairs;
+  private final RepairTracker repairs;
   private final Runnable changed;
 
   private final List<Spoiled> spoiled = new ArrayList<>();
@@ -43,7 +43,7 @@ public final class LogSalvage {
       GroupLog[] groups,
       Segments segments,
       SegmentReset renewal,
-      Repairs repairs,
+      RepairTracker repairs,
       Runnable changed) {
     this.groups = groups;
     this.segments = segments;

@@ -3,7 +3,7 @@ package io.apexkv.kernel.store.wal;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.FileId;
-import io.apexkv.kernel.Repairs;
+import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.base.Nullable;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +21,7 @@ final class LogScan {
   private final Superblock superblock;
   private final LogFiles files;
   private final LogReplay replay;
-  private final Repairs repairs;
+  private final RepairTracker repairs;
   private final Consumer<LogEnd> ended;
   private final ChainScan chain;
 
@@ -36,7 +36,7 @@ final class LogScan {
       Sectors sectors,
       Superblock superblock,
       LogReplay replay,
-      Repairs repairs,
+      RepairTracker repairs,
       Consumer<LogEnd> ended) {
     this.window = window;
     this.sectors = sectors;

@@ -5,7 +5,7 @@ import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.Member;
-import io.apexkv.kernel.Repairs;
+import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ErrorCause;
 import java.nio.ByteBuffer;
@@ -29,7 +29,7 @@ final class Recovery {
   private final SuperblockPair superblocks;
   private final LogReplay replay;
   private final Settling settling;
-  private final Repairs repairs;
+  private final RepairTracker repairs;
   private final Halt halt;
   private final int segmentBytes;
 
@@ -45,7 +45,7 @@ final class Recovery {
       SuperblockPair superblocks,
       LogReplay replay,
       Settling settling,
-      Repairs repairs,
+      RepairTracker repairs,
       Halt halt) {
     this.config = config;
     this.disk = disk;

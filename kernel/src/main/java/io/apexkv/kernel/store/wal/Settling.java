@@ -4,7 +4,7 @@ import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
-import io.apexkv.kernel.Repairs;
+import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -21,7 +21,7 @@ final class Settling {
   private final int segmentBytes;
   private final SuperblockPair superblockFiles;
   private final LogWipe wipe;
-  private final Repairs repairs;
+  private final RepairTracker repairs;
   private final Wal wal;
   private final Halt halt;
 
@@ -39,7 +39,7 @@ final class Settling {
       int segmentBytes,
       SuperblockPair superblockFiles,
       LogWipe wipe,
-      Repairs repairs,
+      RepairTracker repairs,
       Wal wal,
       Halt halt) {
     this.disk = disk;
@@ -111,7 +111,7 @@ final class Settling {
   }
 
   private void endRepairs() {
-    repairs.repairedBut(DamagedPart.LOG, 0, wipe.left());
+    repairs.repairedExcept(DamagedPart.LOG, 0, wipe.left());
     syncLast();
   }
 

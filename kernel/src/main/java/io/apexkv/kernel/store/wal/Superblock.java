@@ -2,10 +2,10 @@ package io.apexkv.kernel.store.wal;
 
 import io.apexkv.kernel.BootId;
 import io.apexkv.kernel.ClusterId;
+import io.apexkv.kernel.ClusterIdentity;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.FileId;
-import io.apexkv.kernel.Identity;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import java.nio.ByteBuffer;
@@ -305,8 +305,8 @@ public record Superblock(
     return descent.identity().lineage();
   }
 
-  /** The same in a cluster with an identity. {@link Identity#NONE} changes nothing. */
-  public Superblock with(Identity identity) {
+  /** The same in a cluster with an identity. {@link ClusterIdentity#NONE} changes nothing. */
+  public Superblock with(ClusterIdentity identity) {
     return with(descent.with(identity));
   }
 

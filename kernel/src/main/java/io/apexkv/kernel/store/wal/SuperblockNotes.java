@@ -1,6 +1,6 @@
 package io.apexkv.kernel.store.wal;
 
-import io.apexkv.kernel.Identity;
+import io.apexkv.kernel.ClusterIdentity;
 import io.apexkv.kernel.RecentBoots;
 import io.apexkv.kernel.base.Check;
 import java.util.ArrayList;
@@ -67,12 +67,12 @@ public final class SuperblockNotes {
   }
 
   /** The identity of the cluster, as far as this directory knows it. */
-  public Identity identity() {
+  public ClusterIdentity identity() {
     return descent().identity();
   }
 
   /** Saves the identity, so that this node knows its cluster before it has read the map. */
-  public void belongsTo(Identity identity) {
+  public void belongsTo(ClusterIdentity identity) {
     Check.that(isAtLevel2(), "only level 2 has an identity", identity.lineage());
     store.write(store.current().with(identity));
   }

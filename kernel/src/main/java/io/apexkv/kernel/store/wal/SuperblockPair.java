@@ -4,7 +4,7 @@ import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
-import io.apexkv.kernel.Repairs;
+import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -33,7 +33,7 @@ final class SuperblockPair {
   private final Disk disk;
   private final ByteBuffer buffer;
   private final SuperblockScan scan;
-  private final Repairs repairs;
+  private final RepairTracker repairs;
   private final Halt halt;
   private final Sectors sectors = Sectors.ofSuperblock();
   private final ByteBuffer payload = ByteBuffer.allocate(Superblock.SLOT_BYTES);
@@ -59,7 +59,7 @@ final class SuperblockPair {
   /**
    * @param buffer space for one slot, this pair's alone
    */
-  SuperblockPair(Disk disk, ByteBuffer buffer, Repairs repairs, Halt halt) {
+  SuperblockPair(Disk disk, ByteBuffer buffer, RepairTracker repairs, Halt halt) {
     this.disk = disk;
     this.buffer = buffer;
     this.scan = new SuperblockScan(disk, buffer);

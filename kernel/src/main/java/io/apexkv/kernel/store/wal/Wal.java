@@ -5,7 +5,7 @@ import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.Memory;
-import io.apexkv.kernel.Repairs;
+import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.TimerQueue;
@@ -29,7 +29,7 @@ public final class Wal implements LogGauge {
   private final Config config;
   private final Disk disk;
   private final WalListener listener;
-  private final Repairs repairs;
+  private final RepairTracker repairs;
   private final Halt halt;
   private final Disk.Handler written = this::written;
   private final int segmentBytes;
@@ -92,7 +92,7 @@ public final class Wal implements LogGauge {
   private @Nullable LogTruncation cut;
 
   /** A log that knows nothing yet. Takes three chunks of memory for good. */
-  public Wal(Config config, Disk disk, WalListener listener, Repairs repairs, Halt halt) {
+  public Wal(Config config, Disk disk, WalListener listener, RepairTracker repairs, Halt halt) {
     this.config = config;
     this.disk = disk;
     this.listener = listener;

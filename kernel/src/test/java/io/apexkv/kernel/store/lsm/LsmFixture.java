@@ -10,9 +10,9 @@ import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.Limits;
-import io.apexkv.kernel.Repairs;
-import io.apexkv.kernel.Spilling;
-import io.apexkv.kernel.TableReport;
+import io.apexkv.kernel.LsmStats;
+import io.apexkv.kernel.MemtableFlushPolicy;
+import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.kit.Configs;
@@ -141,7 +141,7 @@ public final class LsmFixture
     Config config =
         Configs.of(1, 1, 1, limits, new HeapMemory(setup.chunkBytes(), 1024))
             .with(knobs)
-            .with(new Spilling(Spilling.Mode.ALWAYS, setup.memtableBytes()));
+            .with(new MemtableFlushPolicy(MemtableFlushPolicy.Mode.ALWAYS, setup.memtableBytes()));
     disk = new Disk();
     slabs = new Slabs(config.memory(), Math.max(4, (1 << 20) / setup.chunkBytes()), 128 << 10);
     store =
@@ -154,7 +154,7 @@ public final class LsmFixture
             this,
             this,
             new TraceQueue(),
-            Repairs.detached(),
+            RepairTracker.detached(),
             this,
             (reason, message) -> {
               throw new AssertionError(reason + ": " + message);
@@ -194,7 +194,7 @@ public final class LsmFixture
     }
   }
 
-  public TableReport report() {
+  public LsmStats report() {
     return store.report();
   }
 

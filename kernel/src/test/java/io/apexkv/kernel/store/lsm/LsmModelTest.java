@@ -109,7 +109,7 @@ final class LsmModelTest {
     driver.nowMillis += 1000;
     driver.verifyAll();
     driver.run(new Action(Kind.EXPIRE, 0, 1, 0));
-    driver.lsm.await(() -> driver.lsm.report().mergedBytes() > 0);
+    driver.lsm.await(() -> driver.lsm.report().compactedBytes() > 0);
     driver.finish();
   }
 

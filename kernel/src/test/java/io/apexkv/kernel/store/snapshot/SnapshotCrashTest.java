@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.HaltReason;
-import io.apexkv.kernel.Repairs;
+import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.kit.Configs;
 import io.apexkv.kernel.kit.SeededRuns;
@@ -103,7 +103,7 @@ final class SnapshotCrashTest {
     };
     final SnapshotFiles files =
         new SnapshotFiles(
-            queue, sectors, chunks[0], new TraceQueue(), Repairs.detached(), Node::halted);
+            queue, sectors, chunks[0], new TraceQueue(), RepairTracker.detached(), Node::halted);
     final SnapshotWriter writer = new SnapshotWriter(queue, sectors, chunks, Node::halted);
     final SnapshotReader reader = new SnapshotReader(queue, sectors, chunks, Node::halted);
 

@@ -345,6 +345,6 @@ class LogReaderTest {
     node.disk.failNext = DiskStatus.IO_ERROR;
     node.settle();
     assertEquals(List.of(1), counts);
-    assertTrue(node.repairs.isWhole());
+    assertTrue(node.repairs.isHealthy());
   }
 }

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
-import io.apexkv.kernel.Repairs;
+import io.apexkv.kernel.RepairTracker;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -186,7 +186,7 @@ class RingTest {
     ByteBuffer buffer = ByteBuffer.allocate(Superblock.SLOT_BYTES);
     Disk disk = new Disk();
     Halt halt = (reason, message) -> {};
-    SuperblockPair pair = new SuperblockPair(disk, buffer, Repairs.detached(), halt);
+    SuperblockPair pair = new SuperblockPair(disk, buffer, RepairTracker.detached(), halt);
     SuperblockStore store = new SuperblockStore(pair, block, 3, () -> {});
     Segments segments =
         new Segments(disk, Sectors.ofSuperblock(), store, SEGMENT_BYTES, 4096, halt);

@@ -56,7 +56,7 @@ class SuperblockPairTest {
     assertNull(node.haltReason, node.haltMessage);
     assertEquals(promised, node.wal.notes().mapCommitIndex());
     assertEquals(damages, node.repairs.repairedCount());
-    assertTrue(node.repairs.isWhole());
+    assertTrue(node.repairs.isHealthy());
     SuperblockFiles files = SuperblockFiles.read(disk.image());
     assertEquals(List.of(), files.damages());
     assertEquals(files.first().newest(), files.second().newest());

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.apexkv.kernel.ClusterId;
+import io.apexkv.kernel.ClusterIdentity;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.FileId;
-import io.apexkv.kernel.Identity;
 import io.apexkv.kernel.RecentBoots;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.wal.Superblock.HardState;
@@ -61,7 +61,7 @@ class SuperblockTest {
 
   @Test
   void theDescentComesBackAndItsVersionsGiveWayInAFullSlot() {
-    Identity identity = Identity.NONE;
+    ClusterIdentity identity = ClusterIdentity.NONE;
     RecentBoots boots = RecentBoots.NONE;
     for (int i = 1; i < 100; i++) {
       identity = identity.renewed(2L * i, i);

@@ -7,7 +7,7 @@ import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Member;
-import io.apexkv.kernel.Repairs;
+import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.kit.Configs;
@@ -29,7 +29,7 @@ final class WalNode implements WalListener {
 
   final ModelDisk disk;
   final Disk queue = new Disk();
-  final Repairs repairs = Repairs.detached();
+  final RepairTracker repairs = RepairTracker.detached();
   final Wal wal;
   final Config config;
 

@@ -12,19 +12,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives a node its PEM files again when they have changed. It compares their content, because tools
- * that swap links or keep a file's time are common. Invalid files change nothing.
+ * Reloads a node's PEM files when they change. It compares contents, because many tools swap
+ * symlinks or preserve modification times. Invalid files are not applied.
  */
 public final class CertificateWatch {
 
   private static final Logger LOG = LoggerFactory.getLogger("io.apexkv.cli.tls.CertificateWatch");
-  private static final Duration PAUSE = Duration.ofSeconds(1);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
   private static final Duration WARNING_TIME = Duration.ofDays(14);
-  private static final Duration BETWEEN_WARNINGS = Duration.ofHours(6);
+  private static final Duration WARNING_INTERVAL = Duration.ofHours(6);
   private final NodeFiles files;
   private final ServerTls tls;
 
-  /** Checksums of the files at the last look, and of those that were last tried. */
+  /** The files' checksums at the last poll, and at the last reload attempt. */
   private List<Long> seen = List.of();
 
   private List<Long> tried = List.of();
@@ -46,14 +46,14 @@ public final class CertificateWatch {
         .start(
             () -> {
               while (true) {
-                look(Instant.now());
-                LockSupport.parkNanos(PAUSE.toNanos());
+                poll(Instant.now());
+                LockSupport.parkNanos(POLL_INTERVAL.toNanos());
               }
             });
   }
 
-  /** A change counts when it has stayed for one look: a certificate and its key come one by one. */
-  public void look(Instant now) {
+  /** Reloads once a change is stable for one poll: certificate and key are replaced separately. */
+  public void poll(Instant now) {
     List<Long> present = Reloading.checksums(files.all());
     if (present.equals(seen) && (!present.equals(tried) || now.isAfter(retryAt))) {
       retryAt = Instant.MAX;
@@ -63,7 +63,7 @@ public final class CertificateWatch {
     seen = present;
     Instant expiry = tls.expiry().orElseThrow();
     if (now.plus(WARNING_TIME).isAfter(expiry) && !now.isBefore(warnAgainAt)) {
-      warnAgainAt = now.plus(BETWEEN_WARNINGS);
+      warnAgainAt = now.plus(WARNING_INTERVAL);
       LOG.warn(
           "the certificate in '{}' {} at {}; clients refuse it from then on",
           files.certificate(),

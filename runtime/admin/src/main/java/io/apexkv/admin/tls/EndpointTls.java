@@ -15,18 +15,18 @@ import javax.net.ssl.SSLSession;
 /** The TLS of an etcd endpoint. For any thread. */
 public final class EndpointTls {
 
-  /** Only keeps the certificate: its modes are about a node's ports. */
+  /** Only holds the reloadable certificate. Its TLS modes apply to a node's ports, not here. */
   private final ServerTls renewed;
 
-  private final boolean checksClients;
+  private final boolean requiresClientCertificate;
 
   public EndpointTls(NodeFiles files) {
     renewed = new ServerTls(TlsMode.OFF, null, TlsMode.PREFER, files.read());
-    checksClients = files.clientAuthorities() != null;
+    requiresClientCertificate = files.clientAuthorities() != null;
     files.watch(renewed);
   }
 
-  /** For the next handshake. It is another one after each renewal. */
+  /** The context for the next handshake. Each certificate reload replaces it. */
   public SSLContext context() {
     return renewed.context();
   }
@@ -37,19 +37,19 @@ public final class EndpointTls {
   }
 
   /** Whether a handshake must demand the client's certificate. */
-  public boolean checksClients() {
-    return checksClients;
+  public boolean requiresClientCertificate() {
+    return requiresClientCertificate;
   }
 
-  /** Of a new connection's certificate. Empty if none is checked; null to refuse the caller. */
+  /** The client certificate's subject. Empty without mutual TLS; null to reject the client. */
   public @Nullable String subjectOf(SSLSession session) {
-    if (!checksClients) {
+    if (!requiresClientCertificate) {
       return "";
     }
     try {
-      X509Certificate shown = (X509Certificate) session.getPeerCertificates()[0];
-      shown.checkValidity(); // a resumed session has skipped the checks of a handshake
-      return shown.getSubjectX500Principal().getName();
+      X509Certificate presented = (X509Certificate) session.getPeerCertificates()[0];
+      presented.checkValidity(); // a resumed session has skipped the checks of a handshake
+      return presented.getSubjectX500Principal().getName();
     } catch (SSLPeerUnverifiedException | CertificateException missingOrExpired) {
       return null;
     }

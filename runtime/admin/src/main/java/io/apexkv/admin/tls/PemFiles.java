@@ -31,7 +31,7 @@ public final class PemFiles {
 
   private PemFiles() {}
 
-  /** At least one. */
+  /** Reads the certificates in a file, and requires at least one. */
   public static List<X509Certificate> certificates(Named named) {
     try {
       return read(named).certificates();
@@ -40,7 +40,7 @@ public final class PemFiles {
     }
   }
 
-  /** A chain of certificates, and the key of its first one. */
+  /** Reads a certificate chain, and the private key of its leaf. */
   public static TlsIdentity identity(Named certificate, Named key) {
     try {
       PemFile chain = read(certificate);

@@ -6,8 +6,8 @@ import io.apexkv.cli.status.Reachable;
 import io.apexkv.cli.status.ServersOption;
 import io.apexkv.console.command.ApexCommand;
 import io.apexkv.console.command.ExitCodes;
-import io.apexkv.console.command.NewFile;
 import io.apexkv.console.command.OptionRange;
+import io.apexkv.console.command.OutputFileCheck;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.shell.Durations;
 import io.apexkv.console.text.Amounts;
@@ -86,11 +86,11 @@ public final class BackupCommand extends ApexCommand {
   public Integer call() throws IOException {
     long beganNanos = System.nanoTime();
     OptionRange.require("--timeout", timeoutSeconds, 1, MOST_SECONDS);
-    NewFile.require(file, "a backup", "Give a new name.");
+    OutputFileCheck.require(file, "a backup", "Give a new name.");
     Reachable nodes = servers.reach(dir);
     Screen screen = Screen.of(spec);
     KeyspaceBackup keyspaces = save(nodes, screen);
-    List<String> leftOut = withoutKeyspaces ? quorumKeyspaces(nodes) : keyspaces.leftOut();
+    List<String> leftOut = withoutKeyspaces ? quorumKeyspaces(nodes) : keyspaces.skipped();
     try (BackupFile backup = BackupFile.open(file)) {
       String took = Amounts.took(System.nanoTime() - beganNanos);
       Facts facts = BackupFacts.of(backup).add("file", file).add("keyspacesLeftOut", leftOut);
@@ -129,7 +129,7 @@ public final class BackupCommand extends ApexCommand {
               ? ClusterMap.UNKNOWN
               : sources.retry("reach a leader of group 0", sources::map);
       KeyspaceBackup keyspaces = new KeyspaceBackup(nodes, map, timeout, progress);
-      ByteBuffer users = SavedUsers.of(nodes, keyspaces.keyspaces());
+      ByteBuffer users = UserTableBackup.of(nodes, keyspaces.keyspaces());
       new BackupRun(sources, writer, progress)
           .run(began, keyspaces.keyspaces().size(), users.capacity());
       keyspaces.run(writer, began);

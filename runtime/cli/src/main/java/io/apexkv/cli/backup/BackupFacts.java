@@ -85,11 +85,13 @@ public final class BackupFacts {
             settings.read(),
             settings.write(),
             settings.isSloppy() ? ", sloppy" : "",
-            saved.lack() == SavedKeyspace.Lack.NOTHING ? "" : "; MAY LACK " + lack(saved));
+            saved.missing() == SavedKeyspace.MissingWrites.NOTHING
+                ? ""
+                : "; MAY LACK " + lack(saved));
   }
 
   private static String lack(SavedKeyspace saved) {
-    return saved.lack().name().toLowerCase(Locale.ROOT).replace('_', ' ');
+    return saved.missing().name().toLowerCase(Locale.ROOT).replace('_', ' ');
   }
 
   /** Such as {@code 3 keys in 1 group (240 B, checksum 1c291ca3)}. */

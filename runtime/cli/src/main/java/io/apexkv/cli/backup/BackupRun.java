@@ -142,8 +142,8 @@ final class BackupRun {
   private @Nullable SnapshotHeader fetch(int group, OfferedSnapshot offered)
       throws SourceFailed, IOException {
     fetchedBytes = 0;
-    try (GroupCopy copy =
-        new GroupCopy(
+    try (GroupBackup copy =
+        new GroupBackup(
             offered.header(), writer, (sequence, offset) -> piece(group, sequence, offset))) {
       totalBytes = copy::totalBytes;
       SnapshotHeader written = copy.copy(offered.number());

@@ -3,7 +3,7 @@ package io.apexkv.cli.backup;
 import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.NodeConnection;
 import io.apexkv.admin.NodeConnection.AnswerFrame;
-import io.apexkv.cli.status.MissingRight;
+import io.apexkv.cli.status.PermissionErrors;
 import io.apexkv.client.core.Address;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ToldIdentity;
@@ -73,7 +73,7 @@ final class BackupSources implements AutoCloseable {
       try {
         return step.run();
       } catch (SourceFailed failed) {
-        MissingRight.endsCommand(failed.getMessage());
+        PermissionErrors.throwIfDenied(failed.getMessage());
         String address = addresses.get(present);
         failures.put(address, address + ": " + failed.getMessage() + ".");
       }

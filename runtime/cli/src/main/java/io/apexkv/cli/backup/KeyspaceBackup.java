@@ -1,6 +1,6 @@
 package io.apexkv.cli.backup;
 
-import io.apexkv.admin.NodeAccess;
+import io.apexkv.admin.NodeConnector;
 import io.apexkv.cli.status.Reachable;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.ApexException;
@@ -13,7 +13,7 @@ import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.wire.KeyspaceFrames;
 import io.apexkv.server.backup.BackupWriter;
 import io.apexkv.server.backup.KeyspaceWriter;
-import io.apexkv.server.backup.SavedKeyspace.Lack;
+import io.apexkv.server.backup.SavedKeyspace.MissingWrites;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -41,28 +41,28 @@ final class KeyspaceBackup {
     this.map = map;
     this.timeout = timeout;
     this.progress = progress;
-    if (!leftOut().isEmpty()) {
+    if (!skipped().isEmpty()) {
       problems.add(
           "Quorum keyspaces are not in the file: "
-              + String.join(", ", leftOut())
+              + String.join(", ", skipped())
               + ". They can be saved when all servers run this version of ApexKV, and none holds"
               + " the level back.");
     }
   }
 
-  /** Those that the file will have. */
+  /** The keyspaces that the backup will contain. */
   List<Keyspace> keyspaces() {
     return map.level() >= KeyspaceFrames.SCAN_LEVEL ? map.keyspaces().rows() : List.of();
   }
 
-  /** The names of the others. */
-  List<String> leftOut() {
+  /** The names of the keyspaces that can't be backed up. */
+  List<String> skipped() {
     return keyspaces().isEmpty()
         ? map.keyspaces().rows().stream().map(Keyspace::name).toList()
         : List.of();
   }
 
-  /** Whole sentences about each part that the file may lack. */
+  /** A warning for each part that the backup may lack. */
   List<String> problems() {
     return problems;
   }
@@ -73,7 +73,7 @@ final class KeyspaceBackup {
       return;
     }
     KeyspaceWriter writer = new KeyspaceWriter(file);
-    try (ApexClient client = NodeAccess.client(nodes.addresses()).timeout(timeout).build()) {
+    try (ApexClient client = NodeConnector.client(nodes.addresses()).timeout(timeout).build()) {
       for (Keyspace keyspace : keyspaces()) {
         writer.endKeyspace(keyspace.settings(), save(keyspace, client, writer));
       }
@@ -81,11 +81,11 @@ final class KeyspaceBackup {
     writer.end(began);
   }
 
-  private Lack save(Keyspace keyspace, ApexClient client, KeyspaceWriter writer)
+  private MissingWrites save(Keyspace keyspace, ApexClient client, KeyspaceWriter writer)
       throws IOException {
     String name = keyspace.name();
-    String doubt = SloppyWrites.await(nodes, map, keyspace, timeout, progress);
-    long aboutKeys = SloppyWrites.stateOf(nodes.view(), keyspace).keys();
+    String doubt = HintedHandoffBarrier.await(nodes, map, keyspace, timeout, progress);
+    long estimatedKeys = HintedHandoffBarrier.stateOf(nodes.view(), keyspace).keys();
     long keys = 0;
     try {
       Iterator<KeyValue> items = client.keyspace(name).scan(Scan.all()).iterator();
@@ -94,18 +94,18 @@ final class KeyspaceBackup {
         writer.add(item.key(), item.value(), item.stamp().time(), item.stamp().origin());
         if (++keys % KEYS_BETWEEN_REPORTS == 0) {
           String text = "keyspace " + name + ", " + Amounts.count(keys, "key");
-          progress.showBar(keys, Math.max(keys, aboutKeys), text);
+          progress.showBar(keys, Math.max(keys, estimatedKeys), text);
         }
       }
     } catch (ApexException failed) {
       problems.add(
           "The scan of keyspace %s failed after %s: %s."
               .formatted(name, Amounts.count(keys, "key"), failed.getMessage()));
-      return Lack.KEYS;
+      return MissingWrites.KEYS;
     }
     if (doubt != null) {
       problems.add("Keyspace " + name + " may lack sloppy writes: " + doubt + ".");
     }
-    return doubt == null ? Lack.NOTHING : Lack.SLOPPY_WRITES;
+    return doubt == null ? MissingWrites.NOTHING : MissingWrites.SLOPPY_WRITES;
   }
 }

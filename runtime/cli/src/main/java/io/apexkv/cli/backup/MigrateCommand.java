@@ -2,7 +2,7 @@ package io.apexkv.cli.backup;
 
 import io.apexkv.console.command.ApexCommand;
 import io.apexkv.console.command.ExitCodes;
-import io.apexkv.console.command.NewFile;
+import io.apexkv.console.command.OutputFileCheck;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.shell.ShellLine;
 import io.apexkv.console.text.Amounts;
@@ -44,7 +44,7 @@ import picocli.CommandLine.Parameters;
     })
 public final class MigrateCommand extends ApexCommand {
 
-  /** What everybody must read who starts nodes from the file by hand. */
+  /** The warning for operators who start nodes from the backup manually. */
   static final String OLD_CLIENTS =
       "Start every node with --old-clients, or the clients of the old release can't use it.";
 
@@ -101,7 +101,7 @@ public final class MigrateCommand extends ApexCommand {
           "'" + file + "' is a directory, expected the name of the file to make.",
           "Give that name first, and then the data directories.");
     }
-    NewFile.require(file, "a migration", "Give a new name.");
+    OutputFileCheck.require(file, "a migration", "Give a new name.");
   }
 
   private void print(BackupFile backup, Migration.Report report, Screen screen) throws IOException {

@@ -135,7 +135,7 @@ public final class RestoreCommand extends ApexCommand {
     }
     if (backup
         .users()
-        .filter(users -> !users.rightsOf(Principal.UNKNOWN).isUnlimited())
+        .filter(users -> !users.permissionsOf(Principal.UNKNOWN).isUnlimited())
         .isPresent()) {
       local = local.secured(); // its commands need the cluster key
     }

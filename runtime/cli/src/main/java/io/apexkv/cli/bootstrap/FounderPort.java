@@ -1,6 +1,6 @@
 package io.apexkv.cli.bootstrap;
 
-import io.apexkv.admin.NodeAccess;
+import io.apexkv.admin.NodeConnector;
 import io.apexkv.kernel.base.Crc;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.Hello;
@@ -97,7 +97,7 @@ final class FounderPort implements AutoCloseable {
   }
 
   private void answer(Socket asker, int first, @Nullable SSLSession session) throws IOException {
-    if (first >= 0 && greets(asker, first) && tls.refusalOfServer(session).isEmpty()) {
+    if (first >= 0 && greets(asker, first) && tls.peerRejection(session).isEmpty()) {
       wasGreeted = true;
     }
     String line = "-LOADING " + told.line() + "\r\n";
@@ -124,7 +124,7 @@ final class FounderPort implements AutoCloseable {
 
   /** Empty if no founder waits at the address. */
   static Optional<Founder> ask(String address, Duration patience) {
-    try (Socket socket = NodeAccess.dialer(address).socket(address, patience)) {
+    try (Socket socket = NodeConnector.dialer(address).socket(address, patience)) {
       socket.shutdownOutput();
       byte[] bytes = socket.getInputStream().readNBytes(MOST_BYTES);
       String line = new String(bytes, StandardCharsets.US_ASCII);

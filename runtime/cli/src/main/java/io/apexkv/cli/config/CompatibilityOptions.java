@@ -5,7 +5,7 @@ import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.base.Nullable;
 import picocli.CommandLine.Option;
 
-/** What a node does for the programs of earlier releases. */
+/** A node's options for compatibility with servers and clients of earlier releases. */
 final class CompatibilityOptions {
 
   @Option(
@@ -30,9 +30,9 @@ final class CompatibilityOptions {
   private boolean oldClients;
 
   /**
-   * What these options say.
+   * Parses the options.
    *
-   * @throws UserMistake if one is invalid
+   * @throws UserMistake if an option is invalid
    */
   Compatibility chosen() {
     if (heldLevel == null || heldLevel.equalsIgnoreCase("none")) {

@@ -3,7 +3,7 @@ package io.apexkv.cli.config;
 import java.util.Map;
 import picocli.CommandLine.Option;
 
-/** The way to start nodes whose clocks may be wrong. */
+/** The option {@code --skip-downtime}, for starting nodes whose clocks may be wrong. */
 public final class DowntimeOption {
 
   @Option(
@@ -22,7 +22,7 @@ public final class DowntimeOption {
     return isOn;
   }
 
-  /** The same among the options of a node: names without dashes, and values. */
+  /** This option as a map of node options, keyed by name without leading dashes. */
   public Map<String, String> asNodeOptions() {
     return isOn ? Map.of("skip-downtime", "true") : Map.of();
   }

@@ -5,23 +5,23 @@ import java.lang.management.ManagementFactory;
 import java.util.Optional;
 
 /**
- * How much {@code --memory} a node can have here. Beyond that, the system kills the node when its
- * data has grown, long after the start.
+ * Checks {@code --memory} against the machine's memory. With too high a value, the OOM killer stops
+ * the node once its data has grown, long after startup.
  *
- * @param bytes the memory of the machine, or the limit of this process's cgroup if that is lower
+ * @param bytes the physical memory, or this process's cgroup limit if that is lower
  */
 public record MachineMemory(long bytes) {
 
-  /** The default of {@code --memory} where there is room for it. */
-  private static final long USUAL_BYTES = 1L << 30;
+  /** The default of {@code --memory} on machines with enough memory. */
+  private static final long DEFAULT_BYTES = 1L << 30;
 
   /** Java's heap of 256 MiB, its code, and the usual buffers of connections. */
-  private static final long BESIDES_BYTES = 384L << 20;
+  private static final long OVERHEAD_BYTES = 384L << 20;
 
-  private static final long LEAST_BYTES = 128L << 20;
+  private static final long MIN_BYTES = 128L << 20;
 
-  /** Without a limit if Java does not tell. */
-  public static MachineMemory here() {
+  /** Detects this machine's memory; unlimited if the JVM does not report it. */
+  public static MachineMemory detect() {
     return ManagementFactory.getOperatingSystemMXBean()
                 instanceof com.sun.management.OperatingSystemMXBean system
             && system.getTotalMemorySize() > 0
@@ -29,14 +29,14 @@ public record MachineMemory(long bytes) {
         : new MachineMemory(Long.MAX_VALUE);
   }
 
-  /** The default of {@code --memory}, if the usual one does not fit. */
+  /** A reduced default for {@code --memory}, if the normal default does not fit. */
   Optional<String> smallerDefault() {
-    return fittingBytes() < USUAL_BYTES ? Optional.of(fittingSize()) : Optional.empty();
+    return fittingBytes() < DEFAULT_BYTES ? Optional.of(fittingSize()) : Optional.empty();
   }
 
-  /** What to say of a {@code --memory} that does not fit. */
+  /** The warning for a {@code --memory} that does not fit. */
   public Optional<String> warning(long memoryBytes) {
-    if (memoryBytes <= bytes - BESIDES_BYTES) {
+    if (memoryBytes <= bytes - OVERHEAD_BYTES) {
       return Optional.empty();
     }
     return Optional.of(
@@ -44,15 +44,15 @@ public record MachineMemory(long bytes) {
                 + " system may kill the node when its data grows. %s")
             .formatted(
                 Amounts.bytes(memoryBytes),
-                Amounts.bytes(BESIDES_BYTES),
+                Amounts.bytes(OVERHEAD_BYTES),
                 Amounts.bytes(bytes),
-                bytes < LEAST_BYTES + BESIDES_BYTES
-                    ? "Give it at least " + Amounts.bytes(LEAST_BYTES + BESIDES_BYTES) + "."
+                bytes < MIN_BYTES + OVERHEAD_BYTES
+                    ? "Give it at least " + Amounts.bytes(MIN_BYTES + OVERHEAD_BYTES) + "."
                     : "Give at most --memory " + fittingSize() + "."));
   }
 
   private long fittingBytes() {
-    return Math.max(LEAST_BYTES, bytes - BESIDES_BYTES);
+    return Math.max(MIN_BYTES, bytes - OVERHEAD_BYTES);
   }
 
   private String fittingSize() {

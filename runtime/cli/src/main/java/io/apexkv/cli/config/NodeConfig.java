@@ -49,7 +49,7 @@ public final class NodeConfig implements IDefaultValueProvider {
    * @throws UserMistake if environment or file has an unknown name or a value of the wrong type
    */
   public static NodeConfig complete(CommandLine command, Map<String, String> environment) {
-    return complete(command, environment, MachineMemory.here());
+    return complete(command, environment, MachineMemory.detect());
   }
 
   /** The same on a given machine. */

@@ -7,8 +7,8 @@ import io.apexkv.http.HttpSettings;
 import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Memory;
-import io.apexkv.kernel.ReadLeases;
-import io.apexkv.kernel.Spilling;
+import io.apexkv.kernel.MemtableFlushPolicy;
+import io.apexkv.kernel.ReadLeaseMode;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.node.NodeSettings;
@@ -234,7 +234,7 @@ public final class NodeOptions {
    * @throws UserMistake if it is less
    */
   public ServerTls requireMet(ServerTls tls) {
-    if (isSecure && !tls.isClosed()) {
+    if (isSecure && !tls.requiresAuthentication()) {
       throw new UserMistake(
           "--secure is given, but this node would let clients in without a certificate.",
           "Give --tls-cert, --tls-key and --tls-client-ca, and no --client-tls prefer.");
@@ -277,12 +277,14 @@ public final class NodeOptions {
       Timing timing =
           new Timing(timeoutNanos, timeoutNanos / HEARTBEATS_PER_TIMEOUT, gossip.timing())
               .withScrubs(TimeUnit.DAYS.toNanos(1))
-              .with(usesLeases ? ReadLeases.USED : ReadLeases.HONOURED);
+              .with(usesLeases ? ReadLeaseMode.USED : ReadLeaseMode.HONOURED);
       return settings
           .withLimits(limits, timing, memoryBytes)
           .withSpilling(
-              new Spilling(
-                  isMemoryOnly ? Spilling.Mode.MEMORY_ONLY : Spilling.Mode.ALWAYS,
+              new MemtableFlushPolicy(
+                  isMemoryOnly
+                      ? MemtableFlushPolicy.Mode.MEMORY_ONLY
+                      : MemtableFlushPolicy.Mode.ALWAYS,
                   spillAtBytes == 0 ? Long.MAX_VALUE : spillAtBytes))
           .withDurability(durability())
           .withRedisAtomicity(redis.atomicity())

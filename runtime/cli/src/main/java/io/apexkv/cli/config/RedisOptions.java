@@ -4,7 +4,7 @@ import io.apexkv.console.command.UserMistake;
 import io.apexkv.server.protocol.RedisAtomicity;
 import picocli.CommandLine.Option;
 
-/** How a node serves Redis clients. */
+/** A node's options for the Redis protocol. */
 final class RedisOptions {
 
   @Option(
@@ -18,7 +18,7 @@ final class RedisOptions {
   private String scope;
 
   /**
-   * What the option says.
+   * Parses {@code --redis-atomic}.
    *
    * @throws UserMistake if it is invalid
    */

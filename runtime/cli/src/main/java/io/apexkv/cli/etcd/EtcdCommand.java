@@ -14,7 +14,7 @@ import io.apexkv.console.command.OptionRange;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.shell.Durations;
 import io.apexkv.etcd.EtcdEndpoint;
-import io.apexkv.etcd.gateway.GatewayPort;
+import io.apexkv.etcd.gateway.GatewayServer;
 import io.apexkv.etcd.link.ClusterLink;
 import io.apexkv.etcd.link.TroubleLog;
 import io.apexkv.etcd.service.EtcdServices;
@@ -51,12 +51,12 @@ import picocli.CommandLine.Option;
 public final class EtcdCommand extends ApexCommand {
 
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
-  private static final int MOST_PORT = 65_535;
-  private static final int MOST_SECONDS = 86_400;
-  private static final long LEAST_MEMORY_BYTES = 8 << 20;
+  private static final int MAX_PORT = 65_535;
+  private static final int MAX_SECONDS = 86_400;
+  private static final long MIN_MEMORY_BYTES = 8 << 20;
 
   /** In the heap, short keys take several times the bytes that are counted for them. */
-  private static final long MOST_MEMORY_BYTES = Runtime.getRuntime().maxMemory() / 8;
+  private static final long MAX_MEMORY_BYTES = Runtime.getRuntime().maxMemory() / 8;
 
   @Mixin private ServersOption servers;
   @Mixin private DirOption dir;
@@ -128,14 +128,14 @@ public final class EtcdCommand extends ApexCommand {
       converter = ByteSize.class,
       description =
           "Memory limit for in-flight requests and responses. Default: an eighth of Java's heap.")
-  private long memoryBytes = MOST_MEMORY_BYTES;
+  private long memoryBytes = MAX_MEMORY_BYTES;
 
   @Override
   public Integer call() throws IOException, InterruptedException {
     Logs.start("info");
     try {
       EtcdEndpoint.Settings settings = settings();
-      try (CleanStop stop = new CleanStop();
+      try (GracefulShutdown stop = new GracefulShutdown();
           ClusterLink link = awaitCluster();
           EtcdEndpoint endpoint = new EtcdEndpoint(link, settings)) {
         LoggerFactory.getLogger("io.apexkv.etcd.EtcdCommand")
@@ -171,8 +171,8 @@ public final class EtcdCommand extends ApexCommand {
   }
 
   EtcdEndpoint.Settings settings() {
-    OptionRange.require("--port", port, 0, MOST_PORT);
-    OptionRange.require("--progress-interval", progressSeconds, 1, MOST_SECONDS);
+    OptionRange.require("--port", port, 0, MAX_PORT);
+    OptionRange.require("--progress-interval", progressSeconds, 1, MAX_SECONDS);
     if (!keyspace.matches("[\\w-]{1,32}")) {
       throw new UserMistake(
           "--keyspace is '" + keyspace + "', expected 1 to 32 letters, digits, '-' and '_'.",
@@ -180,12 +180,12 @@ public final class EtcdCommand extends ApexCommand {
     }
     requireUrls("--advertise", advertised);
     EndpointTls tls = tlsOptions.open();
-    if (memoryBytes < LEAST_MEMORY_BYTES || memoryBytes > MOST_MEMORY_BYTES) {
+    if (memoryBytes < MIN_MEMORY_BYTES || memoryBytes > MAX_MEMORY_BYTES) {
       throw new UserMistake(
           "--call-memory is "
               + memoryBytes
               + " bytes, expected 8m to "
-              + (MOST_MEMORY_BYTES >> 20)
+              + (MAX_MEMORY_BYTES >> 20)
               + "m.",
           "For more, give Java 8 times as much heap, for example APEX_JAVA_OPTS=-Xmx8g.");
     }
@@ -196,16 +196,16 @@ public final class EtcdCommand extends ApexCommand {
         gateway(memoryBytes));
   }
 
-  private GatewayPort.@Nullable Settings gateway(long callBytes) {
+  private GatewayServer.@Nullable Settings gateway(long callBytes) {
     if (gatewayPort == null) {
       if (!advertisedGateways.isEmpty()) {
         throw new UserMistake("--gateway-advertise needs a gateway.", "Give --gateway-port too.");
       }
       return null;
     }
-    OptionRange.require("--gateway-port", gatewayPort, 0, MOST_PORT);
+    OptionRange.require("--gateway-port", gatewayPort, 0, MAX_PORT);
     requireUrls("--gateway-advertise", advertisedGateways);
-    return new GatewayPort.Settings(
+    return new GatewayServer.Settings(
         new InetSocketAddress(bind, gatewayPort), advertisedGateways, callBytes / 2);
   }
 

@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 /** The options of {@code export} and {@code import} that say how to reach the cluster. */
 final class ClusterOptions {
 
-  private static final int MOST_SECONDS = 86_400;
+  private static final int MAX_SECONDS = 86_400;
 
   @Mixin private ServersOption servers;
 
@@ -25,12 +25,12 @@ final class ClusterOptions {
   private int timeoutSeconds;
 
   Duration timeout() {
-    OptionRange.require("--timeout", timeoutSeconds, 1, MOST_SECONDS);
+    OptionRange.require("--timeout", timeoutSeconds, 1, MAX_SECONDS);
     return Duration.ofSeconds(timeoutSeconds);
   }
 
-  ClusterAccess connect(DirOption dir) throws IOException {
+  ClusterConnection connect(DirOption dir) throws IOException {
     Duration timeout = timeout();
-    return new ClusterAccess(servers.reach(dir), timeout);
+    return new ClusterConnection(servers.reach(dir), timeout);
   }
 }

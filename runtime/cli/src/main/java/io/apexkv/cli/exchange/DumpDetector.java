@@ -62,7 +62,7 @@ final class DumpDetector {
    *
    * @throws UserMistake if it is a record of a known encoded dump
    */
-  void inspect(String place, LineFields fields) {
+  void inspect(String place, JsonLineFields fields) {
     String value = fields.peek("value");
     keys.add(fields.peek("key"));
     values.add(value);

@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 /** The options of {@code import} that say how to reach etcd. */
 final class EtcdSourceOptions {
 
-  private static final int USUAL_PORT = 2379;
+  private static final int DEFAULT_PORT = 2379;
   private static final Pattern ADDRESS =
       Pattern.compile("etcd(s?)://([A-Za-z0-9.-]+|\\[[0-9A-Fa-f:.]+])(?::(\\d{1,5}))?/?");
 
@@ -21,7 +21,7 @@ final class EtcdSourceOptions {
       names = "--etcd-cacert",
       paramLabel = "FILE",
       description = "The CA of etcd's certificate. Default: the system's CAs.")
-  private @Nullable Path authorities;
+  private @Nullable Path caFile;
 
   @Option(
       names = "--etcd-cert",
@@ -44,7 +44,7 @@ final class EtcdSourceOptions {
   }
 
   private ClientTlsFiles files() {
-    return new ClientTlsFiles("--etcd-", authorities, certificate, key);
+    return new ClientTlsFiles("--etcd-", caFile, certificate, key);
   }
 
   EtcdAddress address(String source, Duration timeout) {
@@ -52,9 +52,9 @@ final class EtcdSourceOptions {
     int port =
         !parts.matches()
             ? 0
-            : parts.group(3) == null ? USUAL_PORT : Integer.parseInt(parts.group(3));
+            : parts.group(3) == null ? DEFAULT_PORT : Integer.parseInt(parts.group(3));
     if (port < 1 || port > 0xFFFF) {
-      // It is not repeated, because it may have a password.
+      // The address is not echoed, because it may contain a password.
       throw new UserMistake(
           "the address of etcd is invalid.",
           "Give one member, without a user or a path, like etcd://127.0.0.1:2379.");

@@ -23,28 +23,28 @@ import java.util.concurrent.CompletionException;
 import java.util.stream.Gatherers;
 
 /**
- * Adds the expiry to keys of the default keyspace, because a scan does not tell it. A key's value
- * and expiry are always those of one moment: if the key has changed since the scan, both are read
+ * Looks up the expiry of scanned keys of the default keyspace, because a scan does not return it.
+ * Value and expiry are always consistent: if the key has changed since the scan, both are read
  * again in one transaction.
  */
 final class ExpiryReader {
 
   /**
-   * @param places in the batch, of keys in one group
+   * @param indexes the batch positions of keys in one Raft group
    */
-  private record Question(List<Integer> places, CompletableFuture<DatedResult> answer) {}
+  private record TtlQuery(List<Integer> indexes, CompletableFuture<TimestampedResult> answer) {}
 
-  /** Times to live count from when the answer came. So no key expires earlier than it should. */
-  private record DatedResult(TransactionResult result, long wallMillis) {
+  /** TTLs count from the arrival of the response, so that no key expires early. */
+  private record TimestampedResult(TransactionResult result, long wallMillis) {
 
-    static DatedResult now(TransactionResult result) {
-      return new DatedResult(result, System.currentTimeMillis());
+    static TimestampedResult now(TransactionResult result) {
+      return new TimestampedResult(result, System.currentTimeMillis());
     }
 
-    PlainKey key(byte[] key, byte[] value, OperationResult timeToLive) {
+    PortableEntry key(byte[] key, byte[] value, OperationResult timeToLive) {
       long millis = timeToLive.number();
       Instant expiry = millis < 0 ? null : Instant.ofEpochMilli(wallMillis + millis);
-      return new PlainKey(KeyspaceSettings.DEFAULT_NAME, key, value, expiry);
+      return new PortableEntry(KeyspaceSettings.DEFAULT_NAME, key, value, expiry);
     }
   }
 
@@ -57,20 +57,20 @@ final class ExpiryReader {
   }
 
   /**
-   * The same keys in the same order, without those that are gone by now.
+   * Returns the keys in order with their expiry, omitting keys that no longer exist.
    *
-   * @throws ApexException if the cluster does not answer in time
+   * @throws ApexException if the cluster does not respond in time
    */
-  List<PlainKey> read(List<KeyValue> batch) {
-    @Nullable PlainKey[] keys = new PlainKey[batch.size()];
-    for (Question question : ask(batch)) {
-      DatedResult answer = await(question.answer());
-      for (int i = 0; i < question.places().size(); i++) {
-        int place = question.places().get(i);
-        KeyValue scanned = batch.get(place);
+  List<PortableEntry> read(List<KeyValue> batch) {
+    @Nullable PortableEntry[] keys = new PortableEntry[batch.size()];
+    for (TtlQuery query : ask(batch)) {
+      TimestampedResult answer = await(query.answer());
+      for (int i = 0; i < query.indexes().size(); i++) {
+        int index = query.indexes().get(i);
+        KeyValue scanned = batch.get(index);
         OperationResult timeToLive = answer.result().get(i);
         if (timeToLive.found()) {
-          keys[place] =
+          keys[index] =
               timeToLive.version() == scanned.version()
                   ? answer.key(scanned.key(), scanned.value(), timeToLive)
                   : readAgain(scanned.key());
@@ -80,33 +80,34 @@ final class ExpiryReader {
     return Arrays.stream(keys).filter(Objects::nonNull).toList();
   }
 
-  private List<Question> ask(List<KeyValue> batch) {
+  private List<TtlQuery> ask(List<KeyValue> batch) {
     Map<Long, List<Integer>> byGroup = new TreeMap<>();
-    for (int place = 0; place < batch.size(); place++) {
-      byte[] key = batch.get(place).key();
+    for (int index = 0; index < batch.size(); index++) {
+      byte[] key = batch.get(index).key();
       long group = placement.groupOf(ByteBuffer.wrap(key), 0, key.length);
-      byGroup.computeIfAbsent(group, any -> new ArrayList<>()).add(place);
+      byGroup.computeIfAbsent(group, any -> new ArrayList<>()).add(index);
     }
     return byGroup.values().stream()
-        .flatMap(places -> places.stream().gather(Gatherers.windowFixed(Clauses.MOST)))
-        .map(places -> ask(batch, places))
+        .flatMap(indexes -> indexes.stream().gather(Gatherers.windowFixed(Clauses.MOST)))
+        .map(indexes -> ask(batch, indexes))
         .toList();
   }
 
-  private Question ask(List<KeyValue> batch, List<Integer> places) {
+  private TtlQuery ask(List<KeyValue> batch, List<Integer> indexes) {
     Transaction transaction = new Transaction();
-    places.forEach(place -> transaction.timeToLive(batch.get(place).key()));
-    return new Question(places, client.transactAsync(transaction).thenApply(DatedResult::now));
+    indexes.forEach(index -> transaction.timeToLive(batch.get(index).key()));
+    return new TtlQuery(
+        indexes, client.transactAsync(transaction).thenApply(TimestampedResult::now));
   }
 
-  private @Nullable PlainKey readAgain(byte[] key) {
-    DatedResult answer =
-        DatedResult.now(client.transact(new Transaction().get(key).timeToLive(key)));
+  private @Nullable PortableEntry readAgain(byte[] key) {
+    TimestampedResult answer =
+        TimestampedResult.now(client.transact(new Transaction().get(key).timeToLive(key)));
     byte[] value = answer.result().get(0).value();
     return value == null ? null : answer.key(key, value, answer.result().get(1));
   }
 
-  private static DatedResult await(CompletableFuture<DatedResult> answer) {
+  private static TimestampedResult await(CompletableFuture<TimestampedResult> answer) {
     try {
       return answer.join();
     } catch (CompletionException wrapped) {

@@ -58,7 +58,7 @@ import picocli.CommandLine.Parameters;
     })
 public final class ExportCommand extends ApexCommand {
 
-  private static final int IN_DOUBT = 2;
+  private static final int MAYBE_INCOMPLETE = 2;
 
   @Parameters(
       arity = "0..1",
@@ -98,7 +98,7 @@ public final class ExportCommand extends ApexCommand {
 
   @Mixin private DirOption dir;
 
-  private final List<String> doubts = new ArrayList<>();
+  private final List<String> warnings = new ArrayList<>();
 
   @Override
   public Integer call() throws IOException {
@@ -111,7 +111,7 @@ public final class ExportCommand extends ApexCommand {
     if (isForEtcd) {
       return saveForEtcd(file, screen);
     }
-    ExportRun run;
+    Exporter run;
     try {
       run = export(scan(), file, screen);
     } catch (ApexException failed) {
@@ -126,9 +126,9 @@ public final class ExportCommand extends ApexCommand {
     if (json) {
       summary.println(facts(run).json());
     } else {
-      sentences(run, System.nanoTime() - beganNanos).forEach(summary::println);
+      summaryLines(run, System.nanoTime() - beganNanos).forEach(summary::println);
     }
-    return doubts.isEmpty() ? ExitCodes.OK : IN_DOUBT;
+    return warnings.isEmpty() ? ExitCodes.OK : MAYBE_INCOMPLETE;
   }
 
   private int saveForEtcd(@Nullable Path file, Screen screen) throws IOException {
@@ -137,9 +137,9 @@ public final class ExportCommand extends ApexCommand {
           "--etcd-snapshot writes one whole keyspace into a file, without gzip.",
           "Use it like this: apex export --etcd-snapshot --keyspace etcd back.db");
     }
-    String keyspace = chosen.isEmpty() ? EtcdMove.USUAL_KEYSPACE : chosen.getFirst();
-    try (ClusterAccess access = cluster.connect(dir)) {
-      return new EtcdMove(screen, json, keyspace).save(access, file);
+    String keyspace = chosen.isEmpty() ? EtcdCopyRunner.DEFAULT_KEYSPACE : chosen.getFirst();
+    try (ClusterConnection access = cluster.connect(dir)) {
+      return new EtcdCopyRunner(screen, json, keyspace).save(access, file);
     }
   }
 
@@ -151,13 +151,13 @@ public final class ExportCommand extends ApexCommand {
     }
   }
 
-  private ExportRun export(Scan scan, @Nullable Path file, Screen screen) throws IOException {
-    try (ClusterAccess access = cluster.connect(dir)) {
+  private Exporter export(Scan scan, @Nullable Path file, Screen screen) throws IOException {
+    try (ClusterConnection access = cluster.connect(dir)) {
       ClusterMap map = access.map();
-      Map<String, KeyspaceSettings> settings = ClusterAccess.keyspaces(map);
+      Map<String, KeyspaceSettings> settings = ClusterConnection.keyspaces(map);
       List<String> keyspaces = choose(settings, access);
       if (chosen.isEmpty()) {
-        noteLeftOut(access.histories());
+        warnSkipped(access.histories());
       }
       // A bar would mix with lines that go to the same terminal.
       boolean hasBar = file != null || !screen.terminal();
@@ -169,7 +169,7 @@ public final class ExportCommand extends ApexCommand {
             prepare(keyspace, map, access, line);
           }
         }
-        ExportRun run = new ExportRun(access.client(), scan, output, new KeyProgress(line));
+        Exporter run = new Exporter(access.client(), scan, output, new KeyProgress(line));
         if (hasBar && line.moves()) {
           run.beginCounting(keyspaces);
         }
@@ -180,7 +180,8 @@ public final class ExportCommand extends ApexCommand {
   }
 
   /** Makes sure that a scan of a quorum keyspace works, and sees all acknowledged writes. */
-  private void prepare(Keyspace keyspace, ClusterMap map, ClusterAccess access, ProgressLine line)
+  private void prepare(
+      Keyspace keyspace, ClusterMap map, ClusterConnection access, ProgressLine line)
       throws IOException {
     if (map.level() < KeyspaceFrames.SCAN_LEVEL) {
       throw new UserMistake(
@@ -191,22 +192,22 @@ public final class ExportCommand extends ApexCommand {
     }
     String doubt = access.awaitSloppyWrites(map, keyspace, line);
     if (doubt != null) {
-      doubts.add("Sloppy writes to " + keyspace.name() + " may be missing: " + doubt + ".");
+      warnings.add("Sloppy writes to " + keyspace.name() + " may be missing: " + doubt + ".");
     }
   }
 
-  /** A line has no place for revisions. */
-  private void noteLeftOut(HistoryCatalog histories) {
+  /** Keyspaces with history are skipped, because the export format has no revisions. */
+  private void warnSkipped(HistoryCatalog histories) {
     for (HistoryName each : histories.names()) {
-      doubts.add(
+      warnings.add(
           "Left out: " + each.name() + ", a keyspace with history. Use 'apex backup' for it.");
     }
     if (!histories.isKnown()) {
-      doubts.add(histories.doubt() + " An export has none of them.");
+      warnings.add(histories.unavailableMessage() + " An export has none of them.");
     }
   }
 
-  private List<String> choose(Map<String, KeyspaceSettings> settings, ClusterAccess access) {
+  private List<String> choose(Map<String, KeyspaceSettings> settings, ClusterConnection access) {
     List<String> all = new ArrayList<>(List.of(KeyspaceSettings.DEFAULT_NAME));
     all.addAll(settings.keySet());
     for (String name : chosen) {
@@ -222,7 +223,7 @@ public final class ExportCommand extends ApexCommand {
     return chosen.isEmpty() ? all : all.stream().filter(chosen::contains).toList();
   }
 
-  private Facts facts(ExportRun run) {
+  private Facts facts(Exporter run) {
     List<Facts> keyspaces = new ArrayList<>();
     run.keysByKeyspace()
         .forEach((name, keys) -> keyspaces.add(new Facts().add("name", name).add("keys", keys)));
@@ -232,10 +233,10 @@ public final class ExportCommand extends ApexCommand {
         .add("expiringKeys", run.expiring())
         .add("locksLeftOut", run.locks())
         .add("keyspaces", keyspaces)
-        .add("doubts", doubts);
+        .add("doubts", warnings);
   }
 
-  private List<String> sentences(ExportRun run, long tookNanos) {
+  private List<String> summaryLines(Exporter run, long tookNanos) {
     List<String> lines = new ArrayList<>();
     lines.add(
         "exported %s%s in %s"
@@ -256,7 +257,7 @@ public final class ExportCommand extends ApexCommand {
       lines.add(
           "Left out: " + Amounts.count(run.locks(), "lock") + ". Locks belong to running clients.");
     }
-    lines.addAll(doubts);
+    lines.addAll(warnings);
     return lines;
   }
 }

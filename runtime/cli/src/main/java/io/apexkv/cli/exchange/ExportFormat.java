@@ -8,9 +8,9 @@ import java.time.Instant;
 import java.util.HexFormat;
 
 /**
- * The lines of an export. Most have a key. The others are <em>marks</em>, which have the field
- * {@link #MARK}: the beginning, the settings of a keyspace, and the end. {@link JsonSource} reads
- * both. Users keep these files, so every later version must read them.
+ * The JSON Lines format of an export. Most lines hold a key. The others are control records with
+ * the field {@link #MARK}: begin, keyspace settings, and end. {@link JsonSource} reads both kinds.
+ * Users keep these files, so every later version must read them.
  */
 final class ExportFormat {
 
@@ -35,7 +35,7 @@ final class ExportFormat {
         .json();
   }
 
-  static String key(PlainKey key) {
+  static String key(PortableEntry key) {
     Instant expiry = key.expiry();
     return escapeControls(
         JsonLine.object(
@@ -51,10 +51,7 @@ final class ExportFormat {
     return new Facts().add(MARK, "end").add("keys", keys).json();
   }
 
-  /**
-   * Escapes the characters that JSON allows in a string, but that steer a terminal or end a line
-   * for some readers.
-   */
+  /** Escapes the terminal control characters and line separators that JSON allows in a string. */
   static String escapeControls(String json) {
     StringBuilder escaped = new StringBuilder(json.length());
     int from = 0;

@@ -2,7 +2,7 @@ package io.apexkv.cli.exchange;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.apexkv.console.command.NewFile;
+import io.apexkv.console.command.OutputFileCheck;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.text.Screen;
 import io.apexkv.server.disk.FileWrites;
@@ -18,7 +18,7 @@ import java.util.Arrays;
 import java.util.Objects;
 import java.util.zip.GZIPOutputStream;
 
-/** Where the lines of an export go. */
+/** The destination of an export: a file or standard output. */
 abstract class ExportOutput implements Closeable {
 
   private static final int BUFFER_BYTES = 64 << 10;
@@ -33,16 +33,16 @@ abstract class ExportOutput implements Closeable {
     return new ToScreen(screen);
   }
 
-  /** A file that only its owner can read. It has another name until it is whole and durable. */
+  /** Writes an owner-only file, under a temporary name until it is complete and durable. */
   static ExportOutput to(Path file) throws IOException {
     Path temporary = temporaryFor(file);
     OutputStream plain = Files.newOutputStream(temporary);
-    boolean isPacked = file.toString().endsWith(".gz");
+    boolean isCompressed = file.toString().endsWith(".gz");
     return new ToFile(
-        isPacked ? new GZIPOutputStream(plain, BUFFER_BYTES) : plain, temporary, file);
+        isCompressed ? new GZIPOutputStream(plain, BUFFER_BYTES) : plain, temporary, file);
   }
 
-  /** An empty file beside another one, which only its owner can read. */
+  /** Creates an empty, owner-only temporary file in the directory of {@code file}. */
   static Path temporaryFor(Path file) throws IOException {
     Path directory = Objects.requireNonNull(file.toAbsolutePath().getParent());
     Path temporary = Files.createTempFile(directory, "apex-export-", ".part");
@@ -50,7 +50,7 @@ abstract class ExportOutput implements Closeable {
     return temporary;
   }
 
-  /** Makes a whole file durable, and gives it its name. */
+  /** Syncs a complete temporary file, and renames it to its final name. */
   static void publish(Path temporary, Path file) throws IOException {
     try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
       channel.force(true);
@@ -64,7 +64,7 @@ abstract class ExportOutput implements Closeable {
    * @throws UserMistake if the file exists, or its directory does not
    */
   static void requireNew(Path file) {
-    NewFile.require(file, "an export", "Give a new name, or none for standard output.");
+    OutputFileCheck.require(file, "an export", "Give a new name, or none for standard output.");
   }
 
   final void write(String line) throws IOException {
@@ -72,7 +72,7 @@ abstract class ExportOutput implements Closeable {
     lines.write('\n');
   }
 
-  /** The last line is written. */
+  /** Finishes the output after the last line. */
   void commit() throws IOException {
     lines.close();
   }

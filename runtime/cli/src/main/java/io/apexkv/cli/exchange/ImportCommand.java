@@ -47,7 +47,7 @@ import picocli.CommandLine.Parameters;
     })
 public final class ImportCommand extends ApexCommand {
 
-  private static final int SOME_LEFT_OUT = 2;
+  private static final int SOME_SKIPPED = 2;
 
   @Parameters(
       arity = "0..1",
@@ -118,11 +118,10 @@ public final class ImportCommand extends ApexCommand {
     long beganNanos = System.nanoTime();
     Screen screen = Screen.of(spec);
     try (ImportSource source = open(screen);
-        ClusterAccess access = cluster.connect(dir);
+        ClusterConnection access = cluster.connect(dir);
         ProgressLine line = new ProgressLine(screen)) {
       ImportReport report = new ImportReport(screen, line, json);
-      ImportRun run =
-          new ImportRun(source, access, cluster.timeout(), report, new KeyProgress(line));
+      Importer run = new Importer(source, access, cluster.timeout(), report, new KeyProgress(line));
       if (!run.has(keyspace)) {
         access.histories().refuse(keyspace, "Keys from a file or from Redis need another kind.");
         throw new UserMistake(
@@ -133,9 +132,9 @@ public final class ImportCommand extends ApexCommand {
         run.run();
         isFinished = true;
       } finally {
-        report.sumUp(run.imported(), isFinished, System.nanoTime() - beganNanos);
+        report.summarize(run.imported(), isFinished, System.nanoTime() - beganNanos);
       }
-      return report.isClean() ? ExitCodes.OK : SOME_LEFT_OUT;
+      return report.isClean() ? ExitCodes.OK : SOME_SKIPPED;
     }
   }
 
@@ -146,8 +145,9 @@ public final class ImportCommand extends ApexCommand {
           "Leave them out. To log in, give --etcd-cert and --etcd-key.");
     }
     boolean isNamed = spec.commandLine().getParseResult().hasMatchedOption("--keyspace");
-    try (ClusterAccess access = cluster.connect(dir)) {
-      return new EtcdMove(Screen.of(spec), json, isNamed ? keyspace : EtcdMove.USUAL_KEYSPACE)
+    try (ClusterConnection access = cluster.connect(dir)) {
+      return new EtcdCopyRunner(
+              Screen.of(spec), json, isNamed ? keyspace : EtcdCopyRunner.DEFAULT_KEYSPACE)
           .load(source, access);
     }
   }
@@ -161,10 +161,10 @@ public final class ImportCommand extends ApexCommand {
       throw new UserMistake(
           "'apex import' needs a source.", "Give a file or a redis:// address, or pipe lines in.");
     }
-    SavedText text =
+    JsonInput text =
         from == null || from.equals("-")
-            ? SavedText.of(System.in, "standard input", 0)
-            : SavedText.of(FileName.expanded(from));
+            ? JsonInput.of(System.in, "standard input", 0)
+            : JsonInput.of(FileName.expanded(from));
     return new JsonSource(text, keyspace, Set.copyOf(ignored), format);
   }
 }

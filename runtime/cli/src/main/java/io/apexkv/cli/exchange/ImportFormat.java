@@ -18,7 +18,7 @@ enum ImportFormat {
    * Rewrites a record to the fields of an export. A lease, a session, flags or a namespace remain
    * as unknown fields, so that they are not lost unnoticed.
    */
-  void translate(LineFields fields) {
+  void translate(JsonLineFields fields) {
     switch (this) {
       case AUTO, APEXKV -> {}
       case ETCD -> {

@@ -12,16 +12,16 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/** Names what an import leaves out, at once, and sums up at the end. It keeps only counts. */
+/** Reports each item that an import skips, and a final summary. It keeps only counts. */
 final class ImportReport {
 
-  /** A terminal shows so many of each cause. A file or a pipe gets all. */
-  private static final int MOST_ON_TERMINAL = 20;
+  /** The limit of messages per cause on a terminal. A file or a pipe gets all. */
+  private static final int MAX_ON_TERMINAL = 20;
 
   private final Screen screen;
   private final ProgressLine line;
   private final boolean json;
-  private final Map<LeftOut.Cause, Long> counts = new EnumMap<>(LeftOut.Cause.class);
+  private final Map<SkippedItem.Cause, Long> counts = new EnumMap<>(SkippedItem.Cause.class);
 
   ImportReport(Screen screen, ProgressLine line, boolean json) {
     this.screen = screen;
@@ -29,13 +29,13 @@ final class ImportReport {
     this.json = json;
   }
 
-  void leftOut(LeftOut what) {
+  void skipped(SkippedItem what) {
     long count = counts.merge(what.cause(), 1L, Long::sum);
     if (json) {
       write(facts(what));
-    } else if (!line.moves() || count <= MOST_ON_TERMINAL) {
+    } else if (!line.moves() || count <= MAX_ON_TERMINAL) {
       say(sentence(what));
-    } else if (count == MOST_ON_TERMINAL + 1) {
+    } else if (count == MAX_ON_TERMINAL + 1) {
       say("More of this kind are only counted. To list all, add --json or 2> FILE.");
     }
   }
@@ -48,7 +48,7 @@ final class ImportReport {
     }
   }
 
-  /** Whether nothing was left out. */
+  /** Whether nothing was skipped. */
   boolean isClean() {
     return counts.isEmpty();
   }
@@ -56,29 +56,29 @@ final class ImportReport {
   /**
    * @param isFinished whether the source was read to its end, and all writes have ended
    */
-  void sumUp(long imported, boolean isFinished, long tookNanos) {
-    long leftOut = counts.values().stream().mapToLong(Long::longValue).sum();
+  void summarize(long imported, boolean isFinished, long tookNanos) {
+    long skipped = counts.values().stream().mapToLong(Long::longValue).sum();
     line.close();
     if (json) {
       write(
           new Facts()
               .add("imported", imported)
-              .add("leftOut", leftOut)
+              .add("leftOut", skipped)
               .add("finished", isFinished));
       return;
     }
     screen.say("imported " + Amounts.count(imported, "key") + " in " + Amounts.took(tookNanos));
-    if (leftOut > 0) {
+    if (skipped > 0) {
       List<String> causes = new ArrayList<>();
-      counts.forEach((cause, count) -> causes.add(cause.words + " " + count));
-      screen.say("left out " + leftOut + ": " + String.join(", ", causes));
+      counts.forEach((cause, count) -> causes.add(cause.label + " " + count));
+      screen.say("left out " + skipped + ": " + String.join(", ", causes));
     }
   }
 
-  private static Facts facts(LeftOut what) {
-    Facts facts = new Facts().add("cause", what.cause().words);
-    if (!what.place().isEmpty()) {
-      facts.add("place", what.place());
+  private static Facts facts(SkippedItem what) {
+    Facts facts = new Facts().add("cause", what.cause().label);
+    if (!what.location().isEmpty()) {
+      facts.add("place", what.location());
     }
     if (what.key() != null) {
       facts.add("key", what.key());
@@ -86,8 +86,8 @@ final class ImportReport {
     return facts.add("problem", what.problem());
   }
 
-  private static String sentence(LeftOut what) {
-    String place = what.place().isEmpty() ? "" : what.place() + ": ";
+  private static String sentence(SkippedItem what) {
+    String place = what.location().isEmpty() ? "" : what.location() + ": ";
     String key = what.key() == null ? "" : "key " + ValueText.excerpt(what.key()) + ": ";
     return place + key + what.problem();
   }

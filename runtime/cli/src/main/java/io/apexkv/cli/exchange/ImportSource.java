@@ -4,31 +4,31 @@ import io.apexkv.kernel.map.KeyspaceSettings;
 import java.io.Closeable;
 import java.io.IOException;
 
-/** What an import reads. A <em>place</em> says where something is in it, such as "line 7". */
+/** The input of an import. A <em>location</em> is a position in the input, such as "line 7". */
 interface ImportSource extends Closeable {
 
-  /** Takes what a source has, in its order. A place is empty if the key says enough. */
+  /** Receives a source's items in order. The location is empty if the key identifies the item. */
   interface Receiver {
-    void key(String place, PlainKey key);
+    void key(String location, PortableEntry key);
 
-    void keyspace(String place, KeyspaceSettings settings);
+    void keyspace(String location, KeyspaceSettings settings);
 
-    void leftOut(LeftOut what);
+    void skipped(SkippedItem what);
 
-    /** Something that the user should know, but that is no loss. */
+    /** A notice for the user that implies no data loss. */
     void note(String sentence);
   }
 
   /**
-   * Reads all of it.
+   * Reads the entire source.
    *
-   * @throws IOException with a sentence for the user, if the rest can't be read
+   * @throws IOException with a user-facing message, if the rest can't be read
    */
   void read(Receiver receiver) throws IOException;
 
   /** How much is read, in any unit. */
   long done();
 
-  /** How much there is, in the same unit; 0 if that is not known. */
+  /** The total size, in the unit of {@link #done}; 0 if unknown. */
   long all();
 }

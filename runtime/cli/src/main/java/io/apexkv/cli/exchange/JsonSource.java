@@ -1,8 +1,8 @@
 package io.apexkv.cli.exchange;
 
+import io.apexkv.cli.exchange.JsonLineFields.InvalidLine;
 import io.apexkv.cli.exchange.JsonSplitter.TextPiece;
-import io.apexkv.cli.exchange.LeftOut.Cause;
-import io.apexkv.cli.exchange.LineFields.InvalidLine;
+import io.apexkv.cli.exchange.SkippedItem.Cause;
 import io.apexkv.console.text.Amounts;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.KeyspaceSettings;
@@ -19,8 +19,8 @@ import java.util.zip.ZipException;
  */
 final class JsonSource implements ImportSource {
 
-  private final SavedText text;
-  private final String usualKeyspace;
+  private final JsonInput text;
+  private final String defaultKeyspace;
   private final Set<String> ignored;
   private final DumpDetector detector = new DumpDetector();
   private ImportFormat inputFormat;
@@ -31,13 +31,14 @@ final class JsonSource implements ImportSource {
   private long keyLines;
 
   /**
-   * @param usualKeyspace for lines that name none
-   * @param ignored unknown fields that do no harm
+   * @param defaultKeyspace for lines that name no keyspace
+   * @param ignored the unknown fields to ignore
    */
-  JsonSource(SavedText text, String usualKeyspace, Set<String> ignored, ImportFormat inputFormat) {
+  JsonSource(
+      JsonInput text, String defaultKeyspace, Set<String> ignored, ImportFormat inputFormat) {
     this.inputFormat = inputFormat;
     this.text = text;
-    this.usualKeyspace = usualKeyspace;
+    this.defaultKeyspace = defaultKeyspace;
     this.ignored = ignored;
   }
 
@@ -48,8 +49,8 @@ final class JsonSource implements ImportSource {
       for (TextPiece piece = splitter.next(); piece != null; piece = splitter.next()) {
         read(piece, receiver);
       }
-    } catch (EOFException cut) {
-      throw new IOException("the gzip file is cut off at line " + splitter.line(), cut);
+    } catch (EOFException truncated) {
+      throw new IOException("the gzip file is cut off at line " + splitter.line(), truncated);
     } catch (ZipException damaged) {
       throw new IOException("the gzip file is damaged, so imported keys may be wrong", damaged);
     }
@@ -61,52 +62,54 @@ final class JsonSource implements ImportSource {
   }
 
   private void read(TextPiece piece, Receiver receiver) throws IOException {
-    String place = piece.place();
+    String location = piece.location();
     try {
       switch (piece.shape()) {
-        case OBJECT -> readObject(place, new LineFields(piece.text()), receiver);
-        case ETCD_ENVELOPE -> readEtcdEnvelope(place, new LineFields(piece.text()), receiver);
+        case OBJECT -> readObject(location, new JsonLineFields(piece.text()), receiver);
+        case ETCD_ENVELOPE ->
+            readEtcdEnvelope(location, new JsonLineFields(piece.text()), receiver);
         case UNCLOSED ->
             throw new InvalidLine("the object is cut off, or lacks a quote or its closing brace");
         case OTHER_TEXT ->
             throw new InvalidLine(
                 "expected a JSON object, but the rest of the line is "
-                    + LineFields.shown(piece.text()));
+                    + JsonLineFields.shown(piece.text()));
         case TOO_LONG ->
-            receiver.leftOut(
-                new LeftOut(Cause.TOO_LARGE, place, null, "it is longer than any key and value"));
+            receiver.skipped(
+                new SkippedItem(
+                    Cause.TOO_LARGE, location, null, "it is longer than any key and value"));
       }
     } catch (InvalidLine invalid) {
-      receiver.leftOut(
-          new LeftOut(Cause.INVALID, place, null, String.valueOf(invalid.getMessage())));
+      receiver.skipped(
+          new SkippedItem(Cause.INVALID, location, null, String.valueOf(invalid.getMessage())));
     }
   }
 
-  private void readObject(String place, LineFields fields, Receiver receiver)
+  private void readObject(String location, JsonLineFields fields, Receiver receiver)
       throws InvalidLine, IOException {
     String mark = fields.text(ExportFormat.MARK);
     switch (mark) {
       case null -> {
         if (fields.remaining().equals(Set.of("header"))) { // an empty range
-          readEtcdEnvelope(place, fields, receiver);
+          readEtcdEnvelope(location, fields, receiver);
         } else {
-          readKey(place, fields, receiver);
+          readKey(location, fields, receiver);
         }
       }
       case "begin" -> readBegin(fields);
-      case "keyspace" -> receiver.keyspace(place, settings(fields));
+      case "keyspace" -> receiver.keyspace(location, settings(fields));
       case "end" -> {
         keysOfEnds += fields.number("keys", Long.MAX_VALUE);
         ends++;
       }
-      default -> throw new InvalidLine("this version does not know " + LineFields.shown(mark));
+      default -> throw new InvalidLine("this version does not know " + JsonLineFields.shown(mark));
     }
     if (mark != null) {
-      requireKnown(place, fields, receiver);
+      requireKnown(location, fields, receiver);
     }
   }
 
-  private void readEtcdEnvelope(String place, LineFields fields, Receiver receiver) {
+  private void readEtcdEnvelope(String location, JsonLineFields fields, Receiver receiver) {
     if (inputFormat == ImportFormat.AUTO && fields.hasAny("header")) {
       inputFormat = ImportFormat.ETCD;
       receiver.note(
@@ -114,11 +117,11 @@ final class JsonSource implements ImportSource {
     }
     if (fields.peek("more").equals("true")) {
       String problem = "etcd has more keys than this response; dump them without a limit";
-      receiver.leftOut(new LeftOut(Cause.CUT_OFF, place, null, problem));
+      receiver.skipped(new SkippedItem(Cause.CUT_OFF, location, null, problem));
     }
   }
 
-  private void readBegin(LineFields fields) throws InvalidLine, IOException {
+  private void readBegin(JsonLineFields fields) throws InvalidLine, IOException {
     long format = fields.number("format", Integer.MAX_VALUE);
     if (format > ExportFormat.VERSION) {
       throw new IOException(
@@ -128,14 +131,14 @@ final class JsonSource implements ImportSource {
     begins++;
   }
 
-  private static KeyspaceSettings settings(LineFields fields) throws InvalidLine {
+  private static KeyspaceSettings settings(JsonLineFields fields) throws InvalidLine {
     KeyspaceSettings settings =
         new KeyspaceSettings(
             Objects.requireNonNullElse(fields.text("name"), ""),
             (int) fields.number("copies", ClusterMap.Policy.MAX_COPIES),
             (int) fields.number("read", ClusterMap.Policy.MAX_COPIES),
             (int) fields.number("write", ClusterMap.Policy.MAX_COPIES),
-            fields.truth("sloppy"),
+            fields.bool("sloppy"),
             fields.number("graceMillis", KeyspaceSettings.MAX_GRACE_MILLIS));
     if (!settings.problem().isEmpty()) {
       throw new InvalidLine(settings.problem());
@@ -143,11 +146,12 @@ final class JsonSource implements ImportSource {
     return settings;
   }
 
-  private void readKey(String place, LineFields fields, Receiver receiver) throws InvalidLine {
+  private void readKey(String location, JsonLineFields fields, Receiver receiver)
+      throws InvalidLine {
     keyLines++;
     ImportFormat format = begins > ends ? ImportFormat.APEXKV : inputFormat;
     if (format == ImportFormat.AUTO) {
-      detector.inspect(place, fields);
+      detector.inspect(location, fields);
     }
     format.translate(fields);
     byte[] key = fields.bytes("key");
@@ -159,25 +163,28 @@ final class JsonSource implements ImportSource {
       value = fields.bytes("value");
     }
     Instant expiry = fields.time("expiry");
-    String keyspace = Objects.requireNonNullElse(fields.text("keyspace"), usualKeyspace);
-    if (!requireKnown(place, fields, receiver)) {
+    String keyspace = Objects.requireNonNullElse(fields.text("keyspace"), defaultKeyspace);
+    if (!requireKnown(location, fields, receiver)) {
       return;
     }
     if (expiry != null && !expiry.isAfter(Instant.now())) {
-      receiver.leftOut(new LeftOut(Cause.EXPIRED, place, key, "it has expired at " + expiry));
+      receiver.skipped(
+          new SkippedItem(Cause.EXPIRED, location, key, "it has expired at " + expiry));
     } else {
-      receiver.key(place, new PlainKey(keyspace, key, value, expiry));
+      receiver.key(location, new PortableEntry(keyspace, key, value, expiry));
     }
   }
 
-  /** A field such as "ttl" must not be dropped unseen. Returns whether there is none. */
-  private boolean requireKnown(String place, LineFields fields, Receiver receiver) {
+  /**
+   * Reports an unknown field, such as "ttl", and returns false. It must not be dropped silently.
+   */
+  private boolean requireKnown(String location, JsonLineFields fields, Receiver receiver) {
     for (String name : fields.remaining()) {
       if (!ignored.contains(name)) {
         String problem =
             "unknown field %s; expected key, value, expiry or keyspace, or see --ignore-fields"
-                .formatted(LineFields.shown(name));
-        receiver.leftOut(new LeftOut(Cause.UNKNOWN_FIELD, place, null, problem));
+                .formatted(JsonLineFields.shown(name));
+        receiver.skipped(new SkippedItem(Cause.UNKNOWN_FIELD, location, null, problem));
         return false;
       }
     }
@@ -188,10 +195,10 @@ final class JsonSource implements ImportSource {
     if (begins > ends) {
       String problem =
           "the export has no end line, so keys may be missing; export or copy it again";
-      receiver.leftOut(new LeftOut(Cause.CUT_OFF, "", null, problem));
+      receiver.skipped(new SkippedItem(Cause.CUT_OFF, "", null, problem));
     } else if (lineOfOpenArray > 0) {
       String problem = "the array does not end, so keys may be missing";
-      receiver.leftOut(new LeftOut(Cause.CUT_OFF, "line " + lineOfOpenArray, null, problem));
+      receiver.skipped(new SkippedItem(Cause.CUT_OFF, "line " + lineOfOpenArray, null, problem));
     } else if (ends > 0 && keysOfEnds != keyLines) {
       receiver.note(
           "the export was changed: it had %s, and now has %d"

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 final class JsonSplitter {
 
   /** Enough for the longest key and value with each byte escaped. */
-  static final int MOST_CHARS = 7 << 20;
+  static final int MAX_CHARS = 7 << 20;
 
   private static final int END = -1;
   private static final char BYTE_ORDER_MARK = 0xFEFF;
@@ -38,10 +38,10 @@ final class JsonSplitter {
   }
 
   /**
-   * @param place where it begins
-   * @param text at most {@link #MOST_CHARS} of it
+   * @param location where the piece begins
+   * @param text truncated to {@link #MAX_CHARS}
    */
-  record TextPiece(Shape shape, String place, String text) {}
+  record TextPiece(Shape shape, String location, String text) {}
 
   private final Reader reader;
   private final char[] buffer = new char[8192];
@@ -66,7 +66,7 @@ final class JsonSplitter {
     if (peek() == END) {
       return null;
     }
-    String place = "line " + line + (line == lineOfLastPiece ? ", column " + column : "");
+    String location = "line " + line + (line == lineOfLastPiece ? ", column " + column : "");
     lineOfLastPiece = line;
     text.setLength(0);
     Shape shape =
@@ -76,7 +76,7 @@ final class JsonSplitter {
           default -> readOtherText();
         };
     return new TextPiece(
-        text.length() == MOST_CHARS ? Shape.TOO_LONG : shape, place, text.toString());
+        text.length() == MAX_CHARS ? Shape.TOO_LONG : shape, location, text.toString());
   }
 
   /** The line on which an array begins that has not ended; else 0. */
@@ -153,7 +153,7 @@ final class JsonSplitter {
   }
 
   private void keep() {
-    if (text.length() < MOST_CHARS) {
+    if (text.length() < MAX_CHARS) {
       text.append(buffer[position]);
     }
     take();

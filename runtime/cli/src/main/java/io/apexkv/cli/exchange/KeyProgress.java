@@ -16,10 +16,10 @@ final class KeyProgress {
   }
 
   /**
-   * It may be called for each key.
+   * Redraws at a limited rate, so it may be called for each key.
    *
-   * @param done how much is done, in any unit
-   * @param all in the same unit; 0 if it is not known
+   * @param done the completed work, in any unit
+   * @param all the total in the same unit; 0 if unknown
    */
   void show(long keys, long done, long all) {
     if (line.moves() && System.nanoTime() - dueNanos >= 0) {

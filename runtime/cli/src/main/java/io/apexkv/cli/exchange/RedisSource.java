@@ -1,7 +1,7 @@
 package io.apexkv.cli.exchange;
 
-import io.apexkv.cli.exchange.LeftOut.Cause;
-import io.apexkv.cli.exchange.RedisLink.RedisReply;
+import io.apexkv.cli.exchange.RedisConnection.RedisReply;
+import io.apexkv.cli.exchange.SkippedItem.Cause;
 import io.apexkv.cli.status.Reachable;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.console.command.UserMistake;
@@ -33,12 +33,12 @@ final class RedisSource implements ImportSource {
   private record SizedKey(byte[] key, long valueBytes) {}
 
   private final RedisUrl url;
-  private final RedisLink link;
+  private final RedisConnection link;
   private final String keyspace;
   private long scanned;
   private long keys;
 
-  private RedisSource(RedisUrl url, RedisLink link, String keyspace) {
+  private RedisSource(RedisUrl url, RedisConnection link, String keyspace) {
     this.url = url;
     this.link = link;
     this.keyspace = keyspace;
@@ -51,7 +51,7 @@ final class RedisSource implements ImportSource {
    */
   static RedisSource open(RedisUrl url, RedisTlsOptions tls, String keyspace, Duration timeout) {
     try {
-      RedisLink link = RedisLink.connect(url, tls, timeout);
+      RedisConnection link = RedisConnection.connect(url, tls, timeout);
       try {
         logIn(url, link);
       } catch (IOException | UserMistake failed) {
@@ -72,7 +72,7 @@ final class RedisSource implements ImportSource {
     }
   }
 
-  private static void logIn(RedisUrl url, RedisLink link) throws IOException {
+  private static void logIn(RedisUrl url, RedisConnection link) throws IOException {
     String password = url.password();
     String howToLogIn =
         "Check the user. Give the password with --password-file, or in the variable REDISCLI_AUTH.";
@@ -84,7 +84,7 @@ final class RedisSource implements ImportSource {
       if (reply.isError()) { // some errors repeat the arguments
         String reason = reply.text().replace(password, "...");
         throw new UserMistake(
-            "Redis refuses the login: " + LineFields.shown(reason) + ".", howToLogIn);
+            "Redis refuses the login: " + JsonLineFields.shown(reason) + ".", howToLogIn);
       }
     }
     if (link.ask("PING").text().startsWith("NOAUTH")) {
@@ -126,7 +126,7 @@ final class RedisSource implements ImportSource {
     }
   }
 
-  /** Names the keys that a SCAN of this database does not see. */
+  /** Reports the databases and cluster nodes that a SCAN of this database does not cover. */
   private void survey(Receiver receiver) throws IOException {
     RedisReply info = link.ask("INFO");
     if (info.isError()) {
@@ -135,7 +135,7 @@ final class RedisSource implements ImportSource {
     }
     if (info.text().contains("cluster_enabled:1")) {
       String problem = "this is one node of a Redis Cluster; import from each of its masters";
-      receiver.leftOut(new LeftOut(Cause.UNREAD, "", null, problem));
+      receiver.skipped(new SkippedItem(Cause.UNREAD, "", null, problem));
     }
     for (Matcher row = DATABASE.matcher(info.text()); row.find(); ) {
       int database = Integer.parseInt(row.group(1));
@@ -146,7 +146,7 @@ final class RedisSource implements ImportSource {
       if (database == database(url)) {
         keys = count;
       } else if (url.database() == null) { // the user may think that all databases are read
-        receiver.leftOut(new LeftOut(Cause.UNREAD, "database " + database, null, problem));
+        receiver.skipped(new SkippedItem(Cause.UNREAD, "database " + database, null, problem));
       } else {
         receiver.note("database " + database + " is not read: " + problem);
       }
@@ -159,8 +159,8 @@ final class RedisSource implements ImportSource {
       RedisReply key = link.read(Limits.MAX_KEY_BYTES);
       scanned++;
       if (key.number() > Limits.MAX_KEY_BYTES) {
-        receiver.leftOut(
-            LeftOut.tooLarge("", key.bytes(), "key", key.number(), Limits.MAX_KEY_BYTES));
+        receiver.skipped(
+            SkippedItem.tooLarge("", key.bytes(), "key", key.number(), Limits.MAX_KEY_BYTES));
       } else {
         page.add(key.bytes());
       }
@@ -178,12 +178,12 @@ final class RedisSource implements ImportSource {
       RedisReply type = link.read(SHORT_REPLY_BYTES);
       RedisReply length = link.read(SHORT_REPLY_BYTES);
       if (type.isError()) {
-        receiver.leftOut(refused(key, type));
+        receiver.skipped(refused(key, type));
       } else if (!type.text().equals("string") && !type.text().equals("none")) {
         String problem = "it is a " + type.text() + ", and ApexKV has only strings";
-        receiver.leftOut(new LeftOut(Cause.REDIS_TYPE, "", key, problem));
+        receiver.skipped(new SkippedItem(Cause.REDIS_TYPE, "", key, problem));
       } else if (length.number() > ClientRequest.MAX_VALUE_BYTES) {
-        receiver.leftOut(tooLarge(key, length));
+        receiver.skipped(tooLarge(key, length));
       } else {
         strings.add(new SizedKey(key, length.number()));
       }
@@ -198,8 +198,8 @@ final class RedisSource implements ImportSource {
         link.send("PTTL", strings.get(to).key());
         bytes += strings.get(to).valueBytes();
       }
-      // The receiver may wait for the cluster. Meanwhile no time to live must lie unread.
-      List<PlainKey> batch = new ArrayList<>();
+      // The receiver may block on the cluster, so read all TTLs first, before they go stale.
+      List<PortableEntry> batch = new ArrayList<>();
       for (SizedKey string : strings.subList(from, to)) {
         readValue(string.key(), batch, receiver);
       }
@@ -208,25 +208,26 @@ final class RedisSource implements ImportSource {
   }
 
   /** A key that is gone by now is no loss: Redis does not have it either. */
-  private void readValue(byte[] key, List<PlainKey> batch, Receiver receiver) throws IOException {
+  private void readValue(byte[] key, List<PortableEntry> batch, Receiver receiver)
+      throws IOException {
     RedisReply value = link.read(ClientRequest.MAX_VALUE_BYTES);
     RedisReply millis = link.read(SHORT_REPLY_BYTES);
     if (value.isError() || millis.isError()) {
-      receiver.leftOut(refused(key, value.isError() ? value : millis));
+      receiver.skipped(refused(key, value.isError() ? value : millis));
     } else if (value.number() > ClientRequest.MAX_VALUE_BYTES) {
-      receiver.leftOut(tooLarge(key, value));
+      receiver.skipped(tooLarge(key, value));
     } else if (value.number() >= 0 && millis.number() != ABSENT) {
       Instant expiry = millis.number() < 0 ? null : Instant.now().plusMillis(millis.number());
-      batch.add(new PlainKey(keyspace, key, value.bytes(), expiry));
+      batch.add(new PortableEntry(keyspace, key, value.bytes(), expiry));
     }
   }
 
-  private static LeftOut refused(byte[] key, RedisReply error) {
-    return new LeftOut(Cause.UNREAD, "", key, "Redis answers " + shown(error));
+  private static SkippedItem refused(byte[] key, RedisReply error) {
+    return new SkippedItem(Cause.UNREAD, "", key, "Redis answers " + shown(error));
   }
 
-  private static LeftOut tooLarge(byte[] key, RedisReply length) {
-    return LeftOut.tooLarge("", key, "value", length.number(), ClientRequest.MAX_VALUE_BYTES);
+  private static SkippedItem tooLarge(byte[] key, RedisReply length) {
+    return SkippedItem.tooLarge("", key, "value", length.number(), ClientRequest.MAX_VALUE_BYTES);
   }
 
   @Override

@@ -11,10 +11,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Where a Redis is, and how to log in. No message repeats the address, because it may hold a
- * password.
+ * A parsed {@code redis://} URL. No message echoes the URL, because it may contain a password.
  *
- * @param database null if the address names none
+ * @param database null if the URL names none
  * @param user empty for the default user
  * @param password null if there is none
  */
@@ -26,8 +25,8 @@ record RedisUrl(
     String user,
     @Nullable String password) {
 
-  private static final int USUAL_PORT = 6379;
-  private static final int MOST_PASSWORD_CHARS = 64 << 10;
+  private static final int DEFAULT_PORT = 6379;
+  private static final int MAX_PASSWORD_CHARS = 64 << 10;
 
   /** The login ends at the last at sign, so most passwords need no escapes. */
   private static final Pattern FORM =
@@ -43,7 +42,7 @@ record RedisUrl(
   static RedisUrl parse(String text, @Nullable Path passwordFile, @Nullable String variable)
       throws IOException {
     Matcher url = FORM.matcher(text);
-    int port = !url.matches() ? 0 : url.group("port") == null ? USUAL_PORT : number(url, "port");
+    int port = !url.matches() ? 0 : url.group("port") == null ? DEFAULT_PORT : number(url, "port");
     if (port < 1 || port > 65_535) {
       throw new UserMistake(
           "the source is not an address of Redis.",
@@ -79,16 +78,16 @@ record RedisUrl(
     }
   }
 
-  /** Without the byte order mark and the line end that editors add. */
+  /** Reads a password file, without the byte order mark and trailing newline that editors add. */
   private static String read(Path file) throws IOException {
     try {
-      return TextInput.read(file, MOST_PASSWORD_CHARS).replaceFirst("[\r\n]+\\z", "");
+      return TextInput.read(file, MAX_PASSWORD_CHARS).replaceFirst("[\r\n]+\\z", "");
     } catch (TextInput.NotText other) {
       throw new UserMistake("--password-file is " + other.kind() + ".", other.remedy());
     }
   }
 
-  /** Without the login. */
+  /** The host and port, without credentials. */
   @Override
   public String toString() {
     return host + ":" + port;

@@ -50,7 +50,7 @@ final class HealthWait {
 
     /** Asks the nodes whether damage or a disk holds them up, and says so if it does. */
     Optional<String> hindrance(DirOption dir) {
-      return view.surveyRepairs().hindrance(view, dir.toPaste());
+      return view.surveyRepairs().timeoutDiagnosis(view, dir.toPaste());
     }
   }
 

@@ -3,7 +3,7 @@ package io.apexkv.cli.local;
 import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.NodeConnection;
 import io.apexkv.admin.NodeConnection.AnswerFrame;
-import io.apexkv.cli.status.MissingRight;
+import io.apexkv.cli.status.PermissionErrors;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
@@ -87,7 +87,7 @@ final class LeaderMoves {
     }
     String refusal =
         StandardCharsets.US_ASCII.decode(answer.payload().position(Integer.BYTES)).toString();
-    MissingRight.endsCommand(refusal);
+    PermissionErrors.throwIfDenied(refusal);
     if (!move.wasBegun || !ErrorWord.BUSY.matches(refusal)) {
       move.problem = ErrorWord.sentence(refusal);
     }

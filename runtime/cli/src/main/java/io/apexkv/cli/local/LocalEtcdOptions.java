@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
 /** The options of {@code up} about the etcd endpoint. */
 final class LocalEtcdOptions {
 
-  private static final int MOST_PORT = 65_535;
+  private static final int MAX_PORT = 65_535;
 
   @Option(
       names = "--etcd",
@@ -37,7 +37,7 @@ final class LocalEtcdOptions {
       description = "Stops the etcd endpoint, and disables it for later starts. Its keys are kept.")
   private boolean isOff;
 
-  /** The saved ports with those that were given; empty for no endpoint. */
+  /** Overrides the saved ports with the given options; empty for no endpoint. */
   Optional<EtcdPorts> applyTo(Optional<EtcdPorts> saved) {
     if (!isOn && port == null && gatewayPort == null) {
       return isOff ? Optional.empty() : saved;
@@ -45,13 +45,13 @@ final class LocalEtcdOptions {
     if (isOff) {
       throw new UserMistake("--no-etcd does not go with --etcd or its ports.", "Leave one out.");
     }
-    EtcdPorts before = saved.orElse(EtcdPorts.USUAL);
+    EtcdPorts before = saved.orElse(EtcdPorts.DEFAULT);
     EtcdPorts ports =
         new EtcdPorts(
             Objects.requireNonNullElse(port, before.grpc()),
             Objects.requireNonNullElse(gatewayPort, before.gateway()));
-    OptionRange.require("--etcd-port", ports.grpc(), 1, MOST_PORT);
-    OptionRange.require("--etcd-gateway-port", ports.gateway(), 0, MOST_PORT);
+    OptionRange.require("--etcd-port", ports.grpc(), 1, MAX_PORT);
+    OptionRange.require("--etcd-gateway-port", ports.gateway(), 0, MAX_PORT);
     if (ports.grpc() == ports.gateway()) {
       throw new UserMistake(
           "the etcd endpoint and its gateway both have port " + ports.grpc() + ".",

@@ -114,7 +114,7 @@ public final class RestartCommand extends ApexCommand {
     long began = System.nanoTime();
     LocalEtcd endpoint = new LocalEtcd(files);
     if (endpoint.saved().isPresent()) {
-      new EtcdStart(endpoint, endpoint.saved())
+      new EtcdReconciler(endpoint, endpoint.saved())
           .restart(cluster, Duration.ofSeconds(timeoutSeconds), screen);
       screen.say("the etcd endpoint restarted in " + Amounts.took(System.nanoTime() - began));
     }

@@ -5,7 +5,7 @@ import io.apexkv.cli.status.ClusterView;
 import io.apexkv.cli.status.NodeScrub;
 import io.apexkv.cli.status.NodeView;
 import io.apexkv.cli.status.Reachable;
-import io.apexkv.cli.status.RepairSurvey;
+import io.apexkv.cli.status.RepairStatus;
 import io.apexkv.cli.status.ServersOption;
 import io.apexkv.console.command.ApexCommand;
 import io.apexkv.console.command.ExitCodes;
@@ -48,7 +48,7 @@ import picocli.CommandLine.Parameters;
     footer = {"  ./apex scrub --wait", "  ./apex scrub 2 --servers 10.0.0.1:7001 --json"})
 public final class ScrubCommand extends ApexCommand {
 
-  private static final long LOOK_MILLIS = 100;
+  private static final long POLL_MILLIS = 100;
 
   @Parameters(paramLabel = "NODE", description = "Node ids. Default: all.")
   private List<Integer> chosen = List.of();
@@ -65,7 +65,7 @@ public final class ScrubCommand extends ApexCommand {
 
   @Mixin private DirOption dir;
 
-  /** By node. Each node is in one of the two. */
+  /** By node id. Each node is in either {@code scrubs} or {@code failures}. */
   private final SortedMap<Integer, NodeScrub> scrubs = new TreeMap<>();
 
   private final SortedMap<Integer, String> failures = new TreeMap<>();
@@ -77,7 +77,7 @@ public final class ScrubCommand extends ApexCommand {
     try (ProgressLine progress = new ProgressLine(screen)) {
       nodes.forEach(this::begin);
       while (wait && !scrubs.values().stream().allMatch(ScrubCommand::isOver)) {
-        TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+        TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         refresh();
         show(progress);
       }
@@ -88,7 +88,7 @@ public final class ScrubCommand extends ApexCommand {
     }
     SortedMap<Integer, RepairReport> reports = new TreeMap<>();
     scrubs.forEach((node, scrub) -> reports.put(node, scrub.report()));
-    tell(nodes.stream().map(NodeView::node).toList(), new RepairSurvey(reports), screen);
+    printResults(nodes.stream().map(NodeView::node).toList(), new RepairStatus(reports), screen);
     boolean isDamaged = wait && reports.values().stream().anyMatch(report -> report.open() > 0);
     return failures.isEmpty() && !isDamaged ? ExitCodes.OK : ExitCodes.FAILED;
   }
@@ -155,7 +155,7 @@ public final class ScrubCommand extends ApexCommand {
     progress.showBar(readBytes, Math.max(1, totalBytes), read + repairing);
   }
 
-  private void tell(List<Integer> nodes, RepairSurvey survey, Screen screen) {
+  private void printResults(List<Integer> nodes, RepairStatus survey, Screen screen) {
     if (json) {
       List<Facts> facts = nodes.stream().map(node -> survey.addTo(facts(node), node)).toList();
       screen.say(new Facts().add("nodes", facts).json());
@@ -163,7 +163,7 @@ public final class ScrubCommand extends ApexCommand {
     }
     List<String> lines = new ArrayList<>();
     nodes.forEach(node -> lines.add("node " + node + ": " + result(node)));
-    lines.addAll(survey.troubles("node"));
+    lines.addAll(survey.problems("node"));
     if (!wait && !scrubs.isEmpty()) {
       lines.add("'apex status' shows how far they are, and what they find.");
     }

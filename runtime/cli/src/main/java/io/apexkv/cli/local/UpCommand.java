@@ -133,7 +133,7 @@ public final class UpCommand extends ApexCommand {
     ClusterFiles files = dir.files();
     if (!files.hasCluster()) {
       ClusterLock.requireDirectory(files);
-      etcdStart(files).requirePossible(plan.make());
+      etcdStart(files).validate(plan.make());
       requirePossible(files, plan, plan.make()); // so that what is refused leaves nothing behind
     }
     try (ClusterLock lock = ClusterLock.take(files)) {
@@ -141,8 +141,8 @@ public final class UpCommand extends ApexCommand {
       LocalCluster cluster =
           before == null ? plan.make() : plan.applyTo(before, isRunning(files, before));
       requirePossible(files, plan, cluster);
-      EtcdStart etcd = etcdStart(files);
-      etcd.requirePossible(cluster);
+      EtcdReconciler etcd = etcdStart(files);
+      etcd.validate(cluster);
       save(files, before, cluster, screen);
       boolean hasNewSettings = before != null && !before.equals(cluster);
       if (hasNewSettings && !isRunning(files, cluster)) {
@@ -155,7 +155,7 @@ public final class UpCommand extends ApexCommand {
         new LeaderMoves(List.of(1L), 2, Duration.ofSeconds(timeoutSeconds)).run(view.answering());
         view = await(files, cluster, started, (result, available) -> "");
       }
-      FirstAdmin.addIfMissing(files, cluster, view.answering());
+      AdminBootstrap.addIfMissing(files, cluster, view.answering());
       boolean allStarted = started.size() == cluster.nodes();
       cluster = cluster.retain(view::expects);
       stopThoseOut(files);
@@ -182,9 +182,9 @@ public final class UpCommand extends ApexCommand {
     }
   }
 
-  private EtcdStart etcdStart(ClusterFiles files) throws IOException {
+  private EtcdReconciler etcdStart(ClusterFiles files) throws IOException {
     LocalEtcd endpoint = new LocalEtcd(files);
-    return new EtcdStart(endpoint, etcdOptions.applyTo(endpoint.saved()));
+    return new EtcdReconciler(endpoint, etcdOptions.applyTo(endpoint.saved()));
   }
 
   /** The saved cluster, without the nodes that have left by what the running ones say. */

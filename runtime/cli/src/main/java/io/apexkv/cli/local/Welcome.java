@@ -74,7 +74,7 @@ final class Welcome {
   }
 
   private void pasteForOtherClients(LocalCluster cluster, List<String> http) {
-    LocalTls.Pasted access = LocalTls.pasted(files);
+    LocalTls.ShellSnippets access = LocalTls.shellSnippets(files);
     int port = cluster.port(cluster.ids().getFirst());
     paste(
         "as a client",

@@ -17,14 +17,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Appends the {@link AuditLines} of a node to a file, in a thread of its own. It opens the file for
- * each write, so another program may move it away. What can't be kept or written is counted.
+ * Appends a node's audit log to a file on a dedicated thread. It reopens the file for each write,
+ * so external log rotation works. Events that can't be queued or written are counted.
  */
 public final class AuditFile implements Audit {
   private static final Logger LOG = LoggerFactory.getLogger(AuditFile.class);
 
-  /** Only commands may use the second half. */
-  private static final int MOST_QUEUED = 16_384;
+  /** The queue's capacity. Half of it is reserved for admin commands. */
+  private static final int MAX_QUEUED = 16_384;
 
   private static final Duration PERIOD = Duration.ofMinutes(1);
 
@@ -34,22 +34,22 @@ public final class AuditFile implements Audit {
 
   private final Path file;
   private final OlderParts older;
-  private final AuditLines lines;
-  private final BlockingQueue<Timed> queue = new LinkedBlockingQueue<>(MOST_QUEUED);
-  private final AtomicLong unqueued = new AtomicLong();
+  private final AuditLogFormatter lines;
+  private final BlockingQueue<Timed> queue = new LinkedBlockingQueue<>(MAX_QUEUED);
+  private final AtomicLong dropped = new AtomicLong();
   private final Thread thread = Thread.ofPlatform().name("audit").daemon().unstarted(this::run);
   private volatile boolean isClosed;
 
   private AuditFile(Path file, long bytes, int node) {
     this.file = file;
     older = OlderParts.within(file, bytes);
-    lines = new AuditLines(node);
+    lines = new AuditLogFormatter(node);
   }
 
   /**
-   * Begins to write.
+   * Opens the log and starts the writer thread.
    *
-   * @param bytes the most that the file and its older parts take together
+   * @param bytes the size limit of the file and its rotated files together
    * @throws IOException if the file can't be written
    */
   public static AuditFile open(Path file, long bytes, int node) throws IOException {
@@ -61,9 +61,9 @@ public final class AuditFile implements Audit {
 
   @Override
   public void add(AuditEvent event) {
-    boolean mayQueue = event.kind() == AuditEvent.Kind.ADMIN || queue.size() < MOST_QUEUED / 2;
+    boolean mayQueue = event.kind() == AuditEvent.Kind.ADMIN || queue.size() < MAX_QUEUED / 2;
     if (!mayQueue || !queue.offer(new Timed(now(), event))) {
-      unqueued.incrementAndGet();
+      dropped.incrementAndGet();
     }
   }
 
@@ -91,7 +91,7 @@ public final class AuditFile implements Audit {
   }
 
   private void endPeriod() {
-    lines.drop(unqueued.getAndSet(0));
+    lines.drop(dropped.getAndSet(0));
     long counted = lines.counted();
     if (!write(lines.endPeriod(now()))) {
       lines.drop(counted);
@@ -120,8 +120,8 @@ public final class AuditFile implements Audit {
   }
 
   /** Writes what is queued, unless the disk hangs. */
-  public void closeWithin(Duration patience) throws InterruptedException {
+  public void closeWithin(Duration timeout) throws InterruptedException {
     isClosed = true;
-    var _ = thread.join(patience);
+    var _ = thread.join(timeout);
   }
 }

@@ -23,7 +23,7 @@ final class AuditOption {
   private @Nullable AuditFile opened;
 
   /**
-   * Opens the log, if there is to be one.
+   * Opens the audit log, if configured.
    *
    * @throws UserMistake if it can't be written
    */
@@ -41,7 +41,7 @@ final class AuditOption {
     }
   }
 
-  /** Writes the last lines. */
+  /** Flushes and closes the log. */
   void close() throws InterruptedException {
     if (opened != null) {
       opened.closeWithin(Duration.ofSeconds(2));

@@ -121,7 +121,7 @@ public final class FormatCommand extends ApexCommand {
         .map(type -> "warning: " + directory + " is on " + type + ": " + MemoryFileSystem.WARNING)
         .ifPresent(spec.commandLine().getErr()::println);
     if (!join.isEmpty()) {
-      StartLines.of(directory, join).forEach(spec.commandLine().getOut()::println);
+      StartInstructions.of(directory, join).forEach(spec.commandLine().getOut()::println);
     }
     return ExitCodes.OK;
   }

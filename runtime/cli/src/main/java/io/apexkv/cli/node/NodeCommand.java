@@ -1,6 +1,6 @@
 package io.apexkv.cli.node;
 
-import io.apexkv.admin.NodeAccess;
+import io.apexkv.admin.NodeConnector;
 import io.apexkv.admin.NodeDialer;
 import io.apexkv.cli.bootstrap.Bootstrap;
 import io.apexkv.cli.config.DowntimeOption;
@@ -200,7 +200,7 @@ public final class NodeCommand extends ApexCommand {
   private int print(NodeConfig config) {
     options.requireValid();
     config.table().forEach(spec.commandLine().getOut()::println);
-    MachineMemory.here()
+    MachineMemory.detect()
         .warning(options.memoryBytes())
         .ifPresent(warning -> spec.commandLine().getErr().println("warning: " + warning));
     return ExitCodes.OK;
@@ -213,7 +213,7 @@ public final class NodeCommand extends ApexCommand {
     ClusterKeys keys = key.keys();
     ServerTls tls = options.requireMet(tlsOptions.open(keys));
     NodeDialer dialer = NodeDialer.of(tls);
-    NodeAccess.choose(_ -> dialer);
+    NodeConnector.configure(_ -> dialer);
     if (bootstrap.isOn() && cluster == null && Bootstrap.isNeeded(directory())) {
       Bootstrap first = new Bootstrap(settings(founders(config), keys, tls), bootstrap.groups());
       startLogs();
@@ -230,7 +230,7 @@ public final class NodeCommand extends ApexCommand {
     MDC.put("node", Integer.toString(settings.node())); // also in the lines before the node runs
     warnOfClassesInFront(mutant);
     tlsOptions.watch(tls);
-    MachineMemory.here().warning(settings.memoryBytes()).ifPresent(LOG::warn);
+    MachineMemory.detect().warning(settings.memoryBytes()).ifPresent(LOG::warn);
     if (skipDowntime.isOn()) {
       running.skipDowntime();
       LOG.warn(
@@ -241,7 +241,7 @@ public final class NodeCommand extends ApexCommand {
     // Else the first collection copies all that the start has made, and stops heartbeats for long.
     System.gc();
     boolean isAsJoined = !joinedWith.isEmpty() && settings.members().contains(joinedWith.getLast());
-    new OwnAddress(settings, isAsJoined).announce();
+    new AddressAnnouncer(settings, isAsJoined).announce();
     Ending ending = running.run();
     front.ifPresent(HttpFront::close);
     audit.close();

@@ -19,8 +19,8 @@ import io.apexkv.kernel.store.wal.SuperblockFiles;
 import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.server.backup.BackupFile;
 import io.apexkv.server.backup.SavedKeyspace;
-import io.apexkv.server.node.OtherDiskFormat;
 import io.apexkv.server.node.StartRefused;
+import io.apexkv.server.node.UnsupportedDiskFormat;
 import io.apexkv.server.offline.SnapshotScan;
 import io.apexkv.server.offline.StoppedFiles;
 import java.io.IOException;
@@ -61,7 +61,8 @@ record FileExplanation(boolean isIntact, Facts facts) {
     SuperblockFiles superblocks = files.superblock();
     Superblock newest = superblocks.newest();
     if (newest == null && superblocks.otherVersion() != 0) {
-      StartRefused other = OtherDiskFormat.refusal(files.directory(), superblocks.otherVersion());
+      StartRefused other =
+          UnsupportedDiskFormat.refusal(files.directory(), superblocks.otherVersion());
       throw new UserMistake(other.problem(), other.remedy());
     }
     if (newest == null) {
@@ -77,7 +78,7 @@ record FileExplanation(boolean isIntact, Facts facts) {
               "this file is ballast: it keeps room for the next snapshots, and holds nothing.",
               "Name a superblock, a log file or a snapshot.");
       case WAL -> LogFileExplanation.of(files, newest, file, rows);
-      case TABLE -> TableExplanation.of(files, newest, file, rows);
+      case TABLE -> SsTableExplanation.of(files, newest, file, rows);
       case PARKED -> parked(ParkedCheck.of(newest, files, file));
       case SNAPSHOT -> {
         FileId other = new FileId(FileId.Kind.SNAPSHOT, file.id() ^ 1);

@@ -41,14 +41,14 @@ public final class ReadmitCommand extends ApexCommand {
     }
     String text =
         readmitted
-            .map(ReadmitCommand::whatFollows)
+            .map(ReadmitCommand::nextSteps)
             .orElse("The directory is not marked as refused, so nothing was changed.");
     Screen screen = Screen.of(spec);
     Paragraph.lines(text, TerminalWidth.of(screen)).forEach(screen::say);
     return ExitCodes.OK;
   }
 
-  private static String whatFollows(Superblock superblock) {
+  private static String nextSteps(Superblock superblock) {
     String doubt =
         " It begins in doubt: until it has caught up, an election needs a majority of the other"
             + " servers, or all servers.";

@@ -18,8 +18,8 @@ import io.apexkv.kernel.store.wal.DamagedRange;
 import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.server.disk.FileNames;
 import io.apexkv.server.migration.Migration;
-import io.apexkv.server.node.LeftNote;
-import io.apexkv.server.node.SmallFiles;
+import io.apexkv.server.node.MetadataFiles;
+import io.apexkv.server.node.RemovalMarker;
 import io.apexkv.server.node.StartRefused;
 import io.apexkv.server.offline.DirectoryCheck;
 import io.apexkv.server.offline.StoppedFiles;
@@ -103,7 +103,7 @@ public final class VerifyCommand extends ApexCommand {
     if (damages.size() > MOST_DAMAGES) {
       screen.say("and " + (damages.size() - MOST_DAMAGES) + " more: --json");
     }
-    for (SmallFiles.Damaged damage : check.smallDamages()) {
+    for (MetadataFiles.Damaged damage : check.smallDamages()) {
       screen.say(screen.paint(Style.BAD, damage.name()));
       Paragraph.lines("  " + damage.what() + ".", columns).forEach(screen::say);
     }
@@ -165,7 +165,7 @@ public final class VerifyCommand extends ApexCommand {
   }
 
   private @Nullable String refusal(DirectoryCheck check) {
-    if (LeftNote.isIn(directory) || ClusterFiles.isOfNodeThatIsOut(directory)) {
+    if (RemovalMarker.isIn(directory) || ClusterFiles.isOfNodeThatIsOut(directory)) {
       return "it has left the cluster, or was replaced, and the others refuse it. To use this"
           + " machine again, join with a new directory: 'apex format --join'.";
     }
@@ -214,7 +214,7 @@ public final class VerifyCommand extends ApexCommand {
         .add("what", damage.what());
   }
 
-  private static Facts facts(SmallFiles.Damaged damage) {
+  private static Facts facts(MetadataFiles.Damaged damage) {
     return new Facts()
         .add("file", damage.name())
         .add("offset", 0)

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
  */
 public record EtcdPorts(int grpc, int gateway) {
 
-  public static final EtcdPorts USUAL = new EtcdPorts(2379, 0);
+  public static final EtcdPorts DEFAULT = new EtcdPorts(2379, 0);
 
   private static final Pattern TEXT =
       Pattern.compile("port=(\\d{1,5})\\s+gateway-port=(\\d{1,5})\\s*");
@@ -39,7 +39,7 @@ public record EtcdPorts(int grpc, int gateway) {
     return gateway == 0 ? List.of(grpc) : List.of(grpc, gateway);
   }
 
-  /** Whether all take connections. The endpoint opens them only when it can serve. */
+  /** Whether all ports accept connections. The endpoint opens them only when it can serve. */
   public boolean areOpen() {
     for (int port : all()) {
       try (Socket socket = new Socket()) {
@@ -51,7 +51,7 @@ public record EtcdPorts(int grpc, int gateway) {
     return true;
   }
 
-  /** That of one of them. */
+  /** The endpoint's URL for a port. */
   public static String url(LocalCluster cluster, int port) {
     return (cluster.isSecure() ? "https://" : "http://") + LocalCluster.HOST + ":" + port;
   }

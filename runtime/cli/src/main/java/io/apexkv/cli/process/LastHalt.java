@@ -14,25 +14,25 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Why a local node has ended by itself, from the line that it wrote to standard error then. A new
- * start alone does not help such a node.
+ * The fatal error that last halted a local node, parsed from its standard error. A restart alone
+ * does not fix a halted node.
  *
- * @param data its data directory
+ * @param data the node's data directory
  */
-public record LastHalt(int node, int exitCode, String why, Path data) {
+public record LastHalt(int node, int exitCode, String reason, Path data) {
 
   private static final Pattern LINE =
       Pattern.compile("apex: node \\d+ (?:halted \\(exit code (\\d{1,3})\\): (.*)|starts again)");
 
-  /** Java may write a few more as it ends. */
+  /** How many trailing lines to search. The JVM may print more lines as it exits. */
   private static final int LAST_LINES = 20;
 
   /** What a node writes when it halts. */
-  public static String line(int node, int exitCode, String why) {
-    return "apex: node " + node + " halted (exit code " + exitCode + "): " + why;
+  public static String line(int node, int exitCode, String reason) {
+    return "apex: node " + node + " halted (exit code " + exitCode + "): " + reason;
   }
 
-  /** Empty if the node's last run did not end so, or its file can't be read. */
+  /** Empty if the node's last run did not halt, or its standard error file can't be read. */
   public static Optional<LastHalt> of(ClusterFiles files, int node) {
     try {
       return LogTail.last(files.stderr(node), 0, LAST_LINES).reversed().stream()
@@ -49,7 +49,7 @@ public record LastHalt(int node, int exitCode, String why, Path data) {
     }
   }
 
-  /** Notes before a start that an earlier halt is past. */
+  /** Marks an earlier halt as obsolete, before a restart. */
   static void supersede(ClusterFiles files, int node) {
     if (of(files, node).isPresent()) {
       try {
@@ -62,19 +62,25 @@ public record LastHalt(int node, int exitCode, String why, Path data) {
   }
 
   /**
-   * What happened, for {@code status}.
+   * Describes the halt for {@code status}.
    *
-   * @param toPaste what makes a command mean this cluster
+   * @param clusterArgs the command-line arguments that select this cluster
    */
-  public String remark(String toPaste) {
-    String cause = Printable.of(Damage.withoutAdvice(why)).replaceFirst("[. ]+$", "");
-    return "halted with exit code " + exitCode + ": " + cause + ". " + advice(toPaste) + wayBack();
+  public String remark(String clusterArgs) {
+    String cause = Printable.of(Damage.withoutAdvice(reason)).replaceFirst("[. ]+$", "");
+    return "halted with exit code "
+        + exitCode
+        + ": "
+        + cause
+        + ". "
+        + advice(clusterArgs)
+        + readmitAdvice();
   }
 
-  /** A release does not name the way back, so this goes by the cause. */
-  private String wayBack() {
+  /** Older releases do not mention {@code apex readmit}, so this matches on the cause. */
+  private String readmitAdvice() {
     boolean isMarked =
-        ErrorCause.STALE_DIRECTORY.matches(why) || ErrorCause.MARKED_DIRECTORY.matches(why);
+        ErrorCause.STALE_DIRECTORY.matches(reason) || ErrorCause.MARKED_DIRECTORY.matches(reason);
     return isMarked
         ? ". If this is its latest directory, and a node of another cluster has refused it: stop"
             + " that node, and run "
@@ -82,19 +88,19 @@ public record LastHalt(int node, int exitCode, String why, Path data) {
         : "";
   }
 
-  private String advice(String toPaste) {
+  private String advice(String clusterArgs) {
     return switch (exitCode) {
       case ExitCodes.NOT_FORMATTED, ExitCodes.DAMAGE ->
           "Leave it down. To check its files: "
               + ShellLine.apex("verify", ShellLine.file(data))
               + ". To replace it: ./apex server replace "
               + node
-              + toPaste
+              + clusterArgs
               + ", then ./apex up --add"
-              + toPaste;
-      case ExitCodes.OUT_OF_MEMORY -> "To give it more: ./apex up --memory SIZE" + toPaste;
+              + clusterArgs;
+      case ExitCodes.OUT_OF_MEMORY -> "To give it more: ./apex up --memory SIZE" + clusterArgs;
       case ExitCodes.REMOVED -> "Do not start it again";
-      default -> "Remove the cause first. To see more: ./apex logs " + node + toPaste;
+      default -> "Remove the cause first. To see more: ./apex logs " + node + clusterArgs;
     };
   }
 }

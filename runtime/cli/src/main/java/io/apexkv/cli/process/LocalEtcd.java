@@ -19,18 +19,18 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The process of {@code apex etcd} beside a local cluster. Its ports have a file of their own,
- * because a release would take them for options of the nodes.
+ * Manages the {@code apex etcd} process of a local cluster. Its ports are saved in a separate file,
+ * because older releases would read them as node options.
  */
 public record LocalEtcd(ClusterFiles files) {
 
-  /** What users call it, in place of a node's number. */
+  /** The endpoint's name in commands, in place of a node id. */
   public static final String NAME = "etcd";
 
-  /** Set by the launcher: the options for its Java. */
+  /** The system property with the endpoint's JVM options, set by the launcher. */
   private static final String JAVA_OPTIONS = "apex.etcdOptions";
 
-  private static final long LONGEST_LOG_BYTES = 1L << 20;
+  private static final long MAX_LOG_BYTES = 1L << 20;
   private static final int LAST_LINES = 5;
   private static final Duration POLL_PAUSE = Duration.ofMillis(50);
 
@@ -46,17 +46,17 @@ public record LocalEtcd(ClusterFiles files) {
     return files.root().resolve("endpoint-" + kind);
   }
 
-  /** Its files that exist. */
-  List<Path> madeFiles() {
+  /** The endpoint's existing files. */
+  List<Path> createdFiles() {
     return Stream.of("ports", "pid", "log", "log.1").map(this::file).filter(Files::exists).toList();
   }
 
-  /** Null if it does not run. */
+  /** The endpoint's process; null if it is not running. */
   public @Nullable NodeProcess process() throws IOException {
     return Files.exists(file("pid")) ? pid().living() : null;
   }
 
-  /** Empty if the cluster is to have no endpoint. */
+  /** The saved ports; empty if no endpoint is configured. */
   public Optional<EtcdPorts> saved() throws IOException {
     if (!Files.exists(file("ports"))) {
       return Optional.empty();
@@ -78,19 +78,19 @@ public record LocalEtcd(ClusterFiles files) {
         StandardCopyOption.ATOMIC_MOVE);
   }
 
-  /** Later starts of the cluster leave it out. */
+  /** Deletes the saved ports, so that later cluster starts omit the endpoint. */
   public void forget() throws IOException {
     Files.deleteIfExists(file("ports"));
   }
 
   /**
-   * Starts it on ports that are free, and waits until it serves.
+   * Starts the endpoint on ports that must be free, and waits until it serves.
    *
-   * @throws UserMistake if it does not; then it does not run
+   * @throws UserMistake if it fails to start; no process is left running
    */
-  public void start(LocalCluster cluster, EtcdPorts ports, Duration limit) throws IOException {
+  public void start(LocalCluster cluster, EtcdPorts ports, Duration timeout) throws IOException {
     pid().clear(); // before there is a process to lose
-    if (LogTail.size(log()) > LONGEST_LOG_BYTES) {
+    if (LogTail.size(log()) > MAX_LOG_BYTES) {
       Files.move(log(), file("log.1"), StandardCopyOption.REPLACE_EXISTING);
     }
     long logBytes = LogTail.size(log());
@@ -100,10 +100,10 @@ public record LocalEtcd(ClusterFiles files) {
       if (!process.isAlive()) {
         throw failure("has ended with exit code " + process.exitValue(), logBytes);
       }
-      if (System.nanoTime() - beganNanos > limit.toNanos()) {
+      if (System.nanoTime() - beganNanos > timeout.toNanos()) {
         process.destroyForcibly().onExit().join();
         throw failure(
-            "did not serve within " + limit.toSeconds() + " s, and was stopped", logBytes);
+            "did not serve within " + timeout.toSeconds() + " s, and was stopped", logBytes);
       }
       LockSupport.parkNanos(POLL_PAUSE.toNanos());
     }
@@ -146,18 +146,18 @@ public record LocalEtcd(ClusterFiles files) {
   }
 
   private UserMistake failure(String what, long logBytes) throws IOException {
-    String said =
+    String output =
         LogTail.last(log(), logBytes, LAST_LINES).stream()
             .map(line -> LogLine.parse(line).plain())
             .collect(Collectors.joining(" "));
     return new UserMistake(
         ExitCodes.FAILED,
         "the etcd endpoint " + what + ". The nodes are not affected.",
-        said.isEmpty() ? "Try again, with a longer --timeout." : "Its last words: " + said);
+        output.isEmpty() ? "Try again, with a longer --timeout." : "Its last words: " + output);
   }
 
-  /** Asks it to end, and kills it after the limit. False if it did not run. */
-  public boolean stop(Duration limit) throws IOException {
+  /** Sends SIGTERM, and kills the process after the timeout. False if it was not running. */
+  public boolean stop(Duration timeout) throws IOException {
     NodeProcess process = process();
     if (process == null) {
       return false;
@@ -165,8 +165,8 @@ public record LocalEtcd(ClusterFiles files) {
     if (!process.signal(Signal.TERM) && process() != null) {
       throw Users.notYours("the etcd endpoint", process, pid());
     }
-    process.signal(Signal.CONT); // a paused one could not hear it
-    NodeStopper.endsBy(process, System.nanoTime() + limit.toNanos());
+    process.signal(Signal.CONT); // a paused process can't handle SIGTERM
+    NodeStopper.endsBy(process, System.nanoTime() + timeout.toNanos());
     pid().forget();
     return true;
   }

@@ -1,6 +1,6 @@
 package io.apexkv.cli.process;
 
-import io.apexkv.admin.NodeAccess;
+import io.apexkv.admin.NodeConnector;
 import io.apexkv.admin.NodeDialer;
 import io.apexkv.cli.config.HttpOptions;
 import io.apexkv.cli.config.NodeOptions;
@@ -69,7 +69,7 @@ public final class LocalHttp {
 
   private String line(Member member, DirOption dir) {
     String url = port.url(member.address(), cluster.isSecure());
-    NodeDialer dialer = NodeAccess.dialer(member.address());
+    NodeDialer dialer = NodeConnector.dialer(member.address());
     ClusterId id = ClusterId.parse(cluster.id());
     if (obstacle(member).isEmpty()
         && HttpProbe.get(dialer, url + "/health/live", id, member.node(), PATIENCE).isPresent()) {

@@ -30,9 +30,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Migrates a local cluster of disk format 1. The old files stay as and where they are. The new
- * cluster is made in {@link ClusterFiles#migrating}, and one rename makes it {@link
- * ClusterFiles#migrated}. So an interruption leaves only a draft, which the next try deletes.
+ * Migrates a local cluster from disk format 1, leaving the old files untouched. The new cluster is
+ * built in {@link ClusterFiles#migrating}, and atomically renamed to {@link ClusterFiles#migrated}.
+ * An interruption leaves only the staging directory, which the next attempt deletes.
  */
 public final class LocalMigration {
 
@@ -75,20 +75,20 @@ public final class LocalMigration {
     LocalCluster before = LocalCluster.read(old);
     requireStopped(before);
     say(screen, "The cluster in " + ClusterFiles.shown(old.root()) + " has disk format 1.");
-    ClusterFiles draft = old.migrating();
-    Wipe.delete(List.of(draft.root()));
-    Files.createDirectory(draft.root());
+    ClusterFiles staging = old.migrating();
+    Wipe.delete(List.of(staging.root()));
+    Files.createDirectory(staging.root());
     long keys;
     try (ProgressLine progress = new ProgressLine(screen)) {
-      Files.write(draft.oldSuperblocks(), oldSuperblocks(old));
-      keys = fill(draft, before, progress);
-      sync(draft.oldSuperblocks());
-      sync(draft.cluster());
-      FileWrites.syncDirectory(draft.root());
-      Files.move(draft.root(), old.migrated().root(), StandardCopyOption.ATOMIC_MOVE);
+      Files.write(staging.oldSuperblocks(), oldSuperblocks(old));
+      keys = fill(staging, before, progress);
+      sync(staging.oldSuperblocks());
+      sync(staging.cluster());
+      FileWrites.syncDirectory(staging.root());
+      Files.move(staging.root(), old.migrated().root(), StandardCopyOption.ATOMIC_MOVE);
       FileWrites.syncDirectory(old.root());
     } finally {
-      Wipe.delete(List.of(draft.root()));
+      Wipe.delete(List.of(staging.root()));
     }
     say(
         screen,
@@ -106,10 +106,10 @@ public final class LocalMigration {
     }
   }
 
-  /** Makes a cluster with the old ports and options, and returns how many keys it has. */
-  private long fill(ClusterFiles draft, LocalCluster before, ProgressLine progress)
+  /** Creates a cluster with the old ports and options, and returns its key count. */
+  private long fill(ClusterFiles staging, LocalCluster before, ProgressLine progress)
       throws IOException, StartRefused {
-    Path file = draft.root().resolve("backup");
+    Path file = staging.root().resolve("backup");
     writeBackup(before, file, progress);
     try (BackupFile backup = BackupFile.open(file)) {
       LocalCluster cluster =
@@ -125,9 +125,9 @@ public final class LocalMigration {
                 progress.showBar(restoredBytes, allBytes, "Writing the new nodes");
               });
       for (int node : cluster.ids()) {
-        restore.into(draft.data(node), ClusterId.parse(cluster.id()), node);
+        restore.into(staging.data(node), ClusterId.parse(cluster.id()), node);
       }
-      cluster.write(draft);
+      cluster.write(staging);
       return backup.snapshots().stream().mapToLong(SnapshotHeader::items).sum();
     } finally {
       Files.delete(file);

@@ -1,8 +1,8 @@
 package io.apexkv.cli.process;
 
 import io.apexkv.admin.NodeDialer;
-import io.apexkv.cli.tls.AccessOptions;
 import io.apexkv.cli.tls.CertFolder;
+import io.apexkv.cli.tls.ClientTlsOptions;
 import io.apexkv.cli.tls.SecretInput;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.shell.ShellLine;
@@ -16,27 +16,27 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** The TLS of a local cluster that was started with {@code --secure}. */
+/** The certificates and credentials of a local cluster that was started with {@code --secure}. */
 public final class LocalTls {
 
-  private final Supplier<ClusterFiles> place;
+  private final Supplier<ClusterFiles> clusterFiles;
 
-  /** Made for the first connection to a secure cluster. */
+  /** The dialer with the cluster key, created on first use. */
   private @Nullable NodeDialer withKey;
 
-  /** For the cluster that is in this directory when a connection is made. */
-  public LocalTls(Supplier<ClusterFiles> place) {
-    this.place = place;
+  /** The cluster's directory is resolved again for each connection. */
+  public LocalTls(Supplier<ClusterFiles> clusterFiles) {
+    this.clusterFiles = clusterFiles;
   }
 
-  /** Commands prove the key of a secure cluster. Empty if the address is not of this cluster. */
+  /** The dialer for a local node, using the cluster key if secure. Empty for other addresses. */
   public Optional<NodeDialer> dialer(String address) {
     return clusterAt(address).map(cluster -> cluster.isSecure() ? withKey() : plain());
   }
 
   /** A cluster that was secure once still has its users. */
   private NodeDialer plain() {
-    Path token = place.get().adminToken();
+    Path token = clusterFiles.get().adminToken();
     return Files.exists(token)
         ? NodeDialer.PLAIN.as("", SecretInput.token(token))
         : NodeDialer.PLAIN;
@@ -44,15 +44,17 @@ public final class LocalTls {
 
   private synchronized NodeDialer withKey() {
     if (withKey == null) {
-      withKey = AccessOptions.withClusterKey(place.get().key());
+      withKey = ClientTlsOptions.withClusterKey(clusterFiles.get().key());
     }
     return withKey;
   }
 
-  /** Also for a node that has left, because the map may still have it. */
+  /**
+   * The local cluster, if it has this address. Removed nodes count: the map may still list them.
+   */
   private Optional<LocalCluster> clusterAt(String address) {
     try {
-      LocalCluster cluster = LocalCluster.read(place.get());
+      LocalCluster cluster = LocalCluster.read(clusterFiles.get());
       return Stream.concat(cluster.ports().ports().stream(), cluster.joined().values().stream())
           .filter(port -> address.equals(LocalCluster.HOST + ":" + port))
           .findAny()
@@ -62,53 +64,53 @@ public final class LocalTls {
     }
   }
 
-  /** Makes the certificates that are missing, and answers the options of a node. */
+  /** Creates missing certificates, and returns a node's TLS options. */
   static List<String> prepare(ClusterFiles files) throws IOException {
     CertFolder folder = files.certificates();
     if (!folder.has(CertFolder.NODE)) {
-      folder.makeNode(List.of(LocalCluster.HOST, "localhost"), CertFolder.MOST_DAYS);
+      folder.issueNode(List.of(LocalCluster.HOST, "localhost"), CertFolder.MAX_DAYS);
     }
     if (!folder.has(CertFolder.CLIENT)) {
-      folder.makeClient(CertFolder.CLIENT, CertFolder.MOST_DAYS);
+      folder.issueClient(CertFolder.CLIENT, CertFolder.MAX_DAYS);
     }
     return List.of(
         "--tls-cert=" + folder.certificate(CertFolder.NODE),
         "--tls-key=" + folder.key(CertFolder.NODE),
-        "--tls-client-ca=" + folder.certificate(CertFolder.AUTHORITY));
+        "--tls-client-ca=" + folder.certificate(CertFolder.CA));
   }
 
   /** Saves a new token, and returns it. */
-  public static String makeAdminToken(ClusterFiles files) throws IOException {
+  public static String createAdminToken(ClusterFiles files) throws IOException {
     String token = Secrets.newToken();
     files.keyFolder().writeSecret(files.adminHeader(), "Authorization: Bearer " + token + "\n");
     files.keyFolder().writeSecret(files.adminToken(), token + "\n");
     return token;
   }
 
-  /** The certificates, keys and tokens that this class has made. */
-  static List<Path> madeFiles(ClusterFiles files) {
+  /** The certificates, keys and tokens that this class has created. */
+  static List<Path> createdFiles(ClusterFiles files) {
     CertFolder folder = files.certificates();
     Stream<Path> pairs =
-        Stream.of(CertFolder.AUTHORITY, CertFolder.NODE, CertFolder.CLIENT)
+        Stream.of(CertFolder.CA, CertFolder.NODE, CertFolder.CLIENT)
             .flatMap(name -> Stream.of(folder.certificate(name), folder.key(name)));
     return Stream.concat(pairs, Stream.of(files.adminToken(), files.adminHeader()))
         .filter(Files::exists)
         .toList();
   }
 
-  /** What a line to paste needs to get in: for redis-cli, for curl, and for {@code apex}. */
-  public record Pasted(String redis, String curl, String apex) {}
+  /** Authentication snippets to paste into redis-cli, curl and {@code apex} command lines. */
+  public record ShellSnippets(String redis, String curl, String apex) {}
 
-  /** With the admin's token, or with the client's certificate if there is none. */
-  public static Pasted pasted(ClusterFiles files) {
+  /** The snippets use the admin token, or the client certificate if there is no token. */
+  public static ShellSnippets shellSnippets(ClusterFiles files) {
     CertFolder folder = files.certificates();
-    String trust = "--cacert " + word(folder.certificate(CertFolder.AUTHORITY));
+    String trust = "--cacert " + word(folder.certificate(CertFolder.CA));
     if (!Files.exists(files.adminToken())) {
       String all = certificateOptions(files);
-      return new Pasted("redis-cli --tls " + all, "curl " + all, all);
+      return new ShellSnippets("redis-cli --tls " + all, "curl " + all, all);
     }
     String token = word(files.adminToken());
-    return new Pasted(
+    return new ShellSnippets(
         "REDISCLI_AUTH=$(cat " + token + ") redis-cli --tls " + trust,
         "curl " + trust + " -H @" + word(files.adminHeader()),
         trust + " --token-file " + token);
@@ -119,7 +121,7 @@ public final class LocalTls {
     return options(files, "--cacert %s --cert %s --key %s");
   }
 
-  /** The same for kube-apiserver. */
+  /** The client certificate options for kube-apiserver. */
   public static String kubernetesOptions(ClusterFiles files) {
     return options(files, "--etcd-cafile %s --etcd-certfile %s --etcd-keyfile %s");
   }
@@ -127,7 +129,7 @@ public final class LocalTls {
   private static String options(ClusterFiles files, String form) {
     CertFolder folder = files.certificates();
     return form.formatted(
-        word(folder.certificate(CertFolder.AUTHORITY)),
+        word(folder.certificate(CertFolder.CA)),
         word(folder.certificate(CertFolder.CLIENT)),
         word(folder.key(CertFolder.CLIENT)));
   }

@@ -80,7 +80,7 @@ public final class NodeStarter {
     } catch (IOException refused) {
       throw notWritten(node, refused, "was not started");
     }
-    files.keyFolder().makeClusterKey();
+    files.keyFolder().createClusterKey();
     LastHalt.supersede(files, node);
     Path stderr = files.stderr(node);
     if (LogTail.size(stderr) > LONGEST_STDERR_BYTES) {

@@ -44,7 +44,7 @@ public final class Rehearsal {
    * @throws UserMistake if the machine has less memory
    */
   public static void requireMemory(LocalCluster cluster) {
-    long machine = MachineMemory.here().bytes();
+    long machine = MachineMemory.detect().bytes();
     long node = NodeOptions.of(cluster.nodeOptions()).memoryBytes();
     if (node > machine / cluster.nodes()) {
       throw new UserMistake(

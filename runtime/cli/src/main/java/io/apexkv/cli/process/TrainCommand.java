@@ -15,9 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
 
-/**
- * {@code apex train}: makes the ahead-of-time cache of a node, which an archive can't bring along.
- */
+/** {@code apex train}: creates a node's JVM AOT cache, which a release archive can't include. */
 @Command(
     name = "train",
     description = {
@@ -69,9 +67,9 @@ public final class TrainCommand extends ApexCommand {
             System.getProperty("java.class.path")));
     command.addAll(List.of("io.apexkv.cli.Training", "node", scratch.toString()));
     Process java = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String said = new String(java.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    String output = new String(java.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     if (java.waitFor() != 0 || !Files.exists(cache)) {
-      String last = said.lines().reduce("Java made no cache", (_, line) -> line);
+      String last = output.lines().reduce("Java made no cache", (_, line) -> line);
       throw new UserMistake(
           ExitCodes.FAILED,
           "the training failed: " + last + ".",

@@ -37,8 +37,8 @@ public final class Wipe {
       if (Files.exists(files.key())) {
         targets.add(files.key());
       }
-      targets.addAll(LocalTls.madeFiles(files));
-      targets.addAll(new LocalEtcd(files).madeFiles());
+      targets.addAll(LocalTls.createdFiles(files));
+      targets.addAll(new LocalEtcd(files).createdFiles());
     }
     for (int node : files.nodeDirectories()) {
       if (isOurs(files.node(node))) {

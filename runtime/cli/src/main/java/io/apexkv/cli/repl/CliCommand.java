@@ -199,7 +199,7 @@ public final class CliCommand extends ApexCommand {
           all.getFirst()
               .andThen(
                   System.in.readNBytes(
-                      RevisionRequest.mostValueBytes(ClientRequest.MAX_VALUE_BYTES) + 1)));
+                      RevisionRequest.maxMvccValueBytes(ClientRequest.MAX_VALUE_BYTES) + 1)));
     }
     List<Statement> statements = new ArrayList<>();
     for (CommandWords words : all) {

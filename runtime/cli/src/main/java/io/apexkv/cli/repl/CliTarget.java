@@ -1,6 +1,6 @@
 package io.apexkv.cli.repl;
 
-import io.apexkv.admin.NodeAccess;
+import io.apexkv.admin.NodeConnector;
 import io.apexkv.cli.process.DirOption;
 import io.apexkv.cli.status.ClusterView;
 import io.apexkv.cli.status.HistoryCatalog;
@@ -22,8 +22,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The cluster of {@code apex cli}. It connects at its first use, because help and most mistakes
- * need no cluster.
+ * The cluster connection of {@code apex cli}. It connects lazily, because help and most usage
+ * errors need no cluster.
  */
 final class CliTarget implements Interpreter.Target, AutoCloseable {
 
@@ -42,7 +42,7 @@ final class CliTarget implements Interpreter.Target, AutoCloseable {
     this.timeout = timeout;
   }
 
-  /** Ends the command if no node answers. */
+  /** The reachable nodes. Fails the command if there are none. */
   Reachable nodes() {
     if (nodes == null) {
       try {
@@ -56,7 +56,7 @@ final class CliTarget implements Interpreter.Target, AutoCloseable {
 
   private ApexClient client() {
     if (client == null) {
-      client = NodeAccess.client(nodes().addresses()).timeout(timeout).build();
+      client = NodeConnector.client(nodes().addresses()).timeout(timeout).build();
     }
     return client;
   }

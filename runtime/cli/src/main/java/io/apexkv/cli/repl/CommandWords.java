@@ -19,7 +19,7 @@ interface CommandWords {
   Word rest() throws BadLine;
 
   /** What is doubtful in the words that were read. */
-  default Set<LineDoubt> doubts() {
+  default Set<SyntaxWarning> doubts() {
     return Set.of();
   }
 
@@ -67,7 +67,7 @@ interface CommandWords {
       }
 
       @Override
-      public Set<LineDoubt> doubts() {
+      public Set<SyntaxWarning> doubts() {
         return CommandWords.this.doubts();
       }
 

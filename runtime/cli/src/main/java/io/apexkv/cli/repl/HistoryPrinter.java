@@ -24,22 +24,22 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import tools.jackson.core.JsonGenerator;
 
-/** Prints what one command has found or done in a keyspace with history. */
+/** Prints the result of one {@code apex cli} command on a keyspace with history. */
 final class HistoryPrinter {
 
   private final Screen screen;
   private final Form form;
-  private final HistoryWords words;
+  private final HistoryArguments arguments;
   private final long beganNanos = System.nanoTime();
-  private boolean wasCutOff;
+  private boolean wasDisconnected;
 
-  HistoryPrinter(Screen screen, Form form, HistoryWords words) {
+  HistoryPrinter(Screen screen, Form form, HistoryArguments arguments) {
     this.screen = screen;
     this.form = form;
-    this.words = words;
+    this.arguments = arguments;
   }
 
-  /** Also flushes the output. */
+  /** Flushes the output, and returns whether it is still open. */
   boolean hasReader() {
     return !screen.out().checkError();
   }
@@ -51,7 +51,7 @@ final class HistoryPrinter {
     }
     String lease = version.lease() == 0 ? "" : ", lease " + id(version.lease());
     String more =
-        words.verb == HistoryVerb.ITEM ? "  (revision " + version.revision() + lease + ")" : "";
+        arguments.verb == HistoryVerb.ITEM ? "  (revision " + version.revision() + lease + ")" : "";
     return end(
         plain(ValueText.shown(version.value(), screen.terminal()) + more),
         json -> write(version, json));
@@ -66,7 +66,7 @@ final class HistoryPrinter {
   }
 
   Result deleted(StepResult result) {
-    String text = words.isPrefix ? "deleted " + Amounts.count(result.changes(), "key") : "OK";
+    String text = arguments.isPrefix ? "deleted " + Amounts.count(result.changes(), "key") : "OK";
     return result.changes() == 0
         ? notFound()
         : changed(text, result.revision(), new Facts().add("deleted", result.changes()));
@@ -100,7 +100,7 @@ final class HistoryPrinter {
     if (form != Form.JSON) {
       screen.say(
           quoted(version.key())
-              + (words.verb == HistoryVerb.SCAN ? " = " + quoted(version.value()) : ""));
+              + (arguments.verb == HistoryVerb.SCAN ? " = " + quoted(version.value()) : ""));
       return;
     }
     screen.say(
@@ -124,9 +124,9 @@ final class HistoryPrinter {
     }
   }
 
-  void noteCutOff(boolean isCutOff) {
-    if (isCutOff != wasCutOff) {
-      wasCutOff = isCutOff;
+  void reportConnectivity(boolean isCutOff) {
+    if (isCutOff != wasDisconnected) {
+      wasDisconnected = isCutOff;
       screen
           .err()
           .println(
@@ -163,7 +163,7 @@ final class HistoryPrinter {
                 failed.historyFailure().flatMap(HistoryPrinter::withBounds).orElse(message))
             : new Outcome.Unknown(message);
     return end(
-        OutcomeText.of(outcome, words.verb.writes(), false),
+        OutcomeText.of(outcome, arguments.verb.writes(), false),
         json -> OutcomeText.writeDetail(outcome, json));
   }
 
@@ -180,7 +180,9 @@ final class HistoryPrinter {
     long tookNanos = System.nanoTime() - beganNanos;
     String line = screen.paint(text.style(), text.text());
     boolean isOnlyData =
-        form == Form.RAW || words.verb == HistoryVerb.SCAN || words.verb == HistoryVerb.KEYS;
+        form == Form.RAW
+            || arguments.verb == HistoryVerb.SCAN
+            || arguments.verb == HistoryVerb.KEYS;
     if (form == Form.JSON) {
       screen.say(json(text, details, tookNanos));
     } else if (isOnlyData && text.result() != Result.FINE) {
@@ -199,9 +201,9 @@ final class HistoryPrinter {
   private String json(OutcomeText text, Consumer<JsonGenerator> details, long tookNanos) {
     return JsonLine.object(
         json -> {
-          json.writeStringProperty("command", words.verb.name());
-          if (words.key.length > 0) {
-            ValueText.write(words.isPrefix ? "prefix" : "key", words.key, json);
+          json.writeStringProperty("command", arguments.verb.name());
+          if (arguments.key.length > 0) {
+            ValueText.write(arguments.isPrefix ? "prefix" : "key", arguments.key, json);
           }
           json.writeStringProperty("outcome", text.word());
           details.accept(json);
@@ -222,7 +224,7 @@ final class HistoryPrinter {
   }
 
   private void write(KeyVersion version, JsonGenerator json) {
-    if (!version.isDeletion() && words.verb != HistoryVerb.KEYS) {
+    if (!version.isDeletion() && arguments.verb != HistoryVerb.KEYS) {
       ValueText.write("value", version.value(), json);
       json.writeNumberProperty("created", version.created());
       json.writeNumberProperty("writes", version.writes());

@@ -5,7 +5,7 @@ import io.apexkv.kernel.base.Nullable;
 import java.util.Arrays;
 import java.util.List;
 
-/** The commands of a keyspace with history. */
+/** The {@code apex cli} commands for a keyspace with history. */
 enum HistoryVerb {
   GET("key", "prints the value of a key", "--revision"),
   ITEM("key", "prints it with its revision and lease", "--revision"),
@@ -44,7 +44,7 @@ enum HistoryVerb {
     this.options = List.of(options);
   }
 
-  /** The command of a name in any case; null if there is none. */
+  /** Looks up a command by name, ignoring case; null if there is none. */
   static @Nullable HistoryVerb of(String name) {
     return Arrays.stream(values())
         .filter(verb -> verb.name().equalsIgnoreCase(name))
@@ -59,7 +59,7 @@ enum HistoryVerb {
     };
   }
 
-  /** Lists them all. */
+  /** Prints the help for all commands. */
   static Result help(Screen screen) {
     screen.say("In a keyspace with history:");
     for (HistoryVerb verb : values()) {

@@ -116,8 +116,8 @@ final class Interpreter {
         use(chosen); // even a wrong one: what follows is not meant for the one before
         yield tell(Verb.USE, chosen.check(target), 0);
       }
-      case Statement.InHistory(HistoryKeyspace history, HistoryWords words) ->
-          new HistoryRun(history, words, new HistoryPrinter(screen, form, words)).run();
+      case Statement.InHistory(HistoryKeyspace history, HistoryArguments words) ->
+          new HistoryCommandRunner(history, words, new HistoryPrinter(screen, form, words)).run();
       case Statement.HistoryHelp() -> HistoryVerb.help(screen);
       case Statement.Ping() -> ping();
       case Statement.Metrics() -> metrics();

@@ -13,7 +13,7 @@ final class ShellWords implements CommandWords {
 
   private final List<String> words;
   private int at;
-  private Set<LineDoubt> doubts = Set.of();
+  private Set<SyntaxWarning> doubts = Set.of();
 
   /**
    * @param words as {@link ByteText}
@@ -39,7 +39,7 @@ final class ShellWords implements CommandWords {
   }
 
   @Override
-  public Set<LineDoubt> doubts() {
+  public Set<SyntaxWarning> doubts() {
     return doubts;
   }
 }

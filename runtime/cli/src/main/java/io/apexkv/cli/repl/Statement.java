@@ -57,7 +57,7 @@ sealed interface Statement {
   record Follow(WatchRequest request, long count) implements Statement {}
 
   /** A command in a keyspace with history. */
-  record InHistory(HistoryKeyspace keyspace, HistoryWords words) implements Statement {}
+  record InHistory(HistoryKeyspace keyspace, HistoryArguments words) implements Statement {}
 
   /** The list of those commands. */
   record HistoryHelp() implements Statement {}
@@ -114,7 +114,7 @@ sealed interface Statement {
     Optional<HistoryKeyspace> history =
         verb != null && verb.isGeneral() ? Optional.empty() : chosen.get();
     if (history.isPresent()) {
-      return new InHistory(history.get(), HistoryWords.read(first, words));
+      return new InHistory(history.get(), HistoryArguments.read(first, words));
     }
     if (verb == null) {
       Verb meant = Verb.meant(first.text());

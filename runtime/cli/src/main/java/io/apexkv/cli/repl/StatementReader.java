@@ -10,18 +10,18 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Turns lines into statements, and tells on standard error what is doubtful in them. */
+/** Parses {@code apex cli} input lines into statements, and prints warnings to standard error. */
 final class StatementReader {
 
-  /** Of each kind, since a long script may have the same in each line. */
-  private static final int MOST_WARNINGS = 5;
+  /** The limit per warning kind, since a long script may repeat a mistake on every line. */
+  private static final int MAX_WARNINGS = 5;
 
   private final Screen screen;
-  private final Map<LineDoubt, Integer> warnings = new EnumMap<>(LineDoubt.class);
+  private final Map<SyntaxWarning, Integer> warnings = new EnumMap<>(SyntaxWarning.class);
 
   private final Function<String, Optional<HistoryKeyspace>> histories;
 
-  /** Chosen, but its kind was not looked up yet. */
+  /** The selected keyspace, until its kind has been looked up. */
   private @Nullable ChosenKeyspace unresolved;
 
   private Optional<HistoryKeyspace> history = Optional.empty();
@@ -43,24 +43,24 @@ final class StatementReader {
   }
 
   /**
-   * @param place such as "line 3 of the input: ", or empty
-   * @throws BadLine with the doubts, since they may be the cause
+   * @param location such as "line 3 of the input: ", or empty
+   * @throws BadLine including the warnings, since they may be the cause
    */
-  Statement parse(CommandWords words, String place) throws BadLine {
+  Statement parse(CommandWords words, String location) throws BadLine {
     try {
       Statement statement = Statement.parse(words, this::history);
       if (statement instanceof Statement.Use(ChosenKeyspace chosen)) {
         unresolved = chosen;
       }
       if (!(statement instanceof Statement.Nothing)) {
-        words.doubts().forEach(doubt -> warn(place, doubt));
+        words.doubts().forEach(warning -> warn(location, warning));
       }
       return statement;
     } catch (BadLine bad) {
       throw new BadLine(
           bad.sentence()
               + words.doubts().stream()
-                  .map(doubt -> " Note that " + doubt.sentence())
+                  .map(warning -> " Note that " + warning.message())
                   .collect(Collectors.joining()));
     }
   }
@@ -73,12 +73,12 @@ final class StatementReader {
     return history;
   }
 
-  private void warn(String place, LineDoubt doubt) {
-    int count = warnings.getOrDefault(doubt, 0) + 1;
-    if (count <= MOST_WARNINGS) {
-      warnings.put(doubt, count);
-      String last = count < MOST_WARNINGS ? "" : " More lines of this kind get no warning.";
-      Paragraph.warn(screen.err(), place + doubt.sentence() + last);
+  private void warn(String location, SyntaxWarning warning) {
+    int count = warnings.getOrDefault(warning, 0) + 1;
+    if (count <= MAX_WARNINGS) {
+      warnings.put(warning, count);
+      String last = count < MAX_WARNINGS ? "" : " More lines of this kind get no warning.";
+      Paragraph.warn(screen.err(), location + warning.message() + last);
     }
   }
 }

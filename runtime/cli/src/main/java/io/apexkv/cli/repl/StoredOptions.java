@@ -27,11 +27,11 @@ final class StoredOptions {
    * @param before the words before the value, from the verb on
    * @param value the words that form the value
    */
-  static Set<LineDoubt> find(List<String> before, List<String> value) {
-    Set<LineDoubt> doubts = EnumSet.noneOf(LineDoubt.class);
+  static Set<SyntaxWarning> find(List<String> before, List<String> value) {
+    Set<SyntaxWarning> doubts = EnumSet.noneOf(SyntaxWarning.class);
     value.forEach(word -> addIfOption(word, doubts));
     if (value.size() == 1) { // such as a flag that is stored on purpose
-      doubts.remove(LineDoubt.OPTION);
+      doubts.remove(SyntaxWarning.OPTION);
       return doubts;
     }
     if (before.size() > 1) { // PUT --ttl 10 k v
@@ -46,19 +46,21 @@ final class StoredOptions {
     return doubts;
   }
 
-  private static void addIfOption(String word, Set<LineDoubt> doubts) {
+  private static void addIfOption(String word, Set<SyntaxWarning> doubts) {
     Matcher option = OPTION.matcher(word);
     if (option.matches()) {
       doubts.add(doubtOf(option.group(1)));
     }
   }
 
-  private static LineDoubt doubtOf(String option) {
+  private static SyntaxWarning doubtOf(String option) {
     return switch (option.toLowerCase(Locale.ROOT)) {
-      case "ttl", "ex", "px", "exat", "pxat", "expire", "expires", "expiry" -> LineDoubt.TTL_OPTION;
-      case "lease" -> LineDoubt.LEASE_OPTION;
-      case "absent", "if-absent", "if-not-exists", "nx", "xx", "cas" -> LineDoubt.CONDITION_OPTION;
-      default -> LineDoubt.OPTION;
+      case "ttl", "ex", "px", "exat", "pxat", "expire", "expires", "expiry" ->
+          SyntaxWarning.TTL_OPTION;
+      case "lease" -> SyntaxWarning.LEASE_OPTION;
+      case "absent", "if-absent", "if-not-exists", "nx", "xx", "cas" ->
+          SyntaxWarning.CONDITION_OPTION;
+      default -> SyntaxWarning.OPTION;
     };
   }
 }

@@ -2,14 +2,14 @@ package io.apexkv.cli.server;
 
 import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.NodeConnection;
+import io.apexkv.cli.status.ClusterAffiliation;
 import io.apexkv.cli.status.HistoryCatalog;
 import io.apexkv.cli.status.KeyspaceState;
 import io.apexkv.cli.status.KeyspaceSurvey;
-import io.apexkv.cli.status.MissingRight;
-import io.apexkv.cli.status.NodeOrigin;
 import io.apexkv.cli.status.NodeProbe;
+import io.apexkv.cli.status.PermissionErrors;
 import io.apexkv.cli.status.Reachable;
-import io.apexkv.cli.status.RepairSurvey;
+import io.apexkv.cli.status.RepairStatus;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
 import io.apexkv.console.command.UserMistake;
@@ -55,8 +55,8 @@ record Census(List<Voice> voices) implements Liveness.Seen {
       return !origin().differsFrom(other.origin());
     }
 
-    private NodeOrigin origin() {
-      return NodeOrigin.of(address, description, report.map());
+    private ClusterAffiliation origin() {
+      return ClusterAffiliation.of(address, description, report.map());
     }
   }
 
@@ -156,10 +156,10 @@ record Census(List<Voice> voices) implements Liveness.Seen {
   }
 
   /** Asks the servers about their damage, repairs and scrubs. */
-  RepairSurvey repairs() {
+  RepairStatus repairs() {
     Map<Integer, String> addresses = new TreeMap<>();
     voices.forEach(voice -> addresses.put(voice.description.node(), voice.address));
-    return RepairSurvey.take(addresses);
+    return RepairStatus.take(addresses);
   }
 
   /**
@@ -269,7 +269,7 @@ record Census(List<Voice> voices) implements Liveness.Seen {
     try (NodeConnection node = AdminClient.of(address, ANSWER_TIME).connect()) {
       node.map();
     } catch (IOException failed) {
-      MissingRight.endsCommand(failed.getMessage());
+      PermissionErrors.throwIfDenied(failed.getMessage());
     }
   }
 }

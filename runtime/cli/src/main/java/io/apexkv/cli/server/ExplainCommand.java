@@ -2,7 +2,7 @@ package io.apexkv.cli.server;
 
 import io.apexkv.cli.status.KeyspaceState;
 import io.apexkv.cli.status.KeyspaceSurvey;
-import io.apexkv.cli.status.RepairSurvey;
+import io.apexkv.cli.status.RepairStatus;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.shell.ByteText;
@@ -92,10 +92,10 @@ public final class ExplainCommand extends MapCommand {
       explainAll(census);
     } else {
       KeyspaceState state = census.keyspace(name);
-      List<String> sentences = new ArrayList<>(new KeyspaceStory(state).sentences());
-      RepairSurvey repairs = census.repairs();
+      List<String> sentences = new ArrayList<>(new KeyspaceExplanation(state).sentences());
+      RepairStatus repairs = census.repairs();
       for (int server : repairs.nodesWith(damage -> damage.group() == Config.LOCAL_GROUP)) {
-        sentences.addAll(asSentences(repairs.of(server).troubles("server")));
+        sentences.addAll(asSentences(repairs.of(server).problems("server")));
       }
       tell(state.facts(), sentences);
     }
@@ -125,7 +125,7 @@ public final class ExplainCommand extends MapCommand {
     ByteBuffer bytes = ByteBuffer.wrap(ByteText.bytes(key));
     String isIn = "The key '" + Printable.of(key) + "' is in partition ";
     if (!isDefault(keyspace)) {
-      KeyspaceStory story = new KeyspaceStory(census.keyspace(keyspace));
+      KeyspaceExplanation story = new KeyspaceExplanation(census.keyspace(keyspace));
       int partition = Keyspace.partitionOf(bytes, 0, bytes.limit());
       List<String> sentences = new ArrayList<>(story.sentences(partition));
       sentences.addFirst(isIn + partition + " of keyspace " + keyspace + ", by its hash.");
@@ -163,9 +163,9 @@ public final class ExplainCommand extends MapCommand {
 
   private void explainServer(Census census, int server) {
     ServerStory story = new ServerStory(server, census);
-    RepairSurvey repairs = census.repairs().of(server);
+    RepairStatus repairs = census.repairs().of(server);
     List<String> sentences = new ArrayList<>(story.sentences());
-    sentences.addAll(asSentences(repairs.troubles("server")));
+    sentences.addAll(asSentences(repairs.problems("server")));
     sentences.addAll(asSentences(repairs.history("server")));
     tell(repairs.addTo(story.facts(), server), sentences);
   }
@@ -177,7 +177,7 @@ public final class ExplainCommand extends MapCommand {
             .filter(said -> said.leader().isEmpty() && !said.reports().isEmpty())
             .toList();
     List<String> sentences = new ArrayList<>();
-    RepairSurvey repairs = census.repairs();
+    RepairStatus repairs = census.repairs();
     Map<String, List<Long>> byReason = new LinkedHashMap<>();
     for (Testimony said : leaderless) {
       byReason
@@ -198,9 +198,9 @@ public final class ExplainCommand extends MapCommand {
       sentences.add("Every group has a leader.");
       sentences.addAll(new Outlook(census).sentences());
     }
-    sentences.addAll(asSentences(repairs.troubles("server")));
+    sentences.addAll(asSentences(repairs.problems("server")));
     KeyspaceSurvey survey = census.keyspaces();
-    survey.states().forEach(state -> sentences.addAll(new KeyspaceStory(state).troubles()));
+    survey.states().forEach(state -> sentences.addAll(new KeyspaceExplanation(state).problems()));
     if (!survey.keyspaces().isEmpty() && survey.withoutQuorum().isEmpty()) {
       sentences.add("Every keyspace has its quorums.");
     }

@@ -1,6 +1,6 @@
 package io.apexkv.cli.server;
 
-import io.apexkv.cli.status.RepairSurvey;
+import io.apexkv.cli.status.RepairStatus;
 import io.apexkv.console.text.Amounts;
 import io.apexkv.console.text.Facts;
 import io.apexkv.kernel.map.ClusterMap;
@@ -32,7 +32,7 @@ record GroupStory(
     List<Integer> damaged,
     boolean hasDamagedState) {
 
-  static GroupStory of(Testimony said, Census census, RepairSurvey repairs) {
+  static GroupStory of(Testimony said, Census census, RepairStatus repairs) {
     return new GroupStory(
         said,
         census.map(),
@@ -44,7 +44,7 @@ record GroupStory(
                     (one, same) -> one)),
         repairs.nodesWith(damage -> damage.concerns(said.group())),
         !repairs
-            .nodesWith(damage -> damage.concerns(said.group()) && RepairSurvey.losesReplica(damage))
+            .nodesWith(damage -> damage.concerns(said.group()) && RepairStatus.losesReplica(damage))
             .isEmpty());
   }
 
@@ -168,7 +168,7 @@ record GroupStory(
   /** Refounding drops a replica with a damaged state, however few of its keys are damaged. */
   private String lastResort(String refound) {
     return hasDamagedState || !said.stateless().isEmpty()
-        ? RepairSurvey.KEEP_FILES + "; see docs/guides/repair.md."
+        ? RepairStatus.KEEP_FILES + "; see docs/guides/repair.md."
         : refound;
   }
 

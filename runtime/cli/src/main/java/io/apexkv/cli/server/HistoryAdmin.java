@@ -1,7 +1,7 @@
 package io.apexkv.cli.server;
 
-import io.apexkv.admin.NodeAccess;
-import io.apexkv.cli.status.MissingRight;
+import io.apexkv.admin.NodeConnector;
+import io.apexkv.cli.status.PermissionErrors;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.FailedException;
 import io.apexkv.client.UnknownOutcomeException;
@@ -22,17 +22,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** What {@code apex keyspace} does with keyspaces with history. */
+/** Lists, creates and drops keyspaces with history, for {@code apex keyspace}. */
 record HistoryAdmin(Census census) {
 
   static final String KIND = "history";
 
-  private static final Duration CHANGE_TIME = Duration.ofSeconds(30);
+  private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(30);
 
   /**
-   * One keyspace.
+   * One listed keyspace.
    *
-   * @param status empty if it did not tell
+   * @param status empty if the status request failed
    */
   record Listed(HistoryName keyspace, Optional<HistoryStatus> status) {
 
@@ -46,12 +46,12 @@ record HistoryAdmin(Census census) {
       if (keyspace.isLoading()) {
         return "An import fills " + keyspace.name() + ". If it has failed, drop the keyspace.";
       }
-      return keyspace.name() + status.map(Listed::words).orElse(" does not tell its state.");
+      return keyspace.name() + status.map(Listed::describe).orElse(" does not tell its state.");
     }
 
-    private static String words(HistoryStatus told) {
+    private static String describe(HistoryStatus result) {
       return " keeps revisions %d to %d, in %s."
-          .formatted(Math.max(1, told.floor()), told.revision(), Amounts.bytes(told.bytes()));
+          .formatted(Math.max(1, result.floor()), result.revision(), Amounts.bytes(result.bytes()));
     }
   }
 
@@ -60,19 +60,19 @@ record HistoryAdmin(Census census) {
     if (names.isEmpty()) {
       return List.of();
     }
-    try (ApexClient client = NodeAccess.client(census.addresses()).build()) {
+    try (ApexClient client = NodeConnector.client(census.addresses()).build()) {
       return HistoryState.ask(client, names).stream()
           .map(each -> new Listed(each.keyspace(), each.status()))
           .toList();
     }
   }
 
-  /** False if it exists already. */
+  /** Creates a keyspace; false if it exists already. */
   boolean create(String name) {
     if (census.map().keyspaces().named(name) != null) {
       throw new UserMistake("'" + name + "' is a quorum keyspace.", "Choose another name.");
     }
-    try (ApexClient client = patientClient()) {
+    try (ApexClient client = clientForChanges()) {
       return client.history(name).create();
     } catch (FailedException failed) {
       throw mistake(
@@ -83,9 +83,9 @@ record HistoryAdmin(Census census) {
     }
   }
 
-  /** By its id, because the name may be another keyspace's since the user was asked. */
+  /** Drops a keyspace by id, because its name may have been reused since the user was prompted. */
   void drop(HistoryName keyspace) {
-    try (ApexClient client = patientClient()) {
+    try (ApexClient client = clientForChanges()) {
       CompletableFuture<@Nullable HistoryFailure> end = new CompletableFuture<>();
       new HistoryCalls(client::submit, keyspace.id())
           .drop(HistoryCallback.of(_ -> end.complete(null), end::complete));
@@ -96,12 +96,12 @@ record HistoryAdmin(Census census) {
     }
   }
 
-  private ApexClient patientClient() {
-    return NodeAccess.client(census.addresses()).timeout(CHANGE_TIME).build();
+  private ApexClient clientForChanges() {
+    return NodeConnector.client(census.addresses()).timeout(CHANGE_TIMEOUT).build();
   }
 
   private static UserMistake mistake(String message, boolean isRefusal) {
-    MissingRight.endsCommand(message);
+    PermissionErrors.throwIfDenied(message);
     return isRefusal
         ? new UserMistake(
             "the cluster refuses: " + ErrorWord.sentence(message) + ".", UserMistake.UNCHANGED)

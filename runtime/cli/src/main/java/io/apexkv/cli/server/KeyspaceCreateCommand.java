@@ -182,9 +182,10 @@ final class KeyspaceCreateCommand extends MapCommand {
                 settings.read(),
                 settings.write(),
                 isSloppy ? ", sloppy" : ""));
-    sentences.addAll(new KeyspaceStory(census.keyspace(name)).troubles());
+    sentences.addAll(new KeyspaceExplanation(census.keyspace(name)).problems());
     if (!histories.isKnown()) {
-      sentences.add(histories.doubt() + " If one has this name, commands now mean the new one.");
+      sentences.add(
+          histories.unavailableMessage() + " If one has this name, commands now mean the new one.");
     }
     sentences.add("With skewed clocks, the first of two successive writes may win.");
     sentences.add("To use it: " + pasted("cli --keyspace " + name));

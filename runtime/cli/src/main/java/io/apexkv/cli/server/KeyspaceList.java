@@ -66,7 +66,7 @@ record KeyspaceList(Census census, HistoryCatalog catalog, List<HistoryAdmin.Lis
     List<String> sentences = new ArrayList<>();
     histories.forEach(history -> sentences.add(history.sentence()));
     if (!catalog.isKnown()) {
-      sentences.add(catalog.doubt());
+      sentences.add(catalog.unavailableMessage());
     }
     if (!census.map().keyspaces().rows().isEmpty()) {
       sentences.addAll(ofQuorumKeyspaces());

@@ -78,7 +78,7 @@ public record ClusterView(List<NodeView> nodes, @Nullable ClusterMap map, List<L
       NodeProbe.Answer answer = ofCluster(cluster.id(), answers.get(nodes.size()));
       nodes.add(new NodeView(node, cluster.address(node), files.pid(node).living(), answer));
     }
-    NodeOrigin own = originOf(nodes.stream().filter(one -> one.process() != null).toList());
+    ClusterAffiliation own = originOf(nodes.stream().filter(one -> one.process() != null).toList());
     nodes.replaceAll(one -> one.process() == null ? markedIfNotOf(own, one) : one);
     ClusterView view = withMap(cluster.id(), nodes, patience);
     cluster.ids().stream().filter(view.quorums()::isOut).forEach(files::noteOut);
@@ -106,7 +106,7 @@ public record ClusterView(List<NodeView> nodes, @Nullable ClusterMap map, List<L
         map.servers().stream().filter(row -> !nodes.containsKey(row.id())).toList();
     List<NodeProbe.Answer> answers =
         NodeProbe.askAll(others.stream().map(ServerRow::address).toList(), patience);
-    NodeOrigin own = originOf(asked);
+    ClusterAffiliation own = originOf(asked);
     for (int i = 0; i < others.size(); i++) {
       ServerRow row = others.get(i);
       NodeProbe.Answer answer = ofCluster(cluster, answers.get(i));
@@ -152,7 +152,7 @@ public record ClusterView(List<NodeView> nodes, @Nullable ClusterMap map, List<L
         first.members().stream().filter(member -> !nodes.containsKey(member.node())).toList();
     List<NodeProbe.Answer> answers =
         NodeProbe.askAll(others.stream().map(Member::address).toList(), PATIENCE);
-    NodeOrigin own = originOf(nodes.values());
+    ClusterAffiliation own = originOf(nodes.values());
     for (int i = 0; i < others.size(); i++) {
       Member member = others.get(i);
       NodeProbe.Answer answer = ofCluster(idOf(first), answers.get(i));
@@ -169,10 +169,10 @@ public record ClusterView(List<NodeView> nodes, @Nullable ClusterMap map, List<L
    *     clusters
    */
   public static ClusterView require(List<String> addresses) {
-    List<NodeProbe.Answer> answers = NodeOrigin.askOneCluster(addresses, PATIENCE);
+    List<NodeProbe.Answer> answers = ClusterAffiliation.askOneCluster(addresses, PATIENCE);
     ClusterView view = of(addresses, answers);
     if (view == null) {
-      NoAnswer.requireNoRefusal(addresses, answers, ExitCodes.FAILED);
+      ConnectionErrors.requireNoRefusal(addresses, answers, ExitCodes.FAILED);
       throw new UserMistake(
           ExitCodes.FAILED,
           "no ApexKV node answers at " + String.join(", ", addresses) + ".",
@@ -248,8 +248,8 @@ public record ClusterView(List<NodeView> nodes, @Nullable ClusterMap map, List<L
   }
 
   /** Asks the nodes that answer about their damage, repairs and scrubs. */
-  public RepairSurvey surveyRepairs() {
-    return new RepairSurvey(status().repairs());
+  public RepairStatus surveyRepairs() {
+    return new RepairStatus(status().repairs());
   }
 
   /** The source of further reports from the nodes that have answered. */
@@ -284,21 +284,21 @@ public record ClusterView(List<NodeView> nodes, @Nullable ClusterMap map, List<L
   }
 
   /** That of the first of these nodes that is sure of it; null if none is. */
-  private static @Nullable NodeOrigin originOf(Collection<NodeView> nodes) {
+  private static @Nullable ClusterAffiliation originOf(Collection<NodeView> nodes) {
     for (NodeView node : nodes) {
       if (node.answer() instanceof NodeProbe.Answer.Described(ClusterDescription told)
-          && NodeOrigin.of(node.address(), told).isSure()) {
-        return NodeOrigin.of(node.address(), told);
+          && ClusterAffiliation.of(node.address(), told).isSure()) {
+        return ClusterAffiliation.of(node.address(), told);
       }
     }
     return null;
   }
 
   /** The node, marked if it is of another cluster with the same id. */
-  private static NodeView markedIfNotOf(@Nullable NodeOrigin own, NodeView node) {
+  private static NodeView markedIfNotOf(@Nullable ClusterAffiliation own, NodeView node) {
     return own != null
             && node.answer() instanceof NodeProbe.Answer.Described(ClusterDescription told)
-            && own.differsFrom(NodeOrigin.of(node.address(), told))
+            && own.differsFrom(ClusterAffiliation.of(node.address(), told))
         ? new NodeView(node.node(), node.address(), null, new NodeProbe.Answer.Foreign(told))
         : node;
   }

@@ -1,6 +1,6 @@
 package io.apexkv.cli.status;
 
-import io.apexkv.admin.NodeAccess;
+import io.apexkv.admin.NodeConnector;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.history.HistoryCallback;
 import io.apexkv.client.history.HistoryCalls;
@@ -16,43 +16,43 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The names of a cluster's keyspaces with history. They are not in the map, so only the leader of
- * group 1 can tell them.
+ * The names of a cluster's keyspaces with history. They are not in the cluster map, so only the
+ * leader of group 1 can list them.
  *
- * @param trouble why they are not known; empty if they are
+ * @param error why the listing failed; empty on success
  */
-public record HistoryCatalog(List<HistoryName> names, String trouble) {
+public record HistoryCatalog(List<HistoryName> names, String error) {
 
   public static final HistoryCatalog NONE = new HistoryCatalog(List.of(), "");
 
-  /** Asks these nodes, unless their map shows that they can have none. */
+  /** Fetches the catalog, unless the cluster level is too low for keyspaces with history. */
   public static HistoryCatalog ask(List<String> addresses, @Nullable ClusterMap map) {
-    try (ApexClient client = NodeAccess.client(addresses).build()) {
+    try (ApexClient client = NodeConnector.client(addresses).build()) {
       return ask(client, map);
     }
   }
 
-  /** The same through a client. */
+  /** Fetches the catalog through an existing client. */
   public static HistoryCatalog ask(ApexClient client, @Nullable ClusterMap map) {
     if (map != null && map.level() < ClusterLevel.TWO) {
       return NONE;
     }
-    CompletableFuture<HistoryCatalog> told = new CompletableFuture<>();
+    CompletableFuture<HistoryCatalog> result = new CompletableFuture<>();
     HistoryCalls.list(
         client::submit,
         HistoryCallback.of(
-            names -> told.complete(new HistoryCatalog(names, "")),
-            failure -> told.complete(after(failure.message()))));
-    return told.join();
+            names -> result.complete(new HistoryCatalog(names, "")),
+            failure -> result.complete(ofFailure(failure.message()))));
+    return result.join();
   }
 
-  private static HistoryCatalog after(String failure) {
+  private static HistoryCatalog ofFailure(String failure) {
     boolean isOldServer = ErrorWord.of(failure) == ErrorWord.UNSUPPORTED;
     return isOldServer ? NONE : new HistoryCatalog(List.of(), failure);
   }
 
   public boolean isKnown() {
-    return trouble.isEmpty();
+    return error.isEmpty();
   }
 
   public Optional<HistoryName> named(String name) {
@@ -60,16 +60,16 @@ public record HistoryCatalog(List<HistoryName> names, String trouble) {
   }
 
   /**
-   * The same for a name that must exist, and is of no other kind.
+   * Looks up a required keyspace, once the other keyspace kinds are ruled out.
    *
-   * @throws UserMistake if it does not, or the names are not known
+   * @throws UserMistake if it does not exist, or the catalog is unavailable
    */
   public HistoryName require(String name) {
     if (!isKnown()) {
-      MissingRight.endsCommand(trouble);
+      PermissionErrors.throwIfDenied(error);
       throw new UserMistake(
           ExitCodes.FAILED,
-          "there is no quorum keyspace '" + name + "'. " + doubt(),
+          "there is no quorum keyspace '" + name + "'. " + unavailableMessage(),
           "Check the cluster with 'apex status'.");
     }
     return named(name)
@@ -79,15 +79,15 @@ public record HistoryCatalog(List<HistoryName> names, String trouble) {
                     "there is no keyspace '" + name + "'.", "To see all: ./apex keyspace list"));
   }
 
-  /** A sentence for a catalog that is not known. */
-  public String doubt() {
-    return "Group 1 does not tell its keyspaces with history (" + trouble + ").";
+  /** The message for a catalog that could not be fetched. */
+  public String unavailableMessage() {
+    return "Group 1 does not tell its keyspaces with history (" + error + ").";
   }
 
   /**
-   * For a command that can't use this kind.
+   * For commands that do not support keyspaces with history.
    *
-   * @throws UserMistake if the name is known to be of this kind
+   * @throws UserMistake if the catalog has this name
    */
   public void refuse(String name, String remedy) {
     if (named(name).isPresent()) {

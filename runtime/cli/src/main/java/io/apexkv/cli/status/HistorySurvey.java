@@ -1,6 +1,6 @@
 package io.apexkv.cli.status;
 
-import io.apexkv.admin.NodeAccess;
+import io.apexkv.admin.NodeConnector;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.history.HistoryStatus;
 import io.apexkv.console.text.Amounts;
@@ -27,7 +27,7 @@ public record HistorySurvey(List<HistoryState> keyspaces, List<HistoryTraffic> t
       return NONE;
     }
     try (ApexClient client =
-        NodeAccess.client(List.of(leader.address())).timeout(TIMEOUT).build()) {
+        NodeConnector.client(List.of(leader.address())).timeout(TIMEOUT).build()) {
       List<HistoryState> keyspaces = HistoryState.askAll(client).orElse(List.of());
       return keyspaces.isEmpty()
           ? NONE

@@ -2,7 +2,7 @@ package io.apexkv.cli.status;
 
 import io.apexkv.console.text.Amounts;
 import io.apexkv.console.text.Facts;
-import io.apexkv.http.ServerClocks;
+import io.apexkv.http.ClockSkew;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Holding;
 import io.apexkv.kernel.map.Keyspace;
@@ -36,7 +36,8 @@ public record KeyspaceSurvey(List<Keyspace> keyspaces, Map<Integer, KeyspaceRepo
 
   /** Whether all servers that answered serve each keyspace, and each key has a quorum. */
   public boolean isWell() {
-    return states().stream().allMatch(state -> state.quorums().isWell()) && stampsAhead().isEmpty();
+    return states().stream().allMatch(state -> state.quorums().isHealthy())
+        && stampsAhead().isEmpty();
   }
 
   /** The names of the keyspaces in which some keys can't be read, or can't be written. */
@@ -59,7 +60,7 @@ public record KeyspaceSurvey(List<Keyspace> keyspaces, Map<Integer, KeyspaceRepo
   }
 
   private Map<Integer, Long> skews() {
-    return new ServerClocks(reports).skews();
+    return new ClockSkew(reports).skews();
   }
 
   /**
@@ -92,9 +93,9 @@ public record KeyspaceSurvey(List<Keyspace> keyspaces, Map<Integer, KeyspaceRepo
     return remarks;
   }
 
-  /** See {@link ServerClocks#stampsAhead}. */
+  /** See {@link ClockSkew#stampsAhead}. */
   public OptionalLong stampsAhead() {
-    return new ServerClocks(reports).stampsAhead();
+    return new ClockSkew(reports).stampsAhead();
   }
 
   /** Adds {@code keyspaces} and {@code skewedClocks}, if there are quorum keyspaces. */

@@ -15,17 +15,17 @@ import java.util.Optional;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * What {@code status} sees of a local cluster's etcd endpoint.
+ * The status of a local cluster's etcd endpoint.
  *
  * @param state listening, starting, paused or down
- * @param urls of gRPC, and then of the gateway if there is one
- * @param pid 0 if it is down
+ * @param urls the gRPC URL, then the gateway's if there is one
+ * @param pid 0 if the endpoint is down
  */
 record LocalEtcdView(String state, List<String> urls, long pid) {
 
   private static final String LISTENING = "listening";
 
-  /** Empty if the cluster is to have none. */
+  /** Empty if no endpoint is configured. */
   static Optional<LocalEtcdView> of(ClusterFiles files) throws IOException {
     LocalEtcd endpoint = new LocalEtcd(files);
     LocalCluster cluster = LocalCluster.read(files);

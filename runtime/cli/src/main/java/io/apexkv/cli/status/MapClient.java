@@ -31,7 +31,7 @@ public final class MapClient {
   private int turn;
 
   /** That of the first node that was sure of it. Nodes of other clusters are left out. */
-  private @Nullable NodeOrigin own;
+  private @Nullable ClusterAffiliation own;
 
   /**
    * @param addresses of nodes of one cluster, at least 1
@@ -88,7 +88,7 @@ public final class MapClient {
   }
 
   private void requireOwn(String address, NodeConnection node) throws IOException {
-    NodeOrigin origin = NodeOrigin.of(address, node.describe(), node.map().map());
+    ClusterAffiliation origin = ClusterAffiliation.of(address, node.describe(), node.map().map());
     if (own != null && own.differsFrom(origin)) {
       throw new IOException("a node of another cluster answers there");
     }
@@ -103,7 +103,7 @@ public final class MapClient {
         requireOwn(address, node);
         return request.send(node);
       } catch (IOException failed) {
-        MissingRight.endsCommand(failed.getMessage());
+        PermissionErrors.throwIfDenied(failed.getMessage());
         if (System.nanoTime() - beganNanos > timeout.toNanos()) {
           throw new UserMistake(
               ExitCodes.FAILED,

@@ -7,12 +7,12 @@ import java.io.IOException;
 import java.time.Duration;
 
 /**
- * A scrub that a node was asked for. It is followed on one connection, so a restart of the node,
- * which ends the scrub, does not go unnoticed.
+ * Starts a scrub (a check of all files) on a node, and tracks its progress. It uses one connection,
+ * so that it notices a node restart, which aborts the scrub.
  */
 public final class NodeScrub implements AutoCloseable {
 
-  private static final Duration ANSWER_TIME = Duration.ofSeconds(10);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
 
   private final NodeConnection node;
   private final RepairReport atStart;
@@ -26,7 +26,7 @@ public final class NodeScrub implements AutoCloseable {
 
   /** Begins a scrub, or fails with the node's reason. */
   public static NodeScrub begin(String address) throws IOException {
-    NodeConnection node = AdminClient.of(address, ANSWER_TIME).connect();
+    NodeConnection node = AdminClient.of(address, RESPONSE_TIMEOUT).connect();
     try {
       return new NodeScrub(node, node.scrub());
     } catch (IOException refused) {
@@ -35,22 +35,22 @@ public final class NodeScrub implements AutoCloseable {
     }
   }
 
-  /** Asks the node how far it is. */
+  /** Fetches the node's progress. */
   public void refresh() throws IOException {
     latest = node.repairs();
   }
 
-  /** What the node said last. */
+  /** The node's latest report. */
   public RepairReport report() {
     return latest;
   }
 
-  /** Whether it has read every file. Repairs may go on. */
+  /** Whether the scrub has read every file. Repairs may still be running. */
   public boolean hasEnded() {
     return latest.scrubs().ended() > atStart.scrubs().ended();
   }
 
-  /** Damages that the node has found since the scrub began. */
+  /** The number of corruptions detected since the scrub began. */
   public long found() {
     return latest.found() - atStart.found();
   }

@@ -106,13 +106,14 @@ public final class Reachable {
     List<String> addresses =
         given.stream().flatMap(some -> Arrays.stream(some.split(",", -1))).toList();
 
-    List<NodeProbe.Answer> answers = NodeOrigin.askOneCluster(addresses, ClusterView.PATIENCE);
+    List<NodeProbe.Answer> answers =
+        ClusterAffiliation.askOneCluster(addresses, ClusterView.PATIENCE);
     if (answering(addresses, answers).isEmpty()) {
-      answers = NodeOrigin.askOneCluster(addresses, SLOW_ANSWER_TIME);
+      answers = ClusterAffiliation.askOneCluster(addresses, SLOW_ANSWER_TIME);
     }
     List<String> answering = answering(addresses, answers);
     if (answering.isEmpty()) {
-      NoAnswer.requireNoRefusal(addresses, answers, CANNOT_CONNECT);
+      ConnectionErrors.requireNoRefusal(addresses, answers, CANNOT_CONNECT);
       throw new UserMistake(
           CANNOT_CONNECT,
           "no ApexKV node answers at " + String.join(", ", addresses) + ".",
@@ -123,7 +124,8 @@ public final class Reachable {
 
   /** Whether a node answers at one of these addresses, even if it does not serve yet. */
   public static boolean listensAny(List<String> addresses) {
-    return !answering(addresses, NodeOrigin.askOneCluster(addresses, SLOW_ANSWER_TIME)).isEmpty();
+    return !answering(addresses, ClusterAffiliation.askOneCluster(addresses, SLOW_ANSWER_TIME))
+        .isEmpty();
   }
 
   private static List<String> answering(List<String> addresses, List<NodeProbe.Answer> answers) {

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Option;
 
-/** The option {@code --servers} of a command that works on the local cluster without it. */
+/** The option {@code --servers}, which defaults to the local cluster. */
 public final class ServersOption {
 
   @Option(

@@ -17,7 +17,7 @@ public final class StatusJson {
 
   /** The line. */
   public static String of(ClusterView view) {
-    return of(StatusReport.of(view, RepairSurvey.NONE));
+    return of(StatusReport.of(view, RepairStatus.NONE));
   }
 
   /** The line for a full report. */

@@ -42,7 +42,7 @@ public record StatusRemarks(ClusterView view, boolean local, String toPaste, Scr
   /** The verdict first, then what there is to know or do of each node. */
   List<String> all(StatusReport report) {
     KeyspaceSurvey survey = report.keyspaces();
-    RepairSurvey repairs = report.repairs();
+    RepairStatus repairs = report.repairs();
     List<String> remarks = new ArrayList<>();
     remarks.add(verdict(report));
     remarks.addAll(report.certificates().warnings());
@@ -50,9 +50,9 @@ public record StatusRemarks(ClusterView view, boolean local, String toPaste, Scr
         .filter(told -> report.lagging().contains(told.node()))
         .forEach(told -> remarks.add(lag(told)));
     repairs
-        .stoppage(view, local ? toPaste : " --servers HOST:PORT", screen.colour())
+        .outageMessage(view, local ? toPaste : " --servers HOST:PORT", screen.colour())
         .ifPresent(remarks::add);
-    remarks.addAll(repairs.troubles("node"));
+    remarks.addAll(repairs.problems("node"));
     List<Integer> damaged = repairs.nodesWith(one -> one.place().part() == DamagedPart.LOG);
     remarks.addAll(durability(view, screen, damaged));
     remarks.addAll(moves(view, local ? toPaste : " --servers HOST:PORT"));

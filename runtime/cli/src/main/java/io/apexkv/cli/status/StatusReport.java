@@ -14,7 +14,7 @@ import java.util.function.UnaryOperator;
 public record StatusReport(
     ClusterView view,
     KeyspaceSurvey keyspaces,
-    RepairSurvey repairs,
+    RepairStatus repairs,
     List<Integer> lagging,
     CertificateSurvey certificates,
     HistorySurvey histories) {
@@ -25,7 +25,7 @@ public record StatusReport(
   private static final Duration SAMPLE_INTERVAL = Duration.ofMillis(100);
 
   /** A report without lag, certificates and history keyspaces. */
-  static StatusReport of(ClusterView view, RepairSurvey repairs) {
+  static StatusReport of(ClusterView view, RepairStatus repairs) {
     return new StatusReport(
         view,
         view.surveyKeyspaces(),
@@ -67,6 +67,6 @@ public record StatusReport(
   public Health health() {
     return view.health()
         .with(keyspaces)
-        .degradedIf(!repairs.isWell() || !lagging.isEmpty() || certificates.locksOutClients());
+        .degradedIf(!repairs.isHealthy() || !lagging.isEmpty() || certificates.locksOutClients());
   }
 }

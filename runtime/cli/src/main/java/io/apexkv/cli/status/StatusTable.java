@@ -59,7 +59,7 @@ public final class StatusTable {
 
   /** Writes the tables, and remarks about the cluster. */
   public void print() {
-    print(StatusReport.of(view, RepairSurvey.NONE));
+    print(StatusReport.of(view, RepairStatus.NONE));
   }
 
   /** The same with the remarks of a full report on this view. */

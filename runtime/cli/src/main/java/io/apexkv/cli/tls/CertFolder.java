@@ -21,17 +21,17 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * A folder with an authority and what it has signed: {@code NAME.pem} and {@code NAME-key.pem}.
- * Each file appears whole or not at all, and only its owner may read a key.
+ * A folder with a certificate authority (CA) and the certificates it has issued: {@code NAME.pem}
+ * and {@code NAME-key.pem}. Files are written atomically, and keys are readable only by the owner.
  */
 public record CertFolder(Path folder) {
 
-  public static final String AUTHORITY = "ca";
+  public static final String CA = "ca";
   public static final String NODE = "node";
   public static final String CLIENT = "client";
 
-  /** How long a new authority lasts. */
-  public static final int MOST_DAYS = 3650;
+  /** The validity period of a new CA. */
+  public static final int MAX_DAYS = 3650;
 
   private static final int LINE_CHARS = 64;
 
@@ -43,37 +43,36 @@ public record CertFolder(Path folder) {
     return folder.resolve(name + "-key.pem");
   }
 
-  /** Whether the pair of this name was completed. */
+  /** Whether the certificate and key of this name were both written. */
   public boolean has(String name) {
     return Files.exists(certificate(name));
   }
 
-  /** Makes or replaces the pair of the nodes, and tells when it expires. */
-  public Instant makeNode(List<String> hosts, int days) throws IOException {
-    TlsIdentity authority = authority();
-    return save(NODE, Certificates.ofNode(authority, hosts, until(authority, days)));
+  /** Creates or replaces the node certificate and key, and returns the expiry. */
+  public Instant issueNode(List<String> hosts, int days) throws IOException {
+    TlsIdentity ca = ca();
+    return save(NODE, Certificates.ofNode(ca, hosts, notAfter(ca, days)));
   }
 
-  /** The same for a client. */
-  public Instant makeClient(String name, int days) throws IOException {
-    TlsIdentity authority = authority();
-    return save(name, Certificates.ofClient(authority, name, until(authority, days)));
+  /** Creates or replaces a client certificate and key, and returns the expiry. */
+  public Instant issueClient(String name, int days) throws IOException {
+    TlsIdentity ca = ca();
+    return save(name, Certificates.ofClient(ca, name, notAfter(ca, days)));
   }
 
-  /** Trusts this authority, and shows no certificate. */
+  /** A dialer that trusts this CA, and presents no client certificate. */
   public NodeDialer dialer() {
     return NodeDialer.of(
         TlsContexts.ofClient(
-            PemFiles.certificates(new PemFiles.Named("the authority", certificate(AUTHORITY))),
-            null));
+            PemFiles.certificates(new PemFiles.Named("the authority", certificate(CA))), null));
   }
 
   public Path clusterKey() {
     return folder.resolve("cluster-key");
   }
 
-  /** Makes the cluster key. False if there is one already, which stays. */
-  public boolean makeClusterKey() throws IOException {
+  /** Creates the cluster key. Returns false if a key exists, and keeps that key. */
+  public boolean createClusterKey() throws IOException {
     if (Files.exists(clusterKey())) {
       return false;
     }
@@ -81,14 +80,14 @@ public record CertFolder(Path folder) {
     return true;
   }
 
-  /** Makes or replaces a file that only its owner may read. */
+  /** Creates or replaces a file that only its owner may read. */
   public void writeSecret(Path file, String text) throws IOException {
     write(file, text, true);
   }
 
-  /** No certificate is of use after its authority. */
-  private Instant until(TlsIdentity authority, int days) {
-    Instant last = authority.certificate().getNotAfter().toInstant();
+  /** A new certificate's expiry, capped at the CA's expiry. */
+  private Instant notAfter(TlsIdentity ca, int days) {
+    Instant last = ca.certificate().getNotAfter().toInstant();
     if (last.isBefore(Instant.now())) {
       throw new UserMistake(
           "the authority in '" + folder + "' expired at " + last + ".",
@@ -98,16 +97,16 @@ public record CertFolder(Path folder) {
     return wanted.isBefore(last) ? wanted : last;
   }
 
-  /** The one that is there, or a new one. An existing file is never replaced. */
-  private TlsIdentity authority() throws IOException {
-    if (has(AUTHORITY) || Files.exists(key(AUTHORITY))) {
+  /** Loads the CA, or creates it. An existing file is never replaced. */
+  private TlsIdentity ca() throws IOException {
+    if (has(CA) || Files.exists(key(CA))) {
       return PemFiles.identity(
-          new PemFiles.Named("the authority", certificate(AUTHORITY)),
-          new PemFiles.Named("the authority's key", key(AUTHORITY)));
+          new PemFiles.Named("the authority", certificate(CA)),
+          new PemFiles.Named("the authority's key", key(CA)));
     }
-    TlsIdentity made = Certificates.authority(Instant.now().plus(Duration.ofDays(MOST_DAYS)));
-    save(AUTHORITY, made);
-    return made;
+    TlsIdentity created = Certificates.ca(Instant.now().plus(Duration.ofDays(MAX_DAYS)));
+    save(CA, created);
+    return created;
   }
 
   Instant save(String name, TlsIdentity identity) throws IOException {
@@ -127,15 +126,16 @@ public record CertFolder(Path folder) {
 
   private void write(Path file, String text, boolean isSecret) throws IOException {
     Files.createDirectories(folder);
-    Path draft = Files.createTempFile(folder, ".", ".new"); // only for its owner
+    Path temporary = Files.createTempFile(folder, ".", ".new"); // only for its owner
     try {
-      Files.writeString(draft, text, US_ASCII, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+      Files.writeString(
+          temporary, text, US_ASCII, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
       if (!isSecret) {
-        Files.setPosixFilePermissions(draft, PosixFilePermissions.fromString("rw-r--r--"));
+        Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString("rw-r--r--"));
       }
-      Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+      Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
     } finally {
-      Files.deleteIfExists(draft);
+      Files.deleteIfExists(temporary);
     }
   }
 }

@@ -1,7 +1,7 @@
 package io.apexkv.cli.tls;
 
 import io.apexkv.client.credentials.PemFile;
-import io.apexkv.server.tls.ClusterIdentity;
+import io.apexkv.server.tls.PeerTlsIdentity;
 import io.apexkv.server.tls.TlsIdentity;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -38,11 +38,11 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.bouncycastle.util.IPAddress;
 
-/** Makes keys and their certificates. The platform has no public way to make a certificate. */
+/** Generates key pairs and X.509 certificates. The JDK has no public API to issue certificates. */
 @SuppressWarnings("JavaUtilDate") // the library's type
 final class Certificates {
 
-  /** So long before now a certificate is valid already, for clocks that are behind. */
+  /** How far certificates are backdated, to tolerate clock skew. */
   private static final Duration SKEW = Duration.ofDays(1);
 
   /** RFC 5280, 4.1.2.5. */
@@ -57,15 +57,15 @@ final class Certificates {
 
   private Certificates() {}
 
-  /** A new authority. Its name is random, so that a file can have an old one beside it. */
-  static TlsIdentity authority(Instant until) {
+  /** Creates a CA. Its name is random, so that an old and a new CA can share a bundle. */
+  static TlsIdentity ca(Instant notAfter) {
     KeyPair pair = newPair();
     X500Name name = name("ApexKV authority " + serial().toString(16).substring(0, 8));
     return signed(
         pair.getPrivate(),
         pair.getPrivate(),
         new X509v3CertificateBuilder(
-            name, serial(), from(until), Date.from(until), name, info(pair)),
+            name, serial(), notBefore(notAfter), Date.from(notAfter), name, info(pair)),
         certificate ->
             certificate
                 .addExtension(Extension.basicConstraints, true, new BasicConstraints(0))
@@ -76,24 +76,24 @@ final class Certificates {
                     extensions().createSubjectKeyIdentifier(info(pair))));
   }
 
-  /** For nodes at these names and IP addresses. It is of no use to a client. */
-  static TlsIdentity ofNode(TlsIdentity authority, List<String> hosts, Instant until) {
+  /** Issues a server-only certificate for these host names and IP addresses. */
+  static TlsIdentity ofNode(TlsIdentity ca, List<String> hosts, Instant notAfter) {
     return issued(
-        authority,
+        ca,
         "ApexKV node",
-        until,
+        notAfter,
         certificate -> {
           use(certificate, KeyPurposeId.id_kp_serverAuth);
           certificate.addExtension(Extension.subjectAlternativeName, false, names(hosts));
         });
   }
 
-  static TlsIdentity ofClient(TlsIdentity authority, String name, Instant until) {
+  static TlsIdentity ofClient(TlsIdentity ca, String name, Instant notAfter) {
     return issued(
-        authority, name, until, certificate -> use(certificate, KeyPurposeId.id_kp_clientAuth));
+        ca, name, notAfter, certificate -> use(certificate, KeyPurposeId.id_kp_clientAuth));
   }
 
-  /** The same for the same secret, on every server. */
+  /** Derives an identity from the cluster key, deterministically on every server. */
   static TlsIdentity ofClusterKey(byte[] secret) {
     try {
       PrivateKey key =
@@ -102,7 +102,7 @@ final class Certificates {
       SubjectPublicKeyInfo info =
           SubjectPublicKeyInfoFactory.createSubjectPublicKeyInfo(
               new Ed25519PrivateKeyParameters(secret).generatePublicKey());
-      X500Name name = name(ClusterIdentity.NAME);
+      X500Name name = name(PeerTlsIdentity.NAME);
       return signed(
           key,
           key,
@@ -110,28 +110,27 @@ final class Certificates {
               name, BigInteger.ONE, Date.from(Instant.EPOCH), Date.from(NEVER), name, info),
           certificate ->
               certificate.addExtension(
-                  Extension.subjectAlternativeName, false, names(List.of(ClusterIdentity.NAME))));
+                  Extension.subjectAlternativeName, false, names(List.of(PeerTlsIdentity.NAME))));
     } catch (GeneralSecurityException | IOException impossible) {
       throw new IllegalStateException("every Java has Ed25519", impossible);
     }
   }
 
   private static TlsIdentity issued(
-      TlsIdentity authority, String name, Instant until, Purpose purpose) {
+      TlsIdentity ca, String name, Instant notAfter, Purpose purpose) {
     KeyPair pair = newPair();
-    X500Name issuer =
-        X500Name.getInstance(authority.certificate().getSubjectX500Principal().getEncoded());
+    X500Name issuer = X500Name.getInstance(ca.certificate().getSubjectX500Principal().getEncoded());
     return signed(
         pair.getPrivate(),
-        authority.key(),
+        ca.key(),
         new X509v3CertificateBuilder(
-            issuer, serial(), from(until), Date.from(until), name(name), info(pair)),
+            issuer, serial(), notBefore(notAfter), Date.from(notAfter), name(name), info(pair)),
         certificate -> {
           purpose.describe(certificate);
           certificate.addExtension(
               Extension.authorityKeyIdentifier,
               false,
-              extensions().createAuthorityKeyIdentifier(authority.certificate().getPublicKey()));
+              extensions().createAuthorityKeyIdentifier(ca.certificate().getPublicKey()));
         });
   }
 
@@ -179,9 +178,9 @@ final class Certificates {
     return new X500NameBuilder().addRDN(BCStyle.CN, common).build();
   }
 
-  private static Date from(Instant until) {
+  private static Date notBefore(Instant notAfter) {
     Instant now = Instant.now();
-    return Date.from((until.isBefore(now) ? until : now).minus(SKEW));
+    return Date.from((notAfter.isBefore(now) ? notAfter : now).minus(SKEW));
   }
 
   private static BigInteger serial() {

@@ -16,7 +16,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code apex certs}: makes all keys and certificates that a secure cluster needs. */
+/** {@code apex certs}: creates all keys and certificates that a secure cluster needs. */
 @Command(
     name = "certs",
     description = {
@@ -62,17 +62,17 @@ public final class CertsCommand extends ApexCommand {
   public Integer call() throws IOException {
     requireValid();
     CertFolder folder = new CertFolder(directory);
-    boolean isNew = !folder.has(CertFolder.AUTHORITY);
+    boolean isNew = !folder.has(CertFolder.CA);
     if (!hosts.isEmpty()) {
-      tell(folder, CertFolder.NODE, "for each node", folder.makeNode(hosts, days));
+      printIssued(folder, CertFolder.NODE, "for each node", folder.issueNode(hosts, days));
     }
     for (String name : isNew && clients.isEmpty() ? List.of(CertFolder.CLIENT) : clients) {
-      tell(folder, name, "for a client", folder.makeClient(name, days));
+      printIssued(folder, name, "for a client", folder.issueClient(name, days));
     }
     if (isNew) {
-      say(folder.certificate(CertFolder.AUTHORITY), "for all nodes and clients");
-      say(folder.key(CertFolder.AUTHORITY), "for nobody; it signs further certificates");
-      if (folder.makeClusterKey()) {
+      say(folder.certificate(CertFolder.CA), "for all nodes and clients");
+      say(folder.key(CertFolder.CA), "for nobody; it signs further certificates");
+      if (folder.createClusterKey()) {
         say(folder.clusterKey(), "for each node; secret");
       }
     }
@@ -80,7 +80,7 @@ public final class CertsCommand extends ApexCommand {
   }
 
   private void requireValid() {
-    OptionRange.require("--days", days, 1, CertFolder.MOST_DAYS);
+    OptionRange.require("--days", days, 1, CertFolder.MAX_DAYS);
     if (hosts.isEmpty() && clients.isEmpty()) {
       throw new UserMistake(
           "Missing required option: give --hosts or --client.",
@@ -103,7 +103,7 @@ public final class CertsCommand extends ApexCommand {
     }
   }
 
-  private void tell(CertFolder folder, String name, String purpose, Instant until) {
+  private void printIssued(CertFolder folder, String name, String purpose, Instant until) {
     say(
         folder.certificate(name),
         purpose + "; until " + LocalDate.ofInstant(until, ZoneOffset.UTC));

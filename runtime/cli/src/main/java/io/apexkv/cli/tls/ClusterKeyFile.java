@@ -4,15 +4,15 @@ import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.shell.FileProblem;
 import io.apexkv.console.shell.TextInput;
 import io.apexkv.server.net.ClusterKeys;
-import io.apexkv.server.tls.ClusterIdentity;
+import io.apexkv.server.tls.PeerTlsIdentity;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** The file that {@code --cluster-key} names. */
+/** Reads the servers' shared secret from the {@code --cluster-key} file. */
 public final class ClusterKeyFile {
 
   /** Enough for two keys. A wrong file may be endless. */
-  private static final int MOST_CHARS = 4096;
+  private static final int MAX_CHARS = 4096;
 
   private ClusterKeyFile() {}
 
@@ -23,7 +23,7 @@ public final class ClusterKeyFile {
    */
   public static ClusterKeys read(Path file) {
     try {
-      return ClusterKeys.parse(TextInput.read(file, MOST_CHARS).replaceAll("(?m)^\\s*#.*", ""));
+      return ClusterKeys.parse(TextInput.read(file, MAX_CHARS).replaceAll("(?m)^\\s*#.*", ""));
     } catch (IOException refused) {
       throw invalid(file, "which can't be read: " + FileProblem.of(refused));
     } catch (IllegalArgumentException wrong) {
@@ -32,13 +32,13 @@ public final class ClusterKeyFile {
   }
 
   /**
-   * What those who have these keys show each other in TLS.
+   * Derives the TLS identity with which holders of these keys authenticate each other.
    *
-   * @throws UserMistake if a key is no secret
+   * @throws UserMistake if there is no key, or a key is all zeros
    */
-  public static ClusterIdentity identity(ClusterKeys keys) {
+  public static PeerTlsIdentity identity(ClusterKeys keys) {
     try {
-      return new ClusterIdentity(
+      return new PeerTlsIdentity(
           keys.derive("apexkv tls").stream().map(Certificates::ofClusterKey).toList());
     } catch (IllegalArgumentException zeros) {
       throw new UserMistake(

@@ -6,7 +6,7 @@ import io.apexkv.kernel.base.Nullable;
 import java.nio.file.Path;
 import picocli.CommandLine.Option;
 
-/** The options about TLS of a server that is no node, and so has only clients. */
+/** The TLS options of a server that has clients but no peers, such as the etcd endpoint. */
 public final class EndpointTlsOptions {
 
   @Option(
@@ -26,7 +26,7 @@ public final class EndpointTlsOptions {
       description =
           "Requires client certificates signed by a CA in this file. The common name"
               + " selects the user. Default: all clients are the user 'default'.")
-  private @Nullable Path clientAuthorities;
+  private @Nullable Path clientCaFile;
 
   /**
    * Reads the files, now and whenever they change. Null for plain text.
@@ -34,9 +34,9 @@ public final class EndpointTlsOptions {
    * @throws UserMistake if a file is missing or invalid
    */
   public @Nullable EndpointTls open() {
-    if (certificate == null && key == null && clientAuthorities == null) {
+    if (certificate == null && key == null && clientCaFile == null) {
       return null;
     }
-    return new EndpointTls(NodeFiles.of(certificate, key, clientAuthorities));
+    return new EndpointTls(NodeFiles.of(certificate, key, clientCaFile));
   }
 }

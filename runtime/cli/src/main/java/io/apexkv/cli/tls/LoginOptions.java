@@ -10,9 +10,7 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import picocli.CommandLine.Option;
 
-/**
- * The options with which a command logs in. None has a secret, because others see a command line.
- */
+/** A command's login options. None takes a secret, because other users can see command lines. */
 public final class LoginOptions {
 
   @Option(
@@ -27,7 +25,7 @@ public final class LoginOptions {
       description = "Authenticates as this user, with the password from APEX_PASSWORD or a prompt.")
   private @Nullable String user;
 
-  /** Whether the command line has any of them. */
+  /** Whether the command line has any login option. */
   public boolean areGiven() {
     return tokenFile != null || user != null;
   }

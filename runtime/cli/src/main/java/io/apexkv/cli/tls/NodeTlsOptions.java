@@ -30,7 +30,7 @@ public final class NodeTlsOptions {
       description =
           "Enables mutual TLS: client certificates must be signed by a CA in this file."
               + " Default: none.")
-  private @Nullable Path clientAuthorities;
+  private @Nullable Path clientCaFile;
 
   @Option(
       names = "--client-tls",
@@ -57,7 +57,7 @@ public final class NodeTlsOptions {
   public ServerTls open(ClusterKeys keys) {
     TlsMode peers = mode("--peer-tls", peerMode);
     TlsMode clients = mode("--client-tls", clientMode);
-    boolean hasFile = certificate != null || key != null || clientAuthorities != null;
+    boolean hasFile = certificate != null || key != null || clientCaFile != null;
     if (clients == TlsMode.OFF && clientMode != null && hasFile) {
       throw new UserMistake(
           "--client-tls is off, but there are files for it.",
@@ -73,7 +73,7 @@ public final class NodeTlsOptions {
         peers, peers == TlsMode.OFF ? null : ClusterKeyFile.identity(keys), clients, read);
   }
 
-  /** From now on the node gets each new certificate, and warnings about it go to the log. */
+  /** Starts reloading changed certificates, and logging warnings about them. */
   public void watch(ServerTls tls) {
     if (tls.clients() != TlsMode.OFF) {
       files().watch(tls);
@@ -81,7 +81,7 @@ public final class NodeTlsOptions {
   }
 
   private NodeFiles files() {
-    return NodeFiles.of(certificate, key, clientAuthorities);
+    return NodeFiles.of(certificate, key, clientCaFile);
   }
 
   private TlsMode mode(String option, @Nullable String given) {

@@ -10,10 +10,10 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** Reads tokens and passwords. No message repeats one. */
+/** Reads tokens and passwords. No error message contains a secret. */
 public final class SecretInput {
 
-  private static final int MOST_CHARS = 4096;
+  private static final int MAX_CHARS = 4096;
   private static final Pattern TOKEN = Pattern.compile(Secrets.TOKEN_PREFIX + "[0-9a-f]{64}");
 
   private SecretInput() {}
@@ -25,7 +25,7 @@ public final class SecretInput {
    */
   public static String token(Path file) {
     try {
-      return token("'" + file + "'", TextInput.read(file, MOST_CHARS));
+      return token("'" + file + "'", TextInput.read(file, MAX_CHARS));
     } catch (IOException failed) {
       throw new UserMistake(
           "can't read the token in '" + file + "': " + FileProblem.of(failed) + ".",
@@ -51,19 +51,19 @@ public final class SecretInput {
    *
    * @throws UserMistake if there is neither
    */
-  public static String password(String question, Map<String, String> environment) {
+  public static String password(String prompt, Map<String, String> environment) {
     String given = environment.getOrDefault("APEX_PASSWORD", "");
-    return given.isEmpty() ? typed(question, "Put it into APEX_PASSWORD.") : given;
+    return given.isEmpty() ? typed(prompt, "Put it into APEX_PASSWORD.") : given;
   }
 
   /**
-   * A password from the terminal, which does not show it.
+   * Reads a password from the terminal, without echo.
    *
    * @throws UserMistake if there is no terminal, or nothing was typed
    */
-  public static String typed(String question, String remedy) {
+  public static String typed(String prompt, String remedy) {
     Console terminal = System.console();
-    char[] typed = terminal == null ? null : terminal.readPassword("%s", question);
+    char[] typed = terminal == null ? null : terminal.readPassword("%s", prompt);
     if (typed == null || typed.length == 0) {
       throw new UserMistake(
           terminal == null

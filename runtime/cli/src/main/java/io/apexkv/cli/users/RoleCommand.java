@@ -5,7 +5,7 @@ import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
 import picocli.CommandLine.Command;
 
-/** {@code apex role}: only holds its commands. */
+/** {@code apex role}: the parent of the role subcommands. */
 @Command(
     name = "role",
     description = {
@@ -22,10 +22,10 @@ import picocli.CommandLine.Command;
     commandListHeading = "%nCommands:%n",
     exitCodeList = {
       ExitCodes.OK_TEXT,
-      UsersTask.NOT_CHANGED_TEXT,
-      UsersTask.LAGS_TEXT,
-      UsersTask.NO_ANSWER_TEXT,
-      UsersTask.REFUSED_TEXT
+      AuthSubcommand.NOT_CHANGED_TEXT,
+      AuthSubcommand.LAGS_TEXT,
+      AuthSubcommand.NO_ANSWER_TEXT,
+      AuthSubcommand.REFUSED_TEXT
     },
     footer = {"  ./apex role grant orders write order:", "  ./apex role list"})
 public final class RoleCommand extends ApexCommand {

@@ -16,38 +16,39 @@ import picocli.CommandLine.Mixin;
     sortOptions = false,
     exitCodeList = {
       ExitCodes.OK_TEXT,
-      UsersTask.NOT_CHANGED_TEXT,
-      UsersTask.LAGS_TEXT,
-      UsersTask.NO_ANSWER_TEXT,
-      UsersTask.REFUSED_TEXT
+      AuthSubcommand.NOT_CHANGED_TEXT,
+      AuthSubcommand.LAGS_TEXT,
+      AuthSubcommand.NO_ANSWER_TEXT,
+      AuthSubcommand.REFUSED_TEXT
     },
     footer = {
       "  ./apex role grant orders write order:",
       "  ./apex role grant carts read '' --keyspace carts"
     })
-final class RoleGrantCommand extends UsersTask {
+final class RoleGrantCommand extends AuthSubcommand {
 
-  @Mixin private GrantWords words;
+  @Mixin private GrantArguments arguments;
 
   @Override
   void checkOptions() {
-    words.check();
+    arguments.check();
   }
 
   @Override
   void run(UserClient cluster) {
-    Grant grant = words.grant(keyspaces());
+    Grant grant = arguments.grant(keyspaces());
     change(
         cluster,
         table -> with(table, grant),
-        new Facts().add("role", words.role()).add("granted", true),
-        "Role " + words.role() + " has " + words.words() + "." + words.remark(),
+        new Facts().add("role", arguments.role()).add("granted", true),
+        "Role " + arguments.role() + " has " + arguments.describe() + "." + arguments.globWarning(),
         "");
   }
 
   private UserTable with(UserTable table, Grant grant) {
-    RoleRow role = table.roleNamed(words.role());
+    RoleRow role = table.roleNamed(arguments.role());
     return table.with(
-        new RoleRow(words.role(), union(role == null ? List.of() : role.grants(), List.of(grant))));
+        new RoleRow(
+            arguments.role(), union(role == null ? List.of() : role.grants(), List.of(grant))));
   }
 }

@@ -7,7 +7,7 @@ import io.apexkv.console.text.Table.Cell;
 import io.apexkv.console.text.ValueText;
 import io.apexkv.kernel.users.Grant;
 import io.apexkv.kernel.users.RoleRow;
-import io.apexkv.server.access.UserWords;
+import io.apexkv.server.access.UserFormatter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,22 +22,22 @@ import picocli.CommandLine.Command;
     exitCodeList = {
       ExitCodes.OK_TEXT,
       ExitCodes.FAILED_TEXT,
-      UsersTask.NO_ANSWER_TEXT,
-      UsersTask.REFUSED_TEXT
+      AuthSubcommand.NO_ANSWER_TEXT,
+      AuthSubcommand.REFUSED_TEXT
     },
     footer = {"  ./apex role list"})
-final class RoleListCommand extends UsersTask {
+final class RoleListCommand extends AuthSubcommand {
 
   @Override
   void run(UserClient cluster) {
-    GrantedKeyspaces keyspaces = keyspaces();
+    KeyspaceResolver keyspaces = keyspaces();
     Table table = new Table().left("ROLE").left("RIGHT").left("KEYSPACE").left("PREFIX");
     List<Facts> roles = new ArrayList<>();
     for (RoleRow role : cluster.newest().table().roles()) {
       List<Facts> grants = new ArrayList<>();
       for (Grant grant : role.grants()) {
-        String right = UserWords.word(grant.right());
-        boolean isForKeys = grant.right().isForKeys();
+        String right = UserFormatter.label(grant.permission());
+        boolean isForKeys = grant.permission().isForKeys();
         String keyspace = isForKeys ? keyspaces.name(grant.keyspace()) : "";
         byte[] prefix = grant.prefix().getBytes(StandardCharsets.ISO_8859_1);
         String shown =

@@ -15,13 +15,13 @@ import picocli.CommandLine.Parameters;
     sortOptions = false,
     exitCodeList = {
       ExitCodes.OK_TEXT,
-      UsersTask.NOT_CHANGED_TEXT,
-      UsersTask.LAGS_TEXT,
-      UsersTask.NO_ANSWER_TEXT,
-      UsersTask.REFUSED_TEXT
+      AuthSubcommand.NOT_CHANGED_TEXT,
+      AuthSubcommand.LAGS_TEXT,
+      AuthSubcommand.NO_ANSWER_TEXT,
+      AuthSubcommand.REFUSED_TEXT
     },
     footer = {"  ./apex role remove orders"})
-final class RoleRemoveCommand extends UsersTask {
+final class RoleRemoveCommand extends AuthSubcommand {
 
   @Parameters(index = "0", paramLabel = "ROLE", description = "The role.")
   private String name = "";

@@ -20,39 +20,39 @@ import picocli.CommandLine.Mixin;
     sortOptions = false,
     exitCodeList = {
       ExitCodes.OK_TEXT,
-      UsersTask.NOT_CHANGED_TEXT,
-      UsersTask.LAGS_TEXT,
-      UsersTask.NO_ANSWER_TEXT,
-      UsersTask.REFUSED_TEXT
+      AuthSubcommand.NOT_CHANGED_TEXT,
+      AuthSubcommand.LAGS_TEXT,
+      AuthSubcommand.NO_ANSWER_TEXT,
+      AuthSubcommand.REFUSED_TEXT
     },
     footer = {"  ./apex role revoke orders write order:"})
-final class RoleRevokeCommand extends UsersTask {
+final class RoleRevokeCommand extends AuthSubcommand {
 
-  @Mixin private GrantWords words;
+  @Mixin private GrantArguments arguments;
 
   @Override
   void checkOptions() {
-    words.check();
+    arguments.check();
   }
 
   @Override
   void run(UserClient cluster) {
-    Grant grant = words.grant(keyspaces());
+    Grant grant = arguments.grant(keyspaces());
     change(
         cluster,
         table -> without(table, grant),
-        new Facts().add("role", words.role()).add("revoked", true),
-        "Role " + words.role() + " has lost " + words.words() + ".",
+        new Facts().add("role", arguments.role()).add("revoked", true),
+        "Role " + arguments.role() + " has lost " + arguments.describe() + ".",
         "");
   }
 
   private UserTable without(UserTable table, Grant grant) {
-    List<Grant> grants = new ArrayList<>(role(table, words.role()).grants());
+    List<Grant> grants = new ArrayList<>(role(table, arguments.role()).grants());
     if (!grants.remove(grant)) {
       throw new UserMistake(
-          "the role '" + words.role() + "' was not given " + words.words() + ".",
+          "the role '" + arguments.role() + "' was not given " + arguments.describe() + ".",
           "Name a grant exactly as 'apex role list' shows it.");
     }
-    return table.with(new RoleRow(words.role(), grants));
+    return table.with(new RoleRow(arguments.role(), grants));
   }
 }

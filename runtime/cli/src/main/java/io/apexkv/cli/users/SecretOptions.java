@@ -9,10 +9,10 @@ import io.apexkv.server.access.Secrets;
 import java.io.IOException;
 import picocli.CommandLine.Option;
 
-/** The options that choose a new secret. Without any, it is a token. */
+/** The options that choose a user's new credential: a token (default), password or certificate. */
 final class SecretOptions {
 
-  private static final int LEAST_CHARACTERS = 8;
+  private static final int MIN_CHARACTERS = 8;
 
   @Option(
       names = "--password",
@@ -29,15 +29,15 @@ final class SecretOptions {
   private @Nullable String commonName;
 
   /**
-   * @param token empty for another kind
+   * @param token the plaintext token; empty for a password or certificate
    */
-  record Made(Secret secret, String token) {}
+  record NewSecret(Secret secret, String token) {}
 
   boolean areGiven() {
     return wantsPassword || commonName != null;
   }
 
-  Made make() throws IOException {
+  NewSecret create() throws IOException {
     if (commonName != null) {
       if (wantsPassword || !commonName.matches("[^,+\"\\\\<>;=#\\p{Cntrl}]{1,64}")) {
         throw new UserMistake(
@@ -47,25 +47,25 @@ final class SecretOptions {
                     + " #.",
             "Give one secret at a time, such as --certificate shop.");
       }
-      return new Made(Secrets.ofCertificate(commonName), "");
+      return new NewSecret(Secrets.ofCertificate(commonName), "");
     }
     if (wantsPassword) {
-      return new Made(Secrets.ofPassword(password(), Secrets.PASSWORD_ROUNDS), "");
+      return new NewSecret(Secrets.ofPassword(password(), Secrets.PASSWORD_ROUNDS), "");
     }
     String token = Secrets.newToken();
-    return new Made(Secrets.ofToken(token), token);
+    return new NewSecret(Secrets.ofToken(token), token);
   }
 
   private static String password() throws IOException {
     String password = System.console() == null ? piped() : typedTwice();
-    if (password.length() < LEAST_CHARACTERS
-        || password.length() > Secrets.MOST_BYTES / 4
+    if (password.length() < MIN_CHARACTERS
+        || password.length() > Secrets.MAX_BYTES / 4
         || password.startsWith(Secrets.TOKEN_PREFIX)) {
       throw new UserMistake(
           "a password has "
-              + LEAST_CHARACTERS
+              + MIN_CHARACTERS
               + " to "
-              + Secrets.MOST_BYTES / 4
+              + Secrets.MAX_BYTES / 4
               + " characters, and does not begin with '"
               + Secrets.TOKEN_PREFIX
               + "'.",
@@ -75,7 +75,7 @@ final class SecretOptions {
   }
 
   private static String piped() throws IOException {
-    String text = TextInput.read(System.in, Secrets.MOST_BYTES);
+    String text = TextInput.read(System.in, Secrets.MAX_BYTES);
     if (!TextInput.isValid(text) || text.contains("\0")) {
       throw new UserMistake(
           "the password on standard input is not in UTF-8.",

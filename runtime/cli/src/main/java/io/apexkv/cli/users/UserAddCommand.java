@@ -21,16 +21,16 @@ import picocli.CommandLine.Parameters;
     sortOptions = false,
     exitCodeList = {
       ExitCodes.OK_TEXT,
-      UsersTask.NOT_CHANGED_TEXT,
-      UsersTask.LAGS_TEXT,
-      UsersTask.NO_ANSWER_TEXT,
-      UsersTask.REFUSED_TEXT
+      AuthSubcommand.NOT_CHANGED_TEXT,
+      AuthSubcommand.LAGS_TEXT,
+      AuthSubcommand.NO_ANSWER_TEXT,
+      AuthSubcommand.REFUSED_TEXT
     },
     footer = {
       "  ./apex user add shop --role writer > shop.token",
       "  ./apex user add anna --role monitor --password"
     })
-final class UserAddCommand extends UsersTask {
+final class UserAddCommand extends AuthSubcommand {
 
   @Parameters(index = "0", paramLabel = "NAME", description = "The user.")
   private String name = "";
@@ -44,23 +44,23 @@ final class UserAddCommand extends UsersTask {
 
   @Mixin private SecretOptions secrets;
 
-  private SecretOptions.@Nullable Made made;
+  private SecretOptions.@Nullable NewSecret newSecret;
 
   @Override
   void checkOptions() throws IOException {
-    made = secrets.make();
+    newSecret = secrets.create();
   }
 
   @Override
   void run(UserClient cluster) {
-    SecretOptions.Made first = Objects.requireNonNull(made);
-    String rights =
+    SecretOptions.NewSecret first = Objects.requireNonNull(newSecret);
+    String permissionHint =
         roles.isEmpty() ? " It has no rights yet: ./apex user grant " + name + " ROLE" : "";
     change(
         cluster,
         table -> add(table, first.secret()),
         new Facts().add("user", name).add("roles", roles),
-        "User " + name + " is added." + rights,
+        "User " + name + " is added." + permissionHint,
         first.token());
   }
 

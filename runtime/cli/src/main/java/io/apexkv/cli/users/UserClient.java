@@ -30,25 +30,25 @@ import java.util.stream.Stream;
 /** Reads and changes the users of a cluster. */
 public final class UserClient {
 
-  private static final Duration ANSWER_TIME = Duration.ofSeconds(5);
-  private static final Duration READ_TIME = Duration.ofSeconds(2);
-  private static final Duration CHANGE_TIME = Duration.ofSeconds(15);
-  private static final Duration CONFIRM_TIME = Duration.ofSeconds(5);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(15);
+  private static final Duration CONFIRM_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration PAUSE = Duration.ofMillis(50);
 
-  /** What one node said: its users, or else why it did not. */
-  private record Told(@Nullable UserReport report, String trouble) {
+  /** One node's user table, or the error from fetching it. */
+  private record NodeResponse(@Nullable UserReport report, String error) {
     boolean isRefusal() {
-      return ErrorWord.of(trouble) == ErrorWord.REFUSED;
+      return ErrorWord.of(error) == ErrorWord.REFUSED;
     }
   }
 
-  /** Those that were given, and then the other servers. */
+  /** The given addresses, followed by the other servers. */
   private final List<String> addresses;
 
   private final List<ClusterDescription.Member> members;
   private final ClusterDescription cluster;
-  private int turn;
+  private int addressIndex;
 
   /**
    * @param answering nodes of one cluster, at least 1
@@ -58,7 +58,9 @@ public final class UserClient {
         answering.stream()
             .flatMap(
                 address ->
-                    AdminClient.of(address, ANSWER_TIME).tryCall(NodeConnection::describe).stream())
+                    AdminClient.of(address, RESPONSE_TIMEOUT)
+                        .tryCall(NodeConnection::describe)
+                        .stream())
             .findFirst()
             .orElseThrow(
                 () -> new UserMistake(ExitCodes.FAILED, "no node answers any more.", "Try again."));
@@ -75,25 +77,25 @@ public final class UserClient {
   }
 
   /** An address of a server may lead to another cluster by now. */
-  private void requireOwn(NodeConnection node) throws IOException {
+  private void requireSameCluster(NodeConnection node) throws IOException {
     if (!ToldIdentity.of(cluster).admits(ToldIdentity.of(node.describe()))) {
       throw new IOException("a node of another cluster answers there");
     }
   }
 
-  private Told ask(String address) {
-    try (NodeConnection node = AdminClient.of(address, READ_TIME).connect()) {
-      requireOwn(node);
-      return new Told(node.users(), "");
+  private NodeResponse ask(String address) {
+    try (NodeConnection node = AdminClient.of(address, READ_TIMEOUT).connect()) {
+      requireSameCluster(node);
+      return new NodeResponse(node.users(), "");
     } catch (IOException failed) {
-      return new Told(null, String.valueOf(failed.getMessage()));
+      return new NodeResponse(null, String.valueOf(failed.getMessage()));
     }
   }
 
   /**
-   * The newest users that any server has. A release has none.
+   * The latest user table on any server. Older releases have no users.
    *
-   * @throws UserMistake if no server tells in time
+   * @throws UserMistake if no server responds in time
    */
   public UserReport newest() {
     return newest(System.nanoTime());
@@ -101,24 +103,24 @@ public final class UserClient {
 
   private UserReport newest(long beganNanos) {
     while (true) {
-      List<Told> answers = AdminClient.fanOut(addresses, this::ask);
+      List<NodeResponse> answers = AdminClient.fanOut(addresses, this::ask);
       Optional<UserReport> best =
           answers.stream()
-              .flatMap(told -> Stream.ofNullable(told.report()))
+              .flatMap(response -> Stream.ofNullable(response.report()))
               .max(Comparator.comparingLong(UserReport::version));
       if (best.isPresent()) {
         return best.get();
       }
-      for (Told told : answers) {
-        if (ErrorWord.of(told.trouble()) == ErrorWord.UNSUPPORTED) {
+      for (NodeResponse response : answers) {
+        if (ErrorWord.of(response.error()) == ErrorWord.UNSUPPORTED) {
           return new UserReport(0, true, UserTable.OPEN);
         }
-        if (told.isRefusal()) {
+        if (response.isRefusal()) {
           throw refusal(
-              told.trouble(), "Log in as an admin: --token-file FILE, or --cluster-key FILE.");
+              response.error(), "Log in as an admin: --token-file FILE, or --cluster-key FILE.");
         }
       }
-      pause(beganNanos, "read the users", answers.getFirst().trouble());
+      pause(beganNanos, "read the users", answers.getFirst().error());
     }
   }
 
@@ -126,22 +128,21 @@ public final class UserClient {
     return new UserMistake("the cluster refuses: " + ErrorWord.sentence(message) + ".", remedy);
   }
 
-  private static void pause(long beganNanos, String what, String trouble) {
-    if (System.nanoTime() - beganNanos > CHANGE_TIME.toNanos()) {
+  private static void pause(long beganNanos, String what, String error) {
+    if (System.nanoTime() - beganNanos > CHANGE_TIMEOUT.toNanos()) {
       throw new UserMistake(
           ExitCodes.FAILED,
-          "can't " + what + " within " + CHANGE_TIME.toSeconds() + " s: " + trouble + ".",
+          "can't " + what + " within " + CHANGE_TIMEOUT.toSeconds() + " s: " + error + ".",
           "Check the nodes with 'apex status', and the users with 'apex user list'.");
     }
     LockSupport.parkNanos(PAUSE.toNanos());
   }
 
   /**
-   * Replaces the newest table by what a function makes of it. If somebody else was faster, it
-   * begins again with that one's table.
+   * Applies a function to the latest user table with compare-and-swap, retrying on conflict.
    *
-   * @return the servers that have not confirmed in time that they keep the new table
-   * @throws UserMistake if the cluster refuses it, or if the time is over
+   * @return the servers that have not confirmed in time that they persisted the new table
+   * @throws UserMistake if the cluster rejects the change, or on timeout
    */
   public List<ClusterDescription.Member> change(UnaryOperator<UserTable> change) {
     long beganNanos = System.nanoTime();
@@ -160,18 +161,19 @@ public final class UserClient {
         return lagging(last.version());
       }
       sent.add(next);
-      String trouble = send(UserCodec.encodeChange(last.version(), next));
-      if (trouble.isEmpty()) {
+      String error = send(UserCodec.encodeChange(last.version(), next));
+      if (error.isEmpty()) {
         return lagging(last.version() + 1);
       }
-      pause(beganNanos, "change the users", trouble);
+      pause(beganNanos, "change the users", error);
     }
   }
 
-  /** Returns why it may not have taken effect; empty if it has. */
+  /** Sends a change. Returns why it may not have taken effect; empty on success. */
   private String send(ByteBuffer change) {
-    try (NodeConnection node = AdminClient.of(addresses.get(turn), ANSWER_TIME).connect()) {
-      requireOwn(node);
+    try (NodeConnection node =
+        AdminClient.of(addresses.get(addressIndex), RESPONSE_TIMEOUT).connect()) {
+      requireSameCluster(node);
       AnswerFrame answer = node.ask(ClientCommand.SET_USERS, change);
       ErrorWord word = answer.code() == ClientAnswer.ERROR ? ErrorWord.of(answer.message()) : null;
       if (word == ErrorWord.REFUSED || word == ErrorWord.TOO_LARGE) {
@@ -182,29 +184,27 @@ public final class UserClient {
       }
       return answer.code() == ClientAnswer.OK ? "" : "somebody else changes them too";
     } catch (IOException failed) {
-      turn = (turn + 1) % addresses.size();
+      addressIndex = (addressIndex + 1) % addresses.size();
       return String.valueOf(failed.getMessage());
     }
   }
 
-  /**
-   * A node refuses the caller if the change took the caller's rights, but also if the node lags.
-   */
+  /** A node rejects the caller if the change revoked its permissions, but also if the node lags. */
   private List<ClusterDescription.Member> lagging(long version) {
     long beganNanos = System.nanoTime();
     List<ClusterDescription.Member> lagging = members;
     while (true) {
       List<ClusterDescription.Member> asked = lagging;
-      List<Told> answers = AdminClient.fanOut(asked, member -> ask(member.address()));
+      List<NodeResponse> answers = AdminClient.fanOut(asked, member -> ask(member.address()));
       lagging =
           IntStream.range(0, asked.size())
-              .filter(i -> !keeps(answers.get(i).report(), version))
+              .filter(i -> !hasPersisted(answers.get(i).report(), version))
               .mapToObj(asked::get)
               .toList();
-      boolean isOver = System.nanoTime() - beganNanos > CONFIRM_TIME.toNanos();
+      boolean isOver = System.nanoTime() - beganNanos > CONFIRM_TIMEOUT.toNanos();
       if (lagging.size() == members.size()
-          && answers.stream().anyMatch(Told::isRefusal)
-          && (isOver || answers.stream().allMatch(told -> told.report() == null))) {
+          && answers.stream().anyMatch(NodeResponse::isRefusal)
+          && (isOver || answers.stream().allMatch(response -> response.report() == null))) {
         throw lockedOut("is");
       }
       if (lagging.isEmpty() || isOver) {
@@ -216,12 +216,12 @@ public final class UserClient {
 
   private static UserMistake lockedOut(String certainty) {
     return new UserMistake(
-        UsersTask.LAGS,
+        AuthSubcommand.LAGS,
         "the change " + certainty + " made. It takes your own rights, so no node can confirm it.",
         "Log in as another admin, or with --cluster-key FILE, and run this again.");
   }
 
-  private static boolean keeps(@Nullable UserReport report, long version) {
+  private static boolean hasPersisted(@Nullable UserReport report, long version) {
     return report != null && report.isKept() && report.version() >= version;
   }
 }

@@ -5,7 +5,7 @@ import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
 import picocli.CommandLine.Command;
 
-/** {@code apex user}: only holds its commands. */
+/** {@code apex user}: the parent of the user subcommands. */
 @Command(
     name = "user",
     description = {
@@ -25,10 +25,10 @@ import picocli.CommandLine.Command;
     commandListHeading = "%nCommands:%n",
     exitCodeList = {
       ExitCodes.OK_TEXT,
-      UsersTask.NOT_CHANGED_TEXT,
-      UsersTask.LAGS_TEXT,
-      UsersTask.NO_ANSWER_TEXT,
-      UsersTask.REFUSED_TEXT
+      AuthSubcommand.NOT_CHANGED_TEXT,
+      AuthSubcommand.LAGS_TEXT,
+      AuthSubcommand.NO_ANSWER_TEXT,
+      AuthSubcommand.REFUSED_TEXT
     },
     footer = {"  ./apex user add shop --role writer > shop.token", "  ./apex user list"})
 public final class UserCommand extends ApexCommand {

@@ -15,13 +15,13 @@ import picocli.CommandLine.Parameters;
     sortOptions = false,
     exitCodeList = {
       ExitCodes.OK_TEXT,
-      UsersTask.NOT_CHANGED_TEXT,
-      UsersTask.LAGS_TEXT,
-      UsersTask.NO_ANSWER_TEXT,
-      UsersTask.REFUSED_TEXT
+      AuthSubcommand.NOT_CHANGED_TEXT,
+      AuthSubcommand.LAGS_TEXT,
+      AuthSubcommand.NO_ANSWER_TEXT,
+      AuthSubcommand.REFUSED_TEXT
     },
     footer = {"  ./apex user grant shop orders monitor"})
-final class UserGrantCommand extends UsersTask {
+final class UserGrantCommand extends AuthSubcommand {
 
   @Parameters(index = "0", paramLabel = "NAME", description = "The user.")
   private String name = "";

@@ -19,18 +19,18 @@ import picocli.CommandLine.Command;
     exitCodeList = {
       ExitCodes.OK_TEXT,
       ExitCodes.FAILED_TEXT,
-      UsersTask.NO_ANSWER_TEXT,
-      UsersTask.REFUSED_TEXT
+      AuthSubcommand.NO_ANSWER_TEXT,
+      AuthSubcommand.REFUSED_TEXT
     },
     footer = {"  ./apex user list"})
-final class UserListCommand extends UsersTask {
+final class UserListCommand extends AuthSubcommand {
 
   @Override
   void run(UserClient cluster) {
     Table table = new Table().left("USER").left("ROLES").left("LOGS IN WITH");
     List<Facts> users = new ArrayList<>();
     for (UserRow user : cluster.newest().table().users()) {
-      List<String> secrets = user.secrets().stream().map(UserListCommand::words).toList();
+      List<String> secrets = user.secrets().stream().map(UserListCommand::describe).toList();
       String logins = user.id() == Principal.DEFAULT_USER ? "nothing" : String.join(", ", secrets);
       table.row(
           List.of(
@@ -43,7 +43,7 @@ final class UserListCommand extends UsersTask {
     show(table, new Facts().add("users", users));
   }
 
-  private static String words(Secret secret) {
+  private static String describe(Secret secret) {
     return switch (secret.kind()) {
       case TOKEN -> "token";
       case PASSWORD -> "password";

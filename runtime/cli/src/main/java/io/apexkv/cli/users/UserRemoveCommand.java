@@ -14,13 +14,13 @@ import picocli.CommandLine.Parameters;
     sortOptions = false,
     exitCodeList = {
       ExitCodes.OK_TEXT,
-      UsersTask.NOT_CHANGED_TEXT,
-      UsersTask.LAGS_TEXT,
-      UsersTask.NO_ANSWER_TEXT,
-      UsersTask.REFUSED_TEXT
+      AuthSubcommand.NOT_CHANGED_TEXT,
+      AuthSubcommand.LAGS_TEXT,
+      AuthSubcommand.NO_ANSWER_TEXT,
+      AuthSubcommand.REFUSED_TEXT
     },
     footer = {"  ./apex user remove shop"})
-final class UserRemoveCommand extends UsersTask {
+final class UserRemoveCommand extends AuthSubcommand {
 
   @Parameters(index = "0", paramLabel = "NAME", description = "The user.")
   private String name = "";

@@ -24,17 +24,17 @@ import picocli.CommandLine.Parameters;
     sortOptions = false,
     exitCodeList = {
       ExitCodes.OK_TEXT,
-      UsersTask.NOT_CHANGED_TEXT,
-      UsersTask.LAGS_TEXT,
-      UsersTask.NO_ANSWER_TEXT,
-      UsersTask.REFUSED_TEXT
+      AuthSubcommand.NOT_CHANGED_TEXT,
+      AuthSubcommand.LAGS_TEXT,
+      AuthSubcommand.NO_ANSWER_TEXT,
+      AuthSubcommand.REFUSED_TEXT
     },
     footer = {
       "  ./apex user secret shop > new.token",
       "  ./apex user secret shop --keep-newest",
       "  ./apex user secret anna --password --keep-old"
     })
-final class UserSecretCommand extends UsersTask {
+final class UserSecretCommand extends AuthSubcommand {
 
   @Parameters(index = "0", paramLabel = "NAME", description = "The user.")
   private String name = "";
@@ -51,7 +51,7 @@ final class UserSecretCommand extends UsersTask {
 
   @Mixin private SecretOptions secrets;
 
-  private SecretOptions.@Nullable Made made;
+  private SecretOptions.@Nullable NewSecret newSecret;
 
   @Override
   void checkOptions() throws IOException {
@@ -60,13 +60,13 @@ final class UserSecretCommand extends UsersTask {
           "--keep-newest does not go with --password, --certificate or --keep-old.",
           "Add the new secret first.");
     }
-    made = keepsNewest ? null : secrets.make();
+    newSecret = keepsNewest ? null : secrets.create();
   }
 
   @Override
   void run(UserClient cluster) {
     Facts facts = new Facts().add("user", name);
-    SecretOptions.Made next = made;
+    SecretOptions.NewSecret next = newSecret;
     if (next == null) {
       change(
           cluster,

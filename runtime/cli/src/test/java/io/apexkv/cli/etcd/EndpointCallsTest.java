@@ -11,8 +11,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.etcd.EtcdEndpoint;
 import io.apexkv.etcd.service.EtcdCaller;
-import io.apexkv.etcd.service.EtcdReplies;
-import io.apexkv.etcd.service.NewerProtocol;
+import io.apexkv.etcd.service.OutboundStream;
+import io.apexkv.etcd.service.ProtocolExtensions;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.api.AuthEnableRequest;
@@ -130,7 +130,7 @@ class EndpointCallsTest {
         RawWatches parts =
             client.watch(
                 request.mergeUnknownFields(
-                    NewerProtocol.field(NewerProtocol.WANTS_FRAGMENTS, 1)))) {
+                    ProtocolExtensions.field(ProtocolExtensions.WANTS_FRAGMENTS, 1)))) {
       client.delete("parts/", false);
       assertEquals(8, whole.next().getEventsCount());
       List<WatchResponse> both = List.of(parts.next(), parts.next());
@@ -138,7 +138,7 @@ class EndpointCallsTest {
       assertEquals(
           List.of(1L, 0L),
           both.stream()
-              .map(part -> NewerProtocol.number(part, NewerProtocol.IS_FRAGMENT))
+              .map(part -> ProtocolExtensions.number(part, ProtocolExtensions.IS_FRAGMENT))
               .toList());
     }
   }
@@ -270,7 +270,7 @@ class EndpointCallsTest {
 
   private static void giveUpAtOnce(LockRequest request) {
     var nobody =
-        new EtcdReplies<LockResponse>() {
+        new OutboundStream<LockResponse>() {
           @Override
           public void askForRequest() {}
 

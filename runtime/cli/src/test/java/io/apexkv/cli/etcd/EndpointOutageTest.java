@@ -13,7 +13,7 @@ import io.apexkv.client.history.HistoryCallback;
 import io.apexkv.client.history.HistoryCalls;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.etcd.link.ClusterLink;
-import io.apexkv.etcd.service.NewerProtocol;
+import io.apexkv.etcd.service.ProtocolExtensions;
 import io.apexkv.server.node.RunningNode;
 import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
@@ -45,13 +45,13 @@ class EndpointOutageTest {
                 ClientInterceptors.intercept(
                     client.channel, MetadataUtils.newAttachHeadersInterceptor(header)))) {
       long revision = client.put("b", "");
-      assertEquals(1, client.call(NewerProtocol.HEALTH, StringValue.of("")).getValue());
+      assertEquals(1, client.call(ProtocolExtensions.HEALTH, StringValue.of("")).getValue());
       own.stopNode();
       assertEquals("UNAVAILABLE: etcdserver: no leader", strict.error());
       String unsure = "UNAVAILABLE: apexkv: the endpoint reaches no leader; see its log";
       assertEquals(unsure, patient.error());
       assertEquals(unsure, statusOf(() -> client.count("b")));
-      assertEquals(2, client.call(NewerProtocol.HEALTH, StringValue.of("")).getValue());
+      assertEquals(2, client.call(ProtocolExtensions.HEALTH, StringValue.of("")).getValue());
 
       own.startNode();
       eventually(() -> statusOf(() -> client.count("b")).equals("OK"));
@@ -69,12 +69,12 @@ class EndpointOutageTest {
       client.put("a", "");
       ApexRun.apex("backup", file, "--servers", own.address).ended(0);
       long lost = client.put("b", "");
-      long before = own.link.news().cluster();
+      long before = own.link.leaderStatus().cluster();
       ApexRun.apex("restore", file, "--cluster", "5eed2", "--id", "1", restored.toString())
           .ended(0);
       own.stopNode();
       own.startNode(restored);
-      eventually(() -> own.link.news().cluster() != before);
+      eventually(() -> own.link.leaderStatus().cluster() != before);
       eventually(() -> statusOf(() -> client.count("a")).equals("OK"));
       assertEquals(List.of(1L, 0L), List.of(client.count("a"), client.count("b")));
       assertTrue(

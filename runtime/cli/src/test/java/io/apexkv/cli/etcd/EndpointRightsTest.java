@@ -15,9 +15,9 @@ import io.apexkv.admin.NodeDialer;
 import io.apexkv.cli.tls.CertFolder;
 import io.apexkv.cli.users.UserClient;
 import io.apexkv.etcd.EtcdEndpoint;
-import io.apexkv.etcd.service.NewerProtocol;
+import io.apexkv.etcd.service.ProtocolExtensions;
 import io.apexkv.kernel.users.Grant;
-import io.apexkv.kernel.users.Right;
+import io.apexkv.kernel.users.Permission;
 import io.apexkv.kernel.users.RoleRow;
 import io.apexkv.kernel.users.UserTable;
 import io.apexkv.server.access.Secrets;
@@ -64,7 +64,7 @@ class EndpointRightsTest {
     // The node has no TLS, so the certificates that it publishes are the endpoint's.
     AdminClient node = new AdminClient(NodeDialer.PLAIN, own.address, Duration.ofMinutes(1));
     eventually(() -> !node.certificates().isEmpty());
-    admin = newUser("root", Grant.of(Right.ADMIN));
+    admin = newUser("root", Grant.of(Permission.ADMIN));
     change(users -> users.with(users.users().getFirst().withRoles(List.of())));
     try (RawEtcd stranger = connect(own.endpoint, certs, certs, "stranger")) {
       eventually(() -> statusOf(() -> stranger.count("a")).equals(DENIED));
@@ -79,7 +79,7 @@ class EndpointRightsTest {
 
   private static CertFolder authority(String name) throws IOException {
     CertFolder folder = new CertFolder(Files.createDirectory(directory.resolve(name)));
-    folder.makeNode(List.of("127.0.0.1"), 30);
+    folder.issueNode(List.of("127.0.0.1"), 30);
     return folder;
   }
 
@@ -108,12 +108,12 @@ class EndpointRightsTest {
     RawEtcd client = connect(own.endpoint, certs, certs, name);
     eventually(
         () ->
-            statusOf(() -> client.call(NewerProtocol.LEASES, Empty.getDefaultInstance()))
+            statusOf(() -> client.call(ProtocolExtensions.LEASES, Empty.getDefaultInstance()))
                 .equals("OK"));
     return client;
   }
 
-  private static Grant may(Right right, String prefix) {
+  private static Grant may(Permission right, String prefix) {
     return new Grant(right, own.link.keyspace(), prefix);
   }
 
@@ -123,7 +123,7 @@ class EndpointRightsTest {
     var tls = TlsChannelCredentials.newBuilder().trustManager(trusted.certificate("ca").toFile());
     if (!name.isEmpty()) {
       if (!signer.has(name)) {
-        signer.makeClient(name, 30);
+        signer.issueClient(name, 30);
       }
       tls.keyManager(signer.certificate(name).toFile(), signer.key(name).toFile());
     }
@@ -133,7 +133,8 @@ class EndpointRightsTest {
   /** The check of health needs no right. */
   private static boolean getsIn(RawEtcd client) {
     try (client) {
-      return statusOf(() -> client.call(NewerProtocol.HEALTH, StringValue.of(""))).equals("OK");
+      return statusOf(() -> client.call(ProtocolExtensions.HEALTH, StringValue.of("")))
+          .equals("OK");
     }
   }
 
@@ -165,7 +166,8 @@ class EndpointRightsTest {
 
   @Test
   void aUserReachesOnlyItsKeys() throws Exception {
-    try (RawEtcd shop = newUser("shop", may(Right.WRITE, "shop/"), may(Right.READ, "news/"))) {
+    try (RawEtcd shop =
+        newUser("shop", may(Permission.WRITE, "shop/"), may(Permission.READ, "news/"))) {
       long revision = shop.put("shop/a", "");
       assertEquals(0, shop.count("news/"));
       TxnRequest.Builder otherBranch = TxnRequest.newBuilder();
@@ -196,7 +198,7 @@ class EndpointRightsTest {
 
   @Test
   void aUserWithSomeKeysKnowsOnlyItsOwnLeases() throws Exception {
-    try (RawEtcd tenant = newUser("tenant", may(Right.WRITE, "tenant/"))) {
+    try (RawEtcd tenant = newUser("tenant", may(Permission.WRITE, "tenant/"))) {
       long foreign = admin.grant();
       long its = tenant.grant();
       assertEquals(
@@ -204,19 +206,20 @@ class EndpointRightsTest {
           statusOf(() -> tenant.revoke(foreign)));
       assertEquals(
           List.of(Member.newBuilder().setID(its).build()),
-          tenant.call(NewerProtocol.LEASES, Empty.getDefaultInstance()).getMembersList());
+          tenant.call(ProtocolExtensions.LEASES, Empty.getDefaultInstance()).getMembersList());
       tenant.revoke(its);
     }
   }
 
   @Test
   void aWatchNeedsItsRightAndEndsWithIt() throws Exception {
-    try (RawEtcd guest = newUser("guest", may(Right.READ, "hall/"), may(Right.READ, "yard/"));
+    try (RawEtcd guest =
+            newUser("guest", may(Permission.READ, "hall/"), may(Permission.READ, "yard/"));
         RawWatches its = guest.watch(watching("hall/"));
         RawWatches others = admin.watch(watching("hall/"))) {
       its.create(watching("hall"));
       assertEquals("etcdserver: permission denied", its.next().getCancelReason());
-      change(users -> users.with(new RoleRow("guest", List.of(may(Right.READ, "yard/")))));
+      change(users -> users.with(new RoleRow("guest", List.of(may(Permission.READ, "yard/")))));
       assertEquals(DENIED, its.error());
       assertEquals(admin.put("hall/a", ""), others.next().getEvents(0).getKv().getModRevision());
     }

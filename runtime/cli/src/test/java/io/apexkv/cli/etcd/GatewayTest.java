@@ -13,7 +13,7 @@ import io.apexkv.cli.users.UserClient;
 import io.apexkv.etcd.EtcdEndpoint;
 import io.apexkv.etcd.link.ClusterLink;
 import io.apexkv.kernel.users.Grant;
-import io.apexkv.kernel.users.Right;
+import io.apexkv.kernel.users.Permission;
 import io.apexkv.kernel.users.RoleRow;
 import io.apexkv.server.access.Secrets;
 import io.netty.handler.ssl.JdkSslContext;
@@ -211,21 +211,21 @@ class GatewayTest {
   @Test
   void aCertificateIsRequiredAndNamesTheUser() throws Exception {
     CertFolder certs = new CertFolder(directory.resolve("tls"));
-    certs.makeNode(List.of("127.0.0.1"), 30);
-    certs.makeClient("reader", 30);
+    certs.issueNode(List.of("127.0.0.1"), 30);
+    certs.issueClient("reader", 30);
     new UserClient(List.of(own.address))
         .change(
             users ->
                 users
                     .with(
                         new RoleRow(
-                            "reader", List.of(new Grant(Right.READ, own.link.keyspace(), ""))))
+                            "reader", List.of(new Grant(Permission.READ, own.link.keyspace(), ""))))
                     .with(
                         users
                             .newUser("reader")
                             .withRoles(List.of("reader"))
                             .withSecrets(List.of(Secrets.ofCertificate("reader")))));
-    RawEtcd.eventually(() -> own.link.news().users().userNamed("reader") != null);
+    RawEtcd.eventually(() -> own.link.leaderStatus().users().userNamed("reader") != null);
     try (EtcdEndpoint secure =
         own.anotherEndpoint(
             "--gateway-port=0",

@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Empty;
-import io.apexkv.etcd.service.NewerProtocol;
+import io.apexkv.etcd.service.ProtocolExtensions;
 import io.etcd.jetcd.api.CampaignRequest;
 import io.etcd.jetcd.api.CompactionRequest;
 import io.etcd.jetcd.api.DeleteRangeRequest;
@@ -144,9 +144,9 @@ class LikeEtcdTest {
   }
 
   /** Goes on as Kubernetes does, while keys change. */
-  private void pages(TwoStores both, RangeRequest request, int most) {
+  private void pages(TwoStores both, RangeRequest request, int max) {
     RangeResponse page = both.ask(KVGrpc.getRangeMethod(), request).orElse(null);
-    if (page != null && page.getMore() && most > 1) {
+    if (page != null && page.getMore() && max > 1) {
       both.ask(KVGrpc.getPutMethod(), draw.put());
       ByteString next = page.getKvsList().getLast().getKey().concat(bytes("\0"));
       long revision =
@@ -157,7 +157,7 @@ class LikeEtcdTest {
               .setKey(next)
               .setRevision(draw.oneIn(4) ? revision + 1 : revision)
               .build(),
-          most - 1);
+          max - 1);
     }
   }
 
@@ -174,7 +174,7 @@ class LikeEtcdTest {
           both.ask(
               LeaseGrpc.getLeaseTimeToLiveMethod(),
               LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(!draw.oneIn(4)).build());
-      case 3 -> both.ask(NewerProtocol.LEASES, Empty.getDefaultInstance());
+      case 3 -> both.ask(ProtocolExtensions.LEASES, Empty.getDefaultInstance());
       default -> both.ask(LeaseGrpc.getLeaseGrantMethod(), draw.grant());
     }
   }

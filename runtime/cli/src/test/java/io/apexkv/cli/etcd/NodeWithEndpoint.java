@@ -1,6 +1,6 @@
 package io.apexkv.cli.etcd;
 
-import io.apexkv.admin.NodeAccess;
+import io.apexkv.admin.NodeConnector;
 import io.apexkv.admin.NodeDialer;
 import io.apexkv.cli.tls.ClusterKeyFile;
 import io.apexkv.etcd.EtcdEndpoint;
@@ -35,7 +35,7 @@ final class NodeWithEndpoint implements AutoCloseable {
     settings =
         RunningNode.formatted(directory.resolve("data"), 1, members, 1).withKeys(keys).withTls(tls);
     node = RunningNode.start(settings);
-    NodeAccess.choose(_ -> NodeDialer.of(tls));
+    NodeConnector.configure(_ -> NodeDialer.of(tls));
     link = ClusterLink.await(List.of(address), "etcd");
     endpoint = anotherEndpoint(options);
   }
@@ -67,6 +67,6 @@ final class NodeWithEndpoint implements AutoCloseable {
     endpoint.close();
     link.close();
     node.close();
-    NodeAccess.choose(_ -> NodeDialer.PLAIN);
+    NodeConnector.configure(_ -> NodeDialer.PLAIN);
   }
 }

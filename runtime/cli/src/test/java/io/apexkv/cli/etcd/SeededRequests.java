@@ -3,7 +3,7 @@ package io.apexkv.cli.etcd;
 import static io.apexkv.cli.etcd.RawEtcd.bytes;
 
 import com.google.protobuf.ByteString;
-import io.apexkv.etcd.service.NewerProtocol;
+import io.apexkv.etcd.service.ProtocolExtensions;
 import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.api.DeleteRangeRequest;
 import io.etcd.jetcd.api.LeaseGrantRequest;
@@ -115,7 +115,7 @@ final class SeededRequests {
       watch.addFiltersValue(below(2));
     }
     if (oneIn(2)) {
-      watch.mergeUnknownFields(NewerProtocol.field(NewerProtocol.WATCH_ID, below(4)));
+      watch.mergeUnknownFields(ProtocolExtensions.field(ProtocolExtensions.WATCH_ID, below(4)));
     }
     return watch.setStartRevision(oneIn(3) ? 0 : Math.max(1, revision + 2 - below(50)));
   }
@@ -155,7 +155,8 @@ final class SeededRequests {
       case 2 -> compare.setModRevision(oneIn(3) ? 0 : someRevision());
       case 3 -> compare.setValue(value());
       default ->
-          compare.mergeUnknownFields(NewerProtocol.field(NewerProtocol.COMPARED_LEASE, lease()));
+          compare.mergeUnknownFields(
+              ProtocolExtensions.field(ProtocolExtensions.COMPARED_LEASE, lease()));
     };
   }
 

@@ -45,12 +45,12 @@ class JsonSourceTest {
           .toList();
 
   private static final class Received implements ImportSource.Receiver {
-    final List<PlainKey> keys = new ArrayList<>();
+    final List<PortableEntry> keys = new ArrayList<>();
     final List<KeyspaceSettings> keyspaces = new ArrayList<>();
     final List<String> said = new ArrayList<>();
 
     @Override
-    public void key(String place, PlainKey key) {
+    public void key(String place, PortableEntry key) {
       keys.add(key);
     }
 
@@ -60,8 +60,8 @@ class JsonSourceTest {
     }
 
     @Override
-    public void leftOut(LeftOut what) {
-      said.add(what.cause() + " " + what.place() + ": " + what.problem());
+    public void skipped(SkippedItem what) {
+      said.add(what.cause() + " " + what.location() + ": " + what.problem());
     }
 
     @Override
@@ -102,9 +102,9 @@ class JsonSourceTest {
   @Property(tries = 300)
   void anyBytesAndAnyTextComeBack(@ForAll byte[] key, @ForAll String text) throws IOException {
     byte[] value = (text + "\u001b\u009b\u2028").getBytes(UTF_8);
-    String line = ExportFormat.key(new PlainKey("default", key, value, null));
+    String line = ExportFormat.key(new PortableEntry("default", key, value, null));
     assertTrue(line.matches("[^\\p{Cc}\\p{Zl}\\p{Zp}]*"), line);
-    PlainKey back = read(line).keys.getFirst();
+    PortableEntry back = read(line).keys.getFirst();
     assertArrayEquals(key, back.key());
     assertArrayEquals(value, back.value());
   }
@@ -152,7 +152,7 @@ class JsonSourceTest {
             Map.entry("{'key':'x','value':'y','expiry':'2001-01-01T00:00:00Z'}", "has expired"),
             Map.entry("{'key':'x','value':'y','ttl':60}", "unknown field 'ttl'"),
             Map.entry("{'apexkv':'keyspace','name':'c'}", "\"copies\" must be"),
-            Map.entry("{'key':'" + "x".repeat(JsonSplitter.MOST_CHARS) + "'}", "longer than"));
+            Map.entry("{'key':'" + "x".repeat(JsonSplitter.MAX_CHARS) + "'}", "longer than"));
     for (Map.Entry<String, String> problem : problems.entrySet()) {
       Received read = read(A + "\r\n\r\n" + problem.getKey().replace('\'', '"') + "\r\n" + B);
       assertEquals(BOTH, read.texts());
@@ -301,7 +301,7 @@ class JsonSourceTest {
 
   private static Received read(byte[] bytes, ImportFormat format) throws IOException {
     Received received = new Received();
-    SavedText text = SavedText.of(new ByteArrayInputStream(bytes), "the file", bytes.length);
+    JsonInput text = JsonInput.of(new ByteArrayInputStream(bytes), "the file", bytes.length);
     try (JsonSource source = new JsonSource(text, "default", Set.of("version"), format)) {
       source.read(received);
     }

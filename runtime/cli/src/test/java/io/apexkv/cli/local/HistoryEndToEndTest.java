@@ -120,7 +120,7 @@ class HistoryEndToEndTest extends LocalClusterFixture {
   }
 
   private ApexRun asAda(String cluster, String line) {
-    String authority = files(cluster).certificates().certificate(CertFolder.AUTHORITY).toString();
+    String authority = files(cluster).certificates().certificate(CertFolder.CA).toString();
     String token = directory.resolve("token").toString();
     return on(
         cluster,

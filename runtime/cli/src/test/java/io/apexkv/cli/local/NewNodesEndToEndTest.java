@@ -17,7 +17,7 @@ import io.apexkv.console.command.ExitCodes;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.server.node.JoinFiles;
-import io.apexkv.server.node.LeftNote;
+import io.apexkv.server.node.RemovalMarker;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -66,7 +66,7 @@ class NewNodesEndToEndTest extends LocalClusterFixture {
 
     cluster.change(new MapChange.Leave(1));
     cluster.await("remove the founder", map -> map.isGone(1));
-    cluster.await("see the founder end", _ -> LeftNote.isIn(files().data(1)));
+    cluster.await("see the founder end", _ -> RemovalMarker.isIn(files().data(1)));
     done("down");
     ApexRun.apex("verify", files().data(2).toString()).ended(0);
     String up = done("up");

@@ -20,7 +20,7 @@ class AuditFileTest {
   private static final RemoteCaller APP =
       new RemoteCaller(InetAddress.getLoopbackAddress(), "CN=app");
   private static final AuditEvent SCRUB =
-      new AuditEvent(AuditEvent.Kind.ADMIN, APP, AuditEvent.Door.CLIENT, "SCRUB", "ok");
+      new AuditEvent(AuditEvent.Kind.ADMIN, APP, AuditEvent.EntryPoint.CLIENT, "SCRUB", "ok");
 
   @TempDir private Path folder;
 
@@ -48,7 +48,7 @@ class AuditFileTest {
             1 << 20,
             audit -> {
               for (int i = 0; i < 2; i++) {
-                audit.login(APP, AuditEvent.Door.CLIENT);
+                audit.login(APP, AuditEvent.EntryPoint.CLIENT);
                 audit.add(SCRUB);
               }
             }));
@@ -62,13 +62,13 @@ class AuditFileTest {
             1 << 20,
             audit -> {
               for (int i = 0; i < flood; i++) {
-                audit.refusal(APP, AuditEvent.Door.HTTP, "reason " + i);
+                audit.refusal(APP, AuditEvent.EntryPoint.HTTP, "reason " + i);
               }
               audit.add(SCRUB);
             });
-    assertTrue(lines.get(AuditLines.MOST_REFUSALS).contains("SCRUB"));
+    assertTrue(lines.get(AuditLogFormatter.MAX_REFUSALS).contains("SCRUB"));
     assertEquals(
-        "{'node':7,'event':'dropped','count':" + (flood - AuditLines.MOST_REFUSALS) + "}",
+        "{'node':7,'event':'dropped','count':" + (flood - AuditLogFormatter.MAX_REFUSALS) + "}",
         lines.getLast());
   }
 
@@ -78,7 +78,8 @@ class AuditFileTest {
         written(
             1 << 20,
             audit ->
-                audit.refusal(APP, AuditEvent.Door.HTTP, "\n\033[2J\u009b" + "x".repeat(9000)));
+                audit.refusal(
+                    APP, AuditEvent.EntryPoint.HTTP, "\n\033[2J\u009b" + "x".repeat(9000)));
     assertEquals(1, lines.size());
     assertTrue(lines.getFirst().matches("[ -~]{500,700}"), lines.getFirst());
   }

@@ -54,15 +54,15 @@ class AddressesTest {
     start(1, founders, "1");
     start(2, founders, "2");
     NodeSettings before = start(3, founders, "3");
-    await(new OwnAddress(before, false)::isSettled);
+    await(new AddressAnnouncer(before, false)::tryAnnounce);
     assertFalse(third(first).hasMoved());
     long risen = report(old).version();
     await(() -> keptMap(directory.resolve("3")) >= risen); // else it would forget the level
 
     opened.closeNewest();
     List<Member> itsView = List.of(founders.get(0), founders.get(1), new Member(3, moved));
-    OwnAddress announcer = new OwnAddress(start(3, itsView, "3"), false);
-    await(announcer::isSettled);
+    AddressAnnouncer announcer = new AddressAnnouncer(start(3, itsView, "3"), false);
+    await(announcer::tryAnnounce);
     await(() -> third(first).address().equals(moved));
     await(() -> report(moved).connected().containsAll(List.of(1, 2))); // it dials nobody
     assertEquals(moved, Files.readAllLines(directory.resolve("3/address")).getFirst());
@@ -97,7 +97,7 @@ class AddressesTest {
     await(() -> report(first).map().incarnation() != 0);
 
     List<Member> itsView = List.of(founders.get(0), founders.get(1), new Member(3, moved));
-    await(new OwnAddress(start(3, itsView, "3"), false)::isSettled);
+    await(new AddressAnnouncer(start(3, itsView, "3"), false)::tryAnnounce);
     await(() -> report(moved).map().incarnation() != 0);
     await(() -> third(first).address().equals(moved));
   }

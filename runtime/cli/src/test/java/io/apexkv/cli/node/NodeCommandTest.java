@@ -184,10 +184,10 @@ class NodeCommandTest {
   @Test
   void theLineToStartAJoinedServerNamesAKeyUnlessTheClusterHasNone() {
     for (String info : new String[] {"apexkv_cluster_key:yes", "that of a release"}) {
-      String line = StartLines.of(Path.of("data"), info).getFirst();
+      String line = StartInstructions.of(Path.of("data"), info).getFirst();
       assertTrue(line.endsWith("node --data-dir data --cluster-key KEY_FILE"), line);
     }
-    String line = StartLines.of(Path.of("data"), "apexkv_cluster_key:no").getLast();
+    String line = StartInstructions.of(Path.of("data"), "apexkv_cluster_key:no").getLast();
     assertTrue(line.endsWith("node --data-dir data"), line);
   }
 }

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apexkv.cli.ApexRun;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.kernel.FileId;
-import io.apexkv.server.disk.CheckedText;
+import io.apexkv.server.disk.ChecksummedTextFile;
 import io.apexkv.server.disk.FileNames;
 import io.apexkv.server.offline.UsedDirectory;
 import java.io.IOException;
@@ -106,8 +106,8 @@ class OfflineCommandsTest {
   void verifyNamesDamageOfTheSmallFiles() throws Exception {
     Path copy = temporary.resolve("small");
     UsedDirectory.copy(data, copy);
-    CheckedText.write(copy.resolve("address"), "host:7001\n");
-    CheckedText.write(copy.resolve("servers.copy"), "host:7001:1\n");
+    ChecksummedTextFile.write(copy.resolve("address"), "host:7001\n");
+    ChecksummedTextFile.write(copy.resolve("servers.copy"), "host:7001:1\n");
     Files.writeString(copy.resolve("servers"), "host:7001:1\n");
     for (String name : List.of("address", "servers", "servers.copy")) {
       flip(copy.resolve(name), 3);

@@ -13,7 +13,7 @@ import io.apexkv.client.core.Outcome;
 import io.apexkv.client.core.Stamped;
 import io.apexkv.client.core.WatchRequest;
 import io.apexkv.console.text.ByteWriter;
-import io.apexkv.console.text.ControlFilter;
+import io.apexkv.console.text.ControlCharacterFilter;
 import io.apexkv.console.text.Screen;
 import io.apexkv.console.text.ValueText;
 import io.apexkv.kernel.base.Nullable;
@@ -166,7 +166,7 @@ class InterpreterTest {
   @Test
   void aPipeGetsTheTextOfAValueUnchanged() throws Exception {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    ByteWriter filtered = new ByteWriter(bytes, new ControlFilter(false));
+    ByteWriter filtered = new ByteWriter(bytes, new ControlCharacterFilter(false));
     Screen pipe = new Screen(filtered, filtered, false, false);
     outcomes.add(new Outcome.Value("a\r\n\033".getBytes(StandardCharsets.UTF_8)));
     new Interpreter(target(), pipe, Form.WORDS).run(Statement.parse("GET a"));

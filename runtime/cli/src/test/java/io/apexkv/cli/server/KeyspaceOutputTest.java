@@ -116,17 +116,17 @@ class KeyspaceOutputTest {
 
   @Test
   void aKeyIsExplainedByItsCopies() {
-    assertEquals(List.of(), new KeyspaceStory(state(false)).troubles());
+    assertEquals(List.of(), new KeyspaceExplanation(state(false)).problems());
     reports.remove(2);
     reports.remove(3);
-    KeyspaceStory story = new KeyspaceStory(state(false));
+    KeyspaceExplanation story = new KeyspaceExplanation(state(false));
     assertEquals(
         List.of(
             "Its copies are on servers 1, 2 and 3.",
             "No copy answers on servers 2 and 3.",
             "A read needs 2 and a write 2, so the key has no quorum."),
         story.sentences(5));
-    assertTrue(story.troubles().getFirst().endsWith("64 of its 64 partitions have no quorum."));
+    assertTrue(story.problems().getFirst().endsWith("64 of its 64 partitions have no quorum."));
   }
 
   @Test

@@ -42,7 +42,7 @@ class StatusReportTest {
   private static StatusReport report(ClusterView view, CertificateSurvey certificates) {
     List<Integer> lagging = StatusReport.watch(view, same -> same, Duration.ofMillis(1)).lagging();
     return new StatusReport(
-        view, view.surveyKeyspaces(), RepairSurvey.NONE, lagging, certificates, HistorySurvey.NONE);
+        view, view.surveyKeyspaces(), RepairStatus.NONE, lagging, certificates, HistorySurvey.NONE);
   }
 
   private static List<String> remarks(StatusReport report) {

@@ -19,8 +19,8 @@ public record Keys(CertFolder folder, ClusterKeys cluster) {
 
   public static Keys make(Path directory) throws IOException {
     CertFolder folder = new CertFolder(directory);
-    folder.makeNode(List.of("127.0.0.1"), 30);
-    folder.makeClient(CertFolder.CLIENT, 30);
+    folder.issueNode(List.of("127.0.0.1"), 30);
+    folder.issueClient(CertFolder.CLIENT, 30);
     return new Keys(folder, ClusterKeys.parse(ClusterKeys.generate()));
   }
 
@@ -33,7 +33,7 @@ public record Keys(CertFolder folder, ClusterKeys cluster) {
     List<String> all = new ArrayList<>(List.of(more));
     all.add("--tls-cert=" + folder.certificate(CertFolder.NODE));
     all.add("--tls-key=" + folder.key(CertFolder.NODE));
-    all.add("--tls-client-ca=" + folder.certificate(CertFolder.AUTHORITY));
+    all.add("--tls-client-ca=" + folder.certificate(CertFolder.CA));
     return all;
   }
 
@@ -49,7 +49,7 @@ public record Keys(CertFolder folder, ClusterKeys cluster) {
 
   /** Trusts this folder's authority. */
   SSLContext showing(@Nullable TlsIdentity identity) {
-    return TlsContexts.ofClient(identity(CertFolder.AUTHORITY).chain(), identity);
+    return TlsContexts.ofClient(identity(CertFolder.CA).chain(), identity);
   }
 
   public SSLContext ofClient() {
@@ -57,6 +57,6 @@ public record Keys(CertFolder folder, ClusterKeys cluster) {
   }
 
   TlsIdentity clientUntil(Instant expiry) {
-    return Certificates.ofClient(identity(CertFolder.AUTHORITY), "brief", expiry);
+    return Certificates.ofClient(identity(CertFolder.CA), "brief", expiry);
   }
 }

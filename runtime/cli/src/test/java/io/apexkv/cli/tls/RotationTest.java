@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static picocli.CommandLine.populateCommand;
 
-import io.apexkv.admin.NodeAccess;
+import io.apexkv.admin.NodeConnector;
 import io.apexkv.admin.NodeDialer;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.ApexClientBuilder;
@@ -17,7 +17,7 @@ import io.apexkv.client.HistoryWatch;
 import io.apexkv.client.Watch;
 import io.apexkv.client.history.KeyInterval;
 import io.apexkv.kernel.Member;
-import io.apexkv.server.access.LoginRefusal;
+import io.apexkv.server.access.LoginFailure;
 import io.apexkv.server.access.Secrets;
 import io.apexkv.server.node.NodeSettings;
 import io.apexkv.server.node.RunningNode;
@@ -65,7 +65,7 @@ class RotationTest {
 
   @AfterEach
   void stop() throws Exception {
-    NodeAccess.choose(_ -> NodeDialer.PLAIN);
+    NodeConnector.configure(_ -> NodeDialer.PLAIN);
     node.close();
   }
 
@@ -88,7 +88,7 @@ class RotationTest {
     // Half of a rotation changes nothing, and neither does an expired certificate.
     Files.writeString(key, Files.readString(files.key("node")));
     open(command.client(address)).close();
-    files.makeClient("client", -1);
+    files.issueClient("client", -1);
     open(command.client(address)).close();
     Files.delete(ca);
     open(command.client(address)).close();
@@ -153,14 +153,14 @@ class RotationTest {
   }
 
   private void startWithNewKeys() throws Exception {
-    Keys.make(files.folder()).folder().makeClusterKey();
+    Keys.make(files.folder()).folder().createClusterKey();
     Keys keys = new Keys(files, ClusterKeyFile.read(files.clusterKey()));
     node = RunningNode.start(settings.withKeys(keys.cluster()).withTls(keys.ofNode()));
     open(NodeDialer.of(keys.ofClient()).client(address)).close();
   }
 
   private static NodeDialer dialer(String... options) {
-    return populateCommand(new AccessOptions(), options).dialer(Map.of()).orElseThrow();
+    return populateCommand(new ClientTlsOptions(), options).dialer(Map.of()).orElseThrow();
   }
 
   private static ApexClient open(ApexClientBuilder builder) {
@@ -176,7 +176,7 @@ class RotationTest {
 
   private static void assertRefused(Executable call) {
     String message = assertThrows(FailedException.class, call).getMessage();
-    assertEquals("REFUSED: " + LoginRefusal.WRONG.sentence(), message);
+    assertEquals("REFUSED: " + LoginFailure.WRONG.message(), message);
   }
 
   private String admin(String command) {

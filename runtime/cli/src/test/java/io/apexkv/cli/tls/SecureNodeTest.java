@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.admin.AdminClient;
-import io.apexkv.admin.NodeAccess;
+import io.apexkv.admin.NodeConnector;
 import io.apexkv.admin.NodeDialer;
 import io.apexkv.client.core.Address;
 import io.apexkv.http.HttpFront;
@@ -59,7 +59,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class SecureNodeTest {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final String PING = "*1\r\n$4\r\nPING\r\n";
 
   private static final Queue<AuditEvent> AUDITED = new ConcurrentLinkedQueue<>();
@@ -90,14 +90,14 @@ class SecureNodeTest {
             new HttpSettings(new HttpPort(HttpPort.Rule.FIXED, 0), List.of(), false),
             new ServedNode(
                 settings, RunningNode.CLUSTER, node.node.meters(), node.node.logins(), List::of));
-    try (var client = NodeDialer.of(keys.ofClient()).client(address).timeout(PATIENCE).build()) {
+    try (var client = NodeDialer.of(keys.ofClient()).client(address).timeout(TIMEOUT).build()) {
       client.put("secret", "marked");
     }
   }
 
   @AfterAll
   static void stop() throws Exception {
-    NodeAccess.choose(_ -> NodeDialer.PLAIN); // commands in this process have chosen TLS
+    NodeConnector.configure(_ -> NodeDialer.PLAIN); // commands in this process have chosen TLS
     http.close();
     node.close();
   }
@@ -112,11 +112,11 @@ class SecureNodeTest {
   }
 
   private static String exchange(NodeDialer dialer, String request) throws IOException {
-    return exchange(dialer.socket(address, PATIENCE), request);
+    return exchange(dialer.socket(address, TIMEOUT), request);
   }
 
   private static String get(NodeDialer dialer, String path) throws IOException {
-    Socket socket = dialer.socket("127.0.0.1:" + http.port(), PATIENCE);
+    Socket socket = dialer.socket("127.0.0.1:" + http.port(), TIMEOUT);
     return exchange(socket, "GET " + path + " HTTP/1.0\r\n\r\n");
   }
 
@@ -138,7 +138,7 @@ class SecureNodeTest {
     for (NodeDialer refused : List.of(NodeDialer.PLAIN, NodeDialer.of(keys.showing(null)))) {
       assertHas("this node requires", exchange(refused, "GET secret\r\n"));
       assertHas("this node requires", exchange(refused, PING));
-      try (var binary = refused.connection(address, PATIENCE)) {
+      try (var binary = refused.connection(address, TIMEOUT)) {
         assertHas("REFUSED", assertThrows(IOException.class, binary::describe).toString());
       }
       for (String path :
@@ -221,7 +221,7 @@ class SecureNodeTest {
           }
         };
     plain.setTcpNoDelay(true);
-    plain.setSoTimeout((int) PATIENCE.toMillis());
+    plain.setSoTimeout((int) TIMEOUT.toMillis());
     return (SSLSocket) context.getSocketFactory().createSocket(plain, "127.0.0.1", port, true);
   }
 
@@ -268,13 +268,13 @@ class SecureNodeTest {
     List<Socket> stalled = new ArrayList<>();
     try {
       for (int i = 0; i < 600; i++) { // more than may be under way
-        Socket socket = NodeDialer.PLAIN.socket(address, PATIENCE);
+        Socket socket = NodeDialer.PLAIN.socket(address, TIMEOUT);
         stalled.add(socket);
         socket.getOutputStream().write(hello, 0, i < 20 ? hello.length : 9);
       }
-      stalled.add(NodeDialer.PLAIN.socket(address, PATIENCE));
-      stalled.add(NodeDialer.of(keys.showing(null)).socket(address, PATIENCE));
-      Socket idle = NodeDialer.of(keys.ofClient()).socket(address, PATIENCE);
+      stalled.add(NodeDialer.PLAIN.socket(address, TIMEOUT));
+      stalled.add(NodeDialer.of(keys.showing(null)).socket(address, TIMEOUT));
+      Socket idle = NodeDialer.of(keys.ofClient()).socket(address, TIMEOUT);
       assertServes();
       for (Socket socket : stalled) {
         socket.getInputStream().readAllBytes(); // it throws if the node does not close it
@@ -299,7 +299,7 @@ class SecureNodeTest {
           new InetSocketAddress(InetAddress.getLoopbackAddress(), Address.parse(address).port()));
       other.getOutputStream().write(hello, 0, 9);
       for (int i = 0; i < 600; i++) { // more than may be under way
-        sockets.add(NodeDialer.PLAIN.socket(address, PATIENCE));
+        sockets.add(NodeDialer.PLAIN.socket(address, TIMEOUT));
         sockets.getLast().getOutputStream().write(hello, 0, 9);
       }
       assertServes();
@@ -333,7 +333,7 @@ class SecureNodeTest {
                 one ->
                     String.join(
                         "|",
-                        one.kind() + " " + one.door(),
+                        one.kind() + " " + one.entryPoint(),
                         one.caller().name(),
                         one.what(),
                         one.outcome()))
@@ -391,7 +391,7 @@ class SecureNodeTest {
 
   @Test
   void theNodeListsItsOwnCertificatesAndThoseOfItsClients() {
-    var listed = new AdminClient(NodeDialer.of(keys.ofClient()), address, PATIENCE).certificates();
+    var listed = new AdminClient(NodeDialer.of(keys.ofClient()), address, TIMEOUT).certificates();
     assertEquals(
         List.of("client", "server", "server_ca"),
         listed.stream().map(each -> each.kind().label()).distinct().sorted().toList());

@@ -134,7 +134,7 @@ class TlsFilesTest {
     Instant first = tls.expiry().orElseThrow();
     var files = new NodeFiles(certificate, key, keys.folder().certificate("ca"));
     CertificateWatch watch = new CertificateWatch(files, tls);
-    Runnable looks = () -> List.of(1, 2).forEach(_ -> watch.look(Instant.now()));
+    Runnable looks = () -> List.of(1, 2).forEach(_ -> watch.poll(Instant.now()));
 
     Files.writeString(key, Files.readString(keys.folder().key("client")));
     looks.run();
@@ -145,9 +145,9 @@ class TlsFilesTest {
     looks.run();
     assertEquals(first, tls.expiry().orElseThrow());
 
-    Instant renewed = keys.folder().makeNode(List.of("127.0.0.1"), 90);
+    Instant renewed = keys.folder().issueNode(List.of("127.0.0.1"), 90);
     Instant beforeItIsValid = Instant.now().minus(Duration.ofDays(7));
-    List.of(1, 2).forEach(_ -> watch.look(beforeItIsValid));
+    List.of(1, 2).forEach(_ -> watch.poll(beforeItIsValid));
     assertEquals(first, tls.expiry().orElseThrow());
     looks.run();
     assertNotEquals(first, renewed);

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apexkv.admin.NodeAccess;
+import io.apexkv.admin.NodeConnector;
 import io.apexkv.admin.NodeDialer;
 import io.apexkv.cli.ApexRun;
 import io.apexkv.client.ApexClient;
@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 class TlsRolloutTest {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @TempDir Path temporary;
   private List<Member> members = List.of();
@@ -49,7 +49,7 @@ class TlsRolloutTest {
 
   @AfterEach
   void stop() throws Exception {
-    NodeAccess.choose(_ -> NodeDialer.PLAIN); // a command in this process has chosen a token
+    NodeConnector.configure(_ -> NodeDialer.PLAIN); // a command in this process has chosen a token
 
     for (RunningNode node : nodes.values()) {
       node.close();
@@ -84,7 +84,7 @@ class TlsRolloutTest {
         () -> {
           run("user revoke default admin --token-file " + admin);
           restartInTurn(oldKey + newKey, keys.arguments());
-          keys.folder().makeNode(List.of("127.0.0.1"), 60);
+          keys.folder().issueNode(List.of("127.0.0.1"), 60);
           var renewed = new NodeCertificate(keys.identity("node"), keys.identity("ca").chain());
           rules.values().forEach(tls -> assertTrue(tls.renew(renewed)));
           restartInTurn(newKey + oldKey, keys.arguments());
@@ -135,7 +135,7 @@ class TlsRolloutTest {
 
   private boolean isConnected(Member member) {
     NodeDialer dialer = NodeDialer.of(Objects.requireNonNull(rules.get(member.node())));
-    try (var node = dialer.connection(member.address(), PATIENCE)) {
+    try (var node = dialer.connection(member.address(), TIMEOUT)) {
       return node.map().connected().stream().filter(id -> id != member.node()).count() == 2;
     } catch (IOException notYet) {
       return false;
@@ -143,14 +143,14 @@ class TlsRolloutTest {
   }
 
   private static ClusterDescription describe(NodeDialer dialer, Member member) throws IOException {
-    try (var node = dialer.connection(member.address(), PATIENCE)) {
+    try (var node = dialer.connection(member.address(), TIMEOUT)) {
       return node.describe();
     }
   }
 
   private ApexClient client(NodeDialer dialer) {
     String seeds = members.stream().map(Member::address).collect(Collectors.joining(","));
-    return dialer.client(seeds).timeout(PATIENCE).build();
+    return dialer.client(seeds).timeout(TIMEOUT).build();
   }
 
   /** Each write replaces the one before it, so a lost one shows. */

@@ -58,8 +58,8 @@ record Ask(int port, int httpPort, String token) {
       socket
           .getOutputStream()
           .write((request + " HTTP/1.0\r\n" + login + body).getBytes(ISO_8859_1));
-      int most = request.contains("watch") ? "HTTP/1.1 200 ".length() : Integer.MAX_VALUE;
-      return new String(socket.getInputStream().readNBytes(most), ISO_8859_1);
+      int max = request.contains("watch") ? "HTTP/1.1 200 ".length() : Integer.MAX_VALUE;
+      return new String(socket.getInputStream().readNBytes(max), ISO_8859_1);
     }
   }
 

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apexkv.admin.NodeAccess;
+import io.apexkv.admin.NodeConnector;
 import io.apexkv.admin.NodeDialer;
 import io.apexkv.cli.tls.Keys;
 import io.apexkv.client.ApexClient;
@@ -114,7 +114,7 @@ class RightsTableTest {
 
   @AfterAll
   static void stop() throws Exception {
-    NodeAccess.choose(_ -> NodeDialer.PLAIN);
+    NodeConnector.configure(_ -> NodeDialer.PLAIN);
     http.close();
     node.close();
   }
@@ -250,7 +250,7 @@ class RightsTableTest {
 
   @Test
   void aPasswordWorksInEachProtocolAndItsCacheEndsWithIt() throws Exception {
-    NodeAccess.choose(_ -> NodeDialer.PLAIN.as("", as("admin").token()));
+    NodeConnector.configure(_ -> NodeDialer.PLAIN.as("", as("admin").token()));
     UserClient users = new UserClient(List.of(address));
     for (String password : List.of("old:ä", "new")) {
       Secret secret = Secrets.ofPassword(password, 1000);

@@ -55,11 +55,11 @@ class TlsPulseTest {
         tls.write(out, gathered);
       }
 
-      PulseLine line = new PulseLine(channel, tls, 30);
+      HeartbeatChannel line = new HeartbeatChannel(channel, tls, 30);
       line.notice(beat, 0, beat.capacity(), 1000);
       out.append(beat, 0, beat.capacity());
       tls.write(out, gathered);
-      line.give();
+      line.unlock();
       line.beat(1045, 1020, true);
       out.append(beat, 0, beat.capacity());
       tls.write(out, gathered);

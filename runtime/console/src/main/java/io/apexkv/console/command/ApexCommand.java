@@ -6,8 +6,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
 /**
- * What every command has: {@code --help}, {@code --version}, and the headings of its help. A call
- * returns the exit code.
+ * The base class of all commands: {@code --help}, {@code --version}, and the help headings. {@code
+ * call()} returns the exit code.
  */
 @Command(
     mixinStandardHelpOptions = true,
@@ -16,12 +16,12 @@ import picocli.CommandLine.Spec;
     footerHeading = ApexCommand.EXAMPLES)
 public abstract class ApexCommand implements Callable<Integer> {
 
-  /** Before the list of exit codes. */
+  /** The help heading for exit codes. */
   public static final String EXIT_CODES = "%nExit codes:%n";
 
-  /** Before examples. */
+  /** The help heading for examples. */
   public static final String EXAMPLES = "%nExamples:%n";
 
-  /** The command as picocli has it, with its arguments and its output. */
+  /** picocli's model of the command, with its arguments and output streams. */
   @Spec protected CommandSpec spec;
 }

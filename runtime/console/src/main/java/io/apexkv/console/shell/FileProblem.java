@@ -9,7 +9,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.util.Objects;
 
-/** Why a file can't be used, in words. Java often says it only by the class of an exception. */
+/** Describes an I/O error in words. Java often gives the cause only as the exception's class. */
 public final class FileProblem {
 
   private FileProblem() {}

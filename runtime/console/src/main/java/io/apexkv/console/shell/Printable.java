@@ -2,7 +2,7 @@ package io.apexkv.console.shell;
 
 import java.util.HexFormat;
 
-/** Users' text in a form that can neither steer a terminal nor pose as another line. */
+/** Escapes user-supplied text, so that it can't inject terminal control codes or fake lines. */
 public final class Printable {
 
   private static final int DELETE = 0x7F;
@@ -25,7 +25,7 @@ public final class Printable {
     return shown.toString();
   }
 
-  /** Whether a character steers a terminal, ends a line, or turns the direction of what follows. */
+  /** Whether a character is a control code, a line separator or a bidirectional text control. */
   public static boolean isControl(int c) {
     return Character.isISOControl(c)
         || (c >= 0x2028 && c <= 0x202E)

@@ -20,11 +20,11 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
 
 /**
- * Text as people save it: in UTF-8, UTF-16 or UTF-32, with or without a byte order mark, with or
- * without gzip. The first bytes decide, not the name.
+ * Reads text in UTF-8, UTF-16 or UTF-32, with an optional byte order mark and optional gzip. The
+ * format is detected from the first bytes, not the file name.
  *
  * <p>No other encoding is guessed. An invalid byte becomes a lone surrogate, which no valid text
- * has; in UTF-8 it is {@link ByteText}. So each format decides where such a byte matters.
+ * has; in UTF-8 it is {@link ByteText}. So each parser decides where an invalid byte matters.
  */
 public final class TextInput {
 
@@ -35,16 +35,16 @@ public final class TextInput {
   public static final char REPLACEMENT = '\uFFFD';
 
   private static final int BUFFER_BYTES = 64 << 10;
-  private static final int LEAST_HEAD_BYTES = 4;
+  private static final int MIN_HEAD_BYTES = 4;
   private static final int HEAD_BYTES = 1024;
   private static final int TAR_MAGIC_AT = 257;
 
-  /** Files that were joined have one in front of each part. */
+  /** Concatenated files have a byte order mark before each part. */
   private static final Pattern BYTE_ORDER_MARKS = Pattern.compile("(?m)^\uFEFF+");
 
   private static final Pattern INVALID = Pattern.compile("\\p{Cs}");
 
-  /** The input is of another kind. */
+  /** Thrown if the input is not usable text. */
   public static final class NotText extends IOException {
 
     private final String kind;
@@ -56,12 +56,12 @@ public final class TextInput {
       this.remedy = remedy;
     }
 
-    /** Words that can follow "is". */
+    /** What the input is, as a phrase that can follow "is". */
     public String kind() {
       return kind;
     }
 
-    /** A sentence. */
+    /** What the user should do, as a sentence. */
     public String remedy() {
       return remedy;
     }
@@ -91,28 +91,28 @@ public final class TextInput {
   }
 
   /**
-   * The whole text of a small file or pipe, without byte order marks.
+   * Reads all text of a small file or pipe, without byte order marks.
    *
-   * @param mostChars a wrong file may be endless
-   * @throws NotText if it is another kind of file, or is longer
+   * @param maxChars the length limit, because a wrong file may be endless
+   * @throws NotText if the file is not text, or exceeds the limit
    */
-  public static String read(Path file, int mostChars) throws IOException {
+  public static String read(Path file, int maxChars) throws IOException {
     if (Files.isDirectory(file)) {
       throw new NotText("a directory", "Give a file.");
     }
     try (InputStream in = Files.newInputStream(file)) {
-      return read(in, mostChars);
+      return read(in, maxChars);
     }
   }
 
-  /** The same for a stream, which it closes. */
-  public static String read(InputStream in, int mostChars) throws IOException {
+  /** Like {@link #read(Path, int)} for a stream, which it closes. */
+  public static String read(InputStream in, int maxChars) throws IOException {
     StringBuilder text = new StringBuilder();
     char[] piece = new char[HEAD_BYTES];
     try (Reader reader = reader(in)) {
       for (int count = reader.read(piece); count >= 0; count = reader.read(piece)) {
-        if (text.append(piece, 0, count).length() > mostChars) {
-          throw new NotText("longer than " + mostChars + " characters", "Check its name.");
+        if (text.append(piece, 0, count).length() > maxChars) {
+          throw new NotText("longer than " + maxChars + " characters", "Check its name.");
         }
       }
     } catch (EOFException | ZipException broken) {
@@ -121,12 +121,12 @@ public final class TextInput {
     return withoutMarks(text.toString());
   }
 
-  /** Without the byte order marks in front of its lines. */
+  /** Removes the byte order marks at the start of lines. */
   public static String withoutMarks(String text) {
     return text.indexOf('\uFEFF') < 0 ? text : BYTE_ORDER_MARKS.matcher(text).replaceAll("");
   }
 
-  /** Whether all its bytes were valid in their encoding. */
+  /** Whether the text was decoded without invalid bytes. */
   public static boolean isValid(String text) {
     return text.codePoints().noneMatch(c -> Character.getType(c) == Character.SURROGATE);
   }
@@ -136,19 +136,19 @@ public final class TextInput {
     return INVALID.matcher(text).replaceAll(String.valueOf(REPLACEMENT));
   }
 
-  /** The first bytes that are there already, one in each char. They stay in the stream. */
+  /** Peeks at the first available bytes, and returns one char per byte. */
   private static String head(InputStream stream) throws IOException {
     byte[] head = new byte[HEAD_BYTES];
     int length = 0;
     stream.mark(HEAD_BYTES);
-    for (int count = 0; count >= 0 && length < LEAST_HEAD_BYTES; length += Math.max(0, count)) {
+    for (int count = 0; count >= 0 && length < MIN_HEAD_BYTES; length += Math.max(0, count)) {
       count = stream.read(head, length, HEAD_BYTES - length);
     }
     stream.reset();
     return new String(head, 0, length, ISO_8859_1);
   }
 
-  /** By the byte order mark, or else by the zeros of the first character, which is ASCII. */
+  /** Detects the encoding from the byte order mark, or the zeros of the first (ASCII) character. */
   private static Charset charset(String head) {
     if (head.matches("(?s)(\377\376|.\0)\0\0.*")) {
       return UTF_32LE;

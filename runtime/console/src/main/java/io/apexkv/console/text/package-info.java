@@ -9,7 +9,8 @@
  *   <li>{@link io.apexkv.console.text.ProgressLine}: one line that says what the command waits for.
  *   <li>{@link io.apexkv.console.text.Amounts}: bytes, times and shares as a person reads them.
  *   <li>{@link io.apexkv.console.text.JsonLine}: the same facts for a program.
- *   <li>{@link io.apexkv.console.text.ControlFilter}: escapes control characters in all output.
+ *   <li>{@link io.apexkv.console.text.ControlCharacterFilter}: escapes control characters in all
+ *       output.
  * </ul>
  */
 package io.apexkv.console.text;

@@ -8,7 +8,7 @@ import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Brings etcd to {@code apex import} and {@code apex export}. */
+/** Implements the etcd modes of {@code apex import} and {@code apex export}. */
 public final class EtcdCopier {
 
   /**
@@ -40,8 +40,8 @@ public final class EtcdCopier {
   public static Copied save(
       HistorySender cluster, String keyspace, Path file, CopyProgress progress) throws IOException {
     try {
-      return new EtcdExport(CopiedKeyspace.find(cluster, keyspace), progress).writeTo(file);
-    } catch (CopiedKeyspace.CallFailed failed) {
+      return new EtcdExport(BlockingKeyspace.find(cluster, keyspace), progress).writeTo(file);
+    } catch (BlockingKeyspace.CallFailed failed) {
       throw new UserMistake(
           ExitCodes.FAILED,
           "no file was made: " + failed.getMessage() + ".",

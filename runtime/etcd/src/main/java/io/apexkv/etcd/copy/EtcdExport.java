@@ -6,18 +6,18 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /** One export of a keyspace's newest revision as a snapshot of etcd. */
-record EtcdExport(CopiedKeyspace source, EtcdCopier.CopyProgress progress) {
+record EtcdExport(BlockingKeyspace source, EtcdCopier.CopyProgress progress) {
 
   EtcdCopier.Copied writeTo(Path file) throws IOException {
-    HistoryStatus status = CopiedKeyspace.await(source.calls()::status);
+    HistoryStatus status = BlockingKeyspace.await(source.calls()::status);
     Map<Long, Long> leaseSeconds = source.leaseSeconds();
-    try (EtcdSnapshotFile snapshot = new EtcdSnapshotFile(file)) {
+    try (EtcdSnapshotWriter snapshot = new EtcdSnapshotWriter(file)) {
       source.read(
           status.revision(),
           version -> {
             snapshot.add(version);
             if (version.lease() != 0) {
-              leaseSeconds.putIfAbsent(version.lease(), CopiedKeyspace.ENDED_LEASE_SECONDS);
+              leaseSeconds.putIfAbsent(version.lease(), BlockingKeyspace.EXPIRED_LEASE_SECONDS);
             }
             progress.show("reading keys", snapshot.keys(), status.keys());
           });

@@ -1,6 +1,6 @@
 package io.apexkv.etcd.copy;
 
-import static io.apexkv.etcd.copy.CopiedKeyspace.await;
+import static io.apexkv.etcd.copy.BlockingKeyspace.await;
 
 import io.apexkv.client.history.HistoryCalls;
 import io.apexkv.client.history.HistoryName;
@@ -24,8 +24,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * One import from etcd. The keyspace serves nobody before it is whole. So an import that stops
- * leaves nothing that a client could take for the copy, and the next one replaces what it left.
+ * Imports a running etcd into a new keyspace, which serves no requests until it is complete. So
+ * clients never see a partial copy, and the next import replaces an aborted import.
  */
 final class EtcdImport {
 
@@ -53,17 +53,17 @@ final class EtcdImport {
 
   EtcdCopier.Copied run() throws IOException {
     try {
-      EtcdReader.Moment moment = source.now();
+      EtcdReader.Head head = source.now();
       HistoryCalls target = create();
-      fill(target, moment);
-      byte[] changedKey = source.firstChangeAfter(moment.revision());
+      fill(target, head);
+      byte[] changedKey = source.firstChangeAfter(head.revision());
       mayBeOpen = true;
-      CopiedKeyspace.<Long>await(then -> target.open(moment.revision(), then));
-      compare(new CopiedKeyspace(target), moment);
-      return new EtcdCopier.Copied(moment.revision(), sent.keys(), leases.size(), changedKey);
+      BlockingKeyspace.<Long>await(then -> target.open(head.revision(), then));
+      compare(new BlockingKeyspace(target), head);
+      return new EtcdCopier.Copied(head.revision(), sent.keys(), leases.size(), changedKey);
     } catch (StatusRuntimeException failed) {
-      throw ofSource(failed.getStatus());
-    } catch (CopiedKeyspace.CallFailed failed) {
+      throw sourceError(failed.getStatus());
+    } catch (BlockingKeyspace.CallFailed failed) {
       throw stopped(failed.getMessage(), "");
     }
   }
@@ -88,35 +88,35 @@ final class EtcdImport {
         then -> HistoryCalls.create(cluster, name, HistoryCalls.USUAL_GRACE_MILLIS, true, then));
   }
 
-  private void fill(HistoryCalls target, EtcdReader.Moment moment) throws IOException {
+  private void fill(HistoryCalls target, EtcdReader.Head head) throws IOException {
     progress.show("copying leases", 0, 0);
     for (long lease : source.leases()) {
       grant(target, lease);
     }
     source.read(
-        moment.revision(),
+        head.revision(),
         version -> {
           add(target, version);
-          progress.show("copying keys", sent.keys(), moment.keys());
+          progress.show("copying keys", sent.keys(), head.keys());
         });
     flush(target);
   }
 
   private void grant(HistoryCalls target, long lease) throws IOException {
     if (lease != 0 && leases.add(lease)) {
-      long seconds = Math.max(CopiedKeyspace.ENDED_LEASE_SECONDS, source.leaseSeconds(lease));
-      CopiedKeyspace.<LeaseState>await(then -> target.grant(lease, 1000 * seconds, then));
+      long seconds = Math.max(BlockingKeyspace.EXPIRED_LEASE_SECONDS, source.leaseSeconds(lease));
+      BlockingKeyspace.<LeaseState>await(then -> target.grant(lease, 1000 * seconds, then));
     }
   }
 
   private void add(HistoryCalls target, KeyVersion version) throws IOException {
-    if (version.key().length > RevisionRequest.MOST_KEY_BYTES) {
-      throw unfit(
+    if (version.key().length > RevisionRequest.MAX_KEY_BYTES) {
+      throw tooLarge(
           version,
           "it has "
               + version.key().length
               + " bytes, and the limit is "
-              + RevisionRequest.MOST_KEY_BYTES);
+              + RevisionRequest.MAX_KEY_BYTES);
     }
     grant(target, version.lease());
     int bytes = RevisionRow.FIXED_BYTES + version.key().length + version.value().length;
@@ -133,12 +133,12 @@ final class EtcdImport {
       return;
     }
     try {
-      CopiedKeyspace.<Long>await(then -> target.load(batch, then));
-    } catch (CopiedKeyspace.CallFailed failed) {
+      BlockingKeyspace.<Long>await(then -> target.load(batch, then));
+    } catch (BlockingKeyspace.CallFailed failed) {
       String why = String.valueOf(failed.getMessage());
       if (ErrorWord.TOO_LARGE.matches(why)
           && batch.size() == 1) { // a long value is alone in its batch
-        throw unfit(batch.getFirst(), why);
+        throw tooLarge(batch.getFirst(), why);
       }
       throw failed;
     }
@@ -146,31 +146,31 @@ final class EtcdImport {
     batchBytes = 0;
   }
 
-  private void compare(CopiedKeyspace copy, EtcdReader.Moment moment) throws IOException {
+  private void compare(BlockingKeyspace copy, EtcdReader.Head head) throws IOException {
     KeyDigest found = new KeyDigest();
     copy.read(
-        moment.revision(),
+        head.revision(),
         version -> {
           found.add(version);
-          progress.show("comparing", found.keys(), moment.keys());
+          progress.show("comparing", found.keys(), head.keys());
         });
-    if (found.keys() != moment.keys() || !found.matches(sent)) {
+    if (found.keys() != head.keys() || !found.matches(sent)) {
       throw stopped(
-          "the copy with %s keys differs from etcd with %s".formatted(found.keys(), moment.keys()),
+          "the copy with %s keys differs from etcd with %s".formatted(found.keys(), head.keys()),
           "Do not use it. ");
     }
   }
 
-  private UserMistake unfit(KeyVersion version, String why) {
+  private UserMistake tooLarge(KeyVersion version, String why) {
     return stopped(
         "the key " + ValueText.excerpt(version.key()) + " does not fit: " + why,
         "Delete or shorten it in etcd. ");
   }
 
-  private UserMistake ofSource(Status status) {
-    String words =
+  private UserMistake sourceError(Status status) {
+    String message =
         status.getCause() == null ? status.getDescription() : status.getCause().getMessage();
-    String why = ValueText.excerpt(String.valueOf(words).getBytes(StandardCharsets.UTF_8));
+    String why = ValueText.excerpt(String.valueOf(message).getBytes(StandardCharsets.UTF_8));
     return switch (status.getCode()) {
       case OUT_OF_RANGE ->
           stopped(

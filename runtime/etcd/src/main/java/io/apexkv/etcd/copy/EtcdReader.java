@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Empty;
 import io.apexkv.client.history.KeyVersion;
 import io.apexkv.console.command.UserMistake;
-import io.apexkv.etcd.service.NewerProtocol;
+import io.apexkv.etcd.service.ProtocolExtensions;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.tls.TlsContexts;
 import io.etcd.jetcd.api.Event;
@@ -34,17 +34,17 @@ import java.util.List;
 /** Reads a running etcd, and changes nothing in it. Calls throw {@link StatusRuntimeException}. */
 final class EtcdReader implements AutoCloseable {
 
-  /** As a key, the first of all; as an end, none. */
+  /** The byte 0: the lowest key, or an unbounded range end. */
   private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
-  private static final int MOST_MESSAGE_BYTES = 64 << 20;
-  private static final int GOOD_PAGE_BYTES = 4 << 20;
+  private static final int MAX_MESSAGE_BYTES = 64 << 20;
+  private static final int TARGET_PAGE_BYTES = 4 << 20;
 
   /** etcd counts all later keys for each page, so short pages are slow. */
-  private static final int MOST_PAGE_KEYS = 2048;
+  private static final int MAX_PAGE_KEYS = 2048;
 
   /** The newest revision, and the number of its keys. */
-  record Moment(long revision, long keys) {}
+  record Head(long revision, long keys) {}
 
   private final EtcdAddress address;
   private final ManagedChannel channel;
@@ -56,7 +56,7 @@ final class EtcdReader implements AutoCloseable {
     try {
       channel =
           QuietChannels.to(address.host(), address.port(), credentials)
-              .maxInboundMessageSize(MOST_MESSAGE_BYTES)
+              .maxInboundMessageSize(MAX_MESSAGE_BYTES)
               .build();
     } catch (IllegalArgumentException invalid) {
       throw new UserMistake(
@@ -75,18 +75,18 @@ final class EtcdReader implements AutoCloseable {
         .build();
   }
 
-  /** For a message. */
+  /** The source's name in error messages. */
   String name() {
     return "etcd at " + address.host() + ":" + address.port();
   }
 
-  Moment now() {
+  Head now() {
     RangeResponse all = call(KVGrpc.getRangeMethod(), from(ZERO).setCountOnly(true).build());
-    return new Moment(all.getHeader().getRevision(), all.getCount());
+    return new Head(all.getHeader().getRevision(), all.getCount());
   }
 
   /** Reads all keys of a revision. */
-  void read(long revision, CopiedKeyspace.KeySink sink) throws IOException {
+  void read(long revision, BlockingKeyspace.KeySink sink) throws IOException {
     ByteString next = ZERO;
     while (true) {
       RangeResponse page = page(from(next).setRevision(revision));
@@ -111,13 +111,13 @@ final class EtcdReader implements AutoCloseable {
     return RangeRequest.newBuilder().setKey(key).setRangeEnd(ZERO);
   }
 
-  /** etcd limits a page only by its keys, so their number follows the size of the values. */
+  /** etcd limits a page only by key count, so the count adapts to the value sizes. */
   private RangeResponse page(RangeRequest.Builder request) {
     while (true) {
       try {
         RangeResponse page = call(KVGrpc.getRangeMethod(), request.setLimit(pageKeys).build());
-        boolean isShort = page.getSerializedSize() < GOOD_PAGE_BYTES;
-        pageKeys = Math.clamp(isShort ? 2L * pageKeys : pageKeys / 2, 1, MOST_PAGE_KEYS);
+        boolean isShort = page.getSerializedSize() < TARGET_PAGE_BYTES;
+        pageKeys = Math.clamp(isShort ? 2L * pageKeys : pageKeys / 2, 1, MAX_PAGE_KEYS);
         return page;
       } catch (StatusRuntimeException failed) {
         if (failed.getStatus().getCode() != Status.Code.RESOURCE_EXHAUSTED || pageKeys == 1) {
@@ -129,12 +129,12 @@ final class EtcdReader implements AutoCloseable {
   }
 
   List<Long> leases() {
-    return call(NewerProtocol.LEASES, Empty.getDefaultInstance()).getMembersList().stream()
+    return call(ProtocolExtensions.LEASES, Empty.getDefaultInstance()).getMembersList().stream()
         .map(lease -> lease.getID())
         .toList();
   }
 
-  /** The whole time of a lease; 0 if it has ended. */
+  /** A lease's granted TTL; 0 if the lease no longer exists. */
   long leaseSeconds(long id) {
     LeaseTimeToLiveRequest request = LeaseTimeToLiveRequest.newBuilder().setID(id).build();
     return call(LeaseGrpc.getLeaseTimeToLiveMethod(), request).getGrantedTTL();

@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
-/** Counts keys, and sums them up with their values, numbers, leases and order. */
+/** A count and an order-sensitive SHA-256 of keys with their values, revisions and leases. */
 final class KeyDigest {
 
   private final MessageDigest digest = sha256();
@@ -33,7 +33,7 @@ final class KeyDigest {
     return keys;
   }
 
-  /** It ends both. */
+  /** Finalizes both digests, and compares them. */
   boolean matches(KeyDigest other) {
     return MessageDigest.isEqual(digest.digest(), other.digest.digest());
   }

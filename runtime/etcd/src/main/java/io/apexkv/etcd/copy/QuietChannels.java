@@ -6,7 +6,7 @@ import io.grpc.ManagedChannelBuilder;
 import io.netty.util.internal.logging.InternalLoggerFactory;
 import io.netty.util.internal.logging.JdkLoggerFactory;
 
-/** gRPC for commands that set up no log. Logback would print each frame, with its data. */
+/** gRPC channels for commands without a log setup. Logback would print each frame and its data. */
 public final class QuietChannels {
 
   private QuietChannels() {}

@@ -1,8 +1,8 @@
 package io.apexkv.etcd.gateway;
 
 import com.google.protobuf.Message;
-import io.apexkv.etcd.service.EtcdReplies;
-import io.apexkv.etcd.service.EtcdRequests;
+import io.apexkv.etcd.service.InboundStream;
+import io.apexkv.etcd.service.OutboundStream;
 import io.apexkv.kernel.base.Nullable;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -11,21 +11,21 @@ import java.util.List;
 import java.util.Queue;
 import java.util.function.Consumer;
 
-/** Joins one request and its answer to a call of the services. */
-final class GatewayCall<Q extends Message, R extends Message> implements EtcdReplies<R> {
+/** Adapts one HTTP request and its response to a call of the etcd services. */
+final class GatewayCall<Q extends Message, R extends Message> implements OutboundStream<R> {
 
-  private final GatewayAnswer answer;
+  private final GatewayResponse answer;
   private final boolean isStream;
   private final Queue<Q> waiting;
   private final Consumer<R> printer;
 
-  /** Null before the start has returned. */
-  private @Nullable EtcdRequests<Q> taker;
+  /** Null until the service call has started. */
+  private @Nullable InboundStream<Q> inbound;
 
   private boolean hasReplied;
 
   private GatewayCall(
-      GatewayAnswer answer, boolean isStream, List<Q> requests, Consumer<R> printer) {
+      GatewayResponse answer, boolean isStream, List<Q> requests, Consumer<R> printer) {
     this.answer = answer;
     this.isStream = isStream;
     this.waiting = new ArrayDeque<>(requests);
@@ -38,34 +38,34 @@ final class GatewayCall<Q extends Message, R extends Message> implements EtcdRep
    */
   static <Q extends Message, R extends Message> void start(
       GatewayRoutes route, MethodDescriptor<Q, R> method, List<Q> requests, Consumer<R> printer) {
-    GatewayPort port = route.port();
-    GatewayAnswer answer = route.answer();
+    GatewayServer port = route.port();
+    GatewayResponse answer = route.answer();
     if (!port.calls.tryAcquire()) {
       throw GatewayErrors.refusal(Status.UNAVAILABLE, "the endpoint stops");
     }
     GatewayCall<Q, R> call =
         new GatewayCall<>(answer, !method.getType().serverSendsOneMessage(), requests, printer);
-    EtcdRequests<Q> taker = port.services.start(method, route.caller(), call);
-    call.taker = taker;
-    answer.onReady = () -> answer.later(taker::ready);
-    answer.onOver =
+    InboundStream<Q> inbound = port.services.start(method, route.caller(), call);
+    call.inbound = inbound;
+    answer.onReady = () -> answer.later(inbound::ready);
+    answer.onComplete =
         () -> {
           port.calls.release();
           call.waiting.clear();
-          answer.later(taker::close);
+          answer.later(inbound::close);
         };
   }
 
   @Override
   public void askForRequest() {
-    answer.later(this::giveRequest);
+    answer.later(this::deliverRequest);
   }
 
-  private void giveRequest() {
-    if (taker != null && !waiting.isEmpty()) {
-      taker.take(waiting.remove());
+  private void deliverRequest() {
+    if (inbound != null && !waiting.isEmpty()) {
+      inbound.take(waiting.remove());
       if (waiting.isEmpty()) {
-        taker.noMore();
+        inbound.halfClose();
       }
     }
   }
@@ -81,7 +81,7 @@ final class GatewayCall<Q extends Message, R extends Message> implements EtcdRep
     hasReplied = true;
   }
 
-  /** A refusal may come before {@link #start} has told the answer what to free. */
+  /** Deferred, because a rejection may come before {@link #start} has set the cleanup callback. */
   @Override
   public void end(Status status) {
     answer.later(() -> writeEnd(status));

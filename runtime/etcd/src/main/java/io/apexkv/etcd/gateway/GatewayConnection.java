@@ -21,33 +21,33 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads the requests of one connection, one at a time, and bounds what they take. */
+/** Reads the HTTP requests of one gateway connection serially, with memory and time limits. */
 final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   private static final Logger LOG = LoggerFactory.getLogger(GatewayConnection.class);
 
-  /** Room for the longest request in base64, so that a longer one gets etcd's own error. */
-  private static final int MOST_BODY_BYTES = 3 << 20;
+  /** Fits the largest request in base64, so that a larger request gets etcd's own error. */
+  private static final int MAX_BODY_BYTES = 3 << 20;
 
   /**
-   * Bodies of this size are not counted, so that large ones never keep a lease from its renewal.
+   * Bodies up to this size bypass the memory limit, so large ones never block lease keep-alives.
    */
-  private static final int FREE_BYTES = 1024;
+  private static final int UNCOUNTED_BYTES = 1024;
 
-  private static final int BODY_SECONDS = 30;
+  private static final int BODY_TIMEOUT_SECONDS = 30;
 
-  private final GatewayPort port;
+  private final GatewayServer port;
 
-  /** Of the last request. */
-  private @Nullable GatewayAnswer answer;
+  /** The response to the latest request. */
+  private @Nullable GatewayResponse answer;
 
-  // Of the request that has not come whole.
+  // The state of the partially received request.
   private ByteArrayOutputStream body = new ByteArrayOutputStream();
   private int countedBytes;
   private @Nullable Status refusal;
   private @Nullable Future<?> deadline;
 
-  GatewayConnection(GatewayPort port) {
+  GatewayConnection(GatewayServer port) {
     this.port = port;
   }
 
@@ -56,13 +56,13 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
     if (part instanceof HttpRequest request) {
       begin(context.channel(), request);
     }
-    GatewayAnswer pending = answer;
+    GatewayResponse pending = answer;
     if (pending == null || deadline == null) {
       return;
     }
     if (part.decoderResult().isFailure()) {
       forgetRequest();
-      pending.makeLast();
+      pending.disableKeepAlive();
       pending.fail(
           GatewayErrors.own(Status.INVALID_ARGUMENT, "expected HTTP/1.1; gRPC has another port"));
     } else if (part instanceof HttpContent content) {
@@ -75,12 +75,15 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   private void begin(Channel channel, HttpRequest request) {
     if (answer != null && !answer.allowsNext()) {
-      // Requests are not pipelined: a queue would have to stop reading, and miss a caller's end.
-      hangUp(channel);
+      // No pipelining: a full queue would have to stop reading, and would miss a disconnect.
+      disconnect(channel);
       return;
     }
-    answer = new GatewayAnswer(channel, request);
-    deadline = channel.eventLoop().schedule(() -> hangUp(channel), BODY_SECONDS, TimeUnit.SECONDS);
+    answer = new GatewayResponse(channel, request);
+    deadline =
+        channel
+            .eventLoop()
+            .schedule(() -> disconnect(channel), BODY_TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
   /**
@@ -91,17 +94,17 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
       return;
     }
     int bytes = body.size() + piece.readableBytes();
-    int more = Math.max(0, bytes - FREE_BYTES) - countedBytes;
-    if (bytes <= MOST_BODY_BYTES && port.bodyBytes.tryAcquire(more)) {
+    int more = Math.max(0, bytes - UNCOUNTED_BYTES) - countedBytes;
+    if (bytes <= MAX_BODY_BYTES && port.bodyBytes.tryAcquire(more)) {
       countedBytes += more;
       body.writeBytes(ByteBufUtil.getBytes(piece));
     } else {
-      refusal = bytes > MOST_BODY_BYTES ? GatewayErrors.TOO_LARGE : GatewayErrors.TOO_MANY_REQUESTS;
+      refusal = bytes > MAX_BODY_BYTES ? GatewayErrors.TOO_LARGE : GatewayErrors.TOO_MANY_REQUESTS;
       dropBody();
     }
   }
 
-  private void serve(Channel channel, GatewayAnswer pending) {
+  private void serve(Channel channel, GatewayResponse pending) {
     String text = body.toString(StandardCharsets.UTF_8);
     Status refused = refusal;
     forgetRequest();
@@ -116,7 +119,7 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
   }
 
-  private static void hangUp(Channel channel) {
+  private static void disconnect(Channel channel) {
     var unusedClose = channel.close();
   }
 
@@ -147,7 +150,7 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     if (event instanceof IdleStateEvent
         && (answer == null || answer.allowsNext() || !answer.isReady())) {
-      hangUp(context.channel());
+      disconnect(context.channel());
     }
   }
 
@@ -155,7 +158,7 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
   public void channelInactive(ChannelHandlerContext context) {
     forgetRequest();
     if (answer != null) {
-      answer.markOver();
+      answer.markComplete();
     }
   }
 
@@ -164,6 +167,6 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
     if (!(cause instanceof IOException || cause.getCause() instanceof IOException)) {
       LOG.error("a request has failed; this is a bug in ApexKV, please report it", cause);
     }
-    hangUp(context.channel());
+    disconnect(context.channel());
   }
 }

@@ -15,13 +15,13 @@ final class GatewayErrors {
 
   private GatewayErrors() {}
 
-  /** One that etcd has no text for. */
-  static Status own(Status kind, String sentence) {
-    return kind.withDescription("apexkv: " + sentence);
+  /** An ApexKV-specific error, for which etcd has no message. */
+  static Status own(Status kind, String message) {
+    return kind.withDescription("apexkv: " + message);
   }
 
-  static StatusRuntimeException refusal(Status kind, String sentence) {
-    return own(kind, sentence).asRuntimeException();
+  static StatusRuntimeException refusal(Status kind, String message) {
+    return own(kind, message).asRuntimeException();
   }
 
   static HttpResponseStatus httpStatus(Status status) {

@@ -7,7 +7,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import io.apexkv.console.text.JsonLine;
-import io.apexkv.etcd.service.NewerProtocol;
+import io.apexkv.etcd.service.ProtocolExtensions;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -21,24 +21,26 @@ import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 
 /**
- * Messages as JSON. Like etcd it ignores unknown fields. It drops them itself, because protobuf's
- * option for that would also take a misspelled comparison for the default one.
+ * Converts protobuf messages to and from JSON. Like etcd, it ignores unknown fields. It drops them
+ * itself, because protobuf's option would also turn a misspelled comparison into the default.
  */
 final class GatewayJson {
 
   private static final JsonFormat.Printer PRINTER =
       JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
 
-  /** Of one body. Each takes far more memory than its text. */
-  private static final int MOST_VALUES = 16_384;
+  /** The limit of JSON values per body. A parsed value takes far more memory than its text. */
+  private static final int MAX_VALUES = 16_384;
 
-  /** The services count a stream's requests only when they take them. */
-  private static final int MOST_STREAM_CHARS = 16 << 10;
+  /**
+   * The body limit for streams, whose queued requests the services' memory budget does not cover.
+   */
+  private static final int MAX_STREAM_CHARS = 16 << 10;
 
-  /** An integer, a flag or the name of a case. Protobuf would spend minutes on 1e999999999. */
-  private static final Pattern WORD = Pattern.compile("-?[0-9]{1,20}|[A-Za-z_]{1,32}");
+  /** An integer, a boolean or an enum name. Protobuf would spend minutes on 1e999999999. */
+  private static final Pattern SCALAR = Pattern.compile("-?[0-9]{1,20}|[A-Za-z_]{1,32}");
 
-  private static final int MOST_ERROR_CHARS = 200;
+  private static final int MAX_ERROR_CHARS = 200;
 
   private final JsonParser in;
   private int values;
@@ -48,13 +50,15 @@ final class GatewayJson {
   }
 
   static String of(MethodDescriptor<?, ?> method, Message reply) {
-    boolean listsLeases = method.equals(NewerProtocol.LEASES);
+    boolean listsLeases = method.equals(ProtocolExtensions.LEASES);
     try {
       if (!listsLeases && reply.getUnknownFields().asMap().isEmpty()) {
         return PRINTER.print(reply);
       }
       Descriptor type =
-          listsLeases ? GatewaySchema.leases() : GatewaySchema.whole(reply.getDescriptorForType());
+          listsLeases
+              ? GatewaySchema.leases()
+              : GatewaySchema.extended(reply.getDescriptorForType());
       return PRINTER.print(DynamicMessage.parseFrom(type, reply.toByteString()));
     } catch (InvalidProtocolBufferException impossible) {
       throw new IllegalStateException("a service has made this reply", impossible);
@@ -68,7 +72,7 @@ final class GatewayJson {
    */
   static <Q extends Message> List<Q> requests(MethodDescriptor<Q, ?> method, String body) {
     boolean isStream = !method.getType().clientSendsOneMessage();
-    if (isStream && body.length() > MOST_STREAM_CHARS) {
+    if (isStream && body.length() > MAX_STREAM_CHARS) {
       throw GatewayErrors.TOO_LARGE.asRuntimeException();
     }
     Q empty = method.parseRequest(InputStream.nullInputStream());
@@ -79,13 +83,13 @@ final class GatewayJson {
         if (!in.hasToken(JsonToken.START_OBJECT) || !(isStream || requests.isEmpty())) {
           throw invalid("expected one object");
         }
-        Message request = json.read(GatewaySchema.whole(empty.getDescriptorForType()));
+        Message request = json.read(GatewaySchema.extended(empty.getDescriptorForType()));
         requests.add(method.parseRequest(request.toByteString().newInput()));
       }
     } catch (JacksonException notJson) {
       throw invalid(notJson.getOriginalMessage());
-    } catch (InvalidProtocolBufferException misfit) {
-      throw invalid(String.valueOf(misfit.getMessage()));
+    } catch (InvalidProtocolBufferException mismatch) {
+      throw invalid(String.valueOf(mismatch.getMessage()));
     }
     return requests.isEmpty() ? List.of(empty) : requests;
   }
@@ -128,7 +132,7 @@ final class GatewayJson {
       out.writeEndObject();
     } else if (field.getType() == FieldDescriptor.Type.BYTES
         ? in.hasToken(JsonToken.VALUE_STRING) || in.hasToken(JsonToken.VALUE_NULL)
-        : WORD.matcher(in.getString()).matches()) {
+        : SCALAR.matcher(in.getString()).matches()) {
       out.copyCurrentEvent(in);
     } else {
       throw invalid("the field '" + field.getName() + "' has a value of another type");
@@ -136,7 +140,7 @@ final class GatewayJson {
   }
 
   private void count() {
-    if (++values > MOST_VALUES) {
+    if (++values > MAX_VALUES) {
       throw GatewayErrors.TOO_LARGE.asRuntimeException();
     }
   }
@@ -145,7 +149,7 @@ final class GatewayJson {
     return GatewayErrors.refusal(
         Status.INVALID_ARGUMENT,
         "invalid JSON: "
-            + problem.substring(0, Math.min(problem.length(), MOST_ERROR_CHARS))
+            + problem.substring(0, Math.min(problem.length(), MAX_ERROR_CHARS))
             + ". Keys and values must be base64");
   }
 }

@@ -6,7 +6,7 @@ import com.google.protobuf.StringValue;
 import io.apexkv.console.text.Facts;
 import io.apexkv.etcd.service.EtcdCaller;
 import io.apexkv.etcd.service.EtcdServices;
-import io.apexkv.etcd.service.NewerProtocol;
+import io.apexkv.etcd.service.ProtocolExtensions;
 import io.etcd.jetcd.api.MemberListResponse;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -18,16 +18,16 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Finds the method that one request means, and calls it. A refusal is thrown. */
-record GatewayRoutes(GatewayPort port, EtcdCaller caller, GatewayAnswer answer) {
+/** Routes one gateway request to its etcd method. Rejections are thrown. */
+record GatewayRoutes(GatewayServer port, EtcdCaller caller, GatewayResponse answer) {
 
   private static final Pattern API = Pattern.compile("/v3(?:beta)?/(.*)");
 
-  /** The state of gRPC's check of health. */
+  /** The healthy status in gRPC's health checking protocol. */
   private static final int SERVING = 1;
 
   void serve(String body) {
-    // Browsers send it with every POST, also after a foreign site has pointed its name at us.
+    // Browsers send Origin with every POST, even after DNS rebinding.
     if (answer.request.headers().contains(HttpHeaderNames.ORIGIN)) {
       throw GatewayErrors.refusal(
           Status.PERMISSION_DENIED, "web pages may not use this port; send no header Origin");
@@ -36,7 +36,8 @@ record GatewayRoutes(GatewayPort port, EtcdCaller caller, GatewayAnswer answer) 
     switch (path) {
       case "/version" -> version();
       case "/health" ->
-          GatewayCall.start(this, NewerProtocol.HEALTH, List.of(StringValue.of("")), this::health);
+          GatewayCall.start(
+              this, ProtocolExtensions.HEALTH, List.of(StringValue.of("")), this::health);
       default -> call(methodAt(path), body);
     }
   }
@@ -46,12 +47,12 @@ record GatewayRoutes(GatewayPort port, EtcdCaller caller, GatewayAnswer answer) 
         new Facts()
             .add("etcdserver", EtcdServices.VERSION)
             .add("etcdcluster", EtcdServices.VERSION.replaceFirst("\\d+$", "0"));
-    answer.whole(HttpResponseStatus.OK, versions.json());
+    answer.sendFull(HttpResponseStatus.OK, versions.json());
   }
 
   private void health(Int32Value state) {
     boolean isHealthy = state.getValue() == SERVING;
-    answer.whole(
+    answer.sendFull(
         isHealthy ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE,
         new Facts().add("health", Boolean.toString(isHealthy)).json());
   }
@@ -62,7 +63,7 @@ record GatewayRoutes(GatewayPort port, EtcdCaller caller, GatewayAnswer answer) 
       GatewayCall.start(
           this, method, GatewayJson.requests(method, body), reply -> send(method, reply));
     } else {
-      answer.whole(
+      answer.sendFull(
           HttpResponseStatus.METHOD_NOT_ALLOWED,
           GatewayErrors.body(GatewayErrors.own(Status.UNIMPLEMENTED, "this path takes only POST")));
     }
@@ -71,16 +72,16 @@ record GatewayRoutes(GatewayPort port, EtcdCaller caller, GatewayAnswer answer) 
   private void send(MethodDescriptor<?, ?> method, Message reply) {
     boolean listsMembers = "MemberList".equals(method.getBareMethodName());
     String json =
-        GatewayJson.of(method, listsMembers ? withOwnUrls((MemberListResponse) reply) : reply);
+        GatewayJson.of(method, listsMembers ? withGatewayUrls((MemberListResponse) reply) : reply);
     if (method.getType().serverSendsOneMessage()) {
-      answer.whole(HttpResponseStatus.OK, json);
+      answer.sendFull(HttpResponseStatus.OK, json);
     } else {
       answer.line(HttpResponseStatus.OK, "{\"result\":" + json + "}");
     }
   }
 
-  /** Callers go on with these URLs, and those of gRPC would not answer them. */
-  private Message withOwnUrls(MemberListResponse members) {
+  /** Substitutes the gateway URLs, because HTTP clients can't use the members' gRPC URLs. */
+  private Message withGatewayUrls(MemberListResponse members) {
     List<String> urls =
         port.settings.urls().isEmpty() ? List.of(caller.url()) : port.settings.urls();
     MemberListResponse.Builder own = members.toBuilder();

@@ -6,51 +6,53 @@ import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.Descriptors;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
-import io.apexkv.etcd.service.NewerProtocol;
+import io.apexkv.etcd.service.ProtocolExtensions;
 import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.api.RangeRequest;
 
-/** The types of jetcd, with the names of what {@link NewerProtocol} knows only by numbers. */
+/** jetcd's protobuf descriptors, extended with the fields of {@link ProtocolExtensions}. */
 final class GatewaySchema {
 
-  private static final FileDescriptor OF_JETCD = RangeRequest.getDescriptor().getFile();
-  private static final FileDescriptor WHOLE = amended();
+  private static final FileDescriptor JETCD_FILE = RangeRequest.getDescriptor().getFile();
+  private static final FileDescriptor EXTENDED_FILE = amended();
 
   private GatewaySchema() {}
 
-  /** The same type with all its fields. */
-  static Descriptor whole(Descriptor type) {
-    return type.getFile().equals(OF_JETCD) ? WHOLE.findMessageTypeByName(type.getName()) : type;
+  /** The extended descriptor of a jetcd message type. */
+  static Descriptor extended(Descriptor type) {
+    return type.getFile().equals(JETCD_FILE)
+        ? EXTENDED_FILE.findMessageTypeByName(type.getName())
+        : type;
   }
 
-  /** The answer of {@link NewerProtocol#LEASES}. */
+  /** The answer of {@link ProtocolExtensions#LEASES}. */
   static Descriptor leases() {
-    return WHOLE.findMessageTypeByName("Leases");
+    return EXTENDED_FILE.findMessageTypeByName("Leases");
   }
 
   private static FileDescriptor amended() {
-    FileDescriptorProto.Builder file = OF_JETCD.toProto().toBuilder();
+    FileDescriptorProto.Builder file = JETCD_FILE.toProto().toBuilder();
     DescriptorProto.Builder compare = type(file, "Compare");
     compare
         .getEnumTypeBuilder(Compare.CompareTarget.getDescriptor().getIndex())
         .addValueBuilder()
         .setName("LEASE")
-        .setNumber(NewerProtocol.LEASE_TARGET);
-    add(compare, "lease", NewerProtocol.COMPARED_LEASE, FieldDescriptorProto.Type.TYPE_INT64);
+        .setNumber(ProtocolExtensions.LEASE_TARGET);
+    add(compare, "lease", ProtocolExtensions.COMPARED_LEASE, FieldDescriptorProto.Type.TYPE_INT64);
     add(
         type(file, "WatchCreateRequest"),
         "watch_id",
-        NewerProtocol.WATCH_ID,
+        ProtocolExtensions.WATCH_ID,
         FieldDescriptorProto.Type.TYPE_INT64);
     add(
         type(file, "WatchCreateRequest"),
         "fragment",
-        NewerProtocol.WANTS_FRAGMENTS,
+        ProtocolExtensions.WANTS_FRAGMENTS,
         FieldDescriptorProto.Type.TYPE_BOOL);
     add(
         type(file, "WatchResponse"),
         "fragment",
-        NewerProtocol.IS_FRAGMENT,
+        ProtocolExtensions.IS_FRAGMENT,
         FieldDescriptorProto.Type.TYPE_BOOL);
 
     add(
@@ -65,14 +67,14 @@ final class GatewaySchema {
         .setLabel(FieldDescriptorProto.Label.LABEL_REPEATED);
     try {
       return FileDescriptor.buildFrom(
-          file.build(), OF_JETCD.getDependencies().toArray(FileDescriptor[]::new));
+          file.build(), JETCD_FILE.getDependencies().toArray(FileDescriptor[]::new));
     } catch (Descriptors.DescriptorValidationException clash) {
       throw new IllegalStateException("jetcd has one of these fields by now", clash);
     }
   }
 
   private static DescriptorProto.Builder type(FileDescriptorProto.Builder file, String name) {
-    return file.getMessageTypeBuilder(OF_JETCD.findMessageTypeByName(name).getIndex());
+    return file.getMessageTypeBuilder(JETCD_FILE.findMessageTypeByName(name).getIndex());
   }
 
   private static FieldDescriptorProto.Builder add(

@@ -1,6 +1,6 @@
 package io.apexkv.etcd.link;
 
-import io.apexkv.admin.NodeAccess;
+import io.apexkv.admin.NodeConnector;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.FailedException;
 import io.apexkv.client.core.ClientRequest;
@@ -25,40 +25,44 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reaches a keyspace with the endpoint's own rights, and follows the users. For any thread. */
+/**
+ * The etcd endpoint's connections to its cluster. It accesses the keyspace with the endpoint's own
+ * credentials, and polls the user table. Thread-safe.
+ */
 public final class ClusterLink implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(ClusterLink.class);
 
-  /** That of etcd. */
-  private static final Duration REQUEST_TIME = Duration.ofSeconds(7);
+  /** etcd's default request timeout. */
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(7);
 
-  private static final Duration PAUSE = Duration.ofMillis(200);
-  private static final int MOST_REQUESTS = 65_536;
-  private static final long MOST_REQUEST_BYTES = Runtime.getRuntime().maxMemory() / 8;
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+  private static final int MAX_REQUESTS = 65_536;
+  private static final long MAX_REQUEST_BYTES = Runtime.getRuntime().maxMemory() / 8;
 
   private final List<String> seeds;
   private final String name;
-  private final LeaderPoll poll;
-  private final Thread follower =
-      Thread.ofPlatform().daemon().name("etcd-link").unstarted(this::follow);
+  private final LeaderPoller poll;
+  private final Thread pollThread =
+      Thread.ofPlatform().daemon().name("etcd-link").unstarted(this::pollLoop);
 
-  // On one connection, reads would wait for earlier writes, and events behind long lists.
-  // Renewals, deletions and compactions must not wait for values that a full store refuses.
+  // Separate clients avoid head-of-line blocking: reads behind writes, and events behind long
+  // lists. Keep-alives, deletions and compactions must not wait behind puts that a full store
+  // rejects.
   private final ApexClient values;
   private final ApexClient writes;
   private final ApexClient reads;
   private final ApexClient watches;
   private final List<ApexClient> clients;
 
-  private volatile @Nullable LeaderNews news;
+  private volatile @Nullable LeaderStatus leaderStatus;
   private volatile int keyspace;
   private volatile boolean isFinding;
 
   private ClusterLink(List<String> seeds, String name) {
     this.seeds = List.copyOf(seeds);
     this.name = name;
-    poll = new LeaderPoll(seeds, this::isServed);
+    poll = new LeaderPoller(seeds, this::isServed);
     values = clientOf(seeds);
     writes = clientOf(seeds);
     reads = clientOf(seeds);
@@ -87,7 +91,7 @@ public final class ClusterLink implements AutoCloseable {
     clientFor(request).submit(request, completion);
   }
 
-  /** The same for several. To wake a client's thread for each would cost more than to send it. */
+  /** Sends requests as a batch. Waking a client's thread costs more than sending one request. */
   public void submitAll(List<SubmittedRequest> all) {
     for (ApexClient client : clients) {
       List<SubmittedRequest> own =
@@ -108,38 +112,36 @@ public final class ClusterLink implements AutoCloseable {
   }
 
   /** Sends the requests of watches. */
-  public HistorySender ofWatches() {
+  public HistorySender watchSender() {
     return watches::submit;
   }
 
-  /** The last ones. While all is well, they are renewed several times a second. */
-  public LeaderNews news() {
-    return Objects.requireNonNull(news);
+  /** The latest leader status, normally refreshed several times a second. */
+  public LeaderStatus leaderStatus() {
+    return Objects.requireNonNull(leaderStatus);
   }
 
-  /** Its id. That changes if somebody drops the keyspace and makes it anew. */
+  /** The keyspace id, which changes if the keyspace is dropped and recreated. */
   public int keyspace() {
     return keyspace;
   }
 
   @Override
   public void close() throws InterruptedException {
-    follower.interrupt();
-    follower.join();
+    pollThread.interrupt();
+    pollThread.join();
     poll.close();
     clients.forEach(ApexClient::close);
   }
 
   private static ApexClient clientOf(List<String> seeds) {
-    return NodeAccess.client(seeds)
-        .timeout(REQUEST_TIME)
-        .pending(MOST_REQUESTS, MOST_REQUEST_BYTES)
+    return NodeConnector.client(seeds)
+        .timeout(REQUEST_TIMEOUT)
+        .pending(MAX_REQUESTS, MAX_REQUEST_BYTES)
         .build();
   }
 
-  /**
-   * Clients tell a stray node from a cluster that a restore or a refounding has put in its place.
-   */
+  /** Defers to the clients, which distinguish a stray node from a restored or refounded cluster. */
   private boolean isServed(ToldIdentity cluster) {
     try {
       return clients.stream()
@@ -150,27 +152,27 @@ public final class ClusterLink implements AutoCloseable {
   }
 
   private void begin() throws InterruptedException {
-    TroubleLog troubles = new TroubleLog();
+    TroubleLog errorLog = new TroubleLog();
     while (keyspace == 0) {
       try {
-        news = poll.ask();
+        leaderStatus = poll.ask();
         keyspace = findOrCreate();
       } catch (IOException failed) {
-        String trouble = String.valueOf(failed.getMessage());
-        requireNoRefusal(trouble);
-        troubles.note(trouble);
-        Thread.sleep(PAUSE);
+        String error = String.valueOf(failed.getMessage());
+        requireNoRefusal(error);
+        errorLog.note(error);
+        Thread.sleep(POLL_INTERVAL);
       }
     }
     // Connects all clients now: open connections outlast key files that change before the nodes'.
     clients.forEach(client -> client.submit(ClientRequest.describe(null), _ -> {}));
-    follower.start();
+    pollThread.start();
   }
 
-  private static void requireNoRefusal(String trouble) {
-    if (ErrorCause.NOT_ALLOWED.matches(ErrorCause.unwrap(trouble))) {
+  private static void requireNoRefusal(String error) {
+    if (ErrorCause.NOT_ALLOWED.matches(ErrorCause.unwrap(error))) {
       throw new UserMistake(
-          "the cluster refuses the endpoint: " + trouble + ".",
+          "the cluster refuses the endpoint: " + error + ".",
           "Log in as an admin: --token-file FILE, or --cluster-key FILE.");
     }
   }
@@ -185,13 +187,13 @@ public final class ClusterLink implements AutoCloseable {
         return each.id();
       }
     }
-    HistoryCalls made =
+    HistoryCalls created =
         resultOf(
             then ->
                 HistoryCalls.create(
                     this::submit, name, HistoryCalls.USUAL_GRACE_MILLIS, false, then));
     LOG.info("has created the keyspace '{}'", name);
-    return made.keyspace();
+    return created.keyspace();
   }
 
   private static <T> T resultOf(Consumer<HistoryCallback<T>> call) throws IOException {
@@ -210,22 +212,22 @@ public final class ClusterLink implements AutoCloseable {
     throw new IOException(failure.message());
   }
 
-  private void follow() {
-    TroubleLog troubles = new TroubleLog();
+  private void pollLoop() {
+    TroubleLog errorLog = new TroubleLog();
     while (!Thread.currentThread().isInterrupted()) {
       try {
-        news = poll.ask();
-        troubles.clear();
-        findAgain();
+        leaderStatus = poll.ask();
+        errorLog.clear();
+        refreshKeyspaceId();
       } catch (IOException | UserMistake failed) {
-        troubles.note(String.valueOf(failed.getMessage()));
+        errorLog.note(String.valueOf(failed.getMessage()));
       }
-      LockSupport.parkNanos(PAUSE.toNanos());
+      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
     }
   }
 
-  /** It does not create a dropped keyspace again: an import may be about to. */
-  private void findAgain() {
+  /** Does not recreate a dropped keyspace, because an import may be about to create it. */
+  private void refreshKeyspaceId() {
     if (!isFinding) {
       isFinding = true;
       HistoryCalls.find(

@@ -5,23 +5,23 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs each reason for which the cluster can't be used once, until it can be used again. */
+/** Logs each distinct error once while the cluster is unavailable. */
 public final class TroubleLog {
 
   private static final Logger LOG = LoggerFactory.getLogger(TroubleLog.class);
-  private static final int MOST_REASONS = 64;
+  private static final int MAX_REASONS = 64;
 
-  private final Set<String> told = new HashSet<>();
+  private final Set<String> logged = new HashSet<>();
 
-  public void note(String trouble) {
-    if (told.size() < MOST_REASONS && told.add(trouble)) {
-      LOG.warn("waits for the cluster: {}", trouble);
+  public void note(String error) {
+    if (logged.size() < MAX_REASONS && logged.add(error)) {
+      LOG.warn("waits for the cluster: {}", error);
     }
   }
 
   void clear() {
-    if (!told.isEmpty()) {
-      told.clear();
+    if (!logged.isEmpty()) {
+      logged.clear();
       LOG.info("the cluster answers again");
     }
   }

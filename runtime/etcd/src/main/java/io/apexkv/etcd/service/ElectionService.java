@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** The services Election and Lock. A lock is an election whose candidates have no values. */
+/** etcd's Election and Lock services. A lock is an election whose candidates have no values. */
 final class ElectionService {
 
   private static final Status NO_LEADER = Status.UNKNOWN.withDescription("election: no leader");
@@ -38,7 +38,7 @@ final class ElectionService {
   private ElectionService() {}
 
   static void lock(LockRequest request, EtcdCall<LockResponse> call) {
-    Candidacy.begin(
+    ElectionCandidate.begin(
         call,
         request.getName(),
         request.getLease(),
@@ -59,7 +59,7 @@ final class ElectionService {
 
   static void campaign(CampaignRequest request, EtcdCall<CampaignResponse> call) {
     LeaderKey.Builder leader = LeaderKey.newBuilder().setName(request.getName());
-    Candidacy.begin(
+    ElectionCandidate.begin(
         call,
         request.getName(),
         request.getLease(),
@@ -106,7 +106,7 @@ final class ElectionService {
                 found.revision(),
                 oldest(found.versions()).orElseThrow(NO_LEADER::asRuntimeException));
     call.keyspace()
-        .range(RangeQuery.of(Candidacy.keysOf(request.getName())), call.answering(reply));
+        .range(RangeQuery.of(ElectionCandidate.keysOf(request.getName())), call.answering(reply));
   }
 
   static Optional<KeyVersion> oldest(Collection<KeyVersion> candidates) {

@@ -8,7 +8,7 @@ import io.apexkv.client.history.HistoryCalls;
 import io.apexkv.client.history.HistoryFailure;
 import io.apexkv.client.history.HubStream;
 import io.apexkv.client.history.KeyInterval;
-import io.apexkv.etcd.link.LeaderNews;
+import io.apexkv.etcd.link.LeaderStatus;
 import io.apexkv.kernel.base.Nullable;
 import io.etcd.jetcd.api.ResponseHeader;
 import io.grpc.Status;
@@ -20,40 +20,40 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One call, as its service sees it. A service refuses the call by throwing a {@link
- * StatusRuntimeException}. Whatever it sends after the end is dropped.
+ * The context of one etcd RPC. A service rejects the call by throwing a {@link
+ * StatusRuntimeException}. Responses sent after the call has ended are dropped.
  */
 final class EtcdCall<R> {
 
   private static final Logger LOG = LoggerFactory.getLogger(EtcdCall.class);
 
-  /** What a call counts besides its messages. */
-  private static final int OWN_BYTES = 1024;
+  /** The memory charged per call, in addition to its messages. */
+  private static final int OVERHEAD_BYTES = 1024;
 
   final EtcdCaller caller;
 
-  // What the service wants to hear of.
+  // Callbacks that the service may set.
   Runnable onReady = () -> {};
-  Runnable onLastRequest = () -> {};
-  Runnable onCallerLeft = () -> {};
+  Runnable onHalfClose = () -> {};
+  Runnable onCancel = () -> {};
 
-  private final ServedKeyspace served;
-  private final EtcdReplies<R> replies;
+  private final ServiceContext served;
+  private final OutboundStream<R> replies;
   private @Nullable HubStream stream;
-  private long heldBytes;
+  private long reservedBytes;
 
-  /** Whether its last write was answered, so that the reads since then belong to that. */
+  /** Whether a write has completed, so that later reads are part of that write's response. */
   private boolean readsForWrite;
 
   private boolean hasEnded;
 
-  EtcdCall(ServedKeyspace served, EtcdCaller caller, EtcdReplies<R> replies) {
+  EtcdCall(ServiceContext served, EtcdCaller caller, OutboundStream<R> replies) {
     this.served = served;
     this.caller = caller;
     this.replies = replies;
   }
 
-  /** Runs an action of this call on the services' thread. For any thread. */
+  /** Runs an action of this call on the services' thread. Thread-safe. */
   void enter(Runnable action) {
     if (served.isOwnThread()) {
       run(action);
@@ -62,7 +62,7 @@ final class EtcdCall<R> {
     }
   }
 
-  /** The same, but never at once. */
+  /** Like {@link #enter}, but always queues the action. */
   void later(Runnable action) {
     served.later(() -> run(action));
   }
@@ -80,40 +80,41 @@ final class EtcdCall<R> {
 
   /** Refuses the call before its request is read, if it can't be served. */
   void admit() {
-    EtcdErrors.requireNone(served.obstacle(caller.needsLeader()));
-    EtcdErrors.require(served.permitOf(caller).mayEnter(), EtcdErrors.PERMISSION_DENIED);
-    hold(OWN_BYTES);
+    EtcdErrors.requireNone(served.rejection(caller.needsLeader()));
+    EtcdErrors.require(
+        served.authorizerOf(caller).mayAccessKeyspace(), EtcdErrors.PERMISSION_DENIED);
+    reserve(OVERHEAD_BYTES);
   }
 
-  /** Counts memory until the call is closed, or refuses the call. */
-  void hold(long bytes) {
-    refuseIf(served.memory.take(heldBytes, bytes));
-    heldBytes += bytes;
+  /** Reserves memory until the call is closed, or rejects the call. */
+  void reserve(long bytes) {
+    refuseIf(served.memory.tryReserve(reservedBytes, bytes));
+    reservedBytes += bytes;
   }
 
-  /** Callers take a refusal to mean that nothing has changed, so none may follow a write. */
+  /** A rejection implies that nothing has changed, so after a write it becomes a timeout. */
   private void refuseIf(@Nullable Status refusal) {
     if (refusal != null) {
       throw (readsForWrite ? EtcdErrors.TIMEOUT : refusal).asRuntimeException();
     }
   }
 
-  long heldBytes() {
-    return heldBytes;
+  long reservedBytes() {
+    return reservedBytes;
   }
 
   void release(long bytes) {
-    long freed = Math.min(bytes, heldBytes);
+    long freed = Math.min(bytes, reservedBytes);
     served.memory.free(freed);
-    heldBytes -= freed;
+    reservedBytes -= freed;
   }
 
-  /** For a lasting call that has dropped what it has read. */
+  /** Releases the memory of read results that a long-lived call has discarded. */
   void releaseAnswers() {
-    release(Math.max(0, heldBytes - OWN_BYTES));
+    release(Math.max(0, reservedBytes - OVERHEAD_BYTES));
   }
 
-  /** The keyspace, with the caller's rights. Once the call has ended, reads get no answer. */
+  /** The keyspace, with the caller's permissions. Reads never complete once the call has ended. */
   HistoryCalls keyspace() {
     return new HistoryCalls(this::submit, served.keyspace());
   }
@@ -122,7 +123,7 @@ final class EtcdCall<R> {
     boolean isWrite = request.isWrite();
     readsForWrite &= !isWrite;
     refuseIf(served.knowsUsers() ? null : EtcdErrors.NO_CLUSTER);
-    refuseIf(served.permitOf(caller).allows(request) ? null : EtcdErrors.PERMISSION_DENIED);
+    refuseIf(served.authorizerOf(caller).allows(request) ? null : EtcdErrors.PERMISSION_DENIED);
     served.submit(
         request, outcome -> run(() -> complete(isWrite, outcome, completion)), this::hasEnded);
   }
@@ -133,45 +134,45 @@ final class EtcdCall<R> {
     } else if (hasEnded) {
       return;
     } else if (outcome instanceof Outcome.Value page) {
-      hold(page.bytes().length);
+      reserve(page.bytes().length);
     }
     completion.completed(outcome);
   }
 
-  /** Goes on with a result; a failure ends the call. */
+  /** A callback that continues with the result; a failure ends the call. */
   <T> HistoryCallback<T> then(Consumer<T> next) {
     return HistoryCallback.of(next, this::fail);
   }
 
-  /** Ends the call with the reply that is made of a result. */
+  /** A callback that converts the result to a reply, and completes the call. */
   <T> HistoryCallback<T> answering(Function<T, R> reply) {
     return then(result -> answer(reply.apply(result)));
   }
 
   ResponseHeader header(long revision) {
-    LeaderNews news = served.news();
+    LeaderStatus leaderStatus = served.leaderStatus();
     return ResponseHeader.newBuilder()
-        .setClusterId(news.cluster())
-        .setMemberId(news.cluster())
-        .setRaftTerm(news.term())
+        .setClusterId(leaderStatus.cluster())
+        .setMemberId(leaderStatus.cluster())
+        .setRaftTerm(leaderStatus.term())
         .setRevision(revision)
         .build();
   }
 
-  /** Tells that the call could go on forever. */
-  void last() {
-    EtcdErrors.requireNone(served.obstacle(caller.needsLeader()));
+  /** Registers a call that may run indefinitely. */
+  void markLongLived() {
+    EtcdErrors.requireNone(served.rejection(caller.needsLeader()));
     served.supervise(this);
   }
 
-  /** The hub reads with the endpoint's rights, so ask this before each watch. */
+  /** The hub reads with the endpoint's permissions, so check this before each watch. */
   boolean mayWatch(KeyInterval keys) {
-    return served.permitOf(caller).mayWatch(keys);
+    return served.authorizerOf(caller).mayWatch(keys);
   }
 
   /** Replaces the call's stream of watches. It is closed with the call. */
   HubStream openStream(LongConsumer progress) {
-    last();
+    markLongLived();
     closeStream();
     stream = served.hub().open(new StreamListener(progress));
     return stream;
@@ -205,7 +206,7 @@ final class EtcdCall<R> {
 
   void send(R reply) {
     if (!hasEnded) {
-      run(() -> replies.send(reply)); // one caller's trouble must not reach the hub
+      run(() -> replies.send(reply)); // one caller's exception must not reach the hub
     }
   }
 
@@ -225,9 +226,9 @@ final class EtcdCall<R> {
   }
 
   void close() {
-    release(heldBytes);
+    release(reservedBytes);
     if (markEnded()) {
-      onCallerLeft.run();
+      onCancel.run();
     }
   }
 

@@ -1,11 +1,11 @@
 package io.apexkv.etcd.service;
 
 /**
- * Who makes a call.
+ * The client of an etcd RPC.
  *
- * @param subject of its verified certificate, in the form of RFC 2253; else empty
- * @param url at which it has reached the endpoint
- * @param needsLeader whether it wants an error in place of waiting for a leader
+ * @param subject the RFC 2253 subject of its verified certificate; else empty
+ * @param url the URL at which it reached the endpoint
+ * @param needsLeader whether it wants an error instead of waiting for a leader
  */
 public record EtcdCaller(String subject, String url, boolean needsLeader) {
 

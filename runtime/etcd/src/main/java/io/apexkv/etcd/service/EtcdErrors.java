@@ -45,7 +45,7 @@ final class EtcdErrors {
 
   private EtcdErrors() {}
 
-  /** Refuses the present call unless something holds. */
+  /** Rejects the current call unless the condition holds. */
   static void require(boolean holds, Status otherwise) {
     requireNone(holds ? null : otherwise);
   }
@@ -90,7 +90,7 @@ final class EtcdErrors {
     return ErrorCause.TIMEOUT.matches(message) ? TIMEOUT : unavailable(message);
   }
 
-  /** etcd's texts have no room for the reason. */
+  /** Logs the cause, which etcd's fixed error messages cannot carry. */
   private static Status logged(Status status, HistoryFailure failure) {
     LOG.warn("a call ends with '{}': {}", status.getDescription(), failure.message());
     return status;

@@ -7,7 +7,7 @@ import io.apexkv.client.history.KeyVersion;
 import io.apexkv.kernel.wire.RevisionRequest;
 import io.etcd.jetcd.api.KeyValue;
 
-/** Keys in etcd's form and in ours. */
+/** Converts keys and key ranges between etcd's protobuf types and the client's types. */
 final class EtcdKeys {
 
   private EtcdKeys() {}
@@ -18,12 +18,12 @@ final class EtcdKeys {
     return new KeyInterval(bound(key), bound(end));
   }
 
-  /** Bytes further behind the longest key decide no comparison, and the nodes would refuse them. */
+  /** Truncates an overlong bound. The excess affects no comparison, and nodes would reject it. */
   private static byte[] bound(ByteString key) {
-    return key.substring(0, Math.min(key.size(), RevisionRequest.MOST_KEY_BYTES + 1)).toByteArray();
+    return key.substring(0, Math.min(key.size(), RevisionRequest.MAX_KEY_BYTES + 1)).toByteArray();
   }
 
-  /** Without a copy. */
+  /** Wraps an array without copying. */
   static ByteString wrap(byte[] bytes) {
     return UnsafeByteOperations.unsafeWrap(bytes);
   }

@@ -13,12 +13,12 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 
-/** What a RangeRequest reads, and how its answer is filtered, sorted and cut. */
+/** Translates an etcd RangeRequest into a query, and filters, sorts and limits the result. */
 final class EtcdRanges {
 
   private EtcdRanges() {}
 
-  /** Refuses the call if the request is invalid. The query does not count yet. */
+  /** Validates and translates the request. The query does not count keys yet. */
   static RangeQuery query(RangeRequest request) {
     KeyInterval keys = EtcdKeys.interval(request.getKey(), request.getRangeEnd());
     EtcdErrors.require(
@@ -40,7 +40,7 @@ final class EtcdRanges {
         && !request.getCountOnly();
   }
 
-  /** Without its header. */
+  /** Builds the response, without its header. */
   static RangeResponse.Builder response(RangeRequest request, RangeResult found) {
     List<KeyVersion> versions = found.versions();
     boolean hasMore = found.hasMore();
@@ -91,8 +91,8 @@ final class EtcdRanges {
             version.created(), request.getMinCreateRevision(), request.getMaxCreateRevision());
   }
 
-  private static boolean isWithin(long revision, long least, long most) {
-    return revision >= least && (most == 0 || revision <= most);
+  private static boolean isWithin(long revision, long min, long max) {
+    return revision >= min && (max == 0 || revision <= max);
   }
 
   private static Comparator<KeyVersion> order(RangeRequest request) {

@@ -20,30 +20,30 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** All methods that the endpoint has. For any thread. */
+/** The registry and dispatcher of all supported etcd RPC methods. Thread-safe. */
 public final class EtcdServices {
 
   /**
-   * @param urls of all endpoints; if empty, each caller is told the one that it has used
-   * @param progressInterval between reports to a quiet watch
-   * @param memoryBytes of all requests and answers that are under way
+   * @param urls the advertised URLs of all endpoints; if empty, each client gets the URL it used
+   * @param progressInterval the interval of progress notifications to an idle watch
+   * @param memoryBytes the limit for all in-flight requests and responses
    */
   public record Settings(List<String> urls, Duration progressInterval, long memoryBytes) {}
 
   /** Kubernetes trusts the progress of watches from this version of etcd on. */
   public static final String VERSION = "3.5.13";
 
-  /** Begins a call, and returns who takes its requests. */
+  /** Starts a call, and returns its request handler. */
   private interface Opener<Q, R> extends Function<EtcdCall<R>, Consumer<Q>> {}
 
   private final Map<MethodDescriptor<? extends Message, ? extends Message>, Opener<?, ?>> openers =
       new LinkedHashMap<>();
-  private final ServedKeyspace served;
+  private final ServiceContext served;
 
   /** The calls will run on this thread. */
   public EtcdServices(ClusterLink link, EventExecutor thread, Settings settings) {
-    served = new ServedKeyspace(link, thread, settings);
-    WatchEvents events = new WatchEvents();
+    served = new ServiceContext(link, thread, settings);
+    WatchEventCache events = new WatchEventCache();
     add(KVGrpc.getRangeMethod(), new RangeService(served)::range);
     add(KVGrpc.getPutMethod(), WriteService::put);
     add(KVGrpc.getDeleteRangeMethod(), WriteService::delete);
@@ -53,7 +53,7 @@ public final class EtcdServices {
     add(LeaseGrpc.getLeaseGrantMethod(), LeaseService::grant);
     add(LeaseGrpc.getLeaseRevokeMethod(), LeaseService::revoke);
     add(LeaseGrpc.getLeaseTimeToLiveMethod(), LeaseService::timeToLive);
-    add(NewerProtocol.LEASES, LeaseService::list);
+    add(ProtocolExtensions.LEASES, LeaseService::list);
     addStream(LeaseGrpc.getLeaseKeepAliveMethod(), call -> new KeepAliveCall(call)::take);
     add(LockGrpc.getLockMethod(), ElectionService::lock);
     add(LockGrpc.getUnlockMethod(), ElectionService::unlock);
@@ -67,20 +67,20 @@ public final class EtcdServices {
     add(MaintenanceGrpc.getAlarmMethod(), status::alarm);
     add(MaintenanceGrpc.getDefragmentMethod(), status::defragment);
     add(ClusterGrpc.getMemberListMethod(), status::members);
-    add(NewerProtocol.HEALTH, status::health);
+    add(ProtocolExtensions.HEALTH, status::health);
   }
 
   public List<MethodDescriptor<? extends Message, ? extends Message>> methods() {
     return List.copyOf(openers.keySet());
   }
 
-  /** Begins a call. The port must close what it gets, however the call ends. */
-  public <Q extends Message, R extends Message> EtcdRequests<Q> start(
-      MethodDescriptor<Q, R> method, EtcdCaller caller, EtcdReplies<R> replies) {
+  /** Starts a call. The transport must close the returned stream, however the call ends. */
+  public <Q extends Message, R extends Message> InboundStream<Q> start(
+      MethodDescriptor<Q, R> method, EtcdCaller caller, OutboundStream<R> replies) {
     @SuppressWarnings("unchecked") // addStream has put both in with the same types
     Opener<Q, R> opener = (Opener<Q, R>) openers.get(method);
     EtcdCall<R> call = new EtcdCall<>(served, caller, replies);
-    EtcdRequests<Q> requests = new EtcdRequests<>(call, method);
+    InboundStream<Q> requests = new InboundStream<>(call, method);
     call.enter(
         () -> {
           if (opener == null) {
@@ -88,15 +88,15 @@ public final class EtcdServices {
                 .withDescription("Method not found: " + method.getFullMethodName())
                 .asRuntimeException();
           }
-          if (!method.getFullMethodName().equals(NewerProtocol.HEALTH.getFullMethodName())) {
+          if (!method.getFullMethodName().equals(ProtocolExtensions.HEALTH.getFullMethodName())) {
             call.admit();
           }
-          requests.giveTo(opener.apply(call));
+          requests.setHandler(opener.apply(call));
         });
     return requests;
   }
 
-  /** Refuses new calls, and ends those that could go on forever. */
+  /** Rejects new calls, and terminates long-lived calls. */
   public void stop() {
     served.later(served::stop);
   }

@@ -4,7 +4,7 @@ import io.etcd.jetcd.api.LeaseKeepAliveRequest;
 import io.etcd.jetcd.api.LeaseKeepAliveResponse;
 import io.grpc.Status;
 
-/** A stream that renews leases. A missing lease gets the time 0. */
+/** One etcd LeaseKeepAlive stream. A missing lease is reported with a TTL of 0. */
 final class KeepAliveCall {
 
   private final EtcdCall<LeaseKeepAliveResponse> call;
@@ -14,8 +14,8 @@ final class KeepAliveCall {
   KeepAliveCall(EtcdCall<LeaseKeepAliveResponse> call) {
     this.call = call;
     window = new RequestWindow(call);
-    call.last();
-    call.onLastRequest =
+    call.markLongLived();
+    call.onHalfClose =
         () -> {
           hasAllRequests = true;
           endIfDone();

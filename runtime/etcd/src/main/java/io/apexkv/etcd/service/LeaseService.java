@@ -18,18 +18,18 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 
-/** The calls for leases, except {@link KeepAliveCall}. etcd counts their time in seconds. */
+/** etcd's Lease service, except {@link KeepAliveCall}. TTLs are in seconds. */
 final class LeaseService {
 
-  /** etcd raises a shorter time to this, with its default timeouts. */
-  private static final long LEAST_SECONDS = 2;
+  /** etcd's minimum TTL with its default timeouts. Shorter TTLs are raised to it. */
+  private static final long MIN_SECONDS = 2;
 
   private LeaseService() {}
 
   static void grant(LeaseGrantRequest request, EtcdCall<LeaseGrantResponse> call) {
-    long seconds = Math.max(LEAST_SECONDS, request.getTTL());
+    long seconds = Math.max(MIN_SECONDS, request.getTTL());
     EtcdErrors.require(
-        seconds <= secondsOf(RevisionRequest.MOST_LEASE_MILLIS), EtcdErrors.LEASE_TOO_LONG);
+        seconds <= secondsOf(RevisionRequest.MAX_LEASE_MILLIS), EtcdErrors.LEASE_TOO_LONG);
     Function<LeaseState, LeaseGrantResponse> reply =
         lease ->
             LeaseGrantResponse.newBuilder()
@@ -65,7 +65,7 @@ final class LeaseService {
     call.keyspace().lease(request.getID(), request.getKeys(), foundOrMissing(call, found, missing));
   }
 
-  /** See {@link NewerProtocol#LEASES}. */
+  /** See {@link ProtocolExtensions#LEASES}. */
   static void list(Empty request, EtcdCall<MemberListResponse> call) {
     MemberListResponse.Builder reply = MemberListResponse.newBuilder();
     Consumer<List<LeaseState>> found =

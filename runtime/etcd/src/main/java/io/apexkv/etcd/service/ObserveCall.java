@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Tells each leader of an election, and each value that it proclaims. */
+/** One etcd Election.Observe stream: reports each leader, and each value that it proclaims. */
 final class ObserveCall implements HubWatch.Listener {
 
   private final EtcdCall<LeaderResponse> call;
@@ -31,11 +31,11 @@ final class ObserveCall implements HubWatch.Listener {
   }
 
   static void begin(LeaderRequest request, EtcdCall<LeaderResponse> call) {
-    new ObserveCall(call, Candidacy.keysOf(request.getName())).lookAt(0);
+    new ObserveCall(call, ElectionCandidate.keysOf(request.getName())).readLeaderAt(0);
   }
 
-  /** At a revision, so that it misses no leader that has resigned since; 0 is the newest. */
-  private void lookAt(long revision) {
+  /** Reads at a revision, so as not to miss a leader that has resigned since; 0 is the newest. */
+  private void readLeaderAt(long revision) {
     isWatching = false;
     RangeQuery query = RangeQuery.of(candidates).at(revision);
     Consumer<RangeResult> next =
@@ -43,7 +43,7 @@ final class ObserveCall implements HubWatch.Listener {
     Consumer<HistoryFailure> otherwise =
         failure -> {
           if (failure.reason() == HistoryFailure.Reason.COMPACTED) {
-            lookAt(0);
+            readLeaderAt(0);
           } else {
             call.fail(failure);
           }
@@ -69,7 +69,7 @@ final class ObserveCall implements HubWatch.Listener {
       if (hasLeader && !version.isDeletion()) {
         call.send(ElectionService.leaderReply(call, version.revision(), version));
       } else {
-        lookAt(version.revision());
+        readLeaderAt(version.revision());
       }
     }
   }
@@ -77,7 +77,7 @@ final class ObserveCall implements HubWatch.Listener {
   @Override
   public void ended(HistoryFailure failure) {
     if (isWatching) {
-      lookAt(0);
+      readLeaderAt(0);
     }
   }
 }

@@ -12,17 +12,17 @@ import java.util.LinkedHashMap;
 import java.util.function.Consumer;
 
 /**
- * Range. Each page of a list tells how many keys are left, and counting them for each would take
- * quadratic time. At one revision that number never changes, so it is kept for the next page. A
- * client that has come for a second page gets {@link PagesAhead}.
+ * etcd's Range RPC. Each page reports how many keys remain, and recounting for each page would take
+ * quadratic time. The count is fixed at a revision, so it is cached for the next page. Once a
+ * client requests a second page, a {@link PagePrefetcher} reads ahead.
  */
 final class RangeService {
 
-  private static final int MOST_LISTS = 1024;
+  private static final int MAX_LISTS = 1024;
 
-  private record Rest(int keyspace, long revision, ByteString key, ByteString end) {
+  private record RemainingRange(int keyspace, long revision, ByteString key, ByteString end) {
 
-    Rest(int keyspace, RangeQuery query) {
+    RemainingRange(int keyspace, RangeQuery query) {
       this(
           keyspace,
           query.revision(),
@@ -31,36 +31,37 @@ final class RangeService {
     }
   }
 
-  private record PageName(Rest rest, long limit, boolean withValues) {
+  private record PageKey(RemainingRange rest, long limit, boolean withValues) {
 
-    PageName(int keyspace, RangeQuery query) {
-      this(new Rest(keyspace, query), query.limit(), query.withValues());
+    PageKey(int keyspace, RangeQuery query) {
+      this(new RemainingRange(keyspace, query), query.limit(), query.withValues());
     }
   }
 
-  /** The oldest first. */
-  private final LinkedHashMap<Rest, Long> counts = new LinkedHashMap<>();
+  /** The cached counts, in insertion order. */
+  private final LinkedHashMap<RemainingRange, Long> counts = new LinkedHashMap<>();
 
-  private final PagesAhead<PageName> ahead;
+  private final PagePrefetcher<PageKey> prefetcher;
 
-  RangeService(ServedKeyspace served) {
-    ahead = new PagesAhead<>(served);
+  RangeService(ServiceContext served) {
+    prefetcher = new PagePrefetcher<>(served);
   }
 
   void range(RangeRequest request, EtcdCall<RangeResponse> call) {
     RangeQuery query = EtcdRanges.query(request);
     HistoryCalls calls = call.keyspace();
-    Long known = query.revision() == 0 ? null : counts.get(new Rest(calls.keyspace(), query));
+    Long known =
+        query.revision() == 0 ? null : counts.get(new RemainingRange(calls.keyspace(), query));
     Consumer<RangeResult> answer =
         read -> {
           RangeResult found =
               known == null ? read : new RangeResult(read.revision(), read.versions(), known);
           if (found.hasMore() && EtcdRanges.isPlain(request)) {
             RangeQuery next = next(query, found);
-            keepCount(new Rest(calls.keyspace(), next), found);
+            cacheCount(new RemainingRange(calls.keyspace(), next), found);
             if (known != null) {
-              ahead.begin(
-                  new PageName(calls.keyspace(), next), next, call.caller, call.heldBytes());
+              prefetcher.prefetch(
+                  new PageKey(calls.keyspace(), next), next, call.caller, call.reservedBytes());
             }
           }
           call.answer(
@@ -69,16 +70,18 @@ final class RangeService {
     if (known == null) {
       calls.range(query.counting(), call.then(answer));
     } else {
-      readOn(query, calls, call, answer);
+      readNextPage(query, calls, call, answer);
     }
   }
 
-  /** A page that was read ahead needs a short read, for the rights, the floor and the revision. */
-  private void readOn(
+  /**
+   * A prefetched page still needs a short read, for permissions, compaction and current revision.
+   */
+  private void readNextPage(
       RangeQuery query, HistoryCalls calls, EtcdCall<?> call, Consumer<RangeResult> answer) {
-    PageName name = new PageName(calls.keyspace(), query);
+    PageKey name = new PageKey(calls.keyspace(), query);
     Runnable readAll = () -> calls.range(query, call.then(answer));
-    if (!ahead.has(name)) {
+    if (!prefetcher.has(name)) {
       readAll.run();
       return;
     }
@@ -86,14 +89,14 @@ final class RangeService {
         query.limit(1).keysOnly(),
         call.then(
             now ->
-                ahead.give(
+                prefetcher.claim(
                     name,
                     call,
                     page -> answer.accept(new RangeResult(now.revision(), page.versions(), 0)),
                     readAll)));
   }
 
-  /** Clients go on at the last key with a byte 0 behind it. */
+  /** Predicts the next query: clients continue at the last key plus a zero byte. */
   private static RangeQuery next(RangeQuery query, RangeResult found) {
     byte[] last = found.versions().getLast().key();
     RangeQuery next =
@@ -103,9 +106,9 @@ final class RangeService {
     return query.withValues() ? next : next.keysOnly();
   }
 
-  private void keepCount(Rest rest, RangeResult found) {
+  private void cacheCount(RemainingRange rest, RangeResult found) {
     counts.put(rest, found.count() - found.versions().size());
-    if (counts.size() > MOST_LISTS) {
+    if (counts.size() > MAX_LISTS) {
       counts.pollFirstEntry();
     }
   }

@@ -1,14 +1,12 @@
 package io.apexkv.etcd.service;
 
-/**
- * Takes the requests of a stream only while few are unanswered, and the caller reads its replies.
- */
+/** Flow control for a stream: limits in-flight requests, and pauses while it is not writable. */
 final class RequestWindow {
 
-  private static final int MOST_OPEN = 256;
+  private static final int MAX_IN_FLIGHT = 256;
 
   private final EtcdCall<?> call;
-  private int open;
+  private int inFlight;
   private boolean hasAsked = true;
 
   RequestWindow(EtcdCall<?> call) {
@@ -17,24 +15,24 @@ final class RequestWindow {
   }
 
   void taken() {
-    open++;
+    inFlight++;
     hasAsked = false;
     askIfFree();
   }
 
   void answered() {
-    open--;
+    inFlight--;
     askIfFree();
   }
 
   boolean isEmpty() {
-    return open == 0;
+    return inFlight == 0;
   }
 
   private void askIfFree() {
-    if (!hasAsked && open < MOST_OPEN && call.isReady()) {
+    if (!hasAsked && inFlight < MAX_IN_FLIGHT && call.isReady()) {
       hasAsked = true;
-      call.later(call::askForRequest); // the port may deliver at once
+      call.later(call::askForRequest); // the transport may deliver synchronously
     }
   }
 }

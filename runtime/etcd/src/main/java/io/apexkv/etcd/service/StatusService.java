@@ -16,17 +16,17 @@ import io.etcd.jetcd.api.StatusResponse;
 import io.grpc.Status;
 import java.util.List;
 
-/** Status, members and health. The whole cluster appears as one member, which leads. */
+/** etcd's maintenance, member list and health RPCs. The cluster appears as one leading member. */
 final class StatusService {
 
-  // States of gRPC's check of health.
+  // Statuses of gRPC's health checking protocol.
   private static final int SERVING = 1;
   private static final int NOT_SERVING = 2;
 
-  private final ServedKeyspace served;
+  private final ServiceContext served;
   private final List<String> urls;
 
-  StatusService(ServedKeyspace served, List<String> urls) {
+  StatusService(ServiceContext served, List<String> urls) {
     this.served = served;
     this.urls = urls;
   }
@@ -44,12 +44,12 @@ final class StatusService {
         .setDbSizeInUse(bytes)
         .setLeader(header.getMemberId())
         .setRaftTerm(header.getRaftTerm())
-        .setRaftIndex(served.news().index())
-        .setRaftAppliedIndex(served.news().index())
+        .setRaftIndex(served.leaderStatus().index())
+        .setRaftAppliedIndex(served.leaderStatus().index())
         .build();
   }
 
-  /** There are no alarms: a full store takes writes again as soon as it has room. */
+  /** There are no alarms: a full store accepts writes again as soon as it has free space. */
   void alarm(AlarmRequest request, EtcdCall<AlarmResponse> call) {
     EtcdErrors.require(
         request.getAction() != AlarmRequest.AlarmAction.ACTIVATE,
@@ -61,7 +61,7 @@ final class StatusService {
                     AlarmResponse.newBuilder().setHeader(call.header(status.revision())).build()));
   }
 
-  /** The nodes free space by themselves. */
+  /** A no-op: the nodes reclaim space automatically. */
   void defragment(DefragmentRequest request, EtcdCall<DefragmentResponse> call) {
     call.answer(DefragmentResponse.getDefaultInstance());
   }
@@ -76,10 +76,10 @@ final class StatusService {
     call.answer(MemberListResponse.newBuilder().setHeader(header).addMembers(member).build());
   }
 
-  /** It needs no right, so that a load balancer can ask. */
+  /** Requires no permission, so that load balancers can call it. */
   void health(StringValue service, EtcdCall<Int32Value> call) {
     EtcdErrors.require(
         service.getValue().isEmpty(), Status.NOT_FOUND.withDescription("unknown service"));
-    call.answer(Int32Value.of(served.obstacle(true) == null ? SERVING : NOT_SERVING));
+    call.answer(Int32Value.of(served.rejection(true) == null ? SERVING : NOT_SERVING));
   }
 }

@@ -17,8 +17,8 @@ import java.util.Iterator;
 import java.util.Objects;
 
 /**
- * Makes etcd's answers from the results of {@link TxnSteps}. Each method takes as many results as
- * its operation had steps. The headers are those that etcd gives within a transaction.
+ * Builds etcd responses from the results of {@link TxnSteps}. Each method consumes one result per
+ * step of its operation. The headers match those that etcd returns within a transaction.
  */
 final class TxnReplies {
 

@@ -15,13 +15,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Turns etcd's operations into steps, and refuses the call if one is invalid. One that wants the
- * previous keys becomes two steps: a read, and itself.
+ * Validates etcd operations, and translates them into transaction steps. An operation with {@code
+ * prev_kv} becomes two steps: a read, then the write.
  */
 final class TxnSteps {
 
-  /** etcd's default, for each list. An inner transaction gets what the longest list leaves. */
-  private static final int MOST_OPERATIONS = 128;
+  /** etcd's default limit per operation list. A nested Txn gets what the longest list leaves. */
+  private static final int MAX_OPERATIONS = 128;
 
   private static final Status UNKNOWN_COMPARISON =
       Status.INVALID_ARGUMENT.withDescription(
@@ -49,16 +49,16 @@ final class TxnSteps {
   }
 
   static List<HistoryStep> of(TxnRequest txn) {
-    return List.of(choice(txn, MOST_OPERATIONS));
+    return List.of(choice(txn, MAX_OPERATIONS));
   }
 
   private static List<HistoryStep> afterRead(KeyInterval keys, HistoryStep step) {
     return List.of(new HistoryStep.Read(RangeQuery.of(keys)), step);
   }
 
-  private static HistoryStep choice(TxnRequest txn, int mostOperations) {
+  private static HistoryStep choice(TxnRequest txn, int maxOperations) {
     int left =
-        mostOperations
+        maxOperations
             - Math.max(
                 txn.getCompareCount(), Math.max(txn.getSuccessCount(), txn.getFailureCount()));
     EtcdErrors.require(left >= 0, EtcdErrors.TOO_MANY_OPERATIONS);
@@ -68,7 +68,7 @@ final class TxnSteps {
         comparisons, branch(txn.getSuccessList(), left), branch(txn.getFailureList(), left));
   }
 
-  private static List<HistoryStep> branch(List<RequestOp> operations, int mostOfInner) {
+  private static List<HistoryStep> branch(List<RequestOp> operations, int maxNestedOperations) {
     List<HistoryStep> steps = new ArrayList<>(operations.size());
     for (RequestOp each : operations) {
       switch (each.getRequestCase()) {
@@ -76,7 +76,7 @@ final class TxnSteps {
             steps.add(new HistoryStep.Read(EtcdRanges.query(each.getRequestRange()).counting()));
         case REQUEST_PUT -> steps.addAll(of(each.getRequestPut()));
         case REQUEST_DELETE_RANGE -> steps.addAll(of(each.getRequestDeleteRange()));
-        case REQUEST_TXN -> steps.add(choice(each.getRequestTxn(), mostOfInner));
+        case REQUEST_TXN -> steps.add(choice(each.getRequestTxn(), maxNestedOperations));
         case REQUEST_NOT_SET -> throw EtcdErrors.KEY_NOT_FOUND.asRuntimeException();
       }
     }
@@ -91,7 +91,7 @@ final class TxnSteps {
           case WRITES -> compare.getVersion();
           case CREATED -> compare.getCreateRevision();
           case REVISION -> compare.getModRevision();
-          case LEASE -> NewerProtocol.number(compare, NewerProtocol.COMPARED_LEASE);
+          case LEASE -> ProtocolExtensions.number(compare, ProtocolExtensions.COMPARED_LEASE);
           case VALUE -> 0;
         };
     return new KeyComparison(
@@ -104,7 +104,7 @@ final class TxnSteps {
       case Compare.CompareTarget.CREATE_VALUE -> KeyComparison.Field.CREATED;
       case Compare.CompareTarget.MOD_VALUE -> KeyComparison.Field.REVISION;
       case Compare.CompareTarget.VALUE_VALUE -> KeyComparison.Field.VALUE;
-      case NewerProtocol.LEASE_TARGET -> KeyComparison.Field.LEASE;
+      case ProtocolExtensions.LEASE_TARGET -> KeyComparison.Field.LEASE;
       default -> throw UNKNOWN_COMPARISON.asRuntimeException();
     };
   }

@@ -15,34 +15,34 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A stream of watches: their ids, filters and messages. The {@link WatchHub} has their logic. */
+/** One etcd Watch stream: watch ids, filters and messages. {@link WatchHub} supplies the events. */
 final class WatchCall {
 
   /** The id in a refusal, and in progress for all watches. */
   private static final long NO_WATCH = -1;
 
   /**
-   * What a stream counts. Eight times as much may wait for a reader that stalls, outside the heap,
-   * and calls have an eighth of that room. So all streams may stall at once.
+   * The memory charged per stream. A stalled stream may buffer eight times as much off-heap, and
+   * the call budget is an eighth of the off-heap limit. So all streams may stall at once.
    */
   private static final int STREAM_BYTES = 64 << 10;
 
-  /** What a watch counts besides its keys. */
+  /** The memory charged per watch, in addition to its keys. */
   private static final int WATCH_BYTES = 256;
 
   private static final ByteString LOWEST_KEY = ByteString.copyFrom(new byte[1]);
 
   private final EtcdCall<WatchResponse> call;
-  private final WatchEvents events;
+  private final WatchEventCache events;
   private final RequestWindow window;
   private final HubStream stream;
   private final Map<Long, Watcher> watchers = new HashMap<>();
   private long nextId;
 
-  WatchCall(EtcdCall<WatchResponse> call, WatchEvents events) {
+  WatchCall(EtcdCall<WatchResponse> call, WatchEventCache events) {
     this.call = call;
     this.events = events;
-    call.hold(STREAM_BYTES);
+    call.reserve(STREAM_BYTES);
     window = new RequestWindow(call);
     stream = call.openStream(revision -> call.send(reply(NO_WATCH, revision).build()));
   }
@@ -62,7 +62,7 @@ final class WatchCall {
     KeyInterval keys =
         EtcdKeys.interval(
             request.getKey().isEmpty() ? LOWEST_KEY : request.getKey(), request.getRangeEnd());
-    long chosenId = NewerProtocol.number(request, NewerProtocol.WATCH_ID);
+    long chosenId = ProtocolExtensions.number(request, ProtocolExtensions.WATCH_ID);
     String refusal = refusal(keys, request.getStartRevision(), chosenId);
     if (refusal == null) {
       long id = chosenId == 0 ? freeId() : chosenId;
@@ -102,7 +102,7 @@ final class WatchCall {
   private void cancel(long id) {
     Watcher watcher = watchers.remove(id);
     if (watcher != null) {
-      call.release(watcher.heldBytes);
+      call.release(watcher.reservedBytes);
       stream.inTurn(
           revision -> {
             watcher.watch.cancel();
@@ -119,7 +119,7 @@ final class WatchCall {
 
     private final long id;
     private final long start;
-    private final int heldBytes;
+    private final int reservedBytes;
     private final boolean wantsPuts;
     private final boolean wantsDeletions;
     private final boolean wantsPrevious;
@@ -129,12 +129,12 @@ final class WatchCall {
     Watcher(long id, KeyInterval keys, WatchCreateRequest request) {
       this.id = id;
       start = request.getStartRevision();
-      heldBytes = WATCH_BYTES + keys.key().length + keys.end().length;
+      reservedBytes = WATCH_BYTES + keys.key().length + keys.end().length;
       wantsPuts = !request.getFiltersList().contains(WatchCreateRequest.FilterType.NOPUT);
       wantsDeletions = !request.getFiltersList().contains(WatchCreateRequest.FilterType.NODELETE);
       wantsPrevious = request.getPrevKv();
-      wantsFragments = NewerProtocol.number(request, NewerProtocol.WANTS_FRAGMENTS) != 0;
-      call.hold(heldBytes);
+      wantsFragments = ProtocolExtensions.number(request, ProtocolExtensions.WANTS_FRAGMENTS) != 0;
+      call.reserve(reservedBytes);
       watch =
           stream.watch(
               new HubWatch.Query(keys, start, wantsPrevious, request.getProgressNotify()), this);
@@ -156,9 +156,11 @@ final class WatchCall {
         Event event = events.of(change, changes, wantsPrevious, call);
         if (wantsFragments
             && bytes > 0
-            && bytes + event.getSerializedSize() > WriteService.MOST_REQUEST_BYTES) {
+            && bytes + event.getSerializedSize() > WriteService.MAX_REQUEST_BYTES) {
           call.send(
-              reply.mergeUnknownFields(NewerProtocol.field(NewerProtocol.IS_FRAGMENT, 1)).build());
+              reply
+                  .mergeUnknownFields(ProtocolExtensions.field(ProtocolExtensions.IS_FRAGMENT, 1))
+                  .build());
           reply = reply(id, complete);
           bytes = 0;
         }
@@ -179,7 +181,8 @@ final class WatchCall {
     @Override
     public void ended(HistoryFailure failure) {
       boolean isCompacted = failure.reason() == HistoryFailure.Reason.COMPACTED;
-      long next = Math.max(failure.floor(), start + 1); // an import has no changes at its floor
+      long next =
+          Math.max(failure.floor(), start + 1); // an import has no changes at its compact revision
       // As in etcd, the id stays taken until the client cancels the watch.
       call.send(
           reply(id, 0)

@@ -17,11 +17,11 @@ import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/** Put, DeleteRange, Txn and Compact. */
+/** etcd's Put, DeleteRange, Txn and Compact RPCs. */
 final class WriteService {
 
-  /** etcd's default. */
-  static final int MOST_REQUEST_BYTES = 1536 << 10;
+  /** etcd's default request size limit. */
+  static final int MAX_REQUEST_BYTES = 1536 << 10;
 
   private WriteService() {}
 
@@ -52,7 +52,7 @@ final class WriteService {
 
   static void transact(TxnRequest request, EtcdCall<TxnResponse> call) {
     List<HistoryStep> steps = TxnSteps.of(request);
-    WrittenKeys.requireDistinct(request);
+    TxnWriteSet.requireDistinct(request);
     run(
         request,
         steps,
@@ -74,7 +74,7 @@ final class WriteService {
       List<HistoryStep> steps,
       EtcdCall<R> call,
       BiFunction<Iterator<StepResult>, ResponseHeader, R> reply) {
-    EtcdErrors.require(request.getSerializedSize() <= MOST_REQUEST_BYTES, EtcdErrors.TOO_LARGE);
+    EtcdErrors.require(request.getSerializedSize() <= MAX_REQUEST_BYTES, EtcdErrors.TOO_LARGE);
     boolean isOne = steps.size() == 1;
     HistoryStep whole = isOne ? steps.getFirst() : new HistoryStep.If(List.of(), steps, List.of());
     Function<StepResult, R> ofResult =

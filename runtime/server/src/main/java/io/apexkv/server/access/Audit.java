@@ -1,20 +1,20 @@
 package io.apexkv.server.access;
 
-/** Hears who comes in, who is refused, and who changes the cluster. Any thread may call it. */
+/** Receives audit events: logins, rejections and administrative commands. Thread-safe. */
 public interface Audit {
-  /** Keeps nothing. */
+  /** Discards all events. */
   Audit NONE = _ -> {};
 
-  /** Must not wait, because the event loop calls it. */
+  /** Records an event. Must not block, because the event loop calls it. */
   void add(AuditEvent event);
 
-  /** A caller is let in. */
-  default void login(RemoteCaller caller, AuditEvent.Door door) {
-    add(new AuditEvent(AuditEvent.Kind.LOGIN, caller, door, "", ""));
+  /** Records a successful login. */
+  default void login(RemoteCaller caller, AuditEvent.EntryPoint entryPoint) {
+    add(new AuditEvent(AuditEvent.Kind.LOGIN, caller, entryPoint, "", ""));
   }
 
-  /** A caller is not let in. */
-  default void refusal(RemoteCaller caller, AuditEvent.Door door, String reason) {
-    add(new AuditEvent(AuditEvent.Kind.REFUSAL, caller, door, reason, ""));
+  /** Records a rejected login or request. */
+  default void refusal(RemoteCaller caller, AuditEvent.EntryPoint entryPoint, String reason) {
+    add(new AuditEvent(AuditEvent.Kind.REFUSAL, caller, entryPoint, reason, ""));
   }
 }

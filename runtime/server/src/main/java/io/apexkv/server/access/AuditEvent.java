@@ -1,21 +1,22 @@
 package io.apexkv.server.access;
 
 /**
- * One line of the audit log. It has no key, value or secret.
+ * One entry of the audit log. It contains no key, value or secret.
  *
- * @param door where the caller came in
- * @param what the command, or the reason of a refusal; may be empty
- * @param outcome of a command; else empty
+ * @param entryPoint how the caller connected
+ * @param what the command, or the rejection reason; may be empty
+ * @param outcome the result of a command; else empty
  */
-public record AuditEvent(Kind kind, RemoteCaller caller, Door door, String what, String outcome) {
-  /** The outcome of a command that has just come. */
+public record AuditEvent(
+    Kind kind, RemoteCaller caller, EntryPoint entryPoint, String what, String outcome) {
+  /** The outcome logged when a command is received. */
   public static final String ASKED = "asked";
 
-  /** A reason may repeat what a caller has sent, and events wait in the heap. */
-  private static final int MOST_CHARACTERS = 500;
+  /** Limits the text, because it may echo client input, and events are queued on the heap. */
+  private static final int MAX_CHARACTERS = 500;
 
   public AuditEvent {
-    what = what.substring(0, Math.min(what.length(), MOST_CHARACTERS));
+    what = what.substring(0, Math.min(what.length(), MAX_CHARACTERS));
   }
 
   /** What happened. */
@@ -27,10 +28,10 @@ public record AuditEvent(Kind kind, RemoteCaller caller, Door door, String what,
   }
 
   /** How a node can be reached. */
-  public enum Door {
-    /** The node's port, for any protocol of clients. */
+  public enum EntryPoint {
+    /** The node's main port, with any client protocol. */
     CLIENT,
-    /** The same port, for another server. */
+    /** The node's main port, with the peer protocol. */
     SERVER,
     HTTP
   }

@@ -3,10 +3,10 @@ package io.apexkv.server.access;
 import java.net.InetAddress;
 
 /**
- * Who is at the other end of a connection, as far as the node knows.
+ * The address and authenticated name of a connection's remote end.
  *
- * @param name the subject of its verified certificate, {@link #CLUSTER_KEY}, or "user" and the name
- *     of its user; else empty
+ * @param name the subject of its verified certificate, {@link #CLUSTER_KEY}, or "user" and the user
+ *     name; else empty
  */
 public record RemoteCaller(InetAddress address, String name) {
   /** No subject of a certificate reads like this, because each has an equals sign. */
@@ -14,17 +14,17 @@ public record RemoteCaller(InetAddress address, String name) {
 
   private static final String USER = "user ";
 
-  /** One that has logged in. */
+  /** A caller that has logged in. */
   static RemoteCaller ofUser(InetAddress address, String user) {
     return new RemoteCaller(address, USER + user);
   }
 
-  /** For whom its places count. A user has one share, from whatever addresses it calls. */
-  RemoteCaller party() {
+  /** The identity that quotas are charged to. A user has one quota across all addresses. */
+  RemoteCaller quotaKey() {
     return name.startsWith(USER) ? new RemoteCaller(InetAddress.getLoopbackAddress(), name) : this;
   }
 
-  /** One that has proved nothing. */
+  /** An unauthenticated caller. */
   public static RemoteCaller at(InetAddress address) {
     return new RemoteCaller(address, "");
   }

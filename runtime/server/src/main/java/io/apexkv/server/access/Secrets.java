@@ -13,19 +13,19 @@ import java.util.stream.Stream;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 
-/** Makes what a cluster keeps of tokens, passwords and certificates, and compares with it. */
+/** Creates and verifies stored credentials: token hashes, password hashes and certificate names. */
 public final class Secrets {
 
-  /** What each token begins with, so that people and scanners know one. */
+  /** The prefix by which people and secret scanners recognize a token. */
   public static final String TOKEN_PREFIX = "apx_";
 
   /** As OWASP advises for PBKDF2 with SHA-256. It takes about a second. */
   public static final int PASSWORD_ROUNDS = 600_000;
 
-  /** Of a password. */
-  public static final int MOST_BYTES = 1024;
+  /** The maximum length of a password. */
+  public static final int MAX_BYTES = 1024;
 
-  private static final int MOST_ROUNDS = 10 * PASSWORD_ROUNDS;
+  private static final int MAX_ROUNDS = 10 * PASSWORD_ROUNDS;
   private static final int TOKEN_BYTES = 32;
   private static final int SALT_BYTES = 16;
   private static final int DIGEST_BITS = 256;
@@ -35,7 +35,7 @@ public final class Secrets {
 
   private Secrets() {}
 
-  /** It has 256 random bits, so one round of SHA-256 hides it. */
+  /** Generates a token. With 256 random bits, one round of SHA-256 is enough to protect it. */
   public static String newToken() {
     return TOKEN_PREFIX + HEX.formatHex(random(TOKEN_BYTES));
   }
@@ -59,34 +59,34 @@ public final class Secrets {
     }
   }
 
-  /** Its text is {@code rounds:salt:digest}. */
+  /** Hashes a password as {@code rounds:salt:digest}. */
   public static Secret ofPassword(String password, int rounds) {
-    return new Secret(Secret.Kind.PASSWORD, stretched(password, random(SALT_BYTES), rounds));
+    return new Secret(Secret.Kind.PASSWORD, pbkdf2(password, random(SALT_BYTES), rounds));
   }
 
   /** Takes as long as {@link #ofPassword}. */
   static boolean isPassword(Secret secret, String password) {
     Matcher parts = PASSWORD.matcher(secret.text());
-    if (!parts.matches() || Integer.parseInt(parts.group(1)) > MOST_ROUNDS) {
+    if (!parts.matches() || Integer.parseInt(parts.group(1)) > MAX_ROUNDS) {
       return false;
     }
     return areEqual(
         secret.text(),
-        stretched(password, HEX.parseHex(parts.group(2)), Integer.parseInt(parts.group(1))));
+        pbkdf2(password, HEX.parseHex(parts.group(2)), Integer.parseInt(parts.group(1))));
   }
 
-  /** One that no password matches, and that takes as long as a real one. */
+  /** A dummy hash that matches no password, and takes as long to verify as a real hash. */
   static Secret noPassword() {
     return new Secret(Secret.Kind.PASSWORD, PASSWORD_ROUNDS + ":00:00");
   }
 
-  /** Its time does not tell where they differ. */
+  /** Compares in constant time. */
   static boolean areEqual(String one, String other) {
     return MessageDigest.isEqual(
         one.getBytes(StandardCharsets.UTF_8), other.getBytes(StandardCharsets.UTF_8));
   }
 
-  private static String stretched(String password, byte[] salt, int rounds) {
+  private static String pbkdf2(String password, byte[] salt, int rounds) {
     try {
       PBEKeySpec work = new PBEKeySpec(password.toCharArray(), salt, rounds, DIGEST_BITS);
       byte[] digest =
@@ -97,12 +97,12 @@ public final class Secrets {
     }
   }
 
-  /** For the certificates with a common name. */
+  /** The credential for client certificates with this common name. */
   public static Secret ofCertificate(String commonName) {
     return new Secret(Secret.Kind.CERTIFICATE, commonName);
   }
 
-  /** Those that a subject may have, in the form of RFC 2253. A name with an escape has none. */
+  /** The credentials for the common names in an RFC 2253 subject. Skips names with escapes. */
   public static List<Secret> ofSubject(String subject) {
     return Stream.of(subject.split("(?<!\\\\),", -1))
         .filter(part -> part.startsWith("CN=") && !part.contains("\\"))

@@ -16,12 +16,12 @@ import java.util.List;
  */
 public final class KeyspaceWriter {
 
-  /** It holds the longest item. */
-  private static final int PIECE_BYTES = 2 << 20;
+  /** Fits the largest item. */
+  private static final int BUFFER_BYTES = 2 << 20;
 
   private final BackupWriter writer;
-  private final ItemSums sums = new ItemSums();
-  private final ByteBuffer piece = ByteBuffer.allocate(PIECE_BYTES);
+  private final SnapshotHeaderBuilder sums = new SnapshotHeaderBuilder();
+  private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
   private final List<SavedKeyspace> saved = new ArrayList<>();
   private long keys;
 
@@ -31,24 +31,24 @@ public final class KeyspaceWriter {
     writer.beginGroup();
   }
 
-  /** Adds a key with its write's stamp to the present keyspace, which does not have it yet. */
+  /** Adds a key with its write timestamp to the current keyspace. Keys must be unique. */
   public void add(byte[] key, byte[] value, long time, int origin) throws IOException {
     ByteBuffer item = LocalItem.copy(saved.size() + 1, key, value, time, origin).buffer();
     sums.add(item);
     keys++;
-    if (piece.remaining() < item.capacity()) {
+    if (buffer.remaining() < item.capacity()) {
       flush();
     }
-    piece.put(item);
+    buffer.put(item);
   }
 
   /** Ends the present keyspace; the next one begins. */
-  public void endKeyspace(KeyspaceSettings settings, SavedKeyspace.Lack lack) {
-    saved.add(new SavedKeyspace(settings, keys, lack));
+  public void endKeyspace(KeyspaceSettings settings, SavedKeyspace.MissingWrites missing) {
+    saved.add(new SavedKeyspace(settings, keys, missing));
     keys = 0;
   }
 
-  /** All keyspaces that the backup's header counts have ended. */
+  /** Finishes the snapshot, after all keyspaces that the backup's header counts. */
   public void end(Instant began) throws IOException {
     flush();
     boolean isSame = writer.endGroup(sums.header(Config.LOCAL_GROUP, began));
@@ -59,7 +59,7 @@ public final class KeyspaceWriter {
   }
 
   private void flush() throws IOException {
-    writer.add(piece.flip());
-    piece.clear();
+    writer.add(buffer.flip());
+    buffer.clear();
   }
 }

@@ -54,9 +54,11 @@ public final class Restore {
     this.backup = backup;
     this.progress = progress;
     if (!settings.isEmpty()) {
-      items.add(RestoredKeyspaces.item(settings, ItemSums.FIRST));
+      items.add(RestoredKeyspaces.item(settings, SnapshotHeaderBuilder.FIRST));
     }
-    backup.users().ifPresent(users -> items.add(UserService.item(users, ItemSums.FIRST)));
+    backup
+        .users()
+        .ifPresent(users -> items.add(UserService.item(users, SnapshotHeaderBuilder.FIRST)));
   }
 
   /** Those of the new directories, ascending. */
@@ -64,7 +66,7 @@ public final class Restore {
     List<SnapshotHeader> snapshots = new ArrayList<>(backup.allSnapshots());
     snapshots.replaceAll(saved -> Config.isPartition(saved.group()) ? saved.restored() : saved);
     if (!items.isEmpty()) {
-      ItemSums sums = new ItemSums();
+      SnapshotHeaderBuilder sums = new SnapshotHeaderBuilder();
       items.forEach(sums::add);
       snapshots.addFirst(sums.header(ClusterMap.GROUP, backup.header().began()));
     }

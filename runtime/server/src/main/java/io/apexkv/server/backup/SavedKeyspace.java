@@ -7,25 +7,25 @@ import io.apexkv.kernel.map.KeyspaceSettings;
 import java.nio.ByteBuffer;
 
 /**
- * A quorum keyspace in a backup; see {@code docs/reference/disk-format.md}.
+ * The metadata of a quorum keyspace in a backup; see {@code docs/reference/disk-format.md}.
  *
- * @param keys that the file has of it
+ * @param keys the number of its keys in the file
  */
-public record SavedKeyspace(KeyspaceSettings settings, long keys, Lack lack) {
+public record SavedKeyspace(KeyspaceSettings settings, long keys, MissingWrites missing) {
 
-  /** Without the checksum that follows. */
+  /** The encoded size, without the checksum that follows. */
   static final int BYTES = 56;
 
   /** Which acknowledged writes the file may lack. Their order is part of the format. */
-  public enum Lack {
+  public enum MissingWrites {
     NOTHING,
-    /** Those that may still have been hints. */
+    /** Writes that may still have been undelivered hints. */
     SLOPPY_WRITES,
-    /** Any, because the scan has ended early. */
+    /** Any writes, because the scan ended early. */
     KEYS
   }
 
-  /** The same with N, R and W lowered to at most a number. Then R + W is still above N. */
+  /** Returns a copy with N, R and W capped at {@code copies}. R + W still exceeds N. */
   public SavedKeyspace withAtMost(int copies) {
     KeyspaceSettings lowered =
         new KeyspaceSettings(
@@ -35,18 +35,18 @@ public record SavedKeyspace(KeyspaceSettings settings, long keys, Lack lack) {
             Math.min(settings.write(), copies),
             settings.isSloppy(),
             settings.graceMillis());
-    return new SavedKeyspace(lowered, keys, lack);
+    return new SavedKeyspace(lowered, keys, missing);
   }
 
   ByteBuffer encode() {
     ByteBuffer row = ByteBuffer.allocate(BYTES).put(settings.name().getBytes(US_ASCII));
     row.position(KeyspaceSettings.MAX_NAME_LENGTH).put((byte) settings.copies());
     row.put((byte) settings.read()).put((byte) settings.write());
-    row.put((byte) (settings.isSloppy() ? 1 : 0)).putInt(lack.ordinal());
+    row.put((byte) (settings.isSloppy() ? 1 : 0)).putInt(missing.ordinal());
     return row.putLong(settings.graceMillis()).putLong(keys).flip();
   }
 
-  /** Null if no cluster can have it. */
+  /** Decodes a row; null if it is invalid. */
   static @Nullable SavedKeyspace decode(ByteBuffer row) {
     String name = US_ASCII.decode(row.slice(0, KeyspaceSettings.MAX_NAME_LENGTH)).toString();
     KeyspaceSettings settings =
@@ -57,9 +57,9 @@ public record SavedKeyspace(KeyspaceSettings settings, long keys, Lack lack) {
             row.get(34),
             row.get(35) != 0,
             row.getLong(40));
-    int lack = row.getInt(36);
-    return settings.problem().isEmpty() && lack >= 0 && lack < Lack.values().length
-        ? new SavedKeyspace(settings, row.getLong(48), Lack.values()[lack])
+    int missing = row.getInt(36);
+    return settings.problem().isEmpty() && missing >= 0 && missing < MissingWrites.values().length
+        ? new SavedKeyspace(settings, row.getLong(48), MissingWrites.values()[missing])
         : null;
   }
 }

@@ -121,12 +121,12 @@ public final class DirectMemory implements Memory {
 
   @Override
   public ByteBuffer takeOverflow() {
-    return overflow.take();
+    return overflow.allocate();
   }
 
   @Override
   public void giveOverflow(ByteBuffer chunk) {
-    overflow.give(chunk);
+    overflow.release(chunk);
   }
 
   /** Bytes of the chunks that were taken and not given back. */

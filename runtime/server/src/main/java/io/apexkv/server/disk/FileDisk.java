@@ -91,7 +91,7 @@ public final class FileDisk implements AsyncDisk {
       Runnable makeRoom) {
     this(
         performers(directory, mode, segmentBytes, counters, makeRoom),
-        new OpenTables(
+        new TableFileCache(
             directory, mode, new PatientOpener(DiskMode.Opener.SYSTEM, makeRoom), openTables),
         threadName,
         PATIENCE,
@@ -113,7 +113,7 @@ public final class FileDisk implements AsyncDisk {
    */
   FileDisk(
       Supplier<Performer> performers,
-      OpenTables openTables,
+      TableFileCache openTables,
       String threadName,
       Duration patience,
       Runnable wakeLoop) {
@@ -220,12 +220,12 @@ public final class FileDisk implements AsyncDisk {
 
   private void beginOnTable(DiskOperation operation, FileId file) {
     if (operation.kind == DiskOperation.Kind.READ) {
-      tableReads.ask(operation);
+      tableReads.submit(operation);
       return;
     }
     if (operation.kind == DiskOperation.Kind.DELETE
         || operation.kind == DiskOperation.Kind.CREATE) {
-      tableReads.forget(file);
+      tableReads.invalidate(file);
     }
     begin(operation, tables);
   }
@@ -249,7 +249,7 @@ public final class FileDisk implements AsyncDisk {
         || snapshots.hasEnded()
         || secondSuperblock.hasEnded()
         || tables.hasEnded()
-        || tableReads.hasEnded();
+        || tableReads.hasCompleted();
   }
 
   @Override
@@ -258,7 +258,9 @@ public final class FileDisk implements AsyncDisk {
     complete(snapshots, kernel, nowNanos);
     complete(secondSuperblock, kernel, nowNanos);
     complete(tables, kernel, nowNanos);
-    for (DiskOperation read = tableReads.pollEnded(); read != null; read = tableReads.pollEnded()) {
+    for (DiskOperation read = tableReads.pollCompleted();
+        read != null;
+        read = tableReads.pollCompleted()) {
       atThread--;
       tell(read, kernel, nowNanos);
     }

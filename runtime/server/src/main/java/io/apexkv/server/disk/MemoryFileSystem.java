@@ -6,20 +6,18 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Finds file systems that keep their files in memory. Each sync succeeds there, and saves nothing.
- */
+/** Detects RAM-backed file systems, such as tmpfs, where fsync succeeds but persists nothing. */
 public final class MemoryFileSystem {
 
   private static final List<String> TYPES = List.of("tmpfs", "ramfs", "devtmpfs");
 
-  /** Why that is bad, and what to do. */
+  /** The warning for a data directory on a RAM-backed file system. */
   public static final String WARNING = "a reboot loses all data there; keep real data on a disk";
 
   private MemoryFileSystem() {}
 
   /**
-   * Such as {@code tmpfs}; empty if the directory is on another kind, or the system doesn't tell.
+   * The type of a RAM-backed file system, such as {@code tmpfs}; empty for other or unknown types.
    */
   public static Optional<String> of(Path directory) {
     try {
@@ -29,12 +27,12 @@ public final class MemoryFileSystem {
     }
   }
 
-  /** What a node tells of its disk: the mode, and then such a file system. */
+  /** Describes a node's disk: the I/O mode, and the file system if it is RAM-backed. */
   public static String describe(DiskMode mode, Path directory) {
     return mode.words() + of(directory).map(type -> " on " + type).orElse("");
   }
 
-  /** Whether {@link #describe} has named one. */
+  /** Whether a result of {@link #describe} names a RAM-backed file system. */
   public static boolean isIn(String described) {
     return TYPES.stream().anyMatch(type -> described.endsWith(" on " + type));
   }

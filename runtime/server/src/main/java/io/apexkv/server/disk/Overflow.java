@@ -13,21 +13,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The chunks that a kernel takes beyond its budget. Each is a mapped file without a name. So the
- * system can page it out, no memory limit kills the process for it, and a crash leaves nothing.
+ * Allocates memory chunks beyond the kernel's budget. Each is a memory-mapped, unlinked file. So
+ * the OS can page it out, it can't trigger the OOM killer, and a crash leaves nothing behind.
  *
- * <p>The first few are ordinary memory, because a little overflow is common and may last. So are
- * those for which the disk has no room to spare: a committed entry must not wait.
+ * <p>The first few chunks are anonymous memory, because a little overflow is common and may last.
+ * So are chunks for which the disk lacks free space: a committed entry must not wait.
  */
 final class Overflow {
 
   private static final Logger LOG = LoggerFactory.getLogger(Overflow.class);
 
-  /** So many chunks need no file. */
+  /** The number of chunks allocated in memory before files are used. */
   static final int IN_MEMORY = 4;
 
-  /** Files leave so much of the disk free. A node needs its last room to delete keys. */
-  private static final long SPARED_BYTES = 1L << 30;
+  /** The disk space that overflow files leave free. A node needs some space to delete keys. */
+  private static final long RESERVED_DISK_BYTES = 1L << 30;
 
   private final int chunkBytes;
   private final @Nullable Path folder;
@@ -36,16 +36,18 @@ final class Overflow {
   private int inMemory;
   private boolean hasWarned;
 
-  /** The mapped chunk that came back last. It stays, in case the next entry needs it again. */
+  /** The most recently released mapped chunk, kept for reuse by the next entry. */
   private @Nullable ByteBuffer spare;
 
-  /** Its files are in a folder; it makes none if that is null. */
+  /**
+   * @param folder where to create the files; null to use only memory
+   */
   Overflow(int chunkBytes, @Nullable Path folder) {
     this.chunkBytes = chunkBytes;
     this.folder = folder;
   }
 
-  ByteBuffer take() {
+  ByteBuffer allocate() {
     if (!free.isEmpty()) {
       return free.removeLast();
     }
@@ -61,7 +63,7 @@ final class Overflow {
     return chunk;
   }
 
-  /** The file is written first, because a store into a hole of a full disk would be a fault. */
+  /** Zero-fills the file first, because a store into a hole would fault on a full disk. */
   private @Nullable ByteBuffer map(Path into) {
     try (FileChannel file =
         FileChannel.open(
@@ -70,7 +72,7 @@ final class Overflow {
             StandardOpenOption.READ,
             StandardOpenOption.WRITE,
             StandardOpenOption.DELETE_ON_CLOSE)) {
-      if (into.toFile().getUsableSpace() < SPARED_BYTES + chunkBytes) {
+      if (into.toFile().getUsableSpace() < RESERVED_DISK_BYTES + chunkBytes) {
         throw new IOException("less than 1 GiB is free");
       }
       ByteBuffer zeros = ByteBuffer.allocate(Math.min(chunkBytes, 64 << 10));
@@ -95,7 +97,7 @@ final class Overflow {
     }
   }
 
-  void give(ByteBuffer chunk) {
+  void release(ByteBuffer chunk) {
     if (!mapped.containsKey(chunk)) {
       free.addLast(chunk);
       return;
@@ -107,7 +109,7 @@ final class Overflow {
     spare = chunk;
   }
 
-  /** How many files hold room on the disk. */
+  /** How many overflow files occupy disk space. */
   int files() {
     return mapped.size();
   }

@@ -17,84 +17,84 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Reads tables on many threads, because a device is fast only with many reads at once. The threads
- * begin when they are first needed, so a node without tables has none.
+ * A thread pool for SSTable reads, because a device is fast only at a high queue depth. Threads
+ * start on demand, so a node without SSTables has none.
  */
 final class TableReads {
   static final int THREADS = 16;
 
   private static final Logger LOG = LoggerFactory.getLogger(TableReads.class);
 
-  /** Ends the thread that takes it. */
+  /** A poison pill that stops one thread. */
   private static final DiskOperation STOP = new DiskOperation();
 
-  private final OpenTables tables;
+  private final TableFileCache tables;
   private final String name;
   private final Runnable wakeLoop;
-  private final BlockingQueue<DiskOperation> asked;
-  private final BlockingQueue<DiskOperation> ended;
+  private final BlockingQueue<DiskOperation> submitted;
+  private final BlockingQueue<DiskOperation> completed;
   private final List<Thread> threads = new ArrayList<>();
-  private int underWay;
+  private int inFlight;
 
   /**
-   * @param operations how many there are at most
+   * @param operations the maximum number of in-flight reads
    */
-  TableReads(OpenTables tables, String name, int operations, Runnable wakeLoop) {
+  TableReads(TableFileCache tables, String name, int operations, Runnable wakeLoop) {
     this.tables = tables;
     this.name = name;
     this.wakeLoop = wakeLoop;
-    asked = new ArrayBlockingQueue<>(operations + THREADS);
-    ended = new ArrayBlockingQueue<>(operations);
+    submitted = new ArrayBlockingQueue<>(operations + THREADS);
+    completed = new ArrayBlockingQueue<>(operations);
   }
 
-  /** On the event loop's thread, like all but {@link #run}. */
-  void ask(DiskOperation read) {
-    asked.add(read);
-    if (++underWay > threads.size() && threads.size() < THREADS) {
+  /** Queues a read. Called on the event loop, like everything except {@link #run}. */
+  void submit(DiskOperation read) {
+    submitted.add(read);
+    if (++inFlight > threads.size() && threads.size() < THREADS) {
       threads.add(Thread.ofPlatform().daemon().name(name + "-" + threads.size()).start(this::run));
     }
   }
 
   @Nullable
-  DiskOperation pollEnded() {
-    DiskOperation read = underWay == 0 ? null : ended.poll();
-    underWay -= read == null ? 0 : 1;
+  DiskOperation pollCompleted() {
+    DiskOperation read = inFlight == 0 ? null : completed.poll();
+    inFlight -= read == null ? 0 : 1;
     return read;
   }
 
-  boolean hasEnded() {
-    return underWay > 0 && !ended.isEmpty();
+  boolean hasCompleted() {
+    return inFlight > 0 && !completed.isEmpty();
   }
 
-  void forget(FileId file) {
-    tables.forget(file);
+  void invalidate(FileId file) {
+    tables.invalidate(file);
   }
 
   /** A read that hangs is left alone, because it changes no file. */
   void close() {
-    asked.clear();
-    threads.forEach(_ -> asked.add(STOP));
-    tables.forgetAll();
+    submitted.clear();
+    threads.forEach(_ -> submitted.add(STOP));
+    tables.invalidateAll();
   }
 
   private void run() {
     ByteViews views = new ByteViews();
     try {
-      for (DiskOperation read = asked.take(); !read.equals(STOP); read = asked.take()) {
+      for (DiskOperation read = submitted.take(); !read.equals(STOP); read = submitted.take()) {
         perform(read, views);
-        ended.add(read);
+        completed.add(read);
         wakeLoop.run();
       }
     } catch (InterruptedException ending) {
       Thread.currentThread().interrupt();
     }
-    tables.forgetAll();
+    tables.invalidateAll();
   }
 
   private void perform(DiskOperation read, ByteViews views) {
     FileId file = Objects.requireNonNull(read.file);
     try {
-      OpenTables.Opened opened = tables.take(file);
+      TableFileCache.Handle opened = tables.acquire(file);
       try {
         ByteBuffer bytes = views.of(Objects.requireNonNull(read.buffer), read.offset, read.length);
         OpenFile.readFully(opened.channel(), bytes, read.at);
@@ -103,7 +103,7 @@ final class TableReads {
         tables.release(opened);
       }
     } catch (IOException | RuntimeException failed) {
-      // The kernel tells whether it is damage: a scrub may meet a table that has just gone.
+      // The kernel decides whether this is corruption: a scrub may race with a table's deletion.
       boolean isGone = failed instanceof NoSuchFileException;
       read.status = isGone ? DiskStatus.NO_SUCH_FILE : DiskStatus.IO_ERROR;
       LOG.atLevel(isGone ? Level.DEBUG : Level.WARN)

@@ -5,7 +5,7 @@ import io.apexkv.kernel.Inputs;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.disk.AsyncDisk;
-import io.apexkv.server.disk.FreeSpaceWatch;
+import io.apexkv.server.disk.FreeSpaceMonitor;
 import io.apexkv.server.net.ServerTransport;
 import java.io.IOException;
 import java.util.function.BooleanSupplier;
@@ -42,7 +42,7 @@ public final class EventLoop {
 
   private volatile boolean stopAsked;
   private boolean skipsDowntime;
-  private @Nullable FreeSpaceWatch freeSpace;
+  private @Nullable FreeSpaceMonitor freeSpace;
   private boolean draining;
   private boolean wasDrained;
   private long drainUntilNanos;
@@ -73,7 +73,7 @@ public final class EventLoop {
   }
 
   /** Before {@link #run}: the kernel gets the readings of this watch, which ends with the loop. */
-  public void tell(FreeSpaceWatch watch) {
+  public void tell(FreeSpaceMonitor watch) {
     freeSpace = watch;
   }
 
@@ -139,7 +139,7 @@ public final class EventLoop {
     }
     transport.deliver(kernel, now);
     if (freeSpace != null) {
-      freeSpace.tell(kernel, now);
+      freeSpace.report(kernel, now);
     }
     disk.complete(kernel, now);
     flush(now);

@@ -54,7 +54,7 @@ final class HistoryMeter {
         return keyspaces.remove(i);
       }
     }
-    if (keyspaces.size() == 2 * RevisionRequest.MOST_KEYSPACES) {
+    if (keyspaces.size() == 2 * RevisionRequest.MAX_KEYSPACES) {
       keyspaces.removeFirst();
     }
     return new Counters(keyspace, new Counter(), new Counter());

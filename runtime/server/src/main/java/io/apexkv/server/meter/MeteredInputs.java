@@ -1,8 +1,8 @@
 package io.apexkv.server.meter;
 
 import io.apexkv.kernel.AdminOrder;
-import io.apexkv.kernel.Claim;
 import io.apexkv.kernel.DiskStatus;
+import io.apexkv.kernel.HandshakeClaim;
 import io.apexkv.kernel.Inputs;
 import io.apexkv.kernel.Principal;
 import io.apexkv.kernel.base.Nullable;
@@ -46,12 +46,12 @@ public final class MeteredInputs implements Inputs {
   }
 
   @Override
-  public void greeted(long nowNanos, Claim peer) {
+  public void greeted(long nowNanos, HandshakeClaim peer) {
     kernel.greeted(nowNanos, peer);
   }
 
   @Override
-  public @Nullable Claim claim() {
+  public @Nullable HandshakeClaim claim() {
     return kernel.claim();
   }
 

@@ -10,16 +10,16 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * As many of the keys as fit into memory, with their values.
+ * The subset of keys and values that one migration pass holds in memory.
  *
- * <p>Each key has a <em>position</em>: its group by today's rule, and then a hash. A slice has the
- * keys of a range of positions. If they outgrow its memory, it gives up the upper half of the
- * range, and the next slice begins there. An old command touches one key, so slices are
+ * <p>Each key has a <em>position</em>: its group under the current placement, and then a hash. A
+ * slice covers a range of positions. If it outgrows its memory, it drops the upper half of the
+ * range, and the next slice begins there. A format 1 command touches one key, so slices are
  * independent.
  */
 final class KeySlice {
 
-  /** What the objects of one key need of the heap, besides its bytes. */
+  /** The heap overhead per key. */
   private static final int OVERHEAD_BYTES = 200;
 
   /** A key with its position. */
@@ -38,7 +38,7 @@ final class KeySlice {
 
   private final int groups;
   private final Placement placement;
-  private final long mostBytes;
+  private final long maxBytes;
   private final Crc hash = new Crc();
 
   /** Each key with its item, as a snapshot has it. */
@@ -49,14 +49,14 @@ final class KeySlice {
   private long bytes;
 
   /** The first slice. */
-  KeySlice(int groups, long mostBytes) {
-    this(groups, mostBytes, firstPosition(1));
+  KeySlice(int groups, long maxBytes) {
+    this(groups, maxBytes, firstPosition(1));
   }
 
-  private KeySlice(int groups, long mostBytes, long from) {
+  private KeySlice(int groups, long maxBytes, long from) {
     this.groups = groups;
     this.placement = Placement.dealt(groups);
-    this.mostBytes = mostBytes;
+    this.maxBytes = maxBytes;
     this.from = from;
     this.to = firstPosition(groups + 1L);
   }
@@ -65,10 +65,10 @@ final class KeySlice {
     return group << Integer.SIZE;
   }
 
-  /** An empty slice for the keys behind these; null if there are none. */
+  /** An empty slice for the remaining positions; null if there are none. */
   @Nullable
   KeySlice next() {
-    return to == firstPosition(groups + 1L) ? null : new KeySlice(groups, mostBytes, to);
+    return to == firstPosition(groups + 1L) ? null : new KeySlice(groups, maxBytes, to);
   }
 
   /** Null if the key belongs to another slice. */
@@ -92,7 +92,7 @@ final class KeySlice {
   }
 
   /**
-   * @param index of the entry, which becomes the key's version
+   * @param index the log entry's index, which becomes the key's version
    */
   void put(PlacedKey key, ByteBuffer value, long index) {
     byte[] before = delete(key);
@@ -105,7 +105,7 @@ final class KeySlice {
     items.put(
         new PlacedKey(key.position(), item.slice(Items.HEADER_BYTES, keyBytes)), item.array());
     bytes += OVERHEAD_BYTES + item.capacity();
-    while (bytes > mostBytes && to - from > 1) {
+    while (bytes > maxBytes && to - from > 1) {
       to = from + (to - from) / 2;
       while (!items.isEmpty() && items.lastKey().position() >= to) {
         delete(items.lastKey());

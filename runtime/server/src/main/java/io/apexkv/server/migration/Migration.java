@@ -18,27 +18,27 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Writes a backup with the keys of an old cluster. The same directories always give the same file.
+ * Converts the data directories of a disk format 1 cluster into a backup, deterministically.
  *
- * <p>A key's version is the index of the old entry that set it. Every new group goes on behind the
- * longest old log. So versions only grow, and no new session gets the id of an old one.
+ * <p>A key's version is the index of the old log entry that set it. Every new group continues after
+ * the longest old log. So versions only grow, and no new session reuses an old session's id.
  */
 public final class Migration {
 
-  /** Hears how far a step is. */
+  /** Receives progress updates. */
   public interface StepProgress {
     void at(String step, long doneBytes, long allBytes);
   }
 
   /**
-   * What was read.
+   * The result of a migration.
    *
-   * @param nodes whose directories were intact, ascending
-   * @param damaged what is wrong with each of the others. The intact ones were a majority
+   * @param nodes the nodes with intact directories, ascending. They form a majority
+   * @param damaged the corruption found in each other directory
    */
   public record Report(List<Long> nodes, Map<Path, String> damaged) {
 
-    /** What a person must hear of the damage. */
+    /** A warning for each corrupt directory. */
     public List<String> warnings() {
       return damaged.entrySet().stream()
           .map(
@@ -71,32 +71,32 @@ public final class Migration {
 
   /** Whether a superblock is one of disk format 1. */
   public static boolean isOld(SuperblockFile superblock) {
-    return superblock.newest() == null && superblock.otherVersion() == OldSuperblock.VERSION;
+    return superblock.newest() == null && superblock.otherVersion() == V1Superblock.VERSION;
   }
 
   /** Whether a backup is the result of a migration. No running cluster is without log time. */
   public static boolean wrote(BackupFile backup) {
     return backup.snapshots().stream()
-        .allMatch(snapshot -> snapshot.logTimeMillis() == MigratedGroups.NO_LOG_TIME);
+        .allMatch(snapshot -> snapshot.logTimeMillis() == GroupSnapshotWriter.NO_LOG_TIME);
   }
 
   /** Reads every byte of an old directory, and says what is damaged; null if nothing is. */
   public static @Nullable String damage(StoppedFiles files) {
     try {
-      OldLog.read(files, OldSuperblock.read(files), bytes -> {});
+      V1Wal.read(files, V1Superblock.read(files), bytes -> {});
       return null;
-    } catch (OldDamage damage) {
+    } catch (V1CorruptionException damage) {
       return damage.getMessage();
     }
   }
 
   /**
-   * Reads the directories, and makes the file. It gets its name when it is whole and durable.
+   * Reads the directories, and writes the backup atomically and durably.
    *
    * @param knownNodes the size of the cluster, or 0. It matters only if no node has ever run,
-   *     because then no directory tells it
-   * @throws StartRefused if a directory is in use or not an old one, if they are not of one
-   *     cluster, or if the intact ones are no majority
+   *     because then no directory records it
+   * @throws StartRefused if a directory is in use or not in format 1, if the directories are from
+   *     different clusters, or if the intact ones are not a majority
    */
   public Report write(List<Path> directories, int knownNodes, Path file)
       throws IOException, StartRefused {
@@ -107,12 +107,12 @@ public final class Migration {
         opened.put(directory, StoppedFiles.open(directory));
       }
       Map<Path, String> damaged = new LinkedHashMap<>();
-      OldMajority majority = new OldMajority(readLogs(opened, damaged), damaged, knownNodes);
+      V1Quorum majority = new V1Quorum(readLogs(opened, damaged), damaged, knownNodes);
       try (BackupWriter writer = new BackupWriter(file)) {
         write(majority, writer);
         writer.commit();
       }
-      return new Report(majority.logs().stream().map(OldMajority::node).toList(), damaged);
+      return new Report(majority.logs().stream().map(V1Quorum::node).toList(), damaged);
     } finally {
       for (StoppedFiles files : opened.values()) {
         files.close();
@@ -132,33 +132,33 @@ public final class Migration {
   }
 
   /** All superblocks come first, so that a wrong directory is refused before the long part. */
-  private List<OldLog> readLogs(Map<Path, StoppedFiles> opened, Map<Path, String> damaged)
+  private List<V1Wal> readLogs(Map<Path, StoppedFiles> opened, Map<Path, String> damaged)
       throws StartRefused {
-    Map<Path, OldSuperblock> superblocks = new LinkedHashMap<>();
+    Map<Path, V1Superblock> superblocks = new LinkedHashMap<>();
     for (Map.Entry<Path, StoppedFiles> one : opened.entrySet()) {
       requireNotNewer(one.getKey(), one.getValue().superblock().first());
       try {
-        OldSuperblock superblock = OldSuperblock.read(one.getValue());
-        for (Map.Entry<Path, OldSuperblock> other : superblocks.entrySet()) {
-          OldMajority.requirePeers(other.getKey(), other.getValue(), one.getKey(), superblock);
+        V1Superblock superblock = V1Superblock.read(one.getValue());
+        for (Map.Entry<Path, V1Superblock> other : superblocks.entrySet()) {
+          V1Quorum.requirePeers(other.getKey(), other.getValue(), one.getKey(), superblock);
         }
         superblocks.put(one.getKey(), superblock);
-      } catch (OldDamage damage) {
+      } catch (V1CorruptionException damage) {
         damaged.put(one.getKey(), String.valueOf(damage.getMessage()));
       }
     }
-    List<OldLog> logs = new ArrayList<>();
+    List<V1Wal> logs = new ArrayList<>();
     opened.forEach(
         (path, files) -> {
-          OldSuperblock superblock = superblocks.get(path);
+          V1Superblock superblock = superblocks.get(path);
           if (superblock == null) {
             return;
           }
           String step = "Checking node " + superblock.node();
           long all = files.sizes().values().stream().mapToLong(Long::longValue).sum();
           try {
-            logs.add(OldLog.read(files, superblock, done -> progress.at(step, done, all)));
-          } catch (OldDamage damage) {
+            logs.add(V1Wal.read(files, superblock, done -> progress.at(step, done, all)));
+          } catch (V1CorruptionException damage) {
             damaged.put(path, String.valueOf(damage.getMessage()));
           }
         });
@@ -166,25 +166,25 @@ public final class Migration {
   }
 
   private static void requireNotNewer(Path directory, SuperblockFile found) throws StartRefused {
-    if (found.newest() != null || found.otherVersion() > OldSuperblock.VERSION) {
+    if (found.newest() != null || found.otherVersion() > V1Superblock.VERSION) {
       throw new StartRefused(
           "'" + directory + "' has a newer disk format than 1, so it needs no migration.",
           "Start its node as it is.");
     }
   }
 
-  private void write(OldMajority majority, BackupWriter writer) throws IOException, StartRefused {
-    OldSuperblock old = majority.logs().getFirst().superblock();
+  private void write(V1Quorum majority, BackupWriter writer) throws IOException, StartRefused {
+    V1Superblock old = majority.logs().getFirst().superblock();
     long index = 1;
     long term = 1;
     for (int group = 1; group <= old.groups(); group++) {
       index = Math.max(index, majority.logOf(group).group(group).lastIndex());
       term = Math.max(term, majority.logOf(group).group(group).lastTerm());
     }
-    MigratedGroups groups = new MigratedGroups(writer, index, term);
+    GroupSnapshotWriter groups = new GroupSnapshotWriter(writer, index, term);
     KeySlice slice = new KeySlice(old.groups(), memoryBytes);
     for (int round = 1; slice != null; round++, slice = slice.next()) {
-      for (OldLog log : majority.logs()) {
+      for (V1Wal log : majority.logs()) {
         apply(log, majority, slice, round);
       }
       if (round == 1) {
@@ -198,30 +198,29 @@ public final class Migration {
     groups.finish(old.groups());
   }
 
-  /** Applies the entries of those groups for which this log counts. */
-  private void apply(OldLog log, OldMajority majority, KeySlice slice, int round)
-      throws StartRefused {
-    Map<Integer, OldStateMachine> machines = new HashMap<>();
+  /** Applies the entries of the groups for which this log is authoritative. */
+  private void apply(V1Wal log, V1Quorum majority, KeySlice slice, int round) throws StartRefused {
+    Map<Integer, V1StateMachine> machines = new HashMap<>();
     for (int group = 1; group <= log.superblock().groups(); group++) {
       if (majority.logOf(group).equals(log)) {
-        machines.put(group, new OldStateMachine(log.group(group), slice));
+        machines.put(group, new V1StateMachine(log.group(group), slice));
       }
     }
     if (machines.isEmpty()) {
       return;
     }
-    String step = "Reading node " + OldMajority.node(log) + (round == 1 ? "" : ", round " + round);
+    String step = "Reading node " + V1Quorum.node(log) + (round == 1 ? "" : ", round " + round);
     try {
       log.replay(
           entry -> {
-            OldStateMachine machine = machines.get(entry.group());
+            V1StateMachine machine = machines.get(entry.group());
             if (machine != null) {
               machine.offer(entry);
               newestMillis = Math.max(newestMillis, entry.logTimeMillis());
             }
           },
           done -> progress.at(step, done, log.bytes()));
-    } catch (OldDamage damage) {
+    } catch (V1CorruptionException damage) {
       throw new StartRefused(
           "'%s' is damaged: %s.".formatted(log.directory(), damage.getMessage()),
           "Try again without this directory, if the others are a majority.");

@@ -6,7 +6,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ErrorWord;
-import io.apexkv.server.access.Badge;
+import io.apexkv.server.access.AuthContext;
 import io.apexkv.server.protocol.Codec;
 import java.nio.ByteBuffer;
 
@@ -39,7 +39,7 @@ final class Client implements ConnectionRole, Codec.RequestSink {
   final long id;
   private final Link link;
   private final Codec codec;
-  private final Badge badge;
+  private final AuthContext badge;
   private final Clients clients;
   private final NetBounds bounds;
 
@@ -95,7 +95,7 @@ final class Client implements ConnectionRole, Codec.RequestSink {
   /** Null until its first command for the audit log. */
   private @Nullable CommandAudit audit;
 
-  Client(long id, Link link, Codec codec, Badge badge, Clients clients, NetBounds bounds) {
+  Client(long id, Link link, Codec codec, AuthContext badge, Clients clients, NetBounds bounds) {
     this.badge = badge;
     welcomeNanos = clients.nowNanos();
     this.id = id;
@@ -136,8 +136,8 @@ final class Client implements ConnectionRole, Codec.RequestSink {
       }
       int owedBefore = owed;
       if (!codec.next(link.in, this)) {
-        if (!finishing && link.in.size() > MOST_STRANGER_BYTES && badge.isStranger()) {
-          refuse(ErrorWord.REFUSED, Badge.NEEDS_LOGIN);
+        if (!finishing && link.in.size() > MOST_STRANGER_BYTES && badge.mustAuthenticate()) {
+          refuse(ErrorWord.REFUSED, AuthContext.NEEDS_LOGIN);
         }
         break;
       }
@@ -166,14 +166,14 @@ final class Client implements ConnectionRole, Codec.RequestSink {
     }
     kernel.identified(nowNanos, id, badge.principal(codec.translates()));
     link.identify(badge.caller());
-    if (!badge.isStranger() && !clients.seat(link)) {
+    if (!badge.mustAuthenticate() && !clients.seat(link)) {
       refuse(ErrorWord.BUSY, clients.noPlace());
     }
     return !finishing;
   }
 
   @Override
-  public Badge badge() {
+  public AuthContext badge() {
     return badge;
   }
 
@@ -215,7 +215,7 @@ final class Client implements ConnectionRole, Codec.RequestSink {
     if (owed > 0 || (ClientFrame.flags(frame, offset) & ClientFrame.FLAG_REDIRECT) != 0) {
       lateAtNanos = NEVER; // it does not wait for each answer, or knows answers by their numbers
     }
-    if (CommandAudit.concerns(frame, offset, length)) {
+    if (CommandAudit.isAudited(frame, offset, length)) {
       audit().request(frame, offset, length);
     }
     owed++;
@@ -327,7 +327,7 @@ final class Client implements ConnectionRole, Codec.RequestSink {
       audit.answer(frame, offset, length);
     }
     if (ClientFrame.command(frame, offset) == ClientAnswer.ERROR) {
-      CommandAudit.noteLackOfRights(badge, frame, offset, length);
+      CommandAudit.auditIfDenied(badge, frame, offset, length);
     }
     if (owed > 0 && lateAtNanos != NEVER && clients.nowNanos() - lateAtNanos >= 0) {
       closeWhenWritten();
@@ -425,7 +425,7 @@ final class Client implements ConnectionRole, Codec.RequestSink {
   @Override
   public void sweep(long nowNanos) {
     long patience = bounds.patienceNanos();
-    welcomeNanos = badge.isStranger() ? welcomeNanos : nowNanos;
+    welcomeNanos = badge.mustAuthenticate() ? welcomeNanos : nowNanos;
     if (nowNanos - welcomeNanos > (wakeAtNanos == NEVER ? bounds.handshakeNanos() : patience)) {
       link.fail("it did not log in");
     } else if (link.isStalled(nowNanos, patience, LEAST_TAKEN_BYTES)) {

@@ -6,7 +6,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.server.access.Audit;
 import io.apexkv.server.access.AuditEvent;
-import io.apexkv.server.access.Badge;
+import io.apexkv.server.access.AuthContext;
 import io.apexkv.server.protocol.Codec;
 import io.apexkv.server.protocol.Protocols;
 import java.nio.ByteBuffer;
@@ -143,14 +143,14 @@ final class Clients {
       refuse(link, protocols.refuse(firstByte, link), nowNanos);
       return;
     }
-    Badge badge = badgeOf(link);
-    Optional<String> lack = transport.tls().refusalOfClient(link.session()).or(badge::refusal);
+    AuthContext badge = badgeOf(link);
+    Optional<String> lack = transport.tls().clientRejection(link.session()).or(badge::refusal);
     if (lack.isPresent()) {
       codec.refuse(ErrorWord.REFUSED, lack.get(), link);
       refuse(link, lack.get(), nowNanos);
       return;
     }
-    if (!badge.isStranger() && !seat(link)) { // a stranger displaces nobody
+    if (!badge.mustAuthenticate() && !seat(link)) { // a stranger displaces nobody
       codec.refuse(ErrorWord.BUSY, noPlace(), link);
       refuse(link, noPlace(), nowNanos);
       return;
@@ -166,10 +166,12 @@ final class Clients {
   }
 
   /** Of a connection whose handshake has ended, or that has none. */
-  Badge badgeOf(Link link) {
-    return new Badge(
+  AuthContext badgeOf(Link link) {
+    return new AuthContext(
         transport.logins(),
-        transport.tls().arrival(link.caller(), AuditEvent.Door.CLIENT, link.session()));
+        transport
+            .tls()
+            .connectionInfo(link.caller(), AuditEvent.EntryPoint.CLIENT, link.session()));
   }
 
   /** Finds a client a place for its present caller; false if there is none. */
@@ -186,7 +188,7 @@ final class Clients {
   /** Closes a connection that is no client and was told why. */
   void refuse(Link link, String reason, long nowNanos) {
     LOG.atInfo().addKeyValue("remote", link.remote()).log("refused a connection: {}", reason);
-    audit().refusal(link.caller(), AuditEvent.Door.CLIENT, reason);
+    audit().refusal(link.caller(), AuditEvent.EntryPoint.CLIENT, reason);
     Lingering.begin(link, bounds, nowNanos);
   }
 

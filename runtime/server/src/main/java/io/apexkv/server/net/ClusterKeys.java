@@ -13,7 +13,7 @@ import javax.crypto.spec.SecretKeySpec;
 
 /**
  * The secret that the servers of a cluster share. The first key seals datagrams. Both open them, so
- * that a key can be changed while the cluster runs. A {@link Greeting} proves either.
+ * that a key can be changed while the cluster runs. A {@link PeerHandshake} proves either.
  */
 public final class ClusterKeys {
 

@@ -3,7 +3,7 @@ package io.apexkv.server.net;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.map.MapCodec;
-import io.apexkv.kernel.users.Rights;
+import io.apexkv.kernel.users.Permissions;
 import io.apexkv.kernel.users.UserCodec;
 import io.apexkv.kernel.users.UserTable;
 import io.apexkv.kernel.wire.ClientAnswer;
@@ -15,33 +15,33 @@ import io.apexkv.kernel.wire.RevisionClause;
 import io.apexkv.kernel.wire.RevisionRequest;
 import io.apexkv.server.access.Audit;
 import io.apexkv.server.access.AuditEvent;
-import io.apexkv.server.access.Badge;
-import io.apexkv.server.access.UserWords;
+import io.apexkv.server.access.AuthContext;
+import io.apexkv.server.access.UserFormatter;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Reports the commands of one connection that administer the cluster, and their answers. */
+/** Records one connection's administrative commands and their outcomes in the audit log. */
 final class CommandAudit {
   /** In a COMMAND, four u64 come before the code of the operation. */
   private static final int OPERATION_AT = ClientFrame.HEADER_BYTES + 4 * Long.BYTES;
 
-  private static final int MOST_NAME_BYTES = 32;
+  private static final int MAX_NAME_BYTES = 32;
 
   private final Audit audit;
-  private final Badge badge;
+  private final AuthContext authContext;
 
   /** By sequence: commands that have no answer yet. */
-  private final Map<Integer, String> open = new HashMap<>();
+  private final Map<Integer, String> pending = new HashMap<>();
 
-  CommandAudit(Audit audit, Badge badge) {
+  CommandAudit(Audit audit, AuthContext authContext) {
     this.audit = audit;
-    this.badge = badge;
+    this.authContext = authContext;
   }
 
-  /** Whether {@link #request} has anything to say of a command. */
-  static boolean concerns(ByteBuffer frame, int offset, int length) {
+  /** Whether a command must be passed to {@link #request}. */
+  static boolean isAudited(ByteBuffer frame, int offset, int length) {
     return switch (ClientFrame.command(frame, offset)) {
       case ClientCommand.CHANGE_MAP,
           ClientCommand.TRANSFER_LEADER,
@@ -74,7 +74,7 @@ final class CommandAudit {
     return kind == RevisionClause.CREATE || kind == RevisionClause.DROP;
   }
 
-  private static String historyWords(ByteBuffer frame, int offset, int length) {
+  private static String describeHistoryWrite(ByteBuffer frame, int offset, int length) {
     RevisionRequest request = new RevisionRequest();
     int at = historyAt(frame, offset);
     if (!request.set(frame, offset + at, length - at)) {
@@ -84,65 +84,65 @@ final class CommandAudit {
     return request.clause().kind() == RevisionClause.DROP
         ? "DROP keyspace=" + request.keyspace()
         : "CREATE name="
-            + new String(
-                name, 0, Math.min(name.length, MOST_NAME_BYTES), StandardCharsets.US_ASCII);
+            + new String(name, 0, Math.min(name.length, MAX_NAME_BYTES), StandardCharsets.US_ASCII);
   }
 
-  /** A frame of such a command goes to the kernel. It may be malformed. */
+  /** Records an audited command on its way to the kernel. The frame may be malformed. */
   void request(ByteBuffer frame, int offset, int length) {
     int payload = offset + ClientFrame.HEADER_BYTES;
     int bytes = length - ClientFrame.HEADER_BYTES;
     int command = ClientFrame.command(frame, offset);
-    String words =
+    String summary =
         switch (command) {
           case ClientCommand.CHANGE_MAP ->
-              "CHANGE_MAP " + words(MapCodec.decodeChange(frame, payload, bytes));
+              "CHANGE_MAP " + summary(MapCodec.decodeChange(frame, payload, bytes));
           case ClientCommand.TRANSFER_LEADER ->
               "TRANSFER_LEADER" + numbers(frame, payload, bytes, "group", "node");
           case ClientCommand.REFOUND -> "REFOUND" + numbers(frame, payload, bytes, "group", "term");
           case ClientCommand.SCRUB -> "SCRUB";
-          case ClientCommand.SET_USERS -> "SET_USERS" + words(frame, payload, bytes);
+          case ClientCommand.SET_USERS -> "SET_USERS" + summary(frame, payload, bytes);
           case ClientCommand.HISTORY_WRITE, ClientCommand.COMMAND ->
-              "HISTORY_WRITE " + historyWords(frame, offset, length);
+              "HISTORY_WRITE " + describeHistoryWrite(frame, offset, length);
           default -> null;
         };
-    if (words == null) {
+    if (summary == null) {
       add(AuditEvent.Kind.BACKUP, command == ClientCommand.GET_USERS ? "GET_USERS" : "", "");
     } else {
-      open.put(ClientFrame.sequence(frame, offset), words);
-      asked(words);
+      pending.put(ClientFrame.sequence(frame, offset), summary);
+      asked(summary);
     }
   }
 
-  /** What a table changes. That of a caller who is no admin is not worth reading. */
-  private String words(ByteBuffer frame, int payload, int bytes) {
-    Rights rights = badge.rights();
-    UserTable last = badge.known().table();
-    if (last == null || rights == null || !rights.isUnlimited()) {
+  /** Describes the changes in a new user table. A non-admin's table is not worth decoding. */
+  private String summary(ByteBuffer frame, int payload, int bytes) {
+    Permissions permissions = authContext.permissions();
+    UserTable last = authContext.known().table();
+    if (last == null || permissions == null || !permissions.isUnlimited()) {
       return "";
     }
     UserTable next =
         UserCodec.decode(frame, payload + UserCodec.VERSION_BYTES, bytes - UserCodec.VERSION_BYTES);
-    return next == null ? " malformed" : " " + UserWords.changes(last, next);
+    return next == null ? " malformed" : " " + UserFormatter.changes(last, next);
   }
 
-  /** Tells the audit log if an ERROR says that a right is missing. */
-  static void noteLackOfRights(Badge badge, ByteBuffer frame, int offset, int length) {
-    Rights rights = badge.rights();
-    String message = rights == null || rights.isUnlimited() ? "" : outcome(frame, offset, length);
+  /** Records an ERROR response in the audit log if it denies permission. */
+  static void auditIfDenied(AuthContext authContext, ByteBuffer frame, int offset, int length) {
+    Permissions permissions = authContext.permissions();
+    String message =
+        permissions == null || permissions.isUnlimited() ? "" : outcome(frame, offset, length);
     if (ErrorCause.NOT_ALLOWED.matches(message)) {
-      badge.refused(ErrorCause.NOT_ALLOWED.detail(message));
+      authContext.auditDenial(ErrorCause.NOT_ALLOWED.detail(message));
     }
   }
 
-  /** The client has asked for this. */
+  /** Records that the client has requested a command. */
   void asked(String command) {
     add(AuditEvent.Kind.ADMIN, command, AuditEvent.ASKED);
   }
 
-  /** Any answer for the connection. */
+  /** Called for every response. Records the outcome of an audited command. */
   void answer(ByteBuffer frame, int offset, int length) {
-    String command = open.isEmpty() ? null : open.remove(ClientFrame.sequence(frame, offset));
+    String command = pending.isEmpty() ? null : pending.remove(ClientFrame.sequence(frame, offset));
     if (command != null) {
       boolean hasStatus = ClientFrame.command(frame, offset) == ClientAnswer.RESULTS;
       int status = hasStatus ? frame.get(offset + ClientFrame.HEADER_BYTES) : RevisionAnswer.OK;
@@ -156,10 +156,11 @@ final class CommandAudit {
   }
 
   private void add(AuditEvent.Kind kind, String what, String outcome) {
-    audit.add(new AuditEvent(kind, badge.caller(), AuditEvent.Door.CLIENT, what, outcome));
+    audit.add(
+        new AuditEvent(kind, authContext.caller(), AuditEvent.EntryPoint.CLIENT, what, outcome));
   }
 
-  private static String words(@Nullable MapChange change) {
+  private static String summary(@Nullable MapChange change) {
     return switch (change) {
       case null -> "malformed";
       case MapChange.Join join -> "Join[address=" + join.address() + ", zone=" + join.zone() + "]";

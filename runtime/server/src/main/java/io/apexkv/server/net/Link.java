@@ -33,8 +33,8 @@ final class Link implements Codec.ByteSink {
   /** It has no name until its handshake has ended. */
   private RemoteCaller caller;
 
-  /** Of a peer's connection, on which the {@link Pulse} writes too. */
-  private @Nullable PulseLine pulse;
+  /** Of a peer's connection, on which the {@link HeartbeatRepeater} writes too. */
+  private @Nullable HeartbeatChannel pulse;
 
   /** Its place among those that are connected; servers that have greeted have none. */
   final LongestFirst.Member<Link> place = new LongestFirst.Member<>(this);
@@ -145,7 +145,7 @@ final class Link implements Codec.ByteSink {
     return tls;
   }
 
-  /** The thread of {@link Handshakes} has done its part. */
+  /** The thread of {@link TlsHandshakeWorker} has done its part. */
   void resumeHandshake() {
     if (tls == null || closed || failure != null) {
       return;
@@ -297,12 +297,12 @@ final class Link implements Codec.ByteSink {
   }
 
   private boolean beginWriting() {
-    return pulse == null || pulse.take();
+    return pulse == null || pulse.tryLock();
   }
 
   private void endWriting(int leftBytes) {
     if (pulse != null && leftBytes == 0) {
-      pulse.give();
+      pulse.unlock();
     }
   }
 
@@ -387,7 +387,7 @@ final class Link implements Codec.ByteSink {
   void endOutput() {
     try {
       if (tls != null) {
-        tls.sayGoodbye();
+        tls.sendCloseNotify();
       }
       channel.shutdownOutput();
     } catch (IOException broken) {

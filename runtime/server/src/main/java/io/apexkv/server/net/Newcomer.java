@@ -57,7 +57,8 @@ final class Newcomer implements ConnectionRole {
   }
 
   private boolean isWelcome() {
-    return tls.refusalOfClient(link.session()).isEmpty() && !clients.badgeOf(link).isStranger();
+    return tls.clientRejection(link.session()).isEmpty()
+        && !clients.badgeOf(link).mustAuthenticate();
   }
 
   private int firstByte() {

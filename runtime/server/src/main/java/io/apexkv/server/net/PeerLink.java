@@ -30,7 +30,7 @@ final class PeerLink implements ConnectionRole {
   private final Peers peers;
   private final Link link;
   private final NetBounds bounds;
-  private final Greeting greeting;
+  private final PeerHandshake greeting;
   private final ByteViews views = new ByteViews();
 
   /** The server at the other end: known from the start if we dialled, else by its HELLO. */
@@ -58,7 +58,7 @@ final class PeerLink implements ConnectionRole {
       Link link,
       NetBounds bounds,
       @Nullable Peer dialled,
-      Greeting greeting,
+      PeerHandshake greeting,
       long nowNanos) {
     this.peers = peers;
     this.link = link;
@@ -93,7 +93,7 @@ final class PeerLink implements ConnectionRole {
     greetingBytes += frame.capacity();
   }
 
-  Greeting greeting() {
+  PeerHandshake greeting() {
     return greeting;
   }
 

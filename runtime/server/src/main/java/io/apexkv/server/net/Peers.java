@@ -1,8 +1,8 @@
 package io.apexkv.server.net;
 
 import io.apexkv.kernel.BootId;
-import io.apexkv.kernel.Claim;
 import io.apexkv.kernel.ClusterId;
+import io.apexkv.kernel.HandshakeClaim;
 import io.apexkv.kernel.Inputs;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.base.Crc;
@@ -104,7 +104,7 @@ final class Peers {
 
   /** A newcomer's first byte was a peer's. It is not answered before we have recovered. */
   void greet(Link link, Inputs kernel, long nowNanos) {
-    Optional<String> lack = transport.tls().refusalOfServer(link.session());
+    Optional<String> lack = transport.tls().peerRejection(link.session());
     if (lack.isPresent()) {
       refuseUnread(link, lack.get(), nowNanos);
       return;
@@ -140,12 +140,12 @@ final class Peers {
     keys = newKeys;
   }
 
-  private Greeting greeting(Inputs kernel) {
-    return new Greeting(cluster, keys, kernel.claim());
+  private PeerHandshake greeting(Inputs kernel) {
+    return new PeerHandshake(cluster, keys, kernel.claim());
   }
 
   /** Our HELLO. */
-  ByteBuffer hello(Greeting greeting, int receiver) {
+  ByteBuffer hello(PeerHandshake greeting, int receiver) {
     return greeting.hello(self, receiver, bootId, layout);
   }
 
@@ -171,8 +171,8 @@ final class Peers {
       link.fail("it refused us: " + told.sentence());
       return;
     }
-    Greeting greeting = role.greeting();
-    Claim claim = greeting.claim();
+    PeerHandshake greeting = role.greeting();
+    HandshakeClaim claim = greeting.claim();
     if (claim != null) {
       judge(role, dialled, claim, greeting.isProof(bytes, offset, length), kernel, nowNanos);
       return;
@@ -210,7 +210,7 @@ final class Peers {
   private void judge(
       PeerLink role,
       @Nullable Peer dialled,
-      Claim claim,
+      HandshakeClaim claim,
       boolean hasKey,
       Inputs kernel,
       long nowNanos) {
@@ -226,7 +226,7 @@ final class Peers {
       return;
     }
     Refusal late = checkSide(dialled, claim.node()); // others may have connected since its HELLO
-    String objection = late == null ? role.greeting().objection() : late.sentence();
+    String objection = late == null ? role.greeting().rejection() : late.sentence();
     if (objection.isEmpty()) {
       connect(role, dialled, kernel, nowNanos);
     } else {
@@ -287,7 +287,7 @@ final class Peers {
             new AuditEvent(
                 AuditEvent.Kind.LOGIN,
                 role.link().caller(),
-                AuditEvent.Door.SERVER,
+                AuditEvent.EntryPoint.SERVER,
                 "node " + other.node,
                 ""));
     role.up(other, kernel, itsBootId, nowNanos);
@@ -342,7 +342,7 @@ final class Peers {
   }
 
   private void auditRefusal(Link link, String sentence) {
-    transport.audit().refusal(link.caller(), AuditEvent.Door.SERVER, sentence);
+    transport.audit().refusal(link.caller(), AuditEvent.EntryPoint.SERVER, sentence);
   }
 
   private void refuse(

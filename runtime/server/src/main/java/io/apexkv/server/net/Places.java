@@ -1,6 +1,6 @@
 package io.apexkv.server.net;
 
-import io.apexkv.server.access.CallerShares;
+import io.apexkv.server.access.FairShareTracker;
 import java.util.Objects;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
  * and a client must be told that there is no place. Only a few may stand at a time.
  *
  * <p>A client that is idle keeps its place until another one needs it. So does a caller that has
- * more than its {@linkplain CallerShares share}.
+ * more than its {@linkplain FairShareTracker share}.
  */
 final class Places {
 
@@ -28,9 +28,9 @@ final class Places {
   private final LongestFirst<Link> seated = new LongestFirst<>();
 
   /** The same ones by their callers. */
-  private final CallerShares<Link> seats = new CallerShares<>();
+  private final FairShareTracker<Link> seats = new FairShareTracker<>();
 
-  private final CallerShares<Link> standing = new CallerShares<>();
+  private final FairShareTracker<Link> standing = new FairShareTracker<>();
 
   Places(NetBounds bounds) {
     this.mostSeated = bounds.connections();
@@ -121,7 +121,7 @@ final class Places {
   }
 
   private boolean displaceFor(Link link) {
-    Link other = seats.yieldingTo(link.caller(), 1);
+    Link other = seats.victimFor(link.caller(), 1);
     if (other == null) {
       return false;
     }

@@ -9,7 +9,7 @@ import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.wire.Layout;
 import io.apexkv.server.access.Audit;
-import io.apexkv.server.access.Logins;
+import io.apexkv.server.access.AuthState;
 import io.apexkv.server.protocol.Protocols;
 import io.apexkv.server.tls.ServerTls;
 import java.io.IOException;
@@ -72,16 +72,16 @@ public final class ServerTransport implements AutoCloseable {
   private @Nullable GossipPort gossip;
 
   /** Null until {@link #startPulse}. */
-  private @Nullable Pulse pulse;
+  private @Nullable HeartbeatRepeater pulse;
 
   private ServerTls tls = ServerTls.NONE;
 
   private Audit audit = Audit.NONE;
-  private Logins logins = new Logins(Audit.NONE);
+  private AuthState logins = new AuthState(Audit.NONE);
   private Runnable afterFlush = () -> {};
 
   /** Null without TLS. */
-  private @Nullable Handshakes handshakes;
+  private @Nullable TlsHandshakeWorker handshakes;
 
   private long nowNanos;
   private long sweepAtNanos;
@@ -133,7 +133,7 @@ public final class ServerTransport implements AutoCloseable {
   public void useTls(ServerTls rules, String threadName) {
     tls = rules;
     if (rules.isOn()) {
-      handshakes = new Handshakes(this::wake, threadName);
+      handshakes = new TlsHandshakeWorker(this::wake, threadName);
       handshakes.start();
     }
   }
@@ -148,7 +148,7 @@ public final class ServerTransport implements AutoCloseable {
    *
    * @param follow tells them what the kernel knows of users, after each flush
    */
-  public void useLogins(Logins users, Runnable follow) {
+  public void useLogins(AuthState users, Runnable follow) {
     logins = users;
     afterFlush = follow;
   }
@@ -165,7 +165,7 @@ public final class ServerTransport implements AutoCloseable {
    * @param clock the loop's, which another thread may read
    */
   public void startPulse(Timing timing, LongSupplier clock, String threadName) {
-    pulse = Pulse.start(timing, clock, threadName);
+    pulse = HeartbeatRepeater.start(timing, clock, threadName);
   }
 
   /**
@@ -346,7 +346,7 @@ public final class ServerTransport implements AutoCloseable {
 
   /** What repeats heartbeats on a peer's connection; null if nothing does. */
   @Nullable
-  PulseLine pulseLine(SocketChannel channel, @Nullable TlsStream stream) {
+  HeartbeatChannel pulseLine(SocketChannel channel, @Nullable TlsStream stream) {
     return pulse == null ? null : pulse.add(channel, stream);
   }
 
@@ -358,11 +358,11 @@ public final class ServerTransport implements AutoCloseable {
     return audit;
   }
 
-  Logins logins() {
+  AuthState logins() {
     return logins;
   }
 
-  Handshakes handshakes() {
+  TlsHandshakeWorker handshakes() {
     return Objects.requireNonNull(handshakes, "only a node with TLS has handshakes");
   }
 

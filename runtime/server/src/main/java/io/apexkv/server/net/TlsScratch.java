@@ -3,17 +3,18 @@ package io.apexkv.server.net;
 import java.nio.ByteBuffer;
 
 /**
- * The buffers that all {@link TlsStream}s of a loop use within one call. They are on the heap,
- * where the platform's ciphers need no copy of their own.
+ * Scratch buffers shared by all {@link TlsStream}s of an event loop, valid within one call. They
+ * are on the heap, where the JDK's ciphers need no extra copy.
  */
 final class TlsScratch {
 
-  /** An engine wants room for a largest record, even if it writes a short one. */
-  static final int RECORD_ROOM_BYTES = 40 << 10;
+  /** An SSLEngine requires space for a maximum-size record, even to write a short record. */
+  static final int RECORD_BUFFER_BYTES = 40 << 10;
 
-  /** What was left over, and one read. A handshake may leave a whole read over. */
-  final ByteBuffer received = ByteBuffer.allocate(2 * BufferPool.BUFFER_BYTES + RECORD_ROOM_BYTES);
+  /** Fits leftover bytes plus one read. A handshake may leave an entire read unconsumed. */
+  final ByteBuffer received =
+      ByteBuffer.allocate(2 * BufferPool.BUFFER_BYTES + RECORD_BUFFER_BYTES);
 
   final ByteBuffer plain = ByteBuffer.allocate(BufferPool.BUFFER_BYTES);
-  final ByteBuffer sealed = ByteBuffer.allocate(BufferPool.BUFFER_BYTES + RECORD_ROOM_BYTES);
+  final ByteBuffer encrypted = ByteBuffer.allocate(BufferPool.BUFFER_BYTES + RECORD_BUFFER_BYTES);
 }

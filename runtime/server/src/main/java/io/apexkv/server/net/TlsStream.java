@@ -19,11 +19,11 @@ import javax.net.ssl.SSLSession;
  */
 final class TlsStream {
 
-  /** A caller that asks for new keys and reads nothing makes these wait. */
-  private static final int MOST_UNSENT_BYTES = 1 << 20;
+  /** Limits the output queued for a client that requests key updates but never reads. */
+  private static final int MAX_UNSENT_BYTES = 1 << 20;
 
-  /** Reads at once while a large frame comes in, as in {@link ReceiveBuffer}. */
-  private static final int MOST_READS = 16;
+  /** The limit of consecutive reads during a large frame, as in {@link ReceiveBuffer}. */
+  private static final int MAX_READS = 16;
 
   private final SSLEngine engine;
   private final SocketChannel channel;
@@ -34,10 +34,10 @@ final class TlsStream {
   private boolean isEstablished;
   private boolean hasInputEnded;
 
-  /** The engine has something of its own to say. */
+  /** Whether the engine has a handshake or control record to send. */
   private boolean wantsWrap;
 
-  /** The engine belongs to the thread of {@link Handshakes}. */
+  /** Whether the {@link TlsHandshakeWorker} thread currently owns the engine. */
   private boolean isComputing;
 
   /** Why the handshake has failed, or null. From then on, input is dropped. */
@@ -65,7 +65,7 @@ final class TlsStream {
 
   /** Reads once, or more often in a large frame. */
   void read(ReceiveBuffer in) throws IOException {
-    for (int reads = in.size() < BufferPool.BUFFER_BYTES ? 1 : MOST_READS; reads > 0; reads--) {
+    for (int reads = in.size() < BufferPool.BUFFER_BYTES ? 1 : MAX_READS; reads > 0; reads--) {
       if (isComputing || in.isFull()) {
         break;
       }
@@ -87,12 +87,12 @@ final class TlsStream {
     try {
       while (!isComputing && !hasInputEnded) {
         if (wantsWrap && !isEstablished) {
-          wrapOwn();
+          wrapControlRecord();
         } else if (!records.hasRemaining() || !unwrap(records, in)) {
           break;
         }
       }
-    } catch (SSLException | RuntimeException refused) { // no caller's bytes may end the node
+    } catch (SSLException | RuntimeException refused) { // client input must never crash the node
       if (isEstablished) {
         throw new IOException(refused.getMessage(), refused);
       }
@@ -112,22 +112,22 @@ final class TlsStream {
       throw noBuffer();
     }
     hasInputEnded = result.getStatus() == SSLEngineResult.Status.CLOSED;
-    follow(result.getHandshakeStatus());
-    if (result.bytesConsumed() == 0 && records.remaining() > TlsScratch.RECORD_ROOM_BYTES) {
+    updateState(result.getHandshakeStatus());
+    if (result.bytesConsumed() == 0 && records.remaining() > TlsScratch.RECORD_BUFFER_BYTES) {
       throw new SSLException("its TLS records can't be read");
     }
     return result.bytesConsumed() > 0;
   }
 
-  /** Queues one record of the engine's own, if it has one. */
-  private void wrapOwn() throws IOException {
-    ByteBuffer record = scratch.sealed.clear();
-    follow(engine.wrap(scratch.plain.clear().flip(), record).getHandshakeStatus());
+  /** Queues one handshake or control record, if the engine has any. */
+  private void wrapControlRecord() throws IOException {
+    ByteBuffer record = scratch.encrypted.clear();
+    updateState(engine.wrap(scratch.plain.clear().flip(), record).getHandshakeStatus());
     keep(record.flip());
     wantsWrap &= record.limit() > 0;
   }
 
-  private void follow(HandshakeStatus status) throws SSLException {
+  private void updateState(HandshakeStatus status) throws SSLException {
     if (isEstablished && status == HandshakeStatus.NEED_TASK) {
       throw new SSLException("it has sent a message that belongs into a handshake");
     }
@@ -144,29 +144,32 @@ final class TlsStream {
    */
   int write(SendQueue out, @Nullable ByteBuffer[] gathered) throws IOException {
     while (isEstablished && wantsWrap) {
-      wrapOwn();
+      wrapControlRecord();
     }
     unsent.write(channel, gathered);
     int taken = 0;
     while (isEstablished && out.pendingBytes() > 0 && unsent.pendingBytes() == 0) {
       ByteBuffer plain = scratch.plain.clear();
       taken += out.moveTo(plain);
-      ByteBuffer records = scratch.sealed.clear();
-      seal(plain.flip(), records);
+      ByteBuffer records = scratch.encrypted.clear();
+      encrypt(plain.flip(), records);
       channel.write(records.flip());
       keep(records);
     }
     return taken;
   }
 
-  /** Records in a new buffer, for the {@link Pulse} while it has the right to write. */
-  ByteBuffer sealed(ByteBuffer plain) throws SSLException {
-    ByteBuffer records = ByteBuffer.allocate(2 * plain.remaining() + TlsScratch.RECORD_ROOM_BYTES);
-    seal(plain, records);
+  /**
+   * Encrypts into a new buffer, for the {@link HeartbeatRepeater} while it holds the write lock.
+   */
+  ByteBuffer encrypted(ByteBuffer plain) throws SSLException {
+    ByteBuffer records =
+        ByteBuffer.allocate(2 * plain.remaining() + TlsScratch.RECORD_BUFFER_BYTES);
+    encrypt(plain, records);
     return records.flip();
   }
 
-  private void seal(ByteBuffer plain, ByteBuffer records) throws SSLException {
+  private void encrypt(ByteBuffer plain, ByteBuffer records) throws SSLException {
     while (plain.hasRemaining()) {
       SSLEngineResult result = engine.wrap(plain, records);
       if (result.bytesProduced() == 0) {
@@ -176,7 +179,7 @@ final class TlsStream {
   }
 
   private void keep(ByteBuffer records) throws IOException {
-    if (unsent.pendingBytes() > MOST_UNSENT_BYTES
+    if (unsent.pendingBytes() > MAX_UNSENT_BYTES
         || !unsent.append(records, records.position(), records.remaining())) {
       throw noBuffer();
     }
@@ -186,22 +189,22 @@ final class TlsStream {
     return new IOException("no buffer is free for its TLS records");
   }
 
-  /** Says that nothing more comes, after all else was written. A full socket loses that notice. */
-  void sayGoodbye() throws IOException {
+  /** Sends close_notify, after all other output. It is lost if the socket is full. */
+  void sendCloseNotify() throws IOException {
     if (isEstablished) {
       channel.write(lastRecord());
     }
   }
 
-  /** An alert, or the notice of the end. */
+  /** A fatal alert, or close_notify. */
   private ByteBuffer lastRecord() throws SSLException {
     wantsWrap = false;
     engine.closeOutbound();
-    engine.wrap(scratch.plain.clear().flip(), scratch.sealed.clear());
-    return scratch.sealed.flip();
+    engine.wrap(scratch.plain.clear().flip(), scratch.encrypted.clear());
+    return scratch.encrypted.flip();
   }
 
-  /** The side that has dialled begins, with work for {@link #compute}. */
+  /** Starts an outbound handshake, whose first step runs in {@link #compute}. */
   void begin() {
     isComputing = true;
   }
@@ -222,11 +225,11 @@ final class TlsStream {
         task.run();
       }
     } catch (SSLException | RuntimeException failed) {
-      engine.closeOutbound(); // the handshake runs out of time
+      engine.closeOutbound(); // the handshake will time out
     }
   }
 
-  /** Goes on after {@link #compute}. A task that has failed makes the next wrap throw. */
+  /** Continues after {@link #compute}. A failed task makes the next wrap throw. */
   void resume(ReceiveBuffer in) throws IOException {
     isComputing = false;
     wantsWrap = true;

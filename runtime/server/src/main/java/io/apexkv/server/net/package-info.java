@@ -11,14 +11,14 @@
  *       io.apexkv.server.net.PeerLink} by its first byte. A refused connection ends as {@link
  *       io.apexkv.server.net.Lingering}.
  *   <li>{@link io.apexkv.server.net.TlsStream}: TLS inside a link. The thread of {@link
- *       io.apexkv.server.net.Handshakes} computes its beginning.
+ *       io.apexkv.server.net.TlsHandshakeWorker} computes its beginning.
  *   <li>Each client has a {@link io.apexkv.server.protocol.Codec}. Only that knows what the
  *       client's bytes mean.
  *   <li>{@link io.apexkv.server.net.Peers}, {@link io.apexkv.server.net.PeerLink}: the other
  *       servers. The node with the lower id connects, and both send HELLO. The kernel has
  *       <em>credit</em> to send, and gets it back when bytes reach the socket.
- *   <li>{@link io.apexkv.server.net.Pulse}: a thread that repeats heartbeats while the loop is
- *       late, on each peer's {@link io.apexkv.server.net.PulseLine}.
+ *   <li>{@link io.apexkv.server.net.HeartbeatRepeater}: a thread that repeats heartbeats while the
+ *       loop is late, on each peer's {@link io.apexkv.server.net.HeartbeatChannel}.
  *   <li>{@link io.apexkv.server.net.GossipPort}: datagrams, which a {@link
  *       io.apexkv.server.net.DatagramSeal} protects with the {@link
  *       io.apexkv.server.net.ClusterKeys}.

@@ -1,6 +1,6 @@
 package io.apexkv.server.node;
 
-import io.apexkv.kernel.DamagePlace;
+import io.apexkv.kernel.DamageLocation;
 import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.FileId;
 import io.apexkv.server.disk.FileNames;
@@ -8,14 +8,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
-/** Says in the log, in whole sentences, which damage the node has found and what it has done. */
+/** Logs human-readable messages when corruption is detected, repaired, or can't be repaired. */
 final class DamageLog {
 
   private static final Logger LOG = LoggerFactory.getLogger("io.apexkv.kernel");
 
   private DamageLog() {}
 
-  static void found(long group, DamagePlace place, long offset) {
+  static void found(long group, DamageLocation place, long offset) {
     String what =
         switch (place.part()) {
           case SUPERBLOCK -> "a copy of the superblock is damaged";
@@ -29,7 +29,7 @@ final class DamageLog {
     at(LOG.atWarn(), group, place, offset).log("DAMAGE_FOUND: " + what);
   }
 
-  static void repaired(long group, DamagePlace place, long millis) {
+  static void repaired(long group, DamageLocation place, long millis) {
     String what =
         switch (place.part()) {
           case SUPERBLOCK -> "the superblock was written again from its intact copy";
@@ -43,7 +43,7 @@ final class DamageLog {
     in(LOG.atInfo(), group, place).addKeyValue("millis", millis).log("DAMAGE_REPAIRED: " + what);
   }
 
-  static void stuck(long group, DamagePlace place, long offset) {
+  static void stuck(long group, DamageLocation place, long offset) {
     at(LOG.atError(), group, place, offset)
         .log("REPAIR_STUCK: this node needs " + need(place.part()));
   }
@@ -62,12 +62,13 @@ final class DamageLog {
   }
 
   private static LoggingEventBuilder at(
-      LoggingEventBuilder line, long group, DamagePlace place, long offset) {
+      LoggingEventBuilder line, long group, DamageLocation place, long offset) {
     LoggingEventBuilder placed = in(line, group, place);
     return place.file() == null ? placed : placed.addKeyValue("offset", offset);
   }
 
-  private static LoggingEventBuilder in(LoggingEventBuilder line, long group, DamagePlace place) {
+  private static LoggingEventBuilder in(
+      LoggingEventBuilder line, long group, DamageLocation place) {
     LoggingEventBuilder grouped = place.isOfGroup(group) ? line.addKeyValue("group", group) : line;
     FileId file = place.file();
     return file == null ? grouped : grouped.addKeyValue("file", FileNames.of(file));

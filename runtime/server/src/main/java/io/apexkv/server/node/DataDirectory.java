@@ -229,7 +229,7 @@ public final class DataDirectory implements Closeable {
       // Before the lock, which writes into the directory.
       SuperblockFiles found = SuperblockPaths.read(path);
       if (found.newest() == null && found.otherVersion() != 0) {
-        throw OtherDiskFormat.refusal(path, found.otherVersion());
+        throw UnsupportedDiskFormat.refusal(path, found.otherVersion());
       }
       DirectoryLock lock = DirectoryLock.take(path);
       try {

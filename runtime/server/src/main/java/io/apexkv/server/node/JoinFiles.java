@@ -105,7 +105,7 @@ public final class JoinFiles implements Closeable {
 
   /** Gives the list of servers a second copy. For a join that has finished at level 2. */
   public void copyServers() {
-    JoinedServers.mend(directory);
+    JoinedServers.repair(directory);
   }
 
   private static void write(Path file, String text) throws IOException {

@@ -2,7 +2,7 @@ package io.apexkv.server.node;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.apexkv.server.disk.CheckedText;
+import io.apexkv.server.disk.ChecksummedTextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The text of the file {@code servers}, without which a server that joined can't start. Releases
- * read that file, so it has no checksum. From level 2 on, {@code servers.copy} has the same text
- * with one. If the copy is intact, it counts.
+ * The file {@code servers}, which a server that joined the cluster needs to start. Older releases
+ * read it, so it has no checksum. From level 2 on, {@code servers.copy} holds the same text with a
+ * checksum, and takes precedence if intact.
  */
 final class JoinedServers {
 
@@ -26,9 +26,9 @@ final class JoinedServers {
 
   private JoinedServers() {}
 
-  /** Empty for a founder. */
+  /** The file's text; empty on a founding member. */
   static String text(Path directory) throws IOException {
-    Optional<String> copy = CheckedText.read(directory.resolve(COPY));
+    Optional<String> copy = ChecksummedTextFile.read(directory.resolve(COPY));
     Path file = directory.resolve(FILE_NAME);
     if (copy.isPresent() || !Files.exists(file)) {
       return copy.orElse("");
@@ -36,14 +36,14 @@ final class JoinedServers {
     return Files.readString(file, ISO_8859_1);
   }
 
-  /** Writes each of the two files from the other, if it needs that. Only under the lock. */
-  static void mend(Path directory) {
+  /** Restores either file from the other if needed. Requires the data directory's lock. */
+  static void repair(Path directory) {
     Path file = directory.resolve(FILE_NAME);
     Path copy = directory.resolve(COPY);
     try {
       String text = text(directory);
-      if (!text.isEmpty() && CheckedText.read(copy).isEmpty()) {
-        CheckedText.write(copy, text);
+      if (!text.isEmpty() && ChecksummedTextFile.read(copy).isEmpty()) {
+        ChecksummedTextFile.write(copy, text);
       } else if (!text.isEmpty() && !holds(file, text)) {
         Path next = directory.resolve(FILE_NAME + ".new");
         Files.deleteIfExists(next);
@@ -63,7 +63,7 @@ final class JoinedServers {
 
   /** Whether the copy is intact, and the file is missing or says something else. */
   static boolean differsFromCopy(Path directory) {
-    return CheckedText.read(directory.resolve(COPY))
+    return ChecksummedTextFile.read(directory.resolve(COPY))
         .filter(text -> !holds(directory.resolve(FILE_NAME), text))
         .isPresent();
   }

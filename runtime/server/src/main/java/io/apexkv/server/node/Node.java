@@ -16,12 +16,12 @@ import io.apexkv.kernel.record.Recording;
 import io.apexkv.kernel.store.EngineFactory;
 import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.kernel.wire.Layout;
-import io.apexkv.server.access.Logins;
+import io.apexkv.server.access.AuthState;
 import io.apexkv.server.disk.AsyncDisk;
 import io.apexkv.server.disk.DirectMemory;
 import io.apexkv.server.disk.DiskCounters;
 import io.apexkv.server.disk.FileDisk;
-import io.apexkv.server.disk.FreeSpaceWatch;
+import io.apexkv.server.disk.FreeSpaceMonitor;
 import io.apexkv.server.disk.MemoryFileSystem;
 import io.apexkv.server.loop.Clock;
 import io.apexkv.server.loop.Ending;
@@ -64,7 +64,7 @@ public final class Node {
   private final DataDirectory directory;
   private final DiskCounters counters;
   private final NodeMeters meters;
-  private final Logins logins;
+  private final AuthState logins;
   private final AsyncDisk disk;
   private final EventLoop loop;
   private final @Nullable RecordingFile recordingFile;
@@ -76,7 +76,7 @@ public final class Node {
       DataDirectory directory,
       DiskCounters counters,
       NodeMeters meters,
-      Logins logins,
+      AuthState logins,
       AsyncDisk disk,
       EventLoop loop,
       @Nullable RecordingFile recordingFile,
@@ -218,18 +218,18 @@ public final class Node {
       kernel = new InputEncoder(core, effects, recorder);
     }
     host.follow(core::map);
-    Logins logins = new Logins(settings.audit());
+    AuthState logins = new AuthState(settings.audit());
     transport.useLogins(logins, new UserNews(settings, core, logins));
     protocols.serveRedis(
         settings.redisAtomicity(),
-        new RedisFacts(settings, bounds, core, meters, logins, clock),
+        new RedisInfoSupplier(settings, bounds, core, meters, logins, clock),
         new AdminService(settings, files, meters));
     long drainNanos = TimeUnit.MILLISECONDS.toNanos(settings.drainMillis());
     Inputs metered = new MeteredInputs(kernel, meters, setup.memory()::takenBytes);
     transport.startPulse(config.timing(), clock::nowNanos, "pulse-" + config.node());
     EventLoop loop =
         new EventLoop(metered, host, transport, disk, clock, config.timing(), drainNanos);
-    loop.tell(new FreeSpaceWatch(directory.path(), threadName + "-room"));
+    loop.tell(new FreeSpaceMonitor(directory.path(), threadName + "-room"));
     return new Node(
         gossip, bounds, directory, counters, meters, logins, disk, loop, file, recorder);
   }
@@ -370,7 +370,7 @@ public final class Node {
   /** Runs the node on this thread until it is stopped or halts. */
   public Ending run() {
     if (directory.superblock().has(Superblock.AT_LEVEL_2)) {
-      JoinedServers.mend(directory.path());
+      JoinedServers.repair(directory.path());
     }
     MDC.put("node", Integer.toString(settings.node())); // in every line that this thread logs
     if (directory.mode().isFallback()) {
@@ -431,7 +431,7 @@ public final class Node {
   }
 
   /** Who may come in; for any thread. */
-  public Logins logins() {
+  public AuthState logins() {
     return logins;
   }
 
@@ -448,7 +448,7 @@ public final class Node {
   private void noteIfLeft(Ending ending) {
     if (ending instanceof Ending.Halted halted && halted.reason() == HaltReason.REMOVED) {
       try {
-        LeftNote.write(directory.path());
+        RemovalMarker.write(directory.path());
       } catch (IOException failed) {
         LOG.warn("the directory gets no note that its server has left: {}", failed.toString());
       }

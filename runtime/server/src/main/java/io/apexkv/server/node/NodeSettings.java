@@ -5,7 +5,7 @@ import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Member;
-import io.apexkv.kernel.Spilling;
+import io.apexkv.kernel.MemtableFlushPolicy;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.access.Audit;
@@ -56,7 +56,7 @@ public record NodeSettings(
     Compatibility compatibility,
     RedisAtomicity redisAtomicity,
     ServerTls tls,
-    Spilling spilling,
+    MemtableFlushPolicy spilling,
     Audit audit) {
 
   /** Memory of a node that is not told otherwise. */
@@ -93,7 +93,7 @@ public record NodeSettings(
         Compatibility.DEFAULT,
         RedisAtomicity.WHOLE,
         ServerTls.NONE,
-        Spilling.ALWAYS,
+        MemtableFlushPolicy.ALWAYS,
         Audit.NONE);
   }
 
@@ -147,7 +147,7 @@ public record NodeSettings(
   }
 
   /** The same with another rule for full memory. */
-  public NodeSettings withSpilling(Spilling other) {
+  public NodeSettings withSpilling(MemtableFlushPolicy other) {
     return but(copy -> copy.spilling = other);
   }
 
@@ -195,7 +195,7 @@ public record NodeSettings(
     Compatibility compatibility = compatibility();
     RedisAtomicity redisAtomicity = redisAtomicity();
     ServerTls tls = tls();
-    Spilling spilling = spilling();
+    MemtableFlushPolicy spilling = spilling();
     Audit audit = audit();
   }
 }

@@ -14,17 +14,18 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 
-/** Lifts the mark of a data directory that was refused as an older copy. */
+/** Clears the superblock's REFUSED flag in a data directory that was rejected as a stale copy. */
 public final class Readmission {
 
   private Readmission() {}
 
   /**
-   * Writes one more copy of the superblock, beside the newest. So a crash leaves the mark or lifts
-   * it. The node's next start copies it to the other file.
+   * Writes a new superblock copy beside the newest, so the change is crash-atomic. The node's next
+   * start propagates it to the other file.
    *
-   * @return that copy; empty if the directory had no mark
-   * @throws StartRefused if it is no data directory, is in use, or has a damaged superblock
+   * @return the new superblock; empty if the flag was not set
+   * @throws StartRefused if the path is not a data directory, is in use, or has a corrupt
+   *     superblock
    */
   public static Optional<Superblock> of(Path directory) throws IOException, StartRefused {
     Path file = directory.resolve(FileNames.of(Superblock.FILE));

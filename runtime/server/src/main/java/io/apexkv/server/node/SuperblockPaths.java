@@ -12,7 +12,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The superblock of a directory, for those who must know whose it is before a kernel runs. */
+/** Reads a data directory's superblock files, to identify the node before a kernel runs. */
 public final class SuperblockPaths {
 
   private SuperblockPaths() {}
@@ -24,9 +24,9 @@ public final class SuperblockPaths {
   }
 
   /**
-   * Only a node writes a log, so a directory with a log and without a superblock is damaged.
+   * Only a node writes a WAL, so a directory with a WAL but no superblock is corrupt.
    *
-   * @throws StartRefused if it is such a directory
+   * @throws StartRefused if the superblock is lost
    */
   public static void refuseIfLost(Path directory) throws StartRefused {
     if (!existIn(directory) && hasLog(directory)) {

@@ -1,6 +1,6 @@
 package io.apexkv.server.node;
 
-import io.apexkv.kernel.DamagePlace;
+import io.apexkv.kernel.DamageLocation;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.LongLongMap;
 import io.apexkv.server.loop.RuntimeHost;
@@ -100,9 +100,9 @@ public final class TraceLog implements RuntimeHost.Traces {
           say(second > 0 ? Level.WARN : Level.INFO, event, group, "peer", first, "limit", second);
       case PEER_TOO_SLOW -> say(Level.WARN, event, group, "peer", first, "bytesPerSecond", second);
       case LONG_OUTAGE -> warnOfOutage(group, first);
-      case DAMAGE_FOUND -> DamageLog.found(group, DamagePlace.of(first), second);
-      case DAMAGE_REPAIRED -> DamageLog.repaired(group, DamagePlace.of(first), second);
-      case REPAIR_STUCK -> DamageLog.stuck(group, DamagePlace.of(first), second);
+      case DAMAGE_FOUND -> DamageLog.found(group, DamageLocation.of(first), second);
+      case DAMAGE_REPAIRED -> DamageLog.repaired(group, DamageLocation.of(first), second);
+      case REPAIR_STUCK -> DamageLog.stuck(group, DamageLocation.of(first), second);
       case SPILLED -> say(Level.INFO, event, group, "bytes", first, "runs", second);
       case MERGED -> say(Level.INFO, event, group, "runs", first, "bytes", second);
       case SCRUBBED -> say(Level.INFO, event, group, "bytes", first, "millis", second);

@@ -3,24 +3,24 @@ package io.apexkv.server.node;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.node.Kernel;
 import io.apexkv.kernel.replica.UserService;
-import io.apexkv.server.access.Logins;
+import io.apexkv.server.access.AuthState;
 import io.apexkv.server.tls.TlsMode;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** After each flush: gives the kernel's users to the node's connections, and logs what matters. */
+/** Publishes the kernel's user table to the connections after each batch, and logs changes. */
 final class UserNews implements Runnable {
 
   private static final Logger LOG = LoggerFactory.getLogger(UserNews.class);
 
   private final NodeSettings settings;
   private final Kernel kernel;
-  private final Logins logins;
+  private final AuthState logins;
 
-  /** Whether the default user was off at the last look; null before the first one. */
+  /** Whether the default user was disabled at the last check; null before the first check. */
   private @Nullable Boolean wasDefaultOff;
 
-  UserNews(NodeSettings settings, Kernel kernel, Logins logins) {
+  UserNews(NodeSettings settings, Kernel kernel, AuthState logins) {
     this.settings = settings;
     this.kernel = kernel;
     this.logins = logins;
@@ -29,7 +29,7 @@ final class UserNews implements Runnable {
   @Override
   public void run() {
     UserService users = kernel.users();
-    if (!logins.follow(users.table(), users.isSure(), kernel.map().keyspaces())
+    if (!logins.update(users.table(), users.isSure(), kernel.map().keyspaces())
         || !users.isSure()) {
       return;
     }
@@ -39,7 +39,7 @@ final class UserNews implements Runnable {
     boolean isDefaultOff = logins.known().isDefaultOff();
     if (wasDefaultOff == null || wasDefaultOff != isDefaultOff) {
       wasDefaultOff = isDefaultOff;
-      Exposure.of(settings, isDefaultOff).ifPresent(LOG::warn);
+      ExposureCheck.of(settings, isDefaultOff).ifPresent(LOG::warn);
       if (isDefaultOff && settings.tls().peers() != TlsMode.REQUIRE) {
         LOG.warn(
             "the user 'default' is off, but anybody can pose as a server, and HTTP can't reach the"

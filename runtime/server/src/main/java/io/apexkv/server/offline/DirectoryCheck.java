@@ -13,9 +13,9 @@ import io.apexkv.kernel.store.wal.ParkedCheck;
 import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.kernel.store.wal.SuperblockFiles;
 import io.apexkv.server.node.JoinFiles;
-import io.apexkv.server.node.OtherDiskFormat;
-import io.apexkv.server.node.SmallFiles;
+import io.apexkv.server.node.MetadataFiles;
 import io.apexkv.server.node.StartRefused;
+import io.apexkv.server.node.UnsupportedDiskFormat;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +39,7 @@ public final class DirectoryCheck {
 
   private final Map<Long, Long> keys = new TreeMap<>();
   private long tables;
-  private final List<SmallFiles.Damaged> smallDamages;
+  private final List<MetadataFiles.Damaged> smallDamages;
   private final LostGroups lostGroups = new LostGroups();
 
   private @Nullable Superblock superblock;
@@ -51,7 +51,7 @@ public final class DirectoryCheck {
 
   private DirectoryCheck(StoppedFiles files) {
     this.files = files;
-    smallDamages = SmallFiles.damages(files.directory());
+    smallDamages = MetadataFiles.damages(files.directory());
   }
 
   /** Checks a directory. */
@@ -72,7 +72,7 @@ public final class DirectoryCheck {
   }
 
   /** The damaged text files beside the data files. */
-  public List<SmallFiles.Damaged> smallDamages() {
+  public List<MetadataFiles.Damaged> smallDamages() {
     return smallDamages;
   }
 
@@ -139,7 +139,7 @@ public final class DirectoryCheck {
       refusal =
           found.otherVersion() == 0
               ? found.problem() + ". " + Damage.ADVICE
-              : OtherDiskFormat.refusal(files.directory(), found.otherVersion()).getMessage();
+              : UnsupportedDiskFormat.refusal(files.directory(), found.otherVersion()).getMessage();
       return;
     }
     newest.hardStates().forEach(row -> lives.put(row.group(), row.life()));
@@ -231,7 +231,7 @@ public final class DirectoryCheck {
 
   /** The node finds such damage only when it reads there, unless the file is missing or short. */
   private void checkTable(Superblock newest, SsTable table) {
-    List<DamagedRange> found = new TableScan(files, newest, table).read((_, _, _) -> {});
+    List<DamagedRange> found = new SsTableScan(files, newest, table).read((_, _, _) -> {});
     tables++;
     damages.addAll(found);
     if (!found.isEmpty()) {

@@ -56,7 +56,7 @@ final class DryBoot {
       kernel.flush(0);
     }
     if (host.halted() == null) {
-      lostGroups.judge(kernel, superblock);
+      lostGroups.evaluate(kernel, superblock);
     }
     LogLoss loss = kernel.logLoss();
     String earlier = superblock.has(Superblock.DAMAGED) ? "its log was cut after damage" : null;

@@ -1,7 +1,7 @@
 package io.apexkv.server.offline;
 
 import io.apexkv.kernel.Config;
-import io.apexkv.kernel.Repairs;
+import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.node.Kernel;
 import io.apexkv.kernel.raft.GroupView;
@@ -16,13 +16,12 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The groups whose state a stopped node could not make from its own files, and what a start would
- * do about them. A {@link DryBoot} ends before snapshots are loaded, so it finds only the missing
- * ones.
+ * The Raft groups whose state a stopped node can't recover from its own files, and what a start
+ * would do about them. A {@link DryBoot} loads no snapshots, so it detects only missing snapshots.
  */
 public final class LostGroups {
 
-  private record Unloadable(String problem, @Nullable SnapshotHeader wholeOlder) {}
+  private record Unloadable(String problem, @Nullable SnapshotHeader intactOlder) {}
 
   private final Map<Long, Unloadable> unloadable = new TreeMap<>();
   private final SortedSet<Long> lost = new TreeSet<>();
@@ -36,18 +35,18 @@ public final class LostGroups {
 
   /** The newest snapshot of a group has a header, but is damaged. */
   void damaged(long group, String problem, SnapshotScan older) {
-    boolean isWhole = older.read((buffer, offset, length) -> {}) == null;
-    unloadable.put(group, new Unloadable(problem, isWhole ? older.header() : null));
+    boolean isIntact = older.read((buffer, offset, length) -> {}) == null;
+    unloadable.put(group, new Unloadable(problem, isIntact ? older.header() : null));
   }
 
   void lacksTable(long group) {
     lost.add(group);
   }
 
-  /** Judges by a kernel that has just read its log. */
-  void judge(Kernel kernel, Superblock superblock) {
+  /** Determines the lost groups from a kernel that has just read its WAL. */
+  void evaluate(Kernel kernel, Superblock superblock) {
     isAlone = superblock.voters().size() == 1;
-    for (Repairs.Open damage : kernel.repairs().open()) {
+    for (RepairTracker.Open damage : kernel.repairs().open()) {
       boolean exists = damage.group() != 0 || kernel.hasMapGroup();
       if (exists && kernel.view(damage.group()).isStateLost()) {
         lost.add(damage.group());
@@ -56,7 +55,7 @@ public final class LostGroups {
     unloadable.forEach(
         (group, snapshot) -> {
           GroupView log = kernel.view(group);
-          SnapshotHeader older = snapshot.wholeOlder();
+          SnapshotHeader older = snapshot.intactOlder();
           if (log.firstIndex() == 1
               || (older != null && log.termAt(older.index()) == older.term())) {
             return;
@@ -75,12 +74,12 @@ public final class LostGroups {
     return refusal;
   }
 
-  /** Their numbers, ascending. */
+  /** The ids of the lost groups, ascending. */
   public List<Long> groups() {
     return List.copyOf(lost);
   }
 
-  /** What the node would do about them, in whole sentences; empty if there are none. */
+  /** Explains what the node would do about the lost groups; empty if there are none. */
   public String sentences() {
     List<String> sentences = new ArrayList<>();
     SortedSet<Long> replicated = lost.headSet(Config.LOCAL_GROUP);

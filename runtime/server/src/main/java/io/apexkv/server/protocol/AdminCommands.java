@@ -2,7 +2,7 @@ package io.apexkv.server.protocol;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.apexkv.kernel.users.Right;
+import io.apexkv.kernel.users.Permission;
 import io.apexkv.server.meter.HistoryTraffic;
 import io.apexkv.server.tls.CertificateExpiry;
 import java.io.IOException;
@@ -21,11 +21,11 @@ final class AdminCommands {
   private AdminCommands() {}
 
   /** The permission that a subcommand needs. Every etcd endpoint has BACKUP. */
-  static Right permission(RedisWords words) {
+  static Permission permission(RedisWords words) {
     if (words.is(1, "CHECKPOINT")) {
-      return Right.ADMIN;
+      return Permission.ADMIN;
     }
-    return words.is(1, "ENDPOINT") ? Right.BACKUP : Right.MONITOR;
+    return words.is(1, "ENDPOINT") ? Permission.BACKUP : Permission.MONITOR;
   }
 
   static void run(RedisWords words, RedisPort port) {

@@ -14,7 +14,7 @@ import java.util.Arrays;
  *
  * <p>A command that runs <em>alone</em> makes its conditions, as in SETNX, comparisons of the
  * transaction. The commands of an EXEC can't: the others run also if one's condition does not hold.
- * They rely on {@link Guesses}.
+ * They rely on {@link SpeculativeReads}.
  */
 final class ClausePlan {
 
@@ -73,7 +73,7 @@ final class ClausePlan {
   private boolean hasTooMany;
 
   /** Null for a command that runs alone. */
-  private @Nullable Guesses guesses;
+  private @Nullable SpeculativeReads guesses;
 
   ClausePlan(Placement placement) {
     this.placement = placement;
@@ -88,7 +88,7 @@ final class ClausePlan {
   }
 
   /** Begins a plan that relies on guesses. */
-  void begin(Guesses itsGuesses) {
+  void begin(SpeculativeReads itsGuesses) {
     beginAlone();
     guesses = itsGuesses;
   }
@@ -153,7 +153,7 @@ final class ClausePlan {
   }
 
   private Clause add(int section, ClauseKind kind, RedisWords words, int key, long number) {
-    hasTooMany |= count == LongTxn.MOST_CLAUSES;
+    hasTooMany |= count == LongTxn.MAX_CLAUSES;
     if (count == clauses.length && !hasTooMany) {
       clauses = Arrays.copyOf(clauses, 2 * count);
     }

@@ -1,7 +1,7 @@
 package io.apexkv.server.protocol;
 
 import io.apexkv.kernel.wire.ErrorWord;
-import io.apexkv.server.access.Badge;
+import io.apexkv.server.access.AuthContext;
 import java.nio.ByteBuffer;
 
 /**
@@ -100,7 +100,7 @@ public interface Codec {
     void refuse(ErrorWord word, String sentence);
 
     /** Who the client is. A codec gives the kernel no request of a stranger but PING. */
-    Badge badge();
+    AuthContext badge();
 
     /** Whether a request of this connection waits for its answer. */
     boolean isOwed();

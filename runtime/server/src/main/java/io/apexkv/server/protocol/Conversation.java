@@ -14,7 +14,7 @@ final class Conversation {
   final RedisPort port;
   final long id;
   final MultiQueue multi;
-  final FailedWatch failedWatch;
+  final WatchFailureTracker failedWatch;
   boolean isResp3;
 
   /** Of CLIENT SETNAME; empty if there is none. */
@@ -27,7 +27,7 @@ final class Conversation {
   ScanCursors.@Nullable Cursor lastCursor;
 
   final HeldMemory.Account account;
-  final HeavyQueue.Place place;
+  final LargeCommandQueue.Entry place;
   private final Consumer<String> drop;
   private Codec.@Nullable RequestSink sink;
   private int requests;
@@ -44,8 +44,8 @@ final class Conversation {
     account =
         port.memory.open(
             () -> drop("others need the memory that its commands hold, and it held most"));
-    place = port.heavy.placeOf(account, this::isOwed);
-    failedWatch = new FailedWatch(port.wallMillis);
+    place = port.heavy.newEntry(account, this::isOwed);
+    failedWatch = new WatchFailureTracker(port.wallMillis);
     multi = new MultiQueue(account, failedWatch);
   }
 
@@ -161,6 +161,6 @@ final class Conversation {
   void releaseAll() {
     multi.discard();
     account.giveAll();
-    place.leaveIfLight();
+    place.leaveIfSmall();
   }
 }

@@ -11,42 +11,42 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * A part of an errand: lets one group run some clauses in one atomic step. That is a TXN if they
- * fit into one, and else a {@link LongRequest}. Only what certainly did nothing is sent again.
+ * Runs one Raft group's clauses of a Redis transaction atomically: as a TXN if they fit, else as a
+ * {@link LongTxnRequest}. It retries only requests that certainly had no effect.
  */
 final class GroupRequest implements Errand {
 
-  /** So often a request is sent, at most, if it gets BUSY. */
+  /** The maximum number of attempts while the response is BUSY. */
   static final int ATTEMPTS = 32;
 
-  private final Conversation talk;
+  private final Conversation conversation;
   private final long group;
   private final List<Clause> clauses;
   private final boolean isOptional;
-  private final LevelWait levelWait;
+  private final ClusterLevelWait levelWait;
   private final long bytes;
   private boolean isLong;
   private int attempts;
-  private @Nullable LongRequest longRequest;
+  private @Nullable LongTxnRequest longRequest;
   private @Nullable ByteBuffer results;
 
   /**
-   * @param clauses valid ones, at least one, ordered by section
-   * @param isOptional whether the errand has another way; then no effort is made for a long one
-   * @throws RedisError if no transaction can have so many bytes
+   * @param clauses valid, non-empty, and ordered by section
+   * @param isOptional whether the caller has a fallback; if so, a long transaction fails fast
+   * @throws RedisError if the clauses exceed the transaction size limit
    */
-  GroupRequest(Conversation talk, long group, List<Clause> clauses, boolean isOptional) {
-    this.talk = talk;
+  GroupRequest(Conversation conversation, long group, List<Clause> clauses, boolean isOptional) {
+    this.conversation = conversation;
     this.group = group;
     this.clauses = clauses;
     this.isOptional = isOptional;
-    levelWait = new LevelWait(talk);
+    levelWait = new ClusterLevelWait(conversation);
     long sum = 0;
     for (Clause clause : clauses) {
       sum += clause.bytes();
     }
     bytes = sum;
-    if (bytes > LongTxn.MOST_CLAUSES_BYTES) {
+    if (bytes > LongTxn.MAX_CLAUSES_BYTES) {
       throw RedisError.failed(
           "TOO_LARGE: one atomic step has at most 16 MiB, this one " + bytes + " bytes; split it");
     }
@@ -55,27 +55,27 @@ final class GroupRequest implements Errand {
 
   @Override
   public boolean step() {
-    if (talk.isOwed() || results != null) {
+    if (conversation.isOwed() || results != null) {
       return false;
     }
     if (!isLong) {
       ask();
     } else if (longRequest != null) {
       return longRequest.step();
-    } else if (!levelWait.goesOn()) {
+    } else if (!levelWait.mustWait()) {
       if (!levelWait.hasHiddenKeys()) {
         throw RedisError.failed(
             "TOO_LARGE: one atomic step has at most 64 comparisons and operations, and 1 MiB, until"
                 + " the cluster is at level 2; split it, or upgrade all servers");
       }
-      longRequest = new LongRequest(talk, group, clauses, (int) bytes, isOptional);
+      longRequest = new LongTxnRequest(conversation, group, clauses, (int) bytes, isOptional);
     }
     return true;
   }
 
   private void ask() {
     attempts++;
-    RequestFrame frame = talk.port.frame;
+    RequestFrame frame = conversation.port.frame;
     Clause first = clauses.getFirst();
     if (clauses.size() == 1 && first.kind == ClauseKind.GET) { // that takes no log entry
       frame.begin(ClientCommand.GET_ITEM).putString(first.keys, first.key);
@@ -83,7 +83,7 @@ final class GroupRequest implements Errand {
       frame.begin(ClientCommand.TXN);
       clauses.forEach(frame::put);
     }
-    talk.request();
+    conversation.request();
   }
 
   @Override
@@ -93,15 +93,15 @@ final class GroupRequest implements Errand {
       results = longRequest.results();
     } else if (!answer.isError()) {
       results = answer.copyResults();
-    } else if (answer.isError(ErrorWord.TOO_LARGE) && mayFitIntoLongOne()) {
+    } else if (answer.isError(ErrorWord.TOO_LARGE) && mayFitLongTxn()) {
       isLong = true;
     } else if (!answer.isError(ErrorWord.BUSY) || attempts == ATTEMPTS) {
       throw answer.failure();
     }
   }
 
-  private boolean mayFitIntoLongOne() {
-    return clauses.size() > 1 && !isOptional && talk.port.hasHiddenKeys();
+  private boolean mayFitLongTxn() {
+    return clauses.size() > 1 && !isOptional && conversation.port.hasHiddenKeys();
   }
 
   List<Clause> clauses() {
@@ -112,7 +112,7 @@ final class GroupRequest implements Errand {
     return group;
   }
 
-  /** The payload of RESULTS; null until it has ended. */
+  /** The payload of RESULTS; null until the request completes. */
   @Nullable
   ByteBuffer results() {
     return results;

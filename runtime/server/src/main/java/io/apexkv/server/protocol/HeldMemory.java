@@ -7,7 +7,7 @@ import java.util.Set;
  * Bounds the heap that connections hold between two calls: commands that are long or wait for EXEC
  * or for the kernel, the values of an MGET, and keys that wait for the end of KEYS. If it is used
  * up, the connection that holds most gives way. So a client that needs little is always served. The
- * {@link HeavyQueue} makes that rare.
+ * {@link LargeCommandQueue} makes that rare.
  */
 final class HeldMemory {
 
@@ -23,7 +23,10 @@ final class HeldMemory {
     private final Runnable giveWay;
     private long bytes;
 
-    /** It has lost its turn in the {@link HeavyQueue}. So it gives way first, whatever it holds. */
+    /**
+     * It has lost its turn in the {@link LargeCommandQueue}. So it gives way first, whatever it
+     * holds.
+     */
     boolean isSlow;
 
     private Account(Runnable giveWay) {
@@ -54,7 +57,7 @@ final class HeldMemory {
 
     /** Whether so many more bytes would leave others all that they may need. */
     boolean hasSpare(long wanted) {
-      return bytes + wanted <= HeavyQueue.LIGHT_BYTES
+      return bytes + wanted <= LargeCommandQueue.SMALL_BYTES
           || heldBytes == bytes
           || heldBytes + wanted <= nodeBytes / 4;
     }

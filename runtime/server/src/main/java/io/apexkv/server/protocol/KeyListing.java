@@ -163,7 +163,7 @@ final class KeyListing implements Errand {
     } else if (answer.isFailure()) {
       throw answer.failure();
     } else if (isLookingUp) {
-      ScanCursors.Cursor found = SharedCursors.read(cursorNumber, answer);
+      ScanCursors.Cursor found = ReplicatedScanCursors.read(cursorNumber, answer);
       if (found == null) {
         throw unknownCursor();
       }

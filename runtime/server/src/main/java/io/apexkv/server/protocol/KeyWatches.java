@@ -9,27 +9,27 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A part of an errand: finds out for some keys what a later transaction must compare to know that
- * nobody has touched them. That is the version of each key, and that of its {@linkplain
- * HiddenKeys#MARK mark}, which it sets. Connections that watch the same key share the mark.
+ * Implements Redis WATCH: reads the versions that a later transaction compares to detect changes.
+ * These are each key's version, and the version of a hidden {@linkplain HiddenKeys#MARK marker
+ * key}, which this class sets. Connections that watch the same key share its marker.
  *
- * <p>Below level 2, or if memory or disk has no room for it, a key gets no mark. In the second case
- * it counts as touched, since its version alone would not tell.
+ * <p>A key gets no marker below level 2, or if memory or disk is full. In the second case it counts
+ * as modified, since its version alone is not conclusive.
  */
 final class KeyWatches implements Errand {
 
   /** How long a mark lives after the last WATCH of its key. */
   private static final long MARK_MILLIS = 600_000;
 
-  /** So often a key is asked for with its mark, and then as often without. */
+  /** The number of attempts with a marker. As many attempts without a marker follow. */
   private static final int ROUNDS = 8;
 
   /**
-   * @param key has the key as its only word
+   * @param key holds the key as its only argument
    * @param version 0 if the key was absent
-   * @param millis its time to live; below 1 if it had none
-   * @param mark has the mark's key as its only word; null if there is no mark
-   * @param lacksRoom whether there was no room for its mark
+   * @param millis the key's TTL; below 1 if it had none
+   * @param mark holds the marker key as its only argument; null if there is no marker
+   * @param lacksRoom whether the marker could not be stored for lack of space
    */
   record Watched(
       RedisWords key,
@@ -39,10 +39,10 @@ final class KeyWatches implements Errand {
       long markVersion,
       boolean lacksRoom) {}
 
-  private final Conversation talk;
-  private final LevelWait levelWait;
-  private final ArrayDeque<RedisWords> unasked;
-  private final ArrayDeque<RedisWords> asked = new ArrayDeque<>();
+  private final Conversation conversation;
+  private final ClusterLevelWait levelWait;
+  private final ArrayDeque<RedisWords> unsent;
+  private final ArrayDeque<RedisWords> inFlight = new ArrayDeque<>();
   private final List<RedisWords> refused = new ArrayList<>();
   private final List<Watched> watched = new ArrayList<>();
   private int round;
@@ -50,28 +50,28 @@ final class KeyWatches implements Errand {
   /**
    * @param keys each has a valid key as its only word
    */
-  KeyWatches(Conversation talk, List<RedisWords> keys) {
-    this.talk = talk;
-    levelWait = new LevelWait(talk);
-    unasked = new ArrayDeque<>(keys);
+  KeyWatches(Conversation conversation, List<RedisWords> keys) {
+    this.conversation = conversation;
+    levelWait = new ClusterLevelWait(conversation);
+    unsent = new ArrayDeque<>(keys);
   }
 
   @Override
   public boolean step() {
-    if (levelWait.goesOn()) {
+    if (levelWait.mustWait()) {
       return true;
     }
-    if (!unasked.isEmpty()) {
-      ask(unasked.removeFirst());
+    if (!unsent.isEmpty()) {
+      ask(unsent.removeFirst());
       return true;
     }
-    if (!asked.isEmpty() || refused.isEmpty()) {
+    if (!inFlight.isEmpty() || refused.isEmpty()) {
       return false;
     }
-    unasked.addAll(refused);
+    unsent.addAll(refused);
     refused.clear();
     round++;
-    talk.sink().nap();
+    conversation.sink().nap();
     return true;
   }
 
@@ -80,12 +80,12 @@ final class KeyWatches implements Errand {
   }
 
   private RedisWords markOf(RedisWords key) {
-    HiddenKeys names = talk.port.hiddenKeys(talk.port.plan.groupOf(key, 0));
+    HiddenKeys names = conversation.port.hiddenKeys(conversation.port.plan.groupOf(key, 0));
     return RedisWords.copyOf(names.markOf(key.buffer(), key.offset(0), key.length(0)));
   }
 
   private void ask(RedisWords key) {
-    ClausePlan plan = talk.port.plan;
+    ClausePlan plan = conversation.port.plan;
     plan.beginAlone();
     plan.then(ClauseKind.TTL, key, 0);
     if (setsMarks()) {
@@ -96,14 +96,14 @@ final class KeyWatches implements Errand {
       plan.otherwise(ClauseKind.TTL, mark, 0);
       plan.otherwise(ClauseKind.EXPIRE, mark, 0).number = MARK_MILLIS;
     }
-    plan.build(talk.port.frame);
-    asked.addLast(key);
-    talk.request();
+    plan.build(conversation.port.frame);
+    inFlight.addLast(key);
+    conversation.request();
   }
 
   @Override
   public void answered(AnswerReader answer) {
-    RedisWords key = asked.removeFirst();
+    RedisWords key = inFlight.removeFirst();
     if (!answer.isFailure()) {
       watched.add(read(key, answer));
     } else if (round < 2 * ROUNDS
@@ -125,7 +125,7 @@ final class KeyWatches implements Errand {
   }
 
   boolean isDone() {
-    return unasked.isEmpty() && asked.isEmpty() && refused.isEmpty();
+    return unsent.isEmpty() && inFlight.isEmpty() && refused.isEmpty();
   }
 
   List<Watched> watched() {

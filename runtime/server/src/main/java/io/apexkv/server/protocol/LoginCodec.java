@@ -5,14 +5,14 @@ import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ErrorWord;
-import io.apexkv.server.access.Badge;
-import io.apexkv.server.access.LoginRefusal;
+import io.apexkv.server.access.AuthContext;
+import io.apexkv.server.access.LoginFailure;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Stands before the binary protocol. It answers AUTH itself, so that no secret reaches the kernel
- * or its recording, and it turns strangers away.
+ * Adds authentication to the binary protocol's codec. It handles AUTH itself, so that no secret
+ * reaches the kernel or its recording, and it rejects clients that lack a required login.
  */
 final class LoginCodec implements Codec {
 
@@ -21,8 +21,8 @@ final class LoginCodec implements Codec {
   private final Codec inner;
   private final int node;
 
-  /** Of the AUTH that stands first in the input. */
-  private Badge.@Nullable Attempt attempt;
+  /** The pending login of the AUTH frame at the head of the input. */
+  private AuthContext.@Nullable Attempt attempt;
 
   /**
    * @param node the sender of its answers
@@ -41,9 +41,9 @@ final class LoginCodec implements Codec {
     if (command == ClientCommand.AUTH) {
       return logIn(in, to);
     }
-    if (command != ClientCommand.PING && to.badge().isStranger()) {
-      to.badge().refused(Badge.NEEDS_LOGIN);
-      to.refuse(ErrorWord.REFUSED, Badge.NEEDS_LOGIN);
+    if (command != ClientCommand.PING && to.badge().mustAuthenticate()) {
+      to.badge().auditDenial(AuthContext.NEEDS_LOGIN);
+      to.refuse(ErrorWord.REFUSED, AuthContext.NEEDS_LOGIN);
       return false;
     }
     return inner.next(in, to);
@@ -70,10 +70,10 @@ final class LoginCodec implements Codec {
     if (!attempt.isDone()) {
       return to.nap();
     }
-    LoginRefusal refusal = attempt.finish();
+    LoginFailure refusal = attempt.finish();
     attempt = null;
-    if (refusal != null) { // requests behind it must not run as somebody else
-      to.refuse(refusal.isTemporary() ? ErrorWord.BUSY : ErrorWord.REFUSED, refusal.sentence());
+    if (refusal != null) { // pipelined requests must not run as another user
+      to.refuse(refusal.isTemporary() ? ErrorWord.BUSY : ErrorWord.REFUSED, refusal.message());
       return false;
     }
     int sequence = ClientFrame.sequence(frame, 0);
@@ -86,7 +86,7 @@ final class LoginCodec implements Codec {
     return true;
   }
 
-  /** Null if the frame ends before. */
+  /** Reads a length-prefixed string; null if the frame is too short. */
   private static @Nullable String string(ByteBuffer frame) {
     int length = frame.remaining() < Integer.BYTES ? -1 : frame.getInt();
     if (length < 0 || length > frame.remaining()) {

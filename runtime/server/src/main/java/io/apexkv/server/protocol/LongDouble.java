@@ -17,7 +17,7 @@ final class LongDouble {
 
   private static final int MANTISSA_BITS = 64;
   private static final int DECIMALS = 17;
-  private static final int MOST_BYTES = 5 * 1024 - 1;
+  private static final int MAX_BYTES = 5 * 1024 - 1;
   private static final BigDecimal TWO = BigDecimal.TWO;
   private static final BigDecimal HALF = new BigDecimal("0.5");
   private static final BigDecimal LARGEST = new BigDecimal("1.18973149535723176505e4932");
@@ -50,7 +50,7 @@ final class LongDouble {
 
   /** Null for infinity. */
   private static @Nullable BigDecimal parse(byte[] bytes) {
-    String text = bytes.length > MOST_BYTES ? "" : new String(bytes, ISO_8859_1);
+    String text = bytes.length > MAX_BYTES ? "" : new String(bytes, ISO_8859_1);
     if (INFINITY.matcher(text).matches()) {
       return null;
     }

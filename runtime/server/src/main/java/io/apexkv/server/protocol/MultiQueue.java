@@ -19,7 +19,7 @@ final class MultiQueue {
   static final int WATCHED_BYTES = 512;
 
   private final HeldMemory.Account account;
-  private final FailedWatch failedWatch;
+  private final WatchFailureTracker failedWatch;
   private List<Queued> commands = new ArrayList<>();
   private Map<ByteBuffer, Watched> watched = new LinkedHashMap<>();
   private long heldBytes;
@@ -28,7 +28,7 @@ final class MultiQueue {
   /** A command was refused after MULTI. EXEC must not run. */
   private boolean isSpoiled;
 
-  MultiQueue(HeldMemory.Account account, FailedWatch failedWatch) {
+  MultiQueue(HeldMemory.Account account, WatchFailureTracker failedWatch) {
     this.account = account;
     this.failedWatch = failedWatch;
   }
@@ -43,7 +43,7 @@ final class MultiQueue {
   }
 
   boolean isSpoiled() {
-    return isSpoiled || failedWatch.counts();
+    return isSpoiled || failedWatch.hasFailed();
   }
 
   void spoil() {

@@ -20,7 +20,7 @@ final class OldClientCodec implements Codec {
 
   private static final int PAYLOAD = ClientFrame.HEADER_BYTES;
 
-  /** The group of every key, for a client that has read a {@link FirstDescription}. */
+  /** The group of every key, for a client that has read a {@link V1Description}. */
   private static final long ONLY_GROUP = 1;
 
   /** Where the key of a COMMAND begins, behind its length. */
@@ -29,24 +29,24 @@ final class OldClientCodec implements Codec {
   /** Where SESSION has the time to live. */
   private static final int TIME_TO_LIVE = PAYLOAD + 16;
 
-  /** What becomes of an answer that does not pass unchanged. */
-  private enum Use {
+  /** How to handle a response that is not forwarded unchanged. */
+  private enum Handling {
     DESCRIPTION,
-    /** Of OPEN_SESSION: the client gets it only if it is the first error. */
+    /** One group's OPEN_SESSION response, forwarded only if it is the first error. */
     PART,
     LAST_PART,
     DROP
   }
 
-  private record Own(ByteBuffer frame, Use use) {}
+  private record InjectedRequest(ByteBuffer frame, Handling handling) {}
 
-  private record Awaited(long place, Use use) {}
+  private record Awaited(long requestNumber, Handling handling) {}
 
   private final BinaryCodec binary;
-  private final WideSessions sessions;
+  private final MultiGroupSessions sessions;
 
   /** Requests that the kernel gets before the client's next one. */
-  private final ArrayDeque<Own> unsent = new ArrayDeque<>();
+  private final ArrayDeque<InjectedRequest> unsent = new ArrayDeque<>();
 
   private final ArrayDeque<Awaited> awaited = new ArrayDeque<>();
   private long requests;
@@ -56,17 +56,17 @@ final class OldClientCodec implements Codec {
   /** The first error of the OPEN_SESSION whose answers are coming. */
   private @Nullable ByteBuffer openingError;
 
-  OldClientCodec(BinaryCodec binary, WideSessions sessions) {
+  OldClientCodec(BinaryCodec binary, MultiGroupSessions sessions) {
     this.binary = binary;
     this.sessions = sessions;
   }
 
   @Override
   public boolean next(Received in, RequestSink to) {
-    Own own = unsent.poll();
-    if (own != null) {
-      awaited.add(new Awaited(++requests, own.use()));
-      to.request(own.frame(), 0, own.frame().capacity());
+    InjectedRequest injected = unsent.poll();
+    if (injected != null) {
+      awaited.add(new Awaited(++requests, injected.handling()));
+      to.request(injected.frame(), 0, injected.frame().capacity());
       return true;
     }
     if (isNewClient) {
@@ -94,20 +94,21 @@ final class OldClientCodec implements Codec {
 
   private void take(ByteBuffer frame, int offset, int length, RequestSink to) {
     int command = ClientFrame.command(frame, offset);
-    boolean isWide =
+    boolean isMultiGroup =
         sessions.placement.partitions() > 1
             && length >= PAYLOAD + 16
             && frame.getLong(offset + PAYLOAD) == ONLY_GROUP;
     boolean isShort = length == PAYLOAD + 16;
     if (command == ClientCommand.DESCRIBE) {
-      awaited.add(new Awaited(requests + 1, Use.DESCRIPTION));
-    } else if (isWide && command == ClientCommand.COMMAND) {
+      awaited.add(new Awaited(requests + 1, Handling.DESCRIPTION));
+    } else if (isMultiGroup && command == ClientCommand.COMMAND) {
       route(frame, offset, length);
-    } else if (isWide && isShort && command == ClientCommand.CLOSE_SESSION) {
+    } else if (isMultiGroup && isShort && command == ClientCommand.CLOSE_SESSION) {
       for (int partition = 1; partition < sessions.placement.partitions(); partition++) {
-        unsent.add(new Own(sessions.close(partition, session(frame, offset)), Use.DROP));
+        unsent.add(
+            new InjectedRequest(sessions.close(partition, session(frame, offset)), Handling.DROP));
       }
-    } else if (isWide
+    } else if (isMultiGroup
         && isShort
         && command == ClientCommand.OPEN_SESSION
         && frame.getInt(offset + PAYLOAD + 12) == 0) {
@@ -123,7 +124,8 @@ final class OldClientCodec implements Codec {
     int last = sessions.placement.partitions() - 1;
     for (int partition = 0; partition <= last; partition++) {
       ByteBuffer frame = sessions.open(partition, session, window, sequence);
-      unsent.add(new Own(frame, partition == last ? Use.LAST_PART : Use.PART));
+      unsent.add(
+          new InjectedRequest(frame, partition == last ? Handling.LAST_PART : Handling.PART));
     }
   }
 
@@ -137,7 +139,7 @@ final class OldClientCodec implements Codec {
     frame.putLong(offset + PAYLOAD, sessions.placement.groupOf(frame, offset + KEY, keyLength));
     if (sessions.takeRenewal(session)) {
       for (int partition = 0; partition < sessions.placement.partitions(); partition++) {
-        unsent.add(new Own(sessions.renew(partition, session), Use.DROP));
+        unsent.add(new InjectedRequest(sessions.renew(partition, session), Handling.DROP));
       }
     }
   }
@@ -162,12 +164,12 @@ final class OldClientCodec implements Codec {
     boolean isFurther = (ClientFrame.flags(frame, offset) & ClientFrame.FLAG_FURTHER) != 0;
     answers += isFurther ? 0 : 1;
     Awaited first = awaited.peek();
-    if (first == null || first.place() != answers) {
+    if (first == null || first.requestNumber() != answers) {
       to.send(frame, offset, length);
       return;
     }
     awaited.remove();
-    switch (first.use()) {
+    switch (first.handling()) {
       case DESCRIPTION -> described(frame, offset, length, to);
       case PART -> noteError(frame, offset, length);
       case LAST_PART -> opened(frame, offset, length, to);
@@ -177,7 +179,7 @@ final class OldClientCodec implements Codec {
 
   private static void described(ByteBuffer frame, int offset, int length, ByteSink to) {
     if (ClientFrame.command(frame, offset) == ClientAnswer.DESCRIPTION) {
-      ByteBuffer first = FirstDescription.of(frame, offset, length);
+      ByteBuffer first = V1Description.of(frame, offset, length);
       to.send(first, 0, first.limit());
     } else {
       to.send(frame, offset, length);

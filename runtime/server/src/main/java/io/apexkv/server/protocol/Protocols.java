@@ -16,14 +16,14 @@ public final class Protocols {
   private final LongSupplier wallMillis;
 
   private RedisAtomicity atomicity = RedisAtomicity.WHOLE;
-  private Supplier<NodeFacts> facts = () -> NodeFacts.atLevel(0);
+  private Supplier<RedisNodeInfo> facts = () -> RedisNodeInfo.atLevel(0);
   private @Nullable NodeAdmin admin;
 
   /** Made for the first client that needs it. */
   private @Nullable RedisPort redis;
 
   /** Null unless the node serves old clients. */
-  private @Nullable WideSessions wideSessions;
+  private @Nullable MultiGroupSessions wideSessions;
 
   /**
    * @param placement the cluster's, which never changes
@@ -41,12 +41,12 @@ public final class Protocols {
    * @param nowNanos a monotonic clock
    */
   public void serveOldClients(LongSupplier nowNanos) {
-    wideSessions = new WideSessions(placement, nowNanos);
+    wideSessions = new MultiGroupSessions(placement, nowNanos);
   }
 
   /** Tells the Redis port its setting and its node, before the first connection. */
   public void serveRedis(
-      RedisAtomicity itsAtomicity, Supplier<NodeFacts> itsFacts, NodeAdmin itsAdmin) {
+      RedisAtomicity itsAtomicity, Supplier<RedisNodeInfo> itsFacts, NodeAdmin itsAdmin) {
     admin = itsAdmin;
     atomicity = itsAtomicity;
     facts = itsFacts;

@@ -4,6 +4,6 @@ package io.apexkv.server.protocol;
 public enum RedisAtomicity {
   /** They are refused with CROSSSLOT. */
   WHOLE,
-  /** Each partition runs its share in one atomic step, one partition after the other. */
+  /** Each partition runs its commands atomically, one partition after the other. */
   PARTITION
 }

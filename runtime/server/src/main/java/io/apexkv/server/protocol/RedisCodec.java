@@ -27,10 +27,10 @@ final class RedisCodec implements Codec {
   private int commandBytes;
 
   /** Null unless that command is long. */
-  private @Nullable LongCommand longCommand;
+  private @Nullable LargeCommandBuffer longCommand;
 
   /** Null when it is known that the connection's lines of text are meant as such. */
-  private @Nullable PipeOfLines pipe = new PipeOfLines();
+  private @Nullable RedisPipeDetector pipe = new RedisPipeDetector();
 
   private boolean isText;
   private boolean hasHadCommand;
@@ -70,14 +70,14 @@ final class RedisCodec implements Codec {
       commandBytes = framer.length(longCommand == null ? in : longCommand);
       boolean isWhole = commandBytes != CommandFramer.INCOMPLETE;
       int newBytes = isWhole ? commandBytes : in.size();
-      boolean isLong = longCommand != null || newBytes > LongCommand.LEAST_BYTES;
+      boolean isLong = longCommand != null || newBytes > LargeCommandBuffer.MIN_BYTES;
       boolean mayBeHeavy =
           isLong || (isWhole && (talk.multi.isOpen() || framer.words() > WORDS_OF_ONE_KEY));
       if (mayBeHeavy && !talk.place.mayTake(newBytes) && to.nap()) {
         return true;
       }
       if (isLong && longCommand == null) {
-        longCommand = new LongCommand(in, talk.account);
+        longCommand = new LargeCommandBuffer(in, talk.account);
       }
       if (!isWhole) {
         return longCommand != null && longCommand.move(longCommand.size());
@@ -106,8 +106,9 @@ final class RedisCodec implements Codec {
   }
 
   /** Before the first line of text. Of such a pipe, only the ECHO at its end runs. */
-  private void lookForPipe(PipeOfLines lines, Received in, RequestSink to) {
-    switch (lines.look(in, to, in.size() > commandBytes || PipeOfLines.isAmbiguous(port.words))) {
+  private void lookForPipe(RedisPipeDetector lines, Received in, RequestSink to) {
+    switch (lines.detect(
+        in, to, in.size() > commandBytes || RedisPipeDetector.isAmbiguous(port.words))) {
       case WAIT -> {}
       case TEXT -> pipe = null;
       case PIPE -> {
@@ -115,9 +116,9 @@ final class RedisCodec implements Codec {
         if (isWaiting) {
           return;
         }
-        port.out.error(RedisError.failed(PipeOfLines.SENTENCE));
+        port.out.error(RedisError.failed(RedisPipeDetector.ERROR_MESSAGE));
         talk.multi.discard();
-        in.consume(in.size() - PipeOfLines.ECHO_BYTES);
+        in.consume(in.size() - RedisPipeDetector.ECHO_BYTES);
         framer.reset();
       }
     }
@@ -162,7 +163,7 @@ final class RedisCodec implements Codec {
 
   private boolean requestText(RedisWords words) {
     try {
-      RedisRights.requireText(words, talk);
+      RedisAuthorizer.requireText(words, talk);
     } catch (RedisError refused) {
       return false; // it gets the error in its turn
     }
@@ -174,7 +175,7 @@ final class RedisCodec implements Codec {
       errand = isText ? beginText(words) : RedisCommands.begin(words, talk);
     } catch (RedisError refused) {
       if (refused.isOfRights()) {
-        talk.sink().badge().refused(refused.sentence());
+        talk.sink().badge().auditDenial(refused.sentence());
       }
       write(refused, isText);
     }
@@ -188,9 +189,9 @@ final class RedisCodec implements Codec {
       talk.multi.spoil();
       throw RedisError.failed("after MULTI, a line must end with CR LF");
     }
-    RedisRights.requireText(words, talk);
+    RedisAuthorizer.requireText(words, talk);
     if (words.is(0, "AUTH")) {
-      return LoginErrand.auth(words, talk, () -> port.out.textLine("OK"));
+      return RedisLogin.auth(words, talk, () -> port.out.textLine("OK"));
     }
     if (TextCommands.isPing(words)) {
       port.out.textLine("PONG");
@@ -225,7 +226,7 @@ final class RedisCodec implements Codec {
 
   private void afterCommand(Received in, RequestSink to) {
     if (errand == null) {
-      talk.place.leaveIfLight();
+      talk.place.leaveIfSmall();
     }
     if (errand == null && !talk.multi.isOpen()) {
       talk.failedWatch.after(in, to);

@@ -42,7 +42,7 @@ final class RedisCommands {
   /** The command of these words, if the connection's user and keyspace have it. */
   private static RedisCommand allowed(RedisWords words, Conversation talk) {
     RedisCommand command = RedisCommand.of(words);
-    RedisRights.require(command, words, talk);
+    RedisAuthorizer.require(command, words, talk);
     KeyspaceCommands.require(command, words, talk);
     return command;
   }
@@ -62,7 +62,7 @@ final class RedisCommands {
       return SelectErrand.begin(words, talk, /* isText= */ false);
     }
     if (command == RedisCommand.HELLO) {
-      return LoginErrand.hello(words, talk);
+      return RedisLogin.hello(words, talk);
     }
     return switch (command.family) {
       case READ, WRITE -> aboutKeys(command, words, talk);
@@ -94,7 +94,7 @@ final class RedisCommands {
   private static Errand aboutKeys(RedisCommand command, RedisWords words, Conversation talk) {
     return talk.isInQuorumKeyspace() && command.maySplit()
         ? new KeyByKey(talk, command, talk.keep(words))
-        : AtomicErrand.alone(talk, command, words);
+        : RedisTransaction.alone(talk, command, words);
   }
 
   private static Errand walk(RedisCommand command, RedisWords words, Conversation talk) {
@@ -116,7 +116,7 @@ final class RedisCommands {
       }
       case AUTH -> {
         require(!multi.isOpen(), "AUTH inside MULTI is not allowed");
-        return LoginErrand.auth(words, talk, talk.port.out::ok);
+        return RedisLogin.auth(words, talk, talk.port.out::ok);
       }
       case EXEC -> {
         require(multi.isOpen(), "EXEC without MULTI");
@@ -147,7 +147,7 @@ final class RedisCommands {
       talk.multi.discard();
       throw new RedisError("EXECABORT Transaction discarded because of previous errors.");
     }
-    return AtomicErrand.exec(talk);
+    return RedisTransaction.exec(talk);
   }
 
   private static void require(boolean holds, String sentence) {

@@ -1,9 +1,9 @@
 package io.apexkv.server.protocol;
 
 /**
- * {@code HELLO [2 | 3 [AUTH user secret] [SETNAME name]]}.
+ * A parsed Redis {@code HELLO [2 | 3 [AUTH user secret] [SETNAME name]]}.
  *
- * @param user the word with the user's name; 0 if there is none
+ * @param user the argument index of the user name; 0 if there is none
  */
 record RedisHello(boolean isResp3, String name, int user) {
 
@@ -12,9 +12,9 @@ record RedisHello(boolean isResp3, String name, int user) {
    *
    * @throws RedisError if it is invalid
    */
-  static RedisHello of(RedisWords words, Conversation talk) {
-    boolean isResp3 = words.count() == 1 ? talk.isResp3 : wantsResp3(words);
-    String name = talk.name;
+  static RedisHello of(RedisWords words, Conversation conversation) {
+    boolean isResp3 = words.count() == 1 ? conversation.isResp3 : wantsResp3(words);
+    String name = conversation.name;
     int user = 0;
     for (int i = 2; i < words.count(); i += 2) {
       if (words.is(i, "AUTH") && i + 2 < words.count()) {
@@ -43,10 +43,10 @@ record RedisHello(boolean isResp3, String name, int user) {
   }
 
   /** Changes the connection, and writes the reply. */
-  void answer(Conversation talk) {
-    talk.name = name;
-    talk.isResp3 = isResp3;
-    talk.port.out.useResp3(isResp3);
-    ServerFacts.hello(isResp3 ? 3 : 2, talk.id, talk.port.out);
+  void answer(Conversation conversation) {
+    conversation.name = name;
+    conversation.isResp3 = isResp3;
+    conversation.port.out.useResp3(isResp3);
+    ServerFacts.hello(isResp3 ? 3 : 2, conversation.id, conversation.port.out);
   }
 }

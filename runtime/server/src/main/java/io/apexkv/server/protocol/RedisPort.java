@@ -29,14 +29,14 @@ final class RedisPort {
   final AnswerReader answer = new AnswerReader();
   final RespWriter out = new RespWriter();
   final ScanCursors cursors = new ScanCursors(random, ScanCursors.BYTES);
-  final SharedCursors sharedCursors = new SharedCursors(this);
+  final ReplicatedScanCursors sharedCursors = new ReplicatedScanCursors(this);
   final HeldMemory memory = new HeldMemory(HeldMemory.NODE_BYTES, HeldMemory.CONNECTION_BYTES);
-  final HeavyQueue heavy;
+  final LargeCommandQueue heavy;
 
   /** Null for a port without a node behind it. */
   @Nullable NodeAdmin admin;
 
-  private final Supplier<NodeFacts> facts;
+  private final Supplier<RedisNodeInfo> facts;
   private final Map<Long, HiddenKeys> hiddenKeys = new HashMap<>();
   private long lastId;
 
@@ -44,17 +44,17 @@ final class RedisPort {
       Placement placement,
       LongSupplier wallMillis,
       RedisAtomicity atomicity,
-      Supplier<NodeFacts> facts) {
+      Supplier<RedisNodeInfo> facts) {
     this.wallMillis = wallMillis;
     this.atomicity = atomicity;
     this.facts = facts;
     this.placement = placement;
-    heavy = new HeavyQueue(wallMillis);
+    heavy = new LargeCommandQueue(wallMillis);
     plan = new ClausePlan(placement);
     keyCommands = new KeyCommands(plan, wallMillis);
   }
 
-  NodeFacts facts() {
+  RedisNodeInfo facts() {
     return facts.get();
   }
 

@@ -1,6 +1,6 @@
 package io.apexkv.server.protocol;
 
-/** Makes a command's reply from the results of its operations. */
+/** Builds a Redis command's reply from the results of its operations. */
 interface RedisReply {
 
   /** Writes the reply. */

@@ -10,7 +10,7 @@ import java.util.random.RandomGenerator;
  *
  * <p>A number has 52 bits, so that JavaScript can count it. From the highest on: 30 that stay the
  * same in a scan, 2 that count its steps, and 20 at random. The first two parts are its {@linkplain
- * #placeOf place} among the {@link SharedCursors}.
+ * #placeOf place} among the {@link ReplicatedScanCursors}.
  */
 final class ScanCursors {
 

@@ -37,7 +37,7 @@ final class ServerFacts {
 
   /** It leaves out what a node can't tell at once, such as the number of keys. */
   private static List<Section> sections(RedisPort port) {
-    NodeFacts node = port.facts();
+    RedisNodeInfo node = port.facts();
     return List.of(
         new Section(
             "Server",
@@ -59,7 +59,7 @@ final class ServerFacts {
         new Section(
             "Clients",
             List.of(
-                fact("connected_clients", node.clients()), fact("maxclients", node.mostClients()))),
+                fact("connected_clients", node.clients()), fact("maxclients", node.maxClients()))),
         new Section(
             "Memory",
             List.of(
@@ -73,7 +73,7 @@ final class ServerFacts {
         new Section("Cluster", List.of(fact("cluster_enabled", 0))));
   }
 
-  private static List<Fact> settings(NodeFacts node) {
+  private static List<Fact> settings(RedisNodeInfo node) {
     int databases = 1; // SELECT works for each number below it
     while (node.keyspaces().contains(Integer.toString(databases))) {
       databases++;
@@ -82,7 +82,7 @@ final class ServerFacts {
         fact("appendfsync", node.syncs() ? "always" : "no"),
         fact("appendonly", "yes"),
         fact("databases", databases),
-        fact("maxclients", node.mostClients()),
+        fact("maxclients", node.maxClients()),
         fact("maxmemory", node.memoryBytes()),
         fact("maxmemory-policy", "noeviction"),
         fact("notify-keyspace-events", ""),

@@ -7,8 +7,8 @@ import io.apexkv.kernel.wire.ResultCodes;
 import java.util.Arrays;
 
 /**
- * The commands for which the kernel has no operation. This node computes their reply from a read,
- * or their new value from {@link Guesses}.
+ * The Redis commands without a kernel operation, such as GETRANGE and RENAME. This node computes
+ * their reply from a read, or their new value from {@link SpeculativeReads}.
  */
 final class ValueCommands {
 
@@ -17,15 +17,15 @@ final class ValueCommands {
   private static final long NO_KEY = -2;
 
   private final ClausePlan plan;
-  private final Guesses guesses;
+  private final SpeculativeReads reads;
   private final long nowMillis;
 
   /**
-   * @param nowMillis turns a time to live into a date
+   * @param nowMillis the wall clock time, to convert a TTL to an expiry time
    */
-  ValueCommands(ClausePlan plan, Guesses guesses, long nowMillis) {
+  ValueCommands(ClausePlan plan, SpeculativeReads reads, long nowMillis) {
     this.plan = plan;
-    this.guesses = guesses;
+    this.reads = reads;
     this.nowMillis = nowMillis;
   }
 
@@ -50,8 +50,8 @@ final class ValueCommands {
       case RENAME -> rename(words, /* replaces= */ true);
       case RENAMENX -> rename(words, /* replaces= */ false);
       case COPY -> copy(words);
-      case EXPIRETIME -> date(words, 1000);
-      case PEXPIRETIME -> date(words, 1);
+      case EXPIRETIME -> expireTime(words, 1000);
+      case PEXPIRETIME -> expireTime(words, 1);
       default -> throw new IllegalArgumentException(command + " is a clause of the kernel");
     };
   }
@@ -82,25 +82,25 @@ final class ValueCommands {
     if (offset > ClausePlan.MOST_VALUE_BYTES - length) {
       throw RedisError.failed("string exceeds maximum allowed size (proto-max-bulk-len)");
     }
-    byte[] old = guesses.value(words, KEY);
+    byte[] old = reads.value(words, KEY);
     int end = (int) offset + length;
     byte[] value = old == null ? new byte[end] : Arrays.copyOf(old, Math.max(old.length, end));
     words.buffer().get(words.offset(3), value, (int) offset, length);
-    guesses.count(value);
+    reads.count(value);
     plan.then(ClauseKind.PUT_KEEP_TTL, words, KEY, 0, value);
     return ReplyForm.NUMBER;
   }
 
   private RedisReply addFloat(RedisWords words) {
-    String sum = LongDouble.sum(guesses.value(words, KEY), words.bytes(2));
+    String sum = LongDouble.sum(reads.value(words, KEY), words.bytes(2));
     byte[] value = sum.getBytes(ISO_8859_1);
-    guesses.count(value);
+    reads.count(value);
     plan.then(ClauseKind.PUT_KEEP_TTL, words, KEY, 0, value);
     return (results, out) -> out.bulk(sum);
   }
 
   private RedisReply rename(RedisWords words, boolean replaces) {
-    byte[] value = guesses.value(words, KEY);
+    byte[] value = reads.value(words, KEY);
     if (value == null) {
       throw RedisError.failed("no such key");
     }
@@ -126,20 +126,20 @@ final class ValueCommands {
     if (words.isSame(KEY, words, TARGET)) {
       throw RedisError.failed("source and destination objects are the same");
     }
-    byte[] value = guesses.value(words, KEY);
+    byte[] value = reads.value(words, KEY);
     return RedisReply.integer(value != null && putTarget(words, value, replaces) ? 1 : 0);
   }
 
   /** Gives the target the source's value and time to live; false if the target stays. */
   private boolean putTarget(RedisWords words, byte[] value, boolean replaces) {
-    if (!replaces && guesses.isPresent(words, TARGET)) {
+    if (!replaces && reads.isPresent(words, TARGET)) {
       return false;
     }
-    plan.then(ClauseKind.PUT, words, TARGET, guesses.timeToLive(words, KEY), value);
+    plan.then(ClauseKind.PUT, words, TARGET, reads.timeToLive(words, KEY), value);
     return true;
   }
 
-  private RedisReply date(RedisWords words, long unitMillis) {
+  private RedisReply expireTime(RedisWords words, long unitMillis) {
     plan.then(ClauseKind.TTL, words, KEY);
     return (results, out) -> {
       if (!results.next() || !results.isFound()) {

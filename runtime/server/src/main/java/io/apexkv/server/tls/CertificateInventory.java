@@ -74,7 +74,7 @@ final class CertificateInventory {
     chain.forEach(
         each -> all.add(CertificateExpiry.of(all.isEmpty() ? Kind.SERVER : Kind.SERVER_CA, each)));
     List<CertificateExpiry> bundle = new ArrayList<>();
-    for (X509Certificate ca : configured.clientAuthorities()) {
+    for (X509Certificate ca : configured.clientCas()) {
       boolean issuedChain =
           ca.getSubjectX500Principal().equals(chain.getLast().getIssuerX500Principal());
       bundle.add(

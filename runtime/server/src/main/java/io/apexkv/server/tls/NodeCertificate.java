@@ -6,17 +6,17 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The content of a node's PEM files.
+ * A node's client-facing certificate, key and trusted CAs, as loaded from its PEM files.
  *
- * @param clientAuthorities they sign the certificates of clients; empty if clients need none
+ * @param clientCas the CAs of client certificates; empty if clients need no certificate
  */
-public record NodeCertificate(TlsIdentity identity, List<X509Certificate> clientAuthorities) {
+public record NodeCertificate(TlsIdentity identity, List<X509Certificate> clientCas) {
 
   public NodeCertificate {
-    clientAuthorities = List.copyOf(clientAuthorities);
+    clientCas = List.copyOf(clientCas);
   }
 
-  /** When the first certificate of the chain expires. */
+  /** The earliest expiry in the certificate chain. */
   public Instant expiry() {
     return identity.chain().stream()
         .map(certificate -> certificate.getNotAfter().toInstant())

@@ -4,7 +4,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.server.access.AuditEvent;
-import io.apexkv.server.access.Badge;
+import io.apexkv.server.access.AuthContext;
 import io.apexkv.server.access.RemoteCaller;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -25,11 +25,10 @@ import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocket;
 
 /**
- * A node's TLS: how it begins, and whom it lets in. For any thread.
+ * A node's TLS contexts and admission policy. Thread-safe.
  *
- * <p>A handshake succeeds without the caller's certificate. The caller is judged afterwards, so
- * that it hears in its own protocol what it lacks. Where a method takes a session, null stands for
- * plain text.
+ * <p>A handshake succeeds without a client certificate. The caller is checked afterwards, so that
+ * it gets the error in its own protocol. A null session parameter means plaintext.
  */
 public final class ServerTls {
 
@@ -39,13 +38,13 @@ public final class ServerTls {
   /** Everything in plain text. */
   public static final ServerTls NONE = new ServerTls(TlsMode.OFF, null, TlsMode.OFF, null);
 
-  private static final int MOST_CACHED_SESSIONS = 256;
+  private static final int MAX_CACHED_SESSIONS = 256;
 
-  /** A certificate, and the context that was made of it. */
+  /** A certificate, and the context built from it. */
   private record Current(@Nullable NodeCertificate certificate, SSLContext context) {}
 
   private final TlsMode peers;
-  private final @Nullable ClusterIdentity cluster;
+  private final @Nullable PeerTlsIdentity cluster;
   private final TlsMode clients;
   private final boolean checksClients;
   private final LongAdder plainClients = new LongAdder();
@@ -60,7 +59,7 @@ public final class ServerTls {
    */
   public ServerTls(
       TlsMode peers,
-      @Nullable ClusterIdentity cluster,
+      @Nullable PeerTlsIdentity cluster,
       TlsMode clients,
       @Nullable NodeCertificate certificate) {
     if ((peers == TlsMode.OFF) != (cluster == null)
@@ -72,31 +71,29 @@ public final class ServerTls {
     this.peers = peers;
     this.cluster = cluster;
     this.clients = clients;
-    checksClients = certificate != null && !certificate.clientAuthorities().isEmpty();
+    checksClients = certificate != null && !certificate.clientCas().isEmpty();
     current = cluster == null && certificate == null ? null : currentOf(certificate);
   }
 
   private Current currentOf(@Nullable NodeCertificate certificate) {
     SSLContext context =
         TlsContexts.of(
-            new ShownIdentity(
+            new SniKeyManager(
                 certificate == null ? null : certificate.identity(),
-                cluster == null ? null : cluster.shown()),
-            new CallerTrust(
-                cluster,
-                certificate == null ? List.of() : certificate.clientAuthorities(),
-                inventory));
-    context.getServerSessionContext().setSessionCacheSize(MOST_CACHED_SESSIONS);
+                cluster == null ? null : cluster.presented()),
+            new InboundTrustManager(
+                cluster, certificate == null ? List.of() : certificate.clientCas(), inventory));
+    context.getServerSessionContext().setSessionCacheSize(MAX_CACHED_SESSIONS);
     return new Current(certificate, context);
   }
 
   /**
-   * Later handshakes use this certificate, and resume no earlier session.
+   * Rotates the certificate. Later handshakes resume no earlier session.
    *
-   * @return false if it is the present one
+   * @return false if the certificate is unchanged
    */
   public boolean renew(NodeCertificate certificate) {
-    if (clients == TlsMode.OFF || checksClients == certificate.clientAuthorities().isEmpty()) {
+    if (clients == TlsMode.OFF || checksClients == certificate.clientCas().isEmpty()) {
       throw new IllegalArgumentException("a renewal can't change what a node asks of clients");
     }
     if (certificate.equals(Objects.requireNonNull(current).certificate())) {
@@ -120,15 +117,15 @@ public final class ServerTls {
   }
 
   /** Whether every caller must prove the cluster key or a client's certificate, or log in. */
-  public boolean isClosed() {
+  public boolean requiresAuthentication() {
     return clients == TlsMode.REQUIRE && checksClients;
   }
 
   /**
-   * What this server shows when it calls others as a client. Empty while they may know no TLS,
-   * which is until it requires that of them.
+   * The identity for this server's client requests to peers. Empty until peer TLS is required,
+   * because peers may not support TLS before that.
    */
-  public Optional<ClusterIdentity> ofOwnCalls() {
+  public Optional<PeerTlsIdentity> outboundIdentity() {
     return Optional.ofNullable(peers == TlsMode.REQUIRE ? cluster : null);
   }
 
@@ -145,17 +142,17 @@ public final class ServerTls {
         .orElse(List.of());
   }
 
-  /** How many clients have been let in that {@link TlsMode#REQUIRE} would refuse. */
+  /** How many admitted clients {@link TlsMode#REQUIRE} would have rejected. */
   public long plainClients() {
     return plainClients.sum();
   }
 
-  /** That of the present certificate, for a server that makes its own engines. */
+  /** The current certificate's context, for a server that creates its own engines. */
   public SSLContext context() {
     return Objects.requireNonNull(current).context();
   }
 
-  /** For a connection that began with {@link #FIRST_BYTE}. */
+  /** A server engine for a connection that began with {@link #FIRST_BYTE}. */
   public SSLEngine accepting() {
     SSLEngine engine = Objects.requireNonNull(current).context().createSSLEngine();
     engine.setUseClientMode(false);
@@ -163,7 +160,7 @@ public final class ServerTls {
     return engine;
   }
 
-  /** The same for a blocking socket, from which that byte was read. */
+  /** Wraps a blocking socket from which {@link #FIRST_BYTE} was already read. */
   public SSLSocket accepting(Socket plain) throws IOException {
     var factory = Objects.requireNonNull(current).context().getSocketFactory();
     var consumed = new ByteArrayInputStream(new byte[] {FIRST_BYTE});
@@ -178,17 +175,17 @@ public final class ServerTls {
     return parameters;
   }
 
-  /** For a connection to another server; only unless {@link #peers} is off. */
+  /** An engine for connecting to another server. Peer TLS must not be off. */
   public SSLEngine dialling() {
     SSLContext context = Objects.requireNonNull(cluster).dialling();
-    SSLEngine engine = context.createSSLEngine(ClusterIdentity.NAME, -1);
+    SSLEngine engine = context.createSSLEngine(PeerTlsIdentity.NAME, -1);
     engine.setUseClientMode(true);
     engine.setEnabledProtocols(new String[] {TlsContexts.PROTOCOL});
     return engine;
   }
 
-  /** Why a caller must not greet as a server; empty if it may. */
-  public Optional<String> refusalOfServer(@Nullable SSLSession session) {
+  /** Why a connection is rejected as a peer; empty if it is accepted. */
+  public Optional<String> peerRejection(@Nullable SSLSession session) {
     if (session == null) {
       return peers == TlsMode.REQUIRE
           ? Optional.of("this node requires TLS of servers. Start the other one with --peer-tls")
@@ -199,47 +196,48 @@ public final class ServerTls {
         : Optional.of("a server must prove the cluster key in its TLS handshake");
   }
 
-  /** Why a caller must not be a client; empty if it may. */
-  public Optional<String> refusalOfClient(@Nullable SSLSession session) {
+  /** Why a connection is rejected as a client; empty if it is accepted. */
+  public Optional<String> clientRejection(@Nullable SSLSession session) {
     if (session == null) {
       return clients == TlsMode.REQUIRE
           ? Optional.of(ErrorWord.sentence(ErrorCause.TLS_REQUIRED.message()))
           : Optional.empty();
     }
-    if (!isClosed() || hasClusterKey(session)) {
+    if (!requiresAuthentication() || hasClusterKey(session)) {
       return Optional.empty();
     }
-    X509Certificate shown = certificateOf(session);
-    if (shown == null) {
+    X509Certificate presented = certificateOf(session);
+    if (presented == null) {
       return Optional.empty();
     }
     try {
-      shown.checkValidity(); // a resumed session has skipped the checks of a handshake
+      presented.checkValidity(); // a resumed session has skipped the checks of a handshake
       return Optional.empty();
     } catch (CertificateException expired) {
       return Optional.of("the client certificate has expired");
     }
   }
 
-  /** What a caller that is not refused has shown. */
-  public Badge.Arrival arrival(
-      RemoteCaller caller, AuditEvent.Door door, @Nullable SSLSession session) {
+  /** The security properties of an accepted connection. */
+  public AuthContext.ConnectionInfo connectionInfo(
+      RemoteCaller caller, AuditEvent.EntryPoint entryPoint, @Nullable SSLSession session) {
     boolean isPrivate = session != null || caller.address().isLoopbackAddress();
-    return new Badge.Arrival(caller, door, isPrivate, isClosed() && caller.name().isEmpty());
+    return new AuthContext.ConnectionInfo(
+        caller, entryPoint, isPrivate, requiresAuthentication() && caller.name().isEmpty());
   }
 
-  /** Who has called from an address. A certificate that nobody has checked gives no name. */
+  /** Identifies the caller at an address. An unverified certificate yields no name. */
   public RemoteCaller caller(InetAddress address, @Nullable SSLSession session) {
     if (session != null && hasClusterKey(session)) {
       return new RemoteCaller(address, RemoteCaller.CLUSTER_KEY);
     }
-    X509Certificate shown = session == null || !checksClients ? null : certificateOf(session);
-    return shown == null
+    X509Certificate presented = session == null || !checksClients ? null : certificateOf(session);
+    return presented == null
         ? RemoteCaller.at(address)
-        : new RemoteCaller(address, shown.getSubjectX500Principal().getName());
+        : new RemoteCaller(address, presented.getSubjectX500Principal().getName());
   }
 
-  /** Counts a client that was let in. */
+  /** Updates {@link #plainClients} for an admitted client. */
   public void admitted(@Nullable SSLSession session) {
     if (clients != TlsMode.REQUIRE
         && (session == null || (checksClients && certificateOf(session) == null))) {
@@ -248,8 +246,8 @@ public final class ServerTls {
   }
 
   private boolean hasClusterKey(SSLSession session) {
-    X509Certificate shown = certificateOf(session);
-    return cluster != null && shown != null && cluster.isOf(shown);
+    X509Certificate presented = certificateOf(session);
+    return cluster != null && presented != null && cluster.matches(presented);
   }
 
   private static @Nullable X509Certificate certificateOf(SSLSession session) {

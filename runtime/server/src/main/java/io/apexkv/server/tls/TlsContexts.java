@@ -12,23 +12,23 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
-/** Puts the platform's TLS together from keys and certificates in memory. */
+/** Builds {@link SSLContext}s from in-memory keys and certificates. */
 public final class TlsContexts {
 
-  /** The only version. */
+  /** The only supported TLS version. */
   public static final String PROTOCOL = "TLSv1.3";
 
   private TlsContexts() {}
 
   /**
-   * For a client.
+   * Builds a client context.
    *
-   * @param authorities empty for those of the platform
+   * @param trustedCas empty for the JVM's default CAs
    * @param identity null if the client has no certificate
    */
   public static SSLContext ofClient(
-      List<X509Certificate> authorities, @Nullable TlsIdentity identity) {
-    return of(presenting(identity), trusting(authorities));
+      List<X509Certificate> trustedCas, @Nullable TlsIdentity identity) {
+    return of(presenting(identity), trusting(trustedCas));
   }
 
   static SSLContext of(KeyManager keys, TrustManager trust) {
@@ -43,19 +43,19 @@ public final class TlsContexts {
 
   /** Presents a client certificate, or none for null. */
   public static KeyManager presenting(@Nullable TlsIdentity identity) {
-    return new ShownIdentity(identity, null);
+    return new SniKeyManager(identity, null);
   }
 
   /** Trusts these CAs, or the platform's if the list is empty. */
-  public static X509TrustManager trusting(List<X509Certificate> authorities) {
+  public static X509TrustManager trusting(List<X509Certificate> trustedCas) {
     try {
       KeyStore store = KeyStore.getInstance("PKCS12");
       store.load(null, null);
-      for (X509Certificate authority : authorities) {
-        store.setCertificateEntry(Integer.toString(store.size()), authority);
+      for (X509Certificate ca : trustedCas) {
+        store.setCertificateEntry(Integer.toString(store.size()), ca);
       }
       TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
-      factory.init(authorities.isEmpty() ? null : store);
+      factory.init(trustedCas.isEmpty() ? null : store);
       return (X509TrustManager) factory.getTrustManagers()[0];
     } catch (GeneralSecurityException | IOException impossible) {
       throw new IllegalStateException("every Java has PKIX and PKCS12", impossible);

@@ -5,9 +5,9 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 
 /**
- * What one side of a connection shows and proves.
+ * A private key and its certificate chain.
  *
- * @param chain the key's certificate, and then those of intermediate authorities
+ * @param chain the leaf certificate, followed by any intermediate CAs
  */
 public record TlsIdentity(PrivateKey key, List<X509Certificate> chain) {
 
@@ -15,12 +15,12 @@ public record TlsIdentity(PrivateKey key, List<X509Certificate> chain) {
     chain = List.copyOf(chain);
   }
 
-  /** The key's own certificate. */
+  /** The leaf certificate. */
   public X509Certificate certificate() {
     return chain.getFirst();
   }
 
-  /** Leaves the key out. */
+  /** The subject only, never the private key. */
   @Override
   public String toString() {
     return certificate().getSubjectX500Principal().getName();

@@ -2,14 +2,14 @@ package io.apexkv.server.tls;
 
 import java.util.Locale;
 
-/** Whether the connections of servers, or those of clients, have TLS. */
+/** Whether TLS is off, optional or required, for peer or client connections. */
 public enum TlsMode {
   OFF,
   /** Plain text is accepted too, so that a running cluster can change over. */
   PREFER,
   REQUIRE;
 
-  /** As in options. */
+  /** The mode's name in command-line options. */
   public String label() {
     return name().toLowerCase(Locale.ROOT);
   }

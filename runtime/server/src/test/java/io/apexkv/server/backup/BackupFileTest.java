@@ -36,10 +36,14 @@ class BackupFileTest {
 
   private static final SavedKeyspace CARTS =
       new SavedKeyspace(
-          new KeyspaceSettings("carts", 3, 1, 3, true, 500), 1, SavedKeyspace.Lack.SLOPPY_WRITES);
+          new KeyspaceSettings("carts", 3, 1, 3, true, 500),
+          1,
+          SavedKeyspace.MissingWrites.SLOPPY_WRITES);
   private static final SavedKeyspace EMPTY =
       new SavedKeyspace(
-          new KeyspaceSettings("e".repeat(32), 1, 1, 1, false, 100), 0, SavedKeyspace.Lack.NOTHING);
+          new KeyspaceSettings("e".repeat(32), 1, 1, 1, false, 100),
+          0,
+          SavedKeyspace.MissingWrites.NOTHING);
 
   @TempDir private Path directory;
 
@@ -70,8 +74,8 @@ class BackupFileTest {
       }
       KeyspaceWriter keyspaces = new KeyspaceWriter(writer);
       keyspaces.add(new byte[] {'k'}, new byte[] {'v'}, 7 << 16, 1 << 16);
-      keyspaces.endKeyspace(CARTS.settings(), CARTS.lack());
-      keyspaces.endKeyspace(EMPTY.settings(), EMPTY.lack());
+      keyspaces.endKeyspace(CARTS.settings(), CARTS.missing());
+      keyspaces.endKeyspace(EMPTY.settings(), EMPTY.missing());
       keyspaces.end(Instant.EPOCH);
       assertFalse(Files.exists(file()));
       writer.commit();

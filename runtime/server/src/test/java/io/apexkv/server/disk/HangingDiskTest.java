@@ -182,7 +182,7 @@ class HangingDiskTest {
     return new FileDisk(devices::next, noTables(), "disk", patience, bench::wake);
   }
 
-  private static OpenTables noTables() {
-    return new OpenTables(Path.of("none"), DiskMode.BUFFERED, DiskMode.Opener.SYSTEM, 1);
+  private static TableFileCache noTables() {
+    return new TableFileCache(Path.of("none"), DiskMode.BUFFERED, DiskMode.Opener.SYSTEM, 1);
   }
 }

@@ -18,7 +18,7 @@ class OverflowTest {
   private static List<ByteBuffer> takeAndMark(Overflow overflow, int count) {
     List<ByteBuffer> chunks = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      chunks.add(overflow.take().putInt(0, i).putInt(CHUNK_BYTES - Integer.BYTES, -i));
+      chunks.add(overflow.allocate().putInt(0, i).putInt(CHUNK_BYTES - Integer.BYTES, -i));
     }
     for (int i = 0; i < count; i++) {
       assertEquals(CHUNK_BYTES, chunks.get(i).capacity());
@@ -36,7 +36,7 @@ class OverflowTest {
       List<ByteBuffer> chunks = takeAndMark(overflow, Overflow.IN_MEMORY + 5);
       assertEquals(5, overflow.files());
       assertArrayEquals(new String[0], folder.toFile().list());
-      chunks.forEach(overflow::give);
+      chunks.forEach(overflow::release);
       assertEquals(1, overflow.files());
     }
   }
@@ -44,7 +44,7 @@ class OverflowTest {
   @Test
   void aFolderThatTakesNoFileStopsNothing(@TempDir Path folder) {
     Overflow overflow = new Overflow(CHUNK_BYTES, folder.resolve("gone"));
-    takeAndMark(overflow, Overflow.IN_MEMORY + 5).forEach(overflow::give);
+    takeAndMark(overflow, Overflow.IN_MEMORY + 5).forEach(overflow::release);
     assertEquals(0, overflow.files());
   }
 }

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apexkv.kernel.Claim;
 import io.apexkv.kernel.ClusterId;
-import io.apexkv.kernel.Identity;
+import io.apexkv.kernel.ClusterIdentity;
+import io.apexkv.kernel.HandshakeClaim;
 import io.apexkv.kernel.RecentBoots;
 import io.apexkv.kernel.wire.Layout;
 import java.nio.ByteBuffer;
@@ -23,36 +23,36 @@ class GreetingTest {
   private static final String NEW = "0b".repeat(32) + "\n";
   private static final String NONE = "00".repeat(32) + "\n";
 
-  static Claim claim(int node) {
-    return new Claim(
+  static HandshakeClaim claim(int node) {
+    return new HandshakeClaim(
         node,
         BOOT,
         2,
-        Identity.NONE.renewed(14, 2).renewed(16, 2),
+        ClusterIdentity.NONE.renewed(14, 2).renewed(16, 2),
         1L << 40,
-        List.of(new Claim.Heard(3 - node, BOOT, 4, true)),
+        List.of(new HandshakeClaim.Heard(3 - node, BOOT, 4, true)),
         true,
         RecentBoots.NONE.with(BOOT, 5));
   }
 
-  private static Greeting side(int node, String keys) {
-    return new Greeting(CLUSTER, ClusterKeys.parse(keys), claim(node));
+  private static PeerHandshake side(int node, String keys) {
+    return new PeerHandshake(CLUSTER, ClusterKeys.parse(keys), claim(node));
   }
 
-  private static void sayHello(Greeting first, Greeting second) {
+  private static void sayHello(PeerHandshake first, PeerHandshake second) {
     ByteBuffer hello = first.hello(1, 2, BOOT, LAYOUT);
     second.take(hello, 0, hello.capacity());
     hello = second.hello(2, 1, BOOT, LAYOUT);
     first.take(hello, 0, hello.capacity());
   }
 
-  private static boolean accepts(Greeting side, ByteBuffer proof) {
+  private static boolean accepts(PeerHandshake side, ByteBuffer proof) {
     return side.isProof(proof, 0, proof.capacity());
   }
 
   private static boolean meet(String ofFirst, String ofSecond) {
-    Greeting first = side(1, ofFirst);
-    Greeting second = side(2, ofSecond);
+    PeerHandshake first = side(1, ofFirst);
+    PeerHandshake second = side(2, ofSecond);
     sayHello(first, second);
     assertEquals(claim(2), first.claim());
     assertEquals(accepts(first, second.proof(2)), accepts(second, first.proof(1)));
@@ -70,8 +70,8 @@ class GreetingTest {
 
   @Test
   void aProofCountsOnlyInItsOwnHandshakeAndDirection() {
-    Greeting first = side(1, OLD);
-    Greeting second = side(2, OLD);
+    PeerHandshake first = side(1, OLD);
+    PeerHandshake second = side(2, OLD);
     sayHello(first, second);
     ByteBuffer earlier = second.proof(2);
     assertFalse(accepts(second, earlier));
@@ -81,8 +81,8 @@ class GreetingTest {
 
   @Test
   void aReleaseClaimsNothing() {
-    Greeting first = side(1, OLD);
-    sayHello(first, new Greeting(CLUSTER, ClusterKeys.NONE, null));
+    PeerHandshake first = side(1, OLD);
+    sayHello(first, new PeerHandshake(CLUSTER, ClusterKeys.NONE, null));
     assertNull(first.claim());
     assertTrue(first.needsClaim());
   }

@@ -35,12 +35,12 @@ public class StrangerFuzzTest {
     Crc crc = new Crc();
     ByteBuffer frame = ByteBuffer.wrap(input.clone());
     PeerFrame.seal(frame, 0, input.length, crc); // anybody can compute a checksum
-    Greeting own = new Greeting(CLUSTER, KEYS, GreetingTest.claim(1));
+    PeerHandshake own = new PeerHandshake(CLUSTER, KEYS, GreetingTest.claim(1));
     own.hello(1, 2, BOOT, LAYOUT);
     if (Hello.isHello(frame, 0, input.length, crc)
         && Hello.check(frame, 0, CLUSTER, 1, LAYOUT) == null) {
       own.take(frame, 0, input.length);
-      own.objection();
+      own.rejection();
       own.proof(1);
     }
     assertFalse(own.isProof(frame, 0, input.length));
@@ -48,7 +48,7 @@ public class StrangerFuzzTest {
 
   @Test
   void nothingThrowsAndNobodyGetsIn(@TempDir Path folder) throws Exception {
-    Greeting other = new Greeting(CLUSTER, KEYS, GreetingTest.claim(2));
+    PeerHandshake other = new PeerHandshake(CLUSTER, KEYS, GreetingTest.claim(2));
     ByteBuffer hello = other.hello(2, 1, BOOT, LAYOUT);
     other.take(hello, 0, hello.capacity());
     Fuzzer.assertSurvives(

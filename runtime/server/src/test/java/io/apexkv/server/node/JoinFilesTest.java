@@ -72,7 +72,7 @@ class JoinFilesTest {
       for (String damaged : List.of(intact.replace("7001", "7003"), intact.substring(0, 9), "")) {
         Files.writeString(file, damaged);
         assertEquals(SERVERS, JoinFiles.servers(directory));
-        JoinedServers.mend(directory);
+        JoinedServers.repair(directory);
         assertEquals(intact, Files.readString(file));
       }
     }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Any bytes for the codecs of the node's port. The kernel refuses each request. */
 @Tag("full")
 public class CodecFuzzTest {
-  private static final int MOST_ANSWERS = 100;
+  private static final int MAX_ANSWERS = 100;
   private static final Protocols PROTOCOLS = new Protocols(1, Placement.dealt(2), () -> 0);
 
   /** Nothing throws, and the kernel gets only whole frames. */
@@ -31,7 +31,7 @@ public class CodecFuzzTest {
     String bytes = new String(input, ISO_8859_1);
     connection.receive(bytes.substring(0, bytes.length() / 2));
     connection.receive(bytes.substring(bytes.length() / 2));
-    for (int i = 0; i < MOST_ANSWERS && !connection.requests.isEmpty(); i++) {
+    for (int i = 0; i < MAX_ANSWERS && !connection.requests.isEmpty(); i++) {
       connection.error("NO_LEADER: none");
     }
     codec.refuse(ErrorWord.REFUSED, "no", connection);

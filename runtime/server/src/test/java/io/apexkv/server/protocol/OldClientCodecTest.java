@@ -20,7 +20,8 @@ final class OldClientCodecTest {
   private static final byte[] OPEN = ByteBuffer.allocate(16).putLong(1).putInt(8).array();
 
   private long nowNanos;
-  private final WideSessions sessions = new WideSessions(Placement.dealt(3), () -> nowNanos);
+  private final MultiGroupSessions sessions =
+      new MultiGroupSessions(Placement.dealt(3), () -> nowNanos);
   private final ScriptedConnection connection =
       new ScriptedConnection(new OldClientCodec(new BinaryCodec(1), sessions));
 
@@ -46,7 +47,7 @@ final class OldClientCodecTest {
     connection.answer(ClientAnswer.OK);
     String answer = connection.replies();
 
-    nowNanos += WideSessions.RENEWAL_NANOS;
+    nowNanos += MultiGroupSessions.RENEWAL_NANOS;
     delete(session, 1);
     delete(session, 1);
     long home = groupsAsked().getFirst();

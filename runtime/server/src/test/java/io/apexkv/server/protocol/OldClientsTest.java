@@ -137,7 +137,7 @@ final class OldClientsTest {
   @Test
   void renewalsReachEachPartAndNoPartComesBackAfterItsEnd() throws IOException {
     long session = open();
-    WideSessions frames = new WideSessions(Placement.dealt(GROUPS), () -> 0);
+    MultiGroupSessions frames = new MultiGroupSessions(Placement.dealt(GROUPS), () -> 0);
     for (int partition = 0; partition < GROUPS; partition++) {
       assertEquals(
           "BUSY: the number is beyond the session's window",

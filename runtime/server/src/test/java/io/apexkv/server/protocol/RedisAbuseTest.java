@@ -119,7 +119,7 @@ class RedisAbuseTest {
         reply = pipe.line().strip();
       }
     }
-    assertEquals("-ERR " + PipeOfLines.SENTENCE, reply);
+    assertEquals("-ERR " + RedisPipeDetector.ERROR_MESSAGE, reply);
   }
 
   @Test

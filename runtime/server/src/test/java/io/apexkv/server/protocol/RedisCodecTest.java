@@ -28,7 +28,10 @@ class RedisCodecTest {
   private long millis;
   private final RedisPort port =
       new RedisPort(
-          Placement.dealt(1), () -> millis, RedisAtomicity.WHOLE, () -> NodeFacts.atLevel(level));
+          Placement.dealt(1),
+          () -> millis,
+          RedisAtomicity.WHOLE,
+          () -> RedisNodeInfo.atLevel(level));
   private final ScriptedConnection client = new ScriptedConnection(port);
 
   private List<Integer> pending() {
@@ -201,7 +204,10 @@ class RedisCodecTest {
     ScriptedConnection cache =
         new ScriptedConnection(
             new RedisPort(
-                Placement.dealt(4), () -> 0, RedisAtomicity.PARTITION, () -> NodeFacts.atLevel(2)));
+                Placement.dealt(4),
+                () -> 0,
+                RedisAtomicity.PARTITION,
+                () -> RedisNodeInfo.atLevel(2)));
     cache.receive("MSET k0 x k1 x k2 x k3 x k4 x k5 x\r\n".repeat(2));
     cache.error("NO_LEADER: none");
     cache.answer(ClientAnswer.RESULTS, DONE);
@@ -217,7 +223,9 @@ class RedisCodecTest {
   void aPipeOfRedisCliWithLinesOfTextGetsAnErrorAndChangesNothing() {
     String magic = "m".repeat(20);
     client.receive("SET a 1\nSET b two EX 60\n\r\n" + array("ECHO", magic));
-    assertEquals("-ERR " + PipeOfLines.SENTENCE + "\r\n$20\r\n" + magic + "\r\n", client.replies());
+    assertEquals(
+        "-ERR " + RedisPipeDetector.ERROR_MESSAGE + "\r\n$20\r\n" + magic + "\r\n",
+        client.replies());
     assertEquals(List.of(), pending());
   }
 

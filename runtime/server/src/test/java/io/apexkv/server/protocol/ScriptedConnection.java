@@ -8,8 +8,8 @@ import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.server.access.Audit;
 import io.apexkv.server.access.AuditEvent;
-import io.apexkv.server.access.Badge;
-import io.apexkv.server.access.Logins;
+import io.apexkv.server.access.AuthContext;
+import io.apexkv.server.access.AuthState;
 import io.apexkv.server.access.RemoteCaller;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -18,13 +18,13 @@ import java.util.ArrayDeque;
 /** A codec between a test that is its client and the same test that is its kernel. */
 final class ScriptedConnection implements Codec.Received, Codec.RequestSink {
 
-  final Logins logins = new Logins(Audit.NONE);
-  private final Badge badge =
-      new Badge(
+  final AuthState logins = new AuthState(Audit.NONE);
+  private final AuthContext badge =
+      new AuthContext(
           logins,
-          new Badge.Arrival(
+          new AuthContext.ConnectionInfo(
               RemoteCaller.at(InetAddress.getLoopbackAddress()),
-              AuditEvent.Door.CLIENT,
+              AuditEvent.EntryPoint.CLIENT,
               true,
               false));
 
@@ -139,7 +139,7 @@ final class ScriptedConnection implements Codec.Received, Codec.RequestSink {
   }
 
   @Override
-  public Badge badge() {
+  public AuthContext badge() {
     return badge;
   }
 

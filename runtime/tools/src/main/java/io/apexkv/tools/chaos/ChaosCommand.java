@@ -217,10 +217,10 @@ public final class ChaosCommand extends ApexCommand {
     return test(run, 1, cluster -> new KillNemesis(run, cluster));
   }
 
-  private ChaosReport test(ChaosRun run, int groups, OwnCluster.NemesisFactory nemesis)
+  private ChaosReport test(ChaosRun run, int groups, ManagedCluster.NemesisFactory nemesis)
       throws IOException, InterruptedException {
     run.progress.show("starting " + Amounts.count(nodes, "node"));
-    return OwnCluster.test(run, groups, keep, run.progress::close, nemesis);
+    return ManagedCluster.test(run, groups, keep, run.progress::close, nemesis);
   }
 
   /** Writes to a cluster that others break. */

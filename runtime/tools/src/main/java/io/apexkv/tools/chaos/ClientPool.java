@@ -1,6 +1,6 @@
 package io.apexkv.tools.chaos;
 
-import io.apexkv.admin.NodeAccess;
+import io.apexkv.admin.NodeConnector;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.ApexClientBuilder;
 import io.apexkv.client.core.Outcome;
@@ -107,6 +107,6 @@ final class ClientPool implements AutoCloseable {
   }
 
   private ApexClientBuilder builder() {
-    return NodeAccess.client(List.of(seeds.split(",")));
+    return NodeConnector.client(List.of(seeds.split(",")));
   }
 }

@@ -56,7 +56,7 @@ final class ColdKeys {
     return acknowledged.size();
   }
 
-  /** The acknowledged keys that have another value or none. A key that can't be read ends it. */
+  /** The acknowledged keys that are missing or have a wrong value. Throws if a read fails. */
   List<String> lost() {
     List<String> lost = new ArrayList<>();
     for (Key key : acknowledged) {

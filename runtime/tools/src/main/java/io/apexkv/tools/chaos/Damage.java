@@ -20,7 +20,7 @@ import java.util.Locale;
 record Damage(
     int node,
     boolean wasKilled,
-    FileHarm harm,
+    FileCorruption harm,
     FileId file,
     long offset,
     long found,
@@ -54,7 +54,7 @@ record Damage(
   /** Counts damages by kind of file, state of the node, and kind of corruption. */
   static Table table(List<Damage> all) {
     Table table = new Table().left("FILE").left("NODE");
-    for (FileHarm harm : FileHarm.values()) {
+    for (FileCorruption harm : FileCorruption.values()) {
       table.right(harm.word().toUpperCase(Locale.ROOT));
     }
     table.right("REPAIRED").right("SLOWEST");
@@ -76,7 +76,7 @@ record Damage(
     List<Cell> row = new ArrayList<>();
     row.add(Cell.of(kind.label()));
     row.add(Cell.of(wasKilled ? "killed" : "running"));
-    for (FileHarm harm : FileHarm.values()) {
+    for (FileCorruption harm : FileCorruption.values()) {
       row.add(Cell.of(damages.stream().filter(damage -> damage.harm() == harm).count()));
     }
     row.add(Cell.of(repaired(damages)));

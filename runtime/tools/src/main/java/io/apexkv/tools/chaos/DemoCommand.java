@@ -66,7 +66,7 @@ public final class DemoCommand extends ApexCommand {
     try (Canvas canvas = new Canvas(screen)) {
       Consumer<Picture.Scene> display =
           scene -> canvas.draw(new Picture(canvas.width(), screen.colour(), fine).lines(scene));
-      return OwnCluster.test(
+      return ManagedCluster.test(
           run, 1, false, canvas::showCursor, cluster -> new DemoNemesis(run, cluster, display));
     }
   }
@@ -81,7 +81,7 @@ public final class DemoCommand extends ApexCommand {
             screen.say(story.get(told[0]++));
           }
         };
-    return OwnCluster.test(
+    return ManagedCluster.test(
         run, 1, false, () -> {}, cluster -> new DemoNemesis(run, cluster, display));
   }
 

@@ -88,7 +88,7 @@ final class DemoNemesis implements Nemesis {
 
   @Override
   public int recoverAndRead() throws IOException, InterruptedException {
-    cluster.heal(OwnCluster.HEALTH_LIMIT);
+    cluster.heal(ManagedCluster.HEALTH_TIMEOUT);
     long elapsedNanos = run.elapsedNanos();
     AtomicInteger read = new AtomicInteger();
     try (TaskGroup tasks = new TaskGroup()) {

@@ -32,7 +32,7 @@ final class DiskNemesis implements Nemesis {
 
   static final int GROUPS = 4;
 
-  /** Each as often as it is listed. */
+  /** The file kinds to corrupt, weighted by repetition. */
   private static final List<FileId.Kind> KINDS =
       List.of(
           FileId.Kind.WAL,
@@ -49,7 +49,7 @@ final class DiskNemesis implements Nemesis {
   private final ChaosRun run;
   private final TrialCluster cluster;
   private final ClientPool pool;
-  private final HealingWait healing;
+  private final RepairWaiter healing;
   private final ColdKeys cold;
   private final RandomGenerator random;
   private final List<Damage> healed = new CopyOnWriteArrayList<>();
@@ -59,10 +59,10 @@ final class DiskNemesis implements Nemesis {
     this.run = run;
     this.cluster = cluster;
     pool = run.connect(cluster.addresses());
-    healing = new HealingWait(cluster);
+    healing = new RepairWaiter(cluster);
     random = RandomGeneratorFactory.of("L64X128MixRandom").create(run.plan.seed());
     for (String address : cluster.addresses()) {
-      new MapClient(List.of(address), OwnCluster.HEALTH_LIMIT)
+      new MapClient(List.of(address), ManagedCluster.HEALTH_TIMEOUT)
           .await("reach level 2, which repairs need", map -> map.level() >= ClusterLevel.TWO);
     }
     cold =
@@ -101,15 +101,16 @@ final class DiskNemesis implements Nemesis {
     try {
       long found = healing.await(node) - before;
       damage.ifPresent(made -> healed.add(made.healed(found, System.nanoTime() - beganNanos)));
-    } catch (HealingWait.NotHealed failed) {
+    } catch (RepairWaiter.NotHealed failed) {
       problems.add("after " + what + ", " + failed.getMessage());
     }
   }
 
-  /** Empty if the node has no such file yet. */
+  /** Corrupts a random file; empty if the node has no file of the chosen kind yet. */
   private Optional<Damage> damage(int node, boolean wasKilled) throws IOException {
     Path directory = cluster.data(node);
-    FileHarm harm = FileHarm.values()[random.nextInt(FileHarm.values().length)];
+    FileCorruption corruption =
+        FileCorruption.values()[random.nextInt(FileCorruption.values().length)];
     WrittenSectors sectors = WrittenSectors.read(directory, kind(directory));
     Stamped sector = sectors.choose(random).orElse(null);
     Stamped other = sector == null ? null : sectors.besides(sector, random).orElse(null);
@@ -118,11 +119,12 @@ final class DiskNemesis implements Nemesis {
     }
     Path file = directory.resolve(FileNames.of(sector.file()));
     int bit = random.nextInt(Sectors.SECTOR_BYTES * Byte.SIZE);
-    harm.apply(file, sector.offset(), other.offset(), bit);
-    return Optional.of(new Damage(node, wasKilled, harm, sector.file(), sector.offset(), 0, 0));
+    corruption.apply(file, sector.offset(), other.offset(), bit);
+    return Optional.of(
+        new Damage(node, wasKilled, corruption, sector.file(), sector.offset(), 0, 0));
   }
 
-  /** A node that has tables gets half of its damage there. */
+  /** On a node with SSTables, half of the faults hit an SSTable. */
   private FileId.Kind kind(Path directory) throws IOException {
     boolean hasTables =
         FileNames.sizes(directory).keySet().stream()
@@ -149,7 +151,7 @@ final class DiskNemesis implements Nemesis {
     for (int node = 1; node <= cluster.nodes(); node++) {
       verify(node);
     }
-    if (!cluster.heal(OwnCluster.HEALTH_LIMIT)) {
+    if (!cluster.heal(ManagedCluster.HEALTH_TIMEOUT)) {
       problems.add("the cluster did not come back after its last restart");
       return 0;
     }

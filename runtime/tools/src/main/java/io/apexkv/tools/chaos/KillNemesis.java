@@ -49,7 +49,7 @@ final class KillNemesis implements Nemesis {
   @Override
   public int recoverAndRead() throws IOException, InterruptedException {
     run.progress.show("every node comes back, and every key is read");
-    recovered = cluster.fallen() == null && cluster.heal(OwnCluster.HEALTH_LIMIT);
+    recovered = cluster.fallen() == null && cluster.heal(ManagedCluster.HEALTH_TIMEOUT);
     return recovered
         ? run.read(run.plan.keyNames(), new SafeInvoker(pool.withSessions(ChaosRun.LONG_TIMEOUT)))
         : 0;

@@ -17,10 +17,10 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * The stamped sectors in a node's files of one kind, and the choice of one to harm. Most bytes of a
- * data directory are unwritten or old, so a blind choice would seldom matter.
+ * Picks a sector to corrupt among the written sectors in a node's files of one kind. Most bytes of
+ * a data directory are unwritten or obsolete, so a blind choice would seldom matter.
  *
- * @param all ascending by sequence
+ * @param all the sectors, ascending by sequence
  */
 record WrittenSectors(List<Stamped> all) {
 

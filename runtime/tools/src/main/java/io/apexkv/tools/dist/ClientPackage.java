@@ -10,12 +10,12 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * A client's package, as its language's package manager installs it. The clients are only sources,
- * so no tool of their languages is needed, and none can change the bytes.
+ * An installable package of a client library: a wheel, npm package or crate. The clients are
+ * source-only, so no language toolchain is needed, and none can change the bytes.
  *
- * @param name of the file; its version is the one in the client's manifest
+ * @param name the file name, with the version from the client's manifest
  */
-record ClientPackage(String name, Content content) {
+record ClientPackage(String name, ArtifactContent content) {
 
   /** The wheel, the npm package and the crate of a repository. */
   static List<ClientPackage> all(Path repository) throws IOException {
@@ -49,15 +49,15 @@ record ClientPackage(String name, Content content) {
     return new ClientPackage(top + ".crate", tarGz(top, files));
   }
 
-  /** These files, and in these folders the files with these endings: no caches, no backups. */
-  private static SortedMap<String, byte[]> read(Path root, List<String> names, String... endings)
+  /** Reads the named files and folders. Folders are filtered by extension: no caches or backups. */
+  private static SortedMap<String, byte[]> read(Path root, List<String> names, String... extensions)
       throws IOException {
     SortedMap<String, byte[]> files = new TreeMap<>();
     for (String name : names) {
       Path named = root.resolve(name);
       try (Stream<Path> below = Files.walk(named)) {
         for (Path file : below.filter(Files::isRegularFile).toList()) {
-          if (file.equals(named) || Stream.of(endings).anyMatch(file.toString()::endsWith)) {
+          if (file.equals(named) || Stream.of(extensions).anyMatch(file.toString()::endsWith)) {
             files.put(root.relativize(file).toString(), Files.readAllBytes(file));
           }
         }
@@ -66,7 +66,7 @@ record ClientPackage(String name, Content content) {
     return files;
   }
 
-  private static Content tarGz(String top, SortedMap<String, byte[]> files) {
+  private static ArtifactContent tarGz(String top, SortedMap<String, byte[]> files) {
     return stream -> {
       try (TarGz archive = new TarGz(stream)) {
         for (Map.Entry<String, byte[]> file : files.entrySet()) {

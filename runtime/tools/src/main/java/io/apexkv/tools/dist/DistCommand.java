@@ -134,7 +134,7 @@ public final class DistCommand extends ApexCommand {
       client.content().save(file);
       out.println("package  " + ClusterFiles.shown(file));
     }
-    Content text = stream -> stream.write(notices.getBytes(StandardCharsets.UTF_8));
+    ArtifactContent text = stream -> stream.write(notices.getBytes(StandardCharsets.UTF_8));
     text.save(folder.resolve(Notices.FILE));
     out.println("notices  " + ClusterFiles.shown(folder.resolve(Notices.FILE)));
     out.flush();

@@ -56,7 +56,7 @@ final class Notices {
 
   private final StringBuilder text = new StringBuilder(HEAD);
 
-  /** Each text is printed once: where that was. */
+  /** Where each licence text was first printed, to avoid duplicates. */
   private final Map<String, String> printed = new HashMap<>();
 
   private Notices() {}
@@ -98,7 +98,7 @@ final class Notices {
     }
   }
 
-  /** Those in the POM, which have names; else those in the manifest. */
+  /** The licences in the jar's POM, which names them; else those in its manifest. */
   private static List<String> licences(String name, JarFile jar) throws IOException {
     List<String> licences = new ArrayList<>();
     for (JarEntry pom : entries(jar, Pattern.compile("META-INF/maven/.*/pom\\.xml"))) {

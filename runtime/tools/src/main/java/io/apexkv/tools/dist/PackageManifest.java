@@ -10,9 +10,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The texts and lists of texts in {@code pyproject.toml}, {@code package.json} or {@code
- * Cargo.toml}. It reads only what these three use: a value on its key's line, in double quotes,
- * without escapes.
+ * A minimal parser for the strings and string lists in {@code pyproject.toml}, {@code package.json}
+ * or {@code Cargo.toml}. A value must be on its key's line, in double quotes, without escapes.
  */
 record PackageManifest(Path file, String text) {
 

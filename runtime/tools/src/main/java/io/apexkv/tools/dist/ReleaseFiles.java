@@ -39,7 +39,7 @@ import java.util.stream.Stream;
  * @param folder the one at the top, {@code apexkv-VERSION}
  * @param sources files by their name in the release, without the folder
  */
-record ReleaseFiles(String folder, Map<String, Path> sources) implements Content {
+record ReleaseFiles(String folder, Map<String, Path> sources) implements ArtifactContent {
 
   private static final Pattern EXECUTABLE =
       Pattern.compile("(runtime/)?bin/.*|deploy/.*\\.sh|runtime/lib/(jspawnhelper|jexec)");

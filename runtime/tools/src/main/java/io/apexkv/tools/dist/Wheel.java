@@ -22,7 +22,7 @@ import java.util.zip.ZipOutputStream;
  */
 record Wheel(Path client, PackageManifest project, SortedMap<String, byte[]> modules) {
 
-  /** Without a time zone, as a zip file has it. */
+  /** The fixed timestamp of all entries. Zip files have no time zone. */
   private static final LocalDateTime TIME = LocalDateTime.of(2026, 1, 1, 0, 0);
 
   private static final String WHEEL =
@@ -65,7 +65,7 @@ record Wheel(Path client, PackageManifest project, SortedMap<String, byte[]> mod
     Base64.Encoder base64 = Base64.getUrlEncoder().withoutPadding();
     files.forEach(
         (name, content) -> {
-          String digest = base64.encodeToString(Content.sha256().digest(content));
+          String digest = base64.encodeToString(ArtifactContent.sha256().digest(content));
           lines.append(name + ",sha256=" + digest + "," + content.length + "\n");
         });
     return lines.toString();

@@ -1,6 +1,6 @@
 package io.apexkv.tools.trial;
 
-import io.apexkv.admin.NodeAccess;
+import io.apexkv.admin.NodeConnector;
 import io.apexkv.admin.NodeDialer;
 import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.process.LocalTls;
@@ -56,7 +56,7 @@ public final class ScratchCluster implements AutoCloseable {
     TrialCluster cluster = scratch.make(nodes, groups, nodeOptions);
     if (nodeOptions.containsKey("secure")) {
       LocalTls local = new LocalTls(() -> new ClusterFiles(root));
-      NodeAccess.choose(address -> local.dialer(address).orElse(NodeDialer.PLAIN));
+      NodeConnector.configure(address -> local.dialer(address).orElse(NodeDialer.PLAIN));
     }
     if (!cluster.heal(START_LIMIT)) {
       scratch.forgetHook();

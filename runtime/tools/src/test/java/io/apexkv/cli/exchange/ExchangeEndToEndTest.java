@@ -48,7 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ExchangeEndToEndTest {
 
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Duration DAY = Duration.ofDays(1);
   private static final byte[] BINARY = {(byte) 0xFF, 0, '\r', '\n'};
 
@@ -59,8 +59,8 @@ class ExchangeEndToEndTest {
   @BeforeAll
   static void start() throws IOException {
     cluster = TrialCluster.make(directory.resolve("c"), 3, 3, Map.of());
-    assertTrue(cluster.heal(PATIENCE));
-    client = ApexClient.builder(String.join(",", cluster.addresses())).timeout(PATIENCE).build();
+    assertTrue(cluster.heal(TIMEOUT));
+    client = ApexClient.builder(String.join(",", cluster.addresses())).timeout(TIMEOUT).build();
   }
 
   @AfterAll
@@ -122,7 +122,7 @@ class ExchangeEndToEndTest {
     List<KeyValue> scanned = client.scan("race:").toList();
     client.put("race:changed", "new");
     client.delete("race:deleted");
-    List<PlainKey> read = new ExpiryReader(client).read(scanned);
+    List<PortableEntry> read = new ExpiryReader(client).read(scanned);
     assertEquals(1, read.size());
     assertEquals("new", new String(read.getFirst().value(), UTF_8));
     assertNull(read.getFirst().expiry());

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.abort;
 
-import io.apexkv.cli.exchange.RedisLink.RedisReply;
+import io.apexkv.cli.exchange.RedisConnection.RedisReply;
 import io.apexkv.cli.local.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,12 +16,12 @@ final class SpawnedRedis implements AutoCloseable {
 
   private final Process process;
   private final RedisUrl url;
-  private final RedisLink link;
+  private final RedisConnection link;
 
   private SpawnedRedis(Process process, RedisUrl url) throws IOException {
     this.process = process;
     this.url = url;
-    link = RedisLink.connect(url, new RedisTlsOptions(), Duration.ofMinutes(2));
+    link = RedisConnection.connect(url, new RedisTlsOptions(), Duration.ofMinutes(2));
   }
 
   /** Skips the test if the program is not on the PATH. */

@@ -50,7 +50,7 @@ class ReleasedDataTest {
   private static final HexFormat HEX = HexFormat.of();
 
   /** Log time stands still in a cluster below level 2. The maker's and this test's time pass. */
-  private static final long MOST_SECONDS_PASSED = 3600;
+  private static final long MAX_SECONDS_PASSED = 3600;
 
   /** No archive is older. A restore counts the time since its backup. */
   private static final Instant MADE = Instant.parse("2026-12-26T00:00:00Z");
@@ -190,10 +190,10 @@ class ReleasedDataTest {
     long left = client.timeToLive(HEX.parseHex(key.key())).orElseThrow().toSeconds();
     long set = key.secondsToLive() == 0 ? ApexClient.FOREVER.toSeconds() : key.secondsToLive();
     long age = Math.max(0, Duration.between(MADE, Instant.now()).toSeconds());
-    long mostPassed =
-        MOST_SECONDS_PASSED + (isLevelTwo || Files.exists(directory.resolve("backup")) ? age : 0);
+    long maxPassed =
+        MAX_SECONDS_PASSED + (isLevelTwo || Files.exists(directory.resolve("backup")) ? age : 0);
     assertTrue(
-        left <= set && left > set - mostPassed,
+        left <= set && left > set - maxPassed,
         () -> name(key) + " has " + left + " s to live, expected about " + set);
   }
 

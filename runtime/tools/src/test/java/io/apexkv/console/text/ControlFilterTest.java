@@ -12,23 +12,24 @@ class ControlFilterTest {
   @Test
   void onlyOurOwnSequencesReachATerminal() {
     String ours = "\r\033[K" + Style.BAD.paint("down", true) + "\tx\n";
-    assertEquals(ours, new ControlFilter(true).apply(ours));
-    assertEquals("\\x1b[31m", new ControlFilter(false).apply("\033[31m"));
+    assertEquals(ours, new ControlCharacterFilter(true).apply(ours));
+    assertEquals("\\x1b[31m", new ControlCharacterFilter(false).apply("\033[31m"));
     assertEquals(
         "\\x1b]0;title\\x07 \\x1b[2J\\r",
-        new ControlFilter(true).apply("\033]0;title\007 \033[2J\r"));
+        new ControlCharacterFilter(true).apply("\033]0;title\007 \033[2J\r"));
   }
 
   @Test
   void anArgumentGetsNoColourAndNoLineOfItsOwn() {
-    ControlFilter filter = new ControlFilter(true, "--dir=a\033[8m", "b\nc", "\n", "\033[0m");
+    ControlCharacterFilter filter =
+        new ControlCharacterFilter(true, "--dir=a\033[8m", "b\nc", "\n", "\033[0m");
     assertEquals("a\\x1b[8m b\\nc\n\033[0m", filter.apply("a\033[8m b\nc\n\033[0m"));
   }
 
   @Test
   void jsonKeepsItsMeaning() {
     String key = "\033\177\u009b\u202e";
-    String line = new ControlFilter(false, key).apply(new Facts().add("key", key).json());
+    String line = new ControlCharacterFilter(false, key).apply(new Facts().add("key", key).json());
     assertEquals("{\"key\":\"\\u001B\\u007f\\u009b\\u202e\"}", line);
   }
 

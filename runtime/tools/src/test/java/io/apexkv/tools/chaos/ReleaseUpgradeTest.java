@@ -5,7 +5,7 @@ import static io.apexkv.tools.chaos.MixedCluster.GROUPS;
 import static io.apexkv.tools.chaos.MixedCluster.LOG_BUDGET_BYTES;
 import static io.apexkv.tools.chaos.MixedCluster.NODES;
 import static io.apexkv.tools.chaos.UpgradeLoad.KEYSPACE;
-import static io.apexkv.tools.chaos.UpgradeLoad.PATIENCE;
+import static io.apexkv.tools.chaos.UpgradeLoad.TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -50,7 +50,7 @@ class ReleaseUpgradeTest {
   private static final int LOCAL_GROUP = 1025;
 
   /** Of each kind, in each state of the cluster. */
-  private static final int LEAST_REQUESTS = 100;
+  private static final int MIN_REQUESTS = 100;
 
   private static final String FILLER = "x".repeat(256 << 10);
 
@@ -73,7 +73,7 @@ class ReleaseUpgradeTest {
       cluster.stop(2);
       NODES.forEach(node -> apex("verify", cluster.data(node).toString()).ended(0));
     }
-    HistoryCheck check = HistoryCheck.of(history, PATIENCE);
+    HistoryCheck check = HistoryCheck.of(history, TIMEOUT);
     assertEquals(Verdict.LINEARIZABLE, check.verdict(), String.join("\n", check.explanation()));
   }
 
@@ -175,8 +175,8 @@ class ReleaseUpgradeTest {
     }
 
     private void awaitRequests() throws Exception {
-      long linearizable = load.linearizableRequests() + LEAST_REQUESTS;
-      long quorum = load.quorumRequests() + LEAST_REQUESTS;
+      long linearizable = load.linearizableRequests() + MIN_REQUESTS;
+      long quorum = load.quorumRequests() + MIN_REQUESTS;
       until(
           "answers",
           () -> load.linearizableRequests() >= linearizable && load.quorumRequests() >= quorum);
@@ -229,7 +229,7 @@ class ReleaseUpgradeTest {
 
     private MapReport map(int node) throws IOException {
       try (NodeConnection connection =
-          NodeDialer.PLAIN.connection(cluster.address(node), PATIENCE)) {
+          NodeDialer.PLAIN.connection(cluster.address(node), TIMEOUT)) {
         return connection.map();
       }
     }
@@ -250,7 +250,7 @@ class ReleaseUpgradeTest {
     long beganNanos = System.nanoTime();
     while (!condition.call()) {
       cluster.assertNoneFell();
-      assertTrue(System.nanoTime() - beganNanos < PATIENCE.toNanos(), "waited for " + what);
+      assertTrue(System.nanoTime() - beganNanos < TIMEOUT.toNanos(), "waited for " + what);
       Thread.sleep(100);
     }
   }

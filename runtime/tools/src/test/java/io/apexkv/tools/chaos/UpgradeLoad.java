@@ -30,7 +30,7 @@ import java.util.stream.IntStream;
 final class UpgradeLoad implements AutoCloseable {
 
   static final String KEYSPACE = "carts";
-  static final Duration PATIENCE = Duration.ofMinutes(3);
+  static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   private static final int CLIENTS_OF_A_KIND = 4;
   private static final int SHARED_KEYS = 16;
@@ -55,7 +55,7 @@ final class UpgradeLoad implements AutoCloseable {
   UpgradeLoad(List<String> addresses, Path history) throws IOException {
     client =
         ApexClient.builder(String.join(",", addresses))
-            .timeout(PATIENCE)
+            .timeout(TIMEOUT)
             .attemptTimeout(Duration.ofSeconds(30))
             .build();
     recorder = new HistoryRecorder(Files.newBufferedWriter(history));

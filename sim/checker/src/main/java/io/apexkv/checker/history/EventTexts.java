@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * The text of each event of a file. Every character of the file is in one of them, except white
- * space, comments, and the brackets and commas of a vector.
+ * A history file, split into one text per event. Only white space, comments, and the brackets and
+ * commas of an enclosing vector are dropped.
  *
  * @param texts by position, from 1; empty where no event begins
  * @param unit what a position counts: "line", or "event" if the whole history is one vector
@@ -18,7 +18,7 @@ record EventTexts(List<String> texts, String unit) {
           "\\s*[\\[(]\\s*(?:" + MAP + "\\s*[:\"]|" + EdnLineParser.VECTOR_BEGINNING + ")");
   private static final Pattern BEGINS_MAP = Pattern.compile(MAP);
 
-  /** Follows brackets and strings, as EDN and JSON both have them. */
+  /** Tracks bracket depth and string quoting in EDN and JSON. */
   private static final class Nesting {
     int depth;
     boolean isQuoted;
@@ -35,7 +35,7 @@ record EventTexts(List<String> texts, String unit) {
       return isSyntax;
     }
 
-    /** Appends a line without its comment, which would go on to the end of the joined lines. */
+    /** Appends a line without its comment, which would swallow the lines joined after it. */
     void append(String line, StringBuilder text) {
       for (int at = 0; at < line.length() && !(add(line.charAt(at)) && line.charAt(at) == ';'); ) {
         text.append(line.charAt(at++));
@@ -63,15 +63,15 @@ record EventTexts(List<String> texts, String unit) {
     return new EventTexts(BEGINS_MAP.matcher(first).lookingAt() ? maps(lines) : lines, "line");
   }
 
-  /** A map may go on in indented lines: pretty-printers write that, and Clojure for exceptions. */
+  /** Joins maps that span several lines, as pretty-printers and Clojure exceptions write them. */
   private static List<String> maps(List<String> lines) {
     List<String> texts = new ArrayList<>(lines);
     for (int first = 0, next = 1; next < lines.size(); first = next++) {
-      if (goesOn(lines.get(next))) {
+      if (isContinuation(lines.get(next))) {
         StringBuilder text = new StringBuilder();
         Nesting nesting = new Nesting();
         nesting.append(lines.get(first), text);
-        while (nesting.depth > 0 && next < lines.size() && goesOn(lines.get(next))) {
+        while (nesting.depth > 0 && next < lines.size() && isContinuation(lines.get(next))) {
           nesting.append(lines.get(next), text);
           texts.set(next++, "");
         }
@@ -81,7 +81,7 @@ record EventTexts(List<String> texts, String unit) {
     return texts;
   }
 
-  private static boolean goesOn(String line) {
+  private static boolean isContinuation(String line) {
     return !BEGINS_MAP.matcher(line).lookingAt();
   }
 
@@ -100,7 +100,7 @@ record EventTexts(List<String> texts, String unit) {
         start = at + 1;
       }
     }
-    addIfAny(text.substring(start), events); // it is cut off, or something follows the vector
+    addIfAny(text.substring(start), events); // a truncated event, or text after the vector
     return events;
   }
 

@@ -72,7 +72,7 @@ public final class HistoryReader {
   }
 
   /** The same with a meaning of {@code :fail}, and with notes for people. */
-  public HistoryReading read(Optional<Model> model, FailMeaning meaning)
+  public ParsedHistory read(Optional<Model> model, FailMeaning meaning)
       throws UnreadableHistoryException {
     if (recognisedLines == 0) {
       throw new UnreadableHistoryException(unrecognised());
@@ -103,7 +103,7 @@ public final class HistoryReader {
       throw new UnreadableHistoryException(
           "found no operation of a client, expected at least one (" + format.title() + ")");
     }
-    return new HistoryReading(
+    return new ParsedHistory(
         new RecordedHistory(format, assembler.model(), assembler.history()),
         Stream.concat(note(ignored).stream(), processes.note().stream()).toList());
   }

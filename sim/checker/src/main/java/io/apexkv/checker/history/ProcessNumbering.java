@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/** Tells clients from others, and gives a number to each client that has a name. */
+/** Identifies the client processes of a history, and assigns numbers to named clients. */
 final class ProcessNumbering {
   private static final Pattern NUMBER = Pattern.compile("-?[0-9]+");
   private static final int SHOWN_NAMES = 5;
@@ -23,8 +23,8 @@ final class ProcessNumbering {
   }
 
   /**
-   * Whether a line is a client's. A process with a name is one too, unless it is a nemesis, or only
-   * reports something that is no operation.
+   * Whether a line comes from a client. A named process is a client, unless it is a nemesis or the
+   * line is an info without an operation.
    */
   static boolean isClient(String name, String type, String function) {
     return NUMBER.matcher(name).matches()

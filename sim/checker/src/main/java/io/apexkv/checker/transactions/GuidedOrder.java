@@ -13,46 +13,46 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Finds an order without a search, by following the {@link StoreStep}s of the store. So any number
- * of submissions may overlap.
+ * Finds a serial order of transactions without a search, by following the store's {@link
+ * StoreStep}s. So any number of submissions may be concurrent.
  *
  * <p>The steps are only a hint. Each submission must pass the same specification as in the {@link
  * SerializabilityChecker}, in an order that respects real time and versions. So a wrong hint can't
- * hide a violation. If the hint leads nowhere, nothing is known.
+ * hide a violation. If no order is found, the result is inconclusive.
  *
- * <p>A submission that changes no value is placed as soon as it fits. A step goes to the submission
- * that fits it and is answered first, because the others can wait longer. In the first of two
- * tries, those with comparisons come before all others, because they fit fewer steps.
+ * <p>A submission that changes no value is placed as soon as it fits. A step goes to the matching
+ * submission that returned first, because the others can wait longer. The first of two passes
+ * prefers submissions with comparisons, because they match fewer steps.
  */
 public final class GuidedOrder {
 
   private record Stored(String value, long version) {}
 
-  /** Answered ones that can't come next yet, by their invocations. */
+  /** Completed submissions that can't come next yet, in invocation order. */
   private final ArrayDeque<Submission> later;
 
-  /** Answered ones that may come next, by their answers. */
+  /** Completed submissions that may come next, in response order. */
   private final TreeSet<Submission> next =
       new TreeSet<>(
           Comparator.<Submission>comparingLong(each -> each.returned().order())
               .thenComparingLong(each -> each.invoked().order()));
 
-  /** Those of them that change no value. */
-  private final TreeSet<Submission> quiet = new TreeSet<>(next.comparator());
+  /** The submissions in {@link #next} that change no value. */
+  private final TreeSet<Submission> readOnly = new TreeSet<>(next.comparator());
 
-  /** Those of the others that are tried first for a step. */
+  /** The writes in {@link #next} that are tried first for a step. */
   private final TreeSet<Submission> preferred = new TreeSet<>(next.comparator());
 
   private final boolean prefersConditions;
   private final List<Submission> unknown = new ArrayList<>();
 
-  /** The versions that submissions were told. No other one can have made those steps. */
-  private final TreeSet<Long> toldVersions = new TreeSet<>();
+  /** The versions returned to submissions. No other submission can have caused those steps. */
+  private final TreeSet<Long> reportedVersions = new TreeSet<>();
 
-  /** By the steps so far. */
+  /** The state according to the steps so far. */
   private final SortedMap<String, Stored> stored = new TreeMap<>();
 
-  /** By the submissions that are placed. */
+  /** The state according to the placed submissions. */
   private SortedMap<String, KeyState> keys = new TreeMap<>();
 
   private GuidedOrder(List<Submission> submissions, boolean prefersConditions) {
@@ -61,7 +61,7 @@ public final class GuidedOrder {
     submissions.stream()
         .sorted(Comparator.comparingLong(each -> each.invoked().order()))
         .forEach(each -> (each.ending() == Ending.UNKNOWN ? unknown : later).add(each));
-    later.forEach(each -> toldVersions.add(each.version()));
+    later.forEach(each -> reportedVersions.add(each.version()));
     admit();
   }
 
@@ -96,9 +96,9 @@ public final class GuidedOrder {
     return unexplained;
   }
 
-  /** Versions grow in this order, because only its own step takes a submission that has one. */
+  /** Versions increase in the resulting order, as a submission matches only its version's step. */
   private boolean follow(List<StoreStep> steps) {
-    placeQuietOnes();
+    placeReadOnly();
     for (int i = 0; i < steps.size() && !next.isEmpty(); i++) {
       StoreStep step = steps.get(i);
       step.values()
@@ -108,27 +108,27 @@ public final class GuidedOrder {
                       text -> stored.put(key, new Stored(text, step.version())),
                       () -> stored.remove(key)));
       placeAuthorOf(step);
-      placeQuietOnes();
+      placeReadOnly();
     }
     return next.isEmpty();
   }
 
-  /** Those that were invoked before the first answer of all that are not placed may come next. */
+  /** Admits to {@link #next} the submissions invoked before the earliest unplaced response. */
   private void admit() {
     while (!later.isEmpty()
         && (next.isEmpty()
             || later.getFirst().invoked().order() < next.first().returned().order())) {
       Submission one = later.removeFirst();
       next.add(one);
-      if (isQuiet(one)) {
-        quiet.add(one);
+      if (isReadOnly(one)) {
+        readOnly.add(one);
       } else if (prefersConditions && !one.comparisons().isEmpty()) {
         preferred.add(one);
       }
     }
   }
 
-  private static boolean isQuiet(Submission submission) {
+  private static boolean isReadOnly(Submission submission) {
     List<Term> ran = submission.ran();
     for (int i = 0; i < Math.min(ran.size(), submission.results().size()); i++) {
       boolean changes =
@@ -144,17 +144,17 @@ public final class GuidedOrder {
     return true;
   }
 
-  /** To place one may admit others, and those are answered later than it. */
-  private void placeQuietOnes() {
-    for (Submission one = quiet.isEmpty() ? null : quiet.first(); one != null; ) {
+  /** One pass suffices: placing a submission admits only submissions that returned later. */
+  private void placeReadOnly() {
+    for (Submission one = readOnly.isEmpty() ? null : readOnly.first(); one != null; ) {
       if (hasReadWhatIsStored(one) && place(one)) {
-        quiet.remove(one);
+        readOnly.remove(one);
       }
-      one = quiet.higher(one);
+      one = readOnly.higher(one);
     }
   }
 
-  /** Much cheaper than the specification, and thousands of reads may wait for their step. */
+  /** A cheap filter before the specification, as thousands of reads may wait for their step. */
   private boolean hasReadWhatIsStored(Submission one) {
     List<Term> ran = one.ran();
     if (ran.isEmpty() || ran.getFirst().kind() != Kind.GET || one.results().isEmpty()) {
@@ -165,11 +165,11 @@ public final class GuidedOrder {
     return now == null ? !seen.found() : now.value().equals(seen.value());
   }
 
-  /** If none fits, something has expired. */
+  /** Places the submission that caused a step. If none matches, the step was an expiry. */
   private void placeAuthorOf(StoreStep step) {
     for (SortedSet<Submission> candidates : List.of(preferred, next)) {
       for (Submission one : candidates) {
-        if (mayBeAuthor(one, step) && !isQuiet(one) && place(one)) {
+        if (mayBeAuthor(one, step) && !isReadOnly(one) && place(one)) {
           return;
         }
       }
@@ -185,11 +185,11 @@ public final class GuidedOrder {
 
   private boolean mayBeAuthor(Submission one, StoreStep step) {
     return one.invoked().nanos() <= step.nanos()
-        && one.version() == (toldVersions.contains(step.version()) ? step.version() : 0)
+        && one.version() == (reportedVersions.contains(step.version()) ? step.version() : 0)
         && one.terms().anyMatch(term -> step.values().containsKey(term.key()));
   }
 
-  /** Places it, if it can run now, and then leaves its keys as the store has them. */
+  /** Places a submission if it can run now and its result matches the store's state. */
   private boolean place(Submission one) {
     long nowNanos = next.first().returned().nanos();
     for (var after : TransactionSpecification.after(keys, one, nowNanos)) {

@@ -4,9 +4,9 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /**
- * What a store says that it did with one version.
+ * The changes that a store reports having applied at one version.
  *
- * @param nanos true time at which the first server did it
- * @param values of the keys that it changed; empty for one that it removed
+ * @param nanos the true time at which the first server applied them
+ * @param values the new values by key; empty for a deleted key
  */
 public record StoreStep(long version, long nanos, SortedMap<String, Optional<String>> values) {}

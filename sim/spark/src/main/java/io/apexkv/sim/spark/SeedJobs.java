@@ -19,17 +19,17 @@ import scala.util.Success;
 import scala.util.Try;
 
 /**
- * Turns seeds into Spark jobs. Spark places their tasks, repeats those of a lost executor, and
- * hands over one result for each task.
+ * Submits simulation seeds as Spark jobs. Spark schedules their tasks, retries the tasks of a lost
+ * executor, and delivers one result per task.
  *
- * <p>One large job could not end on time without losing the seeds under way. So each job has one
- * task for each core, and the next job waits in Spark's queue while it runs.
+ * <p>One large job could not stop on time without losing the seeds in flight. So each job has one
+ * task per core, and the next job waits in Spark's queue meanwhile.
  */
 final class SeedJobs {
 
-  private static final int MOST_SEEDS_IN_TASK = 20;
+  private static final int MAX_SEEDS_IN_TASK = 20;
 
-  /** A job takes at most this part of the seeds so far, and of those that are left. */
+  /** A job takes at most 1/PARTS of the seeds taken so far, and of the remaining seeds. */
   private static final int PARTS = 50;
 
   private final JavaSparkContext spark;
@@ -37,7 +37,7 @@ final class SeedJobs {
   private final SeedQueue seeds;
 
   /** Results of tasks, and failures of jobs. Spark's own thread adds them, and must never wait. */
-  private final BlockingQueue<Try<Totals>> news = new LinkedBlockingQueue<>();
+  private final BlockingQueue<Try<Totals>> results = new LinkedBlockingQueue<>();
 
   private long seedsTaken;
   private long openTasks;
@@ -51,9 +51,9 @@ final class SeedJobs {
   /** Returns when the queue gives no more seeds, and all tasks have ended. */
   void run(Consumer<Totals> ended) throws InterruptedException {
     for (refill(); openTasks > 0; refill()) {
-      Try<Totals> next = news.take();
+      Try<Totals> next = results.take();
       if (next instanceof Failure<Totals> failure) {
-        throw gaveUp(failure.exception());
+        throw aborted(failure.exception());
       }
       openTasks--;
       ended.accept(next.get());
@@ -71,14 +71,14 @@ final class SeedJobs {
         submit(partitions);
       }
     } catch (IllegalStateException stopped) {
-      throw gaveUp(stopped);
+      throw aborted(stopped);
     }
   }
 
   /** Tasks are small at first and at last: progress shows early, and all cores end together. */
   private List<SeedSet> take(int tasks) {
-    long share = Math.min(seedsTaken, seeds.left()) / PARTS / tasks;
-    int size = Math.clamp(share, 1, MOST_SEEDS_IN_TASK);
+    long seedsPerTask = Math.min(seedsTaken, seeds.left()) / PARTS / tasks;
+    int size = Math.clamp(seedsPerTask, 1, MAX_SEEDS_IN_TASK);
     List<SeedSet> partitions = new ArrayList<>();
     while (partitions.size() < tasks) {
       SeedSet some = seeds.take(size);
@@ -100,19 +100,19 @@ final class SeedJobs {
             spark.parallelize(partitions, partitions.size()).rdd(),
             task,
             CollectionConverters.asScala(all).toSeq(),
-            (_, result) -> tell(new Success<>(result)),
+            (_, result) -> publish(new Success<>(result)),
             () -> BoxedUnit.UNIT)
         .onComplete(
-            end -> end.isFailure() ? tell(new Failure<>(end.failed().get())) : BoxedUnit.UNIT,
+            end -> end.isFailure() ? publish(new Failure<>(end.failed().get())) : BoxedUnit.UNIT,
             ExecutionContext.global());
   }
 
-  private BoxedUnit tell(Try<Totals> result) {
-    news.add(result);
+  private BoxedUnit publish(Try<Totals> result) {
+    results.add(result);
     return BoxedUnit.UNIT;
   }
 
-  private CampaignAborted gaveUp(Throwable failed) {
+  private CampaignAborted aborted(Throwable failed) {
     String why =
         spark.sc().isStopped()
             ? "the master '"
@@ -124,7 +124,7 @@ final class SeedJobs {
     return new CampaignAborted(why, failed);
   }
 
-  /** Spark's messages go on with stack traces. */
+  /** The first line of a Spark error, without the stack trace that follows. */
   static String reason(Throwable failed) {
     String message = failed.getMessage();
     return message == null ? failed.toString() : message.lines().findFirst().orElse("");

@@ -1,7 +1,7 @@
 package io.apexkv.sim.spark;
 
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.sim.campaign.Build;
+import io.apexkv.sim.campaign.BuildIdentity;
 import io.apexkv.sim.campaign.SeedSet;
 import io.apexkv.sim.campaign.SeedWork;
 import io.apexkv.sim.campaign.Totals;
@@ -14,8 +14,8 @@ import scala.Function1;
 import scala.collection.Iterator;
 
 /**
- * What an executor does with a partition, which is one set of seeds. It changes nothing, so Spark
- * may repeat it.
+ * The Spark task that runs one partition, which is a set of seeds. It has no side effects, so Spark
+ * may retry it.
  *
  * @param driverBuild the fingerprint of ApexKV's classes in the driver
  */
@@ -28,7 +28,7 @@ record SeedTask(SeedWork work, String driverBuild)
   static synchronized String ownBuild() {
     if (ownBuild == null) {
       try {
-        ownBuild = Build.fingerprint(List.of());
+        ownBuild = BuildIdentity.fingerprint(List.of());
       } catch (IOException unreadable) {
         throw new UncheckedIOException(unreadable);
       }

@@ -19,14 +19,15 @@ public final class SparkMain {
 
   private SparkMain() {}
 
-  /** Runs the command. It returns if all is well, because YARN takes any exit for a failure. */
+  /** Runs the command. On success it returns, because YARN treats any exit call as a failure. */
   public static void main(String[] arguments) {
     Locale.setDefault(Locale.ROOT);
     int code =
         new CommandLine(new SimCommand(SparkWorkers::at))
             .setExpandAtFiles(false)
             .setParameterExceptionHandler(
-                (wrong, _) -> complain(wrong.getMessage() + ". See 'apex sim --help'.", WRONG_USE))
+                (wrong, _) ->
+                    printError(wrong.getMessage() + ". See 'apex sim --help'.", WRONG_USE))
             .setExecutionExceptionHandler((thrown, _, _) -> explain(thrown))
             .execute(arguments);
     if (code != 0) {
@@ -40,14 +41,14 @@ public final class SparkMain {
           failed instanceof FileSystemException file
               ? "can't use '" + file.getFile() + "'"
               : "input or output failed";
-      return complain(what + ": " + FileProblem.of(failed) + ".", FAILED);
+      return printError(what + ": " + FileProblem.of(failed) + ".", FAILED);
     }
-    complain("this is a bug in ApexKV; please report it with what follows.", BUG);
+    printError("this is a bug in ApexKV; please report it with what follows.", BUG);
     thrown.printStackTrace(System.err);
     return BUG;
   }
 
-  private static int complain(String sentence, int code) {
+  private static int printError(String sentence, int code) {
     System.err.println("apex: " + Printable.of(sentence));
     return code;
   }

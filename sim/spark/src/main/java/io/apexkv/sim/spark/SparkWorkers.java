@@ -1,6 +1,6 @@
 package io.apexkv.sim.spark;
 
-import io.apexkv.sim.campaign.Build;
+import io.apexkv.sim.campaign.BuildIdentity;
 import io.apexkv.sim.campaign.CampaignAborted;
 import io.apexkv.sim.campaign.CampaignRefused;
 import io.apexkv.sim.campaign.SeedQueue;
@@ -47,10 +47,10 @@ final class SparkWorkers implements Workers {
   @Override
   public void run(SeedQueue seeds, Consumer<Totals> ended) throws InterruptedException {
     SeedTask task = new SeedTask(work, SeedTask.ownBuild());
-    try (ShippedClasses shipped = new ShippedClasses();
+    try (ExecutorJars shipped = new ExecutorJars();
         JavaSparkContext spark = connect()) {
       if (!settings.contains("spark.submit.deployMode")) { // spark-submit sends our jar itself
-        spark.addJar(shipped.add(Build.place(SparkWorkers.class)).toUri().toString());
+        spark.addJar(shipped.add(BuildIdentity.location(SparkWorkers.class)).toUri().toString());
       }
       for (Path place : classPath) {
         spark.addJar(shipped.add(place).toUri().toString());

@@ -8,22 +8,22 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/** Lets workers run seeds, and adds up their results on the calling thread. */
+/** A simulation campaign: runs many seeds on workers, and sums results on the calling thread. */
 public final class Campaign {
 
-  /** Hears of a campaign, on the thread that runs it. */
+  /** Receives a campaign's events, on the thread that runs the campaign. */
   public interface Listener {
 
     /** Some seeds have ended. They are counted only if this returns. */
     void ended(Totals some) throws IOException;
 
-    /** The state now. It comes after each result, and several times a second without one. */
-    void stands(CampaignSummary summary) throws IOException;
+    /** Reports the current state: after each result, and otherwise several times a second. */
+    void progressed(CampaignSummary summary) throws IOException;
   }
 
   private static final long POLL_MILLIS = 50;
 
-  /** Workers wait if so many results are not added yet. */
+  /** The capacity of the result queue. Workers block when it is full. */
   private static final int BACKLOG = 1024;
 
   private final BlockingQueue<Totals> results = new ArrayBlockingQueue<>(BACKLOG);
@@ -32,7 +32,7 @@ public final class Campaign {
   private final long startNanos = System.nanoTime();
   private boolean hasEnded;
 
-  /** Goes on from a summary, which stays as it is. */
+  /** Resumes from a summary, without modifying it. */
   public Campaign(CampaignSummary before) {
     this.before = before;
     totals.add(before.totals());
@@ -41,8 +41,8 @@ public final class Campaign {
   /**
    * Runs until the workers are done.
    *
-   * @param isStopped whether to return at once; seeds that are under way do not count then
-   * @throws CampaignAborted if the workers can't go on
+   * @param isStopped whether to return at once, discarding the seeds in flight
+   * @throws CampaignAborted if the workers can't continue
    */
   public void run(Workers workers, SeedQueue seeds, Listener listener, BooleanSupplier isStopped)
       throws IOException, InterruptedException {
@@ -66,7 +66,7 @@ public final class Campaign {
           totals.add(some);
           seeds.ended(some.seeds());
         }
-        listener.stands(summary());
+        listener.progressed(summary());
       }
     } catch (ExecutionException died) {
       throw switch (died.getCause()) {
@@ -87,7 +87,7 @@ public final class Campaign {
     }
   }
 
-  /** All that has ended so far. Its totals change while the campaign runs. */
+  /** The summary of the finished seeds. Its totals change while the campaign runs. */
   public CampaignSummary summary() {
     long elapsedNanos = before.elapsedNanos() + System.nanoTime() - startNanos;
     return new CampaignSummary(before.build(), before.options(), totals, elapsedNanos, !hasEnded);

@@ -1,6 +1,6 @@
 package io.apexkv.sim.campaign;
 
-/** The workers of a campaign can't go on. The message says why; the results so far are valid. */
+/** Thrown if a campaign's workers can't continue. The results so far remain valid. */
 public final class CampaignAborted extends RuntimeException {
 
   public CampaignAborted(String message, Throwable cause) {

@@ -55,9 +55,9 @@ public final class CampaignFolder implements Closeable {
   }
 
   /**
-   * Opens a folder for writing, and makes it if it is missing.
+   * Opens a folder for writing, creating it if needed.
    *
-   * @throws CampaignRefused if it holds something else, or another campaign writes it
+   * @throws CampaignRefused if it holds something else, or another campaign has locked it
    */
   public static CampaignFolder open(Path folder) throws IOException {
     if (Files.exists(folder) && !hasSummary(folder) && !isUnused(folder)) {
@@ -78,7 +78,7 @@ public final class CampaignFolder implements Closeable {
     return Files.exists(folder.resolve(SUMMARY));
   }
 
-  /** Whether it has only what a crash before the first summary can leave. */
+  /** Whether the folder has only files that a crash before the first summary can leave. */
   private static boolean isUnused(Path folder) throws IOException {
     if (!Files.isDirectory(folder)) {
       return false;
@@ -120,9 +120,9 @@ public final class CampaignFolder implements Closeable {
   }
 
   /**
-   * The campaign that is here. If there is none, it stores the wanted one.
+   * Returns the stored campaign. If there is none, stores and returns {@code wanted}.
    *
-   * @throws CampaignRefused if its build or options are not the wanted ones
+   * @throws CampaignRefused if the stored build or options differ from {@code wanted}
    */
   public CampaignSummary resume(CampaignSummary wanted) throws IOException {
     if (!hasSummary(folder)) {
@@ -130,7 +130,7 @@ public final class CampaignFolder implements Closeable {
       return wanted;
     }
     CampaignSummary stored = read(folder);
-    stored.requireAlike(
+    stored.requireCompatible(
         folder.toString(), wanted, "this command", "Use the same ones, or another folder");
     return new CampaignSummary(
         wanted.build(),
@@ -141,11 +141,11 @@ public final class CampaignFolder implements Closeable {
   }
 
   /**
-   * Where the new seeds of this campaign begin. The summary can't tell, because it lacks a first
-   * seed that hung, or that was being shrunk at a crash.
+   * The first seed of a campaign without a range. The summary may lack that seed, if it hung or was
+   * being shrunk at a crash.
    *
    * @param proposed is stored and returned if the campaign has no first seed yet
-   * @throws CampaignRefused if the stored one is damaged
+   * @throws CampaignRefused if the stored seed is corrupt
    */
   public long firstSeed(long proposed) throws IOException {
     Path file = folder.resolve(FIRST_SEED);
@@ -171,7 +171,7 @@ public final class CampaignFolder implements Closeable {
     }
     CampaignSummary sum = CampaignSummary.merge(parts);
     if (!hasSummary(folder)) {
-      save(CampaignSummary.empty(sum.build(), sum.options())); // so that it is a campaign's folder
+      save(CampaignSummary.empty(sum.build(), sum.options())); // marks it as a campaign folder
     }
     for (Path other : others) {
       copyFailures(other.resolve(FAILURES));
@@ -199,7 +199,8 @@ public final class CampaignFolder implements Closeable {
   }
 
   /** Stores the files of a failure. */
-  public void keep(FailedSeed failure, Build build, String report) throws IOException {
+  public void saveFailure(FailedSeed failure, BuildIdentity build, String report)
+      throws IOException {
     String plan = "";
     if (!failure.scenario().isEmpty()) {
       Path scenario = scenario(folder, failure.seed());
@@ -227,7 +228,7 @@ public final class CampaignFolder implements Closeable {
     Path unfinished = folder.resolve(UNFINISHED);
     try {
       sync(Files.write(unfinished, bytes));
-    } catch (IOException failed) { // that of a full disk names no file
+    } catch (IOException failed) { // a disk-full exception names no file
       throw failed instanceof FileSystemException
           ? failed
           : new FileSystemException(file.toString(), null, failed.getMessage());

@@ -1,6 +1,6 @@
 package io.apexkv.sim.campaign;
 
-/** A campaign can't begin as the user asked. The message says why, and what to do. */
+/** Thrown if a campaign can't start as requested. The message gives the cause and the remedy. */
 public final class CampaignRefused extends RuntimeException {
 
   public CampaignRefused(String message) {

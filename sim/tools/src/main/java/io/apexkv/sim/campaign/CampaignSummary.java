@@ -7,28 +7,33 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * All that the report of a campaign needs.
+ * The results and settings of a simulation campaign, as needed for its report.
  *
- * @param build what ran
- * @param options of {@code apex sim} that decide the result of a seed
- * @param elapsedNanos the real time of all its parts; the only thing that the seeds do not decide
- * @param isUnfinished whether it was stopped, or still runs. A seed under way may have failed
+ * @param build the code that ran
+ * @param options the options of {@code apex sim} that affect a seed's result
+ * @param elapsedNanos the total wall-clock time; the only value that the seeds do not determine
+ * @param isUnfinished whether it was stopped, or still runs. A seed in flight may have failed
  */
 public record CampaignSummary(
-    Build build, List<String> options, Totals totals, long elapsedNanos, boolean isUnfinished) {
+    BuildIdentity build,
+    List<String> options,
+    Totals totals,
+    long elapsedNanos,
+    boolean isUnfinished) {
 
-  /** A campaign that has come to its end. */
-  public CampaignSummary(Build build, List<String> options, Totals totals, long elapsedNanos) {
+  /** The summary of a finished campaign. */
+  public CampaignSummary(
+      BuildIdentity build, List<String> options, Totals totals, long elapsedNanos) {
     this(build, options, totals, elapsedNanos, false);
   }
 
-  /** The same campaign, which has come to its end or not. */
-  public CampaignSummary unfinished(boolean isSo) {
-    return new CampaignSummary(build, options, totals, elapsedNanos, isSo);
+  /** A copy with {@code isUnfinished} set to {@code value}. */
+  public CampaignSummary unfinished(boolean value) {
+    return new CampaignSummary(build, options, totals, elapsedNanos, value);
   }
 
   /** No seed has run yet. */
-  public static CampaignSummary empty(Build build, List<String> options) {
+  public static CampaignSummary empty(BuildIdentity build, List<String> options) {
     return new CampaignSummary(build, options, new Totals(), 0);
   }
 
@@ -50,9 +55,9 @@ public record CampaignSummary(
     boolean isUnfinished = false;
     for (Map.Entry<String, CampaignSummary> named : largestFirst) {
       CampaignSummary part = named.getValue();
-      largest.requireAlike(
+      largest.requireCompatible(
           largestFirst.getFirst().getKey(), part, named.getKey(), "Report them one by one");
-      SeedSet twice = sum.seeds().common(part.totals.seeds());
+      SeedSet twice = sum.seeds().intersection(part.totals.seeds());
       if (twice.isEmpty()) {
         sum.add(part.totals);
         elapsedNanos += part.elapsedNanos;
@@ -72,11 +77,11 @@ public record CampaignSummary(
   }
 
   /**
-   * Refuses a campaign in which the same seed would be another run.
+   * Rejects a campaign with another build or other options, where a seed would run differently.
    *
-   * @param advice what to do then
+   * @param advice the remedy, for the error message
    */
-  void requireAlike(String name, CampaignSummary other, String otherName, String advice) {
+  void requireCompatible(String name, CampaignSummary other, String otherName, String advice) {
     String difference;
     if (!options.equals(other.options)) {
       difference =
@@ -100,7 +105,7 @@ public record CampaignSummary(
     return options.contains(GuestWork.SIMULATION);
   }
 
-  /** The names of the checks that did not judge. */
+  /** The names of the disabled checks. */
   public List<String> checksOff() {
     return IntStream.range(1, options.size())
         .filter(i -> options.get(i - 1).equals(KernelWork.WITHOUT_CHECK))
@@ -117,14 +122,14 @@ public record CampaignSummary(
     return words;
   }
 
-  /** The words after {@code apex sim} that run one seed again. */
-  public List<String> again(long seed) {
+  /** The arguments of {@code apex sim} that replay one seed. */
+  public List<String> replayArguments(long seed) {
     List<String> words = new ArrayList<>(List.of("--seed", Long.toString(seed)));
     words.addAll(replayOptions());
     return words;
   }
 
-  /** The sentences of what it tested too little. */
+  /** One sentence per coverage gap. */
   public List<String> missing() {
     if (totals.runs() == 0) {
       return List.of("no seed has ended");
@@ -132,15 +137,15 @@ public record CampaignSummary(
     List<String> missing =
         new ArrayList<>(
             isOfGuest()
-                ? CampaignMinimum.missingForGuest(totals)
-                : CampaignMinimum.missing(totals));
+                ? CoverageThresholds.missingForGuest(totals)
+                : CoverageThresholds.missing(totals));
     if (isUnfinished) {
       missing.addFirst("it was stopped, or still runs; to finish it, repeat its command");
     }
     return missing;
   }
 
-  /** Whether no seed failed, and it tested enough. */
+  /** Whether no seed failed, and the coverage is sufficient. */
   public boolean passed() {
     return totals.failed().isEmpty() && missing().isEmpty();
   }

@@ -5,14 +5,14 @@ import java.io.Serializable;
 import java.util.Objects;
 
 /**
- * What a campaign keeps of a run that failed.
+ * A campaign's record of a failed simulation run.
  *
  * @param check the name of the check that failed
  * @param event the number of the event after which it failed
- * @param timeNanos world time then
- * @param events of the whole run
- * @param simulatedNanos of the whole run
- * @param scenario the shrunk plan; empty if it was not shrunk, and in a summary that was stored
+ * @param timeNanos the simulated time of the failure
+ * @param events the event count of the whole run
+ * @param simulatedNanos the duration of the whole run
+ * @param scenario the shrunk plan; empty if it was not shrunk, and in a stored summary
  */
 public record FailedSeed(
     long seed,
@@ -26,7 +26,7 @@ public record FailedSeed(
     String scenario)
     implements Serializable {
 
-  /** Of a run that failed. */
+  /** Creates the record of a failed run. */
   public static FailedSeed of(RunResult result) {
     RunResult.Failure failure = Objects.requireNonNull(result.failure());
     return new FailedSeed(

@@ -25,7 +25,7 @@ public record GuestWork(String method, long alsoTwice, boolean shrinks) implemen
   public static final String SIMULATION = "--simulation";
   public static final String CLASS_PATH = "--class-path";
 
-  // The sums that only guests have. Simulation.Passed explains the first four.
+  // Counters that only guest simulations have. Simulation.Passed explains the first four.
   public static final String FAULTS = "plannedFaults";
   public static final String ANSWERS = "answers";
   public static final String SUCCESSES = "successes";
@@ -41,7 +41,7 @@ public record GuestWork(String method, long alsoTwice, boolean shrinks) implemen
   public LongFunction<Totals> prepare(
       SubjectFactory kernels, ClassLoader classes, Consumer<FailedSeed> shrinking) {
     Supplier<Simulation<?, ?>> simulations = simulations(method, classes);
-    return seed -> run(simulations.get(), seed, shrinking); // a simulation is for one thread
+    return seed -> run(simulations.get(), seed, shrinking); // simulations are not thread-safe
   }
 
   private Totals run(Simulation<?, ?> simulation, long seed, Consumer<FailedSeed> shrinking) {

@@ -16,12 +16,12 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
 /**
- * Runs seeds on clusters of ApexKV, some of them twice ({@link Determinism}).
+ * Runs seeds on simulated ApexKV clusters, some of them twice ({@link Determinism}).
  *
- * @param off names of checks that don't judge
+ * @param off the names of the disabled checks
  * @param alsoTwice a seed that runs twice even if it is not chosen
- * @param shrinkRuns most runs for shrinking a failure; 0 if failures are not shrunk
- * @param shrinkNanos most time for it
+ * @param shrinkRuns the run limit for shrinking a failure; 0 disables shrinking
+ * @param shrinkNanos the time limit for shrinking a failure
  */
 public record KernelWork(
     PlanOptions plans, Set<String> off, long alsoTwice, int shrinkRuns, long shrinkNanos)

@@ -11,7 +11,7 @@ import java.util.function.LongFunction;
 /**
  * Runs seeds on threads of this process.
  *
- * @param jobs most threads, at least 1
+ * @param jobs the maximum number of threads, at least 1
  * @param prepared from {@link SeedWork#prepare}
  */
 public record LocalWorkers(int jobs, LongFunction<Totals> prepared) implements Workers {

@@ -4,19 +4,19 @@ import io.apexkv.sim.marks.Mark;
 import java.io.Serializable;
 
 /**
- * How often a campaign reached a rare path. It repeats what its {@link Mark} says, so that a later
- * build without that mark can still report it.
+ * Coverage counts of one {@link Mark}, a named rare code path. It copies the mark's description, so
+ * that a later build without that mark can still report it.
  *
- * @param requiredFrom if this many seeds make the path possible, one must reach it
- * @param enabled seeds whose plan makes it possible
- * @param runs those of them that went there
- * @param hits how often, in all of these
+ * @param requiredFrom if this many seeds enable the path, one must reach it
+ * @param enabled the seeds whose plan enables the path
+ * @param runs the enabled seeds that reached the path
+ * @param hits the total hits in those runs
  */
 public record MarkTally(
     String label, String story, int requiredFrom, long enabled, long runs, long hits)
     implements Serializable {
 
-  /** Of one seed. Hits prove nothing if its plan does not make the path possible. */
+  /** The tally of one seed. Hits are ignored if its plan does not enable the path. */
   static MarkTally of(Mark mark, boolean isEnabled, long hits) {
     long counted = isEnabled ? hits : 0;
     return new MarkTally(
@@ -33,7 +33,7 @@ public record MarkTally(
         label, story, requiredFrom, enabled + other.enabled, runs + other.runs, hits + other.hits);
   }
 
-  /** Whether enough seeds could have gone there, and none has. */
+  /** Whether enough seeds enabled the path, and none reached it. */
   public boolean isMissing() {
     return hits == 0 && enabled >= requiredFrom;
   }

@@ -22,7 +22,7 @@ public record PlanOptions(boolean membership, boolean features, boolean keyspace
     return Features.plan(seed, membership, features, keyspaces);
   }
 
-  /** As on a command line. */
+  /** The options as command-line arguments. */
   List<String> words() {
     List<String> words = new ArrayList<>();
     if (membership) {

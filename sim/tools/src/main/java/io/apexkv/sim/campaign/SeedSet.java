@@ -62,7 +62,7 @@ public final class SeedSet implements Serializable {
   }
 
   /** The seeds that are in both sets. Its cost depends on the other set, not on this one. */
-  SeedSet common(SeedSet other) {
+  SeedSet intersection(SeedSet other) {
     SeedSet both = new SeedSet();
     other.ranges.forEach(
         (first, last) -> {
@@ -76,7 +76,7 @@ public final class SeedSet implements Serializable {
   }
 
   boolean containsAll(SeedSet other) {
-    return common(other).size == other.size;
+    return intersection(other).size == other.size;
   }
 
   /** The first seed from this one on that is not in the set. There must be one. */
@@ -116,9 +116,9 @@ public final class SeedSet implements Serializable {
     return text(ranges.size());
   }
 
-  private String text(int mostRanges) {
+  private String text(int maxRanges) {
     return ranges.entrySet().stream()
-        .limit(mostRanges)
+        .limit(maxRanges)
         .map(range -> text(range.getKey(), range.getValue()))
         .collect(Collectors.joining(", "));
   }

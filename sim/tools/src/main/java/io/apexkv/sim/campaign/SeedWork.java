@@ -6,24 +6,24 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
-/** What a campaign does with each seed. It is plain data, so it can go to another machine. */
+/** The task that a campaign runs for each seed. It is serializable, for remote workers. */
 public sealed interface SeedWork extends Serializable permits KernelWork, GuestWork {
 
   /** The options of {@code apex sim} that decide the result of a seed, in a fixed order. */
   List<String> options();
 
   /**
-   * Makes the function that runs one seed. Several threads may call that function at a time.
+   * Creates the thread-safe function that runs one seed.
    *
-   * @param kernels makes the kernels, if the seeds run any
-   * @param classes has the user's classes, if the seeds run any
-   * @param shrinking hears of a failure before it is shrunk, on the seed's thread
-   * @throws CampaignRefused if the user's classes are not as they must be
+   * @param kernels creates the kernels, if the seeds run any
+   * @param classes loads the user's classes, if the seeds run any
+   * @param shrinking receives a failure before it is shrunk, on the seed's thread
+   * @throws CampaignRefused if the user's classes are invalid
    */
   LongFunction<Totals> prepare(
       SubjectFactory kernels, ClassLoader classes, Consumer<FailedSeed> shrinking);
 
-  /** The same where nobody watches. */
+  /** Creates the function that runs one seed, without a failure listener. */
   default LongFunction<Totals> prepare(SubjectFactory kernels, ClassLoader classes) {
     return prepare(kernels, classes, _ -> {});
   }
@@ -31,11 +31,11 @@ public sealed interface SeedWork extends Serializable permits KernelWork, GuestW
   /** Runs some seeds. One that throws, hangs or runs out of memory has failed. */
   static Totals run(LongFunction<Totals> prepared, SeedSet seeds) {
     Totals sum = new Totals();
-    seeds.stream().forEach(seed -> sum.add(guarded(prepared, seed)));
+    seeds.stream().forEach(seed -> sum.add(runCatching(prepared, seed)));
     return sum;
   }
 
-  private static Totals guarded(LongFunction<Totals> prepared, long seed) {
+  private static Totals runCatching(LongFunction<Totals> prepared, long seed) {
     try {
       return prepared.apply(seed);
     } catch (Watchdog.Hang hang) {

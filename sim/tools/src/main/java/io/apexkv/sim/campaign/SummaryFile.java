@@ -17,10 +17,10 @@ import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * A {@link CampaignSummary} as JSON. Later releases must go on reading each format.
+ * Reads and writes a {@link CampaignSummary} as JSON. Later releases must still read each format.
  *
- * <p>One changed digit could count seeds that never ran, so the file has a checksum. It is of the
- * values, so white space and the order of fields do not matter.
+ * <p>One changed digit could count seeds that never ran, so the file has a checksum. It covers the
+ * values, so white space and field order do not matter.
  */
 final class SummaryFile {
 
@@ -100,8 +100,8 @@ final class SummaryFile {
   }
 
   /**
-   * @param name of the file, for messages
-   * @throws CampaignRefused if it is damaged, or of a later release
+   * @param name the file name, for messages
+   * @throws CampaignRefused if the file is corrupt, or from a later release
    */
   static CampaignSummary read(String name, byte[] bytes) {
     try {
@@ -118,7 +118,7 @@ final class SummaryFile {
         throw new IllegalArgumentException("its values do not match its checksum");
       }
       return new CampaignSummary(
-          new Build(
+          new BuildIdentity(
               file.get("build").text(), file.get("commit").text(), file.get("classPath").text()),
           file.get("options").list().stream().map(Value::text).toList(),
           totals(file),
@@ -221,7 +221,7 @@ final class SummaryFile {
       return items.stream().map(item -> new Value("an item of " + name, item)).toList();
     }
 
-    /** Of the other fields of an object, in the text that Java specifies for maps and lists. */
+    /** The CRC of an object's other fields, in the string form specified for maps and lists. */
     long checksum() {
       Map<?, ?> fields = as(Map.class);
       Map<?, ?> others = new TreeMap<>(fields);

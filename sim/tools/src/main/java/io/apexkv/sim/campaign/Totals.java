@@ -12,15 +12,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The sum of the runs of different seeds. It is the same for any order and grouping of the
- * additions, and it does not grow with the seeds that pass.
+ * The aggregated results of distinct seeds. Addition is commutative and associative, and the size
+ * does not grow with the seeds that pass.
  *
- * <p>All counts are in named tables. So a new count is added up, stored and sent like the others.
+ * <p>All counters are in named tables, so a new counter is summed, stored and sent like the others.
  */
 public final class Totals implements Serializable {
 
-  /** Of further failures only the seed is kept. */
-  public static final int MOST_FAILURES = 1000;
+  /** Beyond this many failures, only the seed is kept. */
+  public static final int MAX_FAILURES = 1000;
 
   private static final long serialVersionUID = 1;
   private static final String SUMS = "sums";
@@ -35,7 +35,7 @@ public final class Totals implements Serializable {
   final TreeMap<String, MarkTally> marks = new TreeMap<>();
   final TreeMap<Long, FailedSeed> failures = new TreeMap<>();
 
-  /** Of one run of the kernel, with these marks counted. */
+  /** The totals of one kernel run, counting the given marks. */
   public static Totals of(RunResult result, List<? extends Mark> counted) {
     long seed = result.plan().seed();
     Totals one = of(seed, result.traceHash(), result.events(), result.simulatedNanos());
@@ -55,7 +55,7 @@ public final class Totals implements Serializable {
       long hits = result.marks().getOrDefault(mark.label(), 0L);
       one.marks.put(mark.label(), MarkTally.of(mark, mark.isEnabledBy(result.plan()), hits));
     }
-    PairTotals.count(result, one);
+    OverlapTotals.count(result, one);
     if (!result.passed()) {
       one.fail(FailedSeed.of(result));
     }
@@ -65,7 +65,7 @@ public final class Totals implements Serializable {
     return one;
   }
 
-  /** Of one run, with the counts that every simulation has. */
+  /** The totals of one run, with only the counters that every simulation has. */
   static Totals of(long seed, long traceHash, long events, long simulatedNanos) {
     Totals one = new Totals();
     one.seeds.add(seed, seed);
@@ -88,7 +88,7 @@ public final class Totals implements Serializable {
    * @throws IllegalArgumentException if both have the same seed; nothing is added then
    */
   public void add(Totals other) {
-    SeedSet twice = seeds.common(other.seeds);
+    SeedSet twice = seeds.intersection(other.seeds);
     if (!twice.isEmpty()) {
       throw new IllegalArgumentException("the seeds " + twice.brief() + " would count twice");
     }
@@ -112,7 +112,7 @@ public final class Totals implements Serializable {
   void fail(FailedSeed failure) {
     failed.add(failure.seed(), failure.seed());
     failures.put(failure.seed(), failure);
-    if (failures.size() > MOST_FAILURES) {
+    if (failures.size() > MAX_FAILURES) {
       failures.pollLastEntry();
     }
   }
@@ -142,7 +142,7 @@ public final class Totals implements Serializable {
     return sum("hash");
   }
 
-  /** How many seeds ran twice, for the check that a seed decides everything. */
+  /** How many seeds ran twice, for the determinism check. */
   public long runsTwice() {
     return sum("runsTwice");
   }
@@ -171,7 +171,7 @@ public final class Totals implements Serializable {
     return sum("unknownOperations");
   }
 
-  /** Times that a group got another leader: (group, term) with a leader, but for the first. */
+  /** The number of (group, term) pairs with a leader, excluding each group's first. */
   public long leaderChanges() {
     return sum("leaderChanges");
   }
@@ -184,24 +184,24 @@ public final class Totals implements Serializable {
     return sum("livenessOk");
   }
 
-  /** By kind that some seed had switched on: how often it struck. */
+  /** By enabled fault kind: how often it was injected. */
   public SortedMap<String, Long> injected() {
     return table(FAULTS);
   }
 
-  /** How many seeds had a kind of fault switched on. */
+  /** How many seeds enabled a fault kind. */
   long seedsWithFault(String kind) {
     return table(FAULT_SEEDS).getOrDefault(kind, 0L);
   }
 
-  /** How often which rare path was gone, the rarest first. */
+  /** The coverage of each rare path, the rarest first. */
   public List<MarkTally> marks() {
     return marks.values().stream().sorted(Comparator.comparingLong(MarkTally::runs)).toList();
   }
 
-  /** Which faults met which features. */
-  public PairTotals pairs() {
-    return new PairTotals(this);
+  /** Which faults overlapped which features. */
+  public OverlapTotals pairs() {
+    return new OverlapTotals(this);
   }
 
   /** All seeds that failed. */
@@ -209,7 +209,7 @@ public final class Totals implements Serializable {
     return failed;
   }
 
-  /** The failures of the lowest seeds, at most {@value #MOST_FAILURES}, the lowest first. */
+  /** The failures of the lowest seeds, at most {@value #MAX_FAILURES}, the lowest first. */
   public List<FailedSeed> failures() {
     return List.copyOf(failures.values());
   }

@@ -8,8 +8,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /**
- * Gives up work that does not end. No check of a run sees a loop within one event. Java can't stop
- * the thread of such a loop, so it is left behind.
+ * Times out a hung simulation, because no check detects an infinite loop within one event. Java
+ * can't kill the looping thread, so it is abandoned.
  */
 final class Watchdog {
 
@@ -18,19 +18,19 @@ final class Watchdog {
 
   private static final long DEFAULT_SECONDS = 600;
 
-  /** Work that has not ended in time. */
+  /** Thrown when the work times out. */
   static final class Hang extends RuntimeException {
     private Hang(long seconds, Thread thread) {
       super(
           "it did not end within "
               + seconds
               + " s, and was in "
-              + place(thread)
+              + topFrame(thread)
               + ". If it is only slow, raise -D"
               + SECONDS);
     }
 
-    private static String place(Thread thread) {
+    private static String topFrame(Thread thread) {
       StackTraceElement[] stack = thread.getStackTrace();
       return stack.length == 0 ? "its last step" : stack[0].toString();
     }
@@ -39,13 +39,14 @@ final class Watchdog {
   private Watchdog() {}
 
   /**
-   * Does work on a thread of its own, and throws what that throws.
+   * Runs work on its own thread, and rethrows its exceptions.
    *
-   * @param moreNanos time that it has besides that of a run
-   * @throws Hang if it does not end in time
+   * @param extraNanos added to the timeout of a run
+   * @throws Hang if the work times out
    */
-  static <T> T await(long moreNanos, Supplier<T> work) {
-    long most = Long.getLong(SECONDS, DEFAULT_SECONDS) + TimeUnit.NANOSECONDS.toSeconds(moreNanos);
+  static <T> T await(long extraNanos, Supplier<T> work) {
+    long timeoutSeconds =
+        Long.getLong(SECONDS, DEFAULT_SECONDS) + TimeUnit.NANOSECONDS.toSeconds(extraNanos);
     FutureTask<T> task = new FutureTask<>(work::get);
     Thread thread = Thread.ofPlatform().name("seed").daemon().start(task);
     try {
@@ -54,8 +55,8 @@ final class Watchdog {
         try {
           return task.get(1, TimeUnit.SECONDS);
         } catch (TimeoutException notYet) {
-          if (seconds >= most) {
-            throw new Hang(most, thread);
+          if (seconds >= timeoutSeconds) {
+            throw new Hang(timeoutSeconds, thread);
           }
         }
       }

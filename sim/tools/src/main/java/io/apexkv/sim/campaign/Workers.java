@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** What runs the seeds of a campaign: threads, or other machines. */
+/** Executes the seeds of a campaign, on local threads or on other machines. */
 public interface Workers {
 
-  /** Makes workers on other machines. */
+  /** Creates workers on other machines. */
   interface Remote {
 
     /**
@@ -20,11 +20,11 @@ public interface Workers {
   }
 
   /**
-   * Takes seeds until the queue gives no more, and returns when all of them have ended.
+   * Takes seeds until the queue is exhausted, and returns when all have finished.
    *
-   * @param ended gets the result of each seed exactly once, on any thread. One call has at most
-   *     {@link Totals#MOST_FAILURES} seeds.
-   * @throws CampaignAborted if the workers can't go on
+   * @param ended receives the result of each seed exactly once, on any thread. One call has at most
+   *     {@link Totals#MAX_FAILURES} seeds.
+   * @throws CampaignAborted if the workers can't continue
    */
   void run(SeedQueue seeds, Consumer<Totals> ended) throws InterruptedException;
 }

@@ -14,11 +14,12 @@
  *   <li>{@link io.apexkv.sim.campaign.Determinism} runs some seeds twice, and {@link
  *       io.apexkv.sim.campaign.LockStep} finds the first difference between two runs of a seed.
  *   <li>{@link io.apexkv.sim.campaign.Totals} is the result of one seed or of many. With its {@link
- *       io.apexkv.sim.campaign.Build} and options it is a {@link
+ *       io.apexkv.sim.campaign.BuildIdentity} and options it is a {@link
  *       io.apexkv.sim.campaign.CampaignSummary}, which a {@link
  *       io.apexkv.sim.campaign.CampaignFolder} stores.
  *   <li>{@link io.apexkv.sim.campaign.MarkTally} counts the runs that reached a rare path.
- *   <li>{@link io.apexkv.sim.campaign.CampaignMinimum} says whether a campaign tested too little.
+ *   <li>{@link io.apexkv.sim.campaign.CoverageThresholds} says whether a campaign tested too
+ *       little.
  * </ul>
  */
 package io.apexkv.sim.campaign;

@@ -21,7 +21,7 @@ final class CampaignOptions {
   static final String JOBS = "--jobs";
   static final String SPARK = "--spark";
 
-  private static final BigDecimal MOST_MINUTES = BigDecimal.valueOf(1_000_000);
+  private static final BigDecimal MAX_MINUTES = BigDecimal.valueOf(1_000_000);
   private static final BigDecimal MINUTE_NANOS = BigDecimal.valueOf(60_000_000_000L);
 
   @Option(names = SEEDS, paramLabel = "A..B", description = "Runs the seeds A to B as a campaign.")
@@ -74,7 +74,7 @@ final class CampaignOptions {
   }
 
   /** Whether the campaign gets a folder. */
-  boolean isKept() {
+  boolean isPersistent() {
     return dir.isPresent() || minutes.isPresent();
   }
 
@@ -82,7 +82,7 @@ final class CampaignOptions {
     return dir;
   }
 
-  /** Those of {@code --dir} and {@code --merge}. */
+  /** The folders given with {@code --dir} and {@code --merge}. */
   List<Path> folders() {
     return Stream.concat(dir.stream(), merged.stream()).toList();
   }
@@ -91,14 +91,14 @@ final class CampaignOptions {
     return spark;
   }
 
-  /** Says what is wrong with the values before anything has run. */
+  /** Validates the options before anything runs. */
   void check(CommandLine line) {
     WrongUse.atLeastOne(line, JOBS, jobs);
     if (dir.isPresent() && dir.get().toString().isEmpty()) {
       throw WrongUse.found(line, DIR + " with an empty name", "the name of a folder");
     }
     var _ = range(line);
-    mostNanos(line);
+    maxNanos(line);
   }
 
   int jobs() {
@@ -109,25 +109,25 @@ final class CampaignOptions {
     return seeds.map(text -> SeedRange.parse(line, text));
   }
 
-  /** For how long seeds may begin. */
-  long mostNanos(CommandLine line) {
+  /** The time limit after which no seed starts. */
+  long maxNanos(CommandLine line) {
     if (minutes.isEmpty()) {
       return CampaignProgress.UNLIMITED;
     }
     String text = minutes.get();
     BigDecimal number = text.matches("[0-9]*\\.?[0-9]+") ? new BigDecimal(text) : BigDecimal.ZERO;
-    if (number.signum() == 0 || number.compareTo(MOST_MINUTES) > 0) {
+    if (number.signum() == 0 || number.compareTo(MAX_MINUTES) > 0) {
       throw WrongUse.found(
           line,
           MINUTES + " '" + text + "'",
-          "a number above 0 and up to " + MOST_MINUTES + ", such as 60 or 0.5");
+          "a number above 0 and up to " + MAX_MINUTES + ", such as 60 or 0.5");
     }
     return number.multiply(MINUTE_NANOS).longValue();
   }
 
   /** The sum of the folders of {@code --merge}, which is stored if there is a {@code --dir}. */
   CampaignSummary merge() throws IOException {
-    // First without the target, so that a mistake makes no folder.
+    // Merge without the target first, so that a usage error creates no folder.
     CampaignSummary sum = CampaignSummary.merge(CampaignFolder.read(merged));
     if (dir.isEmpty()) {
       return sum;

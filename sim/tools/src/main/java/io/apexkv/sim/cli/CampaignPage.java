@@ -15,30 +15,30 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** The page of a campaign: its verdict, its sums and failures, and its {@link CoverageTables}. */
+/** The HTML report of a campaign: its verdict, totals, failures and {@link CoverageTables}. */
 public final class CampaignPage {
 
   /** Further failures of the same check are folded away. */
   private static final int OPEN_FAILURES = 3;
 
-  private final KeptPlans plans;
+  private final ShrunkPlans plans;
   private final CampaignSummary summary;
   private final Totals totals;
   private final Html html = new Html();
 
-  private CampaignPage(KeptPlans plans) {
+  private CampaignPage(ShrunkPlans plans) {
     this.plans = plans;
     this.summary = plans.campaign();
     this.totals = summary.totals();
   }
 
-  /** The whole file. */
+  /** Renders the complete HTML file. */
   public static String of(CampaignSummary summary) {
-    return of(new KeptPlans(summary, List.of()));
+    return of(new ShrunkPlans(summary, List.of()));
   }
 
-  /** The same for a campaign that has shrunk plans. */
-  static String of(KeptPlans plans) {
+  /** Renders the HTML file, including each failure's shrunk plan. */
+  static String of(ShrunkPlans plans) {
     return new CampaignPage(plans).write();
   }
 
@@ -156,7 +156,7 @@ public final class CampaignPage {
     html.close();
   }
 
-  /** The line that repeats a failure, and draws it if it can. */
+  /** The command that replays a failure, with an HTML page of the run if possible. */
   private String command(FailedSeed failure) {
     long seed = failure.seed();
     if (failure.check().equals(Determinism.CHECK)) {

@@ -15,14 +15,14 @@ import java.util.function.LongSupplier;
  */
 final class CampaignProgress {
 
-  /** For the seeds or the time, if they are not limited. */
+  /** Stands for no seed limit or no time limit. */
   static final long UNLIMITED = Long.MAX_VALUE;
 
   /** Shorter campaigns need no lines, and the lines of a day still fit into a log. */
   private static final long LINE_NANOS = 30_000_000_000L;
 
   /** Twice the default time for shrinking. A seed that passes takes seconds. */
-  private static final long SILENCE_NANOS = 120_000_000_000L;
+  private static final long STALL_NANOS = 120_000_000_000L;
 
   private static final long BAR_NANOS = 200_000_000L;
   private static final long STEPS = 1000;
@@ -31,31 +31,31 @@ final class CampaignProgress {
   private final StatusLine line;
   private final LongSupplier clock;
   private final long seeds;
-  private final long mostNanos;
+  private final long maxNanos;
   private final long startNanos;
   private long nextNanos;
   private long lastEndNanos;
-  private boolean hasToldSilence;
+  private boolean hasReportedStall;
   private long done;
   private long failed;
   private long events;
   private long simulatedNanos;
 
-  CampaignProgress(PrintWriter out, long seeds, long mostNanos) {
-    this(out, StandardError.isTerminal(), System::nanoTime, seeds, mostNanos);
+  CampaignProgress(PrintWriter out, long seeds, long maxNanos) {
+    this(out, StandardError.isTerminal(), System::nanoTime, seeds, maxNanos);
   }
 
   /**
-   * @param isTerminal whether {@code out}, which is standard error, is one
+   * @param isTerminal whether {@code out}, which is standard error, is a terminal
    * @param clock monotonic, in nanoseconds
    */
   CampaignProgress(
-      PrintWriter out, boolean isTerminal, LongSupplier clock, long seeds, long mostNanos) {
+      PrintWriter out, boolean isTerminal, LongSupplier clock, long seeds, long maxNanos) {
     this.out = out;
     line = new StatusLine(out, isTerminal);
     this.clock = clock;
     this.seeds = seeds;
-    this.mostNanos = mostNanos;
+    this.maxNanos = maxNanos;
     startNanos = clock.getAsLong();
     lastEndNanos = startNanos;
     nextNanos = isTerminal ? 0 : LINE_NANOS;
@@ -63,7 +63,7 @@ final class CampaignProgress {
 
   void ended(Totals some) {
     lastEndNanos = clock.getAsLong();
-    hasToldSilence = false;
+    hasReportedStall = false;
     done += some.runs();
     failed += some.failed().size();
     events += some.events();
@@ -78,7 +78,7 @@ final class CampaignProgress {
     }
     nextNanos = nanos + (line.moves() ? BAR_NANOS : LINE_NANOS);
     if (line.moves()) {
-      double part = Math.max((double) done / seeds, (double) nanos / mostNanos);
+      double part = Math.max((double) done / seeds, (double) nanos / maxNanos);
       line.show(StatusLine.bar((long) (part * STEPS), STEPS) + figures(nanos));
     } else {
       out.println(figures(nanos));
@@ -86,22 +86,20 @@ final class CampaignProgress {
     }
   }
 
-  /**
-   * Names the seeds under way, once, if none has ended for long. No check ends a loop in one event.
-   */
-  void showSilence(SeedQueue queue) {
-    if (!hasToldSilence && clock.getAsLong() - lastEndNanos >= SILENCE_NANOS) {
-      hasToldSilence = true;
+  /** Lists the seeds in flight once if progress stalls. No check stops a loop within one event. */
+  void showStall(SeedQueue queue) {
+    if (!hasReportedStall && clock.getAsLong() - lastEndNanos >= STALL_NANOS) {
+      hasReportedStall = true;
       clear();
       out.println(
           "no seed has ended for two minutes; under way: ["
-              + queue.underWay().brief()
+              + queue.inFlight().brief()
               + "]. To see whether one hangs, run it with --seed");
       out.flush();
     }
   }
 
-  /** Tells of a failure at once, on any thread: its report waits until it is shrunk. */
+  /** Announces a failure at once, from any thread. The full report follows after shrinking. */
   static void showShrinking(PrintWriter err, FailedSeed failure) {
     new StatusLine(err).printOver("FAILED seed " + failure.seed() + "; shrinking its plan");
   }
@@ -121,10 +119,10 @@ final class CampaignProgress {
         events / millis,
         simulatedNanos / 1_000_000 / millis,
         millis / 1000,
-        limit(mostNanos, 1_000_000_000));
+        limit(maxNanos, 1_000_000_000));
   }
 
-  private static String limit(long most, long unit) {
-    return most == UNLIMITED ? "" : String.format(Locale.ROOT, "/%,d", most / unit);
+  private static String limit(long max, long unit) {
+    return max == UNLIMITED ? "" : String.format(Locale.ROOT, "/%,d", max / unit);
   }
 }

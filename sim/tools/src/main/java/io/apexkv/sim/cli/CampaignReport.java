@@ -1,7 +1,7 @@
 package io.apexkv.sim.cli;
 
-import io.apexkv.sim.campaign.CampaignMinimum;
 import io.apexkv.sim.campaign.CampaignSummary;
+import io.apexkv.sim.campaign.CoverageThresholds;
 import io.apexkv.sim.campaign.FailedSeed;
 import io.apexkv.sim.campaign.GuestWork;
 import io.apexkv.sim.campaign.MarkTally;
@@ -56,7 +56,7 @@ final class CampaignReport {
   private static void printKernel(PrintWriter out, Totals totals) {
     Reports.counts(out, "faults", totals.injected());
     MarkTable.print(out, totals.marks(), totals.runs());
-    PairLines.print(out, totals.pairs());
+    OverlapReport.print(out, totals.pairs());
     out.println(
         "operations: "
             + totals.acknowledgedWrites()
@@ -74,10 +74,10 @@ final class CampaignReport {
             + " of "
             + totals.livenessOperations()
             + " operations ok");
-    if (totals.runs() < CampaignMinimum.SEEDS_FOR_SUMS) {
+    if (totals.runs() < CoverageThresholds.SEEDS_FOR_SUMS) {
       out.println(
           "Operations and faults are required only from "
-              + CampaignMinimum.SEEDS_FOR_SUMS
+              + CoverageThresholds.SEEDS_FOR_SUMS
               + " seeds on.");
     }
   }
@@ -155,7 +155,7 @@ final class CampaignReport {
     json.writeNumberProperty("livenessOperations", totals.livenessOperations());
     json.writeNumberProperty("livenessOk", totals.livenessOk());
     Reports.counts(json, "faults", totals.injected());
-    PairLines.json(json, totals.pairs());
+    OverlapReport.json(json, totals.pairs());
     Reports.counts(json, "idleFaults", totals.pairs().idle());
     json.writeObjectPropertyStart("marks");
     for (MarkTally tally : totals.marks()) {
@@ -169,7 +169,7 @@ final class CampaignReport {
     json.writeEndObject();
   }
 
-  /** Every seed that failed; those that {@link Totals} knows no more about have only a number. */
+  /** Writes every failed seed; only its number if {@link Totals} kept no details. */
   private static void failures(JsonGenerator json, Totals totals) {
     List<FailedSeed> known = totals.failures();
     json.writeArrayPropertyStart("failures");

@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.function.LongFunction;
 import picocli.CommandLine;
 
-/** One command's part of a campaign: it chooses the seeds and the folder, runs, and reports. */
+/** One invocation of a campaign: chooses the seeds and the folder, runs them, and reports. */
 final class CampaignRun {
 
   /**
@@ -57,15 +57,15 @@ final class CampaignRun {
   }
 
   /**
-   * Runs seeds, and reports; false if the campaign has not passed or could not go on.
+   * Runs seeds, and reports; false if the campaign failed or was aborted.
    *
    * @param wanted an empty campaign with the build and options of this command
-   * @param workers gets the seed that must run twice
+   * @param workers creates the workers, given the seed that must run twice
    */
   boolean run(CampaignSummary wanted, LongFunction<Workers> workers)
       throws IOException, InterruptedException {
     long fresh = SEEDS_APART * new SecureRandom().nextInt(1, BEGINNINGS);
-    if (!options.isKept()) {
+    if (!options.isPersistent()) {
       return run(wanted, Optional.empty(), fresh, workers);
     }
     Path dir = options.dir().orElse(Path.of("campaigns", Long.toString(fresh)));
@@ -96,11 +96,11 @@ final class CampaignRun {
         asked.isPresent()
             ? asked.get()
             : SeedRange.from(folder.orElseThrow().firstSeed(done.isEmpty() ? fresh : done.first()));
-    long mostNanos = options.mostNanos(line);
+    long maxNanos = options.maxNanos(line);
     long startNanos = System.nanoTime();
     SeedQueue seeds =
         new SeedQueue(
-            range.first(), range.last(), done, () -> System.nanoTime() - startNanos >= mostNanos);
+            range.first(), range.last(), done, () -> System.nanoTime() - startNanos >= maxNanos);
     if (seeds.left() == 0) {
       CampaignSummary whole = before.unfinished(false);
       if (folder.isPresent() && before.isUnfinished()) {
@@ -110,21 +110,20 @@ final class CampaignRun {
     }
     CampaignProgress progress =
         new CampaignProgress(
-            line.getErr(),
-            asked.isPresent() ? seeds.left() : CampaignProgress.UNLIMITED,
-            mostNanos);
-    CampaignWatch watch = new CampaignWatch(plans(before), folder, seeds, progress, failuresOut());
+            line.getErr(), asked.isPresent() ? seeds.left() : CampaignProgress.UNLIMITED, maxNanos);
+    CampaignMonitor watch =
+        new CampaignMonitor(plans(before), folder, seeds, progress, failuresOut());
     // With a time limit, only the first seed is sure to run.
-    long sure = mostNanos == CampaignProgress.UNLIMITED ? range.last() : range.first();
+    long sure = maxNanos == CampaignProgress.UNLIMITED ? range.last() : range.first();
     Workers ready = workers.apply(Determinism.firstTwice(range.first(), sure));
     Campaign campaign = new Campaign(before);
-    try (CtrlC ctrlC = new CtrlC()) {
+    try (ShutdownLatch ctrlC = new ShutdownLatch()) {
       CampaignSummary after;
       try {
-        campaign.run(ready, seeds, watch, ctrlC::isPressed);
+        campaign.run(ready, seeds, watch, ctrlC::isRequested);
       } catch (CampaignAborted aborted) {
         progress.clear();
-        if (!ctrlC.isPressed()) {
+        if (!ctrlC.isRequested()) {
           Totals totals = campaign.summary().totals();
           note(
               "apex: the campaign ended after "
@@ -132,7 +131,7 @@ final class CampaignRun {
                   + " seeds: "
                   + aborted.getMessage());
           noteSeeds("failed", totals.failed());
-          noteSeeds("began and did not end", seeds.underWay());
+          noteSeeds("began and did not end", seeds.inFlight());
           return false;
         }
       } finally {
@@ -140,9 +139,9 @@ final class CampaignRun {
         after = campaign.summary();
         watch.save(after);
       }
-      if (ctrlC.isPressed()) {
+      if (ctrlC.isRequested()) {
         note("stopped; the report has only the seeds that ended");
-        noteSeeds("began and did not end", seeds.underWay());
+        noteSeeds("began and did not end", seeds.inFlight());
       }
       return report(after);
     }
@@ -157,11 +156,11 @@ final class CampaignRun {
     out.flush();
   }
 
-  private KeptPlans plans(CampaignSummary summary) {
-    return new KeptPlans(summary, folders);
+  private ShrunkPlans plans(CampaignSummary summary) {
+    return new ShrunkPlans(summary, folders);
   }
 
-  /** The JSON has the failures itself. */
+  /** Discards the failure text in JSON mode, because the JSON includes the failures. */
   private PrintWriter failuresOut() {
     return json ? new PrintWriter(Writer.nullWriter()) : line.getOut();
   }

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.apexkv.checker.history.FailMeaning;
 import io.apexkv.checker.history.HistoryReader;
-import io.apexkv.checker.history.HistoryReading;
 import io.apexkv.checker.history.Model;
+import io.apexkv.checker.history.ParsedHistory;
 import io.apexkv.checker.history.RecordedHistory;
 import io.apexkv.checker.history.UnreadableHistoryException;
 import io.apexkv.checker.linearizability.Budget;
@@ -249,7 +249,7 @@ public final class CheckCommand implements Callable<Integer> {
       if (!file.named() && !reader.looksLikeHistory()) {
         return new FileReport.Skipped(name);
       }
-      HistoryReading reading =
+      ParsedHistory reading =
           reader.read(model, isFailStrict ? FailMeaning.STRICT : FailMeaning.NOT_APPLIED);
       RecordedHistory recorded = reading.recorded();
       CheckResult result =

@@ -4,7 +4,7 @@ import static io.apexkv.sim.cli.Html.count;
 import static io.apexkv.sim.cli.Html.number;
 
 import io.apexkv.sim.campaign.MarkTally;
-import io.apexkv.sim.campaign.PairTally;
+import io.apexkv.sim.campaign.OverlapTally;
 import io.apexkv.sim.campaign.Totals;
 import java.util.List;
 import java.util.Map;
@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * What a campaign reached, as tables of its page: pairs of feature and fault, and marks. In both, a
- * cell counts the seeds that reached a thing, and is shaded by their share of those that could.
+ * The coverage tables of a campaign's HTML report: feature-fault pairs, and marks. A cell counts
+ * the seeds that covered an item, and is shaded by their fraction of the seeds that enabled it.
  */
 final class CoverageTables {
 
@@ -23,7 +23,7 @@ final class CoverageTables {
 
   /** A row for each kind of fault, and a column for each feature. */
   static void pairs(Html html, Totals totals) {
-    List<PairTally> all = totals.pairs().all();
+    List<OverlapTally> all = totals.pairs().all();
     if (all.isEmpty()) {
       return;
     }
@@ -37,17 +37,17 @@ final class CoverageTables {
     html.open("div", "class", "scrolls").open("table").open("thead").open("tr");
     html.element("th", "fault");
     all.stream()
-        .map(PairTally::feature)
+        .map(OverlapTally::feature)
         .distinct()
         .forEach(feature -> html.element("th", feature, "class", "feature"));
     html.element("th", "struck").element("th", "idle").close().close().open("tbody");
     Map<String, Long> idle = totals.pairs().idle();
     all.stream()
-        .collect(Collectors.groupingBy(PairTally::fault, TreeMap::new, Collectors.toList()))
+        .collect(Collectors.groupingBy(OverlapTally::fault, TreeMap::new, Collectors.toList()))
         .forEach(
             (fault, row) -> {
               html.open("tr").element("th", fault, "scope", "row");
-              for (PairTally pair : row) {
+              for (OverlapTally pair : row) {
                 cell(html, pair.feature() + " and " + fault, pair.runs(), pair.seeds());
               }
               html.element("td", number(totals.injected().getOrDefault(fault, 0L)));

@@ -17,7 +17,7 @@ final class KillJson {
 
   private KillJson() {}
 
-  static String write(KillRun run, List<HuntResult> verdicts) {
+  static String write(MutationRunInfo run, List<HuntResult> verdicts) {
     StringWriter text = new StringWriter();
     try (JsonGenerator json = JSON.createGenerator(ObjectWriteContext.empty(), text)) {
       json.writeStartObject();

@@ -55,12 +55,12 @@ final class KillPage {
       code { font-size: 0.85em; }
       """;
 
-  private final KillRun run;
+  private final MutationRunInfo run;
   private final List<HuntResult> verdicts;
   private final List<String> checkers;
   private final StringBuilder page = new StringBuilder();
 
-  private KillPage(KillRun run, List<HuntResult> verdicts) {
+  private KillPage(MutationRunInfo run, List<HuntResult> verdicts) {
     this.run = run;
     this.verdicts = verdicts;
     checkers =
@@ -71,7 +71,7 @@ final class KillPage {
             .toList();
   }
 
-  static String write(KillRun run, List<HuntResult> verdicts) {
+  static String write(MutationRunInfo run, List<HuntResult> verdicts) {
     return new KillPage(run, verdicts).write();
   }
 

@@ -1,6 +1,6 @@
 package io.apexkv.sim.cli;
 
-import io.apexkv.sim.campaign.CampaignMinimum;
+import io.apexkv.sim.campaign.CoverageThresholds;
 import io.apexkv.sim.campaign.MarkTally;
 import io.apexkv.sim.marks.KnobMark;
 import java.io.PrintWriter;
@@ -33,9 +33,9 @@ final class MarkTable {
           Long.toString(tally.runs()),
           Long.toString(tally.hits()));
     }
-    if (seeds < CampaignMinimum.SEEDS_FOR_MARKS) {
+    if (seeds < CoverageThresholds.SEEDS_FOR_MARKS) {
       out.println(
-          "Rare paths are required only from " + CampaignMinimum.SEEDS_FOR_MARKS + " seeds on.");
+          "Rare paths are required only from " + CoverageThresholds.SEEDS_FOR_MARKS + " seeds on.");
     }
     List<String> unreached =
         marks.stream()
@@ -44,7 +44,7 @@ final class MarkTable {
             .sorted()
             .toList();
     if (!unreached.isEmpty()) {
-      out.println(PairLines.wrapped("limits never reached: ", unreached));
+      out.println(OverlapReport.wrapped("limits never reached: ", unreached));
     }
   }
 

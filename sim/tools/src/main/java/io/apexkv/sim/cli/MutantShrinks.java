@@ -4,8 +4,8 @@ import io.apexkv.console.shell.ShellLine;
 import io.apexkv.sim.mutants.Hunt;
 import io.apexkv.sim.mutants.Mutant;
 import io.apexkv.sim.mutants.MutantCompiler;
+import io.apexkv.sim.mutants.MutantInjector;
 import io.apexkv.sim.mutants.MutantPlans;
-import io.apexkv.sim.mutants.Planter;
 import io.apexkv.sim.mutants.Ranges;
 import io.apexkv.sim.mutants.SeedResult;
 import io.apexkv.sim.mutants.Sources;
@@ -46,7 +46,8 @@ final class MutantShrinks {
     Optional<SeedResult> killer;
     try (HuntProgress progress = new HuntProgress(line.getErr(), 1)) {
       progress.begins();
-      Hunt hunt = new Hunt(new Planter(compiler), mutant, ScenarioFiles::golden, jobs, progress);
+      Hunt hunt =
+          new Hunt(new MutantInjector(compiler), mutant, ScenarioFiles::golden, jobs, progress);
       killer = hunt.hunt(new Ranges(1, lastSeed), 0).kills().getFirst().killer();
     }
     if (killer.isEmpty()) {

@@ -5,8 +5,8 @@ import io.apexkv.sim.mutants.Hunt;
 import io.apexkv.sim.mutants.HuntResult;
 import io.apexkv.sim.mutants.Mutant;
 import io.apexkv.sim.mutants.MutantCompiler;
+import io.apexkv.sim.mutants.MutantInjector;
 import io.apexkv.sim.mutants.Mutants;
-import io.apexkv.sim.mutants.Planter;
 import io.apexkv.sim.mutants.Ranges;
 import io.apexkv.sim.mutants.Sources;
 import java.io.IOException;
@@ -147,13 +147,13 @@ public final class MutantsCommand implements Callable<Integer> {
 
   /** Hunts all mutants with one planter. It is made late, because it needs a compiler. */
   private final class OnePlanter implements Hunter {
-    private @Nullable Planter planter;
+    private @Nullable MutantInjector planter;
 
     @Override
     public HuntResult hunt(Mutant mutant, Ranges ranges, int jobs, Hunt.Progress progress)
         throws InterruptedException {
       if (planter == null) {
-        planter = new Planter(new MutantCompiler(Sources.packaged()));
+        planter = new MutantInjector(new MutantCompiler(Sources.packaged()));
       }
       Hunt hunt = new Hunt(planter, mutant, ScenarioFiles::golden, jobs, progress);
       return hunt.hunt(ranges, harmlessSeeds);
@@ -183,7 +183,7 @@ public final class MutantsCommand implements Callable<Integer> {
     json.filter(file -> !printsJson())
         .ifPresent(file -> OutputFile.require(spec.commandLine(), "--json", file));
     if (manual.isPresent()) {
-      KillManual.require(spec.commandLine(), manual.get());
+      KillMatrixDoc.require(spec.commandLine(), manual.get());
     }
     List<Mutant> mutants = mutants();
     if (shrinks.isWanted()) {
@@ -191,11 +191,11 @@ public final class MutantsCommand implements Callable<Integer> {
     }
     Ranges all = new Ranges(count, seeds);
     List<HuntResult> verdicts = hunt(mutants, all);
-    KillRun run = KillRun.now(spec.root().version(), jobs, all);
+    MutationRunInfo run = MutationRunInfo.now(spec.root().version(), jobs, all);
     boolean saved = save(json.filter(file -> !printsJson()), KillJson.write(run, verdicts) + "\n");
     saved &= save(html, KillPage.write(run, verdicts));
     if (manual.isPresent()) {
-      saved &= save(manual, KillManual.updated(manual.get(), verdicts));
+      saved &= save(manual, KillMatrixDoc.updated(manual.get(), verdicts));
     }
     if (printsJson()) {
       spec.commandLine().getOut().println(KillJson.write(run, verdicts));

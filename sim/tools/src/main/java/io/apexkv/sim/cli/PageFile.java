@@ -27,7 +27,7 @@ final class PageFile {
   }
 
   /** The same for the page of a campaign. */
-  static boolean write(CommandLine line, Path file, KeptPlans campaign) {
+  static boolean write(CommandLine line, Path file, ShrunkPlans campaign) {
     return writeHtml(line, file, CampaignPage.of(campaign));
   }
 

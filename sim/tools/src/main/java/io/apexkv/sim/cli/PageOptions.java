@@ -89,7 +89,7 @@ final class PageOptions {
   }
 
   /** The same for a campaign. */
-  boolean write(CommandLine line, KeptPlans campaign) {
+  boolean write(CommandLine line, ShrunkPlans campaign) {
     return html.isEmpty() || PageFile.write(line, html.get(), campaign);
   }
 

@@ -17,7 +17,7 @@ import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
 
-/** The report of one run, for people and as JSON. */
+/** Formats the report of one simulation run, as text or JSON. */
 final class Reports {
 
   private static final JsonFactory JSON = new JsonFactory();
@@ -31,14 +31,14 @@ final class Reports {
   }
 
   /**
-   * One run.
+   * Prints the report of one run.
    *
-   * @param options those that its seed needs on a command line
+   * @param options the command-line options needed to replay its seed
    */
   static void print(PrintWriter out, RunResult result, List<String> options) {
     counts(out, "faults", result.injected());
     counts(out, "marks", result.marks());
-    PairLines.printIdle(out, result.idle());
+    OverlapReport.printIdle(out, result.idle());
     out.println(
         "operations: "
             + result.acknowledgedWrites()
@@ -67,7 +67,7 @@ final class Reports {
     }
   }
 
-  /** What went wrong, and the lines to paste. */
+  /** Describes a failure, with the commands that reproduce it. */
   static String failure(FailedSeed failure, List<String> options) {
     long seed = failure.seed();
     String what =
@@ -104,17 +104,17 @@ final class Reports {
     return variable + ShellLine.apex(words);
   }
 
-  /** The line that runs a seed again. */
+  /** The command that replays a seed. */
   static String replay(long seed, List<String> options) {
     return apex("sim", "--seed", Long.toString(seed)) + words(options);
   }
 
-  /** The line that runs a seed twice, and compares the runs. */
+  /** The command that runs a seed twice, and compares the runs. */
   static String replayTwice(long seed, List<String> options) {
     return apex("sim", "--seeds", seed + ".." + seed) + words(options);
   }
 
-  /** Words to append to a line to paste. */
+  /** Shell-quotes arguments for appending to a command. */
   static String words(List<String> words) {
     return words.stream().map(word -> " " + ShellLine.quoted(word)).collect(Collectors.joining());
   }

@@ -17,7 +17,7 @@ import static io.apexkv.sim.cli.ShrinkOptions.SHRINK;
 import io.apexkv.console.shell.Installation;
 import io.apexkv.console.shell.ShellLine;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.sim.campaign.Build;
+import io.apexkv.sim.campaign.BuildIdentity;
 import io.apexkv.sim.campaign.CampaignRefused;
 import io.apexkv.sim.campaign.CampaignSummary;
 import io.apexkv.sim.campaign.GuestWork;
@@ -130,12 +130,12 @@ public final class SimCommand implements Callable<Integer> {
 
   @Mixin private CheckOptions checks = new CheckOptions();
 
-  /** Made by the command line. */
+  /** Called by picocli. */
   public SimCommand() {
     this(KernelSubject.FACTORY, Path.of(""));
   }
 
-  /** With campaigns on other machines. */
+  /** Runs campaigns on remote workers. */
   public SimCommand(Workers.Remote remote) {
     this(KernelSubject.FACTORY, Path.of(""), Optional.of(remote));
   }
@@ -263,7 +263,7 @@ public final class SimCommand implements Callable<Integer> {
     return new PlanOptions(membership, features, keyspaces);
   }
 
-  /** A verdict that is unknown is none. */
+  /** An unknown verdict counts as a failure. */
   static int exitCode(RunResult result) {
     return result.passed() && !result.undecided() ? PASSED : FAILED;
   }
@@ -279,9 +279,9 @@ public final class SimCommand implements Callable<Integer> {
     LongFunction<SeedWork> work = work(line);
     List<Path> classPath = guest.classPath(line);
     try (URLClassLoader classes = guest.loader(line)) {
-      // Before a folder is made for it, the user's simulation must be there.
+      // Validate the user's simulation before creating a folder for it.
       guest.method().ifPresent(method -> GuestWork.simulations(method, classes));
-      Build build = Build.running(Installation.current().commit(), classPath);
+      BuildIdentity build = BuildIdentity.running(Installation.current().commit(), classPath);
       return run.run(
           CampaignSummary.empty(build, work.apply(0).options()),
           twice ->
@@ -299,7 +299,7 @@ public final class SimCommand implements Callable<Integer> {
 
   /** The work of a campaign, by the seed that must run twice. */
   private LongFunction<SeedWork> work(CommandLine line) {
-    boolean shrinks = campaign.isKept();
+    boolean shrinks = campaign.isPersistent();
     if (!shrinks) {
       WrongUse.needs(line, ShrinkOptions.SECONDS, DIR);
       WrongUse.needs(line, ShrinkOptions.RUNS, DIR);

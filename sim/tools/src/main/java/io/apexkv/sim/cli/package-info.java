@@ -12,7 +12,7 @@
  *       io.apexkv.sim.cli.PageOptions} makes a page of a run or runs it on a mutant. {@link
  *       io.apexkv.sim.cli.Shrinking} shrinks failing plans.
  *   <li>{@link io.apexkv.sim.cli.CampaignRun} runs or merges a campaign, {@link
- *       io.apexkv.sim.cli.CampaignWatch} follows it, and {@link io.apexkv.sim.cli.CampaignReport}
+ *       io.apexkv.sim.cli.CampaignMonitor} follows it, and {@link io.apexkv.sim.cli.CampaignReport}
  *       prints its result.
  *   <li>{@link io.apexkv.sim.cli.CampaignProgress}, {@link io.apexkv.sim.cli.HuntProgress} and
  *       {@link io.apexkv.sim.cli.ShrinkProgress} write the status line.

@@ -3,11 +3,11 @@ package io.apexkv.sim.mutants;
 import java.util.List;
 import java.util.Set;
 
-/** Bugs of keys that have a time to live: they go too early, too late, or not for everybody. */
+/** Mutants of TTL handling: keys expire too early, too late, or not for every request. */
 final class ExpiryMutants {
 
   private static final String TICKS = "io.apexkv.kernel.replica.ExpiryTicks";
-  private static final String REAL_TIME = "io.apexkv.kernel.raft.RealTime";
+  private static final String REAL_TIME = "io.apexkv.kernel.raft.LogTimeSync";
   private static final String DUE = "io.apexkv.kernel.state.DueKeys";
   private static final String DRAFT = "io.apexkv.kernel.state.Draft";
 
@@ -78,7 +78,8 @@ final class ExpiryMutants {
               "Log time stands still while all nodes are down, as it does below level 2.",
               "A time to live runs through every downtime (expiry.md).",
               List.of(
-                  new Edit("io.apexkv.kernel.node.ClockNotes", "&& !skipsDowntime", "&& false")),
+                  new Edit(
+                      "io.apexkv.kernel.node.ClockOffsetSaver", "&& !skipsDowntime", "&& false")),
               Set.of(FaultFamily.POWER_LOSS),
               Checker.TIME_TO_LIVE)
           .alsoIn("keys-expire-in-a-downtime");
@@ -119,7 +120,7 @@ final class ExpiryMutants {
               "Leases and locks get fresh time after an outage (leases.md).",
               List.of(
                   new Edit(
-                      "io.apexkv.kernel.state.FreshTime",
+                      "io.apexkv.kernel.state.TtlReset",
                       "renew(version, beforeMillis, nowMillis);",
                       "")),
               Set.of(FaultFamily.POWER_LOSS),

@@ -3,12 +3,12 @@ package io.apexkv.sim.mutants;
 import java.util.List;
 import java.util.Set;
 
-/** Bugs of replicas whose logs have holes. */
+/** Mutants of Raft's handling of log holes: entries lost to disk corruption. */
 final class HoleMutants {
 
   private static final String RAFT = "io.apexkv.kernel.raft.";
   private static final String OWN_END = "log.lastTerm(), log.lastIndex())";
-  private static final String WHOLE_TO = "Math.min(log.lastIndex(), log.holes().wholeTo())";
+  private static final String WHOLE_TO = "Math.min(log.lastIndex(), log.holes().intactTo())";
   private static final String INTACT_END = "log.termAt(" + WHOLE_TO + "), " + WHOLE_TO + ")";
 
   private static final Mutant FILLED_BY_INDEX =
@@ -18,9 +18,9 @@ final class HoleMutants {
               "Any entry with the index of a hole fills it, whatever its term.",
               "Only index and term together name an entry (healing.md).",
               List.of(
-                  new Edit(RAFT + "HoleAnswers", "log.termAt(index) == term", "true"),
+                  new Edit(RAFT + "LogHoleResponder", "log.termAt(index) == term", "true"),
                   new Edit(
-                      RAFT + "HoleFilling",
+                      RAFT + "LogHoleFiller",
                       "log.termAt(firstIndex + count) == EntryCodec.term(buffer, entries + bytes)",
                       "true")),
               Set.of(FaultFamily.DAMAGE),

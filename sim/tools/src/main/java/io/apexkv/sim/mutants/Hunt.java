@@ -46,7 +46,7 @@ public final class Hunt {
    *
    * @param jobs threads, at least 1
    */
-  public Hunt(Planter planter, Mutant mutant, Scripts scripts, int jobs, Progress progress) {
+  public Hunt(MutantInjector planter, Mutant mutant, Scripts scripts, int jobs, Progress progress) {
     this.mutant = mutant;
     this.scripts = scripts;
     this.jobs = jobs;

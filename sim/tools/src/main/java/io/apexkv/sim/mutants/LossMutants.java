@@ -109,11 +109,11 @@ final class LossMutants {
                   + " (peer-protocol.md).",
               List.of(
                   new Edit(
-                      "io.apexkv.kernel.Claim",
-                      "return mine.isEmpty() ? other.objectionTo(this) : mine;",
+                      "io.apexkv.kernel.HandshakeClaim",
+                      "return mine.isEmpty() ? other.rejectionReasonFor(this) : mine;",
                       "return \"\";"),
                   new Edit(
-                      "io.apexkv.kernel.cluster.PeerRefusals",
+                      "io.apexkv.kernel.cluster.PeerRejectionHandler",
                       "peer.isWitness = other.isWitnessOf(own);",
                       "peer.isWitness = true;")),
               Set.of(FaultFamily.STRANGER),

@@ -70,7 +70,7 @@ public final class OwnRunner implements SeedRunner {
     boolean hasFaults =
         faults.isEmpty()
             || plan.faults().stream().anyMatch(fault -> faults.contains(fault.kind().label()));
-    if (!hasFaults || !Features.judge(plan, check)) {
+    if (!hasFaults || !Features.appliesTo(plan, check)) {
       return new SeedResult(seed, "", "", 0);
     }
     Run run = new Run(plan, KernelSubject.FACTORY, checksOff);

@@ -40,7 +40,7 @@ final class PrototypeMutants {
           List.of(
               new Edit(
                   "io.apexkv.kernel.replica.GroupReads",
-                  "      failRead(slot, heirs);",
+                  "failRead(slot, rerouter);",
                   "      turns.serve(slot);")),
           WHAT_CHANGES_LEADERS,
           Checker.LINEARIZABLE);

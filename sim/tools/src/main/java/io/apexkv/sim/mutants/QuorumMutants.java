@@ -243,7 +243,10 @@ final class QuorumMutants {
           "A scan takes the keys of a partition from one copy.",
           "A scan needs a read quorum of every partition (scan.md).",
           List.of(
-              edit("PageKeys", "servers, 0, lists.keyspace.settings().read())", "servers, 0, 1)")),
+              edit(
+                  "ScanKeyCollector",
+                  "servers, 0, lists.keyspace.settings().read())",
+                  "servers, 0, 1)")),
           Set.of(),
           Checker.SCANNED_KEYS);
 
@@ -253,7 +256,8 @@ final class QuorumMutants {
           "stale-window",
           "The sorted keys that a server keeps for scans do not get new keys.",
           "A scan sees every write that was acknowledged before it began (scan.md).",
-          List.of(edit("SortedKeys", "walk.window.add(clientKey(buffer, key, keyLength));", "")),
+          List.of(
+              edit("SortedKeyCache", "walk.window.add(clientKey(buffer, key, keyLength));", "")),
           Set.of(),
           Checker.SCANNED_KEYS);
 

@@ -5,15 +5,15 @@ import static io.apexkv.sim.mutants.ElectionMutants.WHAT_CHANGES_LEADERS;
 import java.util.List;
 import java.util.Set;
 
-/** Bugs of reads under a leader's lease: another leader is elected while it holds. */
+/** Mutants of leader leases for reads: another leader is elected while a lease is valid. */
 final class ReadLeaseMutants {
 
   private static final String RAFT = "io.apexkv.kernel.raft.";
 
   /** Few plans ask for leases, so these bugs are planted in a kernel that always uses them. */
   private static final Edit[] ALWAYS = {
-    new Edit(RAFT + "ReadLease", "== ReadLeases.USED", "!= null"),
-    new Edit(RAFT + "Standing", "!= ReadLeases.NONE", "!= null")
+    new Edit(RAFT + "ReadLease", "== ReadLeaseMode.USED", "!= null"),
+    new Edit(RAFT + "Standing", "!= ReadLeaseMode.NONE", "!= null")
   };
 
   private static final Mutant LEASE_OUTLASTS_PROMISE =

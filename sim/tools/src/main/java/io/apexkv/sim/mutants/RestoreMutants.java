@@ -3,7 +3,7 @@ package io.apexkv.sim.mutants;
 import java.util.List;
 import java.util.Set;
 
-/** Bugs of the numbers that a restored cluster gives. */
+/** Mutants in which a cluster restored from a backup reuses version numbers. */
 final class RestoreMutants {
 
   private static final String SCENARIO = "restored-cluster-gives-new-numbers";

@@ -3,7 +3,7 @@ package io.apexkv.sim.mutants;
 import java.util.List;
 import java.util.Set;
 
-/** Bugs of keyspaces with history: in the kernel, the Java client, and the hub of watches. */
+/** Mutants of MVCC keyspaces: in the kernel, the Java client, and the watch hub. */
 final class RevisionMutants {
   private static final String KERNEL = "io.apexkv.kernel.";
   private static final String CLIENT = "io.apexkv.client.history.";
@@ -96,8 +96,8 @@ final class RevisionMutants {
           "The first page fixes the revision of all (history-format.md).",
           List.of(
               new Edit(
-                  CLIENT + "RangePages",
-                  "fix(page.revision(), RevisionClause.WHOLE);",
+                  CLIENT + "RangePaginator",
+                  "pinRevision(page.revision(), RevisionClause.WHOLE);",
                   "revision = page.revision();")),
           Set.of(),
           Checker.PAST_READS);
@@ -150,8 +150,8 @@ final class RevisionMutants {
           List.of(
               new Edit(
                   CLIENT + "HubWatch",
-                  "isQuiet && isLevelWithTail()",
-                  "isQuiet && next <= hub.complete() + 1")),
+                  "isIdle && isAtTail()",
+                  "isIdle && next <= hub.complete() + 1")),
           Set.of(),
           Checker.PROGRESS);
 
@@ -163,9 +163,7 @@ final class RevisionMutants {
           "Progress holds for all watches of a stream (etcd.md).",
           List.of(
               new Edit(
-                  CLIENT + "HubStream",
-                  "!watch.isLevelWithTail()",
-                  "watch.next() > hub.complete() + 1")),
+                  CLIENT + "HubStream", "!watch.isAtTail()", "watch.next() > hub.complete() + 1")),
           Set.of(),
           Checker.PROGRESS);
 
@@ -225,7 +223,7 @@ final class RevisionMutants {
           "sweep-takes-earlier-watch",
           "A read for all late watches also moves one on that needs an earlier revision.",
           "A watch gets each change once (etcd.md).",
-          List.of(new Edit(CLIENT + "LateSweep", "watch.next() >= first && ", "")),
+          List.of(new Edit(CLIENT + "SharedCatchUpScan", "watch.next() >= first && ", "")),
           Set.of(),
           Checker.DURABLE_WATCHES);
 

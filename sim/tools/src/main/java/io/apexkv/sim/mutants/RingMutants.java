@@ -113,7 +113,7 @@ final class RingMutants {
               "No group holds up the log (healing.md, Parked entries).",
               List.of(
                   new Edit(
-                      "io.apexkv.kernel.node.Parking",
+                      "io.apexkv.kernel.node.LogParking",
                       "    if (group >= 0) {",
                       "    if (group < -1) {")),
               Set.of(FaultFamily.PARTITION, FaultFamily.CRASH),

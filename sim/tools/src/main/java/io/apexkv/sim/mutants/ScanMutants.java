@@ -14,7 +14,7 @@ final class ScanMutants {
           "A page shows the state after the entry that it names (scan.md).",
           List.of(
               new Edit(
-                  "io.apexkv.kernel.replica.ReadAnswers",
+                  "io.apexkv.kernel.replica.ReadExecutor",
                   "state, applier.version()",
                   "state, applier.raft().view().lastIndex()")),
           Set.of(),

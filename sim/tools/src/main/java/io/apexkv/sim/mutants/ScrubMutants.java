@@ -3,7 +3,7 @@ package io.apexkv.sim.mutants;
 import java.util.List;
 import java.util.Set;
 
-/** Bugs in the repairs of a running node. */
+/** Mutants of scrubbing and online repair. */
 final class ScrubMutants {
 
   private static final Mutant OUTVOTED_REPLICA_STAYS =
@@ -12,7 +12,8 @@ final class ScrubMutants {
           "outvoted-replica-stays",
           "A replica keeps its state although a majority has another digest.",
           "A replica that differs from a majority fetches a snapshot (healing.md).",
-          List.of(new Edit("io.apexkv.kernel.repair.Digests", "outvoted.add(group);", "")),
+          List.of(
+              new Edit("io.apexkv.kernel.repair.ConsistencyChecker", "outvoted.add(group);", "")),
           Set.of(FaultFamily.DAMAGE),
           Checker.HEALED);
 

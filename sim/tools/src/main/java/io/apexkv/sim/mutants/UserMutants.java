@@ -3,12 +3,12 @@ package io.apexkv.sim.mutants;
 import java.util.List;
 import java.util.Set;
 
-/** Bugs of rights and shares. Most have a published relative in etcd, Redis or Consul. */
+/** Mutants of permissions and quotas. Most resemble a published bug in etcd, Redis or Consul. */
 final class UserMutants {
 
   private static final String KERNEL = "io.apexkv.kernel.";
-  private static final String GUARD = KERNEL + "commands.Guard";
-  private static final String RIGHTS = KERNEL + "users.Rights";
+  private static final String AUTHORIZER = KERNEL + "commands.Authorizer";
+  private static final String PERMISSIONS = KERNEL + "users.Permissions";
 
   static final List<Mutant> ALL =
       List.of(
@@ -19,7 +19,7 @@ final class UserMutants {
               "All clauses count, whichever branch runs (users.md, Permissions).",
               List.of(
                   new Edit(
-                      GUARD,
+                      AUTHORIZER,
                       "refusal == null && i < clauses.count();",
                       "refusal == null && i < clauses.count() - 1;")),
               Set.of(),
@@ -31,7 +31,7 @@ final class UserMutants {
               "A comparison needs the right to read (users.md, Permissions).",
               List.of(
                   new Edit(
-                      GUARD,
+                      AUTHORIZER,
                       "reachesLease |=",
                       "refusal = kind == ClauseKind.ABSENT ? null : refusal; reachesLease |=")),
               Set.of(),
@@ -43,7 +43,7 @@ final class UserMutants {
               "A user reads only keys of its grants (users.md, Permissions).",
               List.of(
                   new Edit(
-                      GUARD,
+                      AUTHORIZER,
                       "if (command == ClientCommand.PING) {",
                       "if (command == ClientCommand.PING || command == ClientCommand.GET_ITEM) {")),
               Set.of(),
@@ -55,9 +55,10 @@ final class UserMutants {
               "A watch must lie within one grant (users.md, Permissions).",
               List.of(
                   new Edit(
-                      GUARD,
-                      "rights.hasPrefix(Right.READ, Grant.DEFAULT_KEYSPACE, frame, key, end - key)",
-                      "rights.has(Right.READ)")),
+                      AUTHORIZER,
+                      "permissions.hasPrefix(Permission.READ, Grant.DEFAULT_KEYSPACE, frame, key,"
+                          + " end - key)",
+                      "permissions.has(Permission.READ)")),
               Set.of(),
               Checker.AUTHORIZED),
           new Mutant(
@@ -65,7 +66,7 @@ final class UserMutants {
               "scan-judged-by-first-key",
               "A scan that begins within a grant may go on beyond it.",
               "A scan must lie within one grant (users.md, Permissions).",
-              List.of(new Edit(RIGHTS, "&& beginsWithin && endsWithin", "&& beginsWithin")),
+              List.of(new Edit(PERMISSIONS, "&& beginsWithin && endsWithin", "&& beginsWithin")),
               Set.of(),
               Checker.NO_LEAK),
           new Mutant(
@@ -75,7 +76,7 @@ final class UserMutants {
               "A key must have the whole prefix of a grant (users.md, Permissions).",
               List.of(
                   new Edit(
-                      RIGHTS,
+                      PERMISSIONS,
                       "int bytes = lowers[i].capacity();",
                       "int bytes = Math.min(length, lowers[i].capacity());")),
               Set.of(),
@@ -111,7 +112,7 @@ final class UserMutants {
               "session-of-anybody",
               "A user gets the kept results of the session of another.",
               "A session belongs to its user (users.md, Permissions).",
-              List.of(new Edit(GUARD, "who.owns(frame.getLong(id))", "true")),
+              List.of(new Edit(AUTHORIZER, "who.owns(frame.getLong(id))", "true")),
               Set.of(),
               Checker.NO_LEAK),
           new Mutant(
@@ -121,8 +122,8 @@ final class UserMutants {
               "A connection that loses a right ends (users.md, When changes take effect).",
               List.of(
                   new Edit(
-                      KERNEL + "commands.Entitlements",
-                      "if (rights.covers(connection.rights)) {",
+                      KERNEL + "commands.ConnectionPermissions",
+                      "if (permissions.covers(connection.permissions)) {",
                       "if (true) {")),
               Set.of(),
               Checker.REVOKED),

@@ -34,7 +34,7 @@ class CampaignFolderTest {
   private Path stored(String name, CampaignSummary summary) throws IOException {
     try (CampaignFolder folder = CampaignFolder.open(top.resolve(name))) {
       for (FailedSeed failure : summary.totals().failures()) {
-        folder.keep(failure, summary.build(), "report");
+        folder.saveFailure(failure, summary.build(), "report");
       }
       folder.save(summary);
     }
@@ -111,7 +111,8 @@ class CampaignFolderTest {
 
   @Test
   void buildsAndOptionsAreNotMixed() throws IOException {
-    CampaignSummary otherBuild = CampaignSummary.empty(new Build("9", "abc", ""), List.of());
+    CampaignSummary otherBuild =
+        CampaignSummary.empty(new BuildIdentity("9", "abc", ""), List.of());
     CampaignSummary otherOptions = CampaignSummary.empty(BUILD, List.of("--features"));
     assertRefused(
         "a is of the build 0123 (commit abc), but b is of 9",

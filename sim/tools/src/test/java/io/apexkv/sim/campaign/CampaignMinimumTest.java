@@ -8,7 +8,7 @@ import io.apexkv.sim.marks.Mark;
 import io.apexkv.sim.marks.RarePath;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.Plan;
-import io.apexkv.sim.plan.Recipe;
+import io.apexkv.sim.plan.SwarmConfig;
 import io.apexkv.sim.run.Features;
 import io.apexkv.sim.run.RunResult;
 import java.util.List;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 class CampaignMinimumTest {
 
-  private static final Plan PLAN = Features.plan(Recipe.of(1));
+  private static final Plan PLAN = Features.plan(SwarmConfig.of(1));
 
   private long writes = 500;
   private long reads = 250;
@@ -66,7 +66,7 @@ class CampaignMinimumTest {
     RunResult result =
         new RunResult(
             PLAN, null, 1, 1, 1, writes, reads, 0, 0, leaders, 100, ok, undecided, faults, marks);
-    return CampaignMinimum.missing(times(seeds, result, counted));
+    return CoverageThresholds.missing(times(seeds, result, counted));
   }
 
   /** As if so many seeds had the same result. */
@@ -128,7 +128,7 @@ class CampaignMinimumTest {
     totals.seeds.add(1, seeds);
     totals.count("faults", Map.of("wipe", 0L));
     totals.count("faultSeeds", Map.of("wipe", plans));
-    return CampaignMinimum.missing(totals).stream().anyMatch(each -> each.contains("wipe"));
+    return CoverageThresholds.missing(totals).stream().anyMatch(each -> each.contains("wipe"));
   }
 
   @Test

@@ -21,7 +21,7 @@ class CampaignTest {
         public void ended(Totals some) {}
 
         @Override
-        public void stands(CampaignSummary summary) {}
+        public void progressed(CampaignSummary summary) {}
       };
 
   private static Totals run(Campaign campaign, LongFunction<Totals> work, BooleanSupplier isOver)
@@ -101,11 +101,11 @@ class CampaignTest {
 
   @Test
   void ofManyFailuresTheLowestAreKeptInAnyOrder() {
-    int count = Totals.MOST_FAILURES + 5;
+    int count = Totals.MAX_FAILURES + 5;
     Totals up = summary(LongStream.rangeClosed(1, count).map(i -> 7 * i)).totals();
     Totals down = summary(LongStream.range(0, count).map(i -> 7 * (count - i))).totals();
     assertEquals(count, down.failed().size());
-    assertEquals(7L * Totals.MOST_FAILURES, down.failures().getLast().seed());
+    assertEquals(7L * Totals.MAX_FAILURES, down.failures().getLast().seed());
     assertEquals(up.failures(), down.failures());
   }
 }

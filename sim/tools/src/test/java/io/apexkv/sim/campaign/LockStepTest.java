@@ -10,7 +10,7 @@ import io.apexkv.kernel.Host;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.Plan;
-import io.apexkv.sim.plan.Recipe;
+import io.apexkv.sim.plan.SwarmConfig;
 import io.apexkv.sim.run.Features;
 import io.apexkv.sim.run.KernelSubject;
 import io.apexkv.sim.world.Lateness;
@@ -33,7 +33,7 @@ class LockStepTest {
    * long as its seed says before it asks for votes.
    */
   private static final Plan PLAN =
-      Features.plan(Recipe.of(62))
+      Features.plan(SwarmConfig.of(62))
           .withWholeCore()
           .withPhases(4 * SECOND, SECOND / 2)
           .withFaults(

@@ -8,7 +8,7 @@ import java.util.stream.LongStream;
 /** Results of seeds that cost no run. Every seventh seed fails. */
 final class MadeUpSeeds {
 
-  static final Build BUILD = new Build("0123", "abc", "");
+  static final BuildIdentity BUILD = new BuildIdentity("0123", "abc", "");
 
   private MadeUpSeeds() {}
 

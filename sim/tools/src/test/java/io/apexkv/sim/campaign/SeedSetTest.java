@@ -26,7 +26,7 @@ class SeedSetTest {
       assertSame(models.get(0), SeedSet.parse(sets.get(0).toString()));
       assertSame(models.get(1), sets.get(1));
       models.get(0).retainAll(models.get(1));
-      assertSame(models.get(0), sets.get(0).common(sets.get(1)));
+      assertSame(models.get(0), sets.get(0).intersection(sets.get(1)));
     }
   }
 

@@ -56,11 +56,11 @@ class CampaignProgressTest {
     queue.take(2);
     CampaignProgress progress = progress(false, 3);
     nowNanos += 119 * SECOND;
-    progress.showSilence(queue);
+    progress.showStall(queue);
     assertEquals("", text.toString());
     nowNanos += SECOND;
-    progress.showSilence(queue);
-    progress.showSilence(queue);
+    progress.showStall(queue);
+    progress.showStall(queue);
     assertTrue(text.toString().matches(".* under way: \\[7..8].*\n"), text::toString);
   }
 

@@ -290,7 +290,8 @@ class MutantsCommandTest {
     Path page = directory.resolve("page.md");
     String table =
         "1 vote-before-durable (15), 10 ack-before-sync (2), 11 leader-counts-unsynced (3)";
-    Files.writeString(page, "Before\n" + KillManual.BEGIN + table + KillManual.END + "\nAfter\n");
+    Files.writeString(
+        page, "Before\n" + KillMatrixDoc.BEGIN + table + KillMatrixDoc.END + "\nAfter\n");
     MutantsCommand.Hunter hunter =
         (mutant, ranges, jobs, progress) ->
             verdict(

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.sim.campaign.Build;
-import io.apexkv.sim.campaign.CampaignMinimum;
+import io.apexkv.sim.campaign.BuildIdentity;
 import io.apexkv.sim.campaign.CampaignSummary;
+import io.apexkv.sim.campaign.CoverageThresholds;
 import io.apexkv.sim.campaign.FailedSeed;
 import io.apexkv.sim.campaign.KernelWork;
 import io.apexkv.sim.campaign.PlanOptions;
@@ -55,7 +55,8 @@ class ReportsTest {
   }
 
   private static String report(Totals totals) {
-    CampaignSummary summary = new CampaignSummary(new Build("0", "0", ""), List.of(), totals, 1);
+    CampaignSummary summary =
+        new CampaignSummary(new BuildIdentity("0", "0", ""), List.of(), totals, 1);
     return printed(out -> CampaignReport.print(out, summary));
   }
 
@@ -71,7 +72,7 @@ class ReportsTest {
   @Test
   void aSeedThatNobodyCanJudgeFailsItsCampaign() {
     Totals totals = Totals.of(result(5, null, true), List.of());
-    List<String> missing = CampaignMinimum.missing(totals);
+    List<String> missing = CoverageThresholds.missing(totals);
     assertTrue(missing.contains("linearizability is undecided for seeds [5]"), missing::toString);
     String text = report(totals);
     assertTrue(text.contains("TESTED TOO LITTLE: linearizability is undecided for"), text);

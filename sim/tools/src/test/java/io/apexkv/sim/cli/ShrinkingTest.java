@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apexkv.sim.plan.Recipe;
+import io.apexkv.sim.plan.SwarmConfig;
 import io.apexkv.sim.run.Features;
 import io.apexkv.sim.scenario.ScenarioReader;
 import io.apexkv.sim.shrink.Attempt;
@@ -48,7 +48,7 @@ class ShrinkingTest {
     return new Shrinking(line, bounds)
         .shrink(
             "seed 7",
-            Features.plan(Recipe.of(7)),
+            Features.plan(SwarmConfig.of(7)),
             new Trials.Goal(FAILING, Optional.empty(), "wanted", Set.of()),
             new Shrinking.Commands("./apex sim --seed 7", "./apex scenario", "./apex scenario"),
             file);

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.sim.marks.RarePath;
-import io.apexkv.sim.plan.Ingredient;
 import io.apexkv.sim.plan.Plan;
-import io.apexkv.sim.plan.Recipe;
+import io.apexkv.sim.plan.SwarmConfig;
+import io.apexkv.sim.plan.SwarmOption;
 import io.apexkv.sim.run.Features;
 import io.apexkv.sim.run.KernelSubject;
 import io.apexkv.sim.run.Run;
@@ -26,7 +26,7 @@ class FullMemoryServiceTest {
 
   /** It has one group and few chunks, and they run full. */
   private static final Plan PLAN =
-      Features.plan(Recipe.of(142, Ingredient.FULL_MEMORY, Ingredient.RUSH));
+      Features.plan(SwarmConfig.of(142, SwarmOption.FULL_MEMORY, SwarmOption.RUSH));
 
   private static void isFound(List<Edit> bug, String saying) {
     SeedRunner runner =

@@ -16,7 +16,8 @@ class HuntTest {
 
   private static final String RECEIVER = "io.apexkv.kernel.raft.AppendReceiver";
 
-  private static final Planter PLANTER = new Planter(new MutantCompiler(Sources.packaged()));
+  private static final MutantInjector PLANTER =
+      new MutantInjector(new MutantCompiler(Sources.packaged()));
 
   private final List<String> progress = new ArrayList<>();
 

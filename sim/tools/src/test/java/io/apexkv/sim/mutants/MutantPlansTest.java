@@ -3,7 +3,7 @@ package io.apexkv.sim.mutants;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apexkv.sim.plan.Recipe;
+import io.apexkv.sim.plan.SwarmConfig;
 import io.apexkv.sim.run.Features;
 import io.apexkv.sim.scenario.ScenarioReader;
 import io.apexkv.sim.scenario.ScenarioWriter;
@@ -30,7 +30,7 @@ class MutantPlansTest {
                 bounds,
                 () -> 0,
                 (pass, runs, lines) -> {},
-                Features.plan(Recipe.of(KILLING_SEED))));
+                Features.plan(SwarmConfig.of(KILLING_SEED))));
     assertTrue(shrunk.linesAfter() < 10, shrunk.after()::print);
 
     String text = ScenarioWriter.write("A kill.", shrunk.after());

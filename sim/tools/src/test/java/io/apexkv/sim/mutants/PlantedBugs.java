@@ -135,18 +135,18 @@ final class PlantedBugs {
 
   // Memory that is full.
 
-  private static final String GATE = KERNEL + "replica.Gate";
-  private static final String ROOM = "return hasRoomFor(growth) ?";
+  private static final String GATE = KERNEL + "replica.ProposalGate";
+  private static final String ROOM = "return hasMemoryFor(growth) ?";
 
   /** Who refused one write has no room for values any more, whatever is deleted. */
   static final List<Edit> NEVER_TAKES_A_WRITE_AGAIN =
       onceFull(
-          "!(full && growth.kind() == Growth.Kind.VALUE) && (hasRoomFor(growth) || !(full ="
+          "!(full && growth.kind() == Growth.Kind.VALUE) && (hasMemoryFor(growth) || !(full ="
               + " true))");
 
   /** So nothing ever makes room. */
   static final List<Edit> DELETES_NOTHING_ONCE_FULL =
-      onceFull("!full && !(full = !hasRoomFor(growth))");
+      onceFull("!full && !(full = !hasMemoryFor(growth))");
 
   /** For two seconds after each refusal; when clients rest it serves again. */
   static final List<Edit> SERVES_NOBODY_WHILE_FULL =
@@ -160,8 +160,11 @@ final class PlantedBugs {
               boolean wasFull() { return clock.nowNanos() < fullUntilNanos; }
               boolean rests() { fullUntilNanos = clock.nowNanos() + 2_000_000_000L; return false; }
               """),
-          new Edit(GATE, ROOM, "return !wasFull() && (hasRoomFor(growth) || rests()) ?"),
-          new Edit(KERNEL + "replica.ExpiryTicks", "private final Gate gate;", "final Gate gate;"),
+          new Edit(GATE, ROOM, "return !wasFull() && (hasMemoryFor(growth) || rests()) ?"),
+          new Edit(
+              KERNEL + "replica.ExpiryTicks",
+              "private final ProposalGate gate;",
+              "final ProposalGate gate;"),
           new Edit(
               KERNEL + "replica.GroupReads",
               "    int slot = keep(",
@@ -205,8 +208,10 @@ final class PlantedBugs {
   static final List<Edit> LOG_HAS_NO_BUDGET =
       List.of(
           new Edit(
-              KERNEL + "replica.Budgets", "full = usedBytes >= budgetBytes &&", "full = false &&"),
-          new Edit(KERNEL + "replica.LogPace", "nowNanos < nextWriteNanos &&", "false &&"),
+              KERNEL + "replica.WriteBudgets",
+              "full = usedBytes >= budgetBytes &&",
+              "full = false &&"),
+          new Edit(KERNEL + "replica.LogThrottle", "nowNanos < nextWriteNanos &&", "false &&"),
           new Edit(KERNEL + "node.DiskWatch", "wal.usedBytes() >= plan.fullLogBytes()", "false"));
 
   /** A hand-over waits for the answers too, so both waits must go. */
@@ -244,7 +249,7 @@ final class PlantedBugs {
       edit("store.wal.LogTruncation", "skipping(skippedBlocks)", "skipping(0)");
 
   static final List<Edit> STAYS_IN_A_SPOILED_FILE =
-      edit("repair.LogMending", "wal.leaveSpoiledFile();", "");
+      edit("repair.LogRepair", "wal.leaveSpoiledFile();", "");
 
   static final List<Edit> ASKS_NO_GOSSIP =
       edit("cluster.ServerLiveness", " && !gossip.mayBeAlive(server)", "");
@@ -311,7 +316,10 @@ final class PlantedBugs {
 
   /** What the kernel did until seed 8720 was looked at. */
   static final List<Edit> TAKES_ANY_REFUSAL_FOR_ITS_OWN =
-      edit("cluster.PeerRefusals", "PeerFrame.term(buffer, offset) != life.bootId()", "false");
+      edit(
+          "cluster.PeerRejectionHandler",
+          "PeerFrame.term(buffer, offset) != life.bootId()",
+          "false");
 
   /** A group that remembers that it was full, and takes writes under a condition that knows it. */
   private static List<Edit> onceFull(String takes) {

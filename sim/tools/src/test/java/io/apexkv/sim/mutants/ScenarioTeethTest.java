@@ -147,7 +147,8 @@ class ScenarioTeethTest {
         checked("everything-at-once", ofMutant(101), "durability"));
   }
 
-  private static final Planter PLANTER = new Planter(new MutantCompiler(Sources.packaged()));
+  private static final MutantInjector PLANTER =
+      new MutantInjector(new MutantCompiler(Sources.packaged()));
 
   private static SeedRunner mutant(List<Edit> bug) {
     return PLANTER.prepare(bug, false).get().runner();

@@ -12,7 +12,7 @@ import io.apexkv.checker.history.RecordedHistory;
 import io.apexkv.checker.linearizability.Budget;
 import io.apexkv.checker.linearizability.LinearizabilityChecker;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.sim.campaign.Build;
+import io.apexkv.sim.campaign.BuildIdentity;
 import io.apexkv.sim.campaign.CampaignSummary;
 import io.apexkv.sim.campaign.Totals;
 import io.apexkv.sim.cli.CampaignPage;
@@ -230,7 +230,7 @@ class PageInBrowserTest {
 
   private static void openCampaign(Totals totals) throws Exception {
     Path page = in("campaign-" + totals.runs() + ".html");
-    Build build = new Build("f00d", "c0de", "");
+    BuildIdentity build = new BuildIdentity("f00d", "c0de", "");
     Files.writeString(
         page, CampaignPage.of(new CampaignSummary(build, List.of("--keyspaces"), totals, 1)));
     browser().open(page);

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.sim.page.RunRecorder.State;
-import io.apexkv.sim.plan.Recipe;
+import io.apexkv.sim.plan.SwarmConfig;
 import io.apexkv.sim.run.Features;
 import io.apexkv.sim.run.KernelSubject;
 import io.apexkv.sim.run.Run;
@@ -27,7 +27,7 @@ class RecordedRunTest {
 
   @BeforeAll
   static void record() {
-    run = RecordedRun.of(Features.plan(Recipe.of(SEED)), KernelSubject.FACTORY, Set.of());
+    run = RecordedRun.of(Features.plan(SwarmConfig.of(SEED)), KernelSubject.FACTORY, Set.of());
     data =
         JsonReader.object(
             JsonReader.read(run.page(new Origin("Seed 62", "./apex sim --seed 62", ""))));

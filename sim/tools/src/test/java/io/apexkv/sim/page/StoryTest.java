@@ -9,7 +9,7 @@ import io.apexkv.checker.linearizability.Anomaly;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.Plan;
-import io.apexkv.sim.plan.Recipe;
+import io.apexkv.sim.plan.SwarmConfig;
 import io.apexkv.sim.run.Features;
 import io.apexkv.sim.run.RunResult;
 import java.util.ArrayList;
@@ -98,7 +98,7 @@ class StoryTest {
 
   @Test
   void whatTheEndOfTheSafetyPhaseHealedIsNotStillOn() {
-    Plan plan = Features.plan(Recipe.of(5));
+    Plan plan = Features.plan(SwarmConfig.of(5));
     long safety = plan.safetyNanos();
     Fault fault =
         new Fault(FaultKind.PARTITION, safety - MILLI, safety + 9_000 * MILLI, 1, 0, 0, 0);
@@ -115,7 +115,7 @@ class StoryTest {
   private static RunResult failed() {
     RunResult.Failure failure = new RunResult.Failure("linearizable", "no order", 9, 20 * MILLI);
     return new RunResult(
-        Features.plan(Recipe.of(5)),
+        Features.plan(SwarmConfig.of(5)),
         failure,
         0,
         9,

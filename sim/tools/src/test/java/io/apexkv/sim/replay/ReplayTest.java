@@ -19,7 +19,7 @@ import io.apexkv.kernel.store.DigestingEngines;
 import io.apexkv.kernel.store.EngineFactory;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.Plan;
-import io.apexkv.sim.plan.Recipe;
+import io.apexkv.sim.plan.SwarmConfig;
 import io.apexkv.sim.run.Features;
 import io.apexkv.sim.run.KernelSubject;
 import io.apexkv.sim.run.Run;
@@ -117,7 +117,7 @@ final class ReplayTest {
   }
 
   private static List<Tape> record(long seed, long budgetBytes) {
-    Plan plan = Features.plan(Recipe.of(seed)).without(List.of(FaultKind.LATE_ENGINE));
+    Plan plan = Features.plan(SwarmConfig.of(seed)).without(List.of(FaultKind.LATE_ENGINE));
     List<Tape> tapes = new ArrayList<>();
     assertNull(new Run(plan, new Recorded(tapes, budgetBytes), Set.of()).run().failure());
     return tapes;
@@ -127,7 +127,7 @@ final class ReplayTest {
   private static List<Tape> recordWithRestarts() {
     for (long seed = 1; seed <= 10; seed++) {
       List<Tape> tapes = record(seed, NO_BUDGET);
-      if (tapes.size() > Features.plan(Recipe.of(seed)).cluster().nodes()) {
+      if (tapes.size() > Features.plan(SwarmConfig.of(seed)).cluster().nodes()) {
         return tapes;
       }
     }

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.sim.cli.SimCommand;
-import io.apexkv.sim.plan.ExtraWork;
+import io.apexkv.sim.plan.ExtraWorkload;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.Plan;
@@ -32,7 +32,7 @@ class RunDeterminismTest {
   private static final long SEED =
       LongStream.iterate(1, seed -> seed + 1)
           .mapToObj(Features::plan)
-          .filter(plan -> ExtraWork.USUAL.stream().allMatch(plan.workload()::has))
+          .filter(plan -> ExtraWorkload.USUAL.stream().allMatch(plan.workload()::has))
           .filter(plan -> plan.enabled().size() >= 12 && plan.cluster().nodes() == 3)
           .filter(plan -> plan.cluster().groups() <= 2 && !plan.cluster().hasFewChunks())
           .filter(plan -> plan.keyspaces().isEmpty() && !plan.changesCluster())

@@ -5,7 +5,7 @@ import static io.apexkv.sim.disk.SimFile.SECTOR_BYTES;
 
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.Prng;
-import io.apexkv.sim.plan.Harm;
+import io.apexkv.sim.plan.CorruptionKind;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -16,7 +16,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** Damages the files of one disk, and tells which damage is still there. */
+/** Injects corruption into the files of one simulated disk, and tracks which corruption remains. */
 public final class DiskDamage {
 
   private static final byte[] ZEROS = new byte[SECTOR_BYTES];
@@ -28,13 +28,13 @@ public final class DiskDamage {
     this.files = files;
   }
 
-  /** Does harm to a spot of a file that was written, and tells which part of it was hit. */
-  public Spot strike(Harm harm, Spot spot, Prng prng) {
-    FileId id = spot.file();
+  /** Corrupts a range of a written file, and returns the affected part. */
+  public SectorRange inject(CorruptionKind corruption, SectorRange range, Prng prng) {
+    FileId id = range.file();
     SimFile file = Objects.requireNonNull(files.get(id), "damage aims at a file");
     everHit.add(id);
-    long at = spot.offset() + SECTOR_BYTES * prng.below(spot.bytes() / SECTOR_BYTES);
-    switch (harm) {
+    long at = range.offset() + SECTOR_BYTES * prng.below(range.bytes() / SECTOR_BYTES);
+    switch (corruption) {
       case FLIPPED -> {
         byte[] sector = sector(file, at);
         sector[(int) prng.below(SECTOR_BYTES)] ^= (byte) (1 << prng.below(Byte.SIZE));
@@ -42,24 +42,24 @@ public final class DiskDamage {
       }
       case ZEROED -> zero(file, at);
       case ERASED -> {
-        for (long each = spot.offset(); each < spot.end(); each += SECTOR_BYTES) {
+        for (long each = range.offset(); each < range.end(); each += SECTOR_BYTES) {
           zero(file, each);
         }
-        return spot;
+        return range;
       }
       case UNREADABLE -> file.damage.makeUnreadable(at);
-      case MISDIRECTED -> file.damage.replace(at, stray(id, at, prng));
+      case MISDIRECTED -> file.damage.replace(at, misdirectedSector(id, at, prng));
       case TRUNCATED -> {
         long size = at - at % PAGE_BYTES;
         file.damage.truncate(size);
-        return new Spot(id, size, file.sizeBytes() - size);
+        return new SectorRange(id, size, file.sizeBytes() - size);
       }
       case MISSING -> {
         file.damage.remove();
-        return new Spot(id, 0, file.sizeBytes());
+        return new SectorRange(id, 0, file.sizeBytes());
       }
     }
-    return new Spot(id, at, SECTOR_BYTES);
+    return new SectorRange(id, at, SECTOR_BYTES);
   }
 
   private static void zero(SimFile file, long offset) {
@@ -69,21 +69,21 @@ public final class DiskDamage {
   }
 
   /** A sector that was written elsewhere. Half of the time it is from the same file. */
-  private byte[] stray(FileId target, long offset, Prng prng) {
-    byte[] right = sector(Objects.requireNonNull(files.get(target)), offset);
-    List<Spot> written = new ArrayList<>();
+  private byte[] misdirectedSector(FileId target, long offset, Prng prng) {
+    byte[] original = sector(Objects.requireNonNull(files.get(target)), offset);
+    List<SectorRange> written = new ArrayList<>();
     for (Map.Entry<FileId, SimFile> file : files.entrySet()) {
       long at = offset % PAGE_BYTES;
       for (; at < file.getValue().sizeBytes(); at += PAGE_BYTES) {
         byte[] sector = sector(file.getValue(), at);
-        if (!Arrays.equals(sector, right) && !Arrays.equals(sector, ZEROS)) {
-          written.add(new Spot(file.getKey(), at, SECTOR_BYTES));
+        if (!Arrays.equals(sector, original) && !Arrays.equals(sector, ZEROS)) {
+          written.add(new SectorRange(file.getKey(), at, SECTOR_BYTES));
         }
       }
     }
-    List<Spot> near = written.stream().filter(spot -> spot.file().equals(target)).toList();
-    List<Spot> among = near.isEmpty() || prng.chance(1, 2) ? written : near;
-    Spot source = among.get((int) prng.below(among.size())); // a superblock has two copies
+    List<SectorRange> near = written.stream().filter(range -> range.file().equals(target)).toList();
+    List<SectorRange> among = near.isEmpty() || prng.chance(1, 2) ? written : near;
+    SectorRange source = among.get((int) prng.below(among.size())); // a superblock has two copies
     return sector(Objects.requireNonNull(files.get(source.file())), source.offset());
   }
 
@@ -93,23 +93,23 @@ public final class DiskDamage {
     return sector.array();
   }
 
-  /** Whether any of a spot would be read wrongly, or not at all. */
-  public boolean touches(Spot spot) {
-    SimFile file = files.get(spot.file());
-    return file != null && file.damage.touches(spot.offset(), spot.bytes());
+  /** Whether any part of a range is corrupt or unreadable. */
+  public boolean touches(SectorRange range) {
+    SimFile file = files.get(range.file());
+    return file != null && file.damage.touches(range.offset(), range.bytes());
   }
 
   /** Whether a file has damage, or was deleted after damage and has no new content yet. */
-  public boolean hasTaken(FileId id) {
+  public boolean isCorruptOrLost(FileId id) {
     SimFile file = files.get(id);
     return (file == null || !file.wasWritten)
         ? everHit.contains(id)
         : file.damage.touches(0, file.sizeBytes());
   }
 
-  /** What it leaves for certain of the image of its disk. */
-  public DurableImage spare(DurableImage written) {
-    return new SparedImage(written, this);
+  /** The part of the disk's image that is certain to have survived the corruption. */
+  public DurableImage survivingImage(DurableImage written) {
+    return new SurvivingImage(written, this);
   }
 
   /** The files that have any damage, ascending. */

@@ -10,11 +10,11 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * Reads sectors of a batch, a superblock or a snapshot, verifies their stamps and joins their
- * payloads.
+ * Reads the sectors of a log batch, superblock or snapshot from a simulated disk, verifies their
+ * checksummed trailers, and joins their payloads.
  *
- * <p>A log is read from its beginning again and again. A batch is verified only once, as long as
- * the image has the very same pages at its place.
+ * <p>A log is often reread from its start. A batch is verified only once, as long as the image has
+ * the identical pages at its offset.
  */
 public final class DiskSectors {
 
@@ -22,7 +22,7 @@ public final class DiskSectors {
   private static final int PAYLOAD_BYTES = 496;
   private static final int CONTEXT_BYTES = 40;
   private static final int CONTENT_BYTES_AT = 8;
-  private static final int MOST_BYTES = 1 << 26;
+  private static final int MAX_BYTES = 1 << 26;
 
   /** An intact batch. */
   public static final class Batch {
@@ -58,7 +58,7 @@ public final class DiskSectors {
   private final CRC32C crc = new CRC32C();
   private final ByteBuffer context = ByteBuffer.allocate(CONTEXT_BYTES);
 
-  /** By file and offset: the batch that was there last. All are in files of one kind. */
+  /** A cache of verified batches, by file and offset. All are in files of one kind. */
   private final LongMap<Batch> verified = new LongMap<>();
 
   private ByteBuffer payload = ByteBuffer.allocate(0);
@@ -70,12 +70,12 @@ public final class DiskSectors {
 
   private DiskSectors() {}
 
-  /** Sectors of a superblock, which don't tell whose it is. */
+  /** A reader for superblock sectors, whose checksums include no cluster id or node id. */
   public static DiskSectors ofSuperblock() {
     return new DiskSectors();
   }
 
-  /** The batch at a place, or null if no intact one begins there. */
+  /** The batch at an offset, or null if no intact batch starts there. */
   public @Nullable Batch readBatch(DurableImage image, FileId file, long offset) {
     long bytesLeft = image.sizeBytes(file) - offset;
     long place = file.id() << 32 | offset;
@@ -95,7 +95,7 @@ public final class DiskSectors {
     ByteBuffer first = ByteBuffer.wrap(image.page(file, offset));
     long sectors = sectorsOf(first.getInt(CONTENT_BYTES_AT) & 0xFFFF_FFFFL);
     long bytes = Math.ceilDiv(sectors * SECTOR_BYTES, PAGE_BYTES) * PAGE_BYTES;
-    if (bytes == 0 || bytes > Math.min(bytesLeft, MOST_BYTES)) {
+    if (bytes == 0 || bytes > Math.min(bytesLeft, MAX_BYTES)) {
       return null;
     }
     byte[][] pages = pages(image, file, offset, bytes);
@@ -104,7 +104,7 @@ public final class DiskSectors {
         : null;
   }
 
-  /** Reads the first sector of a snapshot; false if it was not written as such. */
+  /** Reads the first sector of a snapshot; false if it fails verification. */
   public boolean readSnapshotHeader(DurableImage image, FileId file) {
     byte[][] pages = pages(image, file, 0, SECTOR_BYTES);
     snapshotSequence = ByteBuffer.wrap(pages[0]).getLong(PAYLOAD_BYTES);
@@ -117,7 +117,7 @@ public final class DiskSectors {
     return snapshotSequence;
   }
 
-  /** Reads so much payload of a snapshot; false if a sector is not of this snapshot. */
+  /** Reads a snapshot's payload; false if a sector does not belong to this snapshot. */
   public boolean readSnapshot(DurableImage image, FileId file, long sequence, long payloadBytes) {
     long sectors = sectorsOf(payloadBytes);
     if (PAGE_BYTES + sectors * SECTOR_BYTES > image.sizeBytes(file)) {
@@ -128,7 +128,7 @@ public final class DiskSectors {
     return verifies(file, PAGE_BYTES, pages, sectors, sequence, PAGE_BYTES / SECTOR_BYTES);
   }
 
-  /** The joined payloads of what was read last of a snapshot. */
+  /** The payload of the snapshot header or body that was read last. */
   public ByteBuffer payload() {
     return payload;
   }
@@ -158,7 +158,7 @@ public final class DiskSectors {
   /** Whether the first sectors of some pages were written at this place, one after the other. */
   private boolean verifies(
       FileId file, long offset, byte[][] pages, long sectors, long sequence, int firstNumber) {
-    long id = file.kind() == FileId.Kind.SUPERBLOCK ? 0 : file.id(); // both have the same bytes
+    long id = file.kind() == FileId.Kind.SUPERBLOCK ? 0 : file.id(); // both files are identical
     context.putLong(24, (long) file.kind().code() << 56 | id);
     for (int sector = 0; sector < sectors; sector++) {
       int position = sector * SECTOR_BYTES;

@@ -323,7 +323,7 @@ public final class SimDisk implements DurableImage {
   private @Nullable SimFile opened(FileId id) {
     SimFile file = files.get(id);
     if (file != null && file.formerBytes >= 0) {
-      file.damage.comeBack();
+      file.damage.recreate();
     }
     return named(id);
   }
@@ -484,7 +484,8 @@ public final class SimDisk implements DurableImage {
       return DiskStatus.IO_ERROR;
     }
     file.read(operation.argument, buffer, operation.bufferOffset, operation.length);
-    if (!file.damage.spoil(operation.argument, buffer, operation.bufferOffset, operation.length)) {
+    if (!file.damage.corruptRead(
+        operation.argument, buffer, operation.bufferOffset, operation.length)) {
       return DiskStatus.IO_ERROR;
     }
     boolean isMisread = errors.misreads(operation.file);

@@ -42,11 +42,11 @@ final class SimFile {
    */
   long formerBytes = -1;
 
-  final FileDamage damage;
+  final CorruptionOverlay damage;
 
   SimFile(long sizeBytes) {
     int pages = Math.toIntExact(sizeBytes / PAGE_BYTES);
-    damage = new FileDamage(sizeBytes);
+    damage = new CorruptionOverlay(sizeBytes);
     live = new byte[pages][];
     durable = new byte[pages][];
     Arrays.fill(live, ZEROS);

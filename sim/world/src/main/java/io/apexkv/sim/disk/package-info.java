@@ -9,8 +9,8 @@
  *       file that was being created or deleted is there or not, with any content.
  *   <li>Checks can read the <em>durable image</em> of a node at any time ({@link
  *       io.apexkv.sim.disk.DurableImage}), without asking the kernel.
- *   <li>A fault can <em>damage</em> a {@linkplain io.apexkv.sim.disk.Sites site} of the disk. Only
- *       the node sees that. The durable image stays what was written ({@link
+ *   <li>A fault can <em>damage</em> a {@linkplain io.apexkv.sim.disk.SiteLocator site} of the disk.
+ *       Only the node sees that. The durable image stays what was written ({@link
  *       io.apexkv.sim.disk.DiskDamage}).
  * </ul>
  */

@@ -1,34 +1,34 @@
 package io.apexkv.sim.feature;
 
 /**
- * One feature of the product in one run. Its constructor {@linkplain Scene#add adds its clients} to
- * the scene, and its observers to the world.
+ * The workload and checks for one product feature in a simulation run. Its constructor {@linkplain
+ * RunContext#add adds its clients} to the run, and its observers to the world.
  *
- * <p>A run calls the methods in the order in which they stand here, each for all of its features
- * before the next. All may let time pass, and may throw a violation.
+ * <p>A run calls the methods in declaration order, each on all features before the next. Any method
+ * may advance simulated time, and may throw a violation.
  */
 public interface Feature {
 
-  /** Its name in reports: that of its package. */
+  /** The feature's name in reports, which is its package name. */
   default String name() {
     String inPackage = getClass().getPackageName();
     return inPackage.substring(inPackage.lastIndexOf('.') + 1);
   }
 
-  /** Before the clients start. */
+  /** Called before the clients start. */
   default void prepare() {}
 
-  /** The faults have ended. When this returns, the core owes service to the clients. */
+  /** Called after the faults. When it returns, the core (the healed nodes) must serve clients. */
   default void recover() {}
 
-  /** The clients have stopped. When this returns, they read their keys for the last time. */
+  /** Called after the clients stop. When it returns, they read their keys for the last time. */
   default void steady() {}
 
-  /** Waits, within a bound, for what the healed cluster must reach in the end. */
+  /** Waits, with a timeout, for the state that the healed cluster must eventually reach. */
   default void settle() {}
 
-  /** Judges what clients were told. */
-  default void judge() {}
+  /** Checks the responses that clients received. */
+  default void verify() {}
 
   /** How many reads, or else writes, were acknowledged; for the report. */
   default long acknowledged(boolean areReads) {

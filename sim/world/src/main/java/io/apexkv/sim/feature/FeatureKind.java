@@ -2,9 +2,9 @@ package io.apexkv.sim.feature;
 
 import io.apexkv.sim.marks.Mark;
 import io.apexkv.sim.marks.Needs;
-import io.apexkv.sim.plan.Ingredient;
 import io.apexkv.sim.plan.Plan;
-import io.apexkv.sim.plan.Recipe;
+import io.apexkv.sim.plan.SwarmConfig;
+import io.apexkv.sim.plan.SwarmOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -14,8 +14,8 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
- * What is known of a {@link Feature} without a run: its checks, its marks, and its part in plans.
- * The class of the feature declares all that in its static initializers, and nothing changes later.
+ * The static description of a {@link Feature}: its checks, its coverage marks, and its additions to
+ * plans. The feature's class declares them in static initializers, and they never change later.
  */
 public final class FeatureKind {
 
@@ -28,30 +28,31 @@ public final class FeatureKind {
   }
 
   private final Predicate<Plan> isIn;
-  private final Function<Scene, Feature> maker;
+  private final Function<RunContext, Feature> factory;
   private final List<String> checks;
   private final List<Mark> marks = new ArrayList<>();
-  private BiFunction<Plan, Recipe, Plan> draw = (plan, recipe) -> plan;
+  private BiFunction<Plan, SwarmConfig, Plan> draw = (plan, swarm) -> plan;
 
   /**
    * @param isIn whether a plan has the feature
    * @param checks the names by which its checks are turned off
    */
-  public FeatureKind(Predicate<Plan> isIn, Function<Scene, Feature> maker, String... checks) {
+  public FeatureKind(
+      Predicate<Plan> isIn, Function<RunContext, Feature> factory, String... checks) {
     this.isIn = isIn;
-    this.maker = maker;
+    this.factory = factory;
     this.checks = List.of(checks);
   }
 
-  /** Declares what it adds to the plan of a seed. */
+  /** Declares what the feature adds to every seed's plan. */
   public FeatureKind drawing(UnaryOperator<Plan> addition) {
-    draw = (plan, recipe) -> addition.apply(plan);
+    draw = (plan, swarm) -> addition.apply(plan);
     return this;
   }
 
-  /** The same for the seeds that have an ingredient. */
-  public FeatureKind drawing(Ingredient ingredient, UnaryOperator<Plan> addition) {
-    draw = (plan, recipe) -> recipe.has(ingredient) ? addition.apply(plan) : plan;
+  /** Declares what the feature adds to the plans of seeds with this option. */
+  public FeatureKind drawing(SwarmOption option, UnaryOperator<Plan> addition) {
+    draw = (plan, swarm) -> swarm.has(option) ? addition.apply(plan) : plan;
     return this;
   }
 
@@ -60,12 +61,12 @@ public final class FeatureKind {
     return mark(label, story, Needs.NOTHING);
   }
 
-  /** Declares a mark for which a plan needs more. */
+  /** Declares a mark that only plans that satisfy {@code needs} may hit. */
   public Mark mark(String label, String story, Predicate<Plan> needs) {
     return mark(label, story, needs, Mark.USUAL_SEEDS);
   }
 
-  /** The same for a path so rare that a campaign needs more seeds. */
+  /** Declares a mark so rare that a campaign needs {@code withinSeeds} seeds to require it. */
   public Mark mark(String label, String story, Predicate<Plan> needs, int withinSeeds) {
     marks.add(new OwnMark(label, story, isIn.and(needs), withinSeeds));
     return marks.getLast();
@@ -83,18 +84,18 @@ public final class FeatureKind {
     return isIn.test(plan);
   }
 
-  /** The plan of a seed with what that seed has of the feature. */
-  public Plan draw(Plan plan, Recipe recipe) {
-    return draw.apply(plan, recipe);
+  /** Applies the feature's additions to a seed's plan. */
+  public Plan draw(Plan plan, SwarmConfig swarm) {
+    return draw.apply(plan, swarm);
   }
 
   /** The feature for a run; empty if its plan does not have it. */
-  public Optional<Feature> make(Scene scene) {
-    if (!isIn(scene.plan())) {
+  public Optional<Feature> create(RunContext context) {
+    if (!isIn(context.plan())) {
       return Optional.empty();
     }
-    Feature feature = maker.apply(scene);
-    scene.meetings().name(feature.name());
+    Feature feature = factory.apply(context);
+    context.overlaps().name(feature.name());
     return Optional.of(feature);
   }
 }

@@ -5,9 +5,9 @@ import io.apexkv.sim.scenario.ScenarioWriter;
 import java.util.Optional;
 
 /**
- * The result of one seed, for tools that go on after a failure, such as {@code apex sim
+ * The result of one seed, for tools that continue after a failure, such as {@code apex sim
  * --simulation}. Unlike {@link Simulation#run(long)}, it throws no {@link Counterexample} and
- * writes no page.
+ * writes no HTML page.
  */
 public final class GuestSeed {
 
@@ -50,7 +50,7 @@ public final class GuestSeed {
     return failure == null ? "" : failure.check();
   }
 
-  /** What that check found; empty if the seed passed. */
+  /** The failed check's message; empty if the seed passed. */
   public String message() {
     RunResult.Failure failure = result.failure();
     return failure == null ? "" : failure.message();
@@ -77,8 +77,8 @@ public final class GuestSeed {
   }
 
   /**
-   * Shrinks the plan, for {@link Simulation#replay}. It stays whole if the seed passed, or if its
-   * two runs differed.
+   * Shrinks the plan, for {@link Simulation#replay}. Returns the full plan if the seed passed, or
+   * if its two runs differed.
    */
   public String smallestPlan() {
     boolean stays = passed() || check().equals(Investigation.DETERMINISM);

@@ -1,10 +1,10 @@
 package io.apexkv.sim.marks;
 
-import io.apexkv.kernel.ReadLeases;
-import io.apexkv.kernel.Spilling;
+import io.apexkv.kernel.MemtableFlushPolicy;
+import io.apexkv.kernel.ReadLeaseMode;
 import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.sim.plan.BatchShape;
-import io.apexkv.sim.plan.ExtraWork;
+import io.apexkv.sim.plan.ExtraWorkload;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.Plan;
@@ -36,14 +36,14 @@ public final class Needs {
 
   /** Leaders that answer reads under a lease. */
   public static final Predicate<Plan> READ_LEASES =
-      LEVEL_2.and(PEERS).and(plan -> plan.cluster().timing().readLeases() == ReadLeases.USED);
+      LEVEL_2.and(PEERS).and(plan -> plan.cluster().timing().readLeases() == ReadLeaseMode.USED);
 
   /** Keys that leave memory. */
   public static final Predicate<Plan> TABLES =
-      LEVEL_2.and(plan -> plan.cluster().spilling().mode() != Spilling.Mode.NEVER);
+      LEVEL_2.and(plan -> plan.cluster().spilling().mode() != MemtableFlushPolicy.Mode.NEVER);
 
   /** Keyspaces with history. */
-  public static final Predicate<Plan> HISTORY = LEVEL_2.and(clients(ExtraWork.HISTORY));
+  public static final Predicate<Plan> HISTORY = LEVEL_2.and(clients(ExtraWorkload.HISTORY));
 
   /** Somebody who takes all the sessions that there may be. */
   public static final Predicate<Plan> HOARDERS = any(FaultKind.HOARD_SESSIONS);
@@ -128,7 +128,7 @@ public final class Needs {
   private Needs() {}
 
   /** Clients that do something. */
-  public static Predicate<Plan> clients(ExtraWork activity) {
+  public static Predicate<Plan> clients(ExtraWorkload activity) {
     return plan -> plan.workload().has(activity);
   }
 

@@ -1,6 +1,6 @@
 package io.apexkv.sim.network;
 
-import io.apexkv.kernel.Claim;
+import io.apexkv.kernel.HandshakeClaim;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.event.EventQueue;
@@ -425,9 +425,9 @@ public final class PeerNetwork {
       retry(link);
       return;
     }
-    Claim lower = port(link, 0).claim();
-    Claim higher = port(link, 1).claim();
-    if (lower != null && higher != null && !lower.objection(higher).isEmpty()) {
+    HandshakeClaim lower = port(link, 0).claim();
+    HandshakeClaim higher = port(link, 1).claim();
+    if (lower != null && higher != null && !lower.rejectionReason(higher).isEmpty()) {
       port(link, 0).greeted(higher, false);
       port(link, 1).greeted(lower, false);
       retry(link);
@@ -437,7 +437,7 @@ public final class PeerNetwork {
     for (int side = 0; side < 2; side++) {
       link.up[side] = true;
       PeerPort port = port(link, side);
-      Claim claim = side == 0 ? higher : lower;
+      HandshakeClaim claim = side == 0 ? higher : lower;
       if (claim == null) {
         port.peerUp(link.nodes[1 - side], side == 0 ? higherBoot : lowerBoot);
       } else {

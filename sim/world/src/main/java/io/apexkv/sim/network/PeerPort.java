@@ -1,6 +1,6 @@
 package io.apexkv.sim.network;
 
-import io.apexkv.kernel.Claim;
+import io.apexkv.kernel.HandshakeClaim;
 import io.apexkv.kernel.base.Nullable;
 
 /** What the network asks of a node and tells it about its peers. */
@@ -15,12 +15,12 @@ public interface PeerPort {
   }
 
   /** See {@link io.apexkv.kernel.Inputs#claim}. */
-  default @Nullable Claim claim() {
+  default @Nullable HandshakeClaim claim() {
     return null;
   }
 
   /** A handshake with claims has ended. If it is up, this stands for {@link #peerUp} too. */
-  default void greeted(Claim peer, boolean isUp) {}
+  default void greeted(HandshakeClaim peer, boolean isUp) {}
 
   /** See {@link io.apexkv.kernel.Inputs#peerUp}. */
   void peerUp(int peer, long bootId);

@@ -194,7 +194,7 @@ final class DiskLog {
     files.readSnapshot(group);
     return logs[group].has(index, term)
         && index > files.snapshotIndex()
-        && DiskParked.find(sectors, image, group, lives[group], index, term) == null;
+        && ParkedFileImage.find(sectors, image, group, lives[group], index, term) == null;
   }
 
   /** Number of the first segment that the superblock names. */
@@ -278,7 +278,7 @@ final class DiskLog {
 
   /** No snapshot covers the entry behind which a log begins, but it may be parked. */
   private void beginWithParked(int group, long index, long term) {
-    DiskParked parked = DiskParked.find(sectors, image, group, lives[group], index, term);
+    ParkedFileImage parked = ParkedFileImage.find(sectors, image, group, lives[group], index, term);
     if (parked != null) {
       begin(group, parked.firstIndex - 1, parked.termBefore);
       if (logs[group].last() == parked.firstIndex - 1) {

@@ -8,7 +8,7 @@ import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.sim.disk.DiskDamage;
 import io.apexkv.sim.disk.DiskSectors;
 import io.apexkv.sim.disk.DurableImage;
-import io.apexkv.sim.disk.Sites;
+import io.apexkv.sim.disk.SiteLocator;
 import java.util.List;
 
 /**
@@ -22,8 +22,8 @@ import java.util.List;
  *
  * <p>A copy that the simulator has damaged still counts for a commit, because the leader may have
  * its acknowledgement from before. But a node acknowledges nothing more with a copy that it {@link
- * KnownLosses knows to be damaged}, and no repair destroys the last intact copy of a committed
- * entry.
+ * KnownCorruptEntries knows to be damaged}, and no repair destroys the last intact copy of a
+ * committed entry.
  */
 public final class Durability extends Oracle {
 
@@ -31,8 +31,8 @@ public final class Durability extends Oracle {
   private final DurableImage[] images;
   private final DiskSectors[] sectors;
   private final DiskLog[] disks;
-  private final TakenCopies[] taken;
-  private final KnownLosses[] known;
+  private final LogsAtRisk[] taken;
+  private final KnownCorruptEntries[] known;
 
   /** By node: what damage had spared of its disk when that was last looked at; null if all. */
   private final @Nullable DiskLog[] spared;
@@ -57,14 +57,14 @@ public final class Durability extends Oracle {
     this.groups = groups;
     this.sectors = new DiskSectors[images.length];
     this.disks = new DiskLog[images.length];
-    this.taken = new TakenCopies[images.length];
-    this.known = new KnownLosses[images.length];
+    this.taken = new LogsAtRisk[images.length];
+    this.known = new KnownCorruptEntries[images.length];
     this.spared = new DiskLog[images.length];
     this.firstSegments = new long[images.length];
     for (int node = 1; node <= images.length; node++) {
       sectors[node - 1] = new DiskSectors(cluster, node);
-      taken[node - 1] = new TakenCopies();
-      known[node - 1] = new KnownLosses(new Sites(cluster, node, images[node - 1]));
+      taken[node - 1] = new LogsAtRisk();
+      known[node - 1] = new KnownCorruptEntries(new SiteLocator(cluster, node, images[node - 1]));
       disks[node - 1] = newDisk(node);
       watch(node, disks[node - 1]);
     }
@@ -77,8 +77,8 @@ public final class Durability extends Oracle {
 
   /** A parked file on the disk of a node; null unless it is whole. */
   @Nullable
-  DiskParked parked(int node, FileId file) {
-    return DiskParked.read(sectors[node - 1], images[node - 1], file);
+  ParkedFileImage parked(int node, FileId file) {
+    return ParkedFileImage.read(sectors[node - 1], images[node - 1], file);
   }
 
   /** The replica of a group that the disk of a node has; 0 for none. */
@@ -192,7 +192,7 @@ public final class Durability extends Oracle {
     spared[node - 1] = null;
     if (!files.isEmpty()) {
       reread(node);
-      spared[node - 1] = readStrictly(node, damage.spare(images[node - 1]));
+      spared[node - 1] = readStrictly(node, damage.survivingImage(images[node - 1]));
     }
   }
 

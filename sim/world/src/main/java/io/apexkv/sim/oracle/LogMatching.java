@@ -44,7 +44,7 @@ public final class LogMatching extends Oracle {
   }
 
   /** A node has parked entries. They go on from its log, unless that was cut meanwhile. */
-  void parks(int node, int group, LogChain log, DiskParked parked) {
+  void parks(int node, int group, LogChain log, ParkedFileImage parked) {
     if (log.has(parked.firstIndex - 1, parked.termBefore)) {
       LogChain withParked = new LogChain();
       withParked.copy(log, parked.firstIndex - 1);

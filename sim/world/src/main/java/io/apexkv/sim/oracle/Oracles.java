@@ -9,7 +9,7 @@ import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.sim.disk.DurableImage;
-import io.apexkv.sim.disk.Spot;
+import io.apexkv.sim.disk.SectorRange;
 import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.plan.PlannedDamage;
 import io.apexkv.sim.world.AlteredItem;
@@ -38,7 +38,7 @@ public final class Oracles implements WorldObserver {
   private final World world;
   private final int groups;
   private final OneLeaderATerm oneLeader = new OneLeaderATerm();
-  private final SoleLease soleLease;
+  private final LeaderLeaseOracle soleLease;
   private final NeverBack neverBack;
   private final LogMatching matching;
   private final CanonicalHistory canonical;
@@ -64,8 +64,8 @@ public final class Oracles implements WorldObserver {
   /** What is known of one replica of a living process. */
   private static final class Replica {
     LogChain log = new LogChain();
-    final ReplacedEntries replaced = new ReplacedEntries();
-    LastShown shown = new LastShown();
+    final TruncatedLogs replaced = new TruncatedLogs();
+    LastReplicaState shown = new LastReplicaState();
     long life;
     long id;
     long ledTerm;
@@ -95,7 +95,7 @@ public final class Oracles implements WorldObserver {
     this.groups = plan.cluster().groups();
     mode = plan.cluster().durability();
     sessions = new SessionsInUse(plan, off);
-    soleLease = new SoleLease(world);
+    soleLease = new LeaderLeaseOracle(world);
     neverBack = new NeverBack(images.length, groups);
     matching = new LogMatching(groups);
     canonical = new CanonicalHistory(groups);
@@ -178,7 +178,7 @@ public final class Oracles implements WorldObserver {
     if (replica.life != node.lives() || replica.id != view.replica()) {
       beginsAnew(node, view, replica);
     }
-    boolean hasChanged = replica.shown.changesTo(view, configurations.count(group));
+    boolean hasChanged = replica.shown.update(view, configurations.count(group));
     if (!hasChanged && !replica.isRefounded) {
       judgeLeader(node, view, replica); // others may have committed what it lacks
       return;
@@ -276,7 +276,7 @@ public final class Oracles implements WorldObserver {
     replica.refoundedTerm = 0; // others have seen it, or the replica would not be dropped
     replica.id = view.replica();
     replica.log = new LogChain();
-    replica.shown = new LastShown();
+    replica.shown = new LastReplicaState();
     replica.commit = 0;
     replica.applied = 0;
   }
@@ -483,8 +483,8 @@ public final class Oracles implements WorldObserver {
   }
 
   private void judgeParked(int node, FileId file) {
-    int group = (int) DiskParked.group(file);
-    DiskParked parked = group > groups ? null : durability.parked(node, file);
+    int group = (int) ParkedFileImage.group(file);
+    ParkedFileImage parked = group > groups ? null : durability.parked(node, file);
     if (parked != null) {
       matching.parks(node, group, durability.of(node, group), parked);
     }
@@ -522,7 +522,7 @@ public final class Oracles implements WorldObserver {
   }
 
   @Override
-  public void damaged(SimNode node, PlannedDamage damage, Spot spot) {
+  public void damaged(SimNode node, PlannedDamage damage, SectorRange spot) {
     noteDamage(node);
   }
 

@@ -96,7 +96,7 @@ public final class ReplicaLives extends Oracle {
       }
       for (FileId file : node.disk().files()) {
         boolean isSnapshot = file.kind() == FileId.Kind.SNAPSHOT && file.id() >>> 8 == group;
-        if (found == 0 && (isSnapshot || DiskParked.group(file) == group)) {
+        if (found == 0 && (isSnapshot || ParkedFileImage.group(file) == group)) {
           return "node "
               + node.id()
               + " has no replica of group "

@@ -9,7 +9,7 @@ import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.sim.disk.DiskSectors;
 import io.apexkv.sim.disk.DurableImage;
-import io.apexkv.sim.disk.TableImage;
+import io.apexkv.sim.disk.LsmImage;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
@@ -196,8 +196,8 @@ final class SnapshotImage extends Oracle {
       throw violation(snapshot + " has another digest than its header says");
     }
     ByteBuffer items = payload.slice(sessionBytes, itemBytes);
-    if (TableImage.hasRows(items)) {
-      ByteBuffer all = withTables(node, new TableImage(group, items), snapshot);
+    if (LsmImage.hasManifest(items)) {
+      ByteBuffer all = withTables(node, new LsmImage(group, items), snapshot);
       digest = 31 * items(all, 0, all.limit()) + sessions(payload, sessionBytes);
     }
     long state = group == ClusterMap.GROUP ? StateDigests.ofMap(newestVersion(items)) : digest;
@@ -215,7 +215,7 @@ final class SnapshotImage extends Oracle {
     return version;
   }
 
-  private ByteBuffer withTables(int node, TableImage image, String snapshot) {
+  private ByteBuffer withTables(int node, LsmImage image, String snapshot) {
     FileId bad = image.addAll(sectors[node - 1], images[node - 1]);
     if (bad != null) {
       throw violation(snapshot + " names a table that is missing, or not whole: " + bad);

@@ -69,7 +69,7 @@ public final class StateDigests extends Oracle {
 
   private long shift(int node, int group) {
     return altered != null && node == alteredNode && group == altered.group()
-        ? altered.stateShift()
+        ? altered.digestDelta()
         : 0;
   }
 

@@ -59,15 +59,15 @@ final class ChangePlanner {
   private int nodes;
   private int copies;
 
-  ChangePlanner(Prng prng, Cluster usual, long safetyNanos, Recipe recipe) {
+  ChangePlanner(Prng prng, Cluster usual, long safetyNanos, SwarmConfig recipe) {
     this.prng = prng;
     this.usual = usual;
     this.safetyNanos = safetyNanos;
-    boolean mayLose = Exclusions.allowDeathsForGood(recipe);
+    boolean mayLose = Exclusions.allowPermanentFailures(recipe);
     int stories = Beginning.values().length - 1;
     int story = below(stories + 2); // losses are three times as likely
     Beginning drawn = story < stories ? Beginning.values()[story] : Beginning.LOSS;
-    if (recipe.has(Ingredient.LOST_MAJORITY)) {
+    if (recipe.has(SwarmOption.LOST_MAJORITY)) {
       beginning = Beginning.DISASTER;
     } else {
       beginning = !mayLose && drawn == Beginning.LOSS ? Beginning.EXODUS : drawn;

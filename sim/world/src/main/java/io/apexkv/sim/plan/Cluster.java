@@ -6,7 +6,7 @@ import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.MemoryPools;
-import io.apexkv.kernel.Spilling;
+import io.apexkv.kernel.MemtableFlushPolicy;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.wire.Placement;
 import java.util.List;
@@ -37,7 +37,7 @@ public record Cluster(
     DurabilityMode durability,
     int spares,
     int level,
-    Spilling spilling,
+    MemtableFlushPolicy spilling,
     List<KnobOverride> knobs) {
 
   public Cluster {
@@ -60,7 +60,7 @@ public record Cluster(
       DurabilityMode durability,
       int spares,
       int level,
-      Spilling spilling) {
+      MemtableFlushPolicy spilling) {
     this(
         nodes,
         groups,
@@ -96,7 +96,7 @@ public record Cluster(
         durability,
         spares,
         level,
-        Spilling.NEVER);
+        MemtableFlushPolicy.NEVER);
   }
 
   /** A cluster of founders with the usual durability, which stays at level 0. */
@@ -122,7 +122,7 @@ public record Cluster(
   }
 
   /** The same cluster with another rule for when keys leave memory. */
-  public Cluster with(Spilling other) {
+  public Cluster with(MemtableFlushPolicy other) {
     return new Cluster(
         nodes,
         groups,

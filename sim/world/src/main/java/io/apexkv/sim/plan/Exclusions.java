@@ -2,59 +2,59 @@ package io.apexkv.sim.plan;
 
 import java.util.List;
 
-/** All that the plan of a seed never has together, and why. Every other mixture comes up. */
+/** The options and faults that a plan never combines, and why. All other combinations occur. */
 public final class Exclusions {
   private Exclusions() {}
 
-  static boolean allow(Ingredient ingredient, Recipe recipe) {
-    return switch (ingredient) {
-      // It is about how level 2 is reached.
-      case UPGRADE -> recipe.has(Ingredient.LEVEL_2);
-      // Older programs can't read tables, give no promises for a lease, and keep no history.
-      case TABLES, READ_LEASES, HISTORY -> recipe.has(Ingredient.LEVEL_2);
+  static boolean allow(SwarmOption option, SwarmConfig swarm) {
+    return switch (option) {
+      // An upgrade is a way of reaching level 2.
+      case UPGRADE -> swarm.has(SwarmOption.LEVEL_2);
+      // Older releases support neither SSTables, leader leases nor MVCC.
+      case TABLES, READ_LEASES, HISTORY -> swarm.has(SwarmOption.LEVEL_2);
       // At level 2 a refounding gives some keys new versions, which no check of transactions,
       // locks,
       // scans or watches can follow.
       case LOST_MAJORITY ->
-          allowDeathsForGood(recipe)
-              && !(recipe.has(Ingredient.LEVEL_2) && recipe.has(Ingredient.TRANSACTIONS));
+          allowPermanentFailures(swarm)
+              && !(swarm.has(SwarmOption.LEVEL_2) && swarm.has(SwarmOption.TRANSACTIONS));
       // Below level 2 a damaged node halts. A refounding may lose what damage has taken, and the
       // checks know only of losses on dead servers.
-      case DAMAGE -> recipe.has(Ingredient.LEVEL_2) && !recipe.has(Ingredient.LOST_MAJORITY);
-      case FULL_MEMORY -> !movesCopies(recipe);
-      // Where all memories are nearly the least, none can be much smaller than the others.
-      case UNEVEN_MEMORY -> !movesCopies(recipe) && !recipe.has(Ingredient.FULL_MEMORY);
-      // A small memory is full before a page of its table is.
-      case CHOSEN_KEYS -> !recipe.hasFewChunks();
-      // The usual clients alone must not fill a disk, or no service were owed to them.
-      case SMALL_DISKS -> !recipe.hasFewChunks() && !recipe.has(Ingredient.CHOSEN_KEYS);
+      case DAMAGE -> swarm.has(SwarmOption.LEVEL_2) && !swarm.has(SwarmOption.LOST_MAJORITY);
+      case FULL_MEMORY -> !movesCopies(swarm);
+      // If all nodes have near-minimal memory, none can have much less than the others.
+      case UNEVEN_MEMORY -> !movesCopies(swarm) && !swarm.has(SwarmOption.FULL_MEMORY);
+      // A small memory fills up before a page of its hash table does.
+      case CHOSEN_KEYS -> !swarm.hasFewChunks();
+      // The usual clients alone must not fill a disk, or liveness could not be required.
+      case SMALL_DISKS -> !swarm.hasFewChunks() && !swarm.has(SwarmOption.CHOSEN_KEYS);
       default -> true;
     };
   }
 
-  static boolean allow(FaultKind kind, Recipe recipe) {
+  static boolean allow(FaultKind kind, SwarmConfig swarm) {
     return switch (kind) {
       // Below level 2 a restore reuses numbers.
-      case RESTORE -> recipe.has(Ingredient.LEVEL_2);
-      // Until level 2 nothing tells a stranger from the real node.
-      case STRANGER -> recipe.has(Ingredient.LEVEL_2) && !recipe.has(Ingredient.UPGRADE);
-      // Their features draw them.
+      case RESTORE -> swarm.has(SwarmOption.LEVEL_2);
+      // Below level 2, a node of another cluster is indistinguishable from the real node.
+      case STRANGER -> swarm.has(SwarmOption.LEVEL_2) && !swarm.has(SwarmOption.UPGRADE);
+      // The corruption features generate these faults themselves.
       case DAMAGE, ALTER -> false;
       default -> true;
     };
   }
 
   /** Copies of keyspaces move only if there is memory for them, and no client deletes them all. */
-  private static boolean movesCopies(Recipe recipe) {
-    return recipe.has(Ingredient.KEYSPACES) && recipe.changesCluster();
+  private static boolean movesCopies(SwarmConfig swarm) {
+    return swarm.has(SwarmOption.KEYSPACES) && swarm.changesCluster();
   }
 
   /** After a crash with unsafe durability an election may need all voters. */
-  static boolean allowDeathsForGood(Recipe recipe) {
-    return !recipe.has(Ingredient.UNSAFE);
+  static boolean allowPermanentFailures(SwarmConfig swarm) {
+    return !swarm.has(SwarmOption.UNSAFE);
   }
 
-  /** A drawn plan without what its features exclude. */
+  /** Removes from a generated plan whatever its features exclude. */
   public static Plan fit(Plan drawn) {
     // Moves end, copies become equal and replicas in doubt elect only if all servers are healed.
     // A damaged node needs a healthy majority of the others.
@@ -64,7 +64,7 @@ public final class Exclusions {
             || drawn.cluster().isUnsafe()
             || drawn.enabled().contains(FaultKind.DAMAGE);
     Plan plan = needsAll ? drawn.withWholeCore() : drawn;
-    // Like the only voter of a group, such a copy answers before anybody can tell it of its disk.
+    // Like a sole voter, a quorum of one responds before it can learn that its disk is stale.
     boolean servesAlone = plan.keyspaces().stream().anyMatch(PlannedKeyspace::hasQuorumOfOne);
     return servesAlone ? plan.without(List.of(FaultKind.OLD_DISK)) : plan;
   }

@@ -38,7 +38,7 @@ public record Fault(
     int group,
     int clients,
     int magnitude,
-    Cue cue) {
+    FaultTrigger cue) {
 
   /** The most by which a clock may run fast or slow: 5 %, far more than quartz. */
   public static final int MAX_DRIFT_PER_MILLION = 50_000;
@@ -59,16 +59,16 @@ public record Fault(
       int group,
       int clients,
       int magnitude) {
-    this(kind, atNanos, untilNanos, nodes, group, clients, magnitude, Cue.NONE);
+    this(kind, atNanos, untilNanos, nodes, group, clients, magnitude, FaultTrigger.NONE);
   }
 
   /** Whether it waits for a cue. */
   public boolean waits() {
-    return cue != Cue.NONE;
+    return cue != FaultTrigger.NONE;
   }
 
   /** The same fault with another cue. */
-  public Fault when(Cue other) {
+  public Fault when(FaultTrigger other) {
     return new Fault(kind, atNanos, untilNanos, nodes, group, clients, magnitude, other);
   }
 

@@ -1,7 +1,7 @@
 package io.apexkv.sim.plan;
 
-import io.apexkv.kernel.ReadLeases;
-import io.apexkv.kernel.Spilling;
+import io.apexkv.kernel.MemtableFlushPolicy;
+import io.apexkv.kernel.ReadLeaseMode;
 import io.apexkv.kernel.wire.ClusterLevel;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -80,7 +80,7 @@ public record Plan(
 
   /** Whether half of the reads ask to be served by any replica: always where replicas move. */
   public boolean readsAtReplicas() {
-    return workload.has(ExtraWork.REPLICA_READS) || changesCluster();
+    return workload.has(ExtraWorkload.REPLICA_READS) || changesCluster();
   }
 
   /** The level to which the cluster rises. At level 0, group 0 need not begin. */
@@ -240,7 +240,7 @@ public record Plan(
     if (cluster.timing().gossip().isOn()) {
       line(text, "gossip", "every " + seconds(cluster.timing().gossip().intervalNanos()));
     }
-    if (cluster.timing().readLeases() == ReadLeases.USED) {
+    if (cluster.timing().readLeases() == ReadLeaseMode.USED) {
       line(text, "reads", "under the leader's lease");
     }
     if (cluster.timing().scrubNanos() > 0) {
@@ -250,7 +250,7 @@ public record Plan(
         text,
         "memory",
         cluster.memoryChunks() + " chunks of " + PlanText.bytes(cluster.chunkBytes()));
-    if (cluster.spilling().mode() != Spilling.Mode.NEVER) {
+    if (cluster.spilling().mode() != MemtableFlushPolicy.Mode.NEVER) {
       long bytes = cluster.spilling().memtableBytes();
       line(
           text,
@@ -314,6 +314,6 @@ public record Plan(
 
   /** Whether the cluster gets users. */
   public boolean hasUsers() {
-    return workload.has(ExtraWork.USERS) && level() >= ClusterLevel.TWO;
+    return workload.has(ExtraWorkload.USERS) && level() >= ClusterLevel.TWO;
   }
 }

@@ -3,7 +3,7 @@ package io.apexkv.sim.plan;
 import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.Limits;
-import io.apexkv.kernel.ReadLeases;
+import io.apexkv.kernel.ReadLeaseMode;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Prng;
 import io.apexkv.sim.event.DelayShape;
@@ -47,13 +47,13 @@ public final class Planner {
   private Planner() {}
 
   /** The plan of a recipe, before features add to it. */
-  public static Plan base(Recipe recipe) {
+  public static Plan base(SwarmConfig recipe) {
     long seed = recipe.seed();
     Luck luck = new Luck(seed);
     Cluster cluster = cluster(section(luck, 1), recipe);
     Prng phases = section(luck, 4);
     // A second with tables costs about twice the CPU time, so those runs are shorter and lighter.
-    boolean hasTables = recipe.has(Ingredient.TABLES);
+    boolean hasTables = recipe.has(SwarmOption.TABLES);
     long safetyNanos = (5 + phases.below(hasTables ? 4 : 7)) * SECOND;
     boolean changes = recipe.changesCluster();
     List<Fault> story = List.of();
@@ -64,26 +64,26 @@ public final class Planner {
       story = planner.plan();
       cluster = planner.cluster();
     }
-    if (recipe.has(Ingredient.GOSSIP)) {
+    if (recipe.has(SwarmOption.GOSSIP)) {
       cluster = cluster.with(ChangePlanner.GOSSIP);
     }
     Workload workload =
         workload(section(luck, 2), section(luck, 7), cluster)
-            .withActivities(ExtraWork.of(recipe, section(luck, 19)));
-    if (recipe.has(Ingredient.FULL_MEMORY)) {
+            .withActivities(ExtraWorkload.of(recipe, section(luck, 19)));
+    if (recipe.has(SwarmOption.FULL_MEMORY)) {
       Prng chunks = section(luck, 9);
       cluster = FewChunks.cluster(chunks, cluster);
       workload = FewChunks.workload(chunks, workload);
     }
-    boolean isUneven = recipe.has(Ingredient.UNEVEN_MEMORY);
+    boolean isUneven = recipe.has(SwarmOption.UNEVEN_MEMORY);
     if (isUneven) {
       cluster = FewChunks.unevenCluster(section(luck, 11), cluster);
       workload = FewChunks.workload(section(luck, 12), workload);
     }
-    if (recipe.has(Ingredient.CHOSEN_KEYS)) {
+    if (recipe.has(SwarmOption.CHOSEN_KEYS)) {
       workload = ChosenKeys.workload(section(luck, 14), workload);
     }
-    if (!recipe.has(Ingredient.RUSH)) {
+    if (!recipe.has(SwarmOption.RUSH)) {
       workload =
           workload.atMost(hasTables ? USUAL_OPERATIONS_A_SECOND / 2 : USUAL_OPERATIONS_A_SECOND);
     }
@@ -94,14 +94,14 @@ public final class Planner {
     }
     cluster = withSnapshots(cluster, section(luck, 16));
     cluster = cluster.with(durability(section(luck, 17), recipe));
-    if (recipe.has(Ingredient.LEVEL_2)) {
+    if (recipe.has(SwarmOption.LEVEL_2)) {
       cluster = cluster.withLevel(Compatibility.PROGRAM_LEVEL);
       // The level is in the map, and the map is a value.
       int valueBytes = Math.max(MAP_BYTES, cluster.limits().maxValueBytes());
       cluster = cluster.with(cluster.limits().but().maxValueBytes(valueBytes).build());
     }
-    if (recipe.has(Ingredient.READ_LEASES)) {
-      cluster = cluster.with(cluster.timing().with(ReadLeases.USED));
+    if (recipe.has(SwarmOption.READ_LEASES)) {
+      cluster = cluster.with(cluster.timing().with(ReadLeaseMode.USED));
     }
     Shapes shapes = shapes(section(luck, 3));
     long livenessNanos = 3 * SECOND + 15 * cluster.timing().electionTimeoutNanos();
@@ -119,7 +119,7 @@ public final class Planner {
       } else if (kind == FaultKind.GROUP_CUT) {
         isOn = false; // its feature plans it
       } else if (kind == FaultKind.UPGRADE) {
-        isOn = recipe.has(Ingredient.UPGRADE);
+        isOn = recipe.has(SwarmOption.UPGRADE);
       }
       isOn &= Exclusions.allow(kind, recipe);
       if (kind.isChange() || (changes && kind == FaultKind.CRASH && !isOn)) {
@@ -133,13 +133,13 @@ public final class Planner {
         new FaultPlanner(prng, cluster, clients, safetyNanos, intensity).plan(kind, faults);
       }
     }
-    faults = new Waves(section(luck, 8), cluster, intensity).arrange(faults, safetyNanos);
+    faults = new FaultWaves(section(luck, 8), cluster, intensity).arrange(faults, safetyNanos);
     if (cluster.isUnsafe()) {
       faults.addAll(stallsBeforeCrashes(faults));
     }
     faults.addAll(story);
     faults.sort(Comparator.comparingLong(Fault::atNanos));
-    return ForgottenWrites.addTo(
+    return DiskRollbackScenario.addTo(
         new Plan(
             seed,
             cluster,
@@ -209,7 +209,7 @@ public final class Planner {
     return new Prng(luck.draw(Purpose.PLAN, number, 0, 0));
   }
 
-  private static Cluster cluster(Prng prng, Recipe recipe) {
+  private static Cluster cluster(Prng prng, SwarmConfig recipe) {
     int nodes = new int[] {1, 3, 3, 3, 3, 3, 5, 5, 5, 5}[(int) prng.below(10)];
     int groups = 1 + (int) prng.below(prng.chance(1, 2) ? 2 : 8);
     prng.below(4); // not needed any more, but seeds keep their plans
@@ -217,16 +217,16 @@ public final class Planner {
     Timing timing = new Timing(electionNanos, electionNanos / (3 + prng.below(5)));
     int segmentBytes = CHUNK_BYTES << prng.below(4);
     prng.below(20); // not needed any more either
-    long logBytes = recipe.has(Ingredient.SMALL_LOG) ? 4L * segmentBytes : 1L << 30;
+    long logBytes = recipe.has(SwarmOption.SMALL_LOG) ? 4L * segmentBytes : 1L << 30;
     Limits limits =
         prng.chance(1, 4) ? roomy(segmentBytes, logBytes) : tight(prng, segmentBytes, logBytes);
     // Chosen keys fill a page only where one table has them all.
-    groups = recipe.has(Ingredient.CHOSEN_KEYS) ? 1 : groups;
+    groups = recipe.has(SwarmOption.CHOSEN_KEYS) ? 1 : groups;
     return new Cluster(nodes, groups, timing, limits, CHUNK_BYTES, MEMORY_CHUNKS);
   }
 
-  private static DurabilityMode durability(Prng prng, Recipe recipe) {
-    if (recipe.has(Ingredient.UNSAFE)) {
+  private static DurabilityMode durability(Prng prng, SwarmConfig recipe) {
+    if (recipe.has(SwarmOption.UNSAFE)) {
       return DurabilityMode.UNSAFE;
     }
     return prng.chance(1, 8) ? DurabilityMode.STRICT : DurabilityMode.DURABLE;

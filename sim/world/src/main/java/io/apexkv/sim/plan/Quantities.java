@@ -5,14 +5,14 @@ import java.math.MathContext;
 import java.math.RoundingMode;
 import java.util.List;
 
-/** Shares and lengths of time as people say them: rounded to three digits that count. */
+/** Formats percentages and durations for people, rounded to three significant digits. */
 public final class Quantities {
 
   private static final MathContext THREE_DIGITS = new MathContext(3, RoundingMode.HALF_UP);
   private static final long SECOND = 1_000_000_000L;
 
-  /** A unit of time, which is used from {@code least} of it on. */
-  private record Unit(String name, long nanos, long least) {}
+  /** A time unit, used for durations of at least {@code threshold} units. */
+  private record Unit(String name, long nanos, long threshold) {}
 
   private static final List<Unit> UNITS =
       List.of(
@@ -34,7 +34,7 @@ public final class Quantities {
   public static String duration(long nanos) {
     for (Unit unit : UNITS) {
       BigDecimal count = rounded(nanos, unit.nanos());
-      if (count.longValue() >= unit.least()) {
+      if (count.longValue() >= unit.threshold()) {
         return plain(count) + " " + unit.name();
       }
     }

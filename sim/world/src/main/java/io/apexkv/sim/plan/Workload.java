@@ -43,20 +43,20 @@ public record Workload(
     ValueShape valueShape,
     int transactionClients,
     int keyspaceClients,
-    List<ExtraWork> activities) {
+    List<ExtraWorkload> activities) {
 
   public Workload {
     activities = activities.stream().distinct().sorted().toList();
   }
 
   /** Whether clients do this. Most activities need clients of transactions. */
-  public boolean has(ExtraWork activity) {
+  public boolean has(ExtraWorkload activity) {
     return activities.contains(activity)
         && (transactionClients > 0 || !activity.needsTransactions());
   }
 
   /** The same with other activities. */
-  public Workload withActivities(List<ExtraWork> others) {
+  public Workload withActivities(List<ExtraWorkload> others) {
     return with(thinkNanos, transactionClients, keyspaceClients, others);
   }
 
@@ -86,7 +86,7 @@ public record Workload(
       long newThinkNanos,
       int newTransactionClients,
       int newKeyspaceClients,
-      List<ExtraWork> newActivities) {
+      List<ExtraWorkload> newActivities) {
     return new Workload(
         sessionClients,
         rawClients,

@@ -2,22 +2,22 @@ package io.apexkv.sim.run;
 
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
-import io.apexkv.sim.feature.Scene;
+import io.apexkv.sim.feature.RunContext;
 import io.apexkv.sim.feature.downtimes.DowntimeFeature;
-import io.apexkv.sim.feature.healing.AlterationFeature;
-import io.apexkv.sim.feature.healing.HealingFeature;
+import io.apexkv.sim.feature.healing.DiskCorruptionFeature;
+import io.apexkv.sim.feature.healing.MemoryCorruptionFeature;
 import io.apexkv.sim.feature.inspections.InspectionFeature;
-import io.apexkv.sim.feature.keyspaces.KeyspaceFeature;
+import io.apexkv.sim.feature.keyspaces.QuorumKeyspaceFeature;
 import io.apexkv.sim.feature.locks.LockFeature;
 import io.apexkv.sim.feature.membership.MembershipFeature;
 import io.apexkv.sim.feature.parking.ParkingFeature;
 import io.apexkv.sim.feature.plain.PlainFeature;
 import io.apexkv.sim.feature.raft.RaftFeature;
 import io.apexkv.sim.feature.restores.RestoreFeature;
-import io.apexkv.sim.feature.revisions.RevisionFeature;
-import io.apexkv.sim.feature.room.RoomFeature;
+import io.apexkv.sim.feature.revisions.MvccFeature;
+import io.apexkv.sim.feature.room.DiskSpaceFeature;
 import io.apexkv.sim.feature.scans.ScanFeature;
-import io.apexkv.sim.feature.tables.TableFeature;
+import io.apexkv.sim.feature.tables.LsmFeature;
 import io.apexkv.sim.feature.transactions.TransactionFeature;
 import io.apexkv.sim.feature.users.UserFeature;
 import io.apexkv.sim.feature.watches.WatchFeature;
@@ -25,42 +25,42 @@ import io.apexkv.sim.marks.KnobMark;
 import io.apexkv.sim.marks.Mark;
 import io.apexkv.sim.marks.RarePath;
 import io.apexkv.sim.plan.Exclusions;
-import io.apexkv.sim.plan.Ingredient;
 import io.apexkv.sim.plan.KnobPlanner;
 import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.plan.Planner;
-import io.apexkv.sim.plan.Recipe;
+import io.apexkv.sim.plan.SwarmConfig;
+import io.apexkv.sim.plan.SwarmOption;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** All features of the simulator, and what follows from them: plans, checks and marks. */
+/** The registry of the simulator's features, from which plans, checks and marks are derived. */
 public final class Features {
 
   /**
-   * In the order in which a run calls them. Whatever writes while it settles comes before {@link
-   * RaftFeature}, which waits until all is applied. Restores and membership judge by letting the
-   * world go on. An alteration waits until all else has settled.
+   * In call order. Features that write while settling precede {@link RaftFeature}, which waits
+   * until everything is applied. The restore and membership checks advance the simulation. Memory
+   * corruption waits until everything else has settled.
    */
   private static final List<FeatureKind> ALL =
       List.of(
           PlainFeature.KIND,
-          RoomFeature.KIND,
+          DiskSpaceFeature.KIND,
           TransactionFeature.KIND,
           LockFeature.KIND,
           ScanFeature.KIND,
           DowntimeFeature.KIND,
-          KeyspaceFeature.KIND,
-          RevisionFeature.KIND,
-          TableFeature.KIND,
+          QuorumKeyspaceFeature.KIND,
+          MvccFeature.KIND,
+          LsmFeature.KIND,
           InspectionFeature.KIND,
           UserFeature.KIND,
           ParkingFeature.KIND,
-          HealingFeature.KIND,
+          DiskCorruptionFeature.KIND,
           RaftFeature.KIND,
           WatchFeature.KIND,
           RestoreFeature.KIND,
           MembershipFeature.KIND,
-          AlterationFeature.KIND);
+          MemoryCorruptionFeature.KIND);
 
   /** The names of all checks that can be turned off, sorted. A campaign adds one of its own. */
   public static final List<String> CHECKS =
@@ -82,37 +82,37 @@ public final class Features {
 
   /** The plan of a seed. */
   public static Plan plan(long seed) {
-    return plan(Recipe.drawn(seed));
+    return plan(SwarmConfig.drawn(seed));
   }
 
-  /** The plan of a seed with the options of {@code apex sim} that force some ingredients on. */
+  /** The plan of a seed, with the flags of {@code apex sim} that force some swarm options on. */
   public static Plan plan(long seed, boolean membership, boolean features, boolean keyspaces) {
-    Recipe recipe = Recipe.drawn(seed);
-    recipe = membership ? recipe.with(Ingredient.MEMBERSHIP) : recipe;
-    recipe = features ? recipe.with(Ingredient.TRANSACTIONS, Ingredient.EVERY_ACTIVITY) : recipe;
-    return plan(keyspaces ? recipe.with(Ingredient.KEYSPACES) : recipe);
+    SwarmConfig swarm = SwarmConfig.drawn(seed);
+    swarm = membership ? swarm.with(SwarmOption.MEMBERSHIP) : swarm;
+    swarm = features ? swarm.with(SwarmOption.TRANSACTIONS, SwarmOption.EVERY_ACTIVITY) : swarm;
+    return plan(keyspaces ? swarm.with(SwarmOption.KEYSPACES) : swarm);
   }
 
-  /** The plan of a recipe. */
-  public static Plan plan(Recipe recipe) {
-    Plan plan = Planner.base(recipe);
+  /** The plan of a swarm configuration. */
+  public static Plan plan(SwarmConfig swarm) {
+    Plan plan = Planner.base(swarm);
     for (FeatureKind kind : ALL) {
-      plan = kind.draw(plan, recipe);
+      plan = kind.draw(plan, swarm);
     }
     Plan fitted = Exclusions.fit(plan);
-    return recipe.has(Ingredient.TINY_KNOBS)
+    return swarm.has(SwarmOption.TINY_KNOBS)
         ? KnobPlanner.addTo(fitted, knob -> new KnobMark(knob).isUsedIn(fitted))
         : fitted;
   }
 
-  /** Whether a check has anything to judge in a plan. Those that are never off always have. */
-  public static boolean judge(Plan plan, String check) {
+  /** Whether a check applies to a plan. Checks that can't be disabled always apply. */
+  public static boolean appliesTo(Plan plan, String check) {
     return !CHECKS.contains(check)
         || ALL.stream().anyMatch(kind -> kind.checks().contains(check) && kind.isIn(plan));
   }
 
-  /** Makes those that the plan of a scene has. */
-  static List<Feature> in(Scene scene) {
-    return ALL.stream().flatMap(kind -> kind.make(scene).stream()).toList();
+  /** Creates the features of a run's plan. */
+  static List<Feature> in(RunContext context) {
+    return ALL.stream().flatMap(kind -> kind.create(context).stream()).toList();
   }
 }

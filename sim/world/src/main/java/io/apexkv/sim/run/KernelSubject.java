@@ -4,7 +4,7 @@ import io.apexkv.kernel.Config;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Host;
 import io.apexkv.kernel.Inputs;
-import io.apexkv.kernel.Repairs;
+import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.SectorListener;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
@@ -20,7 +20,7 @@ import io.apexkv.kernel.swim.Opinion;
 import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.HiddenKeys;
 import io.apexkv.kernel.wire.RevisionKeys;
-import io.apexkv.sim.disk.TableImage;
+import io.apexkv.sim.disk.LsmImage;
 import io.apexkv.sim.oracle.StateDigests;
 import io.apexkv.sim.world.AlteredItem;
 import io.apexkv.sim.world.AppliedChange;
@@ -108,7 +108,7 @@ public final class KernelSubject implements Subject {
   }
 
   @Override
-  public List<StoredWrite> writes(Consumer<TableImage> tables) {
+  public List<StoredWrite> writes(Consumer<LsmImage> tables) {
     return observed.writes(tables);
   }
 
@@ -151,7 +151,7 @@ public final class KernelSubject implements Subject {
     ByteBuffer key = altered.key();
     return !kernel.view(altered.group()).isLoading()
         && engines.engine(altered.group()).firstFrom(key, 0, key.capacity(), item)
-        && hash(item) == altered.rightHash();
+        && hash(item) == altered.originalHash();
   }
 
   @Override
@@ -174,7 +174,7 @@ public final class KernelSubject implements Subject {
   }
 
   @Override
-  public List<Repairs.Open> openDamage() {
+  public List<RepairTracker.Open> openDamage() {
     return kernel.repairs().open();
   }
 

@@ -8,7 +8,7 @@ import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.ForwardingEngine;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.ValueRef;
-import io.apexkv.sim.disk.TableImage;
+import io.apexkv.sim.disk.LsmImage;
 import io.apexkv.sim.world.StoredWrite;
 import io.apexkv.sim.world.WriteStamp;
 import java.nio.ByteBuffer;
@@ -55,7 +55,7 @@ final class LocalEngine extends ForwardingEngine {
   }
 
   /** See {@link io.apexkv.sim.world.Subject#writes}. */
-  List<StoredWrite> writes(Consumer<TableImage> tables) {
+  List<StoredWrite> writes(Consumer<LsmImage> tables) {
     DiskTier cold = engine.diskTier();
     ByteBuffer rows = cold == null ? ByteBuffer.allocate(0) : cold.manifest();
     long bytes = rows.capacity() + memtable.bytes() + memtable.size() * Items.HEADER_BYTES;
@@ -64,7 +64,7 @@ final class LocalEngine extends ForwardingEngine {
     for (; hasItem; hasItem = memtable.step(false, item)) {
       saved.put(item.buffer().slice(item.item(), item.itemBytes()));
     }
-    TableImage image = new TableImage(Config.LOCAL_GROUP, saved.flip());
+    LsmImage image = new LsmImage(Config.LOCAL_GROUP, saved.flip());
     tables.accept(image);
     ByteBuffer items = image.items();
     List<StoredWrite> writes = new ArrayList<>();

@@ -12,7 +12,7 @@ import io.apexkv.kernel.store.Slabs;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.HiddenKeys;
 import io.apexkv.kernel.wire.RevisionKeys;
-import io.apexkv.sim.disk.TableImage;
+import io.apexkv.sim.disk.LsmImage;
 import io.apexkv.sim.world.AppliedChange;
 import io.apexkv.sim.world.StoredWrite;
 import java.nio.ByteBuffer;
@@ -49,7 +49,7 @@ final class ObservedEngines implements EngineFactory {
   }
 
   /** What the local group has. */
-  List<StoredWrite> writes(Consumer<TableImage> tables) {
+  List<StoredWrite> writes(Consumer<LsmImage> tables) {
     return local == null ? List.of() : local.writes(tables);
   }
 

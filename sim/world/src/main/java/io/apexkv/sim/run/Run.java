@@ -6,7 +6,7 @@ import io.apexkv.sim.client.Journal;
 import io.apexkv.sim.client.SimClient;
 import io.apexkv.sim.event.EventQueue;
 import io.apexkv.sim.feature.Feature;
-import io.apexkv.sim.feature.Scene;
+import io.apexkv.sim.feature.RunContext;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.world.SubjectFactory;
@@ -36,7 +36,7 @@ public final class Run {
 
   private final Plan plan;
   private final World world;
-  private final Scene scene;
+  private final RunContext scene;
   private final List<Feature> features;
 
   /**
@@ -46,7 +46,7 @@ public final class Run {
   public Run(Plan plan, SubjectFactory factory, Set<String> off) {
     this.plan = plan;
     world = new World(plan, factory);
-    scene = new Scene(world, off);
+    scene = new RunContext(world, off);
 
     features = Features.in(scene);
   }
@@ -84,7 +84,7 @@ public final class Run {
     RunResult.Failure failure = null;
     try {
       live();
-      features.forEach(Feature::judge);
+      features.forEach(Feature::verify);
     } catch (RuntimeException end) {
       Violation violation = Violation.of(end);
       failure = failure(violation.check(), String.valueOf(violation.getMessage()));
@@ -103,15 +103,15 @@ public final class Run {
     }
     new LivenessPhase(scene).run();
     scene.clients().forEach(SimClient::stop);
-    scene.rest(REST_NANOS);
+    scene.drain(REST_NANOS);
 
     features.forEach(Feature::steady);
     scene.clients().forEach(SimClient::readAll);
-    scene.rest(READ_ALL_NANOS);
+    scene.drain(READ_ALL_NANOS);
     scene.convergence().readable(scene.sum(SimClient::unserved));
     if (scene.isMemoryFull() || scene.isSomeDiskFull()) {
       scene.clients().forEach(SimClient::deleteAll);
-      scene.rest(DELETE_ALL_NANOS);
+      scene.drain(DELETE_ALL_NANOS);
     }
     unlessStopped(Feature::settle);
   }
@@ -135,7 +135,7 @@ public final class Run {
     for (FaultKind kind : plan.enabled()) {
       injected.put(kind.label(), world.faults().injected(kind));
     }
-    Journal.Service owed = scene.serviceOwed();
+    Journal.Service owed = scene.requiredService();
     return new RunResult(
         plan,
         failure,
@@ -152,7 +152,7 @@ public final class Run {
         scene.isUndecided(),
         injected,
         world.marks(),
-        scene.meetings().met(),
-        scene.meetings().idle());
+        scene.overlaps().overlaps(),
+        scene.overlaps().idle());
   }
 }

@@ -1,8 +1,8 @@
 package io.apexkv.sim.scenario;
 
-import io.apexkv.sim.plan.Cue;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
+import io.apexkv.sim.plan.FaultTrigger;
 import io.apexkv.sim.plan.PlannedDamage;
 import java.util.stream.Stream;
 
@@ -22,8 +22,9 @@ final class FaultLine {
 
   private static final ValueFormat<FaultKind> KIND = new ValueFormats.Names<>(FaultKind.values());
 
-  private static final ValueFormat<Cue> CUE =
-      new ValueFormats.Names<>(Stream.of(Cue.values()).filter(cue -> cue != Cue.NONE).toList());
+  private static final ValueFormat<FaultTrigger> CUE =
+      new ValueFormats.Names<>(
+          Stream.of(FaultTrigger.values()).filter(cue -> cue != FaultTrigger.NONE).toList());
 
   private FaultLine() {}
 
@@ -60,7 +61,8 @@ final class FaultLine {
     if (isAnyone) {
       words.must("when");
     }
-    Cue cue = isAnyone || (nodes != 0 && words.take("when")) ? CUE.read(words) : Cue.NONE;
+    FaultTrigger cue =
+        isAnyone || (nodes != 0 && words.take("when")) ? CUE.read(words) : FaultTrigger.NONE;
     return new Fault(kind, from, until, nodes, group, clients, magnitude, cue);
   }
 

@@ -5,7 +5,7 @@ import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.FileContent;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
-import io.apexkv.kernel.Repairs;
+import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.SilentHost;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.wal.Disk;
@@ -38,7 +38,7 @@ final class GivenLog extends SilentHost implements DiskListener, RecoverySink, W
     this.world = world;
     this.simDisk = world.node(node).disk();
     Config config = world.operator().config(node);
-    this.wal = new Wal(config, disk, this, Repairs.detached(), this::halt);
+    this.wal = new Wal(config, disk, this, RepairTracker.detached(), this::halt);
   }
 
   /**

@@ -65,7 +65,7 @@ record Magnitudes(int least, int most, String unit) {
   /** Reads {@code magnitude N}, which may be missing where 0 is a magnitude. Damage has words. */
   static int read(WordReader words, FaultKind kind, int nodes) {
     if (kind == FaultKind.DAMAGE) {
-      return DamageWords.read(words).magnitude();
+      return DamageParser.read(words).magnitude();
     }
     Magnitudes allowed = of(kind, nodes);
     if (!words.take(WORD)) {

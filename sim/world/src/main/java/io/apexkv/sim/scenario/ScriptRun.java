@@ -4,15 +4,15 @@ import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.client.Caller;
-import io.apexkv.sim.feature.Scene;
+import io.apexkv.sim.feature.RunContext;
 import io.apexkv.sim.feature.restores.RestoreFeature;
 import io.apexkv.sim.network.FrameRule;
 import io.apexkv.sim.network.Reach;
 import io.apexkv.sim.oracle.Linearizable;
+import io.apexkv.sim.plan.CorruptionKind;
+import io.apexkv.sim.plan.CorruptionSite;
 import io.apexkv.sim.plan.Fault;
-import io.apexkv.sim.plan.Harm;
 import io.apexkv.sim.plan.PlannedDamage;
-import io.apexkv.sim.plan.Site;
 import io.apexkv.sim.world.Administrator;
 import io.apexkv.sim.world.Subject;
 import io.apexkv.sim.world.SubjectFactory;
@@ -45,7 +45,7 @@ final class ScriptRun {
 
   private final Scenario scenario;
   private final World world;
-  private final Scene scene;
+  private final RunContext scene;
   private final RestoreFeature restores;
   private final Transcript text = new Transcript();
   private final Tracer tracer;
@@ -60,7 +60,7 @@ final class ScriptRun {
   ScriptRun(Scenario scenario, SubjectFactory factory, Set<String> off) {
     this.scenario = scenario;
     this.world = World.idle(scenario.plan(), factory);
-    this.scene = new Scene(world, off);
+    this.scene = new RunContext(world, off);
     this.restores = new RestoreFeature(scene, text::state);
     this.tracer = new Tracer(world, text);
     this.stage = new Stage(world, tracer);
@@ -86,7 +86,7 @@ final class ScriptRun {
         stage.show(text);
       }
       judgeHistory();
-      restores.judge();
+      restores.verify();
     } catch (RuntimeException end) {
       Violation violation = Violation.of(end);
       failure = failure(violation.check(), String.valueOf(violation.getMessage()), current);
@@ -104,7 +104,7 @@ final class ScriptRun {
   }
 
   private void judgeHistory() {
-    scene.judgeJournal();
+    scene.checkJournal();
     if (scene.isUndecided()) {
       throw new Violation(new Linearizable().name(), UNDECIDED);
     }
@@ -223,8 +223,8 @@ final class ScriptRun {
         }
       }
       case CORRUPT -> {
-        PlannedDamage flip = new PlannedDamage(Harm.FLIPPED, Site.LAST_BATCH);
-        if (!stage.isDown(node) || !world.wounds().strike(world.node(node), flip)) {
+        PlannedDamage flip = new PlannedDamage(CorruptionKind.FLIPPED, CorruptionSite.LAST_BATCH);
+        if (!stage.isDown(node) || !world.wounds().inject(world.node(node), flip)) {
           disappoint("node " + node + " runs, or has no log to corrupt");
         }
       }
@@ -232,7 +232,7 @@ final class ScriptRun {
   }
 
   private void damage(int node, PlannedDamage damage) {
-    if (!world.wounds().strike(world.node(node), damage)) {
+    if (!world.wounds().inject(world.node(node), damage)) {
       disappoint("node " + node + " has no such " + damage.site().label() + " to damage");
     }
   }

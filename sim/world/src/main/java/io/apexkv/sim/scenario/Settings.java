@@ -5,15 +5,15 @@ import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.GossipTiming;
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Limits;
-import io.apexkv.kernel.ReadLeases;
-import io.apexkv.kernel.Spilling;
+import io.apexkv.kernel.MemtableFlushPolicy;
+import io.apexkv.kernel.ReadLeaseMode;
 import io.apexkv.kernel.Timing;
 import io.apexkv.sim.client.Values;
 import io.apexkv.sim.event.Latency;
 import io.apexkv.sim.plan.Arrival;
 import io.apexkv.sim.plan.BatchShape;
 import io.apexkv.sim.plan.Cluster;
-import io.apexkv.sim.plan.ExtraWork;
+import io.apexkv.sim.plan.ExtraWorkload;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.KeyShape;
@@ -65,8 +65,8 @@ final class Settings {
       duration("gossip", 0, plan -> plan.cluster().timing().gossip().intervalNanos());
   private static final Setting<Long> SCRUB =
       duration("scrub", 0, plan -> plan.cluster().timing().scrubNanos());
-  private static final Setting<ReadLeases> READ_LEASES =
-      named("read-leases", ReadLeases.values(), plan -> plan.cluster().timing().readLeases());
+  private static final Setting<ReadLeaseMode> READ_LEASES =
+      named("read-leases", ReadLeaseMode.values(), plan -> plan.cluster().timing().readLeases());
   private static final Setting<Integer> CHUNK =
       bytes("chunk", 64 << 10, plan -> plan.cluster().chunkBytes());
   private static final Setting<Integer> CHUNKS =
@@ -81,8 +81,8 @@ final class Settings {
           0,
           p -> p.cluster().level());
 
-  private static final Setting<Spilling.Mode> SPILLS =
-      named("spills", Spilling.Mode.values(), plan -> plan.cluster().spilling().mode());
+  private static final Setting<MemtableFlushPolicy.Mode> SPILLS =
+      named("spills", MemtableFlushPolicy.Mode.values(), plan -> plan.cluster().spilling().mode());
   private static final Setting<Long> MEMTABLE =
       add(
           "memtable",
@@ -159,8 +159,12 @@ final class Settings {
           plan -> plan.workload().transactionClients());
   private static final Setting<Integer> KEYSPACE_CLIENTS =
       add("keyspace-clients", ValueFormats.number(0, 8), 0, p -> p.workload().keyspaceClients());
-  private static final Setting<List<ExtraWork>> ACTIVITIES =
-      add("activities", ValueFormats.ACTIVITIES, ExtraWork.USUAL, p -> p.workload().activities());
+  private static final Setting<List<ExtraWorkload>> ACTIVITIES =
+      add(
+          "activities",
+          ValueFormats.ACTIVITIES,
+          ExtraWorkload.USUAL,
+          p -> p.workload().activities());
   private static final Setting<Integer> READERS =
       add("readers", ValueFormats.number(0, 15), 0, plan -> plan.workload().readers());
   private static final Setting<Integer> WINDOW =
@@ -438,7 +442,7 @@ final class Settings {
             get(DURABILITY),
             get(SPARES),
             get(LEVEL),
-            new Spilling(get(SPILLS), get(MEMTABLE)),
+            new MemtableFlushPolicy(get(SPILLS), get(MEMTABLE)),
             knobs());
     Shapes shapes =
         new Shapes(

@@ -153,7 +153,7 @@ final class StepReader {
   }
 
   private Step damage(WordReader words) {
-    PlannedDamage damage = DamageWords.read(words);
+    PlannedDamage damage = DamageParser.read(words);
     words.must("on");
     NodeSelector who = who(words);
     processes.damage(fixed(who));

@@ -1,11 +1,11 @@
 package io.apexkv.sim.scenario;
 
-import io.apexkv.kernel.DamagePlace;
+import io.apexkv.kernel.DamageLocation;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.wire.PeerFrame;
 import io.apexkv.kernel.wire.VoteAnswer;
-import io.apexkv.sim.disk.Spot;
+import io.apexkv.sim.disk.SectorRange;
 import io.apexkv.sim.plan.PlannedDamage;
 import io.apexkv.sim.world.SimNode;
 import io.apexkv.sim.world.World;
@@ -176,9 +176,9 @@ final class Tracer implements WorldObserver {
       case MAP_CHANGED -> "";
       case SERVER_GONE -> "knows that node " + first + " is gone";
       case REFOUNDED -> "makes itself the only voter in term " + first;
-      case DAMAGE_FOUND -> "finds damage in its " + DamagePlace.of(first).part().label();
-      case DAMAGE_REPAIRED -> "has repaired its " + DamagePlace.of(first).part().label();
-      case REPAIR_STUCK -> "needs help to repair its " + DamagePlace.of(first).part().label();
+      case DAMAGE_FOUND -> "finds damage in its " + DamageLocation.of(first).part().label();
+      case DAMAGE_REPAIRED -> "has repaired its " + DamageLocation.of(first).part().label();
+      case REPAIR_STUCK -> "needs help to repair its " + DamageLocation.of(first).part().label();
       case SCRUBBED -> "";
       case IN_DOUBT -> "is in doubt, last index " + second;
       case DOUBT_ENDED -> "is no longer in doubt, index " + second;
@@ -188,8 +188,8 @@ final class Tracer implements WorldObserver {
   }
 
   @Override
-  public void damaged(SimNode node, PlannedDamage damage, Spot spot) {
-    event(node, "is damaged: " + damage.harm().label() + " " + spot);
+  public void damaged(SimNode node, PlannedDamage damage, SectorRange spot) {
+    event(node, "is damaged: " + damage.corruption().label() + " " + spot);
   }
 
   @Override

@@ -3,7 +3,7 @@ package io.apexkv.sim.scenario;
 import io.apexkv.sim.event.DelayShape;
 import io.apexkv.sim.event.Latency;
 import io.apexkv.sim.event.Luck;
-import io.apexkv.sim.plan.ExtraWork;
+import io.apexkv.sim.plan.ExtraWorkload;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.Outsiders;
 import io.apexkv.sim.plan.Plan;
@@ -28,8 +28,8 @@ final class ValueFormats {
   static final ValueFormat<List<FaultKind>> KINDS = new Several<>(new Names<>(FaultKind.values()));
 
   /** Activities of clients, or {@code none}. */
-  static final ValueFormat<List<ExtraWork>> ACTIVITIES =
-      new Several<>(new Names<>(ExtraWork.values()));
+  static final ValueFormat<List<ExtraWorkload>> ACTIVITIES =
+      new Several<>(new Names<>(ExtraWorkload.values()));
 
   /** What is wrong with the nodes outside the core. */
   static final ValueFormat<Outsiders> OUTSIDERS = new Names<>(Outsiders.values());

@@ -1,9 +1,9 @@
 package io.apexkv.sim.shrink;
 
-import io.apexkv.sim.plan.Cue;
+import io.apexkv.sim.plan.CorruptionKind;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
-import io.apexkv.sim.plan.Harm;
+import io.apexkv.sim.plan.FaultTrigger;
 import io.apexkv.sim.plan.PlannedDamage;
 
 /**
@@ -31,7 +31,7 @@ final class SmallerFaults implements Pass {
 
   private static void shrink(Trials trials, int place) {
     if (fault(trials, place).waits()) {
-      tries(trials, place, fault(trials, place).when(Cue.NONE));
+      tries(trials, place, fault(trials, place).when(FaultTrigger.NONE));
     }
     int nodes = fault(trials, place).nodes();
     int clients = fault(trials, place).clients();
@@ -55,8 +55,8 @@ final class SmallerFaults implements Pass {
     }
     if (fault(trials, place).kind() == FaultKind.DAMAGE) {
       PlannedDamage damage = PlannedDamage.of(fault(trials, place).magnitude());
-      if (damage.harm() != Harm.FLIPPED) {
-        int flipped = damage.with(Harm.FLIPPED).magnitude();
+      if (damage.corruption() != CorruptionKind.FLIPPED) {
+        int flipped = damage.with(CorruptionKind.FLIPPED).magnitude();
         tries(trials, place, fault(trials, place).withMagnitude(flipped));
       }
     }

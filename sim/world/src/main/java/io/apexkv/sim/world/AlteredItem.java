@@ -3,10 +3,10 @@ package io.apexkv.sim.world;
 import java.nio.ByteBuffer;
 
 /**
- * An item of which a bit has flipped in the memory of one replica.
+ * An item with a bit flip in one replica's memory.
  *
- * @param rightHash of the item as it was stored
- * @param stateShift what the flip adds to a {@linkplain ReplicaView#stateDigest digest of the
- *     state} that is taken anew
+ * @param originalHash the item's hash before the flip
+ * @param digestDelta what the flip adds to a recomputed {@linkplain ReplicaView#stateDigest state
+ *     digest}
  */
-public record AlteredItem(int group, ByteBuffer key, long rightHash, long stateShift) {}
+public record AlteredItem(int group, ByteBuffer key, long originalHash, long digestDelta) {}

@@ -2,7 +2,7 @@ package io.apexkv.sim.world;
 
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Trace;
-import io.apexkv.sim.disk.Spot;
+import io.apexkv.sim.disk.SectorRange;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.PlannedDamage;
 import java.nio.ByteBuffer;
@@ -71,7 +71,7 @@ record BothObservers(WorldObserver first, WorldObserver second) implements World
   }
 
   @Override
-  public void damaged(SimNode node, PlannedDamage damage, Spot spot) {
+  public void damaged(SimNode node, PlannedDamage damage, SectorRange spot) {
     first.damaged(node, damage, spot);
     second.damaged(node, damage, spot);
   }

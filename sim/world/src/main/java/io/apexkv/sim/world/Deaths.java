@@ -132,7 +132,7 @@ final class Deaths {
     for (int id = 1; id <= world.size(); id++) {
       losePower(world.node(id), fault.untilNanos());
     }
-    world.calendar().pass(fault.magnitude());
+    world.calendar().addDowntime(fault.magnitude());
   }
 
   private boolean mostAreWriting() {
@@ -270,9 +270,9 @@ final class Deaths {
 
   /** A node of another cluster runs at the machine's address, and later the right one again. */
   void replaceByStranger(Fault fault, SimNode node) {
-    if (Strangers.mayReplace(world, node)) {
+    if (ForeignNodeInjector.mayReplace(world, node)) {
       crashFor(node, MILLI);
-      if (Strangers.replace(world, node, fault)) {
+      if (ForeignNodeInjector.replace(world, node, fault)) {
         returnRightDisk(fault, node);
       }
     }

@@ -36,7 +36,7 @@ public final class FaultDirector {
   private final Agenda agenda;
   private final Cuts cuts;
   private final Deaths deaths;
-  private final Ambush ambush;
+  private final TriggeredFaults ambush;
   private final Administrator administrator;
   private final long[] injected = new long[FaultKind.values().length];
   private final List<Fault> lateEngines = new ArrayList<>();
@@ -54,7 +54,7 @@ public final class FaultDirector {
     this.agenda = new Agenda(world.queue());
     this.cuts = new Cuts(reach, world.size(), plan.workload().clients());
     this.deaths = new Deaths(world, agenda);
-    this.ambush = new Ambush(world, agenda, this::beginOnCue);
+    this.ambush = new TriggeredFaults(world, agenda, this::beginOnCue);
     this.administrator = new Administrator(world, agenda);
   }
 
@@ -89,7 +89,7 @@ public final class FaultDirector {
     }
     for (Fault fault : plan.faults()) {
       if (fault.kind() != FaultKind.ALTER) {
-        agenda.at(fault.atNanos(), fault.waits() ? () -> ambush.await(fault) : () -> begin(fault));
+        agenda.at(fault.atNanos(), fault.waits() ? () -> ambush.arm(fault) : () -> begin(fault));
       }
       if (fault.kind() == FaultKind.UPGRADE) {
         each(fault.nodes(), node -> node.holdsLevel = !node.isSpare());
@@ -194,7 +194,7 @@ public final class FaultDirector {
     }
     // In a cluster that will reach level 2, damage waits for that. Before, a node only halts.
     if (plan.level() < ClusterLevel.TWO || world.wounds().sites(node.id()).hasSecondSuperblock()) {
-      world.wounds().strike(node, PlannedDamage.of(fault.magnitude()));
+      world.wounds().inject(node, PlannedDamage.of(fault.magnitude()));
     }
   }
 

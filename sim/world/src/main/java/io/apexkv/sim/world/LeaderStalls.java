@@ -1,30 +1,30 @@
 package io.apexkv.sim.world;
 
 import io.apexkv.kernel.wire.ClusterLevel;
-import io.apexkv.sim.plan.ExtraWork;
+import io.apexkv.sim.plan.ExtraWorkload;
 import io.apexkv.sim.plan.Plan;
 
 /**
- * Counts when a leader did not run, commit, or end an entry with history for so long that leases
- * and locks get fresh time. It looks at the leaders from outside, and does not take their word for
- * it.
+ * Counts leader stalls that are long enough to reset the TTLs of leases and locks: a leader did not
+ * run, commit, or finish an MVCC entry. It observes leaders from outside, ignoring their own
+ * reports.
  */
 public final class LeaderStalls {
 
-  private static final long LEAST_NANOS = 1_000_000_000L;
+  private static final long MIN_NANOS = 1_000_000_000L;
   private static final long NEVER = Long.MAX_VALUE;
 
-  /** The partitions that give fresh time: none below level 2. */
+  /** The number of partitions that reset TTLs after a stall: none below level 2. */
   private final int groups;
 
   private final long stallNanos;
   private final boolean hasHistory;
 
-  // By node and group: the commit index, and the node's time at which it has stood for too long.
+  // By node and group: the commit index, and the node's time at which it counts as stalled.
   private final long[][] commits;
   private final long[][] stallsAtNanos;
 
-  // By node: the last entry of group 1 that it has applied, and since when it is inside the next.
+  // By node: the applied index of group 1, and when the node began to apply the next entry.
   private final long[] applied;
   private final long[] insideSinceNanos;
 
@@ -32,20 +32,20 @@ public final class LeaderStalls {
 
   LeaderStalls(Plan plan) {
     groups = plan.level() >= ClusterLevel.TWO ? plan.cluster().groups() : 0;
-    stallNanos = Math.max(LEAST_NANOS, plan.cluster().timing().electionTimeoutNanos());
+    stallNanos = Math.max(MIN_NANOS, plan.cluster().timing().electionTimeoutNanos());
     applied = new long[plan.cluster().nodes() + 1];
     insideSinceNanos = new long[applied.length];
-    hasHistory = groups > 0 && plan.workload().activities().contains(ExtraWork.HISTORY);
+    hasHistory = groups > 0 && plan.workload().activities().contains(ExtraWorkload.HISTORY);
     commits = new long[plan.cluster().nodes() + 1][groups + 1];
     stallsAtNanos = new long[plan.cluster().nodes() + 1][groups + 1];
   }
 
-  /** It grows with each stall, also at its end. */
+  /** A counter that increases during each stall, and at its end. */
   public long count() {
     return count;
   }
 
-  /** A process has not run for so long. */
+  /** Records that a process did not run for {@code missedNanos}. */
   void missed(Subject subject, long missedNanos) {
     for (int group = 1; group <= groups; group++) {
       count += missedNanos >= stallNanos && subject.replica(group).leads() ? 1 : 0;

@@ -1,9 +1,9 @@
 package io.apexkv.sim.world;
 
 import io.apexkv.kernel.AdminOrder;
-import io.apexkv.kernel.Claim;
 import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.HandshakeClaim;
 import io.apexkv.kernel.Inputs;
 import io.apexkv.kernel.Principal;
 import io.apexkv.kernel.base.InvariantViolation;
@@ -406,7 +406,7 @@ final class Process implements DiskListener, Lateness {
   }
 
   private void greet(long now, ByteBuffer bytes) {
-    Claim claim = Claim.decode(bytes, 0, bytes.capacity());
+    HandshakeClaim claim = HandshakeClaim.decode(bytes, 0, bytes.capacity());
     if (claim != null) {
       kernel.greeted(now, claim);
     }

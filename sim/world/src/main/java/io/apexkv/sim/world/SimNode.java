@@ -1,7 +1,7 @@
 package io.apexkv.sim.world;
 
-import io.apexkv.kernel.Claim;
-import io.apexkv.kernel.Identity;
+import io.apexkv.kernel.ClusterIdentity;
+import io.apexkv.kernel.HandshakeClaim;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.wal.Superblock;
@@ -143,7 +143,7 @@ public final class SimNode implements PeerPort, ServerPort, DatagramNetwork.Rece
   }
 
   /** Makes its data directory. A server that joins gets the identity of the cluster's map. */
-  void format(List<Member> servers, Identity identity) {
+  void format(List<Member> servers, ClusterIdentity identity) {
     members = List.copyOf(servers);
     ByteBuffer file =
         ByteBuffer.wrap(world.factory().format(world.config(this, world.newMemory(this))));
@@ -337,7 +337,7 @@ public final class SimNode implements PeerPort, ServerPort, DatagramNetwork.Rece
   }
 
   @Override
-  public @Nullable Claim claim() {
+  public @Nullable HandshakeClaim claim() {
     Process running = process;
     return running == null ? null : running.subject().inputs().claim();
   }
@@ -351,7 +351,7 @@ public final class SimNode implements PeerPort, ServerPort, DatagramNetwork.Rece
   }
 
   @Override
-  public void greeted(Claim peer, boolean isUp) {
+  public void greeted(HandshakeClaim peer, boolean isUp) {
     Process running = process;
     if (running != null) {
       int code = isUp ? Input.PEER_UP : Input.GREETED;

@@ -2,12 +2,12 @@ package io.apexkv.sim.world;
 
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Inputs;
-import io.apexkv.kernel.Repairs;
+import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.SectorListener;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.swim.Opinion;
-import io.apexkv.sim.disk.TableImage;
+import io.apexkv.sim.disk.LsmImage;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -39,7 +39,7 @@ public interface Subject {
    *
    * @param tables has to add those that an image names, from the node's disk
    */
-  default List<StoredWrite> writes(Consumer<TableImage> tables) {
+  default List<StoredWrite> writes(Consumer<LsmImage> tables) {
     return List.of();
   }
 
@@ -63,7 +63,7 @@ public interface Subject {
   }
 
   /** The damage that it has found and not repaired. */
-  default List<Repairs.Open> openDamage() {
+  default List<RepairTracker.Open> openDamage() {
     return List.of();
   }
 

@@ -1,9 +1,9 @@
 package io.apexkv.sim.world;
 
 import io.apexkv.kernel.ClusterId;
+import io.apexkv.kernel.ClusterIdentity;
 import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.Config;
-import io.apexkv.kernel.Identity;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.MemoryPools;
 import io.apexkv.kernel.Trace;
@@ -44,7 +44,7 @@ public final class World {
   private static final long WALL_START_MILLIS = 1_700_000_000_000L;
 
   private final Plan plan;
-  private final Calendar calendar = new Calendar(this);
+  private final ReferenceClock calendar = new ReferenceClock(this);
   private final LeaderStalls stalls;
   private final SubjectFactory factory;
   private WorldObserver observer;
@@ -58,10 +58,10 @@ public final class World {
   private final DatagramNetwork datagrams;
   private final ClientNetwork clients;
   private final FaultDirector faults;
-  private final MapFollower maps;
+  private final ClusterMapTracker maps;
   private final Noise noise;
   private final Operator operator;
-  private final Wounds wounds;
+  private final CorruptionInjector wounds;
   private final long[] traces = new long[Trace.values().length];
   private final long[] rarePaths = new long[RarePath.values().length];
   private final long[] reachedKnobs = new long[KnobMark.ALL.size()];
@@ -96,7 +96,7 @@ public final class World {
     }
     List<Member> founders = founders(cluster);
     for (Member founder : founders) {
-      node(founder.node()).format(founders, Identity.NONE);
+      node(founder.node()).format(founders, ClusterIdentity.NONE);
     }
     Reach reach = new Reach();
     this.noise = new Noise();
@@ -105,10 +105,10 @@ public final class World {
     this.datagrams = new DatagramNetwork(queue, luck, plan.shapes(), reach, noise, nodes);
     this.clients = new ClientNetwork(queue, luck, plan.shapes(), reach, noise, nodes);
     this.observer = new RarePathDetector(this);
-    this.maps = new MapFollower(this);
+    this.maps = new ClusterMapTracker(this);
     this.faults = new FaultDirector(this, reach, noise);
     this.operator = new Operator(this, reach);
-    this.wounds = new Wounds(this);
+    this.wounds = new CorruptionInjector(this);
     if (schedules) {
       faults.schedule();
     }
@@ -175,7 +175,7 @@ public final class World {
   }
 
   /** True time. */
-  public Calendar calendar() {
+  public ReferenceClock calendar() {
     return calendar;
   }
 
@@ -244,7 +244,7 @@ public final class World {
   }
 
   /** Damages disks. */
-  public Wounds wounds() {
+  public CorruptionInjector wounds() {
     return wounds;
   }
 
@@ -313,7 +313,7 @@ public final class World {
     return factory;
   }
 
-  MapFollower maps() {
+  ClusterMapTracker maps() {
     return maps;
   }
 

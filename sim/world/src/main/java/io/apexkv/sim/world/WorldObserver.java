@@ -2,7 +2,7 @@ package io.apexkv.sim.world;
 
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Trace;
-import io.apexkv.sim.disk.Spot;
+import io.apexkv.sim.disk.SectorRange;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.PlannedDamage;
 import java.nio.ByteBuffer;
@@ -44,7 +44,7 @@ public interface WorldObserver {
   default void died(SimNode node) {}
 
   /** Damage has hit a spot of a node's disk. */
-  default void damaged(SimNode node, PlannedDamage damage, Spot spot) {}
+  default void damaged(SimNode node, PlannedDamage damage, SectorRange spot) {}
 
   /** A fault begins; {@code nodes} are those that it strikes, a bit each (bit 0 is node 1). */
   default void struck(Fault fault, int nodes) {}

@@ -12,7 +12,7 @@ import io.apexkv.kernel.base.Prng;
 import io.apexkv.sim.event.EventQueue;
 import io.apexkv.sim.event.Latency;
 import io.apexkv.sim.event.Luck;
-import io.apexkv.sim.plan.Harm;
+import io.apexkv.sim.plan.CorruptionKind;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -25,7 +25,7 @@ class DiskDamageTest implements DiskListener {
 
   private static final int PAGE = DurableImage.PAGE_BYTES;
   private static final FileId FILE = new FileId(FileId.Kind.WAL, 1);
-  private static final Spot MIDDLE = new Spot(FILE, PAGE, PAGE);
+  private static final SectorRange MIDDLE = new SectorRange(FILE, PAGE, PAGE);
 
   private final EventQueue queue = new EventQueue();
   private final SimDisk disk = new SimDisk(queue, new Luck(1), 1, new Latency(1000, 1, 0, 1));
@@ -40,19 +40,19 @@ class DiskDamageTest implements DiskListener {
   }
 
   @ParameterizedTest
-  @EnumSource(Harm.class)
-  void onlyTheNodeSeesDamage(Harm harm) {
-    disk.damage().strike(harm, MIDDLE, new Prng(1));
+  @EnumSource(CorruptionKind.class)
+  void onlyTheNodeSeesDamage(CorruptionKind harm) {
+    disk.damage().inject(harm, MIDDLE, new Prng(1));
     assertFalse(reads(1, page(1)));
-    assertEquals(harm != Harm.MISSING, reads(0, page(0)));
+    assertEquals(harm != CorruptionKind.MISSING, reads(0, page(0)));
     assertArrayEquals(page(1), disk.page(FILE, PAGE));
     assertEquals(List.of(FILE), disk.damage().files());
   }
 
   @ParameterizedTest
   @EnumSource(names = "MISSING", mode = EnumSource.Mode.EXCLUDE)
-  void aDurableWriteMendsItsSectors(Harm harm) {
-    disk.damage().strike(harm, MIDDLE, new Prng(1));
+  void aDurableWriteMendsItsSectors(CorruptionKind harm) {
+    disk.damage().inject(harm, MIDDLE, new Prng(1));
     write(1, true);
     assertTrue(reads(1, page(1)));
     assertFalse(disk.damage().touches(MIDDLE));
@@ -62,7 +62,7 @@ class DiskDamageTest implements DiskListener {
   void aLossOfPowerMayBringDamageBack() {
     TreeSet<Boolean> outcomes = new TreeSet<>();
     for (int round = 0; round < 20; round++) {
-      disk.damage().strike(Harm.UNREADABLE, MIDDLE, new Prng(1));
+      disk.damage().inject(CorruptionKind.UNREADABLE, MIDDLE, new Prng(1));
       write(1, false);
       assertTrue(reads(1, page(1)) && disk.damage().touches(MIDDLE));
       disk.losePower();
@@ -74,7 +74,7 @@ class DiskDamageTest implements DiskListener {
 
   @Test
   void aWriteBehindTheEndLeavesZerosBeforeIt() {
-    disk.damage().strike(Harm.TRUNCATED, MIDDLE, new Prng(1));
+    disk.damage().inject(CorruptionKind.TRUNCATED, MIDDLE, new Prng(1));
     write(2, true);
     assertTrue(reads(1, new byte[PAGE]) && reads(2, page(2)));
     assertTrue(disk.damage().touches(MIDDLE));
@@ -82,7 +82,7 @@ class DiskDamageTest implements DiskListener {
 
   @Test
   void aMissingFileComesBackShortOnlyForTheProcessThatKnewIt() {
-    disk.damage().strike(Harm.MISSING, MIDDLE, new Prng(1));
+    disk.damage().inject(CorruptionKind.MISSING, MIDDLE, new Prng(1));
     assertEquals(List.of(), disk.files());
     write(0, true);
     assertTrue(reads(0, page(0)));

@@ -12,12 +12,12 @@ import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.Prng;
 import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.sim.disk.DurableImage;
+import io.apexkv.sim.disk.SectorRange;
 import io.apexkv.sim.disk.SimDisk;
-import io.apexkv.sim.disk.Spot;
 import io.apexkv.sim.event.EventQueue;
 import io.apexkv.sim.event.Latency;
 import io.apexkv.sim.event.Luck;
-import io.apexkv.sim.plan.Harm;
+import io.apexkv.sim.plan.CorruptionKind;
 import io.apexkv.sim.world.Violation;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -174,8 +174,8 @@ class DurabilityTest {
   }
 
   private void damage(int node, int page) {
-    Spot spot = new Spot(SEGMENT, (long) page * PAGE, PAGE);
-    disks[node - 1].damage().strike(Harm.FLIPPED, spot, new Prng(1));
+    SectorRange spot = new SectorRange(SEGMENT, (long) page * PAGE, PAGE);
+    disks[node - 1].damage().inject(CorruptionKind.FLIPPED, spot, new Prng(1));
     oracle.hasDamage(node, disks[node - 1].damage());
   }
 

@@ -18,7 +18,7 @@ class ChangePlannerTest {
   }
 
   private static Plan changing(long seed) {
-    return Features.plan(Recipe.drawn(seed).with(Ingredient.MEMBERSHIP));
+    return Features.plan(SwarmConfig.drawn(seed).with(SwarmOption.MEMBERSHIP));
   }
 
   @Test

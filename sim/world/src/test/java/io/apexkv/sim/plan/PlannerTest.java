@@ -23,14 +23,14 @@ class PlannerTest {
 
   private static Plan unchanging(long seed) {
     return Features.plan(
-        Recipe.drawn(seed).without(Ingredient.MEMBERSHIP, Ingredient.LOST_MAJORITY));
+        SwarmConfig.drawn(seed).without(SwarmOption.MEMBERSHIP, SwarmOption.LOST_MAJORITY));
   }
 
   /** Stories of damage add cuts and crashes of their own. */
   private static Plan undamaged(long seed) {
     return Features.plan(
-        Recipe.drawn(seed)
-            .without(Ingredient.MEMBERSHIP, Ingredient.LOST_MAJORITY, Ingredient.DAMAGE));
+        SwarmConfig.drawn(seed)
+            .without(SwarmOption.MEMBERSHIP, SwarmOption.LOST_MAJORITY, SwarmOption.DAMAGE));
   }
 
   @Test
@@ -232,7 +232,7 @@ class PlannerTest {
     int moved = 0;
     for (long seed = 0; seed < SEEDS; seed++) {
       for (Fault fault : unchanging(seed).faults()) {
-        if (fault.kind() == FaultKind.PAUSE && fault.cue() != Cue.OFFERED) {
+        if (fault.kind() == FaultKind.PAUSE && fault.cue() != FaultTrigger.OFFERED) {
           pauses++;
           moved += fault.clients() == 0 ? 0 : 1;
         }

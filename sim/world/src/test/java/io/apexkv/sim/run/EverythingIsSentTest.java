@@ -13,9 +13,9 @@ import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.plan.FaultKind;
-import io.apexkv.sim.plan.Ingredient;
 import io.apexkv.sim.plan.Plan;
-import io.apexkv.sim.plan.Recipe;
+import io.apexkv.sim.plan.SwarmConfig;
+import io.apexkv.sim.plan.SwarmOption;
 import io.apexkv.sim.world.Lateness;
 import io.apexkv.sim.world.Subject;
 import io.apexkv.sim.world.SubjectFactory;
@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 /** A new command, clause kind or input fails this test until a simulated client or host uses it. */
 @Tag("full")
 class EverythingIsSentTest {
-  private static final int MOST_RUNS = 8;
+  private static final int MAX_RUNS = 8;
 
   /** The faults that some command or input needs. The others would only take time. */
   private static final List<FaultKind> KINDS =
@@ -68,25 +68,25 @@ class EverythingIsSentTest {
             "request left unread")
         .forEach(label -> unused.add("mark " + label));
 
-    run(Features.plan(Recipe.of(1, Ingredient.SMALL_DISKS)));
-    fitting(Ingredient.LOST_MAJORITY, Ingredient.KEYSPACES).limit(1).forEach(this::run);
-    fitting(Ingredient.LEVEL_2, Ingredient.HISTORY).limit(1).forEach(this::run);
-    fitting(Ingredient.LEVEL_2, Ingredient.TRANSACTIONS, Ingredient.EVERY_ACTIVITY)
+    run(Features.plan(SwarmConfig.of(1, SwarmOption.SMALL_DISKS)));
+    fitting(SwarmOption.LOST_MAJORITY, SwarmOption.KEYSPACES).limit(1).forEach(this::run);
+    fitting(SwarmOption.LEVEL_2, SwarmOption.HISTORY).limit(1).forEach(this::run);
+    fitting(SwarmOption.LEVEL_2, SwarmOption.TRANSACTIONS, SwarmOption.EVERY_ACTIVITY)
         .filter(plan -> KINDS.stream().allMatch(kind -> Needs.any(kind).test(plan)))
-        .limit(MOST_RUNS)
+        .limit(MAX_RUNS)
         .takeWhile(plan -> !unused.isEmpty())
         .forEach(this::run);
     assertEquals(Set.of(), unused);
   }
 
   /** Small plans with these ingredients. */
-  private static Stream<Plan> fitting(Ingredient... ingredients) {
+  private static Stream<Plan> fitting(SwarmOption... ingredients) {
     List<FaultKind> others =
         Stream.of(FaultKind.values())
             .filter(kind -> !KINDS.contains(kind) && !kind.isChange())
             .toList();
     return LongStream.iterate(1, seed -> seed + 1)
-        .mapToObj(seed -> Features.plan(Recipe.of(seed, ingredients)).without(others))
+        .mapToObj(seed -> Features.plan(SwarmConfig.of(seed, ingredients)).without(others))
         .filter(plan -> plan.cluster().groups() == 1 && plan.safetyNanos() <= 6_000_000_000L)
         .filter(plan -> plan.cluster().founders() == 3)
         .map(plan -> plan.with(plan.cluster(), plan.workload().slower(2)))

@@ -6,16 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.Config;
-import io.apexkv.kernel.DamagePlace;
+import io.apexkv.kernel.DamageLocation;
 import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.FileId;
-import io.apexkv.kernel.Repairs;
+import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.store.wal.Superblock;
-import io.apexkv.sim.plan.Harm;
+import io.apexkv.sim.plan.CorruptionKind;
+import io.apexkv.sim.plan.CorruptionSite;
 import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.plan.PlannedDamage;
-import io.apexkv.sim.plan.Site;
 import io.apexkv.sim.scenario.ScenarioReader;
 import io.apexkv.sim.world.SimNode;
 import io.apexkv.sim.world.SubjectFactory;
@@ -35,10 +35,11 @@ class HealedTest {
   private static final long SAFETY_NANOS = 1_000_000_000L;
   private static final String ONE = "fault damage on 1 from 800ms until 810ms flipped last-batch\n";
   private static final String ALL = ONE.replace("on 1", "on all");
-  private static final PlannedDamage FLIP = new PlannedDamage(Harm.FLIPPED, Site.SUPERBLOCK);
+  private static final PlannedDamage FLIP =
+      new PlannedDamage(CorruptionKind.FLIPPED, CorruptionSite.SUPERBLOCK);
 
-  private static final List<Repairs.Open> NOT_STUCK =
-      List.of(new Repairs.Open(new DamagePlace(DamagedPart.LOG, null), 0, 0, 0, false));
+  private static final List<RepairTracker.Open> NOT_STUCK =
+      List.of(new RepairTracker.Open(new DamageLocation(DamagedPart.LOG, null), 0, 0, 0, false));
 
   private static Run run(int level, String faults, SubjectFactory factory) {
     String text = "# Damage.\nelection 90ms\nthink 50ms\nsafety 1s\nliveness 500ms\nlevel " + level;
@@ -98,9 +99,9 @@ class HealedTest {
 
   @Test
   void whatAKernelSaysOfItselfExcusesNoStop() {
-    DamagePlace copies = new DamagePlace(DamagedPart.LOCAL_GROUP, null);
+    DamageLocation copies = new DamageLocation(DamagedPart.LOCAL_GROUP, null);
     SubjectFactory lying =
-        Sabotage.reporting(List.of(new Repairs.Open(copies, Config.LOCAL_GROUP, 0, 0, true)));
+        Sabotage.reporting(List.of(new RepairTracker.Open(copies, Config.LOCAL_GROUP, 0, 0, true)));
     assertFails(run(2, ONE, lying), "does not repair");
   }
 
@@ -140,7 +141,7 @@ class HealedTest {
           @Override
           public void booted(SimNode node) {
             if (world.nowNanos() > SAFETY_NANOS) {
-              world.wounds().strike(node, FLIP);
+              world.wounds().inject(node, FLIP);
             }
           }
         });
@@ -156,7 +157,7 @@ class HealedTest {
           @Override
           public void flushed(SimNode node) {
             if (node.id() == 1 && world.traced(Trace.SCRUBBED) >= 2) {
-              world.wounds().strike(node, FLIP);
+              world.wounds().inject(node, FLIP);
             }
           }
         });

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apexkv.sim.client.Journal;
 import io.apexkv.sim.client.Reply;
 import io.apexkv.sim.client.SimRequest;
-import io.apexkv.sim.feature.Scene;
+import io.apexkv.sim.feature.RunContext;
 import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.scenario.ScenarioReader;
 import io.apexkv.sim.world.World;
@@ -23,7 +23,7 @@ class LivenessPhaseTest {
     String text = "# A test.\nsafety 0s\nliveness 1s\nenough-service " + enough + "\n";
     Plan plan = ScenarioReader.read("test.scenario", text).plan();
     World world = World.idle(plan, KernelSubject.FACTORY);
-    Scene scene = new Scene(world, Set.of());
+    RunContext scene = new RunContext(world, Set.of());
     for (int i = 0; i < operations; i++) {
       boolean isOk = isServed.test(i);
       world.after(i * MILLI, () -> get(scene.journal(), isOk));

@@ -11,9 +11,9 @@ import io.apexkv.sim.event.EndlessRun;
 import io.apexkv.sim.marks.RarePath;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
-import io.apexkv.sim.plan.Ingredient;
 import io.apexkv.sim.plan.Plan;
-import io.apexkv.sim.plan.Recipe;
+import io.apexkv.sim.plan.SwarmConfig;
+import io.apexkv.sim.plan.SwarmOption;
 import io.apexkv.sim.world.World;
 import java.util.List;
 import java.util.Set;
@@ -26,7 +26,7 @@ class RunTest {
 
   /** A short plan: the seed's cluster, and a few seconds. */
   private static Plan shortPlan(long seed) {
-    Plan plan = Features.plan(Recipe.of(seed));
+    Plan plan = Features.plan(SwarmConfig.of(seed));
     List<Fault> early =
         plan.faults().stream().filter(fault -> fault.untilNanos() < 2_000_000_000L).toList();
     return plan.withFaults(early).withPhases(2_000_000_000L, plan.livenessNanos());
@@ -48,7 +48,7 @@ class RunTest {
   @Test
   void fiveNodesThatDrewShortValuesStillReachLevel2() {
     Plan plan =
-        Features.plan(Recipe.of(71, Ingredient.LEVEL_2)).without(List.of(FaultKind.values()));
+        Features.plan(SwarmConfig.of(71, SwarmOption.LEVEL_2)).without(List.of(FaultKind.values()));
     World world = new World(plan, KernelSubject.FACTORY);
     world.runUntil(1_500_000_000L);
     assertEquals(ClusterLevel.TWO, world.newestMap().level());

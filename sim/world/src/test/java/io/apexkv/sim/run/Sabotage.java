@@ -4,7 +4,7 @@ import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Host;
-import io.apexkv.kernel.Repairs;
+import io.apexkv.kernel.RepairTracker;
 import io.apexkv.sim.world.Lateness;
 import io.apexkv.sim.world.Subject;
 import io.apexkv.sim.world.SubjectFactory;
@@ -45,7 +45,7 @@ public final class Sabotage {
   }
 
   /** Kernels always say that this damage is open. */
-  static SubjectFactory reporting(List<Repairs.Open> open) {
+  static SubjectFactory reporting(List<RepairTracker.Open> open) {
     return new SubjectFactory() {
       @Override
       public byte[] format(Config config) {

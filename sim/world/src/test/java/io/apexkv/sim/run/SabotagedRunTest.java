@@ -11,12 +11,12 @@ import io.apexkv.kernel.wire.EntryCodec;
 import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.kernel.wire.PeerFrame;
 import io.apexkv.sim.client.RawFrames;
-import io.apexkv.sim.plan.ExtraWork;
+import io.apexkv.sim.plan.ExtraWorkload;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
-import io.apexkv.sim.plan.Ingredient;
 import io.apexkv.sim.plan.Plan;
-import io.apexkv.sim.plan.Recipe;
+import io.apexkv.sim.plan.SwarmConfig;
+import io.apexkv.sim.plan.SwarmOption;
 import io.apexkv.sim.world.SubjectFactory;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -31,10 +31,11 @@ class SabotagedRunTest {
   private static final long SECOND = 1_000_000_000L;
 
   /** Without faults, and with clients that ask little. */
-  private static Plan calm(Ingredient... ingredients) {
-    Plan plan = Features.plan(Recipe.of(3, ingredients)).without(List.of(FaultKind.values()));
+  private static Plan calm(SwarmOption... ingredients) {
+    Plan plan = Features.plan(SwarmConfig.of(3, ingredients)).without(List.of(FaultKind.values()));
     return plan.with(
-        plan.cluster(), plan.workload().slower(20).withActivities(List.of(ExtraWork.INSPECTIONS)));
+        plan.cluster(),
+        plan.workload().slower(20).withActivities(List.of(ExtraWorkload.INSPECTIONS)));
   }
 
   private static void assertFails(Plan plan, SubjectFactory factory, String check, String words) {
@@ -51,7 +52,7 @@ class SabotagedRunTest {
 
   @Test
   void aDiskRisesBeforeTheUpgrade() {
-    Plan plan = calm(Ingredient.LEVEL_2);
+    Plan plan = calm(SwarmOption.LEVEL_2);
     int all = plan.cluster().everyNode();
     Fault upgrade = new Fault(FaultKind.UPGRADE, 3 * SECOND, 4 * SECOND, all, 0, 0, 0);
     assertFails(

@@ -9,7 +9,7 @@ import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.KnobOverride;
 import io.apexkv.sim.plan.Plan;
-import io.apexkv.sim.plan.Recipe;
+import io.apexkv.sim.plan.SwarmConfig;
 import io.apexkv.sim.run.Features;
 import io.apexkv.sim.shrink.Shrinker.Shrunk;
 import java.util.ArrayList;
@@ -30,10 +30,10 @@ class ShrinkerTest {
 
   private static Plan plan() {
     long seed = 1;
-    while (Features.plan(Recipe.of(seed)).cluster().nodes() != 5) {
+    while (Features.plan(SwarmConfig.of(seed)).cluster().nodes() != 5) {
       seed++;
     }
-    Plan plan = Features.plan(Recipe.of(seed));
+    Plan plan = Features.plan(SwarmConfig.of(seed));
     List<Fault> faults = new ArrayList<>(plan.without(List.of(FaultKind.DROP)).faults());
     faults.add(new Fault(FaultKind.CRASH, SECOND, SECOND + 123_456_789, 0, 1, 0, 0));
     faults.add(new Fault(FaultKind.PARTITION, SECOND, 2 * SECOND, 3, 1, 0, 1));

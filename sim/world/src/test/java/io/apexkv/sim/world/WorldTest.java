@@ -19,7 +19,7 @@ import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.Moment;
 import io.apexkv.sim.plan.Plan;
-import io.apexkv.sim.plan.Recipe;
+import io.apexkv.sim.plan.SwarmConfig;
 import io.apexkv.sim.run.Features;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -36,7 +36,7 @@ class WorldTest {
   private final ToyKernel.Factory factory = new ToyKernel.Factory();
 
   private World world(int nodes, Fault... faults) {
-    Plan plan = Features.plan(Recipe.of(11));
+    Plan plan = Features.plan(SwarmConfig.of(11));
     Cluster shape = plan.cluster();
     Cluster cluster =
         new Cluster(

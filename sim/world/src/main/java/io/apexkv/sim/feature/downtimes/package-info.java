@@ -1,5 +1,5 @@
 /**
- * Downtimes of the whole cluster. One client looks at how much time its keys have left, and {@code
- * TimeToLive} compares that with the true time of the {@link io.apexkv.sim.world.Calendar}.
+ * Tests TTLs across full-cluster outages. One client polls its keys' TTLs, and {@code TtlOracle}
+ * compares them with the {@link io.apexkv.sim.world.ReferenceClock}.
  */
 package io.apexkv.sim.feature.downtimes;

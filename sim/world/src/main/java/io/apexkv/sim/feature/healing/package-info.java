@@ -1,13 +1,13 @@
 /**
- * Damaged disks, and the check {@code healed}.
+ * Disk and memory corruption, and the check {@code healed}.
  *
  * <ul>
- *   <li>{@link io.apexkv.sim.feature.healing.DamagePlanner} draws the damage of a seed.
- *   <li>{@link io.apexkv.sim.feature.healing.ThinMajorities} aims it at the few copies of an entry.
- *   <li>{@link io.apexkv.sim.feature.healing.AlterationFeature} flips a bit in a replica's memory.
- *   <li>{@link io.apexkv.sim.feature.healing.Healed} says what a damaged cluster owes.
- *   <li>{@link io.apexkv.sim.feature.healing.Stops} says when the rules allow no repair.
- *   <li>{@link io.apexkv.sim.feature.healing.Injuries} knows what the simulator has hit.
+ *   <li>{@code CorruptionPlanner} generates a seed's corruption faults.
+ *   <li>{@code BareQuorumScenarios} targets entries that only a bare quorum stores.
+ *   <li>{@code MemoryCorruptionFeature} flips a bit in a replica's memory.
+ *   <li>{@code RepairOracle} checks that the cluster repairs itself.
+ *   <li>{@code UnavailabilityRules} decides when no repair is possible.
+ *   <li>{@code CorruptionTracker} records what the simulator has corrupted.
  * </ul>
  */
 package io.apexkv.sim.feature.healing;

@@ -2,25 +2,25 @@ package io.apexkv.sim.feature.inspections;
 
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
-import io.apexkv.sim.feature.Scene;
+import io.apexkv.sim.feature.RunContext;
 import io.apexkv.sim.marks.Mark;
 import io.apexkv.sim.marks.Needs;
-import io.apexkv.sim.plan.ExtraWork;
+import io.apexkv.sim.plan.ExtraWorkload;
 
-/** Clients that ask nodes about themselves, and that close their sessions. */
+/** Tests the status commands of nodes, and the closing of sessions. */
 public final class InspectionFeature implements Feature {
   public static final FeatureKind KIND =
       new FeatureKind(
-          Needs.clients(ExtraWork.INSPECTIONS),
+          Needs.clients(ExtraWorkload.INSPECTIONS),
           InspectionFeature::new,
-          Inspector.NAME,
-          Visitor.NAME);
+          StatusClient.NAME,
+          ClosedSessionClient.NAME);
 
   static final Mark CLOSED_SESSION_REFUSED =
       KIND.mark("closed session refused", "a command came after its client had closed the session");
 
-  private InspectionFeature(Scene scene) {
-    scene.add(new Inspector(scene.world(), scene.isOn(Inspector.NAME)));
-    scene.add(new Visitor(scene));
+  private InspectionFeature(RunContext context) {
+    context.add(new StatusClient(context.world(), context.isOn(StatusClient.NAME)));
+    context.add(new ClosedSessionClient(context));
   }
 }

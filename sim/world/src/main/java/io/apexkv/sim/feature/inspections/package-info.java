@@ -1,2 +1,2 @@
-/** The commands that touch no key: what a node says of itself, and the end of a session. */
+/** Tests the commands that touch no key: node status, and closing a session. */
 package io.apexkv.sim.feature.inspections;

@@ -4,7 +4,7 @@ package io.apexkv.sim.feature.keyspaces;
  * On one connection, the requests for one key take effect in their order, also if they are
  * pipelined. A read sees the writes before it and none after it, and a later write is newer.
  */
-final class KeyOrder extends StampedOracle {
+final class KeyOrder extends QuorumOracle {
   KeyOrder() {
     super("key-order");
   }

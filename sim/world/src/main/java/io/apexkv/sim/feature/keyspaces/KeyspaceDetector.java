@@ -36,7 +36,8 @@ final class KeyspaceDetector implements WorldObserver {
       Keyspace before = map.keyspaces().find(now.id());
       if (before != null && before.isMoving() && before.epoch() != now.epoch()) {
         boolean isDone = now.copies().equals(before.next());
-        world.mark(isDone ? KeyspaceFeature.COPIES_MOVED : KeyspaceFeature.MOVE_CHANGED);
+        world.mark(
+            isDone ? QuorumKeyspaceFeature.COPIES_MOVED : QuorumKeyspaceFeature.MOVE_CHANGED);
       }
     }
     map = world.newestMap();
@@ -45,7 +46,7 @@ final class KeyspaceDetector implements WorldObserver {
   @Override
   public void traced(SimNode node, Trace event, long group, long first, long second) {
     if (event == Trace.SNAPSHOT_LOADED && group == Config.LOCAL_GROUP) {
-      world.mark(KeyspaceFeature.COPIES_LOADED);
+      world.mark(QuorumKeyspaceFeature.COPIES_LOADED);
     }
   }
 
@@ -63,13 +64,13 @@ final class KeyspaceDetector implements WorldObserver {
     while (row < end) {
       int op = row + Long.BYTES + 1;
       switch (frames.get(op - 1)) {
-        case OTHER_EPOCH -> world.mark(KeyspaceFeature.EPOCH_REFUSED);
-        case TOO_OLD -> world.mark(KeyspaceFeature.STAMP_SEALED);
-        case AHEAD -> world.mark(KeyspaceFeature.STAMP_AHEAD);
+        case OTHER_EPOCH -> world.mark(QuorumKeyspaceFeature.EPOCH_REFUSED);
+        case TOO_OLD -> world.mark(QuorumKeyspaceFeature.STAMP_SEALED);
+        case AHEAD -> world.mark(QuorumKeyspaceFeature.STAMP_AHEAD);
         default -> {}
       }
       if (RegisterOp.kind(frames, op) == RegisterOp.Kind.REPAIR) {
-        world.mark(KeyspaceFeature.READ_REPAIR);
+        world.mark(QuorumKeyspaceFeature.READ_REPAIR);
       }
       row = op + RegisterOp.bytes(frames, op);
     }

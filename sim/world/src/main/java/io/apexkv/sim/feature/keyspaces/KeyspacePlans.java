@@ -11,37 +11,37 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Makes a plan fit for quorum keyspaces. */
+/** Adapts a simulation plan's workload, limits and faults to quorum keyspaces. */
 final class KeyspacePlans {
 
   /** The map with two keyspaces that move fits into a value of this length. */
-  private static final int LEAST_VALUE_BYTES = 4096;
+  private static final int MIN_VALUE_BYTES = 4096;
 
-  /** The least memory has no room for the tables and keys of the map and of the local group. */
-  private static final int MORE_CHUNKS = 4;
+  /** The minimum memory can't hold the hash tables and keys of the map and the local group. */
+  private static final int EXTRA_CHUNKS = 4;
 
   /** A small memory replays its log slowly: without snapshots, that took 12 s in seed 6. */
-  private static final long MOST_KEPT_LOG_BYTES = 1 << 20;
+  private static final long MAX_KEPT_LOG_BYTES = 1 << 20;
 
-  /** The other clients think so many times as long. */
-  private static final int SLOWER = 8;
+  /** Multiplies the think time of the other clients. */
+  private static final int THINK_TIME_FACTOR = 8;
 
-  /** A move takes about so long. */
-  private static final long LEAST_CUT_NANOS = 1_000_000_000L;
+  /** Roughly the time that moving copies takes. */
+  private static final long MIN_PARTITION_NANOS = 1_000_000_000L;
 
   private KeyspacePlans() {}
 
   static Plan addTo(Plan usual) {
     int clients = 3 + (int) Planner.section(usual, 31).below(3);
-    Workload workload = usual.workload().withKeyspaceClients(clients).slower(SLOWER);
+    Workload workload = usual.workload().withKeyspaceClients(clients).slower(THINK_TIME_FACTOR);
     return withStaleCoordinator(usual)
-        .with(withRoom(usual.cluster()), workload)
+        .with(withCapacity(usual.cluster()), workload)
         .withPhases(usual.safetyNanos(), usual.livenessNanos() / 2);
   }
 
   /**
-   * In half of the plans with changes, a founder is cut off from the others during one. When the
-   * cut ends, it coordinates requests while its map still names the old copies.
+   * In half of the plans with membership changes, partitions a founder during a change. When the
+   * partition heals, the founder coordinates requests with a stale cluster map.
    */
   private static Plan withStaleCoordinator(Plan plan) {
     Prng prng = Planner.section(plan, 34);
@@ -50,7 +50,7 @@ final class KeyspacePlans {
       return plan;
     }
     long atNanos = changes.get((int) prng.below(changes.size())).atNanos();
-    long untilNanos = atNanos + LEAST_CUT_NANOS + prng.below(2 * LEAST_CUT_NANOS);
+    long untilNanos = atNanos + MIN_PARTITION_NANOS + prng.below(2 * MIN_PARTITION_NANOS);
     int founder = 1 << prng.below(plan.cluster().founders());
     List<Fault> faults = new ArrayList<>(plan.faults());
     faults.add(new Fault(FaultKind.PARTITION, atNanos, untilNanos, founder, 0, 0, 0));
@@ -58,19 +58,19 @@ final class KeyspacePlans {
     return plan.withFaults(faults, FaultKind.PARTITION);
   }
 
-  private static Cluster withRoom(Cluster usual) {
-    int valueBytes = Math.max(LEAST_VALUE_BYTES, usual.limits().maxValueBytes());
+  private static Cluster withCapacity(Cluster usual) {
+    int valueBytes = Math.max(MIN_VALUE_BYTES, usual.limits().maxValueBytes());
     long keptLogBytes =
         Math.min(
             usual.limits().keptLogBytes(),
-            usual.hasFewChunks() ? MOST_KEPT_LOG_BYTES : Long.MAX_VALUE);
+            usual.hasFewChunks() ? MAX_KEPT_LOG_BYTES : Long.MAX_VALUE);
     return new Cluster(
         usual.nodes(),
         usual.groups(),
         usual.timing(),
         usual.limits().but().maxValueBytes(valueBytes).keptLogBytes(keptLogBytes).build(),
         usual.chunkBytes(),
-        usual.memoryChunks() + (usual.hasFewChunks() ? MORE_CHUNKS : 0),
+        usual.memoryChunks() + (usual.hasFewChunks() ? EXTRA_CHUNKS : 0),
         usual.durability(),
         usual.spares(),
         usual.level());

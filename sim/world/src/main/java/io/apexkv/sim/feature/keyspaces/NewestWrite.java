@@ -4,7 +4,7 @@ package io.apexkv.sim.feature.keyspaces;
  * A read returns the newest write that was acknowledged before it began, or a newer one. That need
  * not hold if either answer is sloppy, and only a sloppy keyspace gives such answers.
  */
-final class NewestWrite extends StampedOracle {
+final class NewestWrite extends QuorumOracle {
   NewestWrite() {
     super("newest");
   }

@@ -4,7 +4,7 @@ package io.apexkv.sim.feature.keyspaces;
  * No read returns an older write than a read that ended before it began. That is promised if any
  * two reads have a copy in common, and neither is sloppy.
  */
-final class NoGoingBack extends StampedOracle {
+final class NoGoingBack extends QuorumOracle {
   NoGoingBack() {
     super("no-going-back");
   }

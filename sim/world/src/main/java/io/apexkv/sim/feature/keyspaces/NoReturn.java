@@ -9,7 +9,7 @@ package io.apexkv.sim.feature.keyspaces;
  *   <li>the forgotten time of an earlier read of the key that found nothing.
  * </ul>
  */
-final class NoReturn extends StampedOracle {
+final class NoReturn extends QuorumOracle {
   NoReturn() {
     super("no-return");
   }

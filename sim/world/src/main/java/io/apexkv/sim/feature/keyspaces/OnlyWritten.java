@@ -12,7 +12,7 @@ import java.util.TreeMap;
  * Reads return, and servers store, only what somebody wrote, with that write's stamp. So each stamp
  * belongs to one write, and each write has one stamp. A write that has FAILED has none.
  */
-final class OnlyWritten extends StampedOracle {
+final class OnlyWritten extends QuorumOracle {
   OnlyWritten() {
     super("written");
   }

@@ -40,7 +40,7 @@ final class StampedHistory {
   /** The moments at which a server found its copies damaged. */
   private final List<Long> refills = new ArrayList<>();
 
-  private final List<StampedPage> pages = new ArrayList<>();
+  private final List<QuorumScanPage> pages = new ArrayList<>();
 
   /** What these say of each key that they cover, as if it had been read. */
   private final List<StampedCall> scanned = new ArrayList<>();
@@ -82,17 +82,17 @@ final class StampedHistory {
   }
 
   /** A page has come. A key that it leaves out counts as its newest tombstone so far. */
-  void scanned(StampedPage page, int node, long sentAt) {
+  void scanned(QuorumScanPage page, int node, long sentAt) {
     pages.add(page);
-    TreeMap<String, StampedPage.Item> items = new TreeMap<>();
+    TreeMap<String, QuorumScanPage.Item> items = new TreeMap<>();
     for (String key : keys()) {
       if (page.covers(key)) {
-        items.put(key, new StampedPage.Item(key, newestTombstone(key), ""));
+        items.put(key, new QuorumScanPage.Item(key, newestTombstone(key), ""));
       }
     }
     page.items().forEach(item -> items.put(item.key(), item));
     long answeredAt = ++moments;
-    for (StampedPage.Item item : items.values()) {
+    for (QuorumScanPage.Item item : items.values()) {
       StampedCall.Wish wish = new StampedCall.Wish(StampedCall.Verb.GET, item.key(), "");
       StampedCall read = new StampedCall(wish, node, 0, sentAt);
       read.answeredAt = answeredAt;
@@ -110,7 +110,7 @@ final class StampedHistory {
         .orElse(WriteStamp.absent(0));
   }
 
-  List<StampedPage> pages() {
+  List<QuorumScanPage> pages() {
     return pages;
   }
 

@@ -158,7 +158,7 @@ final class StampedLink implements ClientPort {
     }
     boolean isSloppy = (flags & KeyspaceFrames.SLOPPY) != 0;
     if (isSloppy) {
-      world.mark(KeyspaceFeature.SLOPPY_ANSWER);
+      world.mark(QuorumKeyspaceFeature.SLOPPY_ANSWER);
     }
     if (!asked.keyspace.steward().isDropping()) {
       String found = ISO_8859_1.decode(payload).toString();

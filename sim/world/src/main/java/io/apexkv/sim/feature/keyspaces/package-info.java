@@ -1,11 +1,11 @@
 /**
- * Quorum keyspaces. Their requests and answers carry stamps, so their classes are named so.
+ * Tests quorum keyspaces. "Stamped" in a class name refers to the timestamps that order writes.
  *
  * <ul>
  *   <li>A {@code KeyspaceSteward} creates a keyspace, and may drop it.
- *   <li>Clients write into its {@code StampedHistory}, which each {@code StampedOracle} judges.
- *   <li>{@code EqualCopies} and {@code Forgotten} judge what servers store in the end.
- *   <li>{@code LateAsks} brings old writes to copies that have forgotten their tombstones.
+ *   <li>Clients record into its {@code StampedHistory}, which each {@code QuorumOracle} checks.
+ *   <li>{@code EqualCopies} and {@code Forgotten} check what servers store at the end.
+ *   <li>{@code DelayedWrites} delivers old writes after tombstones are garbage collected.
  * </ul>
  */
 package io.apexkv.sim.feature.keyspaces;

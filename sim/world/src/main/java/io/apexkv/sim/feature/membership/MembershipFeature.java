@@ -3,7 +3,7 @@ package io.apexkv.sim.feature.membership;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
-import io.apexkv.sim.feature.Scene;
+import io.apexkv.sim.feature.RunContext;
 import io.apexkv.sim.marks.Mark;
 import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.oracle.Oracles;
@@ -16,17 +16,17 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Servers that join, leave and die, and the gossip that tells of them. Every cluster has a map, so
- * every run has this feature. The checks of maps and configurations are part of {@link Oracles}.
+ * Tests membership changes and gossip failure detection. Every cluster has a map, so every run has
+ * this feature. The checks of maps and Raft configurations are part of {@link Oracles}.
  */
 public final class MembershipFeature implements Feature {
 
   /** Time for the last changes of a cluster and for their moves, after the clients have stopped. */
-  private static final long PLACE_NANOS = 20_000_000_000L;
+  private static final long PLACEMENT_NANOS = 20_000_000_000L;
 
   private static final long STEP_NANOS = 50_000_000;
 
-  /** Servers that gossip. */
+  /** Plans with gossip. */
   private static final Predicate<Plan> GOSSIP =
       Needs.PEERS.and(plan -> plan.cluster().timing().gossip().isOn());
 
@@ -88,7 +88,7 @@ public final class MembershipFeature implements Feature {
           Needs.LEAVERS.and(Needs.DEATH),
           60);
 
-  // Kernels report these, as the events of Trace that have their names.
+  // Kernels report these marks as the Trace events of the same names.
   static {
     KIND.mark("server suspect", "a server has not answered a probe of gossip", GOSSIP);
     KIND.mark("server dead", "gossip takes a server for dead", GOSSIP);
@@ -115,50 +115,50 @@ public final class MembershipFeature implements Feature {
     KIND.mark("server gone", "a node learned that a server has left for good", Needs.LEAVERS);
   }
 
-  private final Scene scene;
+  private final RunContext context;
 
-  private MembershipFeature(Scene scene) {
-    this.scene = scene;
-    scene.world().observe(new ChangeDetector(scene.world()));
-    if (scene.plan().changesCluster()) {
-      scene.follow(scene.world()::isChanging);
+  private MembershipFeature(RunContext context) {
+    this.context = context;
+    context.world().observe(new MembershipMarkDetector(context.world()));
+    if (context.plan().changesCluster()) {
+      context.track(context.world()::isChanging);
     }
   }
 
   /**
-   * Within a bound the map has settled, and the servers have what it says. Time in which learners
-   * catch up does not count: a leader that commits alone can be far ahead of them (seed 3565).
+   * Waits until the cluster map has settled and the replicas match it. Time in which learners catch
+   * up does not count: a leader that commits alone can be far ahead of them (seed 3565).
    */
   @Override
   public void steady() {
-    if (!scene.isMemoryFull()) {
+    if (!context.isMemoryFull()) {
       awaitPlacement();
     }
   }
 
-  /** A new replica may find room in a full memory only now that the keys are deleted. */
+  /** A new replica may fit into a full memory only now that the keys are deleted. */
   @Override
   public void settle() {
-    if (scene.isMemoryFull()) {
+    if (context.isMemoryFull()) {
       awaitPlacement();
     }
   }
 
   private void awaitPlacement() {
-    if (scene.plan().changesCluster()) {
-      scene.await(PLACE_NANOS, STEP_NANOS, this::misplacement, this::lag);
+    if (context.plan().changesCluster()) {
+      context.await(PLACEMENT_NANOS, STEP_NANOS, this::misplacement, this::lag);
     }
   }
 
   private @Nullable Violation misplacement() {
-    return new SettledPlacement().objection(scene.world(), scene.oracles().lives());
+    return new SettledPlacement().objection(context.world(), context.oracles().lives());
   }
 
   /** The committed entries that the replicas of all partitions lack. */
   private long lag() {
     long lag = 0;
-    for (int group = 1; group <= scene.plan().cluster().groups(); group++) {
-      List<ReplicaView> replicas = scene.core(group);
+    for (int group = 1; group <= context.plan().cluster().groups(); group++) {
+      List<ReplicaView> replicas = context.core(group);
       long commit = replicas.stream().mapToLong(ReplicaView::commitIndex).max().orElse(0);
       for (ReplicaView replica : replicas) {
         lag += replica.replica() == 0 ? 0 : Math.max(0, commit - replica.lastIndex());
@@ -168,9 +168,9 @@ public final class MembershipFeature implements Feature {
   }
 
   @Override
-  public void judge() {
-    if (!scene.isStopped()) {
-      new RightOpinions(scene).judge();
+  public void verify() {
+    if (!context.isStopped()) {
+      new RightOpinions(context).judge();
     }
   }
 }

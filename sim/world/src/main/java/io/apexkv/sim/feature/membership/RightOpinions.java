@@ -5,7 +5,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.swim.Gossip;
 import io.apexkv.kernel.swim.Opinion;
-import io.apexkv.sim.feature.Scene;
+import io.apexkv.sim.feature.RunContext;
 import io.apexkv.sim.world.SimNode;
 import io.apexkv.sim.world.Subject;
 import io.apexkv.sim.world.Violation;
@@ -32,9 +32,9 @@ final class RightOpinions {
 
   private final World world;
   private final GossipTiming timing;
-  private final Scene scene;
+  private final RunContext scene;
 
-  RightOpinions(Scene scene) {
+  RightOpinions(RunContext scene) {
     this.scene = scene;
     this.world = scene.world();
     this.timing = world.plan().cluster().timing().gossip();

@@ -1,5 +1,5 @@
 /**
- * Changes of a cluster, and gossip. The changes themselves are faults of a plan, which the world's
- * {@link io.apexkv.sim.world.Administrator} carries out, for scripts too.
+ * Tests membership changes and gossip. The changes are faults of a plan or script, which the
+ * world's {@link io.apexkv.sim.world.Administrator} carries out.
  */
 package io.apexkv.sim.feature.membership;

@@ -4,11 +4,11 @@ import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Prng;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
-import io.apexkv.sim.feature.Scene;
+import io.apexkv.sim.feature.RunContext;
 import io.apexkv.sim.marks.Needs;
-import io.apexkv.sim.plan.Cue;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
+import io.apexkv.sim.plan.FaultTrigger;
 import io.apexkv.sim.plan.Moment;
 import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.plan.Planner;
@@ -16,39 +16,40 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * At level 2, no group holds up a small log. One group is cut while a client keeps another one
- * busy, and nodes crash while they park entries.
+ * Tests parking, which at level 2 moves a stalled group's entries out of the shared WAL. One group
+ * is partitioned while a client keeps another busy, and nodes crash while they park entries.
  */
 public final class ParkingFeature implements Feature {
 
   private static final long MILLI = 1_000_000L;
 
   public static final FeatureKind KIND =
-      new FeatureKind(Needs.LEVEL_2.and(Needs.SMALL_LOG), ParkingFeature::new, LogMoves.NAME)
-          .drawing(ParkingFeature::withGroupCut);
+      new FeatureKind(
+              Needs.LEVEL_2.and(Needs.SMALL_LOG), ParkingFeature::new, WalTruncationCheck.NAME)
+          .drawing(ParkingFeature::withGroupPartition);
 
-  private ParkingFeature(Scene scene) {
-    if (scene.isOn(LogMoves.NAME)) {
-      scene.world().observe(new LogMoves(scene.world()));
+  private ParkingFeature(RunContext context) {
+    if (context.isOn(WalTruncationCheck.NAME)) {
+      context.world().observe(new WalTruncationCheck(context.world()));
     }
-    for (Fault fault : scene.plan().faults()) {
-      if (fault.kind() == FaultKind.GROUP_CUT && scene.plan().cluster().groups() > 1) {
-        scene.add(new BusyNeighbour(scene.world(), fault));
+    for (Fault fault : context.plan().faults()) {
+      if (fault.kind() == FaultKind.GROUP_CUT && context.plan().cluster().groups() > 1) {
+        context.add(new WalFillClient(context.world(), fault));
       }
     }
   }
 
-  /** The same plan with a small log in which entries are parked, if it has several groups. */
+  /** Gives a plan with several groups a small WAL and a partition, so that entries are parked. */
   public static Plan addTo(Plan plan) {
     if (KIND.isIn(plan) || !Needs.SEVERAL_GROUPS.test(plan)) {
       return plan;
     }
     Limits limits = plan.cluster().limits();
     Limits small = limits.but().logBudgetBytes(4L * limits.walSegmentBytes()).build();
-    return withGroupCut(plan.with(plan.cluster().with(small), plan.workload()));
+    return withGroupPartition(plan.with(plan.cluster().with(small), plan.workload()));
   }
 
-  private static Plan withGroupCut(Plan plan) {
+  private static Plan withGroupPartition(Plan plan) {
     if (!KIND.isIn(plan) || !Needs.SEVERAL_GROUPS.test(plan)) {
       return plan;
     }
@@ -59,24 +60,25 @@ public final class ParkingFeature implements Feature {
     int nodes = prng.chance(2, 3) ? plan.cluster().everyNode() : 0;
     List<Fault> faults = new ArrayList<>();
     faults.add(new Fault(FaultKind.GROUP_CUT, atNanos, untilNanos, nodes, group, 0, 0));
-    Prng aims = Planner.section(plan, 71);
-    boolean isQuiet = aims.chance(1, 2);
+    Prng targetPrng = Planner.section(plan, 71);
+    boolean isQuiet = targetPrng.chance(1, 2);
     if (plan.enabled().contains(FaultKind.CRASH) && !isQuiet) {
-      // The first strikes while a file is written; the second may meet one that counts.
+      // The first crash hits while a parked file is written; the second may find a complete one.
       for (long at : new long[] {atNanos, (atNanos + untilNanos) / 2}) {
         long until = at + 1 + prng.below(2 * plan.cluster().timing().electionTimeoutNanos());
-        Cue cue = at == atNanos ? Cue.PARKING : Cue.NONE;
-        faults.add(new Fault(FaultKind.CRASH, at, until, 0, group, 0, Moment.ANY.number(), cue));
+        FaultTrigger trigger = at == atNanos ? FaultTrigger.PARKING : FaultTrigger.NONE;
+        faults.add(
+            new Fault(FaultKind.CRASH, at, until, 0, group, 0, Moment.ANY.number(), trigger));
       }
     }
-    if (aims.chance(2, 3)) {
+    if (targetPrng.chance(2, 3)) {
       faults.addAll(replacement(plan, group, untilNanos));
     }
     return (isQuiet ? quietUntil(plan, untilNanos) : plan).plus(faults);
   }
 
   /**
-   * Restarts and slow disks excuse a log that does not move, and a new leader has parked nothing.
+   * Removes early faults: restarts and slow disks exempt the WAL, and new leaders parked nothing.
    */
   private static Plan quietUntil(Plan plan, long endNanos) {
     List<Fault> kept = new ArrayList<>(plan.faults());
@@ -90,8 +92,8 @@ public final class ParkingFeature implements Feature {
   }
 
   /**
-   * The leader is down when the cut ends, so the next one replaces what it has parked. No client
-   * adds to the few new entries, and a second cut moves the log past them.
+   * The leader is down when the partition heals, so its successor replaces the parked entries. No
+   * client adds to the few new entries, and a second partition moves the WAL past them.
    */
   private static List<Fault> replacement(Plan plan, int group, long endNanos) {
     long timeoutNanos = plan.cluster().timing().electionTimeoutNanos();

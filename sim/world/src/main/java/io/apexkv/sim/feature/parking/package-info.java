@@ -1,2 +1,2 @@
-/** A group that commits nothing beside a busy one, and the check that the shared log moves on. */
+/** Tests that a stalled Raft group does not block truncation of the shared WAL. */
 package io.apexkv.sim.feature.parking;

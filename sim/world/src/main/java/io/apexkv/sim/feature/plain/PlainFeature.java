@@ -4,7 +4,7 @@ import io.apexkv.kernel.Trace;
 import io.apexkv.sim.client.Journal;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
-import io.apexkv.sim.feature.Scene;
+import io.apexkv.sim.feature.RunContext;
 import io.apexkv.sim.marks.Mark;
 import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.oracle.SessionsInUse;
@@ -16,16 +16,16 @@ import io.apexkv.sim.plan.Workload;
 import io.apexkv.sim.world.World;
 import java.util.function.Predicate;
 
-/** GET, PUT, DEL and CAS, with sessions and without. Every run has them. */
+/** Tests GET, PUT, DEL and CAS, with and without sessions. Every run has this feature. */
 public final class PlainFeature implements Feature {
 
-  /** Time for the last write, as often as it is tried, until the client's patience is over. */
+  /** Time for the last write, including all retries until the client times out. */
   private static final long WRITE_NANOS = 20_000_000_000L;
 
-  /** Clients without sessions. */
+  /** Plans with clients that have no session. */
   private static final Predicate<Plan> PLAIN = plan -> plan.workload().rawClients() > 0;
 
-  /** Clients whose requests are forwarded. */
+  /** Plans with clients whose requests are forwarded. */
   private static final Predicate<Plan> FORWARDED =
       PLAIN.and(plan -> plan.workload().forwardPerMillion() > 0);
 
@@ -50,72 +50,74 @@ public final class PlainFeature implements Feature {
               + " again",
           FORWARDED.and(Needs.CHANGES));
 
-  private final Scene scene;
+  private final RunContext context;
   private final LastClient lastClient;
 
-  private PlainFeature(Scene scene) {
-    this.scene = scene;
-    World world = scene.world();
-    Journal journal = scene.journal();
-    SessionsInUse sessions = scene.oracles().sessions();
-    Workload workload = scene.plan().workload();
+  private PlainFeature(RunContext context) {
+    this.context = context;
+    World world = context.world();
+    Journal journal = context.journal();
+    SessionsInUse sessions = context.oracles().sessions();
+    Workload workload = context.plan().workload();
     PrivateKeys privateKeys = new PrivateKeys(workload);
     ConnectionOrder order =
-        new ConnectionOrder(scene.isOn("connection-order") ? workload.keys() : Integer.MAX_VALUE);
-    scene.oracles().onLoss(order::writesWereLost);
+        new ConnectionOrder(context.isOn("connection-order") ? workload.keys() : Integer.MAX_VALUE);
+    context.oracles().onLoss(order::writesWereLost);
     for (int client = 0; client < workload.clients(); client++) {
-      scene.add(
+      context.add(
           client < workload.sessionClients()
               ? new SessionClient(world, journal, sessions, client)
               : new RawClient(world, journal, order, privateKeys, client));
     }
     lastClient =
-        scene.add(new LastClient(world, journal, sessions, privateKeys, workload.clients()));
-    for (Fault fault : scene.plan().faults()) {
+        context.add(new LastClient(world, journal, sessions, privateKeys, workload.clients()));
+    for (Fault fault : context.plan().faults()) {
       if (fault.kind() == FaultKind.HOARD_SESSIONS) {
-        scene.add(new Hoarder(world, workload.clients() + 1, fault));
+        context.add(new Hoarder(world, workload.clients() + 1, fault));
       }
     }
   }
 
   /**
-   * A memory that was full has let every key be deleted, private ones too, and takes writes again.
-   * With several groups it need not take them: each leader leaves the whole headroom to what the
-   * others may admit, and to buffers that have taken their part of it already.
+   * Checks that a full memory allowed all keys to be deleted, private keys too, and accepts writes
+   * again. With several groups it may still reject writes: each leader reserves the whole headroom
+   * for other leaders' writes, and for buffers that have already taken part of it.
    */
   @Override
   public void settle() {
-    Cluster cluster = scene.plan().cluster();
-    if (scene.isMemoryFull()) {
-      scene.convergence().deletable(unserved());
+    Cluster cluster = context.plan().cluster();
+    if (context.isMemoryFull()) {
+      context.convergence().deletable(unserved());
       if (cluster.groups() == 1) {
         write();
       }
-    } else if (scene.world().traced(Trace.DISK_FULL) > 0 && !cluster.hasFewChunks()) {
-      write(); // disks have had room again since the liveness phase began
+    } else if (context.world().traced(Trace.DISK_FULL) > 0 && !cluster.hasFewChunks()) {
+      write(); // disks have had free space since the liveness phase began
     }
   }
 
-  /** What was full has room again, so it takes the longest value. */
+  /** Checks that a store that was full accepts a value of maximum size again. */
   private void write() {
     lastClient.writeLongest();
-    scene.rest(WRITE_NANOS);
-    scene.convergence().writable(unserved());
+    context.drain(WRITE_NANOS);
+    context.convergence().writable(unserved());
   }
 
   private int unserved() {
-    return scene.isServiceOwed() ? lastClient.unserved() : 0;
+    return context.isServiceRequired() ? lastClient.unserved() : 0;
   }
 
   @Override
-  public void judge() {
-    scene.judgeJournal();
-    Journal.Service owed = scene.serviceOwed();
-    scene.convergence().served(owed.ok(), owed.all());
+  public void verify() {
+    context.checkJournal();
+    Journal.Service required = context.requiredService();
+    context.convergence().served(required.ok(), required.all());
   }
 
   @Override
   public long acknowledged(boolean areReads) {
-    return areReads ? scene.journal().acknowledgedReads() : scene.journal().acknowledgedWrites();
+    return areReads
+        ? context.journal().acknowledgedReads()
+        : context.journal().acknowledgedWrites();
   }
 }

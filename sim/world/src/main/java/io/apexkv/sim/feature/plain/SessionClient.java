@@ -11,7 +11,7 @@ import io.apexkv.sim.world.World;
 
 /**
  * A client with sessions and retries: the core of the real Java client, on the simulated network.
- * The checks judge what the core told its caller.
+ * The checks see the results that the core returns to its caller.
  */
 final class SessionClient extends SimClient {
 
@@ -21,7 +21,9 @@ final class SessionClient extends SimClient {
   private final RequestGenerator requests;
   private final CoreDriver core;
 
-  /** A client with a number below all others' count, from 0. */
+  /**
+   * @param client the client's index, from 0
+   */
   SessionClient(World world, Journal journal, SessionsInUse sessions, int client) {
     super(world);
     this.journal = journal;

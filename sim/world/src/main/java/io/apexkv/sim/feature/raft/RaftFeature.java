@@ -3,11 +3,11 @@ package io.apexkv.sim.feature.raft;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
-import io.apexkv.sim.feature.Scene;
+import io.apexkv.sim.feature.RunContext;
 import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.marks.RarePath;
+import io.apexkv.sim.oracle.ClusterLevelOracle;
 import io.apexkv.sim.oracle.CorruptBytes;
-import io.apexkv.sim.oracle.HeldLevel;
 import io.apexkv.sim.oracle.Oracles;
 import io.apexkv.sim.world.ReplicaView;
 import io.apexkv.sim.world.SimNode;
@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * The healed core elects leaders, and in the end has applied the same. The other checks that it
- * names watch every world, as {@link HeldLevel} and as part of {@link Oracles}.
+ * Checks Raft's liveness: the healed nodes (the core) elect leaders, and converge. The other checks
+ * declared here observe every run, as {@link ClusterLevelOracle} and in {@link Oracles}.
  */
 public final class RaftFeature implements Feature {
 
@@ -32,7 +32,7 @@ public final class RaftFeature implements Feature {
   private static final long FIRST_WRITE_NANOS = 4_000 * MILLI;
   private static final long APPLY_NANOS = 6_000 * MILLI;
 
-  /** The bounds of liveness cover a replay of so many entries. */
+  /** The liveness deadlines allow for replaying this many entries. */
   private static final long LONG_REPLAY_ENTRIES = 1_000;
 
   private static final long REPLAY_STEP_NANOS = 500 * MILLI;
@@ -45,7 +45,7 @@ public final class RaftFeature implements Feature {
           "convergence",
           CorruptBytes.NAME,
           "durability",
-          HeldLevel.NAME,
+          ClusterLevelOracle.NAME,
           "leader-completeness",
           "log-matching",
           "never-back",
@@ -54,32 +54,32 @@ public final class RaftFeature implements Feature {
           "sole-lease",
           "state-digest");
 
-  private final Scene scene;
+  private final RunContext context;
 
-  private RaftFeature(Scene scene) {
-    this.scene = scene;
-    if (scene.isOn(HeldLevel.NAME)) {
-      scene.world().observe(new HeldLevel(scene.world()));
+  private RaftFeature(RunContext context) {
+    this.context = context;
+    if (context.isOn(ClusterLevelOracle.NAME)) {
+      context.world().observe(new ClusterLevelOracle(context.world()));
     }
 
-    scene.oracles().onLoss(() -> scene.world().mark(RarePath.COMMITTED_ENTRIES_LOST));
+    context.oracles().onLoss(() -> context.world().mark(RarePath.COMMITTED_ENTRIES_LOST));
   }
 
   /** Within a bound, every group has exactly one leader in the core. */
   @Override
   public void recover() {
-    long timeoutNanos = scene.plan().cluster().timing().electionTimeoutNanos();
+    long timeoutNanos = context.plan().cluster().timing().electionTimeoutNanos();
     long bound = noticedNanos() + RECOVERY_NANOS + ELECTION_TIMEOUTS * timeoutNanos;
-    scene.await(bound - scene.world().nowNanos(), 10 * MILLI, this::unelected);
+    context.await(bound - context.world().nowNanos(), 10 * MILLI, this::unelected);
     awaitReplay();
   }
 
   /**
-   * A leader serves when it has applied its log, and no constant bounds the time for that. So the
-   * time does not count while leaders are far behind, but only as long as they gain.
+   * A leader serves only after log replay, which has no constant time bound. So the liveness
+   * deadline is extended while leaders are far behind, as long as they make progress.
    */
   private void awaitReplay() {
-    World world = scene.world();
+    World world = context.world();
     for (long left = unappliedByLeaders(); left > LONG_REPLAY_ENTRIES; ) {
       world.runUntil(world.nowNanos() + REPLAY_STEP_NANOS);
       long before = left;
@@ -87,13 +87,13 @@ public final class RaftFeature implements Feature {
       if (left >= before) {
         return;
       }
-      scene.delayLiveness(REPLAY_STEP_NANOS);
+      context.delayLiveness(REPLAY_STEP_NANOS);
     }
   }
 
   private long unappliedByLeaders() {
-    return IntStream.rangeClosed(1, scene.plan().cluster().groups())
-        .mapToObj(scene::core)
+    return IntStream.rangeClosed(1, context.plan().cluster().groups())
+        .mapToObj(context::core)
         .flatMap(List::stream)
         .filter(ReplicaView::leads)
         .mapToLong(leader -> leader.lastIndex() - leader.appliedIndex())
@@ -102,9 +102,9 @@ public final class RaftFeature implements Feature {
 
   /** A leader can't notice that its disk is stuck before a client makes it write. */
   private long noticedNanos() {
-    World world = scene.world();
-    long noticed = scene.livenessBeganNanos();
-    while (noticed < scene.livenessBeganNanos() + FIRST_WRITE_NANOS && hasUntriedLeader()) {
+    World world = context.world();
+    long noticed = context.livenessBeganNanos();
+    while (noticed < context.livenessBeganNanos() + FIRST_WRITE_NANOS && hasUntriedLeader()) {
       noticed = world.nowNanos() + 10 * MILLI;
       world.runUntil(noticed);
     }
@@ -112,13 +112,16 @@ public final class RaftFeature implements Feature {
   }
 
   private boolean hasUntriedLeader() {
-    return IntStream.rangeClosed(1, scene.plan().cluster().groups()).anyMatch(this::isLedUntried);
+    return IntStream.rangeClosed(1, context.plan().cluster().groups()).anyMatch(this::isLedUntried);
   }
 
-  /** With full memory and no deletions, such a leader may never write. It is as good as any. */
+  /**
+   * Whether the leader has a stuck disk that it has not yet written to. With full memory and no
+   * deletions it may never write, so it is accepted as the leader.
+   */
   private boolean isLedUntried(int group) {
-    for (int id = 1; id <= scene.world().size(); id++) {
-      SimNode node = scene.world().node(id);
+    for (int id = 1; id <= context.world().size(); id++) {
+      SimNode node = context.world().node(id);
       Subject subject = node.subject();
       if (node.disk().isStuckUntried()
           && subject != null
@@ -132,34 +135,34 @@ public final class RaftFeature implements Feature {
 
   private @Nullable Violation unelected() {
     Violation found = null;
-    for (int group = 1; found == null && group <= scene.plan().cluster().groups(); group++) {
-      List<ReplicaView> core = scene.core(group);
+    for (int group = 1; found == null && group <= context.plan().cluster().groups(); group++) {
+      List<ReplicaView> core = context.core(group);
       long term = core.stream().mapToLong(ReplicaView::term).max().orElse(0);
       long leaders = core.stream().filter(each -> each.term() == term && each.leads()).count();
       if (leaders > 0 || !isLedUntried(group)) {
-        found = scene.convergence().unelected(group, leaders, term);
+        found = context.convergence().unelected(group, leaders, term);
       }
     }
     return found;
   }
 
-  /** In the end all of the core have applied the same. */
+  /** Waits until all replicas in the core have the same applied index. */
   @Override
   public void settle() {
-    scene.await(APPLY_NANOS, 50 * MILLI, this::divergence);
+    context.await(APPLY_NANOS, 50 * MILLI, this::divergence);
   }
 
   private @Nullable Violation divergence() {
     Violation found = null;
-    for (int group = 0; group <= scene.plan().cluster().groups(); group++) {
-      List<ReplicaView> core = scene.core(group);
+    for (int group = 0; group <= context.plan().cluster().groups(); group++) {
+      List<ReplicaView> core = context.core(group);
       core.removeIf(replica -> replica.replica() == 0);
       for (int i = 0; found == null && i < core.size(); i++) {
-        found = scene.convergence().inDoubt(group, core.get(i).isInDoubt());
+        found = context.convergence().inDoubt(group, core.get(i).isInDoubt());
       }
       for (int i = 1; found == null && i < core.size(); i++) {
         found =
-            scene
+            context
                 .convergence()
                 .unequal(group, core.get(0).appliedIndex(), core.get(i).appliedIndex());
       }

@@ -1,2 +1,2 @@
-/** What every run demands of Raft and of the log. */
+/** The checks of Raft and the log that apply to every simulation run. */
 package io.apexkv.sim.feature.raft;

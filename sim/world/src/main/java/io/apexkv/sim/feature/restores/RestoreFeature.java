@@ -8,13 +8,13 @@ import io.apexkv.kernel.wire.ClauseKind;
 import io.apexkv.sim.event.Purpose;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
-import io.apexkv.sim.feature.Scene;
+import io.apexkv.sim.feature.RunContext;
 import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.plan.Cluster;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.Plan;
-import io.apexkv.sim.world.Calendar;
+import io.apexkv.sim.world.ReferenceClock;
 import io.apexkv.sim.world.SimNode;
 import io.apexkv.sim.world.Violation;
 import io.apexkv.sim.world.World;
@@ -23,14 +23,15 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The fault {@link FaultKind#RESTORE}, and its check. When a run is over, its backup is restored
- * twice, and then a backup of the second new cluster. Each has a world of its own, in which the
- * first leader crashes. A client remembers the numbers of all clusters before:
+ * Tests backup and restore ({@link FaultKind#RESTORE}). After a run, its backup is restored twice,
+ * and then a backup of the second new cluster. Each cluster has its own world, in which the first
+ * leader crashes. The checks are:
  *
  * <ul>
- *   <li>Each new token, version and lease is above all of these, and below 2^53.
- *   <li>A restored key has its version.
- *   <li>A watch after a remembered place hears that the history is gone.
+ *   <li>Each new fencing token, version and lease id is above those of all earlier clusters, and
+ *       below 2^53.
+ *   <li>A restored key keeps its version.
+ *   <li>A watch from an earlier cluster's position gets HISTORY_GONE.
  * </ul>
  */
 public final class RestoreFeature implements Feature, WorldObserver {
@@ -39,7 +40,7 @@ public final class RestoreFeature implements Feature, WorldObserver {
 
   private static final long MILLI = 1_000_000L;
 
-  /** Between two clusters. It is more than the wall clocks of their nodes differ. */
+  /** The gap between two clusters' lifetimes. It exceeds their nodes' wall clock skew. */
   private static final long PAUSE_NANOS = 5_000 * MILLI;
 
   private static final long BACKUP_NANOS = 30_000 * MILLI;
@@ -49,91 +50,89 @@ public final class RestoreFeature implements Feature, WorldObserver {
 
   public static final FeatureKind KIND =
       new FeatureKind(
-          Needs.any(FaultKind.RESTORE), scene -> new RestoreFeature(scene, line -> {}), NAME);
+          Needs.any(FaultKind.RESTORE), context -> new RestoreFeature(context, line -> {}), NAME);
 
-  private final Scene scene;
-  private final Consumer<String> story;
+  private final RunContext context;
+  private final Consumer<String> narration;
 
   /** By group: the highest number so far. */
-  private final long[] remembered;
+  private final long[] highestIssued;
 
   private World world;
 
-  /** The last one that was begun. */
-  private @Nullable Backup begun;
+  /** The most recently started backup. */
+  private @Nullable SimulatedBackup begun;
 
   /**
-   * @param story hears what happens
+   * @param narration receives a line for each step
    */
-  public RestoreFeature(Scene scene, Consumer<String> story) {
-    this.story = story;
-    world = scene.world();
-    this.scene = scene;
-    remembered = new long[scene.plan().cluster().groups() + 1];
+  public RestoreFeature(RunContext context, Consumer<String> narration) {
+    this.narration = narration;
+    world = context.world();
+    this.context = context;
+    highestIssued = new long[context.plan().cluster().groups() + 1];
     world.observe(this);
-    scene.follow(() -> begun != null && !begun.isWhole());
+    context.track(() -> begun != null && !begun.isComplete());
   }
 
   @Override
   public void struck(Fault fault, int nodes) {
     if (fault.kind() == FaultKind.RESTORE) {
-      begun = new Backup(world);
+      begun = new SimulatedBackup(world);
     }
   }
 
   @Override
-  public void judge() {
-    Backup backup = begun;
-    boolean isJudged = scene.isOn(NAME) || !scene.restoreChecks().isEmpty();
-    if (backup == null || !isJudged || scene.isStopped()) {
+  public void verify() {
+    SimulatedBackup backup = begun;
+    boolean isChecked = context.isOn(NAME) || !context.restoreChecks().isEmpty();
+    if (backup == null || !isChecked || context.isStopped()) {
       return;
     }
     await(backup);
     restore("the backup is restored", backup);
     restore("it is restored again", backup);
-    Backup later = new Backup(world);
+    SimulatedBackup later = new SimulatedBackup(world);
     await(later);
     restore("a backup of that cluster is restored", later);
   }
 
-  private void await(Backup backup) {
+  private void await(SimulatedBackup backup) {
     long bound = world.nowNanos() + BACKUP_NANOS;
-    while (!backup.isWhole()) {
+    while (!backup.isComplete()) {
       if (!world.queue().stepUntil(bound)) {
         throw new Violation("convergence", "the healed cluster gives no backup");
       }
     }
   }
 
-  private void restore(String what, Backup backup) {
-    RememberingClient before = new RememberingClient(world);
-    for (int group = 1; group < remembered.length; group++) {
-      remembered[group] = Math.max(remembered[group], before.highest(group));
+  private void restore(String what, SimulatedBackup backup) {
+    VersionProbe before = new VersionProbe(world);
+    for (int group = 1; group < highestIssued.length; group++) {
+      highestIssued[group] = Math.max(highestIssued[group], before.highest(group));
     }
-    story.accept(what);
+    narration.accept(what);
     begin(backup);
-    scene.restoreChecks().forEach(check -> check.accept(world));
-    RememberingClient client = new RememberingClient(world);
-    for (Backup.Saved saved : backup.groups()) {
-      judge(client, saved);
+    context.restoreChecks().forEach(check -> check.accept(world));
+    VersionProbe client = new VersionProbe(world);
+    for (SimulatedBackup.GroupSnapshot saved : backup.groups()) {
+      verify(client, saved);
     }
   }
 
-  /**
-   * Makes the next world. It has no faults but one crash, no other clients, and room for new keys.
-   */
-  private void begin(Backup backup) {
+  /** Creates the next world, with one crash, no other clients, and enough memory for new keys. */
+  private void begin(SimulatedBackup backup) {
     Plan plan = world.plan();
     Cluster cluster = plan.cluster().withServers(plan.cluster().founders(), 0).withLargeMemory();
-    Plan calm =
+    Plan faultFree =
         plan.with(cluster.with(DurabilityMode.DURABLE), plan.workload())
             .withFaults(List.of())
             .withStrikes(List.of())
             .withWholeCore();
     long beginNanos = world.nowNanos() + PAUSE_NANOS;
-    Calendar earlier = world.calendar();
-    world = World.idle(calm, world.factory());
-    world.calendar().follow(earlier);
+    ReferenceClock earlier = world.calendar();
+    world = World.idle(faultFree, world.factory());
+    world.calendar().continueFrom(earlier);
     world.runUntil(beginNanos);
     world.observe(new FirstLeaderCrashes(world));
     for (int id = 1; id <= world.size(); id++) {
@@ -142,22 +141,22 @@ public final class RestoreFeature implements Feature, WorldObserver {
     }
   }
 
-  private void judge(RememberingClient client, Backup.Saved saved) {
+  private void verify(VersionProbe client, SimulatedBackup.GroupSnapshot saved) {
     int group = (int) saved.header().group();
-    long old = remembered[group];
+    long old = highestIssued[group];
     long number = 0;
     for (ClauseKind kind : KINDS) {
       number = client.take(group, kind);
       String words = "in group " + group + ", " + kind + " gives " + number;
-      story.accept("  " + words + " (remembered: " + old + ")");
+      narration.accept("  " + words + " (remembered: " + old + ")");
       require(number > old, words + ", but a client remembers " + old + " from before the restore");
       require(number < 1L << 53, words + ", which a double can't hold");
     }
-    int item = saved.lastingItem();
+    int item = saved.firstItemWithoutTtl();
     if (item >= 0) {
       long kept = Items.changed(saved.payload(), item);
       long found = client.version(saved.payload(), item);
-      story.accept("  a restored key has version " + found);
+      narration.accept("  a restored key has version " + found);
       require(found == kept, "a key was saved with version " + kept + ", but has " + found);
     }
     require(
@@ -170,12 +169,14 @@ public final class RestoreFeature implements Feature, WorldObserver {
   }
 
   private void require(boolean holds, String otherwise) {
-    if (!holds && scene.isOn(NAME)) {
+    if (!holds && context.isOn(NAME)) {
       throw new Violation(NAME, otherwise);
     }
   }
 
-  /** Within a few milliseconds of its election: before, while or after its jump is stored. */
+  /**
+   * Crashes the first leader within milliseconds: before, while or after it logs the version jump.
+   */
   private static final class FirstLeaderCrashes implements WorldObserver {
     private final World world;
     private boolean hasStruck;

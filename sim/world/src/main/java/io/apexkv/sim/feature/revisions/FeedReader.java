@@ -6,18 +6,18 @@ import io.apexkv.client.history.HistoryCallback;
 import io.apexkv.client.history.HistoryFailure;
 import io.apexkv.client.history.HistoryFailure.Reason;
 import io.apexkv.client.history.KeyInterval;
-import io.apexkv.sim.feature.Scene;
+import io.apexkv.sim.feature.RunContext;
 import java.util.List;
 
-/** Reads one {@link ChangeFeed} after another, from any revision. Sometimes it stands still. */
-final class FeedReader extends RevisionClient {
+/** A watch client that reads successive {@link ChangeFeed}s from random revisions, with stalls. */
+final class FeedReader extends MvccSimClient {
   private static final int LEAVES_ONE_IN = 6;
   private static final int STALLS_ONE_IN = 20;
 
-  private record Reading(RevisionLedger ledger, ChangeFeed feed, WatchLedger watch) {}
+  private record Reading(MvccChecker ledger, ChangeFeed feed, WatchChecker watch) {}
 
-  FeedReader(Scene scene, List<RevisionLedger> ledgers, int number) {
-    super(scene, ledgers, number, false);
+  FeedReader(RunContext context, List<MvccChecker> ledgers, int number) {
+    super(context, ledgers, number, false);
   }
 
   @Override
@@ -25,36 +25,38 @@ final class FeedReader extends RevisionClient {
     inSomeKeyspace(this::open);
   }
 
-  private void open(RevisionLedger ledger) {
-    KeyInterval keys = draws.interval();
-    long first = draws.revision(ledger);
+  private void open(MvccChecker ledger) {
+    KeyInterval keys = generator.interval();
+    long first = generator.revision(ledger);
     boolean withPrevious = prng.chance(3, 4);
     poll(
         new Reading(
             ledger,
             calls(ledger).changes(keys, first, withPrevious),
-            new WatchLedger(scene, ledger, keys, first, withPrevious)));
+            new WatchChecker(context, ledger, keys, first, withPrevious)));
   }
 
   private void poll(Reading reading) {
-    RevisionLedger.Asked asked = reading.ledger.ask();
+    MvccChecker.Baseline baseline = reading.ledger.beginRequest();
     reading.feed.next(
         prng.chance(1, 4) ? 0 : prng.below(WAIT_MILLIS),
         HistoryCallback.of(
-            batch -> take(reading, asked, batch), failure -> fail(reading, asked, failure)));
+            batch -> take(reading, baseline, batch), failure -> fail(reading, baseline, failure)));
   }
 
-  private void take(Reading reading, RevisionLedger.Asked asked, ChangeBatch batch) {
+  private void take(Reading reading, MvccChecker.Baseline baseline, ChangeBatch batch) {
     long next = reading.watch.complete() + 1;
     if (next <= batch.floor() && !batch.changes().isEmpty()) {
       world.mark(
-          next == batch.floor() ? RevisionFeature.WATCH_AT_FLOOR : RevisionFeature.WATCH_IN_GRACE);
+          next == batch.floor()
+              ? MvccFeature.WATCH_AT_COMPACT_REVISION
+              : MvccFeature.WATCH_IN_GRACE);
     }
     if (batch.complete() < next && next <= batch.revision()) {
-      world.mark(RevisionFeature.REVISION_IN_PAGES);
+      world.mark(MvccFeature.REVISION_IN_PAGES);
     }
-    reading.ledger.answered(asked, batch.revision());
-    reading.ledger.toldFloor(asked, batch.floor());
+    reading.ledger.answered(baseline, batch.revision());
+    reading.ledger.observedCompactRevision(baseline, batch.floor());
     reading.watch.changed(batch.changes());
     reading.watch.progressed(batch.complete());
     if (prng.chance(1, LEAVES_ONE_IN)) {
@@ -64,18 +66,18 @@ final class FeedReader extends RevisionClient {
     }
   }
 
-  private void fail(Reading reading, RevisionLedger.Asked asked, HistoryFailure failure) {
-    if (reading.ledger.refused(asked, failure)) {
+  private void fail(Reading reading, MvccChecker.Baseline baseline, HistoryFailure failure) {
+    if (reading.ledger.refused(baseline, failure)) {
       reading.ledger.expect(failure, failure.reason() == Reason.COMPACTED);
       reading.watch.compacted(failure.floor());
-      RevisionCheck.DURABLE_WATCHES.require(
-          scene,
+      MvccCheck.DURABLE_WATCHES.require(
+          context,
           !reading.watch.hasBegun()
-              || !reading.ledger.isInGrace(reading.watch.complete() + 1, habits.graceMillis()),
+              || !reading.ledger.isInGrace(reading.watch.complete() + 1, profile.graceMillis()),
           () ->
-              reading.watch + " is compacted within the grace of " + habits.graceMillis() + " ms");
+              reading.watch + " is compacted within the grace of " + profile.graceMillis() + " ms");
     }
-    if (PatientCalls.mayPass(failure)) {
+    if (BlockingMvccClient.isRetryable(failure)) {
       pollSoon(reading);
     } else {
       start();

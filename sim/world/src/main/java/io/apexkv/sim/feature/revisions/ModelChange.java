@@ -5,12 +5,12 @@ import io.apexkv.client.history.KeyVersion;
 import io.apexkv.kernel.base.Nullable;
 import java.util.List;
 
-/** One change of a key, and the version that it replaces. */
+/** A watch event in the MVCC reference model: a key's new version, and its previous version. */
 record ModelChange(ModelVersion version, @Nullable ModelVersion previous) {
-  static ModelChange of(KeyChange told) {
-    KeyVersion previous = told.previous();
+  static ModelChange of(KeyChange actual) {
+    KeyVersion previous = actual.previous();
     return new ModelChange(
-        ModelVersion.of(told.version()), previous == null ? null : ModelVersion.of(previous));
+        ModelVersion.of(actual.version()), previous == null ? null : ModelVersion.of(previous));
   }
 
   static List<ModelVersion> versions(List<ModelChange> changes) {

@@ -5,23 +5,23 @@ import io.apexkv.client.history.KeyVersion;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** A {@link KeyVersion} that can be compared. Its strings have one character for each byte. */
+/** A {@link KeyVersion} with value equality, for the model. Strings have one char per byte. */
 record ModelVersion(
     String key, String value, long revision, long created, long writes, long lease) {
   private static final int SHOWN_CHARS = 16;
 
-  static ModelVersion of(KeyVersion told) {
+  static ModelVersion of(KeyVersion actual) {
     return new ModelVersion(
-        text(told.key()),
-        text(told.value()),
-        told.revision(),
-        told.created(),
-        told.writes(),
-        told.lease());
+        text(actual.key()),
+        text(actual.value()),
+        actual.revision(),
+        actual.created(),
+        actual.writes(),
+        actual.lease());
   }
 
-  static List<ModelVersion> of(List<KeyVersion> told) {
-    return told.stream().map(ModelVersion::of).toList();
+  static List<ModelVersion> of(List<KeyVersion> actual) {
+    return actual.stream().map(ModelVersion::of).toList();
   }
 
   static String text(byte[] bytes) {

@@ -1,14 +1,14 @@
 /**
- * Keyspaces with history. The checks see only what clients are told, and share no code with the
- * kernel.
+ * Tests MVCC keyspaces (keyspaces with history). The checks see only the responses to clients, and
+ * share no code with the kernel.
  *
- * <p>A {@code Curator} creates, loads, compacts and drops keyspaces. Each {@code Reviser} reads and
- * writes them through {@code JudgedCalls}, and a {@code FeedReader} and a {@code HubReader} watch
- * them. All of that goes into one {@code RevisionLedger} for each keyspace.
+ * <p>A {@code KeyspaceAdminClient} creates, loads, compacts and drops keyspaces. Each {@code
+ * MvccWorkloadClient} reads and writes them through {@code CheckedCalls}, and a {@code FeedReader}
+ * and a {@code WatchHubClient} watch them. One {@code MvccChecker} per keyspace records it all.
  *
- * <p>In the end, {@code RevisionReplay} builds a {@code RevisionModel} with every revision: it runs
- * the acknowledged transactions in the order of their revisions. Nobody was told of the other
- * revisions, so a {@code Scribe} follows all changes. A write with an unknown outcome, or the end
- * of a lease, must explain each of them exactly. Then all answers are compared with the model.
+ * <p>Finally {@code MvccModelBuilder} builds an {@code MvccReferenceModel} by replaying the
+ * acknowledged transactions in revision order. The other revisions are known from a {@code
+ * ChangeRecorder}, which watches all keys. A write with an unknown outcome, or the end of a lease,
+ * must explain each of them exactly. Then all responses are compared with the model.
  */
 package io.apexkv.sim.feature.revisions;

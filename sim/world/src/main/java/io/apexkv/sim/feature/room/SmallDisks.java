@@ -18,16 +18,16 @@ final class SmallDisks {
   private static final int SEGMENT_KIB = 512;
 
   private static final int SUPERBLOCKS_KIB = 256;
-  private static final int LEAST_SNAPSHOT_KIB = 64;
+  private static final int MIN_SNAPSHOT_KIB = 64;
 
   /** For the data of the usual clients. */
-  private static final int LEAST_DATA_KIB = 512;
+  private static final int MIN_DATA_KIB = 512;
 
   private static final int VALUE_BYTES = 4096;
 
   private SmallDisks() {}
 
-  static boolean isSize(Fault fault) {
+  static boolean isSizeLimit(Fault fault) {
     return fault.kind() == FaultKind.DISK_FULL && fault.magnitude() > 0;
   }
 
@@ -35,8 +35,8 @@ final class SmallDisks {
   static Plan draw(Plan plan) {
     Prng prng = Planner.section(plan, SECTION);
     Cluster cluster = plan.cluster();
-    int leastKib = 2 * SEGMENT_KIB + SUPERBLOCKS_KIB + (cluster.groups() + 3) * LEAST_SNAPSHOT_KIB;
-    int kib = leastKib + LEAST_DATA_KIB + (int) prng.below(prng.chance(1, 2) ? 256 : 2048);
+    int minKib = 2 * SEGMENT_KIB + SUPERBLOCKS_KIB + (cluster.groups() + 3) * MIN_SNAPSHOT_KIB;
+    int kib = minKib + MIN_DATA_KIB + (int) prng.below(prng.chance(1, 2) ? 256 : 2048);
     int small = prng.chance(1, 2) ? cluster.everyNode() : 1 << prng.below(cluster.nodes());
     List<Fault> faults = new ArrayList<>();
     faults.add(new Fault(FaultKind.DISK_FULL, 0, plan.safetyNanos(), small, 0, 0, kib));

@@ -3,13 +3,13 @@ package io.apexkv.sim.feature.scans;
 import io.apexkv.kernel.Knob;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
-import io.apexkv.sim.feature.Scene;
+import io.apexkv.sim.feature.RunContext;
 import io.apexkv.sim.marks.Mark;
 import io.apexkv.sim.marks.Needs;
-import io.apexkv.sim.plan.ExtraWork;
+import io.apexkv.sim.plan.ExtraWorkload;
 import java.util.List;
 
-/** Scans of keys that change meanwhile. */
+/** Tests range scans under concurrent writes. */
 public final class ScanFeature implements Feature {
 
   private static final List<Knob> RANGE_BUDGETS =
@@ -20,7 +20,7 @@ public final class ScanFeature implements Feature {
           Knob.RANGE_TOMBSTONE_BYTES);
 
   public static final FeatureKind KIND =
-      new FeatureKind(Needs.clients(ExtraWork.SCANS), ScanFeature::new, "scan-pages");
+      new FeatureKind(Needs.clients(ExtraWorkload.SCANS), ScanFeature::new, "scan-pages");
 
   static final Mark SCAN_CONTINUED =
       KIND.mark("scan continued", "a scan went on where its last page ended");
@@ -31,18 +31,18 @@ public final class ScanFeature implements Feature {
           "scan of many keys",
           "a scan read a group whose ordered keys take several pages of their tree");
 
-  private final Scene scene;
+  private final RunContext context;
   private final ScanPages pages;
 
-  private ScanFeature(Scene scene) {
-    pages = new ScanPages(RANGE_BUDGETS.stream().anyMatch(scene.plan().cluster()::lowers));
-    this.scene = scene;
-    scene.add(new ScanClient(scene.world(), pages, scene.transactions()));
+  private ScanFeature(RunContext context) {
+    pages = new ScanPages(RANGE_BUDGETS.stream().anyMatch(context.plan().cluster()::lowers));
+    this.context = context;
+    context.add(new ScanClient(context.world(), pages, context.transactions()));
   }
 
   @Override
-  public void judge() {
-    if (scene.judgesHistory(pages)) {
+  public void verify() {
+    if (context.checksHistory(pages)) {
       pages.check();
     }
   }

@@ -1,2 +1,2 @@
-/** Scans of partitions. One client writes and scans, and {@code ScanPages} judges each page. */
+/** Tests range scans. One client writes and scans, and {@code ScanPages} checks each page. */
 package io.apexkv.sim.feature.scans;

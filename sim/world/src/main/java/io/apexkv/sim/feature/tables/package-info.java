@@ -1,2 +1,2 @@
-/** Keys that leave memory: spills, merges, and data many times the memory. */
+/** Tests the LSM tree: memtable flushes, compactions, and data far larger than memory. */
 package io.apexkv.sim.feature.tables;

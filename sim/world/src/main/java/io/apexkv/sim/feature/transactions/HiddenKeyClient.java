@@ -25,15 +25,15 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * Does what a Redis port does with {@link HiddenKeys}, on the keys of the {@link
- * TransactionClient}s: it sends transactions as LONG_TXN, and guards writes by marks. The journal
- * gets what that means for the visible keys.
+ * Uses {@link HiddenKeys} as the Redis port does, on the keys of the {@link TransactionClient}s: it
+ * sends transactions as LONG_TXN, and makes writes conditional on WATCH marks. The journal records
+ * the equivalent operations on the visible keys.
  */
 final class HiddenKeyClient extends SimClient {
 
   private static final long MEAN_THINK_NANOS = 60_000_000;
   private static final Duration TIME_TO_LIVE = Duration.ofSeconds(2);
-  private static final int MOST_PART_BYTES = 1024;
+  private static final int MAX_PART_BYTES = 1024;
 
   private final TransactionJournal journal;
   private final Prng prng;
@@ -54,7 +54,7 @@ final class HiddenKeyClient extends SimClient {
     generator = new TransactionGenerator(prng, number, maxValueBytes);
     core = CoreDriver.withoutSessions(world, 0);
     placement = Placement.dealt(world.plan().cluster().groups());
-    partBytes = Math.min(MOST_PART_BYTES, maxValueBytes);
+    partBytes = Math.min(MAX_PART_BYTES, maxValueBytes);
   }
 
   @Override
@@ -68,19 +68,19 @@ final class HiddenKeyClient extends SimClient {
     } else if (prng.chance(1, 2)) {
       runLong(generator.next().meaning());
     } else {
-      int family = 2 * (int) prng.below(2); // its keys never expire, which removes no mark
+      int family = 2 * (int) prng.below(2); // keys without TTLs: expiry would remove no mark
       watch(TransactionGenerator.family(family).getFirst().getBytes(UTF_8));
     }
   }
 
   private void runLong(Transaction transaction) {
     ByteBuffer text = RawFrames.clauses(transaction.clauses());
-    long paddedBytes = text.capacity() + LongTxn.roomOf(text.capacity() + 256);
+    long paddedBytes = text.capacity() + LongTxn.partBytesFor(text.capacity() + 256);
     int parts = (int) Math.ceilDiv(paddedBytes, partBytes);
     HiddenKeys names = namesBeside(transaction.clauses().getFirst().key());
-    ByteBuffer order = ByteBuffer.allocate(LongTxn.BYTES);
-    RawFrames.string(order, copyOf(names.name(HiddenKeys.PART, nextPart)));
-    order.putInt(parts).putInt(text.capacity());
+    ByteBuffer request = ByteBuffer.allocate(LongTxn.BYTES);
+    RawFrames.string(request, copyOf(names.name(HiddenKeys.PART, nextPart)));
+    request.putInt(parts).putInt(text.capacity());
     Completion ended =
         outcome -> {
           generator.saw(transaction, outcome);
@@ -94,7 +94,7 @@ final class HiddenKeyClient extends SimClient {
         text,
         parts,
         () -> {
-          core.sendInstead(ClientCommand.LONG_TXN, order.array());
+          core.sendInstead(ClientCommand.LONG_TXN, request.array());
           invoke(transaction, ended);
         });
   }
@@ -112,15 +112,15 @@ final class HiddenKeyClient extends SimClient {
         result -> stage(names, text, parts - 1, then));
   }
 
-  /** Then it mostly leaves the key to the others. If it touches the key, no write may follow. */
+  /** Emulates WATCH. It sometimes modifies the key itself, after which the EXEC must fail. */
   private void watch(byte[] key) {
     byte[] mark = copyOf(namesBeside(key).markOf(ByteBuffer.wrap(key), 0, key.length));
     prepare(
         new Transaction().put(mark, new byte[0], TIME_TO_LIVE).get(key),
         seen -> {
-          Transaction guard = new Transaction().ifVersion(mark, seen.get(0).version());
+          Transaction conditional = new Transaction().ifVersion(mark, seen.get(0).version());
           if (prng.chance(2, 3)) {
-            exec(key, guard, asSeen(key, seen.get(1)));
+            exec(key, conditional, asSeen(key, seen.get(1)));
             return;
           }
           invoke(
@@ -128,7 +128,7 @@ final class HiddenKeyClient extends SimClient {
               outcome -> {
                 if (outcome instanceof TransactionResult) {
                   Transaction never = new Transaction().ifAbsent(key).ifPresent(key);
-                  invoke(new Transaction().delete(key), deleted -> exec(key, guard, never));
+                  invoke(new Transaction().delete(key), deleted -> exec(key, conditional, never));
                 } else {
                   start();
                 }
@@ -142,16 +142,18 @@ final class HiddenKeyClient extends SimClient {
         : new Transaction().ifAbsent(key);
   }
 
-  /** A mark may go for no reason. So a write that it has stopped says nothing of the key. */
-  private void exec(byte[] key, Transaction guard, Transaction meaning) {
+  /**
+   * Emulates EXEC. A mark may vanish spuriously, so an aborted write says nothing about the key.
+   */
+  private void exec(byte[] key, Transaction conditional, Transaction equivalent) {
     byte[] value = newValue();
-    meaning.put(key, value);
+    equivalent.put(key, value);
     if (isStopped()) {
       return;
     }
-    int number = journal.invoked(meaning);
+    int number = journal.invoked(equivalent);
     transact(
-        guard.put(key, value),
+        conditional.put(key, value),
         outcome -> {
           boolean isGone = outcome instanceof TransactionResult result && !result.succeeded();
           journal.ended(number, isGone ? new Outcome.Failed("the mark is gone") : outcome);
@@ -163,7 +165,7 @@ final class HiddenKeyClient extends SimClient {
         });
   }
 
-  /** Sends what changes no visible key. After a failure it begins something else. */
+  /** Sends a transaction that changes no visible key. On failure, the client starts over. */
   private void prepare(Transaction transaction, Consumer<TransactionResult> then) {
     if (isStopped()) {
       return;

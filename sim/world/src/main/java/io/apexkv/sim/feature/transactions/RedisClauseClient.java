@@ -63,14 +63,14 @@ final class RedisClauseClient extends SimClient {
     core.sendInstead(ClientCommand.TXN, RawFrames.clauses(clauses).array());
     submit(
         core,
-        ClientRequest.transact(new Transaction().delete(key)), // a write, which goes only once
+        ClientRequest.transact(new Transaction().delete(key)), // a write, so it is sent only once
         outcome -> {
           journal.ended(number, outcome);
           start();
         });
   }
 
-  /** From 0 to a second, evenly by doublings: most times are clearly shorter or longer. */
+  /** A log-uniform TTL of up to a second, so that most TTLs differ clearly from each other. */
   private long millis() {
     return prng.below(1L << prng.below(11));
   }

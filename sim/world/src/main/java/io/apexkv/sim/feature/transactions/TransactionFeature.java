@@ -2,26 +2,26 @@ package io.apexkv.sim.feature.transactions;
 
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
-import io.apexkv.sim.feature.Scene;
+import io.apexkv.sim.feature.RunContext;
 import io.apexkv.sim.marks.Mark;
 import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.oracle.SessionsInUse;
-import io.apexkv.sim.plan.ExtraWork;
-import io.apexkv.sim.plan.Ingredient;
+import io.apexkv.sim.plan.ExtraWorkload;
 import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.plan.Planner;
+import io.apexkv.sim.plan.SwarmOption;
 import io.apexkv.sim.world.World;
 import java.util.function.Predicate;
 
-/** Transactions and times to live; at level 2 also long transactions and marks of keys. */
+/** Tests transactions and TTLs; at level 2 also long transactions and Redis WATCH marks. */
 public final class TransactionFeature implements Feature {
 
   private static final Predicate<Plan> HIDDEN_KEYS =
-      Needs.LEVEL_2.and(Needs.clients(ExtraWork.HIDDEN_KEYS));
+      Needs.LEVEL_2.and(Needs.clients(ExtraWorkload.HIDDEN_KEYS));
 
   public static final FeatureKind KIND =
       new FeatureKind(Needs.TRANSACTIONS, TransactionFeature::new, "serializable")
-          .drawing(Ingredient.TRANSACTIONS, TransactionFeature::addTo);
+          .drawing(SwarmOption.TRANSACTIONS, TransactionFeature::addTo);
 
   static final Mark TRANSACTION_THEN =
       KIND.mark("transaction then", "all comparisons of a transaction held");
@@ -38,31 +38,32 @@ public final class TransactionFeature implements Feature {
           "a write did not run, because the mark of its key was gone",
           HIDDEN_KEYS);
 
-  private final Scene scene;
+  private final RunContext context;
 
-  private TransactionFeature(Scene scene) {
-    this.scene = scene;
-    World world = scene.world();
-    SessionsInUse sessions = scene.oracles().sessions();
-    for (int i = 0; i < scene.plan().workload().transactionClients(); i++) {
-      scene.add(new TransactionClient(world, scene.transactions(), sessions, i, scene.endpoint(i)));
+  private TransactionFeature(RunContext context) {
+    this.context = context;
+    World world = context.world();
+    SessionsInUse sessions = context.oracles().sessions();
+    for (int i = 0; i < context.plan().workload().transactionClients(); i++) {
+      context.add(
+          new TransactionClient(world, context.transactions(), sessions, i, context.endpoint(i)));
     }
-    if (HIDDEN_KEYS.test(scene.plan())) {
-      scene.add(new HiddenKeyClient(world, scene.transactions()));
+    if (HIDDEN_KEYS.test(context.plan())) {
+      context.add(new HiddenKeyClient(world, context.transactions()));
     }
-    if (scene.plan().workload().has(ExtraWork.REDIS_CLAUSES)) {
-      scene.add(new RedisClauseClient(world, scene.transactions()));
+    if (context.plan().workload().has(ExtraWorkload.REDIS_CLAUSES)) {
+      context.add(new RedisClauseClient(world, context.transactions()));
     }
   }
 
-  /** The plain clients leave half of their time to the new ones. */
+  /** Adds transaction clients, and halves the rate of the plain clients. */
   private static Plan addTo(Plan plan) {
     int clients = 2 + (int) Planner.section(plan, 30).below(2);
     return plan.with(plan.cluster(), plan.workload().withTransactionClients(clients).slower(2));
   }
 
   @Override
-  public void judge() {
-    scene.judge(scene.transactions());
+  public void verify() {
+    context.checkTransactions(context.transactions());
   }
 }

@@ -21,26 +21,26 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * Changes rights again and again, and asks nodes which table they keep. It also writes the keys of
- * the tenants, and lets one of these belong to a lease with another name.
+ * A simulated admin that keeps changing permissions, and polls which user table each node has
+ * stored. It also writes the tenants' keys, and attaches one to a lease with another name.
  */
 final class UserAdmin extends SimClient {
 
   /** No tenant writes it. */
-  static final String LEASED_KEY = Regime.TAG + "ableased";
+  static final String LEASED_KEY = AclModel.TAG + "ableased";
 
-  private static final String LEASE_NAME = Regime.TAG + "zname";
+  private static final String LEASE_NAME = AclModel.TAG + "zname";
   private static final long MEAN_THINK_NANOS = 40_000_000;
   private static final int PAYLOAD = ClientFrame.HEADER_BYTES;
 
-  private final Regimes regimes;
+  private final AuthorizationChecker checker;
   private final Prng prng;
   private final AdministratorLink link;
 
-  UserAdmin(World world, Regimes regimes) {
+  UserAdmin(World world, AuthorizationChecker checker) {
     super(world);
-    this.regimes = regimes;
-    prng = new Prng(world.luck().draw(Purpose.USERS, Regime.USERS, 0, 0));
+    this.checker = checker;
+    prng = new Prng(world.luck().draw(Purpose.USERS, AclModel.USERS, 0, 0));
     link = new AdministratorLink(world);
   }
 
@@ -60,38 +60,43 @@ final class UserAdmin extends SimClient {
       case 1, 2, 3 -> write(node);
       default ->
           link.askOnce(
-              node, ClientCommand.GET_USERS, ByteBuffer.allocate(0), answer -> told(node, answer));
+              node,
+              ClientCommand.GET_USERS,
+              ByteBuffer.allocate(0),
+              answer -> onUserReport(node, answer));
     }
   }
 
   private void useHistory(int node) {
-    boolean creates = regimes.keyspace == 0;
+    boolean creates = checker.keyspace == 0;
     link.askOnce(
         node,
         ClientCommand.HISTORY_WRITE,
-        HistoryWishes.payload(regimes.keyspace, this::callHistory),
+        TenantMvccRequests.payload(checker.keyspace, this::callHistory),
         answer -> {
           if (creates
               && answer != null
               && ClientFrame.command(answer, 0) == ClientAnswer.RESULTS
               && answer.get(PAYLOAD) == RevisionAnswer.OK) {
-            regimes.keyspace = (int) answer.getLong(PAYLOAD + RevisionAnswer.NUMBER_AT);
+            checker.keyspace = (int) answer.getLong(PAYLOAD + RevisionAnswer.NUMBER_AT);
           }
           start();
         });
   }
 
   private void callHistory(HistoryCalls calls) {
-    if (regimes.keyspace == 0) {
-      HistoryCalls.create(calls.sender(), "tenants", 0, false, HistoryWishes.unheard());
+    if (checker.keyspace == 0) {
+      HistoryCalls.create(calls.sender(), "tenants", 0, false, TenantMvccRequests.ignoreResult());
     } else if (prng.chance(1, 3)) {
-      calls.grant(HistoryWishes.ADMINS_LEASE, 2_000, HistoryWishes.unheard());
+      calls.grant(TenantMvccRequests.ADMINS_LEASE, 2_000, TenantMvccRequests.ignoreResult());
     } else {
-      calls.run(HistoryWishes.put(Wishes.anyKey(prng), regimes), HistoryWishes.unheard());
+      calls.run(
+          TenantMvccRequests.put(TenantRequests.anyKey(prng), checker),
+          TenantMvccRequests.ignoreResult());
     }
   }
 
-  private void told(int node, @Nullable ByteBuffer answer) {
+  private void onUserReport(int node, @Nullable ByteBuffer answer) {
     if (answer == null || ClientFrame.command(answer, 0) != ClientAnswer.USERS) {
       start();
       return;
@@ -99,31 +104,31 @@ final class UserAdmin extends SimClient {
     UserReport report =
         Objects.requireNonNull(
             UserCodec.decodeReport(answer, PAYLOAD, answer.capacity() - PAYLOAD));
-    int number = Regime.numberOf(report.table());
+    int number = AclModel.numberOf(report.table());
     if (report.isKept()) {
-      regimes.confirmed(node, number);
+      checker.confirmed(node, number);
     }
-    if (number == regimes.newest().number() && (number == 0 || prng.chance(1, 6))) {
-      regimes.add(regimes.newest().next(prng));
+    if (number == checker.newest().number() && (number == 0 || prng.chance(1, 6))) {
+      checker.add(checker.newest().next(prng));
     }
-    if (number == regimes.newest().number()) {
+    if (number == checker.newest().number()) {
       start();
     } else {
-      ByteBuffer change = UserCodec.encodeChange(report.version(), regimes.newest().table());
+      ByteBuffer change = UserCodec.encodeChange(report.version(), checker.newest().table());
       link.askOnce(node, ClientCommand.SET_USERS, change, _ -> start());
     }
   }
 
   private void write(int node) {
-    String key = Wishes.anyKey(prng);
-    transact(node, new Transaction().put(key, regimes.newValue(key)), this::start);
+    String key = TenantRequests.anyKey(prng);
+    transact(node, new Transaction().put(key, checker.newValue(key)), this::start);
   }
 
   private void lease(int node) {
     Transaction join =
         new Transaction()
             .inLease(LEASE_NAME, 0)
-            .putLeased(LEASED_KEY, regimes.newValue(LEASED_KEY));
+            .putLeased(LEASED_KEY, checker.newValue(LEASED_KEY));
     transact(
         node,
         new Transaction().grant(LEASE_NAME, Duration.ofSeconds(2)),

@@ -2,22 +2,22 @@ package io.apexkv.sim.feature.users;
 
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
-import io.apexkv.sim.feature.Scene;
+import io.apexkv.sim.feature.RunContext;
 import io.apexkv.sim.marks.Mark;
 import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.plan.Plan;
 
-/** Users, their rights, and their shares. */
+/** Tests users, permissions and quotas. */
 public final class UserFeature implements Feature {
 
   public static final FeatureKind KIND =
       new FeatureKind(
           Plan::hasUsers,
           UserFeature::new,
-          Regimes.AUTHORIZED,
-          Regimes.REVOKED,
-          Regimes.NO_LEAK,
-          GreedyUser.NAME);
+          AuthorizationChecker.AUTHORIZED,
+          AuthorizationChecker.REVOKED,
+          AuthorizationChecker.NO_LEAK,
+          SessionQuotaClient.NAME);
 
   static final Mark ALLOWED =
       KIND.mark("request within rights", "a user with few rights was served");
@@ -32,22 +32,22 @@ public final class UserFeature implements Feature {
       KIND.mark(
           "foreign session refused",
           "a user named the session of another one",
-          GreedyUser.HAS_FEW_SESSIONS.negate());
-  static final Mark SHARE_REACHED =
+          SessionQuotaClient.HAS_FEW_SESSIONS.negate());
+  static final Mark QUOTA_REACHED =
       KIND.mark(
           "share of sessions reached",
           "a user got no more sessions, and others had some left",
-          GreedyUser.HAS_FEW_SESSIONS,
+          SessionQuotaClient.HAS_FEW_SESSIONS,
           400);
 
-  private UserFeature(Scene scene) {
-    Regimes regimes = new Regimes(scene);
-    scene.add(new UserAdmin(scene.world(), regimes));
-    for (int user = 0; user < Regime.USERS; user++) {
-      scene.add(new Tenant(scene, regimes, user));
+  private UserFeature(RunContext context) {
+    AuthorizationChecker checker = new AuthorizationChecker(context);
+    context.add(new UserAdmin(context.world(), checker));
+    for (int user = 0; user < AclModel.USERS; user++) {
+      context.add(new TenantClient(context, checker, user));
     }
-    if (GreedyUser.HAS_FEW_SESSIONS.test(scene.plan())) {
-      scene.add(new GreedyUser(scene));
+    if (SessionQuotaClient.HAS_FEW_SESSIONS.test(context.plan())) {
+      context.add(new SessionQuotaClient(context));
     }
   }
 }

@@ -1,5 +1,5 @@
 /**
- * Clients with few rights, and an admin who changes these rights under all faults. The model of
- * rights shares no code with the kernel.
+ * Tests authorization: clients with limited permissions, which an admin changes under all faults.
+ * The permission model shares no code with the kernel.
  */
 package io.apexkv.sim.feature.users;

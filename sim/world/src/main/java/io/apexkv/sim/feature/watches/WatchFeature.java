@@ -3,27 +3,29 @@ package io.apexkv.sim.feature.watches;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
-import io.apexkv.sim.feature.Scene;
+import io.apexkv.sim.feature.RunContext;
 import io.apexkv.sim.marks.Mark;
 import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.oracle.SessionsInUse;
-import io.apexkv.sim.plan.ExtraWork;
+import io.apexkv.sim.plan.ExtraWorkload;
 import io.apexkv.sim.world.World;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Watches of the keys that other clients change. */
+/** Tests watches on keys that other clients change. */
 public final class WatchFeature implements Feature {
 
   static final int CLIENTS = 3;
 
-  /** Time to get the last changes: for a slow reader's last pause, and a client's patience. */
+  /**
+   * Time to receive the last changes. It covers a slow reader's last pause and a client timeout.
+   */
   private static final long CATCH_UP_NANOS = 10_000_000_000L;
 
   private static final long STEP_NANOS = 50_000_000;
 
   public static final FeatureKind KIND =
-      new FeatureKind(Needs.clients(ExtraWork.WATCHES), WatchFeature::new, "watches");
+      new FeatureKind(Needs.clients(ExtraWorkload.WATCHES), WatchFeature::new, "watches");
 
   static final Mark WATCH_RESUMED_IN_ENTRY =
       KIND.mark("watch resumed in entry", "a watch went on between two changes of one entry");
@@ -45,24 +47,24 @@ public final class WatchFeature implements Feature {
   private final WatchedChanges oracle;
   private final List<WatchClient> clients = new ArrayList<>();
 
-  private WatchFeature(Scene scene) {
-    world = scene.world();
-    oracle = new WatchedChanges(scene.plan().cluster().groups());
-    boolean judges = scene.isOn(oracle.name());
-    if (!judges) {
+  private WatchFeature(RunContext context) {
+    world = context.world();
+    oracle = new WatchedChanges(context.plan().cluster().groups());
+    boolean isCheckEnabled = context.isOn(oracle.name());
+    if (!isCheckEnabled) {
       oracle.stopJudging();
     }
-    scene.oracles().onLoss(oracle::stopJudging);
-    world.observe(new WatchObserver(world, oracle, judges));
-    SessionsInUse sessions = scene.oracles().sessions();
+    context.oracles().onLoss(oracle::stopJudging);
+    world.observe(new WatchObserver(world, oracle, isCheckEnabled));
+    SessionsInUse sessions = context.oracles().sessions();
     for (int i = 0; i < CLIENTS; i++) {
-      clients.add(scene.add(new WatchClient(world, oracle, sessions, i, scene.endpoint(i))));
+      clients.add(context.add(new WatchClient(world, oracle, sessions, i, context.endpoint(i))));
     }
   }
 
   /**
-   * Within a bound, each has a watch that has got all changes so far. Then they end. Time in which
-   * they get events does not count: a small window can be megabytes behind (seed 323).
+   * Waits until each client's watch has caught up, and closes the clients. Time in which they
+   * receive events does not count: a small window can be megabytes behind (seed 323).
    */
   @Override
   public void settle() {
@@ -70,9 +72,9 @@ public final class WatchFeature implements Feature {
     long bound = world.nowNanos() + CATCH_UP_NANOS;
     String lack = lack(versions);
     while (lack != null && world.nowNanos() < bound) {
-      long before = eventsOfThoseBehind(versions);
+      long before = eventsOfLaggingClients(versions);
       world.runUntil(world.nowNanos() + STEP_NANOS);
-      bound += eventsOfThoseBehind(versions) > before ? STEP_NANOS : 0;
+      bound += eventsOfLaggingClients(versions) > before ? STEP_NANOS : 0;
       lack = lack(versions);
     }
     if (lack != null) {
@@ -81,7 +83,7 @@ public final class WatchFeature implements Feature {
     clients.forEach(WatchClient::close);
   }
 
-  private long eventsOfThoseBehind(long[] versions) {
+  private long eventsOfLaggingClients(long[] versions) {
     return clients.stream()
         .filter(client -> client.lack(versions) != null)
         .mapToLong(WatchClient::events)

@@ -1,5 +1,5 @@
 /**
- * Watches. {@code WatchedChanges} compares their events with what storage engines were told, and
- * {@code KeptHistory} judges a node that says that a history is gone.
+ * Tests watches. {@code WatchedChanges} compares their events with the storage engines' writes, and
+ * {@code KeptHistory} checks a node's claim that the history is gone.
  */
 package io.apexkv.sim.feature.watches;

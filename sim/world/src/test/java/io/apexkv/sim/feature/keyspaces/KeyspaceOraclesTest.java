@@ -78,7 +78,7 @@ class KeyspaceOraclesTest {
 
   private void assertFails(String... checks) {
     List<String> failed = new ArrayList<>();
-    for (StampedOracle oracle : StampedOracle.all()) {
+    for (QuorumOracle oracle : QuorumOracle.all()) {
       try {
         oracle.check(history);
       } catch (Violation violation) {
@@ -93,11 +93,11 @@ class KeyspaceOraclesTest {
   }
 
   private void scan(String rest, WriteStamp... found) {
-    List<StampedPage.Item> items =
+    List<QuorumScanPage.Item> items =
         List.of(found).stream()
-            .map(stamp -> new StampedPage.Item(KEY, stamp, text(stamp)))
+            .map(stamp -> new QuorumScanPage.Item(KEY, stamp, text(stamp)))
             .toList();
-    history.scanned(new StampedPage("", "", false, 9, items, rest), 1, history.nextMoment());
+    history.scanned(new QuorumScanPage("", "", false, 9, items, rest), 1, history.nextMoment());
   }
 
   @Test

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apexkv.sim.plan.Ingredient;
 import io.apexkv.sim.plan.Plan;
-import io.apexkv.sim.plan.Recipe;
+import io.apexkv.sim.plan.SwarmConfig;
+import io.apexkv.sim.plan.SwarmOption;
 import io.apexkv.sim.run.Features;
 import io.apexkv.sim.run.KernelSubject;
 import io.apexkv.sim.run.Run;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 @Tag("full")
 class KeyspaceRunTest {
 
-  private static void assertPassesThrough(Recipe recipe, String... marks) {
+  private static void assertPassesThrough(SwarmConfig recipe, String... marks) {
     RunResult result = new Run(Features.plan(recipe), KernelSubject.FACTORY, Set.of()).run();
     assertNull(result.failure());
     for (String mark : marks) {
@@ -32,7 +32,7 @@ class KeyspaceRunTest {
   @Test
   void aSloppyKeyspaceKeepsItsPromises() {
     assertPassesThrough(
-        Recipe.of(2, Ingredient.KEYSPACES),
+        SwarmConfig.of(2, SwarmOption.KEYSPACES),
         "sloppy answer",
         "hints delivered",
         "tombstones forgotten");
@@ -41,7 +41,7 @@ class KeyspaceRunTest {
   @Test
   void soDoesOneThatMoves() {
     assertPassesThrough(
-        Recipe.of(4, Ingredient.KEYSPACES, Ingredient.MEMBERSHIP, Ingredient.LEVEL_2),
+        SwarmConfig.of(4, SwarmOption.KEYSPACES, SwarmOption.MEMBERSHIP, SwarmOption.LEVEL_2),
         "copies moved",
         "epoch refused",
         "read repair");

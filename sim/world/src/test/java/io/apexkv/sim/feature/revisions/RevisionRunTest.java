@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apexkv.sim.plan.Ingredient;
 import io.apexkv.sim.plan.Plan;
-import io.apexkv.sim.plan.Recipe;
+import io.apexkv.sim.plan.SwarmConfig;
+import io.apexkv.sim.plan.SwarmOption;
 import io.apexkv.sim.run.Features;
 import io.apexkv.sim.run.KernelSubject;
 import io.apexkv.sim.run.Run;
@@ -20,10 +20,11 @@ class RevisionRunTest {
   @Test
   void historyChangesNothingElseInAPlan() {
     for (long seed = 1; seed <= 20; seed++) {
-      Recipe recipe = Recipe.drawn(seed).with(Ingredient.LEVEL_2).without(Ingredient.TINY_KNOBS);
-      Plan with = Features.plan(recipe.with(Ingredient.HISTORY));
-      Plan without = Features.plan(recipe.without(Ingredient.HISTORY));
-      assertTrue(RevisionFeature.KIND.isIn(with) && !RevisionFeature.KIND.isIn(without));
+      SwarmConfig recipe =
+          SwarmConfig.drawn(seed).with(SwarmOption.LEVEL_2).without(SwarmOption.TINY_KNOBS);
+      Plan with = Features.plan(recipe.with(SwarmOption.HISTORY));
+      Plan without = Features.plan(recipe.without(SwarmOption.HISTORY));
+      assertTrue(MvccFeature.KIND.isIn(with) && !MvccFeature.KIND.isIn(without));
       assertEquals(
           without,
           with.with(
@@ -35,14 +36,15 @@ class RevisionRunTest {
   @Test
   void aRunWithColdHistoryPassesAndRepeatsItself() {
     Plan plan =
-        Features.plan(Recipe.of(62, Ingredient.LEVEL_2, Ingredient.HISTORY, Ingredient.TABLES));
+        Features.plan(
+            SwarmConfig.of(62, SwarmOption.LEVEL_2, SwarmOption.HISTORY, SwarmOption.TABLES));
     RunResult result = new Run(plan, KernelSubject.FACTORY, Set.of()).run();
     assertNull(result.failure());
     assertTrue(
         result
             .marks()
             .keySet()
-            .containsAll(List.of("spilled", RevisionFeature.READ_AT_FLOOR.label())),
+            .containsAll(List.of("spilled", MvccFeature.READ_AT_COMPACT_REVISION.label())),
         () -> "marks: " + result.marks());
     assertEquals(result, new Run(plan, KernelSubject.FACTORY, Set.of()).run());
   }

@@ -1,0 +1,84 @@
+package io.apexkv.bench;
+
+import io.apexkv.bench.load.Measurement;
+import io.apexkv.kernel.base.Nullable;
+import java.io.IOException;
+import java.util.Locale;
+import java.util.function.BooleanSupplier;
+
+/** Repeats work on a background thread during a load, to measure its effect on p99 latency. */
+final class BackgroundTask {
+
+  /** The work to repeat. */
+  interface Work {
+
+    /** One word for the name of the load. */
+    String name();
+
+    /** Runs the work once, returning early if stopped. An exception ends the repetition. */
+    void runOnce(BooleanSupplier isStopped) throws IOException, InterruptedException;
+
+    /** Finishes the work, and describes what it did in {@code nanos}: "scans of 900 keys". */
+    String finish(long nanos);
+  }
+
+  /**
+   * The outcome of the background work.
+   *
+   * @param error the failure message; null on success
+   */
+  record Report(String name, String done, @Nullable String error) {
+
+    /** One sentence that compares a load's p99 with and without the background work. */
+    String describe(Measurement alone, Measurement background) {
+      if (error != null) {
+        return alone.name() + ": the " + name + " failed: " + error;
+      }
+      double ratio = background.p99Millis() / Math.max(1e-6, alone.p99Millis());
+      return String.format(
+          Locale.ROOT, "%s: beside %s, p99 is %.2f times that without", alone.name(), done, ratio);
+    }
+  }
+
+  private final Work work;
+  private final long beganNanos = System.nanoTime();
+  private final Thread thread = new Thread(this::run, "beside");
+  private volatile boolean isStopped;
+
+  /** Owned by the background thread until it exits. */
+  private @Nullable String error;
+
+  private BackgroundTask(Work work) {
+    this.work = work;
+  }
+
+  /** Starts the work. The caller must call {@link #stop}. */
+  static BackgroundTask start(Work work) {
+    BackgroundTask background = new BackgroundTask(work);
+    background.thread.start();
+    return background;
+  }
+
+  private void run() {
+    try {
+      while (!isStopped) {
+        work.runOnce(() -> isStopped);
+      }
+    } catch (IOException | InterruptedException | RuntimeException failure) {
+      error = String.valueOf(failure.getMessage());
+    }
+  }
+
+  Report stop() {
+    isStopped = true;
+    boolean isInterrupted = false;
+    try {
+      thread.join();
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      isInterrupted = true;
+    }
+    String done = work.finish(System.nanoTime() - beganNanos);
+    return new Report(work.name(), done, isInterrupted ? "interrupted" : error);
+  }
+}

@@ -1,0 +1,164 @@
+package io.apexkv.bench;
+
+import io.apexkv.bench.load.Load;
+import io.apexkv.bench.rivals.Rival;
+import io.apexkv.console.command.OptionRange;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.shell.Durations;
+import io.apexkv.console.text.ProgressLine;
+import io.apexkv.console.text.Screen;
+import io.apexkv.kernel.base.Nullable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Option;
+
+/** Selects, starts and benchmarks the systems that ApexKV is compared with. */
+final class ComparedSystems {
+
+  private static final int MAX_ROUNDS = 1000;
+
+  /** How long a dying process may take to exit after its connections have closed. */
+  private static final long EXIT_GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** Prepares a system that has just started. */
+  @FunctionalInterface
+  interface Preparer {
+    Turns.Contender prepare(String system, Rival rival) throws IOException;
+  }
+
+  @Option(
+      names = "--systems",
+      split = ",",
+      paramLabel = "NAME",
+      description = "Compare only with these. Default: all that are installed.")
+  private List<String> systems = new ArrayList<>();
+
+  @Option(
+      names = "--rounds",
+      paramLabel = "N",
+      defaultValue = "3",
+      description =
+          "Rounds per system and load; the median is reported. Default: ${DEFAULT-VALUE}.")
+  private int rounds;
+
+  @Option(
+      names = "--compile",
+      paramLabel = "SECONDS",
+      converter = Durations.InSeconds.class,
+      defaultValue = "0",
+      description = "JIT warm-up time of ApexKV for each load. Default: ${DEFAULT-VALUE}.")
+  private int compileSeconds;
+
+  private final List<Rival.Kind> chosen = new ArrayList<>();
+  private final Map<String, Rival> running = new LinkedHashMap<>();
+  private final Map<String, String> absent = new LinkedHashMap<>();
+
+  /** Chooses the systems that are wanted, installed, and able to take the loads. */
+  void choose(Screen screen, List<Rival.Kind> known, Collection<Load> loads) {
+    if (rounds < 1 || rounds > MAX_ROUNDS) {
+      throw new UserMistake("--rounds is " + rounds + ", expected 1 to 1000.", "3 is usual.");
+    }
+    OptionRange.require("--compile", compileSeconds, 0, 600);
+    for (String system : systems) {
+      if (known.stream().noneMatch(kind -> kind.name().equals(system))) {
+        throw new UserMistake(
+            "--systems has '" + system + "', which is not known.",
+            "Known: " + known.stream().map(Rival.Kind::name).collect(Collectors.joining(", ")));
+      }
+    }
+    for (Rival.Kind kind : known) {
+      if (!systems.isEmpty() && !systems.contains(kind.name())) {
+        continue;
+      }
+      String reason = skipReason(kind, loads);
+      if (reason == null) {
+        chosen.add(kind);
+        screen.err().println(kind.name() + ": " + kind.setting());
+      } else {
+        absent.put(kind.name(), reason);
+        screen.err().println(kind.name() + " is skipped: " + reason);
+      }
+    }
+  }
+
+  private static @Nullable String skipReason(Rival.Kind kind, Collection<Load> loads) {
+    String missing = kind.missing();
+    if (missing != null) {
+      return "this machine has no " + missing;
+    }
+    for (Load load : loads) {
+      String unfit = kind.unfit(load);
+      if (unfit != null) {
+        return "it " + unfit;
+      }
+    }
+    return null;
+  }
+
+  /** Starts the selected systems, measures them and ApexKV in alternation, and stops them. */
+  List<BenchResult> run(
+      ProgressLine progress,
+      Path directory,
+      Map<String, Load> loads,
+      Turns.Contender apex,
+      Preparer preparer)
+      throws IOException {
+    Turns turns = new Turns(apex, (system, failed) -> drop(progress, system, failed));
+    try {
+      for (Rival.Kind kind : chosen) {
+        progress.show("starting " + kind.name());
+        try {
+          Rival rival = kind.start(directory);
+          running.put(kind.name(), rival);
+          turns.add(kind.name(), whileRunning(rival, preparer.prepare(kind.name(), rival)));
+        } catch (IOException failed) {
+          drop(progress, kind.name(), failed);
+        }
+      }
+      turns.compileFirst(TimeUnit.SECONDS.toNanos(compileSeconds));
+      return turns.run(loads, rounds);
+    } finally {
+      for (Rival rival : running.values()) {
+        rival.close();
+      }
+    }
+  }
+
+  /** A system drops out if one of its processes has died, and that round does not count. */
+  private static Turns.Contender whileRunning(Rival rival, Turns.Contender contender) {
+    return (name, load) -> {
+      BenchResult result;
+      try {
+        result = contender.run(name, load);
+      } catch (IOException failed) {
+        rival.requireRunning(EXIT_GRACE_NANOS); // a dead process is the better explanation
+        throw failed;
+      }
+      rival.requireRunning(result.measured().errors() > 0 ? EXIT_GRACE_NANOS : 0);
+      return result;
+    };
+  }
+
+  /** Drops a failed system, so that the other systems' results are not lost. */
+  private void drop(ProgressLine progress, String system, IOException failed) throws IOException {
+    Rival gone = running.remove(system);
+    String reason = failed.getMessage() + (gone == null ? "" : gone.lastWords());
+    absent.put(system, reason);
+    progress.say(system + " drops out: " + reason);
+    if (gone != null) {
+      gone.close(); // frees its resources for the other systems
+    }
+  }
+
+  /** By system name: why some or all of its results are missing. */
+  Map<String, String> absent() {
+    return absent;
+  }
+}

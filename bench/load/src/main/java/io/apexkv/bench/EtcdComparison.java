@@ -1,0 +1,161 @@
+package io.apexkv.bench;
+
+import io.apexkv.bench.etcd.ConfigMaps;
+import io.apexkv.bench.etcd.PagedListWorkload;
+import io.apexkv.bench.etcd.WatchFanOut;
+import io.apexkv.bench.load.Load;
+import io.apexkv.bench.load.LoadRun;
+import io.apexkv.bench.load.Measurement;
+import io.apexkv.bench.load.Target;
+import io.apexkv.bench.rivals.ConditionalWrites;
+import io.apexkv.bench.rivals.KubeApiServer;
+import io.apexkv.bench.rivals.Rival;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.DoubleStream;
+
+/**
+ * Benchmarks ApexKV's etcd endpoint against etcd, alternating the same workloads between them.
+ *
+ * @param turnNanos the duration of one load or watch measurement
+ */
+record EtcdComparison(
+    Rival ours, Rival etcd, int rounds, long turnNanos, Consumer<String> progress) {
+
+  private static final String ETCD = "etcd";
+  private static final int TARGET_SPEEDUP = 3;
+
+  /** The length of ApexKV's JIT warm-up, in multiples of {@code turnNanos}. */
+  private static final int WARM_UP_TURNS = 5;
+
+  private static final int LOAD_KEYS = 10_000;
+
+  /** The page sizes of kube-apiserver's cache fill and of kubectl. */
+  private static final List<Integer> PAGE_KEYS = List.of(10_000, 500);
+
+  List<Figure> puts() throws IOException {
+    return rateAndP99("put", load(256, 0), ours, etcd);
+  }
+
+  List<Figure> transactions() throws IOException {
+    return rateAndP99(
+        "txn of 4 KiB",
+        load(4096, 0),
+        new ConditionalWrites(ours, LOAD_KEYS),
+        new ConditionalWrites(etcd, LOAD_KEYS));
+  }
+
+  List<Figure> gets() throws IOException {
+    Load gets = load(256, 100);
+    for (Target store : List.of(ours, etcd)) {
+      String failed = LoadRun.fill(store, gets, progress);
+      if (failed != null) {
+        throw new IOException("the keys could not be written: " + failed);
+      }
+    }
+    return rateAndP99("get", gets, ours, etcd);
+  }
+
+  private Load load(int valueBytes, int readPercent) {
+    return new Load(
+        8, 32, LOAD_KEYS, valueBytes, readPercent, 0, false, 0, 1, turnNanos / 4, turnNanos);
+  }
+
+  private List<Figure> rateAndP99(String name, Load load, Target first, Target second)
+      throws IOException {
+    Turns turns =
+        new Turns(
+            contender(BenchRun.NAME, first),
+            (_, failed) -> {
+              throw failed;
+            });
+    turns.add(ETCD, contender(ETCD, second));
+    turns.compileFirst(WARM_UP_TURNS * turnNanos);
+    List<BenchResult> medians = turns.run(Map.of(name, load), rounds);
+    Measurement our = medians.getFirst().measured();
+    Measurement their = medians.getLast().measured();
+    return List.of(
+        new Figure.Pair(our.perSecond(), their.perSecond())
+            .atLeast(TARGET_SPEEDUP, name, ETCD, "/s"),
+        new Figure.Pair(our.p99Millis(), their.p99Millis()).atMost(1, name + ", p99", ETCD, "ms"));
+  }
+
+  private Turns.Contender contender(String system, Target store) {
+    return (name, load) ->
+        BenchResult.of(
+            system, LoadRun.measure(store, system + " " + name, load, progress).requireClean());
+  }
+
+  List<Figure> lists(int keys) throws IOException {
+    List<Figure> figures = new ArrayList<>();
+    try (PagedListWorkload our = new PagedListWorkload(ours, keys);
+        PagedListWorkload their = new PagedListWorkload(etcd, keys)) {
+      progress.accept("writing the keys of the list");
+      our.fill();
+      their.fill();
+      for (int pageKeys : PAGE_KEYS) {
+        String name = "list, pages of " + Figure.amount(pageKeys);
+        progress.accept(name);
+        figures.add(
+            afterWarmUp(() -> our.millis(pageKeys), () -> their.millis(pageKeys))
+                .atMost(1, name, ETCD, "ms"));
+      }
+    }
+    return figures;
+  }
+
+  List<Figure> watchers(int count) throws IOException {
+    String name = String.format(Locale.ROOT, "event to %,d watchers", count);
+    progress.accept(name);
+    try (WatchFanOut our = new WatchFanOut(ours, count);
+        WatchFanOut their = new WatchFanOut(etcd, count)) {
+      return List.of(
+          afterWarmUp(() -> medianMillis(our), () -> medianMillis(their))
+              .atMost(1, name, ETCD, "ms"));
+    }
+  }
+
+  private double medianMillis(WatchFanOut fanOut) throws IOException {
+    DoubleStream.Builder millis = DoubleStream.builder();
+    long beganNanos = System.nanoTime();
+    do {
+      millis.add(fanOut.millis());
+    } while (System.nanoTime() - beganNanos < turnNanos);
+    return Figure.Pair.median(millis.build().toArray());
+  }
+
+  private Figure.Pair afterWarmUp(Figure.Sampler our, Figure.Sampler their) throws IOException {
+    long beganNanos = System.nanoTime();
+    do {
+      our.take();
+    } while (System.nanoTime() - beganNanos < 2 * turnNanos);
+    return Figure.Pair.alternate(rounds, our, their);
+  }
+
+  /**
+   * Benchmarks both stores through kube-apiserver. The objects are split evenly over the rounds.
+   */
+  List<Figure> kubernetes(Path dataDir, int objects) throws IOException {
+    progress.accept("starting kube-apiserver twice");
+    try (KubeApiServer onOurs = new KubeApiServer(dataDir, ours.address(0).getPort());
+        KubeApiServer onEtcd = new KubeApiServer(dataDir, etcd.address(0).getPort())) {
+      ConfigMaps our = new ConfigMaps(onOurs);
+      ConfigMaps their = new ConfigMaps(onEtcd);
+      int objectsPerRound = Math.ceilDiv(objects, rounds);
+      progress.accept("creating and listing objects");
+      return List.of(
+          Figure.Pair.alternate(
+                  rounds,
+                  () -> our.createdPerSecond(objectsPerRound),
+                  () -> their.createdPerSecond(objectsPerRound))
+              .atLeast(1, "Kubernetes creates", ETCD, "/s"),
+          Figure.Pair.alternate(rounds, our::listMillis, their::listMillis)
+              .atMost(1, "Kubernetes lists", ETCD, "ms"));
+    }
+  }
+}

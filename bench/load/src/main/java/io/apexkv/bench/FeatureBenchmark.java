@@ -1,0 +1,86 @@
+package io.apexkv.bench;
+
+import io.apexkv.bench.load.Load;
+import io.apexkv.bench.load.Measurement;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** Measures the overhead of features, by alternating a load with and without each feature. */
+record FeatureBenchmark(BenchRun plain, int rounds) {
+  static final Load PUTS = Preset.PUT_32.during(0, 2);
+
+  private static final Load GETS = Preset.GET_32.during(0, 2);
+  private static final Load WARM_UP = Preset.PUT_32.during(0, 5);
+  private static final int WATCHERS = 1000;
+  private static final int WATCHING_CLIENTS = 10;
+
+  /** The throughput of transactions, RESP and quorum keyspaces, relative to plain requests. */
+  List<Figure> rates() throws IOException {
+    plain.runClean("warm-up", WARM_UP);
+    BenchRun quorum = plain.speaking(LoadProtocol.QUORUM);
+    return List.of(
+        rate(plain.speaking(LoadProtocol.TRANSACTIONS), PUTS)
+            .atLeast(0.5, "transactions of 4 keys", "single PUTs", "/s"),
+        rate(plain.speaking(LoadProtocol.RESP), PUTS)
+            .atLeast(Figure.NO_TARGET, "SET in RESP", "binary", "/s"),
+        rate(quorum, PUTS).atLeast(Figure.NO_TARGET, "quorum PUT", "linearizable", "/s"),
+        rate(quorum, GETS).atLeast(0.7, "quorum GET", "linearizable", "/s"));
+  }
+
+  private Figure.Pair rate(BenchRun other, Load load) throws IOException {
+    String name = load.writes() ? "put-32" : "get-32";
+    Load warmUp = load.during(0, WARM_UP.nanos());
+    other.runClean("warm-up", warmUp);
+    plain.runClean("warm-up", load);
+    return Figure.Pair.alternate(
+        rounds,
+        () -> other.runClean(name, load).perSecond(),
+        () -> plain.runClean(name, load).perSecond());
+  }
+
+  /** The latency of PUTs during background work, and of watch events during PUTs. */
+  List<Figure> latencies() throws IOException, InterruptedException {
+    return List.of(
+        p99During(() -> new ScanBeside(plain.servers(), PUTS.keys()))
+            .atMost(1.5, "p99 beside a scan", "without", "ms"),
+        p99During(() -> new BackgroundScrub(plain.servers()))
+            .atMost(Figure.NO_TARGET, "p99 beside scrubs", "without", "ms"),
+        p99During(() -> new BackgroundRepair(plain.ownCluster()))
+            .atMost(Figure.NO_TARGET, "p99 beside repairs", "without", "ms"),
+        watchers().atMost(Figure.NO_TARGET, "1,000 watchers, median", "a PUT", "ms"));
+  }
+
+  private Figure.Pair p99During(Supplier<BackgroundTask.Work> work) throws IOException {
+    measureDuring(work.get(), WARM_UP);
+    return Figure.Pair.alternate(
+        rounds,
+        () -> measureDuring(work.get(), PUTS).p99Millis(),
+        () -> plain.runClean("put-32", PUTS).p99Millis());
+  }
+
+  private Measurement measureDuring(BackgroundTask.Work work, Load load) throws IOException {
+    BenchRun.Disturbed disturbed = plain.runBeside("put-32", load, work);
+    if (disturbed.beside().error() != null) {
+      throw new IOException("the " + work.name() + " failed: " + disturbed.beside().error());
+    }
+    return disturbed.result().measured().requireClean();
+  }
+
+  private Figure.Pair watchers() throws IOException, InterruptedException {
+    try (FanOut fanOut = new FanOut(plain.servers())) {
+      fanOut.watch(plain.servers(), WATCHERS, WATCHING_CLIENTS);
+      Measurement puts =
+          fanOut
+              .changeBeside(plain, "watchers", Preset.PUT_32.during(5, 2 * rounds))
+              .measured()
+              .requireClean();
+      if (!fanOut.hasReachedAll()) {
+        throw new IOException("a change did not reach all watchers within 10 s");
+      }
+      return new Figure.Pair(
+          fanOut.all.getValueAtPercentile(50) / 1e6,
+          puts.corrected().getValueAtPercentile(50) / 1e6);
+    }
+  }
+}

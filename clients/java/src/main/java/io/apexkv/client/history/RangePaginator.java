@@ -1,0 +1,78 @@
+package io.apexkv.client.history;
+
+import io.apexkv.kernel.wire.RevisionClause;
+import io.apexkv.kernel.wire.RevisionRow;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Reads a {@link RangeQuery} page by page. The first page fixes the revision of all. */
+final class RangePaginator {
+
+  private final HistoryCalls calls;
+  private final RangeQuery query;
+  private final HistoryCallback<RangeResult> then;
+  private final ClauseBuilder clause;
+  private final List<KeyVersion> versions = new ArrayList<>();
+
+  /** The keyspace's newest revision when the read began; 0 before its first answer. */
+  private long revision;
+
+  private long count;
+  private long bytes;
+
+  RangePaginator(HistoryCalls calls, RangeQuery query, HistoryCallback<RangeResult> then) {
+    this.calls = calls;
+    this.query = query;
+    this.then = then;
+    clause =
+        new ClauseBuilder(RevisionClause.RANGE)
+            .keys(query.keys())
+            .number(query.revision())
+            .position(RevisionClause.WHOLE)
+            .option(RevisionClause.DETAILS, query.withValues())
+            .option(RevisionClause.COUNTS, query.counts() || query.limit() == 0);
+  }
+
+  void begin() {
+    calls.send(clause.amount(query.limit() - versions.size()), then.after(this::take));
+  }
+
+  /** Reads for a transaction step, which sees the first {@code position} changes of a revision. */
+  void beginWithin(long newest, int position) {
+    pinRevision(newest, position);
+    begin();
+  }
+
+  private void pinRevision(long newest, int position) {
+    revision = newest;
+    clause.option(RevisionClause.BEGUN, true);
+    if (query.revision() == 0) {
+      clause.number(newest).position(position);
+    }
+  }
+
+  private void take(HistoryReply page) {
+    if (revision == 0) {
+      pinRevision(page.revision(), RevisionClause.WHOLE);
+    }
+    count += page.number();
+    bytes += page.payload().capacity();
+    if (bytes > query.mostBytes()) {
+      then.failed(
+          HistoryFailure.failed(
+              "TOO_LARGE: the keys take over "
+                  + query.mostBytes()
+                  + " bytes; read them with a limit"));
+      return;
+    }
+    for (RevisionRow row : page.rows()) {
+      if (row.kind() == RevisionRow.REST) {
+        clause.key(row.key().toArray());
+        begin();
+        return;
+      }
+      versions.add(KeyVersion.of(row));
+    }
+    then.succeeded(new RangeResult(revision, versions, count));
+  }
+}

@@ -1,0 +1,141 @@
+package io.apexkv.client.history;
+
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.RevisionClause;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Runs one MVCC transaction. The response has only the branches taken and the change count after
+ * each step. The transaction's reads are sent afterwards, each at its position within the revision.
+ */
+final class TransactionCall {
+
+  private final HistoryCalls calls;
+  private final HistoryStep root;
+  private final HistoryCallback<StepResult> then;
+
+  /** The results of the completed reads, in order. */
+  private final List<RangeResult> found = new ArrayList<>();
+
+  /** The key and value bytes read so far. They count against the size limit of each later read. */
+  private long foundBytes;
+
+  // The position of the current pass over the response.
+  private int marks;
+  private int reads;
+  private int changes;
+
+  TransactionCall(HistoryCalls calls, HistoryStep root, HistoryCallback<StepResult> then) {
+    this.calls = calls;
+    this.root = root;
+    this.then = then;
+  }
+
+  void begin() {
+    List<ClauseBuilder> clauses = new ArrayList<>();
+    encode(root, clauses);
+    calls.send(new ClauseBuilder(RevisionClause.TRANSACT).body(clauses), then.after(this::resume));
+  }
+
+  private static void encode(HistoryStep step, List<ClauseBuilder> clauses) {
+    if (step instanceof HistoryStep.Put put) {
+      byte[] value = put.value();
+      Long lease = put.lease();
+      clauses.add(
+          new ClauseBuilder(RevisionClause.PUT)
+              .key(put.key())
+              .body(value == null ? ClauseBuilder.NONE : value)
+              .number(lease == null ? 0 : lease)
+              .option(RevisionClause.KEEPS_VALUE, value == null)
+              .option(RevisionClause.KEEPS_LEASE, lease == null));
+    } else if (step instanceof HistoryStep.Delete delete) {
+      clauses.add(new ClauseBuilder(RevisionClause.DELETE).keys(delete.keys()));
+    } else if (step instanceof HistoryStep.Read read) {
+      RangeQuery query = read.query();
+      clauses.add(
+          new ClauseBuilder(RevisionClause.READ).keys(query.keys()).number(query.revision()));
+    } else if (step instanceof HistoryStep.If choice) {
+      clauses.add(new ClauseBuilder(RevisionClause.IF));
+      choice.comparisons().forEach(comparison -> clauses.add(encode(comparison)));
+      choice.then().forEach(inner -> encode(inner, clauses));
+      clauses.add(new ClauseBuilder(RevisionClause.ELSE));
+      choice.otherwise().forEach(inner -> encode(inner, clauses));
+      clauses.add(new ClauseBuilder(RevisionClause.END));
+    }
+  }
+
+  private static ClauseBuilder encode(KeyComparison comparison) {
+    return new ClauseBuilder(RevisionClause.HAS_WRITES + comparison.field().ordinal())
+        .option(comparison.relation().orders, true)
+        .keys(comparison.keys())
+        .number(comparison.number())
+        .body(comparison.value());
+  }
+
+  private void resume(HistoryReply reply) {
+    marks = 0;
+    reads = 0;
+    changes = 0;
+    StepResult result = resultOf(root, reply);
+    if (result != null) {
+      then.succeeded(result);
+    }
+  }
+
+  /** Null if a read has to be sent first. The walk begins again after it. */
+  private @Nullable StepResult resultOf(HistoryStep step, HistoryReply reply) {
+    int before = changes;
+    int mark = reply.mark(marks++);
+    if (step instanceof HistoryStep.If choice) {
+      List<StepResult> results = new ArrayList<>();
+      for (HistoryStep inner : mark != 0 ? choice.then() : choice.otherwise()) {
+        StepResult result = resultOf(inner, reply);
+        if (result == null) {
+          return null;
+        }
+        results.add(result);
+      }
+      return new StepResult(revision(reply), changes - before, null, mark != 0, results);
+    }
+    changes = mark;
+    if (!(step instanceof HistoryStep.Read read)) {
+      return new StepResult(revision(reply), changes - before, null, true, List.of());
+    }
+    if (reads == found.size()) {
+      send(read.query(), reply);
+      return null;
+    }
+    return new StepResult(revision(reply), 0, found.get(reads++), true, List.of());
+  }
+
+  /** The revision rises with the first change. The answer's number counts all of them. */
+  private long revision(HistoryReply reply) {
+    return changes == 0 && reply.number() > 0 ? reply.revision() - 1 : reply.revision();
+  }
+
+  private void send(RangeQuery query, HistoryReply reply) {
+    HistoryCallback<RangeResult> next =
+        HistoryCallback.of(
+            result -> {
+              found.add(result);
+              result
+                  .versions()
+                  .forEach(each -> foundBytes += each.key().length + each.value().length);
+              resume(reply);
+            },
+            failure -> then.failed(reply.number() == 0 ? failure : applied(reply, failure)));
+    boolean isWhole = changes == 0 || changes == reply.number();
+    new RangePaginator(calls, query.mostBytes(query.mostBytes() - foundBytes), next)
+        .beginWithin(revision(reply), isWhole ? RevisionClause.WHOLE : changes);
+  }
+
+  private static HistoryFailure applied(HistoryReply reply, HistoryFailure ofRead) {
+    return HistoryFailure.unknown(
+        "UNKNOWN: the transaction has made revision "
+            + reply.revision()
+            + ", but its reads have failed ("
+            + ofRead.message()
+            + ")");
+  }
+}

@@ -1,0 +1,379 @@
+package io.apexkv.kernel.node;
+
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.HaltReason;
+import io.apexkv.kernel.Lifecycle;
+import io.apexkv.kernel.Memory;
+import io.apexkv.kernel.raft.GroupView;
+import io.apexkv.kernel.raft.Groups;
+import io.apexkv.kernel.store.lsm.LsmStore;
+import io.apexkv.kernel.store.lsm.TableSpaceBudget;
+import io.apexkv.kernel.store.snapshot.SnapshotFiles;
+import io.apexkv.kernel.store.snapshot.SnapshotSpace;
+import io.apexkv.kernel.store.snapshot.SnapshotSpaceBudget;
+import io.apexkv.kernel.store.wal.Disk;
+import io.apexkv.kernel.store.wal.DiskSpace;
+import io.apexkv.kernel.store.wal.Halt;
+import io.apexkv.kernel.store.wal.LogLimit;
+import io.apexkv.kernel.store.wal.Superblock;
+import io.apexkv.kernel.store.wal.Wal;
+import java.util.ArrayDeque;
+import java.util.function.Supplier;
+
+/**
+ * Enforces the {@link DiskBudget}: limits the WAL, maintains the {@link Ballast}, and frees space
+ * for new snapshot files. It creates or deletes one file at a time.
+ */
+final class DiskSpaceManager implements SnapshotSpaceBudget, TableSpaceBudget {
+  /** How long a peak of {@link #usualBytes} is remembered. */
+  private static final long PEAK_NANOS = 600_000_000_000L;
+
+  private static final long MEASURE_NANOS = 20_000_000;
+
+  /** With less free space for values than this, every flush recomputes the budget. */
+  private static final long FAR_FROM_FULL_BYTES = 256L << 20;
+
+  /** The data is measured again when the applied bytes exceed the free space divided by this. */
+  private static final int REMEASURE_DIVISOR = 16;
+
+  private static final long RETRY_NANOS = 1_000_000_000L;
+
+  /** A node that has written less than this has too little data to need ballast. */
+  private static final long FIRST_BALLAST_AT_BYTES = 1 << 20;
+
+  /** How many election timeouts to wait after a boot to learn what is committed. */
+  private static final int REPLAY_TIMEOUTS = 16;
+
+  /** A snapshot file that waits for disk space. */
+  private record SpaceRequest(long bytes, Runnable then) {}
+
+  private final Lifecycle life;
+  private final DiskBudget plan;
+  private final DiskSpace space;
+  private final Wal wal;
+  private final SnapshotSpace snapshots;
+  private final Ballast ballast;
+  private final IncomingSnapshotGrowth growth;
+  private final Supplier<Groups> groups;
+  private final Supplier<LsmStore> tiers;
+  private final Halt halt;
+  private final long segmentBytes;
+  private final long electionTimeoutNanos;
+  private final ArrayDeque<SpaceRequest> spaceRequests = new ArrayDeque<>();
+  private final Runnable done = this::done;
+  private final Runnable refused = this::refused;
+
+  private long nowNanos;
+  private long measureAtNanos = Long.MIN_VALUE;
+  private long sessionsAtNanos = Long.MIN_VALUE;
+  private long ballastAtNanos = Long.MIN_VALUE;
+  private boolean isBusy;
+
+  /**
+   * As of the last measurement: the peak space of SSTables, and the part reserved as working space.
+   */
+  private long maxTableBytes;
+
+  private long workBytes;
+
+  /** The peak space of SSTables while no peer's state is being fetched. */
+  private long ownTableBytes;
+
+  /** The recent maximum of {@link #usualBytes}, and when it expires. */
+  private long peakBytes;
+
+  private long peakUntilNanos;
+
+  /** Bytes of work since the last measurement. The data has grown by no more than that. */
+  private long unmeasuredBytes;
+
+  /** Whether a new file may have taken the place of ballast that is still there. */
+  private boolean hasGranted;
+
+  /** Whether the log may hold more data than is applied since the boot. */
+  private boolean isReplaying = true;
+
+  /**
+   * @param groups supplied lazily, like {@code tiers}, because they depend on this object
+   */
+  DiskSpaceManager(
+      Config config,
+      Lifecycle life,
+      DiskBudget plan,
+      Disk disk,
+      Wal wal,
+      SnapshotSpace snapshots,
+      Supplier<Groups> groups,
+      Supplier<LsmStore> tiers,
+      Halt halt) {
+    this.tiers = tiers;
+    this.life = life;
+    this.plan = plan;
+    this.wal = wal;
+    this.snapshots = snapshots;
+    this.groups = groups;
+    this.halt = halt;
+    space = disk.space();
+    ballast = new Ballast(disk, halt);
+    segmentBytes = config.limits().walSegmentBytes();
+    electionTimeoutNanos = config.timing().electionTimeoutNanos();
+    growth = new IncomingSnapshotGrowth(electionTimeoutNanos);
+    limitLog();
+  }
+
+  /** Entries were applied; the bytes may include answers. */
+  void applied(int bytes) {
+    unmeasuredBytes += bytes;
+  }
+
+  /** Part of every flush, after entries were applied. */
+  void flush(long newNowNanos) {
+    nowNanos = newNowNanos;
+    boolean isDue = nowNanos >= measureAtNanos || plan.valueHeadroomBytes() < FAR_FROM_FULL_BYTES;
+    if (!space.isKnown() || (!isDue && life.isRecovered())) {
+      return;
+    }
+    boolean mayHaveGrown =
+        unmeasuredBytes > Math.abs(plan.valueHeadroomBytes()) / REMEASURE_DIVISOR;
+    if (nowNanos >= measureAtNanos || mayHaveGrown || !life.isRecovered()) {
+      measure();
+    }
+    divide();
+    isReplaying = isReplaying && (!life.isRecovered() || mayReplay());
+    limitLog();
+    if (logBytes() == 0 && plan.isFull()) {
+      refuseDisk();
+    } else if (!isBusy && !isReplaying) {
+      adjustBallast();
+    }
+  }
+
+  /** Measures the space that all groups need. */
+  private void measure() {
+    measureAtNanos = nowNanos + Math.max(MEASURE_NANOS, tiers.get().scheduleNanos());
+    unmeasuredBytes = 0;
+    if (nowNanos >= sessionsAtNanos) {
+      sessionsAtNanos = nowNanos + electionTimeoutNanos;
+      snapshots.measureSessions();
+    }
+    snapshots.measure();
+    workBytes = tiers.get().workBytes();
+    long liveBytes = tiers.get().liveBytes() + tiers.get().holeBytes();
+    ownTableBytes = liveBytes + workBytes;
+    maxTableBytes = liveBytes + Math.max(workBytes, tiers.get().largestBytes());
+    if (!needFluctuates() || usualBytes() >= peakBytes || nowNanos >= peakUntilNanos) {
+      peakBytes = usualBytes();
+      peakUntilNanos = nowNanos + PEAK_NANOS;
+    }
+  }
+
+  /**
+   * With SSTables, the space needed changes with each memtable flush. Resizing ballast each time
+   * would dominate the node's writes, so ballast follows the peaks unless space is scarce.
+   */
+  private boolean needFluctuates() {
+    return workBytes > 0 && !plan.isScarce();
+  }
+
+  /** The space to reserve for snapshots, memtable flushes and compactions. */
+  private long usualBytes() {
+    return snapshots.usualBytes() + workBytes;
+  }
+
+  private void divide() {
+    long otherBytes = space.bytes() - logBytes() - heldBytes();
+    long parkedBytes = otherBytes - space.bytes(FileId.Kind.SUPERBLOCK);
+    long roomBytes = space.capacityBytes() - 2L * Superblock.FILE_BYTES - parkedBytes;
+    long promisedBytes = DiskBudget.BYTES_PER_VALUE_BYTE * snapshots.promisedBytes();
+    plan.divide(roomBytes, logBytes(), dueTableBytes() + promisedBytes, snapshots);
+  }
+
+  private long logBytes() {
+    return space.bytes(FileId.Kind.WAL);
+  }
+
+  /** Free space, minus that for a superblock file being replaced; may be negative. */
+  private long freeBytes() {
+    long dueBytes = (wal.notes().isAtLevel2() ? 2L : 1L) * Superblock.FILE_BYTES;
+    return space.freeBytes() - Math.max(0, dueBytes - space.bytes(FileId.Kind.SUPERBLOCK));
+  }
+
+  /** The space reserved for snapshots: their files and the ballast. */
+  private long heldBytes() {
+    return space.bytes(FileId.Kind.SNAPSHOT) + ballast.bytes();
+  }
+
+  private boolean mayReplay() {
+    boolean isYoung = life.uptimeNanos(nowNanos) < REPLAY_TIMEOUTS * electionTimeoutNanos;
+    return groups
+        .get()
+        .isAny(isYoung ? DiskSpaceManager::hasUnapplied : DiskSpaceManager::isApplying);
+  }
+
+  private static boolean hasUnapplied(GroupView group) {
+    return group.appliedIndex() < group.lastIndex();
+  }
+
+  private static boolean isApplying(GroupView group) {
+    return group.appliedIndex() < group.commitIndex();
+  }
+
+  /** While the log is replayed it gets a new file only if all of it could be data. */
+  private void limitLog() {
+    int maxFiles = maxFiles(0);
+    if (isReplaying) {
+      int files = (int) (logBytes() / segmentBytes);
+      maxFiles = Math.clamp(files, maxFiles(logBytes()), maxFiles);
+    }
+    LogLimit limit = wal.limit();
+    if (limit.budgetBytes() != plan.budgetBytes()
+        || limit.wantedFiles() != plan.wantedFiles()
+        || limit.maxFiles() != maxFiles) {
+      wal.limit(new LogLimit(plan.budgetBytes(), plan.wantedFiles(), maxFiles));
+    }
+  }
+
+  private int maxFiles(long unappliedBytes) {
+    return plan.maxFiles(unappliedBytes + growth.bytes(nowNanos));
+  }
+
+  /** A node that has a log starts on any disk, because deletions may be what it needs. */
+  private void refuseDisk() {
+    halt.halt(
+        HaltReason.DISK_FAILURE,
+        "the disk is too small: it has "
+            + space.freeBytes()
+            + " bytes free, but a node needs "
+            + (space.freeBytes() + plan.missingBytes())
+            + " for two log segments and empty snapshots. Make room, or lower --segment-bytes");
+  }
+
+  private void adjustBallast() {
+    long spareBytes = plan.restBytes() - logBytes();
+    boolean isInTheWay =
+        freeBytes() < (spareBytes < segmentBytes ? 0 : Math.max(segmentBytes, spareBytes / 2));
+    if (ballast.dropLost(done)) {
+      isBusy = true;
+    } else if (isInTheWay) {
+      isBusy = ballast.release(done) || snapshots.deleteIdle(done);
+    } else if (hasGranted && !space.isChanging()) {
+      isBusy = !needFluctuates() && heldBytes() > usualBytes() && ballast.release(done);
+      hasGranted = isBusy;
+    } else if (heldBytes() > 2 * Math.max(peakBytes, usualBytes())) {
+      isBusy = ballast.release(done);
+    } else if (mayAddBallast()) {
+      addBallast();
+    }
+  }
+
+  private boolean mayAddBallast() {
+    return wal.notes().isDurablyAtLevel2()
+        && wal.writtenBytes() >= FIRST_BALLAST_AT_BYTES
+        && nowNanos >= ballastAtNanos
+        && life.isServing();
+  }
+
+  /** The log's files do not count: it may take two rounds of snapshots to free the last one. */
+  private void addBallast() {
+    long neededBytes = snapshots.minBytes() + workBytes;
+    long freeBytes = freeBytes() - Math.max(0, plan.minLogBytes() - logBytes());
+    long bytes = Math.min(usualBytes() - heldBytes(), freeBytes);
+    if (heldBytes() < neededBytes && bytes >= Memory.ALIGNMENT_BYTES) {
+      isBusy = true;
+      ballast.add(bytes, done, refused);
+    }
+  }
+
+  private void refused() {
+    ballastAtNanos = nowNanos + RETRY_NANOS;
+    done();
+  }
+
+  private void done() {
+    isBusy = false;
+    grantSpaceRequests();
+  }
+
+  @Override
+  public long maxBytes(long group, long payloadBytes) {
+    if (!space.isKnown()) {
+      return Long.MAX_VALUE;
+    }
+    snapshots.measure();
+    divide();
+    long spareBytes = plan.restBytes() - Math.max(logBytes(), plan.minLogBytes());
+    long plannedBytes =
+        spareBytes < 0
+            ? SnapshotFiles.leastFileBytes(payloadBytes)
+            : SnapshotFiles.newFileBytes(payloadBytes) + spareBytes / 4;
+
+    long clearedBytes = freeBytes() + ballast.bytes() + snapshots.idleBytes(group);
+    // Excludes space for a peer's SSTables: without this snapshot, deletions would soon fail.
+    long mergeBytes = Math.max(0, ownTableBytes - space.bytes(FileId.Kind.TABLE));
+    long replaceableBytes =
+        snapshots.replaceableBytes(group, plan.capacityBytes() - plan.minLogBytes() - mergeBytes);
+    return Math.min(plannedBytes, Math.min(clearedBytes, replaceableBytes));
+  }
+
+  /** The extra space that SSTables may need temporarily, beyond their current files. */
+  private long dueTableBytes() {
+    return Math.max(0, maxTableBytes - space.bytes(FileId.Kind.TABLE));
+  }
+
+  /** The disk must keep enough space to fetch a peer's copy of any one group. */
+  @Override
+  public boolean mayGrow(long tableBytes) {
+    if (!space.isKnown()) {
+      return true;
+    }
+    measure();
+    divide();
+    long roomBytes = plan.capacityBytes() + space.bytes(FileId.Kind.TABLE) - plan.minLogBytes();
+    return maxTableBytes + 2 * tableBytes + snapshots.roundBytes() <= roomBytes;
+  }
+
+  @Override
+  public boolean admits(long group, long payloadBytes) {
+    long growthBytes = space.isKnown() ? snapshots.growthBytes(group, payloadBytes) : 0;
+    return growthBytes == 0
+        || logBytes() <= plan.maxFiles(growthBytes) * segmentBytes
+        || growth.offered(nowNanos, growthBytes, snapshots.isAnyWritten());
+  }
+
+  @Override
+  public void reclaim(long bytes, Runnable then) {
+    spaceRequests.addLast(new SpaceRequest(bytes, then));
+    grantSpaceRequests();
+  }
+
+  /** Releases ballast only if necessary, because another program may take the freed space. */
+  private void grantSpaceRequests() {
+    while (!isBusy && !spaceRequests.isEmpty()) {
+      long bytes = spaceRequests.getFirst().bytes();
+      boolean lacksRoom = space.isKnown() && freeBytes() < bytes;
+      isBusy = lacksRoom && (ballast.release(done) || snapshots.deleteIdle(done));
+      if (!isBusy) {
+        hasGranted = true;
+        spaceRequests.removeFirst().then().run();
+      }
+    }
+  }
+
+  /** Whether another file of this size leaves enough space for the next snapshot. */
+  @Override
+  public boolean canSpare(long bytes) {
+    return !space.isKnown() || heldBytes() + freeBytes() - bytes >= snapshots.minBytes();
+  }
+
+  /** Whether writes or a fetch wait for the log to drop a segment and delete an excess file. */
+  boolean awaitsLogFile() {
+    boolean isAwaited = wal.isFull() || growth.bytes(nowNanos) > 0;
+    return isAwaited && logBytes() > maxFiles(0) * segmentBytes;
+  }
+
+  @Override
+  public boolean isLow() {
+    return plan.isScarce();
+  }
+}

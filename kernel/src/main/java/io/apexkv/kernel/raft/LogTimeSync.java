@@ -1,0 +1,303 @@
+package io.apexkv.kernel.raft;
+
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.wire.Append;
+import io.apexkv.kernel.wire.VoteAnswer;
+import java.nio.ByteBuffer;
+
+/**
+ * Keeps a partition's log time, which drives key expiry, in step with real time across leader
+ * changes and restarts. Each replica has a <i>reading</i>, which advances with its monotonic clock:
+ *
+ * <pre>
+ * counted  received from a leader since this node's boot; independent of wall clocks
+ * dated    derived from the wall clock at boot and the node's saved offset
+ * </pre>
+ *
+ * <p>Leaders send their time in appends, and voters their readings in vote answers. A new leader
+ * adopts the latest counted reading, or failing that, the latest time that a majority's readings
+ * have reached. So no minority can expire a key.
+ *
+ * <p>A reading omits its message's delay, so keys can only expire late.
+ */
+public final class LogTimeSync {
+
+  private static final int NANOS_PER_MILLI = 1_000_000;
+
+  /** The term of a reading that is not counted. */
+  private static final long DATED = 0;
+
+  /** Readings that are further apart show that a clock is wrong. */
+  private static final long AGREE_MILLIS = 1_000;
+
+  /**
+   * If clocks disagree, a candidate waits this many election timeouts for more voters, up to a cap.
+   */
+  private static final int WAIT_TIMEOUTS = 10;
+
+  private static final long MAX_WAIT_NANOS = 5_000_000_000L;
+  private static final long NOT_WAITING = Long.MAX_VALUE;
+
+  private final NodeClock node;
+  private final boolean isPartition;
+  private final long waitNanos;
+  private final Replicas replicas;
+  private final RaftLog log;
+  private final LogClock clock;
+  private final OutageTracker outage;
+
+  /** The term of the leader that this replica's reading comes from, or {@link #DATED}. */
+  private long term = DATED;
+
+  /** The reading at {@link #atNanos}. */
+  private long millis;
+
+  private long atNanos;
+
+  /** Log time minus wall clock, as saved before this boot. */
+  private long bootOffsetMillis = NodeClock.NO_OFFSET;
+
+  private boolean hasAnswers;
+  private long waitsUntilNanos = NOT_WAITING;
+
+  LogTimeSync(long group, RaftNode node, Replicas replicas, RaftLog log, LogClock clock) {
+    this.node = node.clock();
+    isPartition = Config.isPartition(group);
+    long timeoutNanos = node.config().timing().electionTimeoutNanos();
+    waitNanos = Math.min(WAIT_TIMEOUTS * timeoutNanos, MAX_WAIT_NANOS);
+    this.replicas = replicas;
+    this.log = log;
+    this.clock = clock;
+    outage = new OutageTracker(timeoutNanos);
+  }
+
+  /** The last outage that this replica has ended as a leader. */
+  public OutageTracker outage() {
+    return outage;
+  }
+
+  /** Whether this group's log time is real time. */
+  public boolean isOn() {
+    return isPartition && node.isRealTime();
+  }
+
+  /** The log time of an entry that this replica creates now. */
+  public long stamp(long nowNanos, long wallMillis) {
+    return isOn() ? clock.count(nowNanos, wallMillis) : clock.stamp(nowNanos, wallMillis);
+  }
+
+  /** Like {@link #stamp}, for the leader of a term, which adopts the result as its reading. */
+  long lead(long nowNanos, long wallMillis, long leaderTerm) {
+    long nowMillis = stamp(nowNanos, wallMillis);
+    if (isOn()) {
+      take(nowNanos, leaderTerm, nowMillis);
+    }
+    return nowMillis;
+  }
+
+  // Across restarts.
+
+  /** This node has booted with an offset that it had saved. */
+  public void booted(long nowNanos, long savedOffsetMillis) {
+    bootOffsetMillis = savedOffsetMillis;
+    millis = node.wallMillis() + savedOffsetMillis;
+    atNanos = nowNanos;
+  }
+
+  /**
+   * The reading minus the wall clock, or {@link NodeClock#NO_OFFSET}. The offset absorbs wall clock
+   * jumps, so they have no effect after the next boot.
+   */
+  public long offsetMillis(long nowNanos) {
+    long readingMillis = readingMillis(nowNanos);
+    if (readingMillis == 0) {
+      return NodeClock.NO_OFFSET;
+    }
+    long offsetMillis = readingMillis - node.wallMillis();
+    // A clock that is behind since the boot may be right again at the next one.
+    return isDated() ? Math.min(offsetMillis, bootOffsetMillis) : offsetMillis;
+  }
+
+  private boolean isDated() {
+    return term == DATED && bootOffsetMillis != NodeClock.NO_OFFSET;
+  }
+
+  /** A lower bound on the current log time; 0 if this replica has no reading. */
+  private long readingMillis(long nowNanos) {
+    if (!isOn()) {
+      return 0;
+    }
+    long reading = term == DATED && !isDated() ? 0 : extrapolate(millis, atNanos, nowNanos);
+    if (isDated()) {
+      reading =
+          Math.min(
+              reading, node.wallMillis() + bootOffsetMillis); // the clock may have been set back
+    }
+    return Math.clamp(reading, clock.countedMillis(nowNanos), Long.MAX_VALUE);
+  }
+
+  private static long extrapolate(long thenMillis, long thenNanos, long nowNanos) {
+    return thenMillis + (nowNanos - thenNanos) / NANOS_PER_MILLI;
+  }
+
+  // From leader to follower.
+
+  /** On the leader: the {@link Append#ageMillis} of an append that ends at this index. */
+  long ageForAppend(long nowNanos, long leaderTerm, long lastIndex) {
+    long entryMillis = isOn() ? log.logTimeMillisAt(lastIndex) : 0;
+    if (entryMillis == 0) {
+      return Append.NO_AGE;
+    }
+    return lead(nowNanos, node.wallMillis(), leaderTerm) - entryMillis;
+  }
+
+  /**
+   * Adopts the leader's time from an append that ends at this index, after the log has handled it.
+   */
+  void onAppend(long nowNanos, long leaderTerm, long lastIndex, long ageMillis) {
+    if (ageMillis != Append.NO_AGE
+        && log.lastIndex() == lastIndex
+        && log.lastTerm() == leaderTerm) {
+      take(nowNanos, leaderTerm, log.lastLogTimeMillis() + ageMillis);
+    }
+  }
+
+  private void take(long nowNanos, long leaderTerm, long nowMillis) {
+    if (leaderTerm != term) {
+      node.heardNewLeader();
+    }
+    term = leaderTerm;
+    millis = nowMillis;
+    atNanos = nowNanos;
+    waitsUntilNanos = NOT_WAITING;
+    if (hasAnswers) {
+      forgetAnswers();
+    }
+  }
+
+  /** Clears the voters' readings from a finished election. */
+  private void forgetAnswers() {
+    hasAnswers = false;
+    for (Replica other : replicas.others()) {
+      other.hasAnswered = false;
+      other.isCounted = false;
+      other.readingMillis = 0;
+    }
+  }
+
+  // From voter to candidate.
+
+  /** Adds this replica's reading to its answer to a candidate. */
+  void putReading(long nowNanos, ByteBuffer buffer, int body) {
+    long toldMillis = term == DATED ? 0 : millis;
+    VoteAnswer.putReading(buffer, body, readingTerm(), readingMillis(nowNanos), toldMillis);
+  }
+
+  /** A dated reading continues from the last leader whose entries this replica has saved. */
+  private long readingTerm() {
+    return term == DATED ? log.lastTerm() : term;
+  }
+
+  /** A voter has answered. */
+  void heard(long nowNanos, Replica voter, ByteBuffer buffer, int body, int bodyBytes) {
+    hasAnswers = true;
+    long readingTerm = VoteAnswer.readingTerm(buffer, body, bodyBytes);
+    long toldMillis = VoteAnswer.toldMillis(buffer, body, bodyBytes);
+    note(nowNanos, voter, readingTerm, VoteAnswer.readingMillis(buffer, body, bodyBytes));
+    voter.isCounted = toldMillis > 0 && isCurrent(readingTerm, toldMillis);
+  }
+
+  private void note(long nowNanos, Replica voter, long readingTerm, long readingMillis) {
+    voter.hasAnswered = true;
+    voter.isOutdated = readingTerm < log.lastTerm();
+    voter.readingMillis = Math.min(readingMillis, LogClock.LATEST_MILLIS);
+    voter.readingNanos = nowNanos;
+  }
+
+  /**
+   * A reading from before the last entry could expire that entry's keys early: its clock may have
+   * drifted for long, or a later leader may have continued from an earlier time.
+   */
+  private boolean isCurrent(long toldTerm, long toldMillis) {
+    return toldTerm != DATED && toldTerm == log.lastTerm() && toldMillis >= log.lastLogTimeMillis();
+  }
+
+  /**
+   * Whether a candidate that could win should first hear more voters. Of two clocks that disagree
+   * the slower one counts, and a third may show that this is the wrong one.
+   */
+  boolean waitsForReadings(long nowNanos) {
+    if (!isOn()
+        || latestCountedMillis(nowNanos) > 0
+        || replicas.voters().isAll(voter -> voter.hasAnswered)) {
+      return false;
+    }
+    long agreedMillis = agreedMillis(nowNanos);
+    if (replicas
+        .voters()
+        .isAll(voter -> readingOf(voter, nowNanos) <= agreedMillis + AGREE_MILLIS)) {
+      return false;
+    }
+    waitsUntilNanos = Math.min(waitsUntilNanos, nowNanos + waitNanos);
+    return nowNanos < waitsUntilNanos;
+  }
+
+  /** This replica was elected: returns the log time at which its term begins. */
+  long beginTerm(long nowNanos, long wallMillis, long newTerm) {
+    if (!isOn()) {
+      return stamp(nowNanos, wallMillis);
+    }
+    long foundMillis = latestCountedMillis(nowNanos);
+    if (foundMillis == 0) {
+      foundMillis = agreedMillis(nowNanos);
+    }
+    if (log.lastLogTimeMillis() > 0 && foundMillis > clock.countedMillis(nowNanos)) {
+      clock.follow(nowNanos, foundMillis);
+    }
+    return lead(nowNanos, wallMillis, newTerm);
+  }
+
+  /** The latest counted reading, or 0. Refreshes this replica's own reading first. */
+  private long latestCountedMillis(long nowNanos) {
+    Replica self = replicas.self();
+    note(nowNanos, self, readingTerm(), readingMillis(nowNanos));
+    long latestMillis = isCurrent(term, millis) ? self.readingMillis : 0;
+    for (Replica other : replicas.others()) {
+      if (other.isCounted && nowNanos - other.readingNanos <= waitNanos) {
+        latestMillis = Math.max(latestMillis, readingOf(other, nowNanos));
+      }
+    }
+    return latestMillis;
+  }
+
+  /** The latest time that the readings of a majority have reached. */
+  private long agreedMillis(long nowNanos) {
+    return replicas.voters().reachedByMajority(voter -> supportOf(voter, nowNanos));
+  }
+
+  /**
+   * An outdated reading is ahead by what later elections have lost. With one wrong clock it could
+   * make a majority, so it counts only as far as all newer readings have reached.
+   */
+  private long supportOf(Replica voter, long nowNanos) {
+    long supportMillis = readingOf(voter, nowNanos);
+    if (voter.isOutdated) {
+      supportMillis = Math.min(supportMillis, boundBy(replicas.self(), nowNanos));
+      for (Replica other : replicas.followers()) {
+        supportMillis = Math.min(supportMillis, boundBy(other, nowNanos));
+      }
+    }
+    return supportMillis;
+  }
+
+  private static long boundBy(Replica voter, long nowNanos) {
+    long readingMillis = readingOf(voter, nowNanos);
+    return voter.isOutdated || readingMillis == 0 ? Long.MAX_VALUE : readingMillis;
+  }
+
+  private static long readingOf(Replica voter, long nowNanos) {
+    return voter.readingMillis == 0
+        ? 0
+        : extrapolate(voter.readingMillis, voter.readingNanos, nowNanos);
+  }
+}

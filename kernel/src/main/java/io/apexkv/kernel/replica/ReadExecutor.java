@@ -1,0 +1,109 @@
+package io.apexkv.kernel.replica;
+
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.Knobs;
+import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.clients.Admission;
+import io.apexkv.kernel.clients.Answers;
+import io.apexkv.kernel.clients.PendingReads;
+import io.apexkv.kernel.clients.Request;
+import io.apexkv.kernel.state.EntryMachine;
+import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClientFrame;
+
+/** Executes {@link PendingReads} against a group's current state, and sends the answers. */
+final class ReadExecutor {
+
+  private final Limits limits;
+  private final PendingReads reads;
+  private final Admission admission;
+  private final Answers answers;
+  private final Histories histories;
+  private final AsyncReads asyncReads;
+  final RevisionReads revisionReads;
+  final Knobs knobs;
+  private final Request answering = new Request();
+  private final ValueRef value = new ValueRef();
+
+  ReadExecutor(
+      Config config,
+      KernelClock clock,
+      PendingReads reads,
+      Admission admission,
+      Answers answers,
+      Histories histories) {
+    limits = config.limits();
+    knobs = config.knobs();
+    this.reads = reads;
+    this.admission = admission;
+    this.answers = answers;
+    this.histories = histories;
+    Scans scans = new Scans(answers, reads, limits, knobs);
+    asyncReads = new AsyncReads(reads, admission, answers, scans);
+    revisionReads = new RevisionReads(limits, clock, reads, admission, answers, knobs);
+  }
+
+  /** {@link Engine#READY} if a read can be answered or begun; else a ticket. */
+  long prefetch(int slot, Engine engine) {
+    boolean isScan = reads.request(slot).command == ClientCommand.SCAN;
+    return engine.admitRead(reads.key(slot), 0, reads.keyLength(slot), isScan);
+  }
+
+  private boolean mayWait(int slot, Engine engine) {
+    return engine.mayWait(reads.hash(slot), reads.key(slot), 0, reads.keyLength(slot));
+  }
+
+  /** About how long the answer would be. A page counts as the longest value. */
+  int expectedBytes(int slot, EntryMachine state) {
+    int command = reads.request(slot).command;
+    if (command == ClientCommand.SCAN) {
+      return limits.maxValueBytes();
+    }
+    boolean hasValue =
+        command != ClientCommand.READ_INDEX && !mayWait(slot, state.engine()) && find(slot, state);
+    return ClientFrame.HEADER_BYTES + (hasValue ? value.length() : 0);
+  }
+
+  /** Answers a read whose key is resident, and frees its slot; returns the answer's bytes. */
+  int answer(int slot, Applier applier) {
+    EntryMachine state = applier.machine();
+    int command = reads.request(slot).command;
+    if (command == ClientCommand.HISTORY_READ) {
+      revisionReads.add(slot, applier);
+      return ClientFrame.HEADER_BYTES;
+    }
+    if (command == ClientCommand.SCAN) {
+      histories.scanned(applier.raft().view().group());
+      return asyncReads.scan(slot, state, applier.version());
+    }
+    if (command != ClientCommand.READ_INDEX && mayWait(slot, state.engine())) {
+      return asyncReads.get(slot, state.engine(), state.sessions().logTimeMillis());
+    }
+    reads.request(slot).copyTo(answering);
+    admission.finish(answering);
+    if (answering.command == ClientCommand.READ_INDEX) {
+      answers.index(answering, answering.isQuestion() ? applier.applied() : applier.version());
+      reads.remove(slot);
+      return ClientFrame.HEADER_BYTES;
+    }
+    admission.metrics().got(answering);
+    if (find(slot, state)) {
+      answers.value(answering, value);
+      reads.remove(slot);
+      return ClientFrame.HEADER_BYTES + value.length();
+    }
+    answers.empty(answering, ClientAnswer.NOT_FOUND);
+    reads.remove(slot);
+    return ClientFrame.HEADER_BYTES;
+  }
+
+  private boolean find(int slot, EntryMachine state) {
+    long hash = reads.hash(slot);
+    return state.engine().get(hash, reads.key(slot), 0, reads.keyLength(slot), value)
+        && value.expiresAtMillis() > state.sessions().logTimeMillis();
+  }
+}

@@ -1,0 +1,26 @@
+package io.apexkv.kernel.state;
+
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.Placement;
+import java.nio.ByteBuffer;
+
+/** Scratch space for evaluating transactions. It takes much heap, so a node's groups share it. */
+public final class TransactionWorkspace {
+
+  final Placement placement;
+
+  /** For all short transactions. */
+  final Draft draft = new Draft();
+
+  /** The results of the last transaction of any group. They are sent before the next is applied. */
+  ByteBuffer results = ByteBuffer.allocate(0);
+
+  /** Long transactions run one at a time: the current one, and whether another waits. */
+  @Nullable LongTransaction holder;
+
+  boolean isWanted;
+
+  public TransactionWorkspace(Placement placement) {
+    this.placement = placement;
+  }
+}

@@ -1,0 +1,176 @@
+package io.apexkv.kernel.watch;
+
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.Items;
+import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.wire.HiddenKeys;
+import io.apexkv.kernel.wire.Placement;
+import java.nio.ByteBuffer;
+
+/**
+ * An engine decorator that keeps {@link HiddenKeys} out of a group's watch history and scans. Every
+ * other change is recorded, and removes its key's mark (for Redis WATCH). So a mark with an
+ * unchanged version proves that the key is untouched, which the key's own version cannot.
+ *
+ * <p>While the group has no hidden key, a change costs two more comparisons.
+ */
+public final class HiddenKeyEngine extends RecordingEngine {
+  private final GroupHistory history;
+  private final Placement placement;
+  private final ValueRef old = new ValueRef();
+  private final ByteBuffer firstHidden = HiddenKeys.prefix();
+  private final ByteBuffer behindHidden = HiddenKeys.prefixEnd();
+
+  /** Created lazily. */
+  private @Nullable HiddenKeys names;
+
+  private long hiddenKeys;
+
+  /** Wraps the engine of the history's group. */
+  public HiddenKeyEngine(Engine engine, GroupHistory history, Placement placement) {
+    super(engine, history);
+    this.history = history;
+    this.placement = placement;
+  }
+
+  @Override
+  public void put(
+      long hash,
+      ByteBuffer key,
+      int keyOffset,
+      int keyLength,
+      ByteBuffer value,
+      int valueOffset,
+      int valueLength,
+      long index) {
+    if (!HiddenKeys.isHidden(key, keyOffset, keyLength)) {
+      unmark(key, keyOffset, keyLength);
+      super.put(hash, key, keyOffset, keyLength, value, valueOffset, valueLength, index);
+      return;
+    }
+    long before = engine.size();
+    engine.put(hash, key, keyOffset, keyLength, value, valueOffset, valueLength, index);
+    hiddenKeys += engine.size() - before;
+  }
+
+  /** An expired key is already absent, so removing it keeps its mark. */
+  @Override
+  public boolean delete(long hash, ByteBuffer key, int keyOffset, int keyLength) {
+    if (HiddenKeys.isHidden(key, keyOffset, keyLength)) {
+      boolean wasPresent = engine.delete(hash, key, keyOffset, keyLength);
+      hiddenKeys -= wasPresent ? 1 : 0;
+      return wasPresent;
+    }
+    if (hiddenKeys > 0
+        && engine.get(hash, key, keyOffset, keyLength, old)
+        && old.expiresAtMillis() > history.logTimeMillis()) {
+      unmark(key, keyOffset, keyLength);
+    }
+    return super.delete(hash, key, keyOffset, keyLength);
+  }
+
+  @Override
+  public void store(long hash, ByteBuffer buffer, int item) {
+    int key = item + Items.HEADER_BYTES;
+    int keyLength = Items.keyLength(buffer, item);
+    if (HiddenKeys.isHidden(buffer, key, keyLength)) {
+      long before = engine.size();
+      engine.store(hash, buffer, item);
+      hiddenKeys += engine.size() - before;
+      return;
+    }
+    if (hiddenKeys > 0 && !isUnchanged(hash, buffer, item)) {
+      unmark(buffer, key, keyLength);
+    }
+    super.store(hash, buffer, item);
+  }
+
+  /** Whether storing the item changes nothing, as with PERSIST of a key without a TTL. */
+  private boolean isUnchanged(long hash, ByteBuffer buffer, int item) {
+    return Items.expiresAtMillis(buffer, item) == Items.NEVER
+        && Items.changed(buffer, item) <= history.applied()
+        && engine.get(hash, buffer, item + Items.HEADER_BYTES, Items.keyLength(buffer, item), old)
+        && old.expiresAtMillis() == Items.NEVER;
+  }
+
+  @Override
+  public void replaceExpiry(
+      long hash, ByteBuffer key, int keyOffset, int keyLength, long expiresAtMillis) {
+    unmark(key, keyOffset, keyLength);
+    engine.replaceExpiry(hash, key, keyOffset, keyLength, expiresAtMillis);
+  }
+
+  /** Also saves the key's mark, which the change will remove. */
+  @Override
+  public void giveToSweep(long hash, ByteBuffer key, int keyOffset, int keyLength) {
+    engine.giveToSweep(hash, key, keyOffset, keyLength);
+    ByteBuffer mark = markOf(key, keyOffset, keyLength);
+    if (mark != null) {
+      engine.giveToSweep(engine.hash(mark, 0, HiddenKeys.BYTES), mark, 0, HiddenKeys.BYTES);
+    }
+  }
+
+  private void unmark(ByteBuffer key, int keyOffset, int keyLength) {
+    ByteBuffer mark = markOf(key, keyOffset, keyLength);
+    if (mark != null) {
+      delete(engine.hash(mark, 0, HiddenKeys.BYTES), mark, 0, HiddenKeys.BYTES);
+    }
+  }
+
+  /**
+   * The key's mark, or null. Snapshots reserve space only for marks that are empty and unleased.
+   */
+  private @Nullable ByteBuffer markOf(ByteBuffer key, int keyOffset, int keyLength) {
+    if (hiddenKeys == 0) {
+      return null;
+    }
+    if (names == null) {
+      names = new HiddenKeys(placement, history.group());
+    }
+    ByteBuffer mark = names.markOf(key, keyOffset, keyLength);
+    long hash = engine.hash(mark, 0, HiddenKeys.BYTES);
+    boolean isPresent = engine.get(hash, mark, 0, HiddenKeys.BYTES, old);
+    return isPresent && old.length() == 0 && old.lease() == Items.NO_LEASE ? mark : null;
+  }
+
+  @Override
+  public boolean firstFrom(ByteBuffer key, int keyOffset, int keyLength, ValueRef value) {
+    return engine.firstFrom(key, keyOffset, keyLength, value) && skipHidden(false, value);
+  }
+
+  @Override
+  public boolean lastBefore(ByteBuffer key, int keyOffset, int keyLength, ValueRef value) {
+    return engine.lastBefore(key, keyOffset, keyLength, value) && skipHidden(true, value);
+  }
+
+  @Override
+  public boolean step(boolean backwards, ValueRef value) {
+    return engine.step(backwards, value) && skipHidden(backwards, value);
+  }
+
+  /** If the value's key is hidden, moves beyond all such keys; false if no other one follows. */
+  private boolean skipHidden(boolean backwards, ValueRef value) {
+    if (!HiddenKeys.isHidden(value.buffer(), value.keyOffset(), value.keyLength())) {
+      return true;
+    }
+    return backwards
+        ? engine.lastBefore(firstHidden, 0, HiddenKeys.PREFIX_BYTES, value)
+        : engine.firstFrom(behindHidden, 0, HiddenKeys.PREFIX_BYTES, value);
+  }
+
+  @Override
+  public void load(ByteBuffer buffer, int offset, int length) {
+    engine.load(buffer, offset, length);
+    int keyLength = Items.keyLength(buffer, offset);
+    if (HiddenKeys.isHidden(buffer, offset + Items.HEADER_BYTES, keyLength)) {
+      hiddenKeys++;
+    }
+  }
+
+  @Override
+  public boolean clear() {
+    hiddenKeys = 0;
+    return engine.clear();
+  }
+}

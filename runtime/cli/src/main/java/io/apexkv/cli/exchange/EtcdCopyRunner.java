@@ -1,0 +1,116 @@
+package io.apexkv.cli.exchange;
+
+import io.apexkv.console.command.ExitCodes;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.text.Amounts;
+import io.apexkv.console.text.Facts;
+import io.apexkv.console.text.Paragraph;
+import io.apexkv.console.text.ProgressLine;
+import io.apexkv.console.text.Screen;
+import io.apexkv.console.text.TerminalWidth;
+import io.apexkv.console.text.ValueText;
+import io.apexkv.etcd.copy.EtcdAddress;
+import io.apexkv.etcd.copy.EtcdCopier;
+import io.apexkv.kernel.map.KeyspaceSettings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** Runs an {@link EtcdCopier} for a command: shows its progress, and returns the exit code. */
+final class EtcdCopyRunner {
+
+  static final String DEFAULT_KEYSPACE = "etcd";
+
+  private static final int SOURCE_CHANGED = 2;
+
+  private final long beganNanos = System.nanoTime();
+  private final Screen screen;
+  private final boolean json;
+  private final String keyspace;
+
+  EtcdCopyRunner(Screen screen, boolean json, String keyspace) {
+    this.screen = screen;
+    this.json = json;
+    this.keyspace = keyspace;
+  }
+
+  int load(EtcdAddress source, ClusterConnection access) throws IOException {
+    if (!keyspace.matches("[\\w-]{1,32}")) {
+      throw new UserMistake(
+          "--keyspace is '" + keyspace + "', expected 1 to 32 letters, digits, '-' and '_'.",
+          "Choose another name.");
+    }
+    if (keyspace.equals(KeyspaceSettings.DEFAULT_NAME)
+        || access.map().keyspaces().named(keyspace) != null) {
+      throw new UserMistake(
+          "'" + keyspace + "' is a keyspace without history.", "Give --keyspace a new name.");
+    }
+    EtcdCopier.Copied copied;
+    try (ProgressLine line = new ProgressLine(screen)) {
+      copied = EtcdCopier.load(source, access.client()::submit, keyspace, progress(line));
+    }
+    return summarize(
+        copied,
+        new Facts().add("imported", copied.keys()).add("leftOut", 0).add("finished", true),
+        "imported",
+        "The keyspace " + keyspace + " was read back, and equals etcd at that revision.",
+        "run 'apex keyspace drop " + keyspace + "', and import again.");
+  }
+
+  int save(ClusterConnection access, Path file) throws IOException {
+    EtcdCopier.Copied copied;
+    Path temporary = ExportOutput.temporaryFor(file);
+    try (ProgressLine line = new ProgressLine(screen)) {
+      copied = EtcdCopier.save(access.client()::submit, keyspace, temporary, progress(line));
+      ExportOutput.publish(temporary, file);
+    } finally {
+      Files.deleteIfExists(temporary);
+    }
+    return summarize(
+        copied,
+        new Facts().add("file", file.toString()).add("keys", copied.keys()),
+        "exported",
+        "Give the file to 'etcdctl snapshot restore'.",
+        "and export again.");
+  }
+
+  private static EtcdCopier.CopyProgress progress(ProgressLine line) {
+    return (step, keys, allKeys) -> {
+      if (line.moves() && allKeys > 0) {
+        line.showBar(keys, allKeys, step + ": " + Amounts.count(keys, "key"));
+      } else {
+        line.show(step);
+      }
+    };
+  }
+
+  private int summarize(
+      EtcdCopier.Copied copied, Facts facts, String verb, String note, String remedy) {
+    byte[] changed = copied.changedKey();
+    if (json) {
+      facts.add("keyspace", keyspace).add("revision", copied.revision());
+      facts.add("leases", copied.leases()).add("sourceChanged", changed != null);
+      if (changed != null) {
+        facts.add("changedKey", changed);
+      }
+      screen.say(ExportFormat.escapeControls(facts.json()));
+    } else {
+      screen.say(
+          "%s %s and %s at revision %s in %s"
+              .formatted(
+                  verb,
+                  Amounts.count(copied.keys(), "key"),
+                  Amounts.count(copied.leases(), "lease"),
+                  copied.revision(),
+                  Amounts.took(System.nanoTime() - beganNanos)));
+      screen.say(note);
+      if (changed != null) {
+        String warning =
+            "The source has changed since, first at the key %s. The copy lacks these changes. Before you use it in place of the source, stop the writers, %s"
+                .formatted(ValueText.excerpt(changed), remedy);
+        Paragraph.lines(warning, TerminalWidth.ofErrors()).forEach(screen.err()::println);
+      }
+    }
+    return changed == null ? ExitCodes.OK : SOURCE_CHANGED;
+  }
+}

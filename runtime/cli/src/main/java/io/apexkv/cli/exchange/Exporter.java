@@ -1,0 +1,145 @@
+package io.apexkv.cli.exchange;
+
+import io.apexkv.client.ApexClient;
+import io.apexkv.client.core.KeyValue;
+import io.apexkv.client.core.Scan;
+import io.apexkv.kernel.map.KeyspaceSettings;
+import io.apexkv.kernel.wire.LockQueue;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/** Writes the lines of one export: keyspace after keyspace, each in the order of its keys. */
+final class Exporter {
+
+  private static final int BATCH_KEYS = 2048;
+  private static final int BATCH_BYTES = 2 << 20;
+
+  private final ApexClient client;
+  private final Scan scan;
+  private final ExportOutput output;
+  private final KeyProgress progress;
+  private final LockQueue queue = new LockQueue();
+  private final Map<String, Long> keysByKeyspace = new LinkedHashMap<>();
+  private CompletableFuture<Long> total = new CompletableFuture<>();
+  private long keys;
+  private long expiring;
+  private long locks;
+
+  Exporter(ApexClient client, Scan scan, ExportOutput output, KeyProgress progress) {
+    this.client = client;
+    this.scan = scan;
+    this.output = output;
+    this.progress = progress;
+  }
+
+  /** Counts the keys in the background for the progress bar. Nodes do not report the count. */
+  void beginCounting(List<String> keyspaces) {
+    total =
+        CompletableFuture.supplyAsync(
+                () -> keyspaces.stream().mapToLong(this::count).sum(), Thread::startVirtualThread)
+            .exceptionally(failed -> 0L);
+  }
+
+  private long count(String keyspace) {
+    return scan(keyspace, scan.keysOnly()).count();
+  }
+
+  private Stream<KeyValue> scan(String keyspace, Scan which) {
+    return keyspace.equals(KeyspaceSettings.DEFAULT_NAME)
+        ? client.scan(which)
+        : client.keyspace(keyspace).scan(which);
+  }
+
+  /**
+   * Writes and commits all lines.
+   *
+   * @param settings of the quorum keyspaces, by name
+   */
+  void run(List<String> keyspaces, Map<String, KeyspaceSettings> settings) throws IOException {
+    output.write(ExportFormat.begin());
+    for (String name : keyspaces) {
+      long before = keys;
+      KeyspaceSettings quorum = settings.get(name);
+      if (quorum == null) {
+        writeDefault();
+      } else {
+        writeQuorum(quorum);
+      }
+      keysByKeyspace.put(name, keys - before);
+    }
+    output.write(ExportFormat.end(keys));
+    output.commit();
+  }
+
+  private void writeDefault() throws IOException {
+    ExpiryReader expiries = new ExpiryReader(client);
+    Iterator<KeyValue> scanned = scan(KeyspaceSettings.DEFAULT_NAME, scan).iterator();
+    while (scanned.hasNext()) {
+      for (PortableEntry key : expiries.read(nextBatch(scanned))) {
+        if (isLock(key)) {
+          locks++;
+        } else {
+          write(key);
+        }
+      }
+    }
+  }
+
+  private static List<KeyValue> nextBatch(Iterator<KeyValue> scanned) {
+    List<KeyValue> batch = new ArrayList<>();
+    for (int bytes = 0; bytes < BATCH_BYTES && batch.size() < BATCH_KEYS && scanned.hasNext(); ) {
+      KeyValue next = scanned.next();
+      batch.add(next);
+      bytes += next.key().length + next.value().length;
+    }
+    return batch;
+  }
+
+  /** An imported lock would replace the queue of a living one, and so give it a second holder. */
+  private boolean isLock(PortableEntry key) {
+    return key.expiry() != null
+        && queue.read(ByteBuffer.wrap(key.value()), 0, key.value().length, 0)
+        && !queue.isEmpty();
+  }
+
+  private void writeQuorum(KeyspaceSettings settings) throws IOException {
+    output.write(ExportFormat.keyspace(settings));
+    Iterator<KeyValue> scanned = scan(settings.name(), scan).iterator();
+    while (scanned.hasNext()) {
+      KeyValue next = scanned.next();
+      write(new PortableEntry(settings.name(), next.key(), next.value(), null));
+    }
+  }
+
+  private void write(PortableEntry key) throws IOException {
+    output.write(ExportFormat.key(key));
+    keys++;
+    expiring += key.expiry() == null ? 0 : 1;
+    progress.show(keys, keys, total.getNow(0L));
+  }
+
+  long keys() {
+    return keys;
+  }
+
+  Map<String, Long> keysByKeyspace() {
+    return keysByKeyspace;
+  }
+
+  /** Keys that were written with an expiry. */
+  long expiring() {
+    return expiring;
+  }
+
+  /** The number of locks, which were skipped. */
+  long locks() {
+    return locks;
+  }
+}

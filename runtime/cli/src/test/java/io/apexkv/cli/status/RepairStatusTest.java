@@ -1,0 +1,157 @@
+package io.apexkv.cli.status;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.client.core.ClusterDescription;
+import io.apexkv.client.core.ClusterDescription.GroupStatus;
+import io.apexkv.client.core.ClusterDescription.Role;
+import io.apexkv.console.text.Screen;
+import io.apexkv.kernel.DamageLocation;
+import io.apexkv.kernel.DamagedPart;
+import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.RepairReport;
+import io.apexkv.kernel.RepairReport.OpenDamage;
+import io.apexkv.kernel.RepairReport.Scrubs;
+import java.io.PrintWriter;
+import java.io.Writer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** What {@code status} says of damage. */
+class RepairStatusTest {
+
+  private static final Scrubs NEVER = new Scrubs(0, false, 0, 0, Scrubs.NEVER);
+  private static final RepairReport INTACT =
+      new RepairReport(0, 0, List.of(), NEVER, List.of(), false);
+  private static final DamageLocation SEGMENT =
+      new DamageLocation(DamagedPart.LOG, new FileId(FileId.Kind.WAL, 2));
+
+  private static RepairReport damaged(boolean isStuck) {
+    OpenDamage damage = new OpenDamage(SEGMENT, 0, 4096, 3_000, isStuck);
+    return new RepairReport(1, 0, List.of(damage), NEVER, List.of(), false);
+  }
+
+  /** Three nodes; if none leads, the last two are in doubt. */
+  private static ClusterView cluster(int leader) {
+    List<NodeView> nodes = new ArrayList<>();
+    for (int node = 1; node <= 3; node++) {
+      Role role = node == leader ? Role.LEADER : Role.FOLLOWER;
+      GroupStatus group =
+          new GroupStatus(1, role, leader, 4, 9, 9, 9, false, false, leader == 0 && node > 1);
+      ClusterDescription told = ExampleDescriptions.of(node, List.of(group));
+      nodes.add(new NodeView(node, "h:" + node, null, new NodeProbe.Answer.Described(told)));
+    }
+    return new ClusterView(nodes);
+  }
+
+  private static RepairStatus survey(RepairReport... reports) {
+    TreeMap<Integer, RepairReport> byNode = new TreeMap<>();
+    for (RepairReport report : reports) {
+      byNode.put(byNode.size() + 1, report);
+    }
+    return new RepairStatus(byNode);
+  }
+
+  private static List<String> remarks(ClusterView view, RepairReport... reports) {
+    PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
+    return new StatusRemarks(view, true, "", new Screen(nowhere, nowhere, false, false))
+        .all(StatusReport.of(view, survey(reports)));
+  }
+
+  @Test
+  void anOpenDamageDegradesAClusterThatServes() {
+    assertEquals(List.of("healthy: 3 of 3 nodes serving"), remarks(cluster(1), INTACT, INTACT));
+    assertEquals(
+        List.of(
+            "degraded: 3 of 3 nodes serving; every key can still be read and written",
+            "node 2 is repairing damage in its log (wal-0000000000000002), found 3s ago"),
+        remarks(cluster(1), INTACT, damaged(false)));
+  }
+
+  @Test
+  void aDiskThatHangsDegradesTheCluster() {
+    assertEquals(
+        List.of(
+            "degraded: 3 of 3 nodes serving; every key can still be read and written",
+            "the disk of node 2 hangs, so it stores no writes: check the device"),
+        remarks(cluster(1), INTACT, new RepairReport(0, 0, List.of(), NEVER, List.of(), true)));
+  }
+
+  @Test
+  void aSuperblockWaitsOnlyForRoom() {
+    DamageLocation place = new DamageLocation(DamagedPart.SUPERBLOCK, null);
+    OpenDamage damage = new OpenDamage(place, 0, 0, 3_000, true);
+    assertEquals(
+        List.of(
+            "node 1 can't repair its superblock, found 3s ago: its disk is full. Free bytes or"
+                + " inodes outside the data directory"),
+        survey(new RepairReport(1, 0, List.of(damage), NEVER, List.of(), false)).problems("node"));
+  }
+
+  @Test
+  void aGroupThatDamageStopsIsNamedWithTheWayOut() {
+    List<String> remarks = remarks(cluster(0), INTACT, damaged(true), damaged(true));
+    assertEquals(
+        "damage stops group 1: too few nodes are up and intact; see ./apex explain",
+        remarks.get(1));
+    assertTrue(remarks.get(2).startsWith("node 2 can't repair its log"), remarks.get(2));
+    assertTrue(remarks.get(2).contains("'apex refound' goes on"), remarks.get(2));
+    assertEquals(4, remarks.size(), "their doubt is not that of a crash: " + remarks);
+  }
+
+  @Test
+  void aCommandThatWaitedInVainNamesTheDamageAsStatusDoes() {
+    RepairReport[] reports = {INTACT, damaged(true), damaged(true)};
+    List<String> lines =
+        survey(reports).timeoutDiagnosis(cluster(0), "").orElseThrow().lines().toList();
+    assertEquals(
+        remarks(cluster(0), reports).subList(1, 4),
+        lines.stream().skip(1).map(String::strip).toList());
+    assertTrue(survey(INTACT, INTACT, INTACT).timeoutDiagnosis(cluster(0), "").isEmpty());
+  }
+
+  @Test
+  void repairsScrubsAndLaggingPeersAreTold() {
+    Scrubs scrubs = new Scrubs(1, true, 40, 100, 7_200_000);
+    assertEquals(
+        List.of(
+            "degraded: 3 of 3 nodes serving; every key can still be read and written",
+            "node 3 can't keep up, although node 1 slows writes down for it: check its disk and"
+                + " link",
+            "node 1 has repaired 2 damages since its start; if that goes on, replace its disk",
+            "last scrub: 2h0m ago (the next is at 40%) on node 1; none yet on nodes 2 and 3"),
+        remarks(
+            cluster(1),
+            new RepairReport(2, 2, List.of(), scrubs, List.of(3), false),
+            INTACT,
+            INTACT));
+  }
+
+  @Test
+  void programsGetEachDamage() {
+    ClusterView view = cluster(1);
+    String json = StatusJson.of(StatusReport.of(view, survey(damaged(true))));
+    assertTrue(json.startsWith("{\"health\":\"degraded\""), json);
+    String damages =
+        "'damages':[{'part':'log','file':'wal-0000000000000002','offset':4096,'ageMillis':3000,"
+            + "'stuck':true}]";
+    assertTrue(json.contains(damages.replace('\'', '"')), json);
+  }
+
+  @Test
+  void refoundIsNotAdvisedWhileItWouldDropAReplica() {
+    for (DamagedPart part : List.of(DamagedPart.TABLE, DamagedPart.SNAPSHOT)) {
+      OpenDamage damage = new OpenDamage(new DamageLocation(part, null), 1, 0, 3_000, true);
+      RepairReport report = new RepairReport(1, 0, List.of(damage), NEVER, List.of(), false);
+      String text = remarks(cluster(0), report, report, damaged(true)).toString();
+      assertTrue(text.contains("keep all data directories"), text);
+      assertFalse(text.contains("refound"), text);
+      assertEquals(
+          part == DamagedPart.TABLE, remarks(cluster(1), report).getFirst().endsWith("unreadable"));
+    }
+  }
+}

@@ -1,0 +1,113 @@
+package io.apexkv.etcd.copy;
+
+import io.apexkv.client.history.ChangeBatch;
+import io.apexkv.client.history.ChangeFeed;
+import io.apexkv.client.history.HistoryCallback;
+import io.apexkv.client.history.HistoryCalls;
+import io.apexkv.client.history.HistoryFailure;
+import io.apexkv.client.history.HistorySender;
+import io.apexkv.client.history.HistoryStatus;
+import io.apexkv.client.history.KeyChange;
+import io.apexkv.client.history.KeyInterval;
+import io.apexkv.client.history.KeyVersion;
+import io.apexkv.client.history.LeaseState;
+import io.apexkv.client.history.RangeQuery;
+import io.apexkv.client.history.RangeResult;
+import io.apexkv.kernel.base.Nullable;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+
+/** Blocking access to the ApexKV keyspace of an etcd import or export. */
+record BlockingKeyspace(HistoryCalls calls) {
+
+  /**
+   * The TTL for a lease that expired in the source during the copy. Its keys belong to the copied
+   * revision, so they are copied, and a later revision deletes them.
+   */
+  static final long EXPIRED_LEASE_SECONDS = 1;
+
+  /** The page size, chosen so that a page of maximum-size values fits into a small heap. */
+  private static final int PAGE_KEYS = 100;
+
+  /** The cluster has refused a call, or has not answered. */
+  static final class CallFailed extends IOException {
+    final HistoryFailure.Reason reason;
+
+    CallFailed(HistoryFailure failure) {
+      super(failure.message());
+      reason = failure.reason();
+    }
+  }
+
+  /** Receives keys in key order. */
+  @FunctionalInterface
+  interface KeySink {
+    void accept(KeyVersion version) throws IOException;
+  }
+
+  static BlockingKeyspace find(HistorySender cluster, String name) throws CallFailed {
+    return new BlockingKeyspace(await(then -> HistoryCalls.find(cluster, name, then)));
+  }
+
+  static <T> T await(Consumer<HistoryCallback<T>> call) throws CallFailed {
+    CompletableFuture<T> end = new CompletableFuture<>();
+    call.accept(
+        HistoryCallback.of(end::complete, why -> end.completeExceptionally(new CallFailed(why))));
+    try {
+      return end.join();
+    } catch (CompletionException failed) {
+      throw (CallFailed) Objects.requireNonNull(failed.getCause());
+    }
+  }
+
+  /** Reads all keys of a revision. */
+  void read(long revision, KeySink sink) throws IOException {
+    KeyInterval rest = KeyInterval.all();
+    while (true) {
+      RangeQuery query = RangeQuery.of(rest).at(revision).limit(PAGE_KEYS);
+      RangeResult page = await(then -> calls.range(query, then));
+      for (KeyVersion version : page.versions()) {
+        sink.accept(version);
+      }
+      if (!page.hasMore()) {
+        return;
+      }
+      byte[] last = page.versions().getLast().key();
+      rest = new KeyInterval(Arrays.copyOf(last, last.length + 1), rest.end());
+    }
+  }
+
+  /** The time to live of each lease, in whole seconds. */
+  Map<Long, Long> leaseSeconds() throws CallFailed {
+    Map<Long, Long> seconds = new HashMap<>();
+    List<LeaseState> leases = await(calls::leases);
+    leases.forEach(lease -> seconds.put(lease.id(), Math.ceilDiv(lease.timeToLiveMillis(), 1000)));
+    return seconds;
+  }
+
+  /** The first key that has changed after a revision, other than by the end of its lease. */
+  byte @Nullable [] firstChangeAfter(long revision) throws CallFailed {
+    HistoryStatus now = await(calls::status);
+    ChangeFeed feed = calls.changes(KeyInterval.all(), revision + 1, true);
+    for (long seen = revision; seen < now.revision(); ) {
+      ChangeBatch batch = await(then -> feed.next(0, then));
+      Set<Long> alive = leaseSeconds().keySet();
+      for (KeyChange change : batch.changes()) {
+        long lease = change.previous() == null ? 0 : change.previous().lease();
+        if (!change.version().isDeletion() || lease == 0 || alive.contains(lease)) {
+          return change.version().key();
+        }
+      }
+      seen = batch.complete();
+    }
+    return null;
+  }
+}

@@ -1,0 +1,152 @@
+package io.apexkv.etcd.copy;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedOutputStream;
+import io.apexkv.client.history.KeyVersion;
+import io.etcd.jetcd.api.KeyValue;
+import java.io.BufferedOutputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.security.DigestInputStream;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/**
+ * Writes the file that {@code etcdctl snapshot save} would produce for an etcd compacted at its
+ * current revision: a bbolt file, then its SHA-256. Numbers in keys are big-endian.
+ *
+ * <pre>
+ *   bucket   key                           value
+ *   key      revision u64 · '_' · sub u64  a KeyValue of the API
+ *   lease    id u64                        a message with the id (1) and the TTL in seconds (2)
+ *   meta     finishedCompactRev            revision u64 · '_' · 0 u64; etcd resumes from it
+ * </pre>
+ *
+ * <p>Keys arrive in key order, but are written in revision order. They are spooled to a temporary
+ * file, and the heap holds only their offsets.
+ */
+final class EtcdSnapshotWriter implements Closeable {
+
+  private static final List<String> EMPTY_BUCKETS =
+      List.of("alarm", "auth", "authRoles", "authUsers", "cluster", "members", "members_removed");
+
+  private record SpooledKey(long revision, long offset, int bytes) {}
+
+  private final Path file;
+  private final FileChannel spool;
+  private final OutputStream spooled;
+  private final List<SpooledKey> spooledKeys = new ArrayList<>();
+  private long spooledBytes;
+
+  EtcdSnapshotWriter(Path file) throws IOException {
+    this.file = file;
+    Path directory = Objects.requireNonNull(file.toAbsolutePath().getParent());
+    spool =
+        FileChannel.open(
+            Files.createTempFile(directory, "apex-export-", ".part"),
+            StandardOpenOption.READ,
+            StandardOpenOption.WRITE,
+            StandardOpenOption.DELETE_ON_CLOSE);
+    spooled = new BufferedOutputStream(Channels.newOutputStream(spool));
+  }
+
+  void add(KeyVersion version) throws IOException {
+    byte[] message =
+        KeyValue.newBuilder()
+            .setKey(ByteString.copyFrom(version.key()))
+            .setValue(ByteString.copyFrom(version.value()))
+            .setModRevision(version.revision())
+            .setCreateRevision(version.created())
+            .setVersion(version.writes())
+            .setLease(version.lease())
+            .build()
+            .toByteArray();
+    spooledKeys.add(new SpooledKey(version.revision(), spooledBytes, message.length));
+    spooled.write(message);
+    spooledBytes += message.length;
+  }
+
+  int keys() {
+    return spooledKeys.size();
+  }
+
+  void write(long revision, Map<Long, Long> leaseSeconds, EtcdCopier.CopyProgress progress)
+      throws IOException {
+    try (BoltFileWriter bolt = new BoltFileWriter(file)) {
+      writeKeys(bolt, progress);
+      writeLeases(bolt, leaseSeconds);
+      for (String name : List.of("finishedCompactRev", "scheduledCompactRev")) {
+        bolt.put(name.getBytes(StandardCharsets.US_ASCII), revisionKey(revision, 0));
+      }
+      bolt.endBucket("meta");
+      for (String name : EMPTY_BUCKETS) {
+        bolt.endBucket(name);
+      }
+      bolt.finish();
+    }
+    MessageDigest digest = KeyDigest.sha256();
+    try (InputStream whole = new DigestInputStream(Files.newInputStream(file), digest)) {
+      whole.transferTo(OutputStream.nullOutputStream());
+    }
+    Files.write(file, digest.digest(), StandardOpenOption.APPEND);
+  }
+
+  private void writeKeys(BoltFileWriter bolt, EtcdCopier.CopyProgress progress) throws IOException {
+    spooled.flush();
+    spooledKeys.sort(Comparator.comparingLong(SpooledKey::revision));
+    InputStream messages = Channels.newInputStream(spool);
+    long subRevision = 0;
+    for (int i = 0; i < spooledKeys.size(); i++) {
+      SpooledKey key = spooledKeys.get(i);
+      subRevision = i > 0 && spooledKeys.get(i - 1).revision == key.revision ? subRevision + 1 : 0;
+      spool.position(key.offset);
+      bolt.put(revisionKey(key.revision, subRevision), messages.readNBytes(key.bytes));
+      progress.show("writing the snapshot", i, spooledKeys.size());
+    }
+    bolt.endBucket("key");
+  }
+
+  private static void writeLeases(BoltFileWriter bolt, Map<Long, Long> leaseSeconds)
+      throws IOException {
+    Map<Long, Long> sorted = new TreeMap<>(Long::compareUnsigned);
+    sorted.putAll(leaseSeconds);
+    for (Map.Entry<Long, Long> lease : sorted.entrySet()) {
+      ByteArrayOutputStream message = new ByteArrayOutputStream();
+      CodedOutputStream fields = CodedOutputStream.newInstance(message);
+      fields.writeInt64(1, lease.getKey());
+      fields.writeInt64(2, lease.getValue());
+      fields.flush();
+      bolt.put(
+          ByteBuffer.allocate(Long.BYTES).putLong(lease.getKey()).array(), message.toByteArray());
+    }
+    bolt.endBucket("lease");
+  }
+
+  private static byte[] revisionKey(long revision, long subRevision) {
+    return ByteBuffer.allocate(2 * Long.BYTES + 1)
+        .putLong(revision)
+        .put((byte) '_')
+        .putLong(subRevision)
+        .array();
+  }
+
+  @Override
+  public void close() throws IOException {
+    spool.close();
+  }
+}

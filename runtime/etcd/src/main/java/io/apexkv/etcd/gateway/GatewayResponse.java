@@ -1,0 +1,129 @@
+package io.apexkv.etcd.gateway;
+
+import io.grpc.Status;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.DefaultHttpContent;
+import io.netty.handler.codec.http.DefaultHttpResponse;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
+
+/** The HTTP response to one gateway request: a JSON object, or a stream of JSON lines. */
+final class GatewayResponse {
+
+  final HttpRequest request;
+
+  /** Called when the connection becomes writable again. */
+  Runnable onReady = () -> {};
+
+  /** Called once, when the response is fully written or the client has disconnected. */
+  Runnable onComplete = () -> {};
+
+  private final Channel channel;
+  private final boolean isChunked;
+  private boolean isLast;
+  private boolean hasBegun;
+  private boolean isComplete;
+
+  GatewayResponse(Channel channel, HttpRequest request) {
+    this.channel = channel;
+    this.request = request;
+    isChunked = request.protocolVersion().equals(HttpVersion.HTTP_1_1);
+    isLast = !isChunked || !HttpUtil.isKeepAlive(request);
+  }
+
+  boolean isReady() {
+    return channel.isWritable();
+  }
+
+  /** Whether the connection is free for another request. */
+  boolean allowsNext() {
+    return isComplete && !isLast;
+  }
+
+  /** Closes the connection after this response. */
+  void disableKeepAlive() {
+    isLast = true;
+  }
+
+  /** Queues an action on the event loop, so that it does not re-enter the services. */
+  void later(Runnable action) {
+    channel.eventLoop().execute(action);
+  }
+
+  void fail(Status status) {
+    sendFull(GatewayErrors.httpStatus(status), GatewayErrors.body(status));
+  }
+
+  void sendFull(HttpResponseStatus status, String json) {
+    ByteBuf bytes = bytesOf(json);
+    HttpResponse response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, bytes);
+    HttpUtil.setContentLength(response, bytes.readableBytes());
+    endWith(withHeaders(response));
+  }
+
+  /** Only the status of the first line is sent. */
+  void line(HttpResponseStatus status, String json) {
+    begin(status);
+    write(new DefaultHttpContent(bytesOf(json + "\n")));
+  }
+
+  void endLines() {
+    begin(HttpResponseStatus.OK);
+    endWith(LastHttpContent.EMPTY_LAST_CONTENT);
+  }
+
+  void markComplete() {
+    if (!isComplete) {
+      isComplete = true;
+      onComplete.run();
+    }
+  }
+
+  private void begin(HttpResponseStatus status) {
+    if (!hasBegun) {
+      hasBegun = true;
+      HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, status);
+      HttpUtil.setTransferEncodingChunked(head, isChunked);
+      write(withHeaders(head));
+    }
+  }
+
+  private HttpResponse withHeaders(HttpResponse response) {
+    response
+        .headers()
+        .set(HttpHeaderNames.CONTENT_TYPE, HttpHeaderValues.APPLICATION_JSON)
+        .set(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_STORE)
+        .set("x-content-type-options", "nosniff");
+    HttpUtil.setKeepAlive(response, !isLast);
+    return response;
+  }
+
+  private void write(HttpObject part) {
+    channel.writeAndFlush(part).addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+  }
+
+  private void endWith(HttpObject part) {
+    channel
+        .writeAndFlush(part)
+        .addListener(_ -> markComplete())
+        .addListener(isLast ? ChannelFutureListener.CLOSE : ChannelFutureListener.CLOSE_ON_FAILURE);
+  }
+
+  private ByteBuf bytesOf(String text) {
+    int length = ByteBufUtil.utf8Bytes(text);
+    ByteBuf bytes = channel.alloc().buffer(length);
+    ByteBufUtil.reserveAndWriteUtf8(bytes, text, length);
+    return bytes;
+  }
+}

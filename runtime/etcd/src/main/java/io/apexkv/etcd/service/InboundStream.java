@@ -1,0 +1,63 @@
+package io.apexkv.etcd.service;
+
+import com.google.protobuf.Message;
+import io.apexkv.kernel.base.Nullable;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import java.util.function.Consumer;
+
+/** The inbound side of an etcd RPC. A transport may call it from any thread, but serially. */
+public final class InboundStream<Q extends Message> implements AutoCloseable {
+
+  private final EtcdCall<?> call;
+  private final MethodDescriptor<Q, ?> method;
+
+  /** Null if the call takes no more requests. */
+  private @Nullable Consumer<Q> service;
+
+  InboundStream(EtcdCall<?> call, MethodDescriptor<Q, ?> method) {
+    this.call = call;
+    this.method = method;
+  }
+
+  void setHandler(Consumer<Q> handler) {
+    service = handler;
+    call.askForRequest();
+  }
+
+  public void take(Q request) {
+    call.enter(
+        () -> {
+          Consumer<Q> handler = service;
+          if (handler != null && !call.hasEnded()) {
+            if (method.getType().clientSendsOneMessage()) {
+              service = null;
+              call.reserve(request.getSerializedSize());
+            }
+            handler.accept(request);
+          }
+        });
+  }
+
+  /** The caller has sent all its requests. */
+  public void halfClose() {
+    call.enter(
+        () -> {
+          if (service != null && method.getType().clientSendsOneMessage()) {
+            call.end(Status.INVALID_ARGUMENT.withDescription("apexkv: the call has no request"));
+          }
+          call.onHalfClose.run();
+        });
+  }
+
+  /** Signals that the transport is writable again. */
+  public void ready() {
+    call.enter(call::resume);
+  }
+
+  /** All replies are written, or the client has disconnected. Only this frees the call's memory. */
+  @Override
+  public void close() {
+    call.enter(call::close);
+  }
+}

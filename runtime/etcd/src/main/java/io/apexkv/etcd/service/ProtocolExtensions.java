@@ -1,0 +1,67 @@
+package io.apexkv.etcd.service;
+
+import com.google.protobuf.Empty;
+import com.google.protobuf.Int32Value;
+import com.google.protobuf.Message;
+import com.google.protobuf.StringValue;
+import com.google.protobuf.UnknownFieldSet;
+import io.etcd.jetcd.api.MemberListResponse;
+import io.grpc.MethodDescriptor;
+import io.grpc.protobuf.ProtoUtils;
+import java.util.List;
+
+/** The fields and methods of etcd's protocol that jetcd's generated classes lack. */
+public final class ProtocolExtensions {
+
+  /** Field of WatchCreateRequest. */
+  public static final int WATCH_ID = 7;
+
+  /** Field of WatchCreateRequest. */
+  public static final int WANTS_FRAGMENTS = 8;
+
+  /** Field of WatchResponse. */
+  public static final int IS_FRAGMENT = 7;
+
+  /** Field of Compare. */
+  public static final int COMPARED_LEASE = 8;
+
+  /** The CompareTarget value for a lease comparison. */
+  public static final int LEASE_TARGET = 4;
+
+  /** On the wire, a list of leases is a list of members that have only their ids. */
+  public static final MethodDescriptor<Empty, MemberListResponse> LEASES =
+      unary(
+          "etcdserverpb.Lease/LeaseLeases",
+          Empty.getDefaultInstance(),
+          MemberListResponse.getDefaultInstance());
+
+  /** gRPC's health check: takes a service name, and returns its status. */
+  public static final MethodDescriptor<StringValue, Int32Value> HEALTH =
+      unary(
+          "grpc.health.v1.Health/Check",
+          StringValue.getDefaultInstance(),
+          Int32Value.getDefaultInstance());
+
+  private ProtocolExtensions() {}
+
+  /** Reads a varint from a message's unknown fields; 0 if it is missing. */
+  public static long number(Message message, int field) {
+    List<Long> values = message.getUnknownFields().getField(field).getVarintList();
+    return values.isEmpty() ? 0 : values.getLast();
+  }
+
+  /** Builds a varint field, for a builder's {@code mergeUnknownFields}. */
+  public static UnknownFieldSet field(int field, long value) {
+    return UnknownFieldSet.newBuilder()
+        .addField(field, UnknownFieldSet.Field.newBuilder().addVarint(value).build())
+        .build();
+  }
+
+  private static <Q extends Message, R extends Message> MethodDescriptor<Q, R> unary(
+      String name, Q request, R reply) {
+    return MethodDescriptor.newBuilder(ProtoUtils.marshaller(request), ProtoUtils.marshaller(reply))
+        .setType(MethodDescriptor.MethodType.UNARY)
+        .setFullMethodName(name)
+        .build();
+  }
+}

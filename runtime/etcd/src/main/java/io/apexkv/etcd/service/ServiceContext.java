@@ -1,0 +1,230 @@
+package io.apexkv.etcd.service;
+
+import io.apexkv.client.core.ClientRequest;
+import io.apexkv.client.core.Completion;
+import io.apexkv.client.core.Outcome;
+import io.apexkv.client.core.SubmittedRequest;
+import io.apexkv.client.history.HistoryCalls;
+import io.apexkv.client.history.HistorySender;
+import io.apexkv.client.history.WatchHub;
+import io.apexkv.etcd.link.ClusterLink;
+import io.apexkv.etcd.link.LeaderStatus;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.users.Permissions;
+import io.grpc.Status;
+import io.netty.util.concurrent.EventExecutor;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+/**
+ * The state that all etcd RPCs share: memory budget, watch hub, authorizers and leader status. Each
+ * tick refreshes it from the {@link ClusterLink}.
+ */
+final class ServiceContext {
+
+  private static final long TICK_MILLIS = 100;
+
+  /** When the leader counts as lost. etcd waits three election timeouts. */
+  private static final int LEADERLESS_TICKS = 30;
+
+  /** A user table that is unconfirmed for this long is stale, and all calls are rejected. */
+  private static final int STALE_USERS_TICKS = 100;
+
+  /** Writes are throttled once the watches have lagged for this long. */
+  private static final int LAGGING_TICKS = 2;
+
+  private static final long WAIT_MILLIS = 500;
+  private static final int MAX_FEEDS = 4;
+  private static final int MAX_AUTHORIZERS = 4096;
+
+  final CallMemoryBudget memory;
+
+  /** The calls that may run indefinitely, each with its last checked permissions. */
+  private final Map<EtcdCall<?>, Permissions> longLivedCalls = new LinkedHashMap<>();
+
+  private final Map<String, CallerAuthorizer> authorizers = new HashMap<>();
+  private final List<SubmittedRequest> unsent = new ArrayList<>();
+  private final WriteThrottle writeThrottle = new WriteThrottle(this::send, this::doWatchesLag);
+  private final ClusterLink link;
+  private final EventExecutor thread;
+  private final WatchHub.Settings hubSettings;
+  private final Future<?> ticker;
+  private LeaderStatus leaderStatus;
+  private int keyspace;
+  private WatchHub hub;
+  private long silentTicks;
+  private boolean isStopping;
+
+  ServiceContext(ClusterLink link, EventExecutor thread, EtcdServices.Settings settings) {
+    this.link = link;
+    this.thread = thread;
+    memory = new CallMemoryBudget(settings.memoryBytes());
+    int progressTicks = (int) Math.ceilDiv(settings.progressInterval().toMillis(), TICK_MILLIS);
+    hubSettings =
+        new WatchHub.Settings(
+            WAIT_MILLIS,
+            MAX_FEEDS,
+            memory.maxBytesPerCall() / MAX_FEEDS,
+            progressTicks,
+            LEADERLESS_TICKS);
+    leaderStatus = link.leaderStatus();
+    keyspace = link.keyspace();
+    hub = newHub();
+    // As a task of its own, a tick that throws does not end the ticks.
+    ticker =
+        thread.scheduleWithFixedDelay(
+            () -> later(this::tick), TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  int keyspace() {
+    return keyspace;
+  }
+
+  LeaderStatus leaderStatus() {
+    return leaderStatus;
+  }
+
+  WatchHub hub() {
+    return hub;
+  }
+
+  CallerAuthorizer authorizerOf(EtcdCaller caller) {
+    if (authorizers.size() > MAX_AUTHORIZERS) {
+      authorizers.clear();
+    }
+    return authorizers.computeIfAbsent(
+        caller.subject(), subject -> new CallerAuthorizer(leaderStatus.users(), subject, keyspace));
+  }
+
+  /** Why no call can be served now; null if one can. */
+  @Nullable
+  Status rejection(boolean needsLeader) {
+    if (isStopping) {
+      return EtcdErrors.STOPPED;
+    }
+    if (needsLeader && silentTicks >= LEADERLESS_TICKS) {
+      return EtcdErrors.NO_LEADER;
+    }
+    return knowsUsers() ? null : EtcdErrors.NO_CLUSTER;
+  }
+
+  boolean knowsUsers() {
+    return silentTicks < STALE_USERS_TICKS;
+  }
+
+  /** Tracks a call, to end it if its caller loses a permission or the endpoint can't serve. */
+  void supervise(EtcdCall<?> call) {
+    longLivedCalls.putIfAbsent(call, authorizerOf(call.caller).permissions());
+  }
+
+  void forget(EtcdCall<?> call) {
+    longLivedCalls.remove(call);
+  }
+
+  /** The completion runs later, on the services' thread. */
+  void submit(ClientRequest request, Completion completion, BooleanSupplier isCancelled) {
+    if (request.storesHistory()) {
+      writeThrottle.submit(request, completion, isCancelled);
+    } else {
+      send(request, completion);
+    }
+  }
+
+  /** Batches the requests of the current event loop task, to wake the client's thread once. */
+  private void send(ClientRequest request, Completion completion) {
+    unsent.add(
+        new SubmittedRequest(request, outcome -> later(() -> completion.completed(outcome))));
+    if (unsent.size() == 1) {
+      later(this::sendAll);
+    }
+  }
+
+  private void sendAll() {
+    try {
+      link.submitAll(unsent);
+    } finally {
+      unsent.clear(); // only the first request of an empty list schedules the next send
+    }
+  }
+
+  private boolean doWatchesLag() {
+    return hub.ticksBehind() >= LAGGING_TICKS;
+  }
+
+  boolean isOwnThread() {
+    return thread.inEventLoop();
+  }
+
+  /** Queues an action on the services' thread. Thread-safe. */
+  void later(Runnable action) {
+    try {
+      thread.execute(action);
+    } catch (RejectedExecutionException stopped) {
+      // The endpoint has stopped, so no caller is left to notify.
+    }
+  }
+
+  void after(Duration time, Runnable action) {
+    if (!thread.isShuttingDown()) {
+      Future<?> _ = thread.schedule(action, time.toNanos(), TimeUnit.NANOSECONDS);
+    }
+  }
+
+  void stop() {
+    isStopping = true;
+    ticker.cancel(false);
+    recheckCalls();
+  }
+
+  private WatchHub newHub() {
+    HistorySender sender =
+        (request, completion) ->
+            link.watchSender()
+                .submit(request, outcome -> later(() -> completeHubRequest(completion, outcome)));
+    return new WatchHub(new HistoryCalls(sender, keyspace), hubSettings);
+  }
+
+  private void completeHubRequest(Completion completion, Outcome outcome) {
+    completion.completed(outcome);
+    writeThrottle.drain();
+  }
+
+  private void tick() {
+    LeaderStatus before = leaderStatus;
+    leaderStatus = link.leaderStatus();
+    silentTicks = leaderStatus.serial() == before.serial() ? silentTicks + 1 : 0;
+    if (link.keyspace() != keyspace) {
+      List.copyOf(longLivedCalls.keySet()).forEach(call -> call.end(EtcdErrors.NO_KEYSPACE));
+      keyspace = link.keyspace();
+      hub = newHub();
+      authorizers.clear();
+    }
+    if (silentTicks >= LEADERLESS_TICKS || !leaderStatus.users().equals(before.users())) {
+      authorizers.clear();
+      recheckCalls();
+    }
+    hub.tick();
+    writeThrottle.tick();
+  }
+
+  private void recheckCalls() {
+    for (EtcdCall<?> call : List.copyOf(longLivedCalls.keySet())) {
+      Status rejection = rejection(call.caller.needsLeader());
+      Permissions rights = authorizerOf(call.caller).permissions();
+      Permissions before = longLivedCalls.replace(call, rights);
+      if (before != null && !rights.covers(before)) {
+        call.end(EtcdErrors.PERMISSION_DENIED);
+      } else if (rejection != null) {
+        call.end(rejection);
+      }
+    }
+  }
+}

@@ -1,0 +1,168 @@
+package io.apexkv.http;
+
+import io.apexkv.kernel.map.Keyspace;
+import io.apexkv.kernel.users.Grant;
+import io.apexkv.kernel.users.Permission;
+import io.apexkv.kernel.users.Permissions;
+import io.apexkv.kernel.users.UserTable;
+import io.apexkv.kernel.wire.ErrorCause;
+import io.apexkv.kernel.wire.ScanRange;
+import io.apexkv.server.access.AuthContext;
+import io.apexkv.server.access.LoginFailure;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Authenticates and authorizes an HTTP request. HTTP reaches the kernel through one client with the
+ * node's own permissions, so each endpoint must check here before it uses that client.
+ */
+final class HttpAuthorizer {
+
+  private static final Pattern CREDENTIALS = Pattern.compile("(?i)(Bearer|Basic) +(\\S+)");
+
+  /** No keyspace has this id. */
+  private static final int NO_KEYSPACE = Integer.MAX_VALUE;
+
+  private final HttpCall call;
+  private final AuthContext authContext;
+
+  private HttpAuthorizer(HttpCall call, AuthContext authContext) {
+    this.call = call;
+    this.authContext = authContext;
+  }
+
+  /** Logs a request in. A cluster without users ignores the header, which may be a proxy's. */
+  static HttpAuthorizer of(HttpCall call) throws HttpRefusal {
+    AuthContext authContext = call.connection().requireAdmission();
+    HttpAuthorizer rights = new HttpAuthorizer(call, authContext);
+    String header = call.header("Authorization");
+    UserTable table = authContext.known().table();
+    if (header == null || (table != null && !table.hasLogins())) {
+      authContext.logOut();
+    } else {
+      rights.logIn(header);
+    }
+    if (authContext.takeChange()) {
+      call.connection().identify(authContext.caller());
+    }
+    if (authContext.mustAuthenticate()) {
+      authContext.auditDenial(AuthContext.NEEDS_LOGIN);
+      throw rights.challenge(AuthContext.NEEDS_LOGIN);
+    }
+    return rights;
+  }
+
+  private void logIn(String header) throws HttpRefusal {
+    String[] nameAndSecret = nameAndSecret(header);
+    if (nameAndSecret.length != 2) {
+      throw challenge("the header Authorization is neither Bearer nor Basic");
+    }
+    LoginFailure refusal = authContext.logIn(nameAndSecret[0], nameAndSecret[1]).finish();
+    if (refusal != null) {
+      throw refusal.isTemporary() ? unavailable(refusal) : challenge(refusal.message());
+    }
+  }
+
+  /** Parses the Authorization header. The result's length is not 2 if the header is invalid. */
+  private static String[] nameAndSecret(String header) {
+    Matcher parts = CREDENTIALS.matcher(header.strip());
+    if (!parts.matches()) {
+      return new String[0];
+    }
+    if (parts.group(1).equalsIgnoreCase("Bearer")) {
+      return new String[] {"", parts.group(2)};
+    }
+    try {
+      return new String(Base64.getDecoder().decode(parts.group(2)), StandardCharsets.UTF_8)
+          .split(":", 2);
+    } catch (IllegalArgumentException noBase64) {
+      return new String[0];
+    }
+  }
+
+  /** A 401 challenge. A browser then prompts for credentials, and sends them with each request. */
+  private HttpRefusal challenge(String message) {
+    call.setHeader(
+        "WWW-Authenticate", "Basic realm=\"ApexKV\", charset=\"UTF-8\", Bearer realm=\"ApexKV\"");
+    return new HttpRefusal(
+        401,
+        "REFUSED",
+        "You are not let in: " + message + ". Send Authorization: Bearer and a token, or Basic.");
+  }
+
+  private static HttpRefusal unavailable(LoginFailure why) {
+    return HttpRefusal.told(
+        503,
+        (why == LoginFailure.CROWDED ? "BUSY: " : "RECOVERING: ") + why.message(),
+        "Nothing was changed.");
+  }
+
+  /** Authorizes a status page about the node or the cluster. */
+  void requireMonitor() throws HttpRefusal {
+    require(rights -> rights.has(Permission.MONITOR), Permissions.denial(Permission.MONITOR));
+  }
+
+  /** Authorizes access to a key in the request's keyspace. */
+  void requireKey(Permission right, byte[] key) throws HttpRefusal {
+    int keyspace = keyspace();
+    requireWithCurrentUsers(
+        rights -> rights.hasKey(right, keyspace, ByteBuffer.wrap(key), 0, key.length),
+        Permissions.denial(right, "this key"));
+  }
+
+  /** Authorizes a range scan in the request's keyspace. */
+  void requireRange(byte[] prefix, byte[] from, byte[] to) throws HttpRefusal {
+    int keyspace = keyspace();
+    requireWithCurrentUsers(
+        rights -> rights.isUnlimited() || rights.hasRange(keyspace, ScanRange.of(prefix, from, to)),
+        Permissions.denial(Permission.READ, "all keys of this list; give it one of its prefixes"));
+  }
+
+  /** Authorizes a watch. Also called before each of its events. */
+  void requirePrefix(byte[] prefix) throws HttpRefusal {
+    requireWithCurrentUsers(
+        rights ->
+            rights.hasPrefix(
+                Permission.READ, Grant.DEFAULT_KEYSPACE, ByteBuffer.wrap(prefix), 0, prefix.length),
+        Permissions.denial(Permission.READ, "all keys of this watch"));
+  }
+
+  private int keyspace() throws HttpRefusal {
+    Optional<String> name = QueryString.quorumKeyspace(call);
+    if (name.isEmpty()) {
+      return Grant.DEFAULT_KEYSPACE;
+    }
+    Keyspace named = authContext.known().keyspaces().named(name.get());
+    return named == null ? NO_KEYSPACE : named.id();
+  }
+
+  /**
+   * Other nodes serve keys while this node starts, so a stale user table must not authorize them.
+   */
+  private void requireWithCurrentUsers(Predicate<Permissions> allows, String denial)
+      throws HttpRefusal {
+    if (!authContext.known().isCurrent()) {
+      throw unavailable(LoginFailure.TOO_EARLY);
+    }
+    require(allows, denial);
+  }
+
+  private void require(Predicate<Permissions> allows, String denial) throws HttpRefusal {
+    Permissions rights = authContext.permissions();
+    if (rights == null) {
+      throw unavailable(LoginFailure.TOO_EARLY);
+    }
+    if (!allows.test(rights)) {
+      String message = ErrorCause.NOT_ALLOWED.detail(denial);
+      authContext.auditDenial(message);
+      throw authContext.isAnonymous()
+          ? challenge(message)
+          : HttpRefusal.told(403, denial, "An admin can grant that.");
+    }
+  }
+}

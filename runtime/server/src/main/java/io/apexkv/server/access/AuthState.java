@@ -1,0 +1,59 @@
+package io.apexkv.server.access;
+
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.KeyspaceTable;
+import io.apexkv.kernel.users.UserTable;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
+
+/** A node's shared authentication state: users, password verifier and counters. Thread-safe. */
+public final class AuthState {
+
+  /** The result of authenticating a client. */
+  public enum LoginResult {
+    ANONYMOUS,
+    USER,
+    REFUSED
+  }
+
+  final PasswordVerifier passwords = new PasswordVerifier();
+  final Audit audit;
+  private final Map<LoginResult, LongAdder> counts = new EnumMap<>(LoginResult.class);
+  private volatile UserSnapshot known;
+
+  /** The initial state, before the kernel has published its users. */
+  public AuthState(Audit audit) {
+    this.audit = audit;
+    known = UserSnapshot.of(UserTable.OPEN, false, KeyspaceTable.NONE);
+    Stream.of(LoginResult.values()).forEach(result -> counts.put(result, new LongAdder()));
+  }
+
+  /** Publishes the kernel's tables after a batch. Returns whether the users have changed. */
+  @SuppressWarnings("ReferenceEquality") // both tables are immutable
+  public boolean update(@Nullable UserTable table, boolean isCurrent, KeyspaceTable keyspaces) {
+    UserSnapshot last = known;
+    boolean hasChanged = table != last.table() || isCurrent != last.isCurrent();
+    if (hasChanged) {
+      known = UserSnapshot.of(table, isCurrent, keyspaces);
+    } else if (keyspaces != last.keyspaces()) {
+      known = new UserSnapshot(table, isCurrent, keyspaces, last.usersBySecret());
+    }
+    return hasChanged;
+  }
+
+  public UserSnapshot known() {
+    return known;
+  }
+
+  /** The number of logins with this result since the node started. */
+  public long count(LoginResult result) {
+    return counter(result).sum();
+  }
+
+  LongAdder counter(LoginResult result) {
+    return Objects.requireNonNull(counts.get(result));
+  }
+}

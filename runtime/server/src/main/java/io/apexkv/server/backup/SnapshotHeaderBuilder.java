@@ -1,0 +1,45 @@
+package io.apexkv.server.backup;
+
+import io.apexkv.kernel.base.Crc;
+import io.apexkv.kernel.store.Items;
+import io.apexkv.kernel.store.snapshot.SnapshotHeader;
+import io.apexkv.kernel.wire.Configuration;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+
+/** Computes the header of a synthetic snapshot, which has items but no sessions. */
+final class SnapshotHeaderBuilder {
+
+  /** The index and the term of a synthetic snapshot. */
+  static final long FIRST = 1;
+
+  private final Crc crc = new Crc().begin();
+  private long items;
+  private long bytes;
+  private long digest;
+
+  /** Counts the next item, which fills a buffer. */
+  void add(ByteBuffer item) {
+    crc.add(item, 0, item.capacity());
+    items++;
+    bytes += item.capacity();
+    digest += Items.digest(item, 0);
+  }
+
+  SnapshotHeader header(long group, Instant logTime) {
+    return new SnapshotHeader(
+        group,
+        FIRST,
+        FIRST,
+        logTime.toEpochMilli(),
+        SnapshotHeader.digest(digest, 0),
+        items,
+        bytes,
+        0,
+        0,
+        crc.value(),
+        true,
+        Configuration.FIRST,
+        0);
+  }
+}

@@ -1,0 +1,75 @@
+package io.apexkv.server.node;
+
+import io.apexkv.kernel.DurabilityMode;
+import io.apexkv.kernel.NodeState;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.Keyspace;
+import io.apexkv.kernel.node.Kernel;
+import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.server.access.AuthState;
+import io.apexkv.server.loop.Clock;
+import io.apexkv.server.meter.NodeMeters;
+import io.apexkv.server.net.NetBounds;
+import io.apexkv.server.protocol.RedisNodeInfo;
+import io.apexkv.server.tls.TlsMode;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** Supplies the node's status to the Redis port. Runs on the event loop; only reads the kernel. */
+final class RedisInfoSupplier implements Supplier<RedisNodeInfo> {
+
+  /** A node without a cluster map after this uptime is not part of a bootstrapping cluster. */
+  private static final long BOOTSTRAP_SECONDS = 30;
+
+  private final NodeSettings settings;
+  private final NetBounds bounds;
+  private final Kernel kernel;
+  private final NodeMeters meters;
+  private final Clock clock;
+  private final long startedNanos;
+  private final AuthState logins;
+
+  private final boolean isExposedWithDefault;
+  private final boolean isExposedWithoutDefault;
+
+  RedisInfoSupplier(
+      NodeSettings settings,
+      NetBounds bounds,
+      Kernel kernel,
+      NodeMeters meters,
+      AuthState logins,
+      Clock clock) {
+    this.settings = settings;
+    this.bounds = bounds;
+    this.kernel = kernel;
+    this.meters = meters;
+    this.clock = clock;
+    startedNanos = clock.nowNanos();
+    this.logins = logins;
+    isExposedWithDefault = ExposureCheck.of(settings, false).isPresent();
+    isExposedWithoutDefault = ExposureCheck.of(settings, true).isPresent();
+  }
+
+  @Override
+  public RedisNodeInfo get() {
+    ClusterMap map = kernel.map();
+    long upSeconds = TimeUnit.NANOSECONDS.toSeconds(clock.nowNanos() - startedNanos);
+    boolean mayRise = settings.compatibility().heldLevel() >= ClusterLevel.TWO;
+    return new RedisNodeInfo(
+        settings.node(),
+        settings.port(),
+        map.level(),
+        mayRise && kernel.mapVersion() == 0 && upSeconds < BOOTSTRAP_SECONDS,
+        kernel.state() == NodeState.RECOVERING,
+        settings.durability() != DurabilityMode.UNSAFE,
+        settings.keys().isSecret(),
+        logins.known().isDefaultOff() ? isExposedWithoutDefault : isExposedWithDefault,
+        settings.tls().peers() == TlsMode.REQUIRE,
+        upSeconds,
+        meters.clients(),
+        bounds.connections(),
+        meters.memoryBytes(),
+        settings.memoryBytes(),
+        map.keyspaces().rows().stream().map(Keyspace::name).toList());
+  }
+}

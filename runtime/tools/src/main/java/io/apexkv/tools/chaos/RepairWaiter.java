@@ -1,0 +1,87 @@
+package io.apexkv.tools.chaos;
+
+import io.apexkv.admin.AdminClient;
+import io.apexkv.admin.NodeConnection;
+import io.apexkv.cli.status.NodeScrub;
+import io.apexkv.cli.status.RepairStatus;
+import io.apexkv.kernel.RepairReport;
+import io.apexkv.tools.trial.TrialCluster;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/** Waits until a test node has repaired itself. It only starts nodes and requests scrubs. */
+record RepairWaiter(TrialCluster cluster) {
+
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
+  private static final long POLL_MILLIS = 50;
+
+  /** The repair has failed. The message describes the symptom. */
+  static final class NotHealed extends Exception {
+    private static final long serialVersionUID = 1;
+
+    NotHealed(String how) {
+      super(how);
+    }
+  }
+
+  /** How many corruptions a node has detected since its start; 0 if it does not respond. */
+  long foundBy(int node) {
+    return AdminClient.of(address(node), RESPONSE_TIMEOUT)
+        .tryCall(NodeConnection::repairs)
+        .map(RepairReport::found)
+        .orElse(0L);
+  }
+
+  /**
+   * Brings all nodes up, then scrubs one node until a scrub is clean and no repair is pending.
+   *
+   * @return how many corruptions the node has detected since its start
+   */
+  long await(int node) throws IOException, InterruptedException, NotHealed {
+    long endNanos = System.nanoTime() + ManagedCluster.HEALTH_TIMEOUT.toNanos();
+    if (!cluster.heal(ManagedCluster.HEALTH_TIMEOUT)) {
+      throw notHealed(node, "the nodes did not all follow their leaders");
+    }
+    while (true) {
+      try (NodeScrub scrub = NodeScrub.begin(address(node))) {
+        while (!scrub.hasEnded() || scrub.report().open() > 0) {
+          sleepOrFail(node, endNanos, "its scrub and repairs did not end");
+          scrub.refresh();
+        }
+        if (scrub.found() == 0) {
+          return scrub.report().found();
+        }
+        sleepOrFail(node, endNanos, "each scrub found damage again");
+      } catch (IOException silent) {
+        sleepOrFail(node, endNanos, "it did not answer: " + silent.getMessage());
+      }
+    }
+  }
+
+  private void sleepOrFail(int node, long endNanos, String otherwise)
+      throws IOException, InterruptedException, NotHealed {
+    if (System.nanoTime() - endNanos >= 0 || cluster.fallen() != null) {
+      throw notHealed(node, otherwise);
+    }
+    TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+  }
+
+  private NotHealed notHealed(int node, String how) throws IOException {
+    if (cluster.fallen() != null) {
+      return new NotHealed("a node needs an operator");
+    }
+    List<String> troubles = RepairStatus.take(Map.of(node, address(node))).problems("node");
+    return new NotHealed(
+        "the node did not heal within "
+            + ManagedCluster.HEALTH_TIMEOUT.toSeconds()
+            + " s: "
+            + (troubles.isEmpty() ? how : String.join("; ", troubles)));
+  }
+
+  private String address(int node) {
+    return cluster.addresses().get(node - 1);
+  }
+}

@@ -1,0 +1,44 @@
+package io.apexkv.sim.mutants;
+
+import java.util.List;
+import java.util.Set;
+
+/** Mutants of space budgeting on a small disk. */
+final class DiskSpaceMutants {
+
+  private static final String PLAN = "io.apexkv.kernel.node.DiskBudget";
+
+  private static final Mutant FULL_FOR_GOOD =
+      new Mutant(
+          225,
+          "full-for-good",
+          "A disk that was full once counts as full until the next start.",
+          "Deleting keys ends a full disk (healing.md, Disk space).",
+          List.of(
+              new Edit(
+                  PLAN, "missingBytes = Math.max(0,", "missingBytes = Math.max(missingBytes,")),
+          Set.of(FaultFamily.DISK),
+          Checker.ROOM);
+
+  private static final Mutant NO_ROOM_FOR_SNAPSHOTS =
+      new Mutant(
+              226,
+              "no-room-for-snapshots",
+              "The log and new values may take the room that the next snapshots need.",
+              "Snapshots get their room first (healing.md, Disk space).",
+              List.of(
+                  new Edit(
+                      PLAN,
+                      "capacityBytes - snapshots.usualBytes() - dueBytes;",
+                      "capacityBytes - dueBytes;"),
+                  new Edit(PLAN, "logBytes - snapshots.roundBytes();", "logBytes;")),
+              Set.of(FaultFamily.DISK),
+              Checker.ROOM)
+          .alsoIn("small-disk-keeps-room")
+          .rareSince(
+              "Mostly the node only refuses values too early, and deletions still find room.");
+
+  static final List<Mutant> ALL = List.of(FULL_FOR_GOOD, NO_ROOM_FOR_SNAPSHOTS);
+
+  private DiskSpaceMutants() {}
+}

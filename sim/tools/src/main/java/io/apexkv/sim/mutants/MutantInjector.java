@@ -1,0 +1,48 @@
+package io.apexkv.sim.mutants;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Provides mutated kernels for mutation testing, one mutant at a time. */
+public final class MutantInjector {
+
+  private final MutantCompiler compiler;
+
+  /** Empty if this JVM can't redefine loaded classes. */
+  private final Optional<HotSwapKernel> warm;
+
+  public MutantInjector(MutantCompiler compiler) {
+    this.compiler = compiler;
+    warm =
+        RedefinitionAgent.find()
+            .map(instrumentation -> new HotSwapKernel(instrumentation, compiler));
+  }
+
+  /**
+   * Compiles edits.
+   *
+   * @return supplies the mutated kernel. It may redefine the previously supplied kernel, which must
+   *     no longer be running
+   */
+  Supplier<MutantLoader> prepare(List<Edit> edits, boolean withoutAssertions) {
+    Map<String, byte[]> classes = compiler.compile(edits, false);
+    List<MutantLoader> own = new ArrayList<>();
+    return () -> {
+      if (own.isEmpty()) {
+        if (warm.isPresent() && warm.get().plant(classes, withoutAssertions)) {
+          return warm.get().loader();
+        }
+        own.add(withoutAssertions ? isolated(edits, true) : new MutantLoader(classes));
+      }
+      return own.getFirst();
+    };
+  }
+
+  /** A kernel with edits, in a loader of its own. */
+  MutantLoader isolated(List<Edit> edits, boolean withoutAssertions) {
+    return compiler.loader(edits, withoutAssertions);
+  }
+}

@@ -1,0 +1,285 @@
+package io.apexkv.sim.feature;
+
+import io.apexkv.checker.history.History;
+import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.sim.client.Journal;
+import io.apexkv.sim.client.SimClient;
+import io.apexkv.sim.client.TransactionJournal;
+import io.apexkv.sim.oracle.Convergence;
+import io.apexkv.sim.oracle.ExactlyOnce;
+import io.apexkv.sim.oracle.Linearizable;
+import io.apexkv.sim.oracle.Oracle;
+import io.apexkv.sim.oracle.Oracles;
+import io.apexkv.sim.oracle.StrictlySerializable;
+import io.apexkv.sim.plan.Plan;
+import io.apexkv.sim.world.ReplicaView;
+import io.apexkv.sim.world.Subject;
+import io.apexkv.sim.world.Violation;
+import io.apexkv.sim.world.World;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
+import java.util.stream.IntStream;
+
+/** The state that a simulation run's features share: the world, clients, histories and checks. */
+public final class RunContext {
+
+  private static final long DRAIN_STEP_NANOS = 20_000_000;
+
+  private final World world;
+  private final Set<String> off;
+  private final Oracles oracles;
+  private final FaultOverlaps overlaps;
+  private final Convergence convergence;
+  private final Journal journal = new Journal();
+  private final TransactionJournal transactions;
+  private final List<SimClient> clients = new ArrayList<>();
+  private final List<Consumer<World>> restoreChecks = new ArrayList<>();
+  private Linearizable linearizable = new Linearizable();
+  private boolean isUndecided;
+  private long livenessBeganNanos;
+  private boolean isStopped;
+
+  /**
+   * @param off the names of the disabled checks
+   */
+  public RunContext(World world, Set<String> off) {
+    this.world = world;
+    this.off = new TreeSet<>(off);
+    livenessBeganNanos = world.plan().safetyNanos();
+    oracles = new Oracles(world, off);
+    world.observe(oracles);
+    overlaps = new FaultOverlaps(world);
+    world.observe(overlaps);
+    convergence = new Convergence(isOn(Convergence.NAME));
+    transactions = new TransactionJournal(world);
+  }
+
+  public World world() {
+    return world;
+  }
+
+  public Plan plan() {
+    return world.plan();
+  }
+
+  /** The invariant checks that observe every simulation. */
+  public Oracles oracles() {
+    return oracles;
+  }
+
+  /** The liveness check for a healed cluster. It throws nothing if it is disabled. */
+  public Convergence convergence() {
+    return convergence;
+  }
+
+  /** The history of the plain keys. */
+  public Journal journal() {
+    return journal;
+  }
+
+  /** The history of the keys of transactions, which other features use too. */
+  public TransactionJournal transactions() {
+    return transactions;
+  }
+
+  /** The run will start and stop this client, and wait for its answers. */
+  public <C extends SimClient> C add(C client) {
+    clients.add(client);
+    track(client::isUnderWay);
+    return client;
+  }
+
+  /** Tracks non-client work of the feature under construction, for fault coverage. */
+  public void track(BooleanSupplier isInFlight) {
+    overlaps.track(isInFlight);
+  }
+
+  /** Which faults overlapped the work of which features. */
+  public FaultOverlaps overlaps() {
+    return overlaps;
+  }
+
+  /** The clients, in the order in which they were added. */
+  public List<SimClient> clients() {
+    return clients;
+  }
+
+  /**
+   * The network endpoint for a feature's client, which is partitioned along with a plain client.
+   */
+  public int endpoint(int client) {
+    return client % (plan().workload().clients() + 1);
+  }
+
+  /** When the faults ended, or the repairs if later. Liveness deadlines count from then. */
+  public long livenessBeganNanos() {
+    return livenessBeganNanos;
+  }
+
+  /** Starts the liveness deadlines now. */
+  public void beginLiveness() {
+    livenessBeganNanos = world.nowNanos();
+  }
+
+  /** Extends the liveness deadlines by time spent on work that they do not cover. */
+  public void delayLiveness(long nanos) {
+    livenessBeganNanos += nanos;
+  }
+
+  /** Records that corruption has legitimately stopped the cluster. Only safety is checked then. */
+  public void stop() {
+    isStopped = true;
+    convergence.stopJudging();
+    off.add(Convergence.NAME);
+  }
+
+  /** Whether {@link #stop} was called. */
+  public boolean isStopped() {
+    return isStopped;
+  }
+
+  /** Whether a check is enabled. */
+  public boolean isOn(String check) {
+    return !off.contains(check);
+  }
+
+  /** Whether a history check applies. None does after unsafe durability has lost writes. */
+  public boolean checksHistory(Oracle check) {
+    return isOn(check.name()) && !oracles.mayHaveLostWrites();
+  }
+
+  /** Checks the {@link #journal} for exactly-once execution and linearizability. */
+  public void checkJournal() {
+    History history = journal.history();
+    ExactlyOnce exactlyOnce = new ExactlyOnce();
+    if (checksHistory(exactlyOnce)) {
+      exactlyOnce.check(history);
+    }
+    isUndecided |= checksHistory(linearizable) && !linearizable.check(history);
+  }
+
+  /** Checks a transaction history for strict serializability. */
+  public void checkTransactions(TransactionJournal history) {
+    StrictlySerializable serializable = new StrictlySerializable();
+    isUndecided |= checksHistory(serializable) && !serializable.check(history.submissions());
+  }
+
+  /** Adds a check of each cluster that is restored from this run's backup. */
+  public void onRestore(Consumer<World> check) {
+    restoreChecks.add(check);
+  }
+
+  public List<Consumer<World>> restoreChecks() {
+    return restoreChecks;
+  }
+
+  /** Whether the search of a history ran out of its budget. */
+  public boolean isUndecided() {
+    return isUndecided;
+  }
+
+  /** Sets the step budget of the linearizability checker, for tests. */
+  public void boundSteps(long maxSteps) {
+    linearizable = new Linearizable(maxSteps);
+  }
+
+  /** Advances time until there is no violation. On timeout, throws it if its check is enabled. */
+  public void await(long maxNanos, long stepNanos, Supplier<@Nullable Violation> violation) {
+    await(maxNanos, stepNanos, violation, () -> 0);
+  }
+
+  /** Like the other overload, but each step in which the lag hits a new low extends the timeout. */
+  public void await(
+      long maxNanos, long stepNanos, Supplier<@Nullable Violation> violation, LongSupplier lag) {
+    long bound = world.nowNanos() + maxNanos;
+    long minLag = lag.getAsLong();
+    Violation found = violation.get();
+    while (found != null && world.nowNanos() < bound) {
+      world.runUntil(world.nowNanos() + stepNanos);
+      if (lag.getAsLong() < minLag) {
+        minLag = lag.getAsLong();
+        bound += stepNanos;
+      }
+      found = violation.get();
+    }
+    if (found != null && isOn(found.check())) {
+      throw found;
+    }
+  }
+
+  /** Waits, with a timeout, for the responses to all requests in flight. */
+  public void drain(long maxNanos) {
+    await(maxNanos, DRAIN_STEP_NANOS, () -> convergence.unanswered(sum(SimClient::pending)));
+  }
+
+  /** A number summed over all clients. */
+  public int sum(ToIntFunction<SimClient> number) {
+    return clients.stream().mapToInt(number).sum();
+  }
+
+  /** A group's running replicas on the core: the nodes that are healed for the liveness phase. */
+  public List<ReplicaView> core(int group) {
+    List<ReplicaView> replicas = new ArrayList<>();
+    for (int id = 1; id <= world.size(); id++) {
+      Subject subject = world.node(id).subject();
+      boolean inCore = (plan().core() & 1 << (id - 1)) != 0;
+      if (inCore
+          && subject != null
+          && subject.bootId() != 0
+          && !world.newestMap().isGone(id)
+          && group >= subject.firstGroup()) {
+        replicas.add(subject.replica(group));
+      }
+    }
+    return replicas;
+  }
+
+  /**
+   * Whether a node with little memory has run out of it. A large memory is full only temporarily,
+   * while snapshots load.
+   */
+  public boolean isMemoryFull() {
+    return plan().cluster().hasFewChunks() && world.traced(Trace.MEMORY_FULL) > 0;
+  }
+
+  /** Whether the cluster must serve all clients. False if they may exceed the session limit. */
+  public boolean isServiceRequired() {
+    return sum(SimClient::sessions) <= plan().cluster().limits().sessions();
+  }
+
+  /**
+   * Whether the data has outgrown disks of a fixed size, so that the cluster must refuse values.
+   */
+  public boolean areMostDisksFull() {
+    long full =
+        IntStream.rangeClosed(1, world.size())
+            .mapToObj(world::node)
+            .filter(node -> node.disk().hasSize() && node.saysDiskIsFull())
+            .count();
+    return 2 * full > world.size();
+  }
+
+  /** The operations that count for liveness: only GET and DEL if memory is full. */
+  public Journal.Service requiredService() {
+    if (!isServiceRequired()) {
+      return Journal.Service.NONE;
+    }
+    return isMemoryFull() ? journal.serviceWithoutRoom() : journal.service();
+  }
+
+  /**
+   * Whether any disk is full. Only deletions free a fixed-size disk, whichever client filled it.
+   */
+  public boolean isSomeDiskFull() {
+    return IntStream.rangeClosed(1, world().size())
+        .anyMatch(id -> world().node(id).saysDiskIsFull());
+  }
+}

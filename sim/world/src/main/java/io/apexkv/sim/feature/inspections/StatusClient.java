@@ -1,0 +1,213 @@
+package io.apexkv.sim.feature.inspections;
+
+import io.apexkv.kernel.HandshakeClaim;
+import io.apexkv.kernel.RepairReport;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.base.Prng;
+import io.apexkv.kernel.map.KeyspaceCodec;
+import io.apexkv.kernel.map.KeyspaceReport;
+import io.apexkv.kernel.map.MapCodec;
+import io.apexkv.kernel.map.MapReport;
+import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.GroupReport;
+import io.apexkv.sim.client.RawFrames;
+import io.apexkv.sim.client.SimClient;
+import io.apexkv.sim.event.Purpose;
+import io.apexkv.sim.world.AdministratorLink;
+import io.apexkv.sim.world.ReplicaView;
+import io.apexkv.sim.world.Subject;
+import io.apexkv.sim.world.Violation;
+import io.apexkv.sim.world.World;
+import java.nio.ByteBuffer;
+import java.util.TreeMap;
+
+/**
+ * Sends operators' status commands to random nodes, and implements the check {@code reports}. Each
+ * command must get its response type or a transient error. Monotonic values must lie between the
+ * node's actual values before the request and after the response.
+ */
+final class StatusClient extends SimClient {
+  static final String NAME = "reports";
+
+  private static final long MEAN_THINK_NANOS = 100_000_000;
+  private static final int PAYLOAD = ClientFrame.HEADER_BYTES;
+
+  private enum StatusQuery {
+    PING(ClientCommand.PING, ClientAnswer.PONG),
+    METRICS(ClientCommand.METRICS, ClientAnswer.METRICS_RESPONSE),
+    GET_MAP(ClientCommand.GET_MAP, ClientAnswer.MAP),
+    GET_CLAIM(ClientCommand.GET_CLAIM, ClientAnswer.CLAIM),
+    GET_GROUP(ClientCommand.GET_GROUP, ClientAnswer.GROUP),
+    GET_KEYSPACES(ClientCommand.GET_KEYSPACES, ClientAnswer.KEYSPACES),
+    GET_REPAIRS(ClientCommand.GET_REPAIRS, ClientAnswer.REPAIRS),
+    SCRUB(ClientCommand.SCRUB, ClientAnswer.REPAIRS);
+
+    final int command;
+    final int answer;
+
+    StatusQuery(int command, int answer) {
+      this.command = command;
+      this.answer = answer;
+    }
+  }
+
+  /** A node's actual state at one moment, for one group and the cluster map. */
+  private record ActualState(long bootId, long replica, long term, long commit, long mapVersion) {}
+
+  /** The last METRICS of a process. */
+  private record Counts(long bootId, long gets, long puts) {}
+
+  private final boolean isCheckEnabled;
+  private final Prng prng;
+  private final AdministratorLink link;
+  private final TreeMap<Integer, Counts> counts = new TreeMap<>();
+  private boolean isAsking;
+
+  StatusClient(World world, boolean isCheckEnabled) {
+    super(world);
+    this.isCheckEnabled = isCheckEnabled;
+    prng = new Prng(world.luck().draw(Purpose.INSPECTIONS, 0, 0, 0));
+    link = new AdministratorLink(world);
+  }
+
+  @Override
+  public void start() {
+    later(1 + prng.below(2 * MEAN_THINK_NANOS), this::ask);
+  }
+
+  @Override
+  public boolean isUnderWay() {
+    return isAsking;
+  }
+
+  private void ask() {
+    isAsking = true;
+    int node = 1 + (int) prng.below(world.size());
+    int group = 1 + (int) prng.below(world.plan().cluster().groups());
+    StatusQuery question = StatusQuery.values()[(int) prng.below(StatusQuery.values().length)];
+    ByteBuffer payload =
+        question == StatusQuery.GET_GROUP
+            ? ByteBuffer.allocate(Long.BYTES).putLong(0, group)
+            : ByteBuffer.allocate(0);
+    ActualState before = stateOf(node, group);
+    link.askOnce(
+        node,
+        question.command,
+        payload,
+        answer -> {
+          String wrong = answer == null ? "" : codeMismatch(question, answer);
+          ActualState after = stateOf(node, group);
+          if (answer != null
+              && ClientFrame.command(answer, 0) == question.answer
+              && before != null
+              && after != null
+              && before.bootId == after.bootId) {
+            wrong = mismatch(node, question, answer, before, after);
+          }
+          if (isCheckEnabled && !wrong.isEmpty()) {
+            throw new Violation(NAME, "node " + node + " answers " + question + " with " + wrong);
+          }
+          isAsking = false;
+          start();
+        });
+  }
+
+  /** Null unless the node serves. */
+  private @Nullable ActualState stateOf(int node, int group) {
+    Subject subject = world.node(node).subject();
+    if (subject == null || subject.bootId() == 0) {
+      return null;
+    }
+    ReplicaView view = subject.replica(group);
+    return new ActualState(
+        subject.bootId(), view.replica(), view.term(), view.commitIndex(), subject.mapVersion());
+  }
+
+  private static String codeMismatch(StatusQuery question, ByteBuffer answer) {
+    int code = ClientFrame.command(answer, 0);
+    if (code != ClientAnswer.ERROR) {
+      return code == question.answer ? "" : "the code " + code;
+    }
+    String message = RawFrames.text(answer);
+    return switch (RawFrames.errorWord(message)) {
+      case RECOVERING, STOPPING, BUSY -> "";
+      default -> message;
+    };
+  }
+
+  private String mismatch(
+      int node, StatusQuery question, ByteBuffer answer, ActualState before, ActualState after) {
+    int bytes = answer.capacity() - PAYLOAD;
+    return switch (question) {
+      case PING -> bytes == 0 ? "" : "a payload";
+      case METRICS ->
+          mismatch(
+              node, new Counts(after.bootId, answer.getLong(PAYLOAD), answer.getLong(PAYLOAD + 8)));
+      case GET_MAP -> mismatch(MapCodec.decodeReport(answer, PAYLOAD, bytes), before, after);
+      case GET_CLAIM -> mismatch(node, HandshakeClaim.decode(answer, PAYLOAD, bytes), after);
+      case GET_GROUP -> mismatch(GroupReport.decode(answer, PAYLOAD, bytes), before, after);
+      case GET_KEYSPACES -> mismatch(KeyspaceCodec.decodeReport(answer, PAYLOAD, bytes));
+      case GET_REPAIRS, SCRUB -> mismatch(RepairReport.decode(answer.slice(PAYLOAD, bytes)));
+    };
+  }
+
+  private String mismatch(int node, Counts now) {
+    Counts last = counts.put(node, now);
+    boolean fell =
+        last != null && last.bootId == now.bootId && (now.gets < last.gets || now.puts < last.puts);
+    return fell ? now + " after " + last : "";
+  }
+
+  private static String mismatch(int node, @Nullable HandshakeClaim claim, ActualState state) {
+    boolean fits = claim != null && claim.node() == node && claim.bootId() == state.bootId;
+    return fits ? "" : "the claim " + claim + ", but has " + state;
+  }
+
+  private static String mismatch(
+      @Nullable MapReport report, ActualState before, ActualState after) {
+    if (report == null) {
+      return "no report";
+    }
+    boolean fits = isBetween(before.mapVersion, report.version(), after.mapVersion);
+    return fits ? "" : "version " + report.version() + ", between " + before + " and " + after;
+  }
+
+  private static String mismatch(
+      @Nullable GroupReport report, ActualState before, ActualState after) {
+    if (report == null) {
+      return "no report";
+    }
+    boolean isOneReplica = before.replica == after.replica && after.replica != 0;
+    boolean fits =
+        report.replica() == after.replica
+            && isBetween(before.term, report.term(), after.term)
+            && isBetween(before.commit, report.commitIndex(), after.commit)
+            && report.commitIndex() <= report.lastIndex()
+            && report.lastTerm() <= report.term();
+    return fits || !isOneReplica ? "" : report + ", between " + before + " and " + after;
+  }
+
+  private String mismatch(@Nullable KeyspaceReport report) {
+    if (report == null) {
+      return "no report";
+    }
+    boolean fits = report.holdings().isEmpty() || !world.plan().keyspaces().isEmpty();
+    return fits ? "" : report.holdings() + ", but there is no keyspace";
+  }
+
+  private static String mismatch(@Nullable RepairReport report) {
+    if (report == null) {
+      return "no report";
+    }
+    boolean fits =
+        report.damages().size() == Math.min(report.open(), RepairReport.MAX_DAMAGES)
+            && report.scrubs().readBytes() <= report.scrubs().totalBytes();
+    return fits ? "" : report.toString();
+  }
+
+  private static boolean isBetween(long min, long number, long max) {
+    return min <= number && number <= max;
+  }
+}

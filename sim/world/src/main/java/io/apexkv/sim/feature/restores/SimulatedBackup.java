@@ -1,0 +1,211 @@
+package io.apexkv.sim.feature.restores;
+
+import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.base.Crc;
+import io.apexkv.kernel.store.Items;
+import io.apexkv.kernel.store.snapshot.SnapshotFiles;
+import io.apexkv.kernel.store.snapshot.SnapshotHeader;
+import io.apexkv.kernel.store.wal.Sectors;
+import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.Fetch;
+import io.apexkv.kernel.wire.RevisionKeys;
+import io.apexkv.kernel.wire.SnapshotOffer;
+import io.apexkv.sim.disk.LsmImage;
+import io.apexkv.sim.marks.Needs;
+import io.apexkv.sim.world.AdministratorLink;
+import io.apexkv.sim.world.SimNode;
+import io.apexkv.sim.world.Violation;
+import io.apexkv.sim.world.World;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/** Backs up and restores a simulated cluster, like {@code apex backup} and {@code apex restore}. */
+final class SimulatedBackup {
+
+  private static final int PAYLOAD = ClientFrame.HEADER_BYTES;
+  private static final int BLOCK = Sectors.BLOCK_BYTES;
+
+  /** Small, so that many snapshots need several fetches. */
+  private static final int PIECE_BYTES = Sectors.payloadCapacity(8 * BLOCK);
+
+  /** A group's snapshot: its header, and its sessions and items. */
+  record GroupSnapshot(SnapshotHeader header, ByteBuffer payload) {
+
+    /** A copy of this snapshot with its items replaced. */
+    GroupSnapshot with(ByteBuffer items) {
+      int sessionBytes = (int) header.sessionBytes();
+      ByteBuffer all = ByteBuffer.allocate(sessionBytes + items.limit());
+      all.put(0, payload, 0, sessionBytes).put(sessionBytes, items, 0, items.limit());
+      long digest = 0;
+      for (int at = sessionBytes; at < payload.limit(); at += Items.bytes(payload, at)) {
+        digest -= Items.digest(payload, at);
+      }
+      long count = 0;
+      for (int at = 0; at < items.limit(); at += Items.bytes(items, at)) {
+        digest += Items.digest(items, at);
+        count++;
+      }
+      return new GroupSnapshot(
+          header.withItems(count, items.limit(), digest, new Crc().of(all, 0, all.limit())), all);
+    }
+
+    /** The offset of the first ordinary item without a TTL; -1 if there is none. */
+    int firstItemWithoutTtl() {
+      int at = (int) header.sessionBytes();
+      while (at < header.payloadBytes()
+          && (Items.expiresAtMillis(payload, at) != Items.NEVER
+              || RevisionKeys.isReserved(
+                  payload, at + Items.HEADER_BYTES, Items.keyLength(payload, at)))) {
+        at += Items.bytes(payload, at);
+      }
+      return at < header.payloadBytes() ? at : -1;
+    }
+  }
+
+  private final World world;
+
+  /** Whether to act like an earlier release's command, which knows neither SSTables nor MVCC. */
+  private final boolean isLegacyClient;
+
+  private final AdministratorLink link;
+  private final List<GroupSnapshot> groups = new ArrayList<>();
+
+  /** Starts a backup of a running cluster. */
+  SimulatedBackup(World world) {
+    this.world = world;
+    isLegacyClient = world.plan().seed() % 2 == 1 && !Needs.HISTORY.test(world.plan());
+    link = new AdministratorLink(world);
+    saveNext();
+  }
+
+  boolean isComplete() {
+    return groups.size() == world.plan().cluster().groups();
+  }
+
+  /** The snapshots, in group order. */
+  List<GroupSnapshot> groups() {
+    return groups;
+  }
+
+  private void saveNext() {
+    long group = groups.size() + 1L;
+    if (!isComplete()) {
+      link.askUntil(
+          ClientCommand.READ_INDEX,
+          ByteBuffer.allocate(8).putLong(0, group),
+          answer -> ClientFrame.command(answer, 0) == ClientAnswer.INDEX,
+          answer -> save(group, answer.getLong(PAYLOAD)));
+    }
+  }
+
+  private void save(long group, long version) {
+    link.askUntil(
+        ClientCommand.SAVE_SNAPSHOT,
+        isLegacyClient
+            ? ByteBuffer.allocate(16).putLong(0, group).putLong(8, version)
+            : ByteBuffer.allocate(24).putLong(0, group).putLong(8, version).putLong(16, 1),
+        answer -> ClientFrame.command(answer, 0) == ClientAnswer.SNAPSHOT,
+        offer -> {
+          SnapshotHeader header =
+              Objects.requireNonNull(
+                  SnapshotHeader.decode(offer, PAYLOAD + SnapshotOffer.HEADER_AT));
+          GroupSnapshot saved =
+              new GroupSnapshot(header, ByteBuffer.allocate((int) header.payloadBytes()));
+          Source source =
+              new Source(ClientFrame.sender(offer, 0), group, () -> save(group, version));
+          fetch(
+              source,
+              SnapshotOffer.sequence(offer, PAYLOAD),
+              saved.payload,
+              () -> addTables(source, saved));
+        });
+  }
+
+  /** The node that offered a snapshot, and the action to run if a fetch from it fails. */
+  private record Source(int node, long group, Runnable restart) {}
+
+  /** Fetches what a payload still lacks. */
+  private void fetch(Source source, long sequence, ByteBuffer payload, Runnable then) {
+    if (!payload.hasRemaining()) {
+      payload.clear();
+      then.run();
+      return;
+    }
+    ByteBuffer request = ByteBuffer.allocate(Fetch.BYTES);
+    Fetch.put(request, 0, source.group, sequence, payload.position(), PIECE_BYTES);
+    link.askOnce(
+        source.node,
+        ClientCommand.FETCH_SNAPSHOT,
+        request,
+        answer -> {
+          if (answer == null || ClientFrame.command(answer, 0) != ClientAnswer.PIECE) {
+            source.restart.run();
+          } else {
+            payload.put(answer.position(PAYLOAD));
+            fetch(source, sequence, payload, then);
+          }
+        });
+  }
+
+  private void addTables(Source source, GroupSnapshot saved) {
+    require(new Crc().of(saved.payload, 0, saved.payload.capacity()) == saved.header.crc(), source);
+    ByteBuffer items =
+        saved.payload.slice((int) saved.header.sessionBytes(), (int) saved.header.itemBytes());
+    if (isLegacyClient && LsmImage.hasManifest(items)) {
+      throw new Violation("client-protocol", "a client that knows no tables has got their rows");
+    }
+    if (LsmImage.hasManifest(items)) {
+      addTable(source, saved, new LsmImage(source.group, items), 0);
+    } else {
+      keep(saved);
+    }
+  }
+
+  private void addTable(Source source, GroupSnapshot saved, LsmImage image, int index) {
+    if (index == image.tables().size()) {
+      keep(saved.with(image.items()));
+      return;
+    }
+    LsmImage.ManifestEntry table = image.tables().get(index);
+    ByteBuffer payload = ByteBuffer.allocate(table.payloadBytes());
+    fetch(
+        source,
+        table.sequence(),
+        payload,
+        () -> {
+          require(image.add(table, payload), source);
+          addTable(source, saved, image, index + 1);
+        });
+  }
+
+  private static void require(boolean hasChecksum, Source source) {
+    if (!hasChecksum) {
+      throw new Violation(
+          "client-protocol",
+          "the pieces of a snapshot of group " + source.group + " have a wrong checksum");
+    }
+  }
+
+  private void keep(GroupSnapshot saved) {
+    groups.add(saved);
+    saveNext();
+  }
+
+  /** Writes the backup to the disk of a node that is formatted, and has never run. */
+  void restoreTo(SimNode node) {
+    Sectors sectors = Sectors.ofLog(World.CLUSTER, node.id());
+    for (GroupSnapshot saved : groups) {
+      FileId file = SnapshotFiles.file(saved.header.group(), 0);
+      int bytes = (int) saved.header.payloadBytes();
+      ByteBuffer content = ByteBuffer.allocate((int) SnapshotFiles.newFileBytes(bytes));
+      saved.header.restored().encodeSector(content, 0);
+      Sectors.spread(saved.payload, 0, bytes, content, BLOCK, 0);
+      sectors.stamp(file, 0, content, 0, BLOCK + Sectors.sectoredBytes(bytes), 1, 0);
+      node.disk().install(file, content.array());
+    }
+  }
+}

@@ -1,0 +1,235 @@
+package io.apexkv.sim.feature.revisions;
+
+import io.apexkv.client.history.HistoryCallback;
+import io.apexkv.client.history.HistoryCalls;
+import io.apexkv.client.history.HistoryFailure;
+import io.apexkv.client.history.HistoryFailure.Reason;
+import io.apexkv.client.history.HistoryStatus;
+import io.apexkv.client.history.HistoryStep;
+import io.apexkv.client.history.RangeQuery;
+import io.apexkv.client.history.RangeResult;
+import io.apexkv.client.history.StepResult;
+import io.apexkv.sim.feature.RunContext;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+/**
+ * Sends one key-value request to an MVCC keyspace, and checks the response against the model.
+ *
+ * @param then runs after any outcome
+ */
+record CheckedCalls(RunContext context, MvccChecker ledger, HistoryCalls calls, Runnable then) {
+  private static final int FAR_REVISIONS = 100;
+
+  void run(HistoryStep step) {
+    MvccChecker.Baseline baseline = ledger.beginRequest();
+    MvccModelBuilder.PendingWrite write = ledger.replay().sent(step, baseline.revision());
+    calls.run(
+        step,
+        callback(
+            result -> ran(baseline, write, result),
+            failure -> {
+              if (failure.reason() != Reason.UNKNOWN) {
+                ledger.replay().changedNothing(write);
+              }
+              if (ledger.refused(baseline, failure)) {
+                LeaseChecker.LeaseObservation observation =
+                    observation(baseline, failure.revision());
+                ledger.defer(failure.revision(), () -> checkRejection(step, failure, observation));
+              }
+            }));
+  }
+
+  private void ran(
+      MvccChecker.Baseline baseline, MvccModelBuilder.PendingWrite write, StepResult result) {
+    long before = result.revision() - (result.changes() > 0 ? 1 : 0);
+    LeaseChecker.LeaseObservation observation = observation(baseline, before);
+    ledger.reached(result.revision());
+    if (result.changes() > 0) {
+      ledger.replay().committed(write, result.revision());
+    } else {
+      ledger.replay().changedNothing(write);
+    }
+    ledger.defer(
+        before,
+        () -> {
+          TxnModel expected = new TxnModel(ledger.model(), before, write.step());
+          checkResult(baseline, expected, result);
+          if (expected.lease() != 0) {
+            ledger.leases().alive(expected.lease(), observation);
+          }
+        });
+  }
+
+  private void checkResult(MvccChecker.Baseline baseline, TxnModel expected, StepResult result) {
+    String what = "a transaction at revision " + result.revision();
+    List<TxnModel.Effect> effects =
+        steps(result)
+            .map(each -> new TxnModel.Effect(each.revision(), each.changes(), each.held()))
+            .toList();
+    MvccCheck.REVISIONS.requireEqual(context, effects, expected.effects(), what);
+    MvccCheck.REVISIONS.require(
+        context,
+        !expected.lacksKey() && !expected.readsFuture(),
+        () -> what + " has run, but had to fail");
+    if (!effects.equals(expected.effects())) {
+      return;
+    }
+    List<RangeResult> found =
+        steps(result).map(StepResult::found).filter(Objects::nonNull).toList();
+    for (int i = 0; i < found.size(); i++) {
+      TxnModel.ReadView read = expected.readViews().get(i);
+      if (read.query().revision() == 0) {
+        checkKeys(read.query(), found.get(i), read.keys(), "a read in " + what);
+      } else {
+        checkRead(baseline, read.query(), found.get(i));
+      }
+    }
+  }
+
+  private static Stream<StepResult> steps(StepResult result) {
+    return Stream.concat(result.results().stream().flatMap(CheckedCalls::steps), Stream.of(result));
+  }
+
+  private void checkRejection(
+      HistoryStep step, HistoryFailure failure, LeaseChecker.LeaseObservation observation) {
+    TxnModel expected = new TxnModel(ledger.model(), failure.revision(), step);
+    ledger.expect(
+        failure,
+        switch (failure.reason()) {
+          case NO_KEY -> expected.lacksKey();
+          case NO_LEASE -> expected.lease() != 0;
+          case FUTURE -> expected.readsFuture();
+          // The reads of a transaction follow it, and a compaction may overtake them.
+          case COMPACTED ->
+              expected.readsBelow(failure.floor()) || mayBeOvertaken(step, failure, observation);
+          default -> false;
+        });
+    if (failure.reason() == Reason.NO_LEASE && expected.lease() != 0) {
+      ledger.leases().gone(expected.lease(), observation);
+    }
+  }
+
+  private boolean mayBeOvertaken(
+      HistoryStep step, HistoryFailure failure, LeaseChecker.LeaseObservation observation) {
+    long minRevision =
+        Math.max(ledger.firstRevision(), ledger.revisionBefore(observation.fromNanos()));
+    return minRevision < failure.floor()
+        || LongStream.range(minRevision, failure.revision())
+            .anyMatch(
+                at ->
+                    !ledger.model().has(at)
+                        || new TxnModel(ledger.model(), at, step).readsBelow(failure.floor()));
+  }
+
+  void range(RangeQuery query) {
+    MvccChecker.Baseline baseline = ledger.beginRequest();
+    calls.range(
+        query,
+        callback(
+            result -> {
+              ledger.answered(baseline, result.revision());
+              ledger.defer(() -> checkRead(baseline, query, result));
+            },
+            failure -> {
+              long minRevision = query.revision() == 0 ? baseline.revision() : query.revision();
+              boolean hasCause =
+                  failure.reason() == Reason.COMPACTED
+                      ? minRevision < failure.floor()
+                      : failure.reason() == Reason.FUTURE && query.revision() > failure.revision();
+              MvccCheck.PAST_READS.require(
+                  context,
+                  !ledger.refused(baseline, failure) || hasCause,
+                  () ->
+                      "a read at revision "
+                          + query.revision()
+                          + " fails without cause: "
+                          + failure);
+            }));
+  }
+
+  private void checkRead(MvccChecker.Baseline baseline, RangeQuery query, RangeResult result) {
+    long revision = query.revision() == 0 ? result.revision() : query.revision();
+    String what = "a read at revision " + revision + " of " + result.revision();
+    MvccCheck.PAST_READS.require(
+        context,
+        revision >= baseline.compactRevision() && revision <= result.revision(),
+        () -> what + " is served, with the floor at " + baseline.compactRevision());
+    if (ledger.model().has(revision)) {
+      checkKeys(query, result, ledger.model().keysAt(revision), what);
+      if (revision == baseline.compactRevision()) {
+        context.world().mark(MvccFeature.READ_AT_COMPACT_REVISION);
+      }
+      if (result.revision() - revision > FAR_REVISIONS) {
+        context.world().mark(MvccFeature.READ_FAR_BACK);
+      }
+    }
+  }
+
+  private void checkKeys(
+      RangeQuery query, RangeResult result, List<ModelVersion> all, String what) {
+    List<ModelVersion> named = TxnModel.within(all, query.keys());
+    List<ModelVersion> expected =
+        named.stream()
+            .limit(query.limit())
+            .map(each -> query.withValues() ? each : each.withoutValue())
+            .toList();
+    MvccCheck.PAST_READS.requireEqual(context, ModelVersion.of(result.versions()), expected, what);
+    long count = query.counts() ? named.size() : Math.min(named.size(), expected.size() + 1);
+    MvccCheck.PAST_READS.require(
+        context,
+        result.count() == count,
+        () -> what + " counts " + result.count() + " keys, and the model " + count);
+  }
+
+  void status() {
+    MvccChecker.Baseline baseline = ledger.beginRequest();
+    calls.status(
+        callback(
+            status -> {
+              ledger.answered(baseline, status.revision());
+              ledger.observedCompactRevision(baseline, status.floor());
+              ledger.defer(status.revision(), () -> checkStatus(status));
+            },
+            failure -> ledger.expect(failure, !ledger.refused(baseline, failure))));
+  }
+
+  private void checkStatus(HistoryStatus status) {
+    int keys = ledger.model().keysAt(status.revision()).size();
+    MvccCheck.PAST_READS.require(
+        context, status.keys() == keys, () -> "the model has " + keys + " keys at " + status);
+  }
+
+  /** Compacts to a revision, which must exist. */
+  void compact(long compactRevision) {
+    MvccChecker.Baseline baseline = ledger.beginRequest();
+    ledger.compacting(compactRevision);
+    calls.compact(
+        compactRevision,
+        callback(
+            revision -> {
+              ledger.answered(baseline, revision);
+              ledger.observedCompactRevision(baseline, compactRevision);
+            },
+            failure ->
+                ledger.expect(
+                    failure,
+                    !ledger.refused(baseline, failure)
+                        || (failure.reason() == Reason.COMPACTED
+                            && compactRevision <= failure.floor()))));
+  }
+
+  /** Records that the request has just returned, having observed this revision. */
+  LeaseChecker.LeaseObservation observation(MvccChecker.Baseline baseline, long revision) {
+    ledger.answered(baseline, revision);
+    return new LeaseChecker.LeaseObservation(
+        baseline.nanos(), context.world().nowNanos(), revision);
+  }
+
+  <T> HistoryCallback<T> callback(Consumer<T> success, Consumer<HistoryFailure> otherwise) {
+    return HistoryCallback.of(success.andThen(_ -> then.run()), otherwise.andThen(_ -> then.run()));
+  }
+}

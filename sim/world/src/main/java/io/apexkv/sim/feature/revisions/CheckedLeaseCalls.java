@@ -1,0 +1,146 @@
+package io.apexkv.sim.feature.revisions;
+
+import io.apexkv.client.history.HistoryFailure;
+import io.apexkv.client.history.HistoryFailure.Reason;
+import io.apexkv.client.history.LeaseState;
+import io.apexkv.sim.feature.RunContext;
+import java.util.List;
+
+/** Sends one lease request to an MVCC keyspace, and checks and records the response. */
+final class CheckedLeaseCalls {
+  private final CheckedCalls checked;
+  private final RunContext context;
+  private final MvccChecker ledger;
+  private final LeaseChecker leases;
+  private final MvccChecker.Baseline baseline;
+
+  CheckedLeaseCalls(CheckedCalls checked) {
+    this.checked = checked;
+    context = checked.context();
+    ledger = checked.ledger();
+    leases = ledger.leases();
+    baseline = ledger.beginRequest();
+  }
+
+  void grant(long id, long millis) {
+    LeaseChecker.LeaseOperation operation = leases.granting(id);
+    checked
+        .calls()
+        .grant(
+            id,
+            millis,
+            checked.callback(
+                lease -> {
+                  operation.answered(context.world().nowNanos());
+                  MvccCheck.LEASE_ENDS.require(
+                      context,
+                      id == 0
+                          ? lease.id() > 0 && !leases.granted().contains(lease.id())
+                          : lease.id() == id,
+                      () -> "a grant of the id " + id + " gives the id " + lease.id());
+                  leases.granted(
+                      lease.id(), millis, checked.observation(baseline, lease.revision()));
+                },
+                failure -> {
+                  end(operation, failure);
+                  if (ledger.refused(baseline, failure)) {
+                    ledger.expect(
+                        failure,
+                        failure.reason() == Reason.LEASE_EXISTS && leases.granted().contains(id));
+                    leases.alive(id, checked.observation(baseline, failure.revision()));
+                  }
+                }));
+  }
+
+  void renew(long id) {
+    checked
+        .calls()
+        .renew(
+            id,
+            checked.callback(
+                lease -> {
+                  checkTtl(lease);
+                  leases.renewed(id, checked.observation(baseline, lease.revision()));
+                },
+                failure -> missed(id, failure)));
+  }
+
+  void revoke(long id) {
+    LeaseChecker.LeaseOperation operation = leases.revoking(id);
+    checked
+        .calls()
+        .revoke(
+            id,
+            checked.callback(
+                revision -> {
+                  operation.answered(context.world().nowNanos());
+                  leases.gone(id, checked.observation(baseline, revision));
+                },
+                failure -> {
+                  end(operation, failure);
+                  missed(id, failure);
+                }));
+  }
+
+  void inspect(long id) {
+    checked
+        .calls()
+        .lease(
+            id,
+            true,
+            checked.callback(
+                lease -> {
+                  checkTtl(lease);
+                  leases.alive(id, checked.observation(baseline, lease.revision()));
+                  if (lease.revision()
+                      == baseline.revision()) { // else its pages may show several moments
+                    ledger.defer(lease.revision(), () -> checkKeys(lease));
+                  }
+                },
+                failure -> missed(id, failure)));
+  }
+
+  private void checkKeys(LeaseState lease) {
+    List<String> expected =
+        ledger.model().keysOfLease(lease.id(), lease.revision()).stream()
+            .map(ModelVersion::key)
+            .toList();
+    MvccCheck.LEASE_ENDS.require(
+        context,
+        lease.keys().stream().map(ModelVersion::text).toList().equals(expected),
+        () ->
+            "lease "
+                + lease.id()
+                + " lists other keys than the model at revision "
+                + lease.revision());
+  }
+
+  private void checkTtl(LeaseState lease) {
+    long millis = leases.millisOf(lease.id());
+    MvccCheck.LEASE_ENDS.require(
+        context,
+        lease.timeToLiveMillis() == millis
+            && lease.leftMillis() >= 0
+            && lease.leftMillis() <= millis,
+        () ->
+            "a lease of "
+                + millis
+                + " ms has "
+                + lease.leftMillis()
+                + " ms left of "
+                + lease.timeToLiveMillis());
+  }
+
+  private void missed(long id, HistoryFailure failure) {
+    if (ledger.refused(baseline, failure)) {
+      ledger.expect(failure, failure.reason() == Reason.NO_LEASE);
+      leases.gone(id, checked.observation(baseline, failure.revision()));
+    }
+  }
+
+  private static void end(LeaseChecker.LeaseOperation operation, HistoryFailure failure) {
+    if (failure.reason() != Reason.UNKNOWN) {
+      operation.failed();
+    }
+  }
+}

@@ -1,0 +1,92 @@
+package io.apexkv.sim.feature.revisions;
+
+import io.apexkv.client.history.ChangeBatch;
+import io.apexkv.client.history.HistoryCalls;
+import io.apexkv.client.history.HistoryName;
+import io.apexkv.client.history.HistoryStep;
+import io.apexkv.client.history.KeyInterval;
+import io.apexkv.client.history.RangeQuery;
+import io.apexkv.client.history.RangeResult;
+import io.apexkv.sim.feature.RunContext;
+import io.apexkv.sim.world.World;
+import java.util.List;
+import java.util.TreeMap;
+
+/** Checks the MVCC keyspaces of a cluster that was restored from the run's backup. */
+final class MvccRestoreCheck {
+  private static final byte[] KEY = ModelVersion.bytes("restored");
+
+  private final RunContext context;
+  private final List<MvccChecker> ledgers;
+
+  /** By keyspace: the highest revision of all restored clusters so far. */
+  private final TreeMap<Integer, Long> highestRevisions = new TreeMap<>();
+
+  private long backupNanos;
+
+  MvccRestoreCheck(RunContext context, List<MvccChecker> ledgers) {
+    this.context = context;
+    this.ledgers = ledgers;
+  }
+
+  void backupBegins() {
+    backupNanos = context.world().nowNanos();
+  }
+
+  void verify(World restored) {
+    if (!MvccCheck.REVISIONS.isEnabled(context)) {
+      return;
+    }
+    BlockingMvccClient client = new BlockingMvccClient(restored);
+    List<Integer> open =
+        client.list().stream().filter(name -> !name.isLoading()).map(HistoryName::id).toList();
+    for (MvccChecker ledger : ledgers) {
+      if (open.contains(ledger.id())) {
+        verify(client, ledger);
+      } else {
+        require(
+            ledger.mayBeDropped() || ledger.revisionBefore(backupNanos) == 0,
+            "a keyspace is missing");
+      }
+    }
+  }
+
+  private void verify(BlockingMvccClient client, MvccChecker ledger) {
+    HistoryCalls calls = client.of(ledger.id());
+    long old = highestRevisions.getOrDefault(ledger.id(), ledger.revision());
+    long compactRevision = client.status(calls).floor();
+    require(
+        compactRevision > old + 1 && compactRevision < 1L << 53,
+        "the floor is " + compactRevision + ", and a client remembers revision " + old);
+    require(
+        client
+                .<ChangeBatch>retry(
+                    "a watch",
+                    callback -> calls.changes(KeyInterval.all(), old + 1, true).next(0, callback))
+                .result()
+            == null,
+        "a watch goes on after revision " + old);
+    RangeResult all =
+        client.get(
+            "a read",
+            callback ->
+                calls.range(RangeQuery.of(KeyInterval.all()).at(compactRevision), callback));
+    // Later clusters may come from a backup of a restored one.
+    if (!highestRevisions.containsKey(ledger.id())
+        && !ledger.mayBeDropped()
+        && !ledger.replay().hasJumped()) {
+      long minRevision = ledger.revisionBefore(backupNanos);
+      require(
+          ledger.model().hasStateFrom(minRevision, ModelVersion.of(all.versions())),
+          "the keys are those of no revision from " + minRevision + " on");
+    }
+    long made = client.run("a value", calls, new HistoryStep.Put(KEY, KEY)).revision();
+    require(made > all.revision(), "a write makes revision " + made + " after " + all.revision());
+    highestRevisions.put(ledger.id(), made);
+    context.world().mark(MvccFeature.RESTORED);
+  }
+
+  private void require(boolean holds, String otherwise) {
+    MvccCheck.REVISIONS.require(context, holds, () -> "after a restore, " + otherwise);
+  }
+}

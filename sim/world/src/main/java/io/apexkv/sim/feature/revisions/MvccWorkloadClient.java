@@ -1,0 +1,70 @@
+package io.apexkv.sim.feature.revisions;
+
+import io.apexkv.sim.feature.RunContext;
+import io.apexkv.sim.marks.Needs;
+import io.apexkv.sim.plan.FaultKind;
+import java.util.List;
+
+/**
+ * Sends concurrent random transactions, reads and lease requests to MVCC keyspaces. Without a
+ * session, many outcomes are unknown.
+ */
+final class MvccWorkloadClient extends MvccSimClient {
+  private static final int CONCURRENCY = 2;
+  private static final int LOSES_ONE_IN = 60;
+
+  private final boolean hasSession;
+
+  MvccWorkloadClient(
+      RunContext context, List<MvccChecker> ledgers, int number, boolean hasSession) {
+    super(context, ledgers, number, hasSession);
+    this.hasSession = hasSession;
+  }
+
+  @Override
+  public int sessions() {
+    return hasSession ? 1 : 0;
+  }
+
+  @Override
+  public void start() {
+    for (int lane = 0; lane < CONCURRENCY; lane++) {
+      inSomeKeyspace(this::act);
+    }
+  }
+
+  private void act(MvccChecker ledger) {
+    CheckedCalls checked =
+        new CheckedCalls(context, ledger, calls(ledger), () -> inSomeKeyspace(this::act));
+    if (prng.chance(1, LOSES_ONE_IN)
+        && Needs.any(FaultKind.CONNECTION_RESET).test(context.plan())) {
+      core.loseNextAnswer();
+    }
+    switch ((int) prng.below(24)) {
+      case 0 -> checked.status();
+      case 1, 2 -> checked.range(generator.query(0));
+      case 3, 4, 5, 6 -> checked.range(generator.query(generator.revision(ledger)));
+      case 7, 8, 9, 10 -> useLease(ledger, new CheckedLeaseCalls(checked));
+      default -> checked.run(generator.transaction(ledger));
+    }
+  }
+
+  private void useLease(MvccChecker ledger, CheckedLeaseCalls checked) {
+    long id = generator.lease(ledger);
+    switch (id == 0 ? 0 : (int) prng.below(10)) {
+      case 0, 1 ->
+          checked.grant(
+              prng.chance(1, 2) ? 0 : prng.next(),
+              prng.chance(1, 6) ? MvccWorkloadProfile.LONG_LEASE_MILLIS : 1 + prng.below(1500));
+      case 2 -> checked.grant(id, ledger.leases().millisOf(id));
+      case 3 -> {
+        // Race a read of the lease against the deletion of its keys.
+        new CheckedLeaseCalls(new CheckedCalls(context, ledger, calls(ledger), () -> {}))
+            .inspect(id);
+        checked.revoke(id);
+      }
+      case 4, 5, 6 -> checked.renew(id);
+      default -> checked.inspect(id);
+    }
+  }
+}

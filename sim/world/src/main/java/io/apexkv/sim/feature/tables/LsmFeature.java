@@ -1,0 +1,141 @@
+package io.apexkv.sim.feature.tables;
+
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.MemtableFlushPolicy;
+import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.base.Prng;
+import io.apexkv.sim.feature.Feature;
+import io.apexkv.sim.feature.FeatureKind;
+import io.apexkv.sim.feature.RunContext;
+import io.apexkv.sim.marks.Mark;
+import io.apexkv.sim.marks.Needs;
+import io.apexkv.sim.plan.ChosenKeys;
+import io.apexkv.sim.plan.Cluster;
+import io.apexkv.sim.plan.FaultKind;
+import io.apexkv.sim.plan.Plan;
+import io.apexkv.sim.plan.Planner;
+import io.apexkv.sim.plan.SwarmOption;
+import io.apexkv.sim.world.SimNode;
+import io.apexkv.sim.world.Subject;
+import io.apexkv.sim.world.Violation;
+import io.apexkv.sim.world.World;
+import io.apexkv.sim.world.WorldObserver;
+import java.util.TreeSet;
+
+/**
+ * Tests the LSM tree: all other features must work on keys in SSTables. A {@link
+ * LargeDatasetClient} adds ten times the memory in data. In the end, no node may leak an SSTable.
+ */
+public final class LsmFeature implements Feature, WorldObserver {
+  static final String NAME = "tables";
+
+  private static final int SECTION = 91;
+  private static final long STEP_NANOS = 50_000_000;
+
+  /** In election timeouts. An abandoned snapshot transfer pins its SSTables for 32. */
+  private static final int CLEANUP_TIMEOUTS = 80;
+
+  public static final FeatureKind KIND =
+      new FeatureKind(Needs.TABLES, LsmFeature::new, NAME)
+          .drawing(SwarmOption.TABLES, LsmFeature::draw);
+
+  private static final Mark FLUSHED = KIND.mark("spilled", "keys left the memory of a node");
+  private static final Mark COMPACTED = KIND.mark("merged", "a node made one run of several");
+  private static final Mark COPIES_FLUSHED =
+      KIND.mark(
+          "copies spilled",
+          "keys of quorum keyspaces left memory",
+          plan -> !plan.keyspaces().isEmpty());
+  private static final Mark FETCHED =
+      KIND.mark("tables fetched", "a snapshot came with tables", Needs.FETCHES);
+
+  private final RunContext context;
+  private final World world;
+
+  private LsmFeature(RunContext context) {
+    this.context = context;
+    world = context.world();
+    world.observe(this);
+    boolean hasSmallDisks =
+        context.plan().faults().stream()
+            .anyMatch(fault -> fault.kind() == FaultKind.DISK_FULL && fault.magnitude() > 0);
+    if (context.plan().cluster().spilling().mode() == MemtableFlushPolicy.Mode.ALWAYS
+        && !hasSmallDisks) {
+      context.add(new LargeDatasetClient(context, Planner.section(context.plan(), SECTION + 1)));
+    }
+  }
+
+  /** A small memory flushes by itself. A large one gets a memtable that the usual clients fill. */
+  private static Plan draw(Plan plan) {
+    Prng prng = Planner.section(plan, SECTION);
+    MemtableFlushPolicy ofSmall =
+        prng.chance(1, 4) ? MemtableFlushPolicy.MEMORY_ONLY : MemtableFlushPolicy.ALWAYS;
+    MemtableFlushPolicy ofLarge =
+        new MemtableFlushPolicy(
+            MemtableFlushPolicy.Mode.ALWAYS,
+            Math.max(256L << prng.below(8), minMemtableBytes(plan)));
+    Cluster cluster = plan.cluster();
+    return plan.with(cluster.with(cluster.hasFewChunks() ? ofSmall : ofLarge), plan.workload());
+  }
+
+  /** A flush after every write is too slow for the workloads that write most. */
+  private static long minMemtableBytes(Plan plan) {
+    if (ChosenKeys.isIn(plan.workload())) {
+      return 16 << 10;
+    }
+    return plan.cluster().limits().maxValueBytes() * (Needs.TRANSACTIONS.test(plan) ? 4L : 1L);
+  }
+
+  @Override
+  public void traced(SimNode node, Trace event, long group, long first, long second) {
+    if (event == Trace.SPILLED || event == Trace.MERGED) {
+      Mark flushMark = group == Config.LOCAL_GROUP ? COPIES_FLUSHED : FLUSHED;
+      world.mark(event == Trace.SPILLED ? flushMark : COMPACTED);
+    } else if (event == Trace.SNAPSHOT_FETCHED && !tablesOnDisk(node).isEmpty()) {
+      world.mark(FETCHED);
+    }
+  }
+
+  @Override
+  public void settle() {
+    int overflowChunks = world.mostOverflowChunks();
+    if (context.isOn(NAME)
+        && canAlwaysFlush()
+        && overflowChunks > context.plan().cluster().memoryChunks() / 2) {
+      throw new Violation(
+          NAME, "a node that can spill held " + overflowChunks + " chunks beyond its memory");
+    }
+    long timeoutNanos = context.plan().cluster().timing().electionTimeoutNanos();
+    context.await(CLEANUP_TIMEOUTS * timeoutNanos, STEP_NANOS, this::leakedTables);
+  }
+
+  /** Below level 2 or on a full disk, a node can't flush, and must exceed its memory limit. */
+  private boolean canAlwaysFlush() {
+    return context.plan().faults().stream()
+        .noneMatch(
+            fault -> fault.kind() == FaultKind.DISK_FULL || fault.kind() == FaultKind.UPGRADE);
+  }
+
+  private @Nullable Violation leakedTables() {
+    for (int id = 1; id <= world.size(); id++) {
+      Subject subject = world.node(id).subject();
+      boolean isInCore = (context.plan().core() & 1 << (id - 1)) != 0;
+      if (isInCore && subject != null && subject.bootId() != 0 && !world.newestMap().isGone(id)) {
+        TreeSet<FileId> leaked = tablesOnDisk(world.node(id));
+        subject.neededTables().forEach(leaked::remove);
+        if (!leaked.isEmpty()) {
+          return new Violation(NAME, "node " + id + " keeps tables that nothing names: " + leaked);
+        }
+      }
+    }
+    return null;
+  }
+
+  private static TreeSet<FileId> tablesOnDisk(SimNode node) {
+    TreeSet<FileId> files = new TreeSet<>(node.disk().files());
+    files.removeIf(file -> file.kind() != FileId.Kind.TABLE);
+    return files;
+  }
+}

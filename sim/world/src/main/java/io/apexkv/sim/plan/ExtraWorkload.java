@@ -1,0 +1,49 @@
+package io.apexkv.sim.plan;
+
+import io.apexkv.kernel.base.Prng;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+
+/** Optional client workloads of a simulation plan. The first five require transactions. */
+public enum ExtraWorkload {
+  /** Clients acquire leases and locks. */
+  LOCKS,
+  /** Clients scan keys under concurrent writes. */
+  SCANS,
+  /** Clients watch keys. */
+  WATCHES,
+  /** Clients send long transactions and set WATCH marks, as the Redis port does. */
+  HIDDEN_KEYS,
+  /** Clients send the clauses that only the Redis port uses. */
+  REDIS_CLAUSES,
+  /** Half of the plain reads ask to be served by any replica. */
+  REPLICA_READS,
+  /** Clients query node status, and close sessions. */
+  INSPECTIONS,
+  /** Some clients have limited permissions, which an admin changes. Requires level 2. */
+  USERS,
+  /** Clients use MVCC keyspaces, at level 2. A separate {@link SwarmOption} enables this. */
+  HISTORY;
+
+  /** The default for a scenario that names no workloads. */
+  public static final List<ExtraWorkload> USUAL = List.of(LOCKS, SCANS, WATCHES, HIDDEN_KEYS);
+
+  /** Picks the workloads for a seed. */
+  static List<ExtraWorkload> of(SwarmConfig swarm, Prng prng) {
+    List<ExtraWorkload> drawn = new ArrayList<>();
+    for (ExtraWorkload activity : EnumSet.range(LOCKS, USERS)) {
+      // Reads at replicas take the place of reads at leaders, in which more can go wrong.
+      boolean isOn = prng.chance(1, activity == REPLICA_READS ? 8 : 2);
+      if (swarm.has(SwarmOption.EVERY_ACTIVITY)
+          || (isOn && swarm.has(SwarmOption.SOME_ACTIVITIES))) {
+        drawn.add(activity);
+      }
+    }
+    return drawn;
+  }
+
+  boolean needsTransactions() {
+    return compareTo(REDIS_CLAUSES) <= 0;
+  }
+}

@@ -1,0 +1,225 @@
+package io.apexkv.sim.plan;
+
+import io.apexkv.kernel.base.Prng;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * Schedules a plan's <em>disruptions</em>: the faults that the cluster must recover from. They come
+ * in waves, with time for normal work in between. A wave's first disruption targets that work. The
+ * follow-ups target the recovery: the election while the first lasts, or the catch-up after it.
+ *
+ * <p>Fault kinds are used round-robin. Disruptions that do not fit are dropped; if there are too
+ * few, they repeat. All other faults keep their times.
+ */
+final class FaultWaves {
+
+  private static final long MILLI = 1_000_000L;
+
+  /** No wave begins within this margin of either end of the fault phase. */
+  private static final long MARGIN_NANOS = 300 * MILLI;
+
+  /** Clients need some time to come back, however quick elections are. */
+  private static final long RETURN_NANOS = 100 * MILLI;
+
+  /** The maximum duration of a follow-up, in election timeouts. */
+  private static final int FOLLOW_UP_TIMEOUTS = 4;
+
+  private static final List<FaultTrigger> AT_WORK =
+      List.of(
+          FaultTrigger.REPLICATING,
+          FaultTrigger.REPLICATING,
+          FaultTrigger.COMMITTING,
+          FaultTrigger.COMMITTING);
+  private static final List<FaultTrigger> AFTER_A_LOSS =
+      List.of(
+          FaultTrigger.NONE,
+          FaultTrigger.CAMPAIGNING,
+          FaultTrigger.ELECTED,
+          FaultTrigger.ELECTED,
+          FaultTrigger.COMMITTING);
+  private static final List<FaultTrigger> AFTER_A_RETURN =
+      List.of(
+          FaultTrigger.RECOVERED,
+          FaultTrigger.CATCHING_UP,
+          FaultTrigger.CATCHING_UP,
+          FaultTrigger.SNAPSHOTTING,
+          FaultTrigger.SYNCING);
+
+  private final Prng prng;
+  private final Cluster cluster;
+  private final FaultPlanner.Intensity intensity;
+  private final long electionNanos;
+  private final List<FaultTrigger> openings = new ArrayList<>(AT_WORK);
+  private final List<Fault> placed = new ArrayList<>();
+
+  // Round-robin queues: a disruption that is taken moves to the back.
+  private final ArrayDeque<Fault> openers = new ArrayDeque<>();
+  private final ArrayDeque<Fault> followUps = new ArrayDeque<>();
+
+  FaultWaves(Prng prng, Cluster cluster, FaultPlanner.Intensity intensity) {
+    this.prng = prng;
+    this.cluster = cluster;
+    this.intensity = intensity;
+    electionNanos = cluster.timing().electionTimeoutNanos();
+  }
+
+  /** The faults with their new times, in no order. To be called once. */
+  List<Fault> arrange(List<Fault> drawn, long safetyNanos) {
+    List<Fault> disruptions = new ArrayList<>();
+    drawn.forEach(fault -> (isDisruption(fault) ? disruptions : placed).add(fault));
+    disruptions.sort(Comparator.comparingLong(Fault::atNanos)); // the generated times are random
+    openers.addAll(roundRobin(disruptions));
+    followUps.addAll(
+        roundRobin(
+            disruptions.reversed().stream()
+                .filter(disruption -> !isMultiStep(disruption))
+                .toList()));
+    addOpenings(drawn);
+    long atNanos = MARGIN_NANOS + prng.below(3 * electionNanos);
+    while (!openers.isEmpty() && atNanos < safetyNanos - MARGIN_NANOS) {
+      atNanos = wave(atNanos) + gapNanos();
+    }
+    if (cluster.spares() > 0) {
+      disruptions.stream()
+          .filter(disruption -> disruption.kind() == FaultKind.CRASH)
+          .limit(1)
+          .forEach(this::awaitDrop);
+    }
+    if (intensity != FaultPlanner.Intensity.CALM) {
+      disruptions.stream()
+          .filter(disruption -> disruption.kind() == FaultKind.PAUSE)
+          .limit(1)
+          .forEach(this::awaitOffer);
+    }
+    placed.removeIf(fault -> fault.atNanos() >= safetyNanos);
+    return placed;
+  }
+
+  static boolean isDisruption(Fault fault) {
+    return switch (fault.kind()) {
+      case PARTITION, ONE_WAY_PARTITION, CLIENT_PARTITION, CONNECTION_RESET, SWIZZLE, RING -> true;
+      case CRASH, CRASH_WRITING, CRASH_RECOVERING, POWER_LOSS, PAUSE, STOP, OLD_DISK -> true;
+      case DISK_ERROR -> fault.magnitude() != Fault.MISREAD;
+      case SLOW_DISK -> fault.magnitude() == 0;
+      case STRANGER -> fault.atNanos() > 0;
+      default -> isMultiStep(fault);
+    };
+  }
+
+  /** Whether a fault has several steps and needs its full duration, so it can only open a wave. */
+  private static boolean isMultiStep(Fault fault) {
+    return switch (fault.kind()) {
+      case DEPOSE, SLOW_LINK, CRASH_ELECTING, DISK_FULL -> true;
+      default -> false;
+    };
+  }
+
+  /** Orders the disruptions: first one of each kind, then a second of each, and so on. */
+  private static List<Fault> roundRobin(List<Fault> disruptions) {
+    record Ranked(int round, Fault disruption) {}
+    List<Ranked> ranked = new ArrayList<>();
+    for (Fault disruption : disruptions) {
+      long before =
+          ranked.stream().filter(other -> other.disruption.kind() == disruption.kind()).count();
+      ranked.add(new Ranked((int) before, disruption));
+    }
+    ranked.sort(Comparator.comparingInt(Ranked::round));
+    return ranked.stream().map(Ranked::disruption).toList();
+  }
+
+  /** Adds opening triggers for what this cluster will do besides replication. */
+  private void addOpenings(List<Fault> drawn) {
+    openings.addAll(List.of(FaultTrigger.NONE, FaultTrigger.SYNCING, FaultTrigger.SNAPSHOTTING));
+    if (drawn.stream().anyMatch(fault -> fault.kind() == FaultKind.TRANSFER)) {
+      openings.addAll(List.of(FaultTrigger.HANDING_OVER, FaultTrigger.HANDING_OVER));
+    }
+    if (cluster.spares() > 0) {
+      openings.addAll(
+          List.of(
+              FaultTrigger.RECONFIGURING, FaultTrigger.RECONFIGURING, FaultTrigger.HANDING_OVER));
+    }
+  }
+
+  /** Schedules one wave, and returns its end time. */
+  private long wave(long atNanos) {
+    Fault first = take(openers);
+    boolean isMultiStep = isMultiStep(first);
+    long nanos = isMultiStep ? nanosOf(first) : nanosOf(first) >> prng.below(2);
+    long returnNanos = place(first, atNanos, nanos, oneOf(isMultiStep ? AT_WORK : openings));
+    long endNanos =
+        returnNanos + (first.kind() == FaultKind.CRASH_ELECTING ? 3 * electionNanos : 0);
+    for (long left = followUpCount(); left > 0 && !followUps.isEmpty(); left--) {
+      Fault disruption = take(followUps);
+      long lasts =
+          Math.min(nanosOf(disruption), FOLLOW_UP_TIMEOUTS * electionNanos) >> prng.below(3);
+      long overNanos =
+          prng.chance(1, 2)
+              ? place(disruption, atNanos + prng.below(nanos / 4 + 1), lasts, oneOf(AFTER_A_LOSS))
+              : place(disruption, returnNanos, lasts, oneOf(AFTER_A_RETURN));
+      endNanos = Math.max(endNanos, overNanos);
+    }
+    return endNanos;
+  }
+
+  /** Schedules a crash outside the waves, because the time of a replica drop is unpredictable. */
+  private void awaitDrop(Fault crash) {
+    Fault atOnce = crash.on(0).withMagnitude(Moment.ANY.number());
+    place(
+        atOnce,
+        crash.atNanos() / 2,
+        Math.min(nanosOf(crash), electionNanos),
+        FaultTrigger.DROPPING);
+  }
+
+  /** Schedules a pause outside the waves, which delays a snapshot offer until it is stale. */
+  private void awaitOffer(Fault pause) {
+    Fault alone = pause.on(0).withClients(0).withMagnitude(0);
+    place(alone, MARGIN_NANOS, FOLLOW_UP_TIMEOUTS * electionNanos, FaultTrigger.OFFERED);
+  }
+
+  /** May be 0, because some bugs need one fault to run its course undisturbed. */
+  private long followUpCount() {
+    return switch (intensity) {
+      case CALM -> 0;
+      case USUAL -> prng.below(3);
+      case WILD -> 1 + prng.below(4);
+    };
+  }
+
+  /** Time for an election, and for some work. */
+  private long gapNanos() {
+    return 2 * electionNanos + RETURN_NANOS + prng.below(2 * electionNanos);
+  }
+
+  /** Schedules a disruption, and returns its estimated end time. */
+  private long place(Fault disruption, long atNanos, long nanos, FaultTrigger trigger) {
+    // With unsafe durability, the disk stalls just before the planned time of a crash.
+    boolean isTimed =
+        cluster.isUnsafe()
+            && (disruption.kind() == FaultKind.CRASH || disruption.kind() == FaultKind.POWER_LOSS);
+    placed.add(
+        disruption.during(atNanos, atNanos + nanos).when(isTimed ? FaultTrigger.NONE : trigger));
+    boolean isPrompt =
+        isTimed
+            || trigger == FaultTrigger.NONE
+            || trigger == FaultTrigger.SYNCING
+            || AT_WORK.contains(trigger);
+    return atNanos + nanos + (isPrompt ? 0 : FaultTrigger.MAX_WAIT_TIMEOUTS * electionNanos / 2);
+  }
+
+  private static Fault take(ArrayDeque<Fault> disruptions) {
+    disruptions.addLast(disruptions.removeFirst());
+    return disruptions.getLast();
+  }
+
+  private static long nanosOf(Fault fault) {
+    return fault.untilNanos() - fault.atNanos();
+  }
+
+  private FaultTrigger oneOf(List<FaultTrigger> triggers) {
+    return triggers.get((int) prng.below(triggers.size()));
+  }
+}

@@ -1,0 +1,61 @@
+package io.apexkv.sim.plan;
+
+import io.apexkv.kernel.base.Prng;
+import io.apexkv.sim.event.Luck;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * A seed and its swarm testing options, which together determine a simulation plan.
+ *
+ * @param wanted the requested options, of which some may {@linkplain Exclusions exclude} others
+ */
+public record SwarmConfig(long seed, List<SwarmOption> wanted) {
+  public SwarmConfig {
+    wanted = wanted.stream().distinct().sorted().toList();
+  }
+
+  /** A configuration with exactly these options. */
+  public static SwarmConfig of(long seed, SwarmOption... options) {
+    return new SwarmConfig(seed, List.of(options));
+  }
+
+  /** A configuration with the options that the seed picks at random. */
+  public static SwarmConfig drawn(long seed) {
+    Prng prng = Planner.section(new Luck(seed), 78);
+    List<SwarmOption> drawn = new ArrayList<>();
+    for (SwarmOption option : SwarmOption.values()) {
+      // This section leaves history out of the first seeds, which tests and the manual quote.
+      Prng source = option == SwarmOption.HISTORY ? Planner.section(new Luck(seed), 609) : prng;
+      if (source.chance(option.percent(), 100)) {
+        drawn.add(option);
+      }
+    }
+    return new SwarmConfig(seed, drawn);
+  }
+
+  /** A copy with these options added. */
+  public SwarmConfig with(SwarmOption... more) {
+    return new SwarmConfig(seed, Stream.concat(wanted.stream(), Stream.of(more)).toList());
+  }
+
+  /** A copy with these options removed. */
+  public SwarmConfig without(SwarmOption... fewer) {
+    return new SwarmConfig(
+        seed, wanted.stream().filter(each -> !List.of(fewer).contains(each)).toList());
+  }
+
+  /** Whether an option is requested, and not excluded. */
+  public boolean has(SwarmOption option) {
+    return wanted.contains(option) && Exclusions.allow(option, this);
+  }
+
+  boolean changesCluster() {
+    return has(SwarmOption.MEMBERSHIP) || has(SwarmOption.LOST_MAJORITY);
+  }
+
+  boolean hasFewChunks() {
+    return has(SwarmOption.FULL_MEMORY) || has(SwarmOption.UNEVEN_MEMORY);
+  }
+}

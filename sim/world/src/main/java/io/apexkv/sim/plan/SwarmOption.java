@@ -1,0 +1,58 @@
+package io.apexkv.sim.plan;
+
+/** An option for swarm testing. Each seed enables each option independently at random. */
+public enum SwarmOption {
+  /** The cluster reaches format level 2. Otherwise it is held back, as before an upgrade. */
+  LEVEL_2(80),
+  /** The cluster reaches level 2 only under load, after a rolling restart of its founders. */
+  UPGRADE(15),
+  /** Servers join, leave and fail permanently. */
+  MEMBERSHIP(15),
+  /** A majority of the servers fails permanently, and the rest recover with {@code refound}. */
+  LOST_MAJORITY(10),
+  /** Gossip, even without membership changes. */
+  GOSSIP(12),
+  /** Transactions and times to live. */
+  TRANSACTIONS(30),
+  /** A random subset of the {@linkplain ExtraWorkload extra workloads}. */
+  SOME_ACTIVITIES(75),
+  /** All extra workloads. */
+  EVERY_ACTIVITY(25),
+  /** Quorum keyspaces. */
+  KEYSPACES(18),
+  /** Memory fills up: writes are rejected, and restarted nodes must fit their data again. */
+  FULL_MEMORY(7),
+  /** The memory of some servers is smaller for a while, and only theirs runs full. */
+  UNEVEN_MEMORY(8),
+  /** The log fills up: writes are rejected until the next snapshot, while reads continue. */
+  SMALL_LOG(10),
+  /** Clients choose colliding keys that fill one page of a hash table. */
+  CHOSEN_KEYS(4),
+  /** Entries are acknowledged before they are durable. */
+  UNSAFE(12),
+  /** Clients send at the seed's full rate. Otherwise they are rate-limited, to save time. */
+  RUSH(5),
+  /** Sectors and files are corrupted. */
+  DAMAGE(35),
+  /** Disks have a fixed size, and run full. */
+  SMALL_DISKS(10),
+  /** Memtables are flushed to SSTables. */
+  TABLES(75),
+  /** Leaders answer reads under a lease. */
+  READ_LEASES(30),
+  /** MVCC keyspaces. */
+  HISTORY(20),
+  /** Some of the kernel's batch sizes and budgets are tiny. */
+  TINY_KNOBS(70);
+
+  private final int percent;
+
+  SwarmOption(int percent) {
+    this.percent = percent;
+  }
+
+  /** The percentage of seeds that enable this option. */
+  int percent() {
+    return percent;
+  }
+}
