@@ -180,7 +180,7 @@ class BackupFileTest {
     assertThrows(IllegalStateException.class, () -> restore(NEW, killed));
     StartRefused refused =
         assertThrows(StartRefused.class, () -> DataDirectory.open(data(), 1, NEW));
-    assertTrue(refused.remedy().contains("restore it again"), refused::remedy);
+    assertTrue(refused.remedy().contains("restore again into a new directory"), refused::remedy);
     assertThrows(StartRefused.class, () -> DataDirectory.format(data(), NEW, 1, 2));
   }
 }
