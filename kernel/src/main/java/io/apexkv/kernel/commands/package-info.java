@@ -12,6 +12,8 @@
  *   ClusterRequests    GET_MAP, GET_CLAIM, CHANGE_MAP, TRANSFER_LEADER
  *   RescueRequests     GET_GROUP, REFOUND
  *   RepairRequests     GET_REPAIRS, SCRUB
+ *   RevisionRequests   HISTORY_READ, HISTORY_WRITE
+ *   UserRequests       GET_USERS, SET_USERS
  * </pre>
  *
  * <p>Terms:

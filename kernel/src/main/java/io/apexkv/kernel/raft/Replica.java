@@ -69,7 +69,7 @@ final class Replica {
   boolean isUnasked;
   Ballot ballot = Ballot.REFUSED;
 
-  // What it has said last of log time, and when: RealTime.
+  // What it has said last of log time, and when: LogTimeSync.
 
   boolean hasAnswered;
   long readingMillis;
@@ -81,7 +81,7 @@ final class Replica {
   /** Whether it is from before the term of this replica's last entry. */
   boolean isOutdated;
 
-  // For holes, here or there: HoleFilling and HoleAnswers.
+  // For holes, here or there: LogHoleFiller and LogHoleResponder.
 
   /** Whether it is to be asked for this replica's first hole. */
   boolean wantOwed;

@@ -6,7 +6,7 @@
  *   Certificates               makes certificates, with Bouncy Castle
  *   CertsCommand, CertFolder   apex certs
  *   NodeTlsOptions             a node's options
- *   AccessOptions              how a command connects to nodes
+ *   ClientTlsOptions           how a command connects to nodes
  * </pre>
  */
 package io.apexkv.cli.tls;

@@ -225,7 +225,7 @@ final class FaultPlanner {
           WEIGHT,
           COPIES,
           DEAD_AFTER -> {} // see ChangePlanner
-      case DAMAGE -> {} // see DamagePlanner
+      case DAMAGE -> {} // see CorruptionPlanner
       case GROUP_CUT, ALTER -> {} // their features plan them
       case UPGRADE -> {
         for (int founder = 0; founder < cluster.founders(); founder++) {
