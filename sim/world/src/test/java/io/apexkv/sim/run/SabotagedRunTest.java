@@ -78,7 +78,7 @@ class SabotagedRunTest {
   @Test
   void aNodeReportsTheClaimOfAnother() {
     SubjectFactory lies = Sabotage.alteringFrames("reply", SabotagedRunTest::claimAnotherId);
-    assertFails(calm(), lies, "reports", "the claim Claim[node=99,");
+    assertFails(calm(), lies, "reports", "the claim HandshakeClaim[node=99,");
   }
 
   private static void claimAnotherId(ByteBuffer answer) {
