@@ -72,10 +72,13 @@ public final class LsmFeature implements Feature, WorldObserver {
     Prng prng = Planner.section(plan, SECTION);
     MemtableFlushPolicy ofSmall =
         prng.chance(1, 4) ? MemtableFlushPolicy.MEMORY_ONLY : MemtableFlushPolicy.ALWAYS;
+    long memtableBytes = 256L << prng.below(8);
+    // Leased keys leave memory last, so only a tiny memtable flushes them.
+    if (ChosenKeys.isIn(plan.workload()) || prng.chance(2, 3)) {
+      memtableBytes = Math.max(memtableBytes, minMemtableBytes(plan));
+    }
     MemtableFlushPolicy ofLarge =
-        new MemtableFlushPolicy(
-            MemtableFlushPolicy.Mode.ALWAYS,
-            Math.max(256L << prng.below(8), minMemtableBytes(plan)));
+        new MemtableFlushPolicy(MemtableFlushPolicy.Mode.ALWAYS, memtableBytes);
     Cluster cluster = plan.cluster();
     return plan.with(cluster.with(cluster.hasFewChunks() ? ofSmall : ofLarge), plan.workload());
   }
