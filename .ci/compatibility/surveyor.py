@@ -10,8 +10,8 @@ from pathlib import Path
 
 from commands import PATIENCE_SECONDS, Commands
 
-# Their keys are data, not fields: the faults and the rare paths that a seed has met.
-TABLES = (".faults", ".marks")
+# Their keys are data, not fields: the faults, rare paths and pairs of feature and fault that a seed has met.
+TABLES = (".faults", ".marks", ".meetings")
 WATCHED = "/v1/kv/{a}1"
 OPTION = re.compile(r"^ {2,6}(--?\w[\w-]*(?:, --?\w[\w-]*)*)", re.MULTILINE)
 SAMPLE = re.compile(r"^(\w+)(?:\{(.*)\})? ", re.MULTILINE)
