@@ -11,7 +11,7 @@ from pathlib import Path
 from commands import PATIENCE_SECONDS, Commands
 
 # Their keys are data, not fields: the faults, rare paths and pairs of feature and fault that a seed has met.
-TABLES = (".faults", ".marks", ".meetings")
+TABLES = (".faults", ".marks", ".meetings", ".idleFaults")
 WATCHED = "/v1/kv/{a}1"
 OPTION = re.compile(r"^ {2,6}(--?\w[\w-]*(?:, --?\w[\w-]*)*)", re.MULTILINE)
 SAMPLE = re.compile(r"^(\w+)(?:\{(.*)\})? ", re.MULTILINE)
