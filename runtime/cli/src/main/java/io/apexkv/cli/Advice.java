@@ -13,7 +13,8 @@ import picocli.CommandLine;
 final class Advice {
 
   private static final Pattern LINE =
-      Pattern.compile("\\./apex\\b(?<cluster> (?:up|cli|status|kill|restart|logs|down)\\b)?");
+      Pattern.compile(
+          "(?<![./])\\./apex\\b(?<cluster> (?:up|cli|status|kill|restart|logs|down)\\b)?");
 
   private Advice() {}
 

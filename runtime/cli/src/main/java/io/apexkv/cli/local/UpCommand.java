@@ -27,6 +27,7 @@ import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.OptionRange;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.shell.Durations;
+import io.apexkv.console.shell.ShellLine;
 import io.apexkv.console.text.Paragraph;
 import io.apexkv.console.text.Screen;
 import io.apexkv.console.text.TerminalWidth;
@@ -174,7 +175,9 @@ public final class UpCommand extends ApexCommand {
         screen.say("");
         String kept =
             "The new settings apply to nodes that start from now on. To apply them to all:"
-                + " ./apex restart all"
+                + " "
+                + ShellLine.apex()
+                + " restart all"
                 + dir.toPaste();
         Paragraph.lines(kept, TerminalWidth.of(screen)).forEach(screen::say);
       }

@@ -108,12 +108,13 @@ final class Welcome {
     Health health = StatusReport.collect(view).health();
     String refusal = health.refusal(view.groups());
     if (!refusal.isEmpty()) {
-      return screen.paint(Style.BAD, refusal + " (./apex status)");
+      return screen.paint(Style.BAD, refusal + " (" + ShellLine.apex() + " status)");
     }
     return health.isHealthy()
         ? screen.paint(Style.GOOD, "healthy")
         : screen.paint(
-            Style.WARNING, health.level().name().toLowerCase(Locale.ROOT) + " (./apex status)");
+            Style.WARNING,
+            health.level().name().toLowerCase(Locale.ROOT) + " (" + ShellLine.apex() + " status)");
   }
 
   private void paste(String what, String line) {

@@ -93,14 +93,24 @@ public record LastHalt(int node, int exitCode, String reason, Path data) {
       case ExitCodes.NOT_FORMATTED, ExitCodes.DAMAGE ->
           "Leave it down. To check its files: "
               + ShellLine.apex("verify", ShellLine.file(data))
-              + ". To replace it: ./apex server replace "
+              + ". To replace it: "
+              + ShellLine.apex()
+              + " server replace "
               + node
               + clusterArgs
-              + ", then ./apex up --add"
+              + ", then "
+              + ShellLine.apex()
+              + " up --add"
               + clusterArgs;
-      case ExitCodes.OUT_OF_MEMORY -> "To give it more: ./apex up --memory SIZE" + clusterArgs;
+      case ExitCodes.OUT_OF_MEMORY ->
+          "To give it more: " + ShellLine.apex() + " up --memory SIZE" + clusterArgs;
       case ExitCodes.REMOVED -> "Do not start it again";
-      default -> "Remove the cause first. To see more: ./apex logs " + node + clusterArgs;
+      default ->
+          "Remove the cause first. To see more: "
+              + ShellLine.apex()
+              + " logs "
+              + node
+              + clusterArgs;
     };
   }
 }

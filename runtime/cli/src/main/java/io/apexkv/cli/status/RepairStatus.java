@@ -2,6 +2,7 @@ package io.apexkv.cli.status;
 
 import io.apexkv.admin.ClusterStatus;
 import io.apexkv.client.core.ClusterDescription;
+import io.apexkv.console.shell.ShellLine;
 import io.apexkv.console.text.Amounts;
 import io.apexkv.console.text.Facts;
 import io.apexkv.console.text.Style;
@@ -121,7 +122,9 @@ public record RepairStatus(SortedMap<Integer, RepairReport> reports) {
         ? Optional.empty()
         : Optional.of(
             Style.BAD.paint("damage stops " + named(stopped), colour)
-                + ": too few nodes are up and intact; see ./apex explain"
+                + ": too few nodes are up and intact; see "
+                + ShellLine.apex()
+                + " explain"
                 + clusterArgs);
   }
 
@@ -148,7 +151,9 @@ public record RepairStatus(SortedMap<Integer, RepairReport> reports) {
     return lines.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            "The nodes still run. To look again: ./apex status"
+            "The nodes still run. To look again: "
+                + ShellLine.apex()
+                + " status"
                 + clusterArgs
                 + ". They report:\n    "
                 + String.join("\n    ", lines));

@@ -4,6 +4,7 @@ import io.apexkv.cli.process.DirOption;
 import io.apexkv.cli.status.NodeView.Condition;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
+import io.apexkv.console.shell.ShellLine;
 import io.apexkv.console.text.Amounts;
 import io.apexkv.console.text.Screen;
 import io.apexkv.console.text.Style;
@@ -108,10 +109,12 @@ public record StatusRemarks(ClusterView view, boolean local, String toPaste, Scr
             .filter(node -> view.haltOf(node).isEmpty())
             .toList();
     if (view.halts().isEmpty() && !down.isEmpty()) {
-      return List.of("to start what is down: ./apex up" + toPaste);
+      return List.of("to start what is down: " + ShellLine.apex() + " up" + toPaste);
     }
     return down.stream()
-        .map(node -> "to start node " + node + ": ./apex restart " + node + toPaste)
+        .map(
+            node ->
+                "to start node " + node + ": " + ShellLine.apex() + " restart " + node + toPaste)
         .toList();
   }
 
@@ -196,7 +199,12 @@ public record StatusRemarks(ClusterView view, boolean local, String toPaste, Scr
     long moving = map.partitions().stream().filter(one -> !one.isSettled()).count();
     if (moving > 0) {
       remarks.add(
-          "moving replicas of " + Amounts.count(moving, "group") + ": ./apex ring" + toPaste);
+          "moving replicas of "
+              + Amounts.count(moving, "group")
+              + ": "
+              + ShellLine.apex()
+              + " ring"
+              + toPaste);
     }
     return remarks;
   }
@@ -311,11 +319,18 @@ public record StatusRemarks(ClusterView view, boolean local, String toPaste, Scr
       case LOST ->
           "was declared lost; it disappears when other nodes have its replicas. If there are too"
               + " few, add one: "
-              + (local ? "./apex up --add" + toPaste : "./apex format --join");
+              + (local
+                  ? ShellLine.apex() + " up --add" + toPaste
+                  : ShellLine.apex() + " format --join");
       case STOPPING -> "is stopping";
       case OTHER -> "is in a state that this version does not know: update this program";
       case PAUSED ->
-          "is paused; to let it go on: ./apex kill " + node.node() + " --signal CONT" + toPaste;
+          "is paused; to let it go on: "
+              + ShellLine.apex()
+              + " kill "
+              + node.node()
+              + " --signal CONT"
+              + toPaste;
       case FOREIGN -> "does not answer at " + node.address() + foreigner(node);
       case SILENT ->
           node.answer() instanceof NodeProbe.Answer.Silent(String reason)
@@ -325,7 +340,7 @@ public record StatusRemarks(ClusterView view, boolean local, String toPaste, Scr
   }
 
   private String logs(NodeView node) {
-    return local ? "; to see why: ./apex logs " + node.node() + toPaste : "";
+    return local ? "; to see why: " + ShellLine.apex() + " logs " + node.node() + toPaste : "";
   }
 
   private static String foreigner(NodeView node) {

@@ -2,6 +2,7 @@ package io.apexkv.cli.users;
 
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.shell.ShellLine;
 import io.apexkv.console.text.Facts;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.users.Secret;
@@ -55,7 +56,9 @@ final class UserAddCommand extends AuthSubcommand {
   void run(UserClient cluster) {
     SecretOptions.NewSecret first = Objects.requireNonNull(newSecret);
     String permissionHint =
-        roles.isEmpty() ? " It has no rights yet: ./apex user grant " + name + " ROLE" : "";
+        roles.isEmpty()
+            ? " It has no rights yet: " + ShellLine.apex() + " user grant " + name + " ROLE"
+            : "";
     change(
         cluster,
         table -> add(table, first.secret()),
