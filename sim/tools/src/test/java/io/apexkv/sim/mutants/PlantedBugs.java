@@ -141,7 +141,7 @@ final class PlantedBugs {
   /** Who refused one write has no room for values any more, whatever is deleted. */
   static final List<Edit> NEVER_TAKES_A_WRITE_AGAIN =
       onceFull(
-          "!(full && growth.kind() == Growth.Kind.VALUE) && (hasMemoryFor(growth) || !(full ="
+          "!(full && growth.kind() == MemoryDemand.Kind.VALUE) && (hasMemoryFor(growth) || !(full ="
               + " true))");
 
   /** So nothing ever makes room. */
@@ -320,6 +320,18 @@ final class PlantedBugs {
           "cluster.PeerRejectionHandler",
           "PeerFrame.term(buffer, offset) != life.bootId()",
           "false");
+
+  static final List<Edit> KEEPS_PINS_WHILE_WAITING =
+      edit("replica.Applier", "if (entryRun.asked()) {", "if (false) {");
+
+  /** A scan that waits for the disk never resumes, and holds up the other connections. */
+  static final List<Edit> BLOCKED_SCAN_STOPS_ALL_READS =
+      List.of(
+          new Edit(KERNEL + "replica.FairReadScheduler", "ticket == awaitedTicket", "false"),
+          new Edit(
+              KERNEL + "replica.FairReadScheduler",
+              "order.size() > blocked.size()",
+              "!order.isEmpty() && blocked.size() == 0"));
 
   /** A group that remembers that it was full, and takes writes under a condition that knows it. */
   private static List<Edit> onceFull(String takes) {

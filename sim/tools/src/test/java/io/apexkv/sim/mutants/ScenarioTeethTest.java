@@ -144,6 +144,8 @@ class ScenarioTeethTest {
         told("majority-is-lost-for-good", HEARS_GONE_SERVERS, "node 1 is not down"),
         checked("keys-expire-in-a-downtime", ofMutant(200), "time-to-live"),
         told("scrub-heals-a-running-node", STAYS_IN_A_SPOILED_FILE, "never reported"),
+        checked("pins-and-log-reader-deadlock", KEEPS_PINS_WHILE_WAITING, "convergence"),
+        checked("scans-wait-for-a-slow-disk", BLOCKED_SCAN_STOPS_ALL_READS, "convergence"),
         checked("everything-at-once", ofMutant(101), "durability"));
   }
 
