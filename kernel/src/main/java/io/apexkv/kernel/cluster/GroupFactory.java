@@ -26,7 +26,7 @@ public final class GroupFactory {
   private final KernelClock clock;
   private final Slabs slabs;
   private final EngineFactory engines;
-  private final LsmStore tiers;
+  private final LsmStore lsm;
   private final Groups groups;
   private final int maxValueBytes;
   private boolean hasVacated;
@@ -37,7 +37,7 @@ public final class GroupFactory {
       KernelClock clock,
       Slabs slabs,
       EngineFactory engines,
-      LsmStore tiers,
+      LsmStore lsm,
       Groups groups,
       GroupServices services,
       KeyspaceService keyspaces) {
@@ -45,7 +45,7 @@ public final class GroupFactory {
     this.clock = clock;
     this.slabs = slabs;
     this.engines = engines;
-    this.tiers = tiers;
+    this.lsm = lsm;
     this.groups = groups;
     this.services = services;
     this.keyspaces = keyspaces;
@@ -83,7 +83,7 @@ public final class GroupFactory {
           group,
           rules ->
               engines.createLocal(
-                  slabs, storedBytes, hashSeed, memtable -> tiers.engine(id, memtable, rules)));
+                  slabs, storedBytes, hashSeed, memtable -> lsm.engine(id, memtable, rules)));
     } else if (id == ClusterMap.GROUP) {
       services.create(group, engines.createInMemory(id, slabs, maxValueBytes, hashSeed));
     } else {
@@ -94,7 +94,7 @@ public final class GroupFactory {
               slabs,
               maxValueBytes,
               hashSeed,
-              memtable -> tiers.engine(id, memtable, KeySchema.OF_PARTITION)));
+              memtable -> lsm.engine(id, memtable, KeySchema.OF_PARTITION)));
     }
     return group;
   }

@@ -56,7 +56,7 @@ final class DiskSpaceManager implements SnapshotSpaceBudget, TableSpaceBudget {
   private final Ballast ballast;
   private final IncomingSnapshotGrowth growth;
   private final Supplier<Groups> groups;
-  private final Supplier<LsmStore> tiers;
+  private final Supplier<LsmStore> lsm;
   private final Halt halt;
   private final long segmentBytes;
   private final long electionTimeoutNanos;
@@ -95,7 +95,7 @@ final class DiskSpaceManager implements SnapshotSpaceBudget, TableSpaceBudget {
   private boolean isReplaying = true;
 
   /**
-   * @param groups supplied lazily, like {@code tiers}, because they depend on this object
+   * @param groups supplied lazily, like {@code lsm}, because they depend on this object
    */
   DiskSpaceManager(
       Config config,
@@ -105,9 +105,9 @@ final class DiskSpaceManager implements SnapshotSpaceBudget, TableSpaceBudget {
       Wal wal,
       SnapshotSpace snapshots,
       Supplier<Groups> groups,
-      Supplier<LsmStore> tiers,
+      Supplier<LsmStore> lsm,
       Halt halt) {
-    this.tiers = tiers;
+    this.lsm = lsm;
     this.life = life;
     this.plan = plan;
     this.wal = wal;
@@ -151,17 +151,17 @@ final class DiskSpaceManager implements SnapshotSpaceBudget, TableSpaceBudget {
 
   /** Measures the space that all groups need. */
   private void measure() {
-    measureAtNanos = nowNanos + Math.max(MEASURE_NANOS, tiers.get().scheduleNanos());
+    measureAtNanos = nowNanos + Math.max(MEASURE_NANOS, lsm.get().scheduleNanos());
     unmeasuredBytes = 0;
     if (nowNanos >= sessionsAtNanos) {
       sessionsAtNanos = nowNanos + electionTimeoutNanos;
       snapshots.measureSessions();
     }
     snapshots.measure();
-    workBytes = tiers.get().workBytes();
-    long liveBytes = tiers.get().liveBytes() + tiers.get().holeBytes();
+    workBytes = lsm.get().workBytes();
+    long liveBytes = lsm.get().liveBytes() + lsm.get().holeBytes();
     ownTableBytes = liveBytes + workBytes;
-    maxTableBytes = liveBytes + Math.max(workBytes, tiers.get().largestBytes());
+    maxTableBytes = liveBytes + Math.max(workBytes, lsm.get().largestBytes());
     if (!needFluctuates() || usualBytes() >= peakBytes || nowNanos >= peakUntilNanos) {
       peakBytes = usualBytes();
       peakUntilNanos = nowNanos + PEAK_NANOS;

@@ -335,7 +335,7 @@ public final class Kernel implements Inputs {
     storage.diskKeeper.flush(nowNanos);
     storage.slabs.setUnloadedBytes(storage.snapshots.unloadedBytes());
     wal.dataBytes((long) storage.slabs.heldChunks() * config.memory().chunkBytes());
-    groups.setMemoryIsShort(storage.tiers.isMemoryLow());
+    groups.setMemoryIsShort(storage.lsm.isMemoryLow());
     noteOverflow(nowNanos);
     clocks.flush(nowNanos);
     boolean isDrained = life.state() == NodeState.STOPPING && clients.isIdle();
@@ -369,7 +369,7 @@ public final class Kernel implements Inputs {
   }
 
   private void noteOverflow(long nowNanos) {
-    boolean overflows = storage.tiers.overflows();
+    boolean overflows = storage.lsm.overflows();
     if (groups.setOverflows(nowNanos, overflows)) {
       traces.add(
           overflows ? Trace.MEMORY_OVERFLOWS : Trace.MEMORY_FITS,
@@ -497,7 +497,7 @@ public final class Kernel implements Inputs {
   /** The SSTable files referenced by the current states or the newest snapshots. */
   public List<FileId> neededTables() {
     List<FileId> files = new ArrayList<>();
-    storage.tiers.tables().forEach(table -> files.add(table.file()));
+    storage.lsm.tables().forEach(table -> files.add(table.file()));
     return files;
   }
 
@@ -600,7 +600,7 @@ public final class Kernel implements Inputs {
       wal.notes().booted(life.bootId());
       cluster.rollbackGuard.recovered();
       repair.logDoubt.recovered(clock.nowNanos());
-      storage.tiers.recovered();
+      storage.lsm.recovered();
       storage.snapshots.recovered(bootCounter);
       groups.recovered(clock.nowNanos(), clock.wallMillis());
       clocks.recovered(clock.nowNanos());

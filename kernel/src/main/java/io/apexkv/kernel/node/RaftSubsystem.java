@@ -27,7 +27,7 @@ final class RaftSubsystem {
     lags = new LaggingPeers(config, outbox, traces, wal::bytesBehind);
     SnapshotExchange exchange =
         new SnapshotExchange(
-            node.clock(), wal, storage.snapshots, storage.tiers.transfers(), lags, this::groups);
+            node.clock(), wal, storage.snapshots, storage.lsm.transfers(), lags, this::groups);
     transfers =
         new Transfers(
             config, storage.disk, wal, storage.snapshots.files(), outbox, traces, halt, exchange);

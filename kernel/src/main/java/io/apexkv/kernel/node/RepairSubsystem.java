@@ -58,7 +58,7 @@ final class RepairSubsystem {
     scrubs =
         new ScrubScheduler(
             clock,
-            new Scrubber(config, storage.disk, wal, snapshots.files(), storage.tiers, repairs),
+            new Scrubber(config, storage.disk, wal, snapshots.files(), storage.lsm, repairs),
             new LogRepair(config.timing(), groups, wal, snapshots, healing, repairs, halt),
             passes,
             new ConsistencyChecker(config, groups, outbox, healing, repairs, passes));

@@ -77,7 +77,7 @@ final class ReplicaSubsystem {
             clock,
             slabs,
             engines,
-            storage.tiers,
+            storage.lsm,
             raft.groups,
             services,
             keyspaces);

@@ -68,7 +68,7 @@ final class RequestSubsystem {
     KernelClock clock = node.clock();
     Lifecycle life = node.life();
     TraceQueue traces = node.traces();
-    LsmStore tiers = storage.tiers;
+    LsmStore lsm = storage.lsm;
     Admission admission = clients.admission;
     Answers answers = clients.answers;
     Forwards forwards = clients.forwards;
@@ -112,7 +112,7 @@ final class RequestSubsystem {
                 raft.lags,
                 storage.diskWatch,
                 node.repairs(),
-                tiers::report,
+                lsm::report,
                 repair.scrubs::demand),
             new Descriptions(
                 config, clock, life, answers, metrics, services, maps, raft.log, storage.snapshots),
@@ -123,8 +123,8 @@ final class RequestSubsystem {
                 answers,
                 routes,
                 storage.snapshots,
-                tiers.transfers(),
-                new LegacyBackupRequests(config.timing(), clock, answers, tiers.legacyBackups()),
+                lsm.transfers(),
+                new LegacyBackupRequests(config.timing(), clock, answers, lsm.legacyBackups()),
                 raft.transfers),
             new ClusterRequests(
                 clock,
@@ -148,7 +148,7 @@ final class RequestSubsystem {
   boolean serve(Host host) {
     clients.replies.beginFlush(host);
     clients.forwardAnswers.flush();
-    storage.tiers.poll(node.clock().nowNanos(), storage.wal.notes().isDurablyAtLevel2());
+    storage.lsm.poll(node.clock().nowNanos(), storage.wal.notes().isDurablyAtLevel2());
     replicas.appliers.beginFlush();
     held.flush(requests);
     replicaReads.flush(requests);

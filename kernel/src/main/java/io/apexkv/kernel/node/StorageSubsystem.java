@@ -20,7 +20,7 @@ final class StorageSubsystem {
   final Disk disk;
   final Wal wal;
   final Snapshots snapshots;
-  final LsmStore tiers;
+  final LsmStore lsm;
   final DiskWatch diskWatch;
   final DiskSpaceManager diskKeeper;
 
@@ -42,10 +42,10 @@ final class StorageSubsystem {
             wal,
             snapshots.space(),
             raftGroups,
-            this::tiers,
+            this::lsm,
             listener);
     snapshots.files().getRoomFrom(diskKeeper);
-    tiers =
+    lsm =
         new LsmStore(
             config,
             node.seed(),
@@ -58,17 +58,17 @@ final class StorageSubsystem {
             repairs,
             listener,
             listener);
-    snapshots.keepTablesIn(tiers);
+    snapshots.keepTablesIn(lsm);
     diskWatch =
         new DiskWatch(config.limits(), plan, node.life(), traces, wal, snapshots, raftGroups);
   }
 
-  private LsmStore tiers() {
-    return tiers;
+  private LsmStore lsm() {
+    return lsm;
   }
 
   long nextDeadlineNanos(long nowNanos) {
-    long deadline = Math.min(snapshots.nextDeadlineNanos(nowNanos), tiers.nextDeadlineNanos());
+    long deadline = Math.min(snapshots.nextDeadlineNanos(nowNanos), lsm.nextDeadlineNanos());
     return Math.min(deadline, Math.min(diskWatch.nextDeadlineNanos(), wal.nextDeadlineNanos()));
   }
 
