@@ -89,6 +89,7 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <httpcore.version>5.4.4</httpcore.version>
     <jackson.version>3.2.4</jackson.version>
+    <jacoco.version>0.8.14</jacoco.version>
     <jedis.version>8.0.2</jedis.version>
     <jetcd.version>0.8.6</jetcd.version>
     <jline.version>4.4.8</jline.version>
@@ -101,6 +102,7 @@
     <logstash-encoder.version>9.0</logstash-encoder.version>
     <nullaway.version>0.14.3</nullaway.version>
     <picocli.version>4.7.7</picocli.version>
+    <pitest.version>1.30.0</pitest.version>
     <prometheus.version>1.10.0</prometheus.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml.version>2.5</snakeyaml.version>
@@ -219,6 +221,16 @@
         <groupId>net.logstash.logback</groupId>
         <artifactId>logstash-logback-encoder</artifactId>
         <version>${logstash-encoder.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.jacoco</groupId>
+        <artifactId>org.jacoco.core</artifactId>
+        <version>${jacoco.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.pitest</groupId>
+        <artifactId>pitest</artifactId>
+        <version>${pitest.version}</version>
       </dependency>
       <dependency>
         <groupId>org.hdrhistogram</groupId>

@@ -46,6 +46,8 @@ final class Notices {
           APACHE_2,
           "picocli",
           APACHE_2,
+          "pitest",
+          APACHE_2,
           "xchart",
           APACHE_2);
 
