@@ -1,8 +1,6 @@
 package io.apexkv.rules;
 
 import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.target;
-import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.targetOwner;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
@@ -15,13 +13,13 @@ class StoreBoundaryTest {
   private static final String STORE = "io.apexkv.kernel.store.";
 
   @Test
-  void nothingOutsideTheStoreUsesItsDiskTier() {
+  void nothingOutsideTheStoreNamesATier() {
     callers()
         .should()
         .dependOnClassesThat()
         .haveFullyQualifiedName(STORE + "DiskTier")
         .orShould()
-        .accessTargetWhere(target(nameMatching("diskTier")))
+        .accessTargetWhere(target(nameMatching("diskTier|memtable")))
         .check(Modules.ALL);
   }
 
@@ -30,7 +28,7 @@ class StoreBoundaryTest {
   void iterationUsesCursors() {
     callers()
         .and()
-        .doNotHaveSimpleName("HiddenKeyEngine") // forwards the calls
+        .doNotHaveSimpleName("DraftLeases") // LeaseKeys counts first, if that may wait
         .and()
         .doNotHaveSimpleName("MvccKey") // MVCC metadata and leases are never flushed
         .and()
@@ -40,9 +38,8 @@ class StoreBoundaryTest {
         .and()
         .doNotHaveSimpleName("LeaseKeys") // only estimates work
         .should()
-        .accessTargetWhere(
-            targetOwner(assignableTo(STORE + "Engine"))
-                .and(target(nameMatching("first(From|ToExpire|Renewable|OfLease)|lastBefore"))))
+        .dependOnClassesThat()
+        .haveFullyQualifiedName(STORE + "ResidentKeys")
         .check(Modules.ALL);
   }
 

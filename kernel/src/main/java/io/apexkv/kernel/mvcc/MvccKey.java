@@ -3,6 +3,7 @@ package io.apexkv.kernel.mvcc;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
+import io.apexkv.kernel.store.ResidentKeys;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.ByteRange;
 import io.apexkv.kernel.wire.RevisionKeys;
@@ -136,9 +137,9 @@ final class MvccKey {
     return engine.get(hash(engine), buffer, 0, length(), item);
   }
 
-  /** Finds the first memtable item at or after this key that shares a prefix with it. */
+  /** Finds the first resident item at or after this key that shares a prefix with it. */
   boolean seek(Engine engine, int sharedBytes, ValueRef item) {
-    return engine.firstFrom(buffer, 0, length(), item)
+    return ResidentKeys.seek(engine, buffer, length(), item)
         && item.keyLength() >= sharedBytes
         && Bytes.equal(buffer, 0, item.buffer(), item.keyOffset(), sharedBytes);
   }

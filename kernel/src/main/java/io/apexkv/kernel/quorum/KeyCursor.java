@@ -3,6 +3,7 @@ package io.apexkv.kernel.quorum;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.ResidentKeys;
 import io.apexkv.kernel.store.ValueRef;
 import java.nio.ByteBuffer;
 
@@ -29,15 +30,15 @@ final class KeyCursor {
 
   /**
    * Points {@code item} at the first one behind the place; false if there is none. {@link
-   * Engine#step} goes on from there.
+   * ResidentKeys#step} goes on from there.
    */
   boolean first(Engine engine, ValueRef item) {
-    if (!engine.firstFrom(key, 0, length, item)) {
+    if (!ResidentKeys.seek(engine, key, length, item)) {
       return false;
     }
     boolean isSame =
         item.keyLength() == length && Bytes.equal(item.buffer(), item.keyOffset(), key, 0, length);
-    return !isSame || engine.step(false, item);
+    return !isSame || ResidentKeys.step(engine, false, item);
   }
 
   /** The key, from the beginning of this buffer. */

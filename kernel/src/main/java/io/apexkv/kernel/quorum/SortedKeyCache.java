@@ -7,6 +7,7 @@ import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.ResidentKeys;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.KeyspaceFrames;
 import java.nio.ByteBuffer;
@@ -168,7 +169,7 @@ final class SortedKeyCache {
     int length = Math.min(lower.length, KeyspaceFrames.MAX_KEY_BYTES);
     StoredKey.putPrefix(stored, 0, keyspace, StoredKey.COPY, leaf);
     stored.put(StoredKey.PREFIX_BYTES, lower, 0, length);
-    boolean hasItem = engine.firstFrom(stored, 0, StoredKey.PREFIX_BYTES + length, item);
+    boolean hasItem = ResidentKeys.seek(engine, stored, StoredKey.PREFIX_BYTES + length, item);
     for (int seen = 1; ; seen++) {
       if (!hasItem || !KeyCursor.isIn(item, keyspace, StoredKey.COPY)) {
         walk.nextLeaf = StoredKey.LEAVES;
@@ -184,7 +185,7 @@ final class SortedKeyCache {
         return seen;
       }
       walk.window.add(key);
-      hasItem = engine.step(false, item);
+      hasItem = ResidentKeys.step(engine, false, item);
     }
   }
 

@@ -3,6 +3,7 @@ package io.apexkv.kernel.state;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.LeaseEnd;
+import io.apexkv.kernel.store.ResidentKeys;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.EntryCodec;
 import io.apexkv.kernel.wire.ResultCodes;
@@ -62,7 +63,7 @@ final class DraftLeases {
   /** Counts a key that joins the guarded lease; false if that is full. */
   boolean join(Engine engine) {
     if (countedKeys == 0) {
-      countedKeys = knownKeys > 0 ? knownKeys : engine.keysOfLease(guarded);
+      countedKeys = knownKeys > 0 ? knownKeys : ResidentKeys.countOfLease(engine, guarded);
     }
     return ++countedKeys <= ResultCodes.LEASE_KEYS;
   }

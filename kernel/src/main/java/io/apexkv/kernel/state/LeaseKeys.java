@@ -3,6 +3,7 @@ package io.apexkv.kernel.state;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.LeaseEnd;
+import io.apexkv.kernel.store.ResidentKeys;
 import io.apexkv.kernel.store.ValueRef;
 import java.util.function.Consumer;
 
@@ -32,8 +33,8 @@ final class LeaseKeys {
   /** Estimates the work of a renewal, from the keys in memory. It moves {@code item}. */
   static int workBytes(Engine engine, long lease, ValueRef item) {
     int workBytes = 0;
-    boolean isFound = engine.firstOfLease(lease, item);
-    for (; isFound; isFound = engine.nextOfLease(item)) {
+    boolean isFound = ResidentKeys.firstOfLease(engine, lease, item);
+    for (; isFound; isFound = ResidentKeys.nextOfLease(engine, item)) {
       workBytes += WORK_BYTES + item.keyLength();
     }
     return workBytes;
@@ -50,7 +51,10 @@ final class LeaseKeys {
     return steps.begin(end == DraftLeases.REVOKED ? steps.delete : renew);
   }
 
-  /** Steps that count the keys of a lease; null if {@link Engine#keysOfLease} has counted all. */
+  /**
+   * Steps that count the keys of a lease; null if {@link ResidentKeys#countOfLease} has counted
+   * all.
+   */
   @Nullable
   IncrementalKeyTask count(long lease, long expiresAtMillis) {
     steps.cursor.openLease(lease, expiresAtMillis);

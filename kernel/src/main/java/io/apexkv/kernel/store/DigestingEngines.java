@@ -28,8 +28,8 @@ public final class DigestingEngines implements EngineFactory {
       Slabs slabs,
       int maxValueBytes,
       long hashSeed,
-      Function<MemoryEngine, Engine> tiers) {
-    return digesting(group, factory.create(group, slabs, maxValueBytes, hashSeed, tiers));
+      Function<MemoryEngine, Engine> lsm) {
+    return digesting(group, factory.create(group, slabs, maxValueBytes, hashSeed, lsm));
   }
 
   private Engine digesting(long group, Engine contents) {

@@ -16,17 +16,17 @@ public interface EngineFactory {
   Engine create(long group, Slabs slabs, int maxValueBytes, long hashSeed);
 
   /**
-   * The same for a group whose keys may leave memory. A factory that ignores {@code tiers} can't
-   * read a directory that has tables.
+   * The same for a group whose keys may leave memory. A factory that ignores {@code lsm} can't read
+   * a directory that has tables.
    *
-   * @param tiers puts the tables under a memory engine
+   * @param lsm puts the tables under a memory engine
    */
   default Engine create(
       long group,
       Slabs slabs,
       int maxValueBytes,
       long hashSeed,
-      Function<MemoryEngine, Engine> tiers) {
+      Function<MemoryEngine, Engine> lsm) {
     return create(group, slabs, maxValueBytes, hashSeed);
   }
 
@@ -55,15 +55,15 @@ public interface EngineFactory {
             Slabs slabs,
             int maxValueBytes,
             long hashSeed,
-            Function<MemoryEngine, Engine> tiers) {
-          return tiers.apply(new MemoryEngine(slabs, maxValueBytes, hashSeed));
+            Function<MemoryEngine, Engine> lsm) {
+          return lsm.apply(new MemoryEngine(slabs, maxValueBytes, hashSeed));
         }
       };
 
   /** The same for the local group, whose owner waits for no ticket but those of the tables. */
   default Engine createLocal(
-      Slabs slabs, int maxValueBytes, long hashSeed, Function<MemoryEngine, Engine> tiers) {
-    return tiers.apply(new MemoryEngine(slabs, maxValueBytes, hashSeed));
+      Slabs slabs, int maxValueBytes, long hashSeed, Function<MemoryEngine, Engine> lsm) {
+    return lsm.apply(new MemoryEngine(slabs, maxValueBytes, hashSeed));
   }
 
   /** The same for a group that is read at any moment, and so must be in memory. */

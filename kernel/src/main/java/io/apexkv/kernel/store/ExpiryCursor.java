@@ -18,6 +18,7 @@ public final class ExpiryCursor implements Cursor {
   private static final int REMOVAL_WORK_BYTES = 256;
 
   private final Engine engine;
+  private final MemoryEngine memtable;
   private final ValueRef item = new ValueRef();
 
   /** The last renewable item, as it was before the caller changed it. */
@@ -32,6 +33,7 @@ public final class ExpiryCursor implements Cursor {
 
   public ExpiryCursor(Engine engine) {
     this.engine = engine;
+    memtable = engine.memtable();
   }
 
   /** Opens the keys that expire by a time. The caller must delete each key before it advances. */
@@ -80,18 +82,19 @@ public final class ExpiryCursor implements Cursor {
   }
 
   private boolean findDue() {
-    return engine.firstToExpire(item) && item.expiresAtMillis() <= toMillis;
+    return memtable.firstToExpire(item) && item.expiresAtMillis() <= toMillis;
   }
 
   private boolean findRenewable() {
     item.set(last.buffer(), 0);
     boolean isFound;
     if (lease != Items.NO_LEASE) {
-      isFound = last.length() == 0 ? engine.firstOfLease(lease, item) : engine.nextOfLease(item);
+      isFound =
+          last.length() == 0 ? memtable.firstOfLease(lease, item) : memtable.nextOfLease(item);
     } else {
-      isFound = last.length() == 0 ? engine.firstRenewable(item) : engine.nextRenewable(item);
+      isFound = last.length() == 0 ? memtable.firstRenewable(item) : memtable.nextRenewable(item);
       while (isFound && item.expiresAtMillis() < fromMillis) {
-        isFound = engine.nextRenewable(item);
+        isFound = memtable.nextRenewable(item);
       }
     }
     if (isFound) {

@@ -25,6 +25,11 @@ public abstract class ForwardingEngine implements Engine {
   }
 
   @Override
+  public MemoryEngine memtable() {
+    return engine.memtable();
+  }
+
+  @Override
   public @Nullable DiskTier diskTier() {
     return engine.diskTier();
   }
@@ -83,38 +88,8 @@ public abstract class ForwardingEngine implements Engine {
   }
 
   @Override
-  public boolean firstToExpire(ValueRef value) {
-    return engine.firstToExpire(value);
-  }
-
-  @Override
-  public boolean firstRenewable(ValueRef value) {
-    return engine.firstRenewable(value);
-  }
-
-  @Override
-  public boolean nextRenewable(ValueRef value) {
-    return engine.nextRenewable(value);
-  }
-
-  @Override
   public void overwrite(long hash, ByteBuffer buffer, int item) {
     engine.overwrite(hash, buffer, item);
-  }
-
-  @Override
-  public boolean firstOfLease(long lease, ValueRef value) {
-    return engine.firstOfLease(lease, value);
-  }
-
-  @Override
-  public boolean nextOfLease(ValueRef value) {
-    return engine.nextOfLease(value);
-  }
-
-  @Override
-  public int keysOfLease(long lease) {
-    return engine.keysOfLease(lease);
   }
 
   @Override
@@ -131,21 +106,6 @@ public abstract class ForwardingEngine implements Engine {
   @Override
   public boolean sweep(int budgetBytes) {
     return engine.sweep(budgetBytes);
-  }
-
-  @Override
-  public boolean firstFrom(ByteBuffer key, int keyOffset, int keyLength, ValueRef value) {
-    return engine.firstFrom(key, keyOffset, keyLength, value);
-  }
-
-  @Override
-  public boolean lastBefore(ByteBuffer key, int keyOffset, int keyLength, ValueRef value) {
-    return engine.lastBefore(key, keyOffset, keyLength, value);
-  }
-
-  @Override
-  public boolean step(boolean backwards, ValueRef value) {
-    return engine.step(backwards, value);
   }
 
   @Override

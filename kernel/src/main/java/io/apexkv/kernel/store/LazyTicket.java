@@ -6,10 +6,10 @@ import java.util.function.LongSupplier;
 public final class LazyTicket {
 
   private final LongSupplier next;
-  private final Engine.ReadyListener listener;
+  private final Keys.ReadyListener listener;
   private long ticket = Engine.READY;
 
-  public LazyTicket(LongSupplier next, Engine.ReadyListener listener) {
+  public LazyTicket(LongSupplier next, Keys.ReadyListener listener) {
     this.next = next;
     this.listener = listener;
   }

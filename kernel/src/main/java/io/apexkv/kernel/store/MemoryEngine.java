@@ -79,6 +79,11 @@ public final class MemoryEngine implements Engine {
   }
 
   @Override
+  public MemoryEngine memtable() {
+    return this;
+  }
+
+  @Override
   public void onReady(ReadyListener listener) {
     // There is never anything to tell.
   }
@@ -213,7 +218,7 @@ public final class MemoryEngine implements Engine {
     return expiring.firstMillis();
   }
 
-  @Override
+  /** Points {@code value} at the item that expires first; false if none expires. */
   public boolean firstToExpire(ValueRef value) {
     return pointAt(expiring.first(), value);
   }
@@ -223,12 +228,15 @@ public final class MemoryEngine implements Engine {
     return pointAt(expiring.after(value.buffer(), value.item()), value);
   }
 
-  @Override
+  /**
+   * Points {@code value} at the first item that is in a lease, or expires and may be a lock; false
+   * if there is none.
+   */
   public boolean firstRenewable(ValueRef value) {
     return pointAt(expiring.firstRenewable(), value);
   }
 
-  @Override
+  /** Moves {@code value} on to the next such item, in the order of expiry. */
   public boolean nextRenewable(ValueRef value) {
     return pointAt(expiring.nextRenewable(value.buffer(), value.item()), value);
   }
@@ -241,17 +249,20 @@ public final class MemoryEngine implements Engine {
     expiring.overwrite(addressAt(location), buffer, item);
   }
 
-  @Override
+  /** Points {@code value} at the first item of a lease; false if no key belongs to it. */
   public boolean firstOfLease(long lease, ValueRef value) {
     return pointAt(expiring.firstOf(lease), value);
   }
 
-  @Override
+  /**
+   * Moves {@code value} on to the next item of its lease; false if there is none. Equal contents
+   * have the same order, and {@link #replaceExpiry} does not change it.
+   */
   public boolean nextOfLease(ValueRef value) {
     return pointAt(expiring.nextOfLease(value.buffer(), value.item()), value);
   }
 
-  @Override
+  /** How many keys belong to a lease. Its time grows with their number. */
   public int keysOfLease(long lease) {
     return expiring.countOf(lease);
   }
@@ -264,17 +275,27 @@ public final class MemoryEngine implements Engine {
     expiring.replaceExpiry(addressAt(location), expiresAtMillis);
   }
 
-  @Override
+  /**
+   * Points {@code value} at the item with the lowest key that is at least this one; false if there
+   * is none. Keys are ordered as {@link io.apexkv.kernel.base.Bytes#compare} orders them.
+   */
   public boolean firstFrom(ByteBuffer key, int keyOffset, int keyLength, ValueRef value) {
     return pointAt(order.firstFrom(key, keyOffset, keyLength), value);
   }
 
-  @Override
+  /**
+   * Points {@code value} at the item with the highest key below this one; false if there is none.
+   * An empty key stands for the end of all keys.
+   */
   public boolean lastBefore(ByteBuffer key, int keyOffset, int keyLength, ValueRef value) {
     return pointAt(order.lastBefore(key, keyOffset, keyLength), value);
   }
 
-  @Override
+  /**
+   * Moves {@code value} on from the item that {@link #firstFrom}, {@link #lastBefore} or this
+   * method found last, to the next higher or lower key; false if there is none. The engine must not
+   * have changed since.
+   */
   public boolean step(boolean backwards, ValueRef value) {
     return pointAt(order.walk(backwards ? -1 : 1), value);
   }

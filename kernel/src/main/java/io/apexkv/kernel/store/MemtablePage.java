@@ -9,14 +9,14 @@ record MemtablePage(Engine engine, KeySpan span) implements ItemPage {
   public boolean first(ValueRef item) {
     boolean hasItem =
         span.isBackwards()
-            ? engine.lastBefore(span.upper(), 0, span.upper().capacity(), item)
-            : engine.firstFrom(span.lower(), 0, span.lower().capacity(), item);
+            ? ResidentKeys.seekBefore(engine, span.upper(), span.upper().capacity(), item)
+            : ResidentKeys.seek(engine, span.lower(), span.lower().capacity(), item);
     return hasItem && !span.endsBefore(item);
   }
 
   @Override
   public boolean step(ValueRef item) {
-    return engine.step(span.isBackwards(), item) && !span.endsBefore(item);
+    return ResidentKeys.step(engine, span.isBackwards(), item) && !span.endsBefore(item);
   }
 
   @Override

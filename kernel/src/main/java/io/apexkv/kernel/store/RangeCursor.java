@@ -154,7 +154,7 @@ public class RangeCursor implements Cursor {
   @Override
   public void advance() {
     if (isInMemtable) {
-      isInMemtable = engine.step(false, item) && isInRange();
+      isInMemtable = ResidentKeys.step(engine, false, item) && isInRange();
       isLastPage = !isInMemtable;
     } else {
       at += item.itemBytes();
@@ -197,12 +197,13 @@ public class RangeCursor implements Cursor {
 
   private void readMemtable() {
     copies.clear();
-    boolean hasMore = engine.firstFrom(lower.buffer(), 0, lower.length(), item) && isInRange();
+    boolean hasMore =
+        ResidentKeys.seek(engine, lower.buffer(), lower.length(), item) && isInRange();
     while (hasMore
         && copyLimits != null
         && copyLimits.allows(Knob.MVCC_CURSOR_BYTES, copies.length())) {
       copies.add(item);
-      hasMore = engine.step(false, item) && isInRange();
+      hasMore = ResidentKeys.step(engine, false, item) && isInRange();
     }
     isInMemtable = hasMore && copyLimits == null;
     if (hasMore && !isInMemtable) {

@@ -9,9 +9,9 @@ import io.apexkv.kernel.wire.Placement;
 import java.nio.ByteBuffer;
 
 /**
- * An engine decorator that keeps {@link HiddenKeys} out of a group's watch history and scans. Every
- * other change is recorded, and removes its key's mark (for Redis WATCH). So a mark with an
- * unchanged version proves that the key is untouched, which the key's own version cannot.
+ * An engine decorator that keeps {@link HiddenKeys} out of a group's watch history. Every other
+ * change is recorded, and removes its key's mark (for Redis WATCH). So a mark with an unchanged
+ * version proves that the key is untouched, which the key's own version cannot.
  *
  * <p>While the group has no hidden key, a change costs two more comparisons.
  */
@@ -19,8 +19,6 @@ public final class HiddenKeyEngine extends RecordingEngine {
   private final GroupHistory history;
   private final Placement placement;
   private final ValueRef old = new ValueRef();
-  private final ByteBuffer firstHidden = HiddenKeys.prefix();
-  private final ByteBuffer behindHidden = HiddenKeys.prefixEnd();
 
   /** Created lazily. */
   private @Nullable HiddenKeys names;
@@ -132,31 +130,6 @@ public final class HiddenKeyEngine extends RecordingEngine {
     long hash = engine.hash(mark, 0, HiddenKeys.BYTES);
     boolean isPresent = engine.get(hash, mark, 0, HiddenKeys.BYTES, old);
     return isPresent && old.length() == 0 && old.lease() == Items.NO_LEASE ? mark : null;
-  }
-
-  @Override
-  public boolean firstFrom(ByteBuffer key, int keyOffset, int keyLength, ValueRef value) {
-    return engine.firstFrom(key, keyOffset, keyLength, value) && skipHidden(false, value);
-  }
-
-  @Override
-  public boolean lastBefore(ByteBuffer key, int keyOffset, int keyLength, ValueRef value) {
-    return engine.lastBefore(key, keyOffset, keyLength, value) && skipHidden(true, value);
-  }
-
-  @Override
-  public boolean step(boolean backwards, ValueRef value) {
-    return engine.step(backwards, value) && skipHidden(backwards, value);
-  }
-
-  /** If the value's key is hidden, moves beyond all such keys; false if no other one follows. */
-  private boolean skipHidden(boolean backwards, ValueRef value) {
-    if (!HiddenKeys.isHidden(value.buffer(), value.keyOffset(), value.keyLength())) {
-      return true;
-    }
-    return backwards
-        ? engine.lastBefore(firstHidden, 0, HiddenKeys.PREFIX_BYTES, value)
-        : engine.firstFrom(behindHidden, 0, HiddenKeys.PREFIX_BYTES, value);
   }
 
   @Override

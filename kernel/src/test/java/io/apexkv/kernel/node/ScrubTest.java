@@ -178,7 +178,14 @@ final class ScrubTest {
   private static ValueRef lastItem(MiniServer server) {
     ValueRef item = new ValueRef();
     assertTrue(
-        server.kernel.services().get(1).state().engine().lastBefore(PageDigest.NO_KEY, 0, 0, item));
+        server
+            .kernel
+            .services()
+            .get(1)
+            .state()
+            .engine()
+            .memtable()
+            .lastBefore(PageDigest.NO_KEY, 0, 0, item));
     return item;
   }
 
@@ -218,7 +225,7 @@ final class ScrubTest {
       last.buffer().putLong(last.offset(), Long.reverseBytes(0x8bb84b93962eacc9L));
     }
     ValueRef first = lastItem(follower);
-    assertTrue(follower.kernel.services().get(1).state().engine().step(true, first));
+    assertTrue(follower.kernel.services().get(1).state().engine().memtable().step(true, first));
     first.buffer().put(first.offset(), (byte) 'x');
     scrub(leader);
     cluster.await(() -> follower.traced("DAMAGE_FOUND") == 1, "the difference");

@@ -187,31 +187,6 @@ final class LsmEngine extends ForwardingEngine {
     return isTiered ? Math.min(millis, diskTier.firstExpiryMillis()) : millis;
   }
 
-  // Iteration over the memtable. Cursors and scans also see the tables.
-
-  @Override
-  public boolean firstFrom(ByteBuffer key, int keyOffset, int keyLength, ValueRef value) {
-    return memtable.firstFrom(key, keyOffset, keyLength, value) && skipTombstones(false, value);
-  }
-
-  @Override
-  public boolean lastBefore(ByteBuffer key, int keyOffset, int keyLength, ValueRef value) {
-    return memtable.lastBefore(key, keyOffset, keyLength, value) && skipTombstones(true, value);
-  }
-
-  @Override
-  public boolean step(boolean backwards, ValueRef value) {
-    return memtable.step(backwards, value) && skipTombstones(backwards, value);
-  }
-
-  private boolean skipTombstones(boolean backwards, ValueRef value) {
-    boolean hasItem = true;
-    while (isTiered && hasItem && value.isTombstone()) {
-      hasItem = memtable.step(backwards, value);
-    }
-    return hasItem;
-  }
-
   // Snapshots.
 
   @Override
@@ -318,10 +293,6 @@ final class LsmEngine extends ForwardingEngine {
   }
 
   // For flushes and compactions.
-
-  MemoryEngine memtable() {
-    return memtable;
-  }
 
   KeySchema schema() {
     return schema;

@@ -1,6 +1,7 @@
 package io.apexkv.kernel.store.lsm;
 
 import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.Keys;
 import io.apexkv.kernel.store.LazyTicket;
 import java.util.function.Consumer;
 
@@ -11,9 +12,9 @@ final class Tickets {
   /** Starts high, because a wrapping engine may count its own tickets from 1. */
   private long last = 1L << 62;
 
-  private Engine.ReadyListener listener = ticket -> {};
+  private Keys.ReadyListener listener = ticket -> {};
 
-  void onReady(Engine.ReadyListener newListener) {
+  void onReady(Keys.ReadyListener newListener) {
     listener = newListener;
   }
 

@@ -14,6 +14,7 @@ import io.apexkv.kernel.raft.Role;
 import io.apexkv.kernel.store.DigestingEngines;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
+import io.apexkv.kernel.store.ResidentKeys;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.kernel.swim.Opinion;
@@ -131,9 +132,10 @@ public final class KernelSubject implements Subject {
     List<ValueRef> values = new ArrayList<>();
     Engine engine = engines.engine(group);
     ValueRef item = new ValueRef();
-    boolean hasMore = engine.lastBefore(ByteBuffer.allocate(0), 0, 0, item);
-    for (; hasMore; hasMore = engine.step(true, item)) {
-      if (item.length() > 0
+    boolean hasMore = engine.memtable().lastBefore(ByteBuffer.allocate(0), 0, 0, item);
+    for (; hasMore; hasMore = engine.memtable().step(true, item)) {
+      if (!item.isTombstone()
+          && item.length() > 0
           && item.expiresAtMillis() == Items.NEVER
           && item.lease() == Items.NO_LEASE
           && !HiddenKeys.isHidden(item.buffer(), item.keyOffset(), item.keyLength())
@@ -150,7 +152,7 @@ public final class KernelSubject implements Subject {
     ValueRef item = new ValueRef();
     ByteBuffer key = altered.key();
     return !kernel.view(altered.group()).isLoading()
-        && engines.engine(altered.group()).firstFrom(key, 0, key.capacity(), item)
+        && ResidentKeys.seek(engines.engine(altered.group()), key, key.capacity(), item)
         && hash(item) == altered.originalHash();
   }
 
@@ -162,8 +164,9 @@ public final class KernelSubject implements Subject {
     Engine engine = engines.engine(RevisionKeys.GROUP);
     ValueRef item = new ValueRef();
     long count = 0;
-    boolean hasMore = engine.firstFrom(RevisionKeys.prefix(), 0, RevisionKeys.PREFIX_BYTES, item);
-    for (; hasMore; hasMore = engine.step(false, item)) {
+    boolean hasMore =
+        ResidentKeys.seek(engine, RevisionKeys.prefix(), RevisionKeys.PREFIX_BYTES, item);
+    for (; hasMore; hasMore = ResidentKeys.step(engine, false, item)) {
       count += RevisionKeys.isReserved(item.buffer(), item.keyOffset(), item.keyLength()) ? 1 : 0;
     }
     return count;

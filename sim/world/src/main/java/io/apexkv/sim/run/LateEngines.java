@@ -31,8 +31,8 @@ final class LateEngines implements EngineFactory {
       Slabs slabs,
       int maxValueBytes,
       long hashSeed,
-      Function<MemoryEngine, Engine> tiers) {
-    return late(tiers.apply(inMemory(slabs, maxValueBytes, hashSeed)));
+      Function<MemoryEngine, Engine> lsm) {
+    return late(lsm.apply(inMemory(slabs, maxValueBytes, hashSeed)));
   }
 
   private Engine late(Engine contents) {

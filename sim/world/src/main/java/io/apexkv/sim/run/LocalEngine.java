@@ -7,6 +7,7 @@ import io.apexkv.kernel.store.DiskTier;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.ForwardingEngine;
 import io.apexkv.kernel.store.Items;
+import io.apexkv.kernel.store.MemoryEngine;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.sim.disk.LsmImage;
 import io.apexkv.sim.world.StoredWrite;
@@ -26,16 +27,14 @@ final class LocalEngine extends ForwardingEngine {
   private static final int NOTE = 2;
 
   private final Consumer<StoredWrite> listener;
-  private final Engine memtable;
   private final ValueRef item = new ValueRef();
 
   /**
    * @param listener hears of each write that is stored
    */
-  LocalEngine(Engine engine, Engine memtable, Consumer<StoredWrite> listener) {
+  LocalEngine(Engine engine, Consumer<StoredWrite> listener) {
     super(engine);
     this.listener = listener;
-    this.memtable = memtable;
   }
 
   @Override
@@ -56,6 +55,7 @@ final class LocalEngine extends ForwardingEngine {
 
   /** See {@link io.apexkv.sim.world.Subject#writes}. */
   List<StoredWrite> writes(Consumer<LsmImage> tables) {
+    MemoryEngine memtable = memtable();
     DiskTier cold = engine.diskTier();
     ByteBuffer rows = cold == null ? ByteBuffer.allocate(0) : cold.manifest();
     long bytes = rows.capacity() + memtable.bytes() + memtable.size() * Items.HEADER_BYTES;

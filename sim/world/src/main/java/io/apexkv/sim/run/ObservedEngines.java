@@ -64,8 +64,8 @@ final class ObservedEngines implements EngineFactory {
       Slabs slabs,
       int maxValueBytes,
       long hashSeed,
-      Function<MemoryEngine, Engine> tiers) {
-    return new Observed(group, factory.create(group, slabs, maxValueBytes, hashSeed, tiers));
+      Function<MemoryEngine, Engine> lsm) {
+    return new Observed(group, factory.create(group, slabs, maxValueBytes, hashSeed, lsm));
   }
 
   @Override
@@ -75,9 +75,9 @@ final class ObservedEngines implements EngineFactory {
 
   @Override
   public Engine createLocal(
-      Slabs slabs, int maxValueBytes, long hashSeed, Function<MemoryEngine, Engine> tiers) {
+      Slabs slabs, int maxValueBytes, long hashSeed, Function<MemoryEngine, Engine> lsm) {
     MemoryEngine memtable = new MemoryEngine(slabs, maxValueBytes, hashSeed);
-    local = new LocalEngine(tiers.apply(memtable), memtable, write -> writeListener.accept(write));
+    local = new LocalEngine(lsm.apply(memtable), write -> writeListener.accept(write));
     return local;
   }
 

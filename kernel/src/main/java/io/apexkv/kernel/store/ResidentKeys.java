@@ -1,0 +1,62 @@
+package io.apexkv.kernel.store;
+
+import io.apexkv.kernel.wire.HiddenKeys;
+import java.nio.ByteBuffer;
+
+/**
+ * Iterates over the live, visible keys that need no disk read. That is a complete iteration only
+ * for keys that the {@link KeySchema} never flushes. For all others, use a {@link Cursor}.
+ *
+ * <p>Each method points {@code item} at its result, and returns false if there is none.
+ */
+public final class ResidentKeys {
+
+  private ResidentKeys() {}
+
+  /** Finds the lowest key that is at least this one. */
+  public static boolean seek(Engine engine, ByteBuffer key, int length, ValueRef item) {
+    MemoryEngine memtable = engine.memtable();
+    return memtable.firstFrom(key, 0, length, item) && skipInvisible(memtable, false, item);
+  }
+
+  /** Finds the highest key below this one. An empty key is no bound. */
+  static boolean seekBefore(Engine engine, ByteBuffer key, int length, ValueRef item) {
+    MemoryEngine memtable = engine.memtable();
+    return memtable.lastBefore(key, 0, length, item) && skipInvisible(memtable, true, item);
+  }
+
+  /** Finds the neighbour of the last result. The engine must not have changed since. */
+  public static boolean step(Engine engine, boolean backwards, ValueRef item) {
+    MemoryEngine memtable = engine.memtable();
+    return memtable.step(backwards, item) && skipInvisible(memtable, backwards, item);
+  }
+
+  /** Finds the first key of a lease. */
+  public static boolean firstOfLease(Engine engine, long lease, ValueRef item) {
+    return engine.memtable().firstOfLease(lease, item);
+  }
+
+  /** Finds the next key of the item's lease. */
+  public static boolean nextOfLease(Engine engine, ValueRef item) {
+    return engine.memtable().nextOfLease(item);
+  }
+
+  /** Counts the keys of a lease, in linear time. */
+  public static int countOfLease(Engine engine, long lease) {
+    return engine.memtable().keysOfLease(lease);
+  }
+
+  private static boolean skipInvisible(MemoryEngine memtable, boolean backwards, ValueRef item) {
+    boolean hasItem = true;
+    while (hasItem && (item.isTombstone() || item.isHidden())) {
+      if (!item.isHidden()) {
+        hasItem = memtable.step(backwards, item);
+      } else if (backwards) {
+        hasItem = memtable.lastBefore(HiddenKeys.prefix(), 0, HiddenKeys.PREFIX_BYTES, item);
+      } else {
+        hasItem = memtable.firstFrom(HiddenKeys.prefixEnd(), 0, HiddenKeys.PREFIX_BYTES, item);
+      }
+    }
+    return hasItem;
+  }
+}
