@@ -18,9 +18,10 @@ public record Compatibility(int heldLevel, boolean oldClients) {
    * <pre>
    *   1  scans of quorum keyspaces
    *   2  disk format 5; docs/guides/upgrading.md lists the rest
+   *   3  disk format 6
    * </pre>
    */
-  public static final int PROGRAM_LEVEL = ClusterLevel.TWO;
+  public static final int PROGRAM_LEVEL = ClusterLevel.THREE;
 
   /** No cap on the cluster level, and no support for old clients. */
   public static final Compatibility DEFAULT = new Compatibility(Integer.MAX_VALUE, false);

@@ -23,7 +23,8 @@ import java.nio.ByteBuffer;
  *
  * <p>The cluster's level rises when all servers support a higher one, and none {@linkplain
  * Compatibility#heldLevel holds} it back. Until then each can be downgraded. The level never falls:
- * a server with an older program halts. A new cluster needs only a majority of its founders.
+ * a server with an older program halts. A new cluster reaches level 2 with a majority of its
+ * founders.
  */
 public final class Levels implements PeerReceiver {
 
@@ -102,8 +103,8 @@ public final class Levels implements PeerReceiver {
       return map.level();
     }
     // A restored cluster has data of level 2 from its start. So no server can hold it below, and
-    // none of a release may get in.
-    int ofData = wal.notes().isAtLevel2() ? Math.min(own, ClusterLevel.TWO) : 0;
+    // no program below that level may get in.
+    int ofData = Math.min(own, wal.notes().level());
     return Math.max(map.level(), Math.max(ofData, lowest(map)));
   }
 
@@ -125,6 +126,8 @@ public final class Levels implements PeerReceiver {
       }
       if (absent > 0 && (lowest < ClusterLevel.TWO || 2 * absent >= map.servers().size())) {
         lowest = UNKNOWN;
+      } else if (absent > 0) {
+        lowest = ClusterLevel.TWO; // enough for the identity; the late founder may know no more
       }
     }
     return lowest;

@@ -12,7 +12,6 @@ import io.apexkv.kernel.replica.MapService;
 import io.apexkv.kernel.replica.UserService;
 import io.apexkv.kernel.store.wal.Wal;
 import io.apexkv.kernel.swim.Gossip;
-import io.apexkv.kernel.wire.ClusterLevel;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -142,9 +141,7 @@ public final class Membership {
     version = maps.version();
     isSettled = map.isSettled();
     isAsFounded = map.isAsFounded();
-    if (map.level() >= ClusterLevel.TWO) {
-      wal.notes().riseToLevel2();
-    }
+    wal.notes().riseTo(map.level());
     hosting.mapChanged();
     guard.mapChanged(map, version);
     updateGossip();

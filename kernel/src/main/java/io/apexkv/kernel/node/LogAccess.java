@@ -1,5 +1,6 @@
 package io.apexkv.kernel.node;
 
+import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Knob;
@@ -66,12 +67,12 @@ final class LogAccess implements LogSink, LogReads, LogView {
     return wal.truncate(group, fromIndex);
   }
 
-  /** Entries of level 2 wait until the superblock keeps older programs from reading them. */
+  /** Entries of a new level wait until the superblock keeps older programs from reading them. */
   @Override
   public int entries(
       long group, long firstIndex, int count, ByteBuffer buffer, int offset, int length) {
-    if (!wal.notes().isDurablyAtLevel2() && LogEntry.needLevel2(buffer, offset, count)) {
-      wal.notes().riseToLevel2();
+    if (wal.notes().durableLevel() < Compatibility.PROGRAM_LEVEL
+        && !wal.notes().riseTo(LogEntry.level(buffer, offset, count))) {
       return 0;
     }
     return wal.entries(group, firstIndex, count, buffer, offset, length);

@@ -79,13 +79,13 @@ final class SnapshotExchange implements TransferOwner {
   }
 
   @Override
-  public boolean isAtLevel2() {
-    return wal.notes().isAtLevel2();
+  public int level() {
+    return wal.notes().level();
   }
 
   @Override
-  public boolean riseToLevel2() {
-    return wal.notes().riseToLevel2();
+  public boolean riseTo(int level) {
+    return wal.notes().riseTo(level);
   }
 
   @Override

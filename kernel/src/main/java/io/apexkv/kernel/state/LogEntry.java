@@ -2,6 +2,7 @@ package io.apexkv.kernel.state;
 
 import io.apexkv.kernel.base.Mix;
 import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
 
@@ -84,19 +85,25 @@ public final class LogEntry {
     return z ^ (z >>> 30) ^ (z >>> 60) ^ index;
   }
 
-  /** Whether any of some whole entries is one that programs below level 2 would misread. */
-  public static boolean needLevel2(ByteBuffer entries, int offset, int count) {
+  /** The lowest level of a program that reads all of these whole entries correctly. */
+  public static int level(ByteBuffer entries, int offset, int count) {
+    int level = 0;
     for (int at = offset, left = count; left > 0; at += EntryCodec.bytes(entries, at), left--) {
-      int kind = EntryCodec.kind(entries, at);
-      if (kind == EntryCodec.JUMP
-          || kind == EntryCodec.CHECK
-          || EntryCodec.flags(entries, at) != 0
-          || (kind == EntryCodec.COMMAND
-              && operation(entries, at + EntryCodec.HEADER_BYTES) >= ClientCommand.LONG_TXN)) {
-        return true;
-      }
+      level = Math.max(level, levelOf(entries, at));
     }
-    return false;
+    return level;
+  }
+
+  private static int levelOf(ByteBuffer entries, int at) {
+    int kind = EntryCodec.kind(entries, at);
+    if (kind == EntryCodec.JUMP
+        || kind == EntryCodec.CHECK
+        || EntryCodec.flags(entries, at) != 0
+        || (kind == EntryCodec.COMMAND
+            && operation(entries, at + EntryCodec.HEADER_BYTES) >= ClientCommand.LONG_TXN)) {
+      return ClusterLevel.TWO;
+    }
+    return 0;
   }
 
   /** Writes the head of a command that belongs to no session. */

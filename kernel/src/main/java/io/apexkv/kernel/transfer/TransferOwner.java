@@ -32,11 +32,11 @@ public interface TransferOwner {
     return false;
   }
 
-  /** Whether this node's snapshots may have data of level 2. */
-  boolean isAtLevel2();
+  /** The highest cluster level whose data this node's snapshots and tables may have. */
+  int level();
 
-  /** Such a snapshot is offered. Returns whether the directory may hold it already. */
-  boolean riseToLevel2();
+  /** A snapshot of this level is offered. Returns whether the directory may hold it already. */
+  boolean riseTo(int level);
 
   /**
    * Reserves a group's next snapshot file, until {@link #release} or {@link #arrived}.

@@ -4,6 +4,7 @@ import io.apexkv.kernel.Config;
 import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.base.InvariantViolation;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.peer.PeerReceiver;
 import io.apexkv.kernel.raft.SnapshotTransfer;
@@ -15,6 +16,7 @@ import io.apexkv.kernel.store.wal.Disk;
 import io.apexkv.kernel.store.wal.Halt;
 import io.apexkv.kernel.store.wal.LogGauge;
 import io.apexkv.kernel.store.wal.Sectors;
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.Fetch;
 import io.apexkv.kernel.wire.FrameError;
@@ -68,7 +70,7 @@ public final class Transfers implements PeerReceiver, SnapshotTransfer {
 
   @Override
   public int offerBytes(long group) {
-    return SnapshotOffer.bytes(newest(group).configuration(), owner.isAtLevel2());
+    return SnapshotOffer.bytes(newest(group).configuration(), level(group));
   }
 
   @Override
@@ -76,7 +78,12 @@ public final class Transfers implements PeerReceiver, SnapshotTransfer {
     SnapshotHeader newest = newest(group);
     putSnapshot(files.newestSequence(group), newest, buffer, body);
     SnapshotOffer.putEnd(
-        buffer, body, newest.configuration(), owner.isAtLevel2(), newest.versionOffset());
+        buffer, body, newest.configuration(), level(group), newest.versionOffset());
+  }
+
+  /** Group 0 stays readable at level 2, so that an outdated server gets the map, and halts. */
+  private int level(long group) {
+    return group == ClusterMap.GROUP ? Math.min(owner.level(), ClusterLevel.TWO) : owner.level();
   }
 
   /** Writes the {@link SnapshotOffer#SNAPSHOT_BYTES} that a client gets for a backup. */
@@ -108,7 +115,7 @@ public final class Transfers implements PeerReceiver, SnapshotTransfer {
       return;
     }
     // The leader repeats its offer, so it can wait for the disk format.
-    if (!SnapshotOffer.isOfLevel2(bodyBytes, configuration) || owner.riseToLevel2()) {
+    if (owner.riseTo(SnapshotOffer.level(buffer, body, bodyBytes, configuration))) {
       long versionOffset = SnapshotOffer.versionOffset(buffer, body, bodyBytes, configuration);
       fetch.offered(
           nowNanos,

@@ -12,5 +12,8 @@ public final class ClusterLevel {
    */
   public static final int TWO = 2;
 
+  /** Disk format 6: the formats that bound the cost of requests and background work. */
+  public static final int THREE = 3;
+
   private ClusterLevel() {}
 }

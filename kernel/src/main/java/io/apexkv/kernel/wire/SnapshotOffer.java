@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
  * header as it stands in the file ({@code docs/reference/disk-format.md}). The leader's commit
  * index follows, and then the snapshot's {@link Configuration}, unless that is the group's first.
  * From a leader at level 2, the configuration is always there, and then the snapshot's offset of
- * versions.
+ * versions. From level 3 on, the leader's level ends the body.
  */
 public final class SnapshotOffer {
 
@@ -41,37 +41,41 @@ public final class SnapshotOffer {
   }
 
   /** Bytes of the body for a snapshot with this configuration. */
-  public static int bytes(Configuration configuration, boolean isOfLevel2) {
-    if (isOfLevel2) {
-      return BYTES + configuration.bytes() + Long.BYTES;
+  public static int bytes(Configuration configuration, int level) {
+    if (level >= ClusterLevel.TWO) {
+      return BYTES + configuration.bytes() + (level == ClusterLevel.TWO ? 1 : 2) * Long.BYTES;
     }
     return BYTES + (configuration.index() == 0 ? 0 : configuration.bytes());
   }
 
   /** Writes everything behind the commit index. */
   public static void putEnd(
-      ByteBuffer buffer,
-      int body,
-      Configuration configuration,
-      boolean isOfLevel2,
-      long versionOffset) {
-    if (configuration.index() > 0 || isOfLevel2) {
+      ByteBuffer buffer, int body, Configuration configuration, int level, long versionOffset) {
+    if (configuration.index() > 0 || level >= ClusterLevel.TWO) {
       configuration.encode(buffer, body + BYTES);
     }
-    if (isOfLevel2) {
+    if (level >= ClusterLevel.TWO) {
       buffer.putLong(body + BYTES + configuration.bytes(), versionOffset);
+    }
+    if (level >= ClusterLevel.THREE) {
+      buffer.putLong(body + bytes(configuration, ClusterLevel.TWO), level);
     }
   }
 
-  /** Whether a body of this length, which has this configuration, is from level 2. */
-  public static boolean isOfLevel2(int length, Configuration configuration) {
-    return length == bytes(configuration, true);
+  /** The sender's level in a body of this length, which has this configuration; 0 below 2. */
+  public static int level(ByteBuffer buffer, int body, int length, Configuration configuration) {
+    if (length == bytes(configuration, ClusterLevel.THREE)) {
+      return Math.clamp(buffer.getLong(body + length - Long.BYTES), 0, Integer.MAX_VALUE);
+    }
+    return length == bytes(configuration, ClusterLevel.TWO) ? ClusterLevel.TWO : 0;
   }
 
   /** The offset of versions in a body of this length, which has this configuration. */
   public static long versionOffset(
       ByteBuffer buffer, int body, int length, Configuration configuration) {
-    return isOfLevel2(length, configuration) ? buffer.getLong(body + length - Long.BYTES) : 0;
+    return length >= bytes(configuration, ClusterLevel.TWO)
+        ? buffer.getLong(body + BYTES + configuration.bytes())
+        : 0;
   }
 
   /** The configuration in a body of this length; null if it is malformed. */
@@ -106,8 +110,10 @@ public final class SnapshotOffer {
       return false;
     }
     long versionOffset = versionOffset(buffer, body, length, configuration);
+    int level = level(buffer, body, length, configuration);
     return versionOffset >= 0
-        && length == bytes(configuration, isOfLevel2(length, configuration))
+        && level <= ClusterLevel.THREE
+        && length == bytes(configuration, level)
         && configuration.index() <= index(buffer, body)
         && sequence(buffer, body) > 0
         && index(buffer, body) > 0

@@ -16,6 +16,8 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Whole kernels, whose programs are exchanged one by one. */
 final class RollingUpgradeTest {
@@ -56,8 +58,24 @@ final class RollingUpgradeTest {
     assertEquals(Superblock.VERSION_AT_LEVEL_2, diskFormat(1));
   }
 
+  @Test
+  void oneServerHoldsLevelTwoAndItsDiskFormat() {
+    cluster.server(2).compatibility = new Compatibility(2, false);
+    for (int node = 1; node <= 3; node++) {
+      start(node, 3);
+    }
+    assertLevel(2);
+    assertEquals(Superblock.VERSION_AT_LEVEL_2, diskFormat(1));
+
+    cluster.server(2).compatibility = Compatibility.DEFAULT;
+    start(2, 3);
+    assertLevel(3);
+    start(1, 3);
+    assertEquals(Superblock.VERSION_AT_LEVEL_3, diskFormat(1));
+  }
+
   /** Raises the level, but server 3 does not get the map. Returns the leader of the partition. */
-  private MiniServer riseWithoutTellingTheThird() {
+  private MiniServer riseWithoutTellingTheThird(int level) {
     cluster =
         new MiniCluster(
             3,
@@ -77,24 +95,25 @@ final class RollingUpgradeTest {
           return (isMap && receiver == 3) || (kind == PeerFrame.PRE_VOTE && sender == 3) ? 0 : 1;
         };
     for (int node = 3; node >= 1; node--) {
-      start(node, 2);
+      start(node, level);
     }
     MiniServer leader = cluster.elect(1);
-    assertEquals(2, leader.kernel.map().level());
+    assertEquals(level, leader.kernel.map().level());
     assertTrue(diskFormat(3) < Superblock.VERSION_AT_LEVEL_2);
     return leader;
   }
 
-  @Test
-  void aFollowerRaisesItsDiskFormatBeforeItFetchesASnapshotOfLevelTwo() {
-    MiniServer leader = riseWithoutTellingTheThird();
+  @ParameterizedTest
+  @CsvSource({"2, 5", "3, 6"})
+  void aFollowerRaisesItsDiskFormatBeforeItFetchesASnapshot(int level, int format) {
+    MiniServer leader = riseWithoutTellingTheThird(level);
     MiniServer third = cluster.server(3);
     MiniCluster.Fate before = cluster.fate;
     cluster.fate =
         (sender, receiver, frame) -> {
           int kind = PeerFrame.kind(frame, 0);
           if (kind == PeerFrame.FETCH) {
-            assertEquals(Superblock.VERSION_AT_LEVEL_2, diskFormat(sender));
+            assertEquals(format, diskFormat(sender));
           }
           return receiver == 3 && kind == PeerFrame.APPEND
               ? 0
@@ -111,7 +130,7 @@ final class RollingUpgradeTest {
 
   @Test
   void aFollowerRaisesItsDiskFormatWhenItSavesAClock() {
-    MiniServer leader = riseWithoutTellingTheThird();
+    MiniServer leader = riseWithoutTellingTheThird(2);
     new MiniClient(cluster, leader, 1).open(1, 0); // every level has this entry
     cluster.run(100);
     ByteBuffer file = ByteBuffer.wrap(cluster.server(3).copyOfFiles().get(Superblock.FILE));
@@ -122,7 +141,7 @@ final class RollingUpgradeTest {
 
   @Test
   void aFollowerRaisesItsDiskFormatBeforeItLogsAnEntryOfLevelTwo() {
-    MiniServer leader = riseWithoutTellingTheThird();
+    MiniServer leader = riseWithoutTellingTheThird(2);
     long index = leader.kernel.view(1).lastIndex() + 1;
     MiniTransaction.send(new MiniClient(cluster, leader, 1), "GRANT lease - #9000");
     int formatBefore = 0;
@@ -147,9 +166,12 @@ final class RollingUpgradeTest {
       server.files.put(Superblock.FILE, file.array());
       server.compatibility = new Compatibility(0, false);
     }
-    start(1, 2);
-    start(2, 2);
+    start(1, 3);
+    start(2, 3);
     assertEquals(2, cluster.server(1).kernel.map().level());
+    start(3, 3);
+    assertLevel(2);
+    assertEquals(Superblock.VERSION_AT_LEVEL_2, diskFormat(1));
     assertTrue(cluster.server(1).kernel.claim().lineage() != 0, "so it refuses every release");
   }
 

@@ -113,6 +113,14 @@ class StrangerTest {
   }
 
   @Test
+  void levelThreeWaitsForTheLastFounder() {
+    MiniCluster cluster = founded(1, 3, 2);
+    assertEquals(2, cluster.server(1).kernel.map().level());
+    cluster.restart(cluster.server(3));
+    cluster.await(() -> cluster.server(1).kernel.map().level() == 3, "the level rises");
+  }
+
+  @Test
   void aStrangerOfAnyLevelHaltsNobodyOfAnyLevel() {
     for (int theirs = HELD; theirs <= RISEN; theirs++) {
       Map<FileId, byte[]> stranger = stranger(theirs);

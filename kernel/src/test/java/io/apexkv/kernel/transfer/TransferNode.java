@@ -95,13 +95,13 @@ final class TransferNode implements TransferOwner {
   }
 
   @Override
-  public boolean isAtLevel2() {
-    return false;
+  public int level() {
+    return 0;
   }
 
   @Override
-  public boolean riseToLevel2() {
-    throw new AssertionError("no node is at level 2");
+  public boolean riseTo(int level) {
+    return level == 0;
   }
 
   private Sectors sectors() {

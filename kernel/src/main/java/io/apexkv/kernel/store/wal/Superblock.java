@@ -8,6 +8,7 @@ import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.wire.ClusterLevel;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -118,6 +119,9 @@ public record Superblock(
   /** A flag: the cluster has reached level 2, so the files may hold what that level adds. */
   public static final int AT_LEVEL_2 = 16;
 
+  /** A flag: the files may also hold what level 3 adds. Implies {@link #AT_LEVEL_2}. */
+  private static final int AT_LEVEL_3 = 256;
+
   /** A flag: the last boot has kept the directory's bits in its id. A release clears it. */
   static final int KEEPS_BITS = 32;
 
@@ -156,8 +160,11 @@ public record Superblock(
   /** The version from the first quorum keyspace on. */
   public static final int VERSION_WITH_LOCAL_GROUP = 4;
 
-  /** The version from level 2 of the cluster on. This program reads all four. */
+  /** The version from level 2 of the cluster on. */
   public static final int VERSION_AT_LEVEL_2 = 5;
+
+  /** The version from level 3 on, and the newest that this program reads. */
+  public static final int VERSION_AT_LEVEL_3 = 6;
 
   /** Magic number, version and length: what a copy has in every version. */
   static final int VERSIONED_BYTES = 12;
@@ -228,10 +235,20 @@ public record Superblock(
         || (group == ClusterMap.GROUP && has(RESTORED_USERS));
   }
 
+  /** The highest cluster level whose formats the files may hold. Level 1 has none of its own. */
+  public int level() {
+    return has(AT_LEVEL_3) ? ClusterLevel.THREE : has(AT_LEVEL_2) ? ClusterLevel.TWO : 0;
+  }
+
+  /** A copy that allows the formats of level 2 or 3. */
+  Superblock raisedTo(int level) {
+    return with(AT_LEVEL_2 | (level >= ClusterLevel.THREE ? AT_LEVEL_3 : 0));
+  }
+
   /** The lowest version of the format that has all of this content. */
   public int version() {
     if (has(AT_LEVEL_2)) {
-      return VERSION_AT_LEVEL_2;
+      return has(AT_LEVEL_3) ? VERSION_AT_LEVEL_3 : VERSION_AT_LEVEL_2;
     }
     if (!hardStates.isEmpty() && hardStates.getLast().group() == Config.LOCAL_GROUP) {
       return VERSION_WITH_LOCAL_GROUP;
@@ -320,7 +337,8 @@ public record Superblock(
     int doubt = has(RUNS_UNSAFE) || has(IN_DOUBT) ? IN_DOUBT : 0;
     int unsafe = durability == DurabilityMode.UNSAFE ? RUNS_UNSAFE : 0;
     int restored = RESTORED | RESTORED_KEYSPACES | RESTORED_USERS;
-    int kept = HAS_BLANKS | LOST_COPIES | JOINED | DAMAGED | AT_LEVEL_2 | HAS_USERS | restored;
+    int levels = AT_LEVEL_2 | AT_LEVEL_3;
+    int kept = HAS_BLANKS | LOST_COPIES | JOINED | DAMAGED | levels | HAS_USERS | restored;
     Superblock known = has(RUNS_UNSAFE) ? with(endedDoubts().withoutCrash()) : this;
     return known.with(newBootCounter, doubt | unsafe | (flags & kept));
   }

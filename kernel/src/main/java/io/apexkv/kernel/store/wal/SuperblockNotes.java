@@ -3,6 +3,7 @@ package io.apexkv.kernel.store.wal;
 import io.apexkv.kernel.ClusterIdentity;
 import io.apexkv.kernel.RecentBoots;
 import io.apexkv.kernel.base.Check;
+import io.apexkv.kernel.wire.ClusterLevel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongUnaryOperator;
@@ -21,9 +22,6 @@ public final class SuperblockNotes {
 
   /** The version of the superblock that a batch of the log waits for. */
   private long awaitedVersion;
-
-  /** The version of the first superblock at level 2; 0 if this boot has not written it. */
-  private long level2Version;
 
   /** The version of the superblock with the last change of {@link #hasLostCopies}. */
   private long copiesVersion;
@@ -127,7 +125,7 @@ public final class SuperblockNotes {
   /** Saves that group 0 has users. */
   public void hasUsers() {
     if (!store.current().has(Superblock.HAS_USERS)) {
-      riseToLevel2();
+      riseTo(ClusterLevel.TWO);
       mapCommitVersion = store.write(store.current().with(Superblock.HAS_USERS));
     }
   }
@@ -138,25 +136,38 @@ public final class SuperblockNotes {
   }
 
   /**
-   * A map, an entry, a clock or a snapshot of level 2 has come: older programs must not read this
-   * directory any more.
+   * A map, an entry, a clock or a snapshot of this level has come: older programs must not read
+   * this directory any more.
    *
    * @return whether the disk says so already; only then may other files hold data of that level
    */
-  public boolean riseToLevel2() {
-    if (!isAtLevel2()) {
-      level2Version = store.write(store.current().with(Superblock.AT_LEVEL_2));
+  public boolean riseTo(int level) {
+    if (level < ClusterLevel.TWO) {
+      return true;
     }
-    return isDurablyAtLevel2();
+    if (level > level()) {
+      store.write(store.current().raisedTo(level));
+    }
+    return durableLevel() >= level;
+  }
+
+  /** The directory's {@link Superblock#level}, which may not be durable yet. */
+  public int level() {
+    return store.current().level();
+  }
+
+  /** The highest level whose formats may be written: older programs refuse the directory. */
+  public int durableLevel() {
+    return store.durableLevel();
   }
 
   public boolean isAtLevel2() {
-    return store.current().has(Superblock.AT_LEVEL_2);
+    return level() >= ClusterLevel.TWO;
   }
 
   /** Whether the disk says so too. */
   public boolean isDurablyAtLevel2() {
-    return isAtLevel2() && store.durableVersion() >= level2Version;
+    return durableLevel() >= ClusterLevel.TWO;
   }
 
   /** The rows of the groups, for their clocks. */
@@ -171,7 +182,7 @@ public final class SuperblockNotes {
    */
   public void clocks(List<Superblock.HardState> rows, boolean holdsLog) {
     if (!isClosing()) {
-      riseToLevel2(); // a leader's clock can come before the map
+      riseTo(ClusterLevel.TWO); // a leader's clock can come before the map
       long version = store.write(store.current().withHardStates(rows));
       awaitedVersion = holdsLog ? version : awaitedVersion;
     }

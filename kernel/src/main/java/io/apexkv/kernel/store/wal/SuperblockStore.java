@@ -1,6 +1,7 @@
 package io.apexkv.kernel.store.wal;
 
 import io.apexkv.kernel.base.Check;
+import io.apexkv.kernel.wire.ClusterLevel;
 
 /**
  * Keeps the superblock durable: alternating slots, one write in flight, and changes that come in
@@ -27,6 +28,12 @@ final class SuperblockStore implements SuperblockPair.Owner {
 
   private long durableVersion;
 
+  /** The {@link Superblock#level} of the copy in flight, and of the newest durable copy. */
+  private int writingLevel;
+
+  private int writtenLevel;
+  private int durableLevel;
+
   /**
    * Goes on from the copies that recovery found.
    *
@@ -40,6 +47,8 @@ final class SuperblockStore implements SuperblockPair.Owner {
     this.current = current.withSequence(sequence - 1);
     this.logSequence = current.durableSequence();
     this.durable = durable;
+    writtenLevel = current.level();
+    durableLevel = writtenLevel; // the boot overwrites the other slot before anything else
     files.belongsTo(this);
   }
 
@@ -95,6 +104,14 @@ final class SuperblockStore implements SuperblockPair.Owner {
     return durableVersion;
   }
 
+  /**
+   * The level that the disk has reached. Level 3 counts only when both slots have it, because the
+   * offline tools of level 2 would fall back to the older slot.
+   */
+  int durableLevel() {
+    return durableLevel;
+  }
+
   /** See {@link SuperblockPair#check}. */
   void check(Runnable then) {
     files.check(then);
@@ -103,6 +120,7 @@ final class SuperblockStore implements SuperblockPair.Owner {
   private void writeNext() {
     if (requested > durableVersion && files.isReady()) {
       writing = requested;
+      writingLevel = current.level();
       current = files.write(current.next(logSequence));
     }
   }
@@ -111,6 +129,9 @@ final class SuperblockStore implements SuperblockPair.Owner {
   public void written() {
     Check.that(writing > durableVersion, "one superblock write is in flight", writing);
     durableVersion = writing;
+    durableLevel = Math.max(writtenLevel, Math.min(writingLevel, ClusterLevel.TWO));
+    writtenLevel = writingLevel;
+    requested += durableLevel < writtenLevel ? 1 : 0;
     writeNext();
     durable.run();
   }

@@ -29,7 +29,7 @@ class LogTruncationTest {
   private final int end;
 
   LogTruncationTest() {
-    node.wal.notes().riseToLevel2();
+    node.wal.notes().riseTo(2);
     node.hardState(1, 1, 2);
     node.fill(1, 9_000, 100_000);
     node.hardState(1, 7, 3);

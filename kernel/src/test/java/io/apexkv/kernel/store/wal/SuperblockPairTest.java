@@ -29,7 +29,7 @@ class SuperblockPairTest {
   private long promised;
 
   private void riseAndPromise() {
-    node.wal.notes().riseToLevel2();
+    node.wal.notes().riseTo(2);
     node.settle();
     promise();
   }
@@ -68,6 +68,19 @@ class SuperblockPairTest {
     assertFalse(disk.files.containsKey(SECOND_FILE));
     riseAndPromise();
     assertWhole(0);
+  }
+
+  @Test
+  void levelThreeLeavesNoCopyThatAnOlderProgramReads() {
+    riseAndPromise();
+    assertFalse(node.wal.notes().riseTo(3));
+    node.settle();
+    assertEquals(3, node.wal.notes().durableLevel());
+    for (FileId file : Superblock.FILES) {
+      SuperblockSlot older = SuperblockFiles.read(disk.image()).of(file).slotOf(newest() + 1);
+      assertEquals(Superblock.VERSION_AT_LEVEL_3, Objects.requireNonNull(older.copy()).version());
+    }
+    assertEquals(3, WalNode.boot(disk, config).wal.notes().durableLevel());
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.apexkv.server.protocol;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.map.MapChange;
@@ -42,7 +43,8 @@ final class RedisNodes implements AutoCloseable {
 
   private boolean serves(int node) throws IOException {
     try (RedisSocket client = connect(node)) {
-      return client.call("DBSIZE").equals(":0") && client.call("INFO").contains("apexkv_level:2");
+      return client.call("DBSIZE").equals(":0")
+          && client.call("INFO").contains("apexkv_level:" + Compatibility.PROGRAM_LEVEL);
     }
   }
 

@@ -34,6 +34,9 @@ public final class Needs {
   /** A cluster that rises to level 2. */
   public static final Predicate<Plan> LEVEL_2 = plan -> plan.level() >= ClusterLevel.TWO;
 
+  /** The cluster reaches level 3. */
+  public static final Predicate<Plan> LEVEL_3 = plan -> plan.level() >= ClusterLevel.THREE;
+
   /** Leaders that answer reads under a lease. */
   public static final Predicate<Plan> READ_LEASES =
       LEVEL_2.and(PEERS).and(plan -> plan.cluster().timing().readLeases() == ReadLeaseMode.USED);

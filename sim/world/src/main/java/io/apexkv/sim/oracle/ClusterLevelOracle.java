@@ -17,9 +17,9 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Checks that a cluster held below format level 2 neither sends nor stores level 2 data, so that an
+ * Checks that a cluster held below a level neither sends nor stores that level's data, so that an
  * older release could run alongside it and on its disks. A node raises its disk format before it
- * writes a level 2 entry or snapshot, so checking the superblock covers those too.
+ * writes an entry or snapshot of a level, so checking the superblock covers those too.
  */
 public final class ClusterLevelOracle extends Oracle implements WorldObserver {
   public static final String NAME = "held-level";
@@ -29,74 +29,93 @@ public final class ClusterLevelOracle extends Oracle implements WorldObserver {
 
   private final World world;
   private final ByteBuffer version = ByteBuffer.allocate(Short.BYTES);
-  private boolean mayRise;
+
+  /** The highest level that the cluster may have reached so far. */
+  private int allowed = ClusterLevel.TWO - 1;
 
   public ClusterLevelOracle(World world) {
     super(NAME);
     this.world = world;
   }
 
-  /**
-   * In an upgrade, half of the servers must hold the level: leaders don't wait for late founders.
-   */
-  private boolean isHeld() {
-    if (!mayRise && world.plan().level() >= ClusterLevel.TWO) {
-      List<ServerRow> servers = world.newestMap().servers();
-      int holding = 0;
-      for (ServerRow server : servers) {
-        boolean isFounder = server.id() <= world.plan().cluster().founders();
-        if (isFounder && server.isAwaitedByUpgrade() && world.node(server.id()).holdsLevel()) {
-          holding++;
-        }
-      }
-      mayRise = 2 * holding < servers.size();
+  private int allowedLevel() {
+    while (allowed < world.plan().level() && !isHeldBelow(allowed + 1)) {
+      allowed++;
     }
-    return !mayRise;
+    return allowed;
+  }
+
+  /**
+   * One server holds a level. But level 2 takes half of them: it doesn't wait for late founders.
+   */
+  private boolean isHeldBelow(int level) {
+    List<ServerRow> servers = world.newestMap().servers();
+    int holding = 0;
+    for (ServerRow server : servers) {
+      boolean isFounder = server.id() <= world.plan().cluster().founders();
+      if (isFounder && server.isAwaitedByUpgrade() && world.node(server.id()).maxLevel() < level) {
+        holding++;
+      }
+    }
+    return level == ClusterLevel.TWO ? 2 * holding >= servers.size() : holding > 0;
   }
 
   @Override
   public void becameDurable(SimNode node, FileId file, long offset, int length) {
-    if (file.kind() == FileId.Kind.PARKED && isHeld()) {
+    if (file.kind() == FileId.Kind.PARKED && allowedLevel() < ClusterLevel.TWO) {
       throw violation("node " + node.id() + " parks entries below level 2");
     }
-    if (file.kind() == FileId.Kind.SUPERBLOCK && isHeld()) {
+    if (file.kind() == FileId.Kind.SUPERBLOCK && allowedLevel() < ClusterLevel.THREE) {
       node.disk().read(file, offset + VERSION_AT, version, 0, Short.BYTES);
-      if (version.getShort(0) >= Superblock.VERSION_AT_LEVEL_2) {
+      int format = version.getShort(0);
+      int level =
+          switch (format) {
+            case Superblock.VERSION_AT_LEVEL_2 -> ClusterLevel.TWO;
+            case Superblock.VERSION_AT_LEVEL_3 -> ClusterLevel.THREE;
+            default -> 0;
+          };
+      if (level > allowed) {
         throw violation(
-            "node " + node.id() + " writes disk format " + version.getShort(0) + " below level 2");
+            "node " + node.id() + " writes disk format " + format + " below level " + level);
       }
     }
   }
 
   @Override
   public void sent(SimNode node, int peer, ByteBuffer frames, int offset, int length) {
-    if (!isHeld()) {
+    int next = allowedLevel() + 1;
+    if (next > ClusterLevel.THREE) {
       return;
     }
     for (int at = offset; at < offset + length; at += frames.getInt(at)) {
-      String level2Content = partOfLevel2(frames, at);
-      if (!level2Content.isEmpty()) {
+      String content = contentFrom(next, frames, at);
+      if (!content.isEmpty()) {
         throw violation(
-            "node " + node.id() + " sends " + level2Content + " of level 2 below that level");
+            "node " + node.id() + " sends " + content + " of level " + next + " below that level");
       }
     }
   }
 
-  /** Describes a frame's level 2 content; empty if it has none. */
-  private static String partOfLevel2(ByteBuffer frames, int at) {
+  /** Describes what a frame has of this level or a higher one; empty if it has nothing. */
+  private static String contentFrom(int level, ByteBuffer frames, int at) {
     int body = at + PeerFrame.HEADER_BYTES;
     int bytes = frames.getInt(at) - PeerFrame.HEADER_BYTES;
-    return switch (PeerFrame.kind(frames, at)) {
-      case PeerFrame.APPEND -> {
-        if (LogEntry.needLevel2(frames, body + Append.FIXED_BYTES, Append.count(frames, body))) {
-          yield "an entry";
-        }
-        yield Append.ageMillis(frames, body) == Append.NO_AGE ? "" : "an age";
-      }
-      case PeerFrame.SNAPSHOT -> {
-        Configuration its = SnapshotOffer.configuration(frames, body, bytes);
-        yield its != null && SnapshotOffer.isOfLevel2(bytes, its) ? "a snapshot" : "";
-      }
+    int kind = PeerFrame.kind(frames, at);
+    if (kind == PeerFrame.APPEND
+        && LogEntry.level(frames, body + Append.FIXED_BYTES, Append.count(frames, body)) >= level) {
+      return "an entry";
+    }
+    if (kind == PeerFrame.SNAPSHOT) {
+      Configuration its = SnapshotOffer.configuration(frames, body, bytes);
+      return its != null && SnapshotOffer.level(frames, body, bytes, its) >= level
+          ? "a snapshot"
+          : "";
+    }
+    if (level > ClusterLevel.TWO) {
+      return "";
+    }
+    return switch (kind) {
+      case PeerFrame.APPEND -> Append.ageMillis(frames, body) == Append.NO_AGE ? "" : "an age";
       case PeerFrame.PRE_VOTE_ANSWER, PeerFrame.VOTE_ANSWER ->
           bytes == VoteAnswer.BYTES ? "" : "a reading";
       case PeerFrame.ASK, PeerFrame.ASK_ANSWER -> PeerFrame.term(frames, at) == 0 ? "" : "a number";

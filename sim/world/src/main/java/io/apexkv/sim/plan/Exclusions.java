@@ -10,6 +10,9 @@ public final class Exclusions {
     return switch (option) {
       // An upgrade is a way of reaching level 2.
       case UPGRADE -> swarm.has(SwarmOption.LEVEL_2);
+      case LEVEL_3 -> swarm.has(SwarmOption.LEVEL_2);
+      // A run has one upgrade.
+      case UPGRADE_TO_3 -> swarm.has(SwarmOption.LEVEL_3) && !swarm.has(SwarmOption.UPGRADE);
       // Older releases support neither SSTables, leader leases nor MVCC.
       case TABLES, READ_LEASES, HISTORY -> swarm.has(SwarmOption.LEVEL_2);
       // At level 2 a refounding gives some keys new versions, which no check of transactions,
@@ -37,7 +40,8 @@ public final class Exclusions {
       // Below level 2 a restore reuses numbers.
       case RESTORE -> swarm.has(SwarmOption.LEVEL_2);
       // Below level 2, a node of another cluster is indistinguishable from the real node.
-      case STRANGER -> swarm.has(SwarmOption.LEVEL_2) && !swarm.has(SwarmOption.UPGRADE);
+      // A foreign disk would also be ahead of a held level.
+      case STRANGER -> swarm.has(SwarmOption.LEVEL_2) && !swarm.upgrades();
       // The corruption features generate these faults themselves.
       case DAMAGE, ALTER -> false;
       default -> true;

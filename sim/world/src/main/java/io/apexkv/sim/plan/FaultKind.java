@@ -114,7 +114,8 @@ public enum FaultKind {
    */
   REFOUND,
   /**
-   * A founder that has held the cluster below level 2 from its start restarts, and lets it rise.
+   * A founder that has held the cluster's level from its start restarts, and lets it rise. The
+   * magnitude is the held level.
    */
   UPGRADE,
   /**

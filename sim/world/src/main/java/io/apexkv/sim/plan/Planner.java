@@ -1,11 +1,11 @@
 package io.apexkv.sim.plan;
 
-import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.ReadLeaseMode;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Prng;
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.sim.event.DelayShape;
 import io.apexkv.sim.event.Latency;
 import io.apexkv.sim.event.Luck;
@@ -95,7 +95,9 @@ public final class Planner {
     cluster = withSnapshots(cluster, section(luck, 16));
     cluster = cluster.with(durability(section(luck, 17), recipe));
     if (recipe.has(SwarmOption.LEVEL_2)) {
-      cluster = cluster.withLevel(Compatibility.PROGRAM_LEVEL);
+      cluster =
+          cluster.withLevel(
+              recipe.has(SwarmOption.LEVEL_3) ? ClusterLevel.THREE : ClusterLevel.TWO);
       // The level is in the map, and the map is a value.
       int valueBytes = Math.max(MAP_BYTES, cluster.limits().maxValueBytes());
       cluster = cluster.with(cluster.limits().but().maxValueBytes(valueBytes).build());
@@ -119,7 +121,7 @@ public final class Planner {
       } else if (kind == FaultKind.GROUP_CUT) {
         isOn = false; // its feature plans it
       } else if (kind == FaultKind.UPGRADE) {
-        isOn = recipe.has(SwarmOption.UPGRADE);
+        isOn = recipe.upgrades();
       }
       isOn &= Exclusions.allow(kind, recipe);
       if (kind.isChange() || (changes && kind == FaultKind.CRASH && !isOn)) {
@@ -132,6 +134,11 @@ public final class Planner {
         int clients = workload.clients();
         new FaultPlanner(prng, cluster, clients, safetyNanos, intensity).plan(kind, faults);
       }
+    }
+    if (recipe.has(SwarmOption.UPGRADE_TO_3)) {
+      faults.replaceAll(
+          fault ->
+              fault.kind() == FaultKind.UPGRADE ? fault.withMagnitude(ClusterLevel.TWO) : fault);
     }
     faults = new FaultWaves(section(luck, 8), cluster, intensity).arrange(faults, safetyNanos);
     if (cluster.isUnsafe()) {

@@ -55,6 +55,10 @@ public record SwarmConfig(long seed, List<SwarmOption> wanted) {
     return has(SwarmOption.MEMBERSHIP) || has(SwarmOption.LOST_MAJORITY);
   }
 
+  boolean upgrades() {
+    return has(SwarmOption.UPGRADE) || has(SwarmOption.UPGRADE_TO_3);
+  }
+
   boolean hasFewChunks() {
     return has(SwarmOption.FULL_MEMORY) || has(SwarmOption.UNEVEN_MEMORY);
   }

@@ -43,7 +43,11 @@ public enum SwarmOption {
   /** MVCC keyspaces. */
   HISTORY(20),
   /** Some of the kernel's batch sizes and budgets are tiny. */
-  TINY_KNOBS(70);
+  TINY_KNOBS(70),
+  /** The cluster also reaches level 3. Otherwise it is held at level 2. */
+  LEVEL_3(88),
+  /** The cluster starts at level 2, and reaches level 3 under load, after a rolling restart. */
+  UPGRADE_TO_3(18);
 
   private final int percent;
 

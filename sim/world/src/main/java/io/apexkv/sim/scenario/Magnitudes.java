@@ -2,6 +2,7 @@ package io.apexkv.sim.scenario;
 
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.ServerRow;
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.sim.event.Luck;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
@@ -46,7 +47,8 @@ record Magnitudes(int least, int most, String unit) {
       case DEPOSE, CRASH_ELECTING -> new Magnitudes(0, Integer.MAX_VALUE, "microseconds");
       case CLIENT_PARTITION, CONNECTION_RESET, CRASH_WRITING, STOP, SWIZZLE, RING -> NONE;
       case DISK_FULL -> new Magnitudes(0, Integer.MAX_VALUE, "the size of the disk in KiB, or 0");
-      case UNEVEN_MEMORY, TRANSFER, UPGRADE, DAMAGE, GROUP_CUT, ALTER -> NONE;
+      case UPGRADE -> new Magnitudes(0, ClusterLevel.TWO, "the level before the upgrade");
+      case UNEVEN_MEMORY, TRANSFER, DAMAGE, GROUP_CUT, ALTER -> NONE;
       case RESTORE, LEAVE, DESTROY, REPLACE, WIPE, REFOUND -> NONE;
       case JOIN, ZONE -> new Magnitudes(0, 9, "the number of a zone, or 0");
       case WEIGHT -> new Magnitudes(1, ServerRow.MAX_VIRTUAL_NODES, "points on the ring");

@@ -245,7 +245,7 @@ final class Deaths {
 
   /** The next process lets the cluster's level rise. */
   void upgrade(Fault fault, SimNode node) {
-    node.holdsLevel = false;
+    node.heldLevel = SimNode.NOT_HELD;
     crashFor(node, fault.untilNanos() - fault.atNanos());
   }
 

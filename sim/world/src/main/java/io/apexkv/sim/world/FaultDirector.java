@@ -92,7 +92,8 @@ public final class FaultDirector {
         agenda.at(fault.atNanos(), fault.waits() ? () -> ambush.arm(fault) : () -> begin(fault));
       }
       if (fault.kind() == FaultKind.UPGRADE) {
-        each(fault.nodes(), node -> node.holdsLevel = !node.isSpare());
+        int held = Math.clamp(fault.magnitude(), plan.leastLevel(), plan.level());
+        each(fault.nodes(), node -> node.heldLevel = node.isSpare() ? SimNode.NOT_HELD : held);
       }
     }
     agenda.at(plan.safetyNanos(), this::beginLiveness);

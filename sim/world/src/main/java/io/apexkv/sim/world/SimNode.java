@@ -20,6 +20,8 @@ import java.util.Objects;
 /** A machine: a disk and a clock that outlive the processes that run on it, one at a time. */
 public final class SimNode implements PeerPort, ServerPort, DatagramNetwork.Receiver {
 
+  static final int NOT_HELD = Integer.MAX_VALUE;
+
   private static final long GONE_DIAL_NANOS = 5_000_000_000L;
   private static final int HALF = Luck.MILLION / 2;
 
@@ -64,8 +66,8 @@ public final class SimNode implements PeerPort, ServerPort, DatagramNetwork.Rece
   /** Whether processes that begin here have only the memory without which none starts. */
   boolean hasLeastMemory;
 
-  /** Whether processes that begin here hold the cluster at the level before an upgrade. */
-  boolean holdsLevel;
+  /** The level at which processes that begin here hold the cluster, until their upgrade. */
+  int heldLevel = NOT_HELD;
 
   /** A server needs room on its disk until its first start is over. */
   boolean needsRoom = true;
@@ -237,9 +239,9 @@ public final class SimNode implements PeerPort, ServerPort, DatagramNetwork.Rece
     return saysDiskIsFull;
   }
 
-  /** Whether its upgrade is still to come. */
-  public boolean holdsLevel() {
-    return holdsLevel;
+  /** The highest cluster level that its next process allows. */
+  public int maxLevel() {
+    return Math.min(heldLevel, world.plan().level());
   }
 
   /** Whether it runs a node of another cluster. Only servers reach it, and no oracle watches it. */

@@ -360,7 +360,7 @@ public final class World {
         cluster.durability(),
         "simulated",
         node.id() > cluster.founders(),
-        new Compatibility(node.holdsLevel ? plan.leastLevel() : plan.level(), false),
+        new Compatibility(node.maxLevel(), false),
         cluster.spilling(),
         cluster.knobsOf(node.id()).onReached(knob -> reachedKnobs[knob.ordinal()]++));
   }

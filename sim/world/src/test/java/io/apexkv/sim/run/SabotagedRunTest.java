@@ -63,6 +63,17 @@ class SabotagedRunTest {
   }
 
   @Test
+  void aDiskRisesToLevel3WhileOneServerHoldsLevel2() {
+    Fault upgrade = new Fault(FaultKind.UPGRADE, 3 * SECOND, 4 * SECOND, 1, 0, 0, 2);
+    assertFails(
+        calm(SwarmOption.LEVEL_2, SwarmOption.LEVEL_3)
+            .withFaults(List.of(upgrade), FaultKind.UPGRADE),
+        Sabotage.NOT_HELD,
+        "held-level",
+        "writes disk format 6");
+  }
+
+  @Test
   void anEntryOfLevel2IsSentInAHeldCluster() {
     SubjectFactory jumps = Sabotage.alteringFrames("send", SabotagedRunTest::makeJump);
     assertFails(calm(), jumps, "held-level", "sends an entry of level 2");

@@ -6,6 +6,7 @@ import io.apexkv.kernel.MemtableFlushPolicy;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.Prng;
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
 import io.apexkv.sim.feature.RunContext;
@@ -118,7 +119,9 @@ public final class LsmFeature implements Feature, WorldObserver {
   private boolean canAlwaysFlush() {
     return context.plan().faults().stream()
         .noneMatch(
-            fault -> fault.kind() == FaultKind.DISK_FULL || fault.kind() == FaultKind.UPGRADE);
+            fault ->
+                fault.kind() == FaultKind.DISK_FULL
+                    || (fault.kind() == FaultKind.UPGRADE && fault.magnitude() < ClusterLevel.TWO));
   }
 
   private @Nullable Violation leakedTables() {
