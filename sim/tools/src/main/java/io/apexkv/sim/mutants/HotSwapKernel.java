@@ -33,12 +33,17 @@ final class HotSwapKernel {
 
   private final Instrumentation instrumentation;
   private final MutantLoader loader;
+  private final MutantLoader.Transformer transformer;
   private Map<String, byte[]> planted = Map.of();
 
   /** Initializes the kernel's classes now, so that no bug is left behind in a static field. */
-  HotSwapKernel(Instrumentation instrumentation, MutantCompiler compiler) {
+  HotSwapKernel(
+      Instrumentation instrumentation,
+      MutantCompiler compiler,
+      MutantLoader.Transformer transformer) {
+    this.transformer = transformer;
     this.instrumentation = instrumentation;
-    loader = compiler.loader(SWITCHED_ASSERTIONS, false);
+    loader = new MutantLoader(compiler.compile(SWITCHED_ASSERTIONS), transformer);
     compiler.topLevelClasses(KERNEL).forEach(this::initialized);
   }
 
@@ -80,7 +85,7 @@ final class HotSwapKernel {
       byte[] wanted = classes.get(name);
       if (!Arrays.equals(wanted, planted.get(name))) {
         byte[] bytes = wanted != null ? wanted : ClassFiles.find(name).orElseThrow();
-        changed.add(new ClassDefinition(initialized(name), bytes));
+        changed.add(new ClassDefinition(initialized(name), transformer.transform(name, bytes)));
       }
     }
     try {

@@ -10,15 +10,22 @@ import java.util.function.Supplier;
 public final class MutantInjector {
 
   private final MutantCompiler compiler;
+  private final MutantLoader.Transformer transformer;
 
   /** Empty if this JVM can't redefine loaded classes. */
   private final Optional<HotSwapKernel> warm;
 
   public MutantInjector(MutantCompiler compiler) {
+    this(compiler, MutantLoader.Transformer.NONE);
+  }
+
+  /** An injector that rewrites all classes, mutated or not. */
+  public MutantInjector(MutantCompiler compiler, MutantLoader.Transformer transformer) {
     this.compiler = compiler;
+    this.transformer = transformer;
     warm =
         RedefinitionAgent.find()
-            .map(instrumentation -> new HotSwapKernel(instrumentation, compiler));
+            .map(instrumentation -> new HotSwapKernel(instrumentation, compiler, transformer));
   }
 
   /**
@@ -27,7 +34,7 @@ public final class MutantInjector {
    * @return supplies the mutated kernel. It may redefine the previously supplied kernel, which must
    *     no longer be running
    */
-  Supplier<MutantLoader> prepare(List<Edit> edits, boolean withoutAssertions) {
+  public Supplier<MutantLoader> prepare(List<Edit> edits, boolean withoutAssertions) {
     Map<String, byte[]> classes = compiler.compile(edits, false);
     List<MutantLoader> own = new ArrayList<>();
     return () -> {
@@ -35,7 +42,7 @@ public final class MutantInjector {
         if (warm.isPresent() && warm.get().plant(classes, withoutAssertions)) {
           return warm.get().loader();
         }
-        own.add(withoutAssertions ? isolated(edits, true) : new MutantLoader(classes));
+        own.add(withoutAssertions ? isolated(edits, true) : new MutantLoader(classes, transformer));
       }
       return own.getFirst();
     };
@@ -43,6 +50,6 @@ public final class MutantInjector {
 
   /** A kernel with edits, in a loader of its own. */
   MutantLoader isolated(List<Edit> edits, boolean withoutAssertions) {
-    return compiler.loader(edits, withoutAssertions);
+    return new MutantLoader(compiler.compile(edits, withoutAssertions), transformer);
   }
 }

@@ -29,6 +29,14 @@ public final class MutantLoader extends ClassLoader {
     registerAsParallelCapable();
   }
 
+  /** Rewrites each class file before it is defined or redefined. */
+  public interface Transformer {
+    Transformer NONE = (_, classFile) -> classFile;
+
+    byte[] transform(String className, byte[] classFile);
+  }
+
+  private final Transformer transformer;
   private final ClassLoader outside = MutantLoader.class.getClassLoader();
   private final Map<String, byte[]> replaced;
 
@@ -36,7 +44,12 @@ public final class MutantLoader extends ClassLoader {
    * @param replaced the class files that differ from the class path's, by name of the class
    */
   public MutantLoader(Map<String, byte[]> replaced) {
+    this(replaced, Transformer.NONE);
+  }
+
+  MutantLoader(Map<String, byte[]> replaced, Transformer transformer) {
     super(ClassLoader.getPlatformClassLoader());
+    this.transformer = transformer;
     this.replaced = Map.copyOf(replaced);
   }
 
@@ -55,7 +68,8 @@ public final class MutantLoader extends ClassLoader {
     return (SeedRecorder) newInstance(OwnRecorder.class.getName());
   }
 
-  private Object newInstance(String className) {
+  /** Creates an instance of this loader's own copy of a class. */
+  public Object newInstance(String className) {
     try {
       return loadClass(className).getConstructor().newInstance();
     } catch (ReflectiveOperationException broken) {
@@ -82,6 +96,7 @@ public final class MutantLoader extends ClassLoader {
     if (bytes == null) {
       bytes = ClassFiles.find(name).orElseThrow(() -> new ClassNotFoundException(name));
     }
+    bytes = transformer.transform(name, bytes);
     return defineClass(name, bytes, 0, bytes.length);
   }
 }
