@@ -22,6 +22,9 @@ import io.apexkv.sim.guest.NodeContext;
 import io.apexkv.sim.guest.Simulation;
 import io.apexkv.sim.marks.Mark;
 import io.apexkv.sim.plan.Plan;
+import io.apexkv.sim.plan.SwarmConfig;
+import io.apexkv.sim.plan.SwarmOption;
+import io.apexkv.sim.run.Features;
 import io.apexkv.sim.run.KernelSubject;
 import io.apexkv.sim.run.RunResult;
 import io.apexkv.sim.scenario.ScenarioReader;
@@ -172,6 +175,31 @@ class PageInBrowserTest {
     assertFalse(fact("plan").toString().contains("of a million"));
     assertTrue(text("legend").contains("lost"), text("legend"));
     assertReadable();
+  }
+
+  @Test
+  void clientsOfTransactionsAndKeyspacesHaveLanes() throws Exception {
+    SwarmConfig swarm =
+        SwarmConfig.of(
+            1,
+            SwarmOption.LEVEL_2,
+            SwarmOption.TRANSACTIONS,
+            SwarmOption.EVERY_ACTIVITY,
+            SwarmOption.KEYSPACES,
+            SwarmOption.HISTORY);
+    RecordedRun run = RecordedRun.of(Features.plan(swarm), KernelSubject.FACTORY, Set.of());
+    Path page = in("features.html");
+    Files.writeString(page, PageTemplate.page(run.page(new Origin("Features", "./apex", ""))));
+    browser().open(page);
+    String labels = Looks.labels(browser());
+    for (String api : List.of("txn", "scan", "quorum", "history")) {
+      assertTrue(labels.lines().anyMatch(line -> line.matches("client \\d+ " + api)), labels);
+    }
+    assertEquals(false, fact("requests.some(row => row[7].endsWith('malformed response'))"));
+    choose("key", browser().eval("document.querySelector('#key :last-child').value").toString());
+    browser().press("n");
+    assertTrue(text("details").contains(", sent to node "), text("details"));
+    assertEquals("", Looks.flaws(browser()));
   }
 
   @Test

@@ -56,10 +56,10 @@ class RecordedRunTest {
   }
 
   @Test
-  void thePageNamesTheClientsThatItDoesNotDraw() {
-    assertEquals("", data.get("notDrawn"));
-    String sentence = RunPage.notDrawn(Features.plan(SEED, false, true, true));
-    assertTrue(sentence.matches(".* transactions .* quorum keyspaces are not drawn.*"), sentence);
+  void noOperationIsDrawnAgainAsARequest() {
+    for (Object row : rows("requests")) {
+      assertFalse(rows("keys").contains(JsonReader.list(row).getLast()), row::toString);
+    }
   }
 
   @Test

@@ -48,6 +48,16 @@ public final class ClientConnection {
     return node;
   }
 
+  /** The client's network endpoint, from 0. */
+  public int client() {
+    return client;
+  }
+
+  /** A number that is unique among all client connections of a run. */
+  public long serial() {
+    return number * Reach.MOST_CLIENTS + client;
+  }
+
   /** The node's number of this connection. */
   public long id() {
     return id;

@@ -68,7 +68,7 @@ public final class ClientNetwork {
     if (connection.clientOpen) {
       FrameListener hears = listener;
       if (hears != null) {
-        hears.requestSent(connection.client, connection.node);
+        hears.requestSent(connection, frame);
       }
       travel(connection, Step.REQUEST, frame, queue.nowNanos());
     }
@@ -76,7 +76,7 @@ public final class ClientNetwork {
 
   /** A client closes its end; it hears nothing more. */
   public void closeFromClient(ClientConnection connection) {
-    connection.clientOpen = false;
+    clientEnds(connection);
     travel(connection, Step.SERVER_LOSES, Travel.NOTHING, queue.nowNanos());
   }
 
@@ -149,14 +149,14 @@ public final class ClientNetwork {
         if (connection.clientOpen && arrives(connection, false)) {
           FrameListener hears = listener;
           if (hears != null) {
-            hears.answerArrived(connection.client, connection.node);
+            hears.answerArrived(connection, travel.frame);
           }
           connection.port.received(connection, travel.frame);
         }
       }
       case CLIENT_LOSES -> {
         if (connection.clientOpen) {
-          connection.clientOpen = false;
+          clientEnds(connection);
           connection.port.disconnected(connection);
         }
       }
@@ -206,6 +206,13 @@ public final class ClientNetwork {
 
   private long endDelay(ClientConnection connection, long withinNanos, int end) {
     return luck.below(withinNanos, Purpose.CONNECT, path(connection), connection.number, end);
+  }
+
+  private void clientEnds(ClientConnection connection) {
+    connection.clientOpen = false;
+    if (listener != null) {
+      listener.connectionClosed(connection);
+    }
   }
 
   private void serverEnds(ClientConnection connection) {

@@ -22,9 +22,12 @@ public interface FrameListener {
    */
   void peerFrame(int from, int to, long sentNanos, byte[] frame, Fate fate);
 
-  /** A client, counted from 0, sends a request to a node. */
-  void requestSent(int client, int node);
+  /** A client sends a request to a node. */
+  void requestSent(ClientConnection connection, byte[] frame);
 
   /** A node's answer has reached a client, which has not looked at it yet. */
-  void answerArrived(int client, int node);
+  void answerArrived(ClientConnection connection, byte[] frame);
+
+  /** A client has closed a connection, or has noticed its loss. */
+  void connectionClosed(ClientConnection connection);
 }

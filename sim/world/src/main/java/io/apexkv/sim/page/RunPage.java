@@ -1,10 +1,11 @@
 package io.apexkv.sim.page;
 
+import io.apexkv.checker.history.ByteString;
+import io.apexkv.checker.history.ByteStrings;
 import io.apexkv.checker.history.History;
 import io.apexkv.checker.history.Model;
 import io.apexkv.kernel.wire.Placement;
 import io.apexkv.sim.client.Values;
-import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.network.FrameKind;
 import io.apexkv.sim.page.RunRecorder.State;
 import io.apexkv.sim.page.RunRecorder.Struck;
@@ -13,8 +14,9 @@ import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.run.RunResult;
 import io.apexkv.sim.scenario.ScenarioWriter;
 import io.apexkv.sim.world.TraceHash;
-import java.util.StringJoiner;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** The data of a run's page, as JSON. Times are in microseconds of world time. */
 final class RunPage {
@@ -67,7 +69,6 @@ final class RunPage {
     json.property("end", endNanos() / MICRO);
     json.property("safetyEnd", plan.safetyNanos() / MICRO);
     json.property("nodes", plan.cluster().nodes()).property("groups", plan.cluster().groups());
-    json.property("notDrawn", notDrawn(plan));
     faults();
     rows("states", recorder.states);
     rows("votes", recorder.votes);
@@ -80,25 +81,20 @@ final class RunPage {
     names();
     operations.write(json, new RecordedTimes());
     operations.write(json, focus.violation(), "event");
+    recorder.requests.write(json, focus.atNanos(), historyKeys());
     story(operations);
     return json.end('}').toString();
   }
 
-  /** Says which clients of a plan have no lane; empty if all have one. */
-  static String notDrawn(Plan plan) {
-    StringJoiner clients =
-        new StringJoiner(
-            " and of ", "The clients of ", " are not drawn, and their operations are not counted.");
-    if (plan.workload().transactionClients() > 0) {
-      clients.add("transactions (with their scans, watches and locks)");
+  /** The history's keys as they appear in requests. */
+  private Set<String> historyKeys() {
+    Set<String> keys = new TreeSet<>();
+    for (int key = 0; key < history.keyCount(); key++) {
+      boolean isNumbered = history.keys().equals(ByteStrings.NUMBERS);
+      keys.add(
+          WireText.key(isNumbered ? ByteString.of(Values.key(key)) : history.keys().bytes(key)));
     }
-    if (!plan.keyspaces().isEmpty()) {
-      clients.add("quorum keyspaces");
-    }
-    if (Needs.HISTORY.test(plan)) {
-      clients.add("keyspaces with history");
-    }
-    return clients.setEmptyValue("").toString();
+    return keys;
   }
 
   private final class RecordedTimes implements OperationRows.Times {

@@ -4,6 +4,7 @@ import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.sim.network.ClientConnection;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.run.Watcher;
@@ -68,6 +69,7 @@ public final class RunRecorder implements Watcher {
 
   final List<Struck> faults = new ArrayList<>();
   final FrameLog frames = new FrameLog();
+  final RequestLog requests = new RequestLog();
 
   /** Null in a run of kernels. */
   final @Nullable GuestLog guest;
@@ -282,7 +284,12 @@ public final class RunRecorder implements Watcher {
 
   /** A request that leaves in the event of an invocation is that operation's. */
   @Override
-  public void requestSent(int client, int node) {
+  public void requestSent(ClientConnection connection, byte[] frame) {
+    int client = connection.client();
+    int node = connection.node();
+    if (guest == null) {
+      requests.sent(now(), connection.serial(), client, node, frame);
+    }
     if (lastInvoked >= 0
         && lastInvokedEvent == world().queue().happened()
         && operationClients[lastInvoked] == client) {
@@ -291,10 +298,16 @@ public final class RunRecorder implements Watcher {
   }
 
   @Override
-  public void answerArrived(int client, int node) {
+  public void answerArrived(ClientConnection connection, byte[] frame) {
+    requests.received(now(), connection.serial(), frame);
     answerEvent = world().queue().happened();
-    answerClient = client;
-    answerNode = node;
+    answerClient = connection.client();
+    answerNode = connection.node();
+  }
+
+  @Override
+  public void connectionClosed(ClientConnection connection) {
+    requests.closed(now(), connection.serial());
   }
 
   /** A return in the event of an answer is due to it. */

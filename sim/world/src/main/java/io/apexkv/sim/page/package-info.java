@@ -9,6 +9,8 @@
  *       io.apexkv.sim.page.RunPage} makes the data of a page from a run, and {@link
  *       io.apexkv.sim.page.HistoryPage} from a history. {@link io.apexkv.sim.page.PageTemplate}
  *       makes the page from that data.
+ *   <li>{@link io.apexkv.sim.page.RequestLog} captures every client's requests and responses on the
+ *       network, and decodes them into text.
  *   <li>The <em>focus</em> ({@link io.apexkv.sim.page.Focus}) is what a failure is about: a group,
  *       a key, an operation, a moment. If there is too much for a page, it keeps what is near that
  *       moment.

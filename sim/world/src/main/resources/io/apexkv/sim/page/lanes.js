@@ -308,7 +308,7 @@ function drawOperation(pen, operation, {x, y, w, h}) {
 function labelOperation(operation, {x, y, w, h}, scale, width) {
   const culprit = operation.role === 'culprit';
   const text = (operation.place > 0 ? operation.place + ': ' : '') + (culprit ? '✗ ' : '') + operation.text;
-  const full = view.key < 0 ? `${keyName(operation.key)}: ${text}` : text;
+  const full = view.key < 0 && operation.key >= 0 ? `${keyName(operation.key)}: ${text}` : text;
   const next = operation.next && !isInStory(operation) ? scale.x(operation.next.from) : width;
   const inside = {text: full, from: x + 4, until: Math.min(x + w, next) - 3, ink: culprit ? colours.bad : colours['op-ink']};
   const beside = {text: full, from: x + w + 5, until: next - 4, ground: colours.paper};
@@ -394,7 +394,7 @@ function drawSelection(pen, scale, lanes) {
     pen.lineWidth = 1;
   }
   if (selected.type === 'operation' && selected.item.node > 0) {
-    const client = lanes.find(lane => lane.type === 'client' && lane.client === clientOf(selected.item.process));
+    const client = lanes.find(lane => lane.type === 'client' && lane.label === laneLabel(selected.item));
     const node = lanes.find(lane => lane.type === 'node' && lane.node === selected.item.node);
     if (!client || !node) return;
     pen.setLineDash([5, 4]);

@@ -16,7 +16,16 @@ const MOST_IN_ORDER = 200;
 
 const operations = data.operations.map(
     ([process, key, action, outcome, from, until, node, number, text], index) =>
-      ({index, process, key, action, outcome, from, until, node, number, text, place: 0, role: ''}));
+      ({index, process, client: clientOf(process), api: '', key, keys: [key], action, outcome, from, until, node, number, text, place: 0, role: ''}));
+
+// Requests that were captured on the network are drawn like the history's operations, in a lane for each client and API.
+const keyNumbers = new Map(data.keys.map((name, key) => [name, key]));
+const requests = data.requests || [];
+for (const [client, api, action, outcome, from, until, node, text, ...names] of requests) {
+  for (const name of names) if (!keyNumbers.has(name)) keyNumbers.set(name, data.keys.push(name) - 1);
+  const keys = names.map(name => keyNumbers.get(name));
+  operations.push({index: operations.length, client, api, key: -1, keys, action, outcome, from, until, node, text, place: 0, role: ''});
+}
 const violation = data.violation || null;
 if (violation) {
   violation.order.forEach((operation, i) => { operations[operation].place = i + 1; operations[operation].role = 'prefix'; });
@@ -28,7 +37,7 @@ if (violation) {
 
 const keyCounts = new Map();
 for (const operation of operations) {
-  keyCounts.set(operation.key, (keyCounts.get(operation.key) || 0) + 1);
+  for (const key of operation.keys) keyCounts.set(key, (keyCounts.get(key) || 0) + 1);
 }
 
 /** states[node][group]: segments {from, until, state, term}; commits likewise: [time, index] steps, 0 where it has none. */
@@ -157,23 +166,29 @@ function pan(share) {
   showTimes(view.from + by, view.until + by);
 }
 
-function isShown(operation) { return view.key < 0 || operation.key === view.key; }
+function isShown(operation) { return view.key < 0 || operation.keys.includes(view.key); }
 
 /** A client of a run does several things at a time, each as a process of its own. */
 function clientOf(process) { return isRun ? process >> 8 : process; }
 
-/** The clients that have something to show: {client, label, list}; every operation has a row. */
+/**
+ * @param {{client: number, api: string}} operation
+ * @returns {string} the label of the operation's lane
+ */
+function laneLabel({client, api}) { return isRun ? `client ${client + 1} ${api}`.trim() : processName(client); }
+
+/** The clients that have something to show: {label, list}; every operation has a row. */
 let clientLanes = {key: NaN, lanes: []};
 function shownClients() {
   if (clientLanes.key === view.key) return clientLanes.lanes;
   const lists = new Map();
   for (const operation of operations) {
     if (!isShown(operation)) continue;
-    const client = clientOf(operation.process);
-    if (!lists.has(client)) lists.set(client, []);
-    lists.get(client).push(operation);
+    const label = laneLabel(operation);
+    if (!lists.has(label)) lists.set(label, []);
+    lists.get(label).push(operation);
   }
-  const lanes = [...lists].sort((a, b) => a[0] - b[0]).map(([client, list]) => {
+  const lanes = [...lists].sort(([, [a]], [, [b]]) => a.api.localeCompare(b.api) || a.client - b.client).map(([label, list]) => {
     placeInRows(list, operation => Math.max(operation.from, operation.until), 6);
     const last = [];
     for (const operation of list) {
@@ -181,7 +196,7 @@ function shownClients() {
       last[operation.row] = operation;
       operation.next = null;
     }
-    return {client, label: isRun ? `client ${client + 1}` : processName(client), list};
+    return {label, list};
   });
   clientLanes = {key: view.key, lanes};
   return lanes;

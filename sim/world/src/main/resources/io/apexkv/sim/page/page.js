@@ -43,7 +43,9 @@ function sayView() {
     const which = data.focus.operation < 0 ? `the first ${countText(data.operationsKept)} operations` : `the ${countText(data.operationsKept)} operations nearest to the violation`;
     hints.push(`The page has only ${which}.`);
   }
-  if (data.notDrawn) hints.push(data.notDrawn);
+  if (requests.length < data.requestsInAll) {
+    hints.push(`The page has other requests only from ${timeText(operations.at(-requests.length).from)} to ${timeText(operations.at(-1).from)}.`);
+  }
   byId('hint').textContent = hints.join(' ');
   Object.assign(document.body.dataset, {
     from: Math.round(view.from), until: Math.round(view.until), key: view.key, group: view.group,
@@ -89,7 +91,7 @@ function select(target, moves = true) {
 }
 
 function scrollToOperation(operation) {
-  const lane = layout().lanes.find(each => each.type === 'client' && each.client === clientOf(operation.process));
+  const lane = layout().lanes.find(each => each.type === 'client' && each.label === laneLabel(operation));
   const box = byId('lanes-box');
   const y = lane ? lane.y + operation.row * lane.row : 0;
   if (lane && (y < box.scrollTop || y + lane.row > box.scrollTop + box.clientHeight)) {
@@ -135,6 +137,9 @@ function operationDetails(operation) {
     prefix: `Number ${operation.place} of the longest linearizable prefix.`,
     neighbour: 'It ran at the same time as the operation that can’t be placed.'}[operation.role] || '';
   const when = operation.until < 0 ? `from ${timeText(operation.from)}, never returned` : spanText(operation.from, operation.until);
+  if (operation.api) {
+    return [line(bold(operation.text)), line(`${laneLabel(operation)}, sent to node ${operation.node}`), line(`${OUTCOMES[operation.outcome]}, ${when}`)];
+  }
   return [
     line(bold(`${processName(operation.process)}: ${operation.text}`)),
     line(`key ${keyName(operation.key)}` + (isRun && !guest ? `, group ${data.keyGroups[operation.key]}` : '') + (operation.node ? `, by node ${operation.node}` : '')),
@@ -179,7 +184,7 @@ function writeHeader() {
   const facts = isRun
     ? [failed ? `found at ${timeText(data.at)}, in event ${countText(data.event)}` : `${countText(data.events, 'event')} in ${lengthText(data.end)} of simulated time`,
       countText(data.nodes, 'node'), guest ? '' : countText(data.groups, 'Raft group'), countText(faults.length, 'fault'),
-      countText(data.operationsInAll, 'operation'), `trace hash ${data.traceHash}`]
+      countText(data.operationsInAll, 'operation'), requests.length > 0 ? countText(data.requestsInAll, 'other request') : '', `trace hash ${data.traceHash}`]
     : [`${countText(data.operationsInAll, 'operation')} on ${countText(data.keys.length, 'key')}`];
   byId('facts').textContent = facts.filter(fact => fact !== '').join(' · ');
   byId('replay').textContent = data.replay;
@@ -290,7 +295,7 @@ function writeLegend() {
 
 /** From operation to operation, in the order of their invocations. */
 function step(direction) {
-  const shown = operations.filter(isShown);
+  const shown = operations.filter(isShown).sort((a, b) => a.from - b.from);
   if (shown.length === 0) return;
   const current = view.selected && view.selected.type === 'operation' ? shown.indexOf(view.selected.item) : -1;
   const begin = firstAfter(shown, view.from, operation => operation.from);
