@@ -45,7 +45,8 @@ import picocli.CommandLine.Spec;
     exitCodeOnInvalidInput = MutantsCommand.WRONG_USE,
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
-      "0:All mutants were killed, and passed without their faults; or --emit wrote the classes.",
+      "0:All mutants were killed, and passed without their faults; or --emit or --random"
+          + " completed.",
       "1:A mutant survived or failed without its faults, or a file could not be written.",
       "64:Invalid option or argument."
     },
@@ -57,6 +58,8 @@ import picocli.CommandLine.Spec;
       "  ./apex mutants 27 --shrink          finds a small plan that kills it",
       "  ./apex mutants 27 --scenario deposed-leader-reads.scenario",
       "                                      runs that plan with and without the bug",
+      "  ./apex mutants --random 100 --seed 7 --dir sample",
+      "                                      scores a random sample; can be resumed",
       "  ./apex mutants --emit 27 /tmp/m27   writes classes for APEX_CLASSES_FIRST"
     })
 public final class MutantsCommand implements Callable<Integer> {
@@ -140,6 +143,8 @@ public final class MutantsCommand implements Callable<Integer> {
 
   @Mixin private MutantShrinkOptions shrinks = new MutantShrinkOptions();
 
+  @Mixin private SampleOptions sample = new SampleOptions();
+
   /** Made by the command line. */
   public MutantsCommand() {
     hunter = new OnePlanter();
@@ -167,6 +172,10 @@ public final class MutantsCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException, IOException {
+    sample.check(spec.commandLine());
+    if (sample.isWanted()) {
+      return huntSample();
+    }
     if (emit.isWanted()) {
       emit.run(spec.commandLine(), mutant(emit.name(spec.commandLine())), chosen);
       return ALL_KILLED;
@@ -202,6 +211,17 @@ public final class MutantsCommand implements Callable<Integer> {
     }
     boolean good = saved && verdicts.stream().allMatch(HuntResult::isAsExpected);
     return good ? ALL_KILLED : SOME_NOT;
+  }
+
+  private int huntSample() throws IOException {
+    Optional<Path> file = json.filter(_ -> !printsJson());
+    file.ifPresent(path -> OutputFile.require(spec.commandLine(), "--json", path));
+    PrintWriter out = spec.commandLine().getOut();
+    String document = sample.run(spec.commandLine(), lines -> print(out, lines));
+    if (printsJson()) {
+      out.println(document);
+    }
+    return save(file, document + "\n") ? ALL_KILLED : SOME_NOT;
   }
 
   /** Seeds would hardly find a rare mutant, so a quick look leaves it to its scenario soon. */

@@ -6,11 +6,11 @@ import java.io.UncheckedIOException;
 import java.util.Optional;
 
 /** The class files of the class path. */
-final class ClassFiles {
+public final class ClassFiles {
 
   private ClassFiles() {}
 
-  static Optional<byte[]> find(String className) {
+  public static Optional<byte[]> find(String className) {
     String path = className.replace('.', '/') + ".class";
     try (InputStream stream = ClassFiles.class.getClassLoader().getResourceAsStream(path)) {
       return stream == null ? Optional.empty() : Optional.of(stream.readAllBytes());

@@ -52,4 +52,16 @@ public final class MutantInjector {
   MutantLoader isolated(List<Edit> edits, boolean withoutAssertions) {
     return new MutantLoader(compiler.compile(edits, withoutAssertions), transformer);
   }
+
+  /** A kernel with these class files, in a loader of its own. */
+  public MutantLoader isolated(Map<String, byte[]> classes) {
+    return new MutantLoader(classes, transformer);
+  }
+
+  /** A kernel with these class files. It may redefine the previously supplied kernel. */
+  public MutantLoader load(Map<String, byte[]> classes) {
+    return warm.isPresent() && warm.get().plant(classes, false)
+        ? warm.get().loader()
+        : isolated(classes);
+  }
 }
