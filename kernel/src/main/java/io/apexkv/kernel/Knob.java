@@ -77,10 +77,18 @@ public enum Knob {
   RANGE_PAGE_KEYS(4096),
   /** Data blocks after which a range read returns a short page. */
   RANGE_PAGE_BLOCKS(256),
-  /** Passes over all runs after which a range read returns a short page. */
+  /**
+   * Tombstones, shadowed items and due keys that a range read skips in one pass, and then yields.
+   */
+  RANGE_PASS_SKIPS(1024),
+  /** Passes after which a range read returns a short page. */
   RANGE_PAGE_PASSES(32),
-  /** Tombstones that a range read collects from one run in one pass. */
+  /** Tombstones and due keys that a range read copies from the memtable. */
   RANGE_TOMBSTONE_BYTES(256 << 10),
+  /** Items that scans must skip in a key range before the range is compacted. */
+  RANGE_COMPACTION_SKIPS(1 << 16),
+  /** Deleted keys of a group that were never flushed, and whose tombstones wait for eviction. */
+  TOMBSTONE_EVICTION_QUEUE(1 << 14),
   /** Tables whose secondary indexes are searched concurrently. */
   INDEX_SEARCH_TABLES(16),
   /** Blocks of secondary indexes that a search requests in one flush. */

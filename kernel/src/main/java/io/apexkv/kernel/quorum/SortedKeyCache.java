@@ -184,7 +184,9 @@ final class SortedKeyCache {
         walk.nextLeaf++;
         return seen;
       }
-      walk.window.add(key);
+      if (!item.isTombstone()) {
+        walk.window.add(key);
+      }
       hasItem = ResidentKeys.step(engine, false, item);
     }
   }

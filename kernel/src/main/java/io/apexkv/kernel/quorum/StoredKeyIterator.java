@@ -2,12 +2,13 @@ package io.apexkv.kernel.quorum;
 
 import io.apexkv.kernel.store.Cursor.State;
 import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.RangeCursor;
 import io.apexkv.kernel.store.ValueRef;
 
 /**
  * Iterates over the stored copies after a {@link KeyCursor}. An item may have changed since the
- * iteration {@linkplain #begin began}.
+ * iteration {@linkplain #begin began}, and its value may be truncated.
  */
 final class StoredKeyIterator {
 
@@ -24,7 +25,7 @@ final class StoredKeyIterator {
   }
 
   void begin() {
-    items.open();
+    items.open(KeySpan.OPEN, 0, KeySpan.OPEN, 0, /* needsValues= */ false);
   }
 
   /** Points at the first item after the cursor. */

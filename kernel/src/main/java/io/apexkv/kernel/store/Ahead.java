@@ -35,7 +35,7 @@ public final class Ahead {
     if (cold == null) {
       add(hash);
     } else {
-      cold.peek(hash, buffer, key, keyLength, unused);
+      cold.peek(hash, buffer, key, keyLength, true, unused);
     }
   }
 

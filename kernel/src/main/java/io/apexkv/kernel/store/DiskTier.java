@@ -19,10 +19,12 @@ public interface DiskTier {
       int keyOffset,
       int keyLength,
       long dueMillis,
+      boolean needsValue,
       Engine.ReadCallback callback,
       int cookie);
 
-  Presence peek(long hash, ByteBuffer key, int keyOffset, int keyLength, ValueRef value);
+  Presence peek(
+      long hash, ByteBuffer key, int keyOffset, int keyLength, boolean needsValue, ValueRef value);
 
   int maxValueBytes(ByteBuffer key, int keyOffset, int keyLength);
 
@@ -39,6 +41,9 @@ public interface DiskTier {
       long dueMillis,
       boolean withValues,
       Consumer<@Nullable CopiedPage> callback);
+
+  /** The items that all scans so far have merged, including tombstones and shadowed items. */
+  long visitedEntries();
 
   /** Whether a scan may start now. Pages take much heap, so a node reads only a few at once. */
   boolean admitsScan();

@@ -37,12 +37,21 @@ public interface Engine extends Keys, Snapshottable {
   default Presence peek(long hash, ByteBuffer key, int keyOffset, int keyLength, ValueRef value) {
     DiskTier tables = diskTier();
     if (tables != null) {
-      return tables.peek(hash, key, keyOffset, keyLength, value);
+      return tables.peek(hash, key, keyOffset, keyLength, true, value);
     }
     if (prefetch(key, keyOffset, keyLength) != READY) {
       return Presence.UNKNOWN;
     }
     return get(hash, key, keyOffset, keyLength, value) ? Presence.PRESENT : Presence.ABSENT;
+  }
+
+  /** Like {@link #peek}, but a large item may be {@linkplain ValueRef#isTruncated truncated}. */
+  default Presence peekMetadata(
+      long hash, ByteBuffer key, int keyOffset, int keyLength, ValueRef value) {
+    DiskTier tables = diskTier();
+    return tables == null
+        ? peek(hash, key, keyOffset, keyLength, value)
+        : tables.peek(hash, key, keyOffset, keyLength, false, value);
   }
 
   /** An upper bound for the value of a key that {@link #peek} does not know. */
@@ -80,10 +89,21 @@ public interface Engine extends Keys, Snapshottable {
       long dueMillis,
       ReadCallback callback,
       int cookie) {
+    read(key, keyOffset, keyLength, dueMillis, true, callback, cookie);
+  }
+
+  private void read(
+      ByteBuffer key,
+      int keyOffset,
+      int keyLength,
+      long dueMillis,
+      boolean needsValue,
+      ReadCallback callback,
+      int cookie) {
     long hash = hash(key, keyOffset, keyLength);
     DiskTier tables = diskTier();
     if (tables != null && tables.isCold(hash, key, keyOffset, keyLength)) {
-      tables.read(key, keyOffset, keyLength, dueMillis, callback, cookie);
+      tables.read(key, keyOffset, keyLength, dueMillis, needsValue, callback, cookie);
     } else {
       ValueRef item = new ValueRef();
       boolean isLive =
@@ -92,10 +112,22 @@ public interface Engine extends Keys, Snapshottable {
     }
   }
 
+  /** Like {@link #read}, but a large item may be {@linkplain ValueRef#isTruncated truncated}. */
+  default void readMetadata(
+      ByteBuffer key,
+      int keyOffset,
+      int keyLength,
+      long dueMillis,
+      ReadCallback callback,
+      int cookie) {
+    read(key, keyOffset, keyLength, dueMillis, false, callback, cookie);
+  }
+
   /**
    * Like {@link #read}, for the first page of a range. The limits only save work: the page may also
    * have more items, due keys, and values.
    *
+   * @param withValues if false, any item may be {@linkplain ValueRef#isTruncated truncated}
    * @param callback gets null if a table is corrupt. The page is valid during the call
    */
   default void scan(

@@ -59,6 +59,24 @@ public final class GrowingBuffer {
     Items.setHistory(buffer, at, item.isRenewable() ? 1 : 0, item.changed());
   }
 
+  /** Adds an item, {@linkplain ValueRef#isTruncated truncated} if that makes it shorter. */
+  public void addTruncated(ValueRef item) {
+    if (item.length() <= Items.TRUNCATED_VALUE_BYTES) {
+      add(item);
+    } else {
+      addTruncatedHead(item);
+      add(item.buffer(), item.offset() + item.length(), item.trailerBytes());
+    }
+  }
+
+  /** Adds a truncated item without its trailer. Reads no further than the value's prefix. */
+  public void addTruncatedHead(ValueRef item) {
+    int at = length();
+    add(item.buffer(), item.item(), Items.bytes(item.keyLength(), Items.VALUE_PREFIX_BYTES));
+    extend(Integer.BYTES);
+    Items.truncate(buffer, at);
+  }
+
   /** Replaces the contents. */
   public void set(ByteBuffer source, int offset, int bytes) {
     clear();

@@ -19,6 +19,9 @@ import java.nio.ByteBuffer;
  *
  * <p>Flag 4 comes only alone, in a group that has tables. Without a value the item is a
  * <i>tombstone</i>: its key is deleted. With one it is a <i>row</i>, which is no key at all.
+ *
+ * <p>In the result of a read, flag 4 marks a <i>truncated</i> item instead. Its value is the first
+ * {@link #VALUE_PREFIX_BYTES} bytes, and then the full length as a u32. It is never stored.
  */
 public final class Items {
 
@@ -27,6 +30,11 @@ public final class Items {
 
   /** What stands before the key: {@link #bytes(ByteBuffer, int)} needs no more of an item. */
   public static final int HEADER_BYTES = 22;
+
+  /** The part of its value that a truncated item keeps. It covers the kernel's value headers. */
+  public static final int VALUE_PREFIX_BYTES = 128;
+
+  static final int TRUNCATED_VALUE_BYTES = VALUE_PREFIX_BYTES + Integer.BYTES;
 
   /** The expiry time of a key that has none. */
   public static final long NEVER = Long.MAX_VALUE;
@@ -161,7 +169,21 @@ public final class Items {
 
   /** The copy of an item was made without its value. */
   public static void dropValue(ByteBuffer buffer, int item) {
+    if (isTruncated(buffer, item)) {
+      buffer.putShort(item, (short) (buffer.getShort(item) & ~NO_KEY));
+    }
     buffer.putInt(item + VALUE_LENGTH, 0);
+  }
+
+  static boolean isTruncated(ByteBuffer buffer, int item) {
+    return isRow(buffer, item);
+  }
+
+  /** Turns the copy of an item's start into a truncated item. */
+  static void truncate(ByteBuffer buffer, int item) {
+    buffer.putInt(valueOffset(buffer, item) + VALUE_PREFIX_BYTES, valueLength(buffer, item));
+    buffer.putInt(item + VALUE_LENGTH, TRUNCATED_VALUE_BYTES);
+    buffer.putShort(item, (short) (buffer.getShort(item) | NO_KEY));
   }
 
   /** Where in the buffer the item's value begins. */

@@ -26,6 +26,18 @@ public record KeySpan(ByteBuffer lower, ByteBuffer upper, boolean isBackwards) {
     return Bytes.compare(one, 0, one.capacity(), other, 0, other.capacity());
   }
 
+  /** The higher of two keys. */
+  public static ByteBuffer max(ByteBuffer one, ByteBuffer other) {
+    return compare(one, other) >= 0 ? one : other;
+  }
+
+  /** Whether the range ends beyond a bound, in scan order. */
+  public boolean continuesAfter(ByteBuffer bound) {
+    return isBackwards
+        ? compare(bound, lower) > 0
+        : upper.capacity() == 0 || compare(bound, upper) < 0;
+  }
+
   /** Whether an item precedes the range in scan order. */
   public boolean beginsAfter(ValueRef item) {
     return isBackwards ? isAbove(item) : isBelow(item);

@@ -151,7 +151,7 @@ public final class MemoryEngine implements Engine {
     if (location < 0) {
       order.add(keyHash, address);
     } else if (address != oldAddress) {
-      table.setAddressAt(location, sweep.entry(address));
+      move(location, address);
       order.moved(address);
       slabs.free(oldAddress);
     }
@@ -189,7 +189,7 @@ public final class MemoryEngine implements Engine {
       long oldAddress = addressAt(location);
       storedBytes -= itemBytes(oldAddress);
       expiring.remove(oldAddress);
-      table.setAddressAt(location, sweep.entry(slot));
+      move(location, slot);
       order.moved(slot);
       slabs.free(oldAddress);
     }
@@ -381,8 +381,30 @@ public final class MemoryEngine implements Engine {
 
   // As the memtable over tables.
 
-  /** Turns a key's item into a tombstone. It moves no item. */
-  public void bury(long keyHash, ByteBuffer key, int keyOffset, int keyLength) {
+  /** Records that a key would be absent without its item in this memtable, until {@link #mark}. */
+  public void setUnflushed(long keyHash, ByteBuffer key, int keyOffset, int keyLength) {
+    long location = locate(keyHash, key, keyOffset, keyLength);
+    table.setAddressAt(location, table.addressAt(location) | Sweep.UNFLUSHED);
+  }
+
+  /** Removes the item with this hash, if it is a tombstone that shadows nothing. */
+  public void evictTombstone(long keyHash) {
+    long location = table.find(keyHash);
+    if (location >= 0
+        && isUnflushed(location)
+        && Items.isTombstone(
+            slabs.buffer(addressAt(location)), Blocks.offset(addressAt(location)))) {
+      sweep.beforeChange(location);
+      remove(location);
+    }
+  }
+
+  /**
+   * Turns a key's item into a tombstone. It moves no item.
+   *
+   * @return whether the tombstone shadows nothing, so that {@link #evictTombstone} should follow
+   */
+  public boolean bury(long keyHash, ByteBuffer key, int keyOffset, int keyLength) {
     long location = locate(keyHash, key, keyOffset, keyLength);
     sweep.beforeChange(location);
     long address = addressAt(location);
@@ -390,13 +412,14 @@ public final class MemoryEngine implements Engine {
     expiring.remove(address);
     Items.putTombstone(slabs.buffer(address), Blocks.offset(address), key, keyOffset, keyLength);
     storedBytes -= freedBytes;
-    slackBytes += freedBytes;
+    slackBytes += isUnflushed(location) ? 0 : freedBytes;
+    return isUnflushed(location);
   }
 
   /** Marks an item until its next change. {@link #step} can go on afterwards. */
   public void mark(ValueRef item) {
     long location = locate(item);
-    table.setAddressAt(location, table.addressAt(location) | Sweep.MARK);
+    table.setAddressAt(location, (table.addressAt(location) & ~Sweep.UNFLUSHED) | Sweep.MARK);
   }
 
   /**
@@ -461,6 +484,15 @@ public final class MemoryEngine implements Engine {
       location = table.findNext(keyHash, location);
     }
     return location;
+  }
+
+  private void move(long location, long address) {
+    table.setAddressAt(
+        location, sweep.entry(address) | (table.addressAt(location) & Sweep.UNFLUSHED));
+  }
+
+  private boolean isUnflushed(long location) {
+    return (table.addressAt(location) & Sweep.UNFLUSHED) != 0;
   }
 
   private long addressAt(long location) {

@@ -4,8 +4,9 @@ import io.apexkv.kernel.wire.HiddenKeys;
 import java.nio.ByteBuffer;
 
 /**
- * Iterates over the live, visible keys that need no disk read. That is a complete iteration only
- * for keys that the {@link KeySchema} never flushes. For all others, use a {@link Cursor}.
+ * Iterates over the visible keys that need no disk read. That is a complete iteration only for keys
+ * that the {@link KeySchema} never flushes. All others may appear as tombstones, so use a {@link
+ * Cursor} for them.
  *
  * <p>Each method points {@code item} at its result, and returns false if there is none.
  */
@@ -47,16 +48,11 @@ public final class ResidentKeys {
   }
 
   private static boolean skipInvisible(MemoryEngine memtable, boolean backwards, ValueRef item) {
-    boolean hasItem = true;
-    while (hasItem && (item.isTombstone() || item.isHidden())) {
-      if (!item.isHidden()) {
-        hasItem = memtable.step(backwards, item);
-      } else if (backwards) {
-        hasItem = memtable.lastBefore(HiddenKeys.prefix(), 0, HiddenKeys.PREFIX_BYTES, item);
-      } else {
-        hasItem = memtable.firstFrom(HiddenKeys.prefixEnd(), 0, HiddenKeys.PREFIX_BYTES, item);
-      }
+    if (!item.isHidden()) {
+      return true;
     }
-    return hasItem;
+    return backwards
+        ? memtable.lastBefore(HiddenKeys.prefix(), 0, HiddenKeys.PREFIX_BYTES, item)
+        : memtable.firstFrom(HiddenKeys.prefixEnd(), 0, HiddenKeys.PREFIX_BYTES, item);
   }
 }

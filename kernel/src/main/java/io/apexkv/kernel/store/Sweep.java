@@ -22,6 +22,9 @@ final class Sweep {
   /** The next bit of an entry: a spill has copied its item, which has not changed since. */
   static final long MARK = 2;
 
+  /** The third bit: the key was created in this memtable, and no flush has copied it since. */
+  static final long UNFLUSHED = 4;
+
   private static final long EPOCH = 1;
   private static final long ADDRESS = -8;
   private static final ItemSink NOBODY = (buffer, offset, length) -> {};

@@ -83,6 +83,26 @@ public final class ValueRef {
     return Items.bytes(buffer, item);
   }
 
+  /** Whether a read has left out all but the {@link Items#VALUE_PREFIX_BYTES} of the value. */
+  public boolean isTruncated() {
+    return Items.isTruncated(buffer, item);
+  }
+
+  /** The length of the stored value, even if this item is truncated. */
+  public int fullLength() {
+    return isTruncated() ? buffer.getInt(offset() + Items.VALUE_PREFIX_BYTES) : length();
+  }
+
+  /** The length of the stored item, even if this item is truncated. */
+  public int fullItemBytes() {
+    return itemBytes() - length() + fullLength();
+  }
+
+  /** The length of the lease and the expiry time, which follow the value. */
+  public int trailerBytes() {
+    return itemBytes() - Items.bytes(keyLength(), length());
+  }
+
   /** Whether it only says that its key is deleted. Engines give no such item. */
   public boolean isTombstone() {
     return Items.isTombstone(buffer, item);

@@ -6,6 +6,7 @@ import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.lsm.sstable.SsTable;
 import io.apexkv.kernel.store.snapshot.SnapshotWriter;
@@ -13,8 +14,11 @@ import io.apexkv.kernel.store.wal.Disk;
 import io.apexkv.kernel.store.wal.Sectors;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -75,6 +79,31 @@ final class BlockReader {
     }
   }
 
+  /** Caches and delivers a single item that is assembled from several reads. */
+  private final class Assembly implements Waiter {
+    final List<Waiter> waiters = new ArrayList<>();
+    final long sequence;
+    final int cacheOffset;
+
+    Assembly(long sequence, int cacheOffset) {
+      this.sequence = sequence;
+      this.cacheOffset = cacheOffset;
+    }
+
+    @Override
+    public void arrived(ByteBuffer item, int at) {
+      assemblies.remove(BlockCache.cacheKey(sequence, cacheOffset));
+      cache.add(sequence, cacheOffset, item, at, Items.bytes(item, at));
+      waiters.forEach(waiter -> waiter.arrived(item, at));
+    }
+
+    @Override
+    public void failed() {
+      assemblies.remove(BlockCache.cacheKey(sequence, cacheOffset));
+      waiters.forEach(Waiter::failed);
+    }
+  }
+
   private final Disk disk;
   private final Sectors sectors;
   private final BlockCache cache;
@@ -86,6 +115,8 @@ final class BlockReader {
 
   /** The block reads in flight, by {@link BlockCache#cacheKey}. */
   private final LongMap<Read> shared = new LongMap<>();
+
+  private final LongMap<Assembly> assemblies = new LongMap<>();
 
   private ByteBuffer buffer = KeySpan.OPEN;
   private boolean[] isPageUsed = new boolean[0];
@@ -133,16 +164,40 @@ final class BlockReader {
     blockReads++;
   }
 
-  /**
-   * Reads a block into the cache, unless it is cached or in flight. Retains the version meanwhile.
-   */
+  /** The cache address of the result of {@link #keyBlock}, or {@link BlockCache#NONE}. */
+  long findKeyBlock(SsTable table, int offset, int bytes) {
+    return cache.find(table.sequence(), bytes > SsTable.MAX_SHARED_BLOCK_BYTES ? ~offset : offset);
+  }
+
+  /** Like {@link #block} for a data block, but a large item arrives truncated. */
+  void keyBlock(SsTable table, int offset, int bytes, Waiter waiter) {
+    if (bytes > SsTable.MAX_SHARED_BLOCK_BYTES) {
+      assemble(table, offset, waiter, all -> TruncatedRead.start(this, table, offset, bytes, all));
+    } else {
+      block(table, offset, bytes, waiter);
+    }
+  }
+
+  /** The result is cached under the complement of the offset, which no block has. */
+  private void assemble(SsTable table, int offset, Waiter waiter, Consumer<Waiter> start) {
+    long name = BlockCache.cacheKey(table.sequence(), ~offset);
+    Assembly assembly = assemblies.get(name);
+    if (assembly == null || assembly.sequence != table.sequence()) {
+      assembly = new Assembly(table.sequence(), ~offset);
+      assemblies.put(name, assembly);
+      blockReads++;
+      start.accept(assembly);
+    }
+    assembly.waiters.add(waiter);
+  }
+
+  /** Reads a {@link #keyBlock} into the cache. Retains the version meanwhile. */
   void prefetch(LsmVersion runs, SsTable table, int offset, int bytes) {
-    if (cache.find(table.sequence(), offset) != BlockCache.NONE
-        || shared.get(BlockCache.cacheKey(table.sequence(), offset)) != null) {
+    if (findKeyBlock(table, offset, bytes) != BlockCache.NONE) {
       return;
     }
     runs.retain();
-    block(
+    keyBlock(
         table,
         offset,
         bytes,

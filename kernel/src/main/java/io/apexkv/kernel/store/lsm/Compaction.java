@@ -3,8 +3,10 @@ package io.apexkv.kernel.store.lsm;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.GrowingBuffer;
+import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.store.lsm.sstable.SsTable;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -15,6 +17,8 @@ import java.util.function.BooleanSupplier;
  *
  * <p>After each output table, its key range is trimmed from the input runs. So a compaction frees
  * space as it proceeds, and can pause or stop after any table.
+ *
+ * <p>A step of a {@link RangeCompactionPlan} merges only one key range, into its oldest input run.
  */
 final class Compaction implements TableSource {
   private final LsmEngine engine;
@@ -24,11 +28,13 @@ final class Compaction implements TableSource {
   private final long generation;
 
   /** The numbers of the input runs, newest first. */
-  private final List<Long> inputs = new ArrayList<>();
+  private final List<Long> inputs;
 
   private final long output;
 
-  /** True if the oldest run is an input, so that tombstones have nothing left to shadow. */
+  /**
+   * True if no older run has a key of the range, so that tombstones have nothing left to shadow.
+   */
   private final boolean dropsTombstones;
 
   /** Null while the compaction pauses. */
@@ -36,16 +42,50 @@ final class Compaction implements TableSource {
 
   private final GrowingBuffer lastKey = new GrowingBuffer();
 
-  /** Compacts the runs at the positions {@code [from, to)}. */
-  Compaction(LsmEngine engine, int from, int to, BlockReader reads, int chunkBytes) {
+  /** The keys that are left. No input table straddles the lower bound. */
+  private KeySpan range = new KeySpan(KeySpan.OPEN, KeySpan.OPEN, false);
+
+  /** An upper bound for the size of the output. */
+  private long maxBytes = Long.MAX_VALUE;
+
+  private Compaction(
+      LsmEngine engine,
+      List<Long> inputs,
+      long output,
+      boolean dropsTombstones,
+      BlockReader reads,
+      int chunkBytes) {
     this.engine = engine;
     versions = engine.versions();
     this.reads = reads;
     this.chunkBytes = chunkBytes;
     generation = versions.generation();
+    this.inputs = inputs;
+    this.output = output;
+    this.dropsTombstones = dropsTombstones;
+  }
+
+  /** Compacts the runs at the positions {@code [from, to)}. */
+  static Compaction ofRuns(LsmEngine engine, int from, int to, BlockReader reads, int chunkBytes) {
+    VersionSet versions = engine.versions();
+    List<Long> inputs = new ArrayList<>();
     versions.current().runs().subList(from, to).forEach(run -> inputs.add(run.number()));
-    output = versions.newRun();
-    dropsTombstones = to == versions.current().runs().size();
+    boolean isBottommost = to == versions.current().runs().size();
+    return new Compaction(engine, inputs, versions.newRun(), isBottommost, reads, chunkBytes);
+  }
+
+  static Compaction ofRange(
+      LsmEngine engine, RangeCompactionPlan.Step step, BlockReader reads, int chunkBytes) {
+    Compaction compaction =
+        new Compaction(
+            engine, step.runs(), step.runs().getLast(), step.dropsTombstones(), reads, chunkBytes);
+    compaction.range = step.range();
+    compaction.maxBytes = step.bytes();
+    return compaction;
+  }
+
+  boolean isOfRange() {
+    return inputs.contains(output);
   }
 
   /** Whether it reads or writes a run. */
@@ -54,13 +94,15 @@ final class Compaction implements TableSource {
   }
 
   boolean hasOldestRun() {
-    return dropsTombstones;
+    return dropsTombstones && !isOfRange();
   }
 
   /** The remainder of the input runs. */
   List<SortedRun> inputs() {
     List<SortedRun> runs = new ArrayList<>(versions.current().runs());
     runs.removeIf(run -> !inputs.contains(run.number()));
+    runs.replaceAll(run -> run.slice(range));
+    runs.removeIf(run -> run.tables().isEmpty());
     return runs;
   }
 
@@ -85,13 +127,16 @@ final class Compaction implements TableSource {
     for (SortedRun run : inputs()) {
       bytes += run.itemBytes();
     }
-    return bytes;
+    return Math.min(bytes, maxBytes);
   }
 
   @Override
   public Next peek(ValueRef item) {
     items = items == null ? new MergingIterator(inputs(), reads, chunkBytes) : items;
     Next next = items.peek(item);
+    if (next == Next.ITEM && range.endsBefore(item)) {
+      return Next.END;
+    }
     if (next == Next.ITEM && dropsTombstones && item.isTombstone()) {
       items.advance();
       return Next.SKIPPED;
@@ -109,15 +154,26 @@ final class Compaction implements TableSource {
   public boolean install(@Nullable SsTable table, BooleanSupplier mayChange) {
 
     LsmVersion runs = versions.current();
-    if (table != null) {
-      runs = runs.plus(output, runs.positionOf(inputs().getLast().number()) + 1, table);
-    }
-    versions.install(runs.with(Objects.requireNonNull(items).remainders()));
-    for (SortedRun input : inputs()) {
+    int olderRuns =
+        runs.runs().size()
+            - 1
+            - runs.positionOf(isOfRange() ? output : inputs().getLast().number());
+    List<SortedRun> trimmed = new ArrayList<>();
+    for (SortedRun remainder : Objects.requireNonNull(items).remainders()) {
       Check.that(
-          table == null || input.floor(lastKey.buffer(), 0, lastKey.length(), false) < 0,
+          table == null || remainder.floor(lastKey.buffer(), 0, lastKey.length(), false) < 0,
           "the output of a compaction is disjoint from its remaining input");
+      trimmed.add(runs.runs().get(runs.positionOf(remainder.number())).replace(range, remainder));
     }
+    runs = runs.with(trimmed);
+    if (table != null) {
+      runs = runs.plus(output, runs.runs().size() - olderRuns, table);
+      range =
+          range.from(
+              ByteBuffer.allocate(lastKey.length() + 1)
+                  .put(0, lastKey.buffer(), 0, lastKey.length()));
+    }
+    versions.install(runs);
     return true;
   }
 }

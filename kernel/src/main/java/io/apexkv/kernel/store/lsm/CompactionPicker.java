@@ -43,6 +43,11 @@ record CompactionPicker(int urgentRuns) {
         : garbageBytes > Math.max(totalBytes / 3, minBytes);
   }
 
+  /** Whether range compactions have left so many small tables that a full compaction is better. */
+  boolean isFragmented(int tables, long fullTables) {
+    return tables > 256 + 4 * fullTables;
+  }
+
   /** The bytes to compact for each flushed byte. This slows writers down before they stall. */
   int throttleRatio(int runs) {
     return Math.max(0, runs - urgentRuns / 2) / 2;

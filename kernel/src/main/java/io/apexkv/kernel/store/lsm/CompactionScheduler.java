@@ -105,17 +105,20 @@ final class CompactionScheduler {
     }
     writtenBytes += job.writtenBytes();
     job = null;
-    if (end == TableWriteJob.Result.LAST || compaction.isInvalid()) {
+    boolean isInstalled = end == TableWriteJob.Result.LAST || end == TableWriteJob.Result.MORE;
+    if (compaction.isOfRange() && (!isInstalled || compaction.isInvalid())) {
+      group.compactions.removeIf(Compaction::isOfRange); // later steps depend on this step
+    } else if (end == TableWriteJob.Result.LAST || compaction.isInvalid()) {
       group.compactions.remove(compaction);
     } else if (end != TableWriteJob.Result.MORE) {
       compaction.pause();
     }
-    if (end == TableWriteJob.Result.LAST) {
+    if (end == TableWriteJob.Result.LAST && !compaction.isOfRange()) {
       LsmVersion runs = group.versions.current();
       traces.add(Trace.MERGED, group.versions.group(), runs.runs().size(), runs.fileBytes());
     }
     if (compaction.hasOldestRun()) {
-      group.versions.resetSeeks();
+      group.versions.scans().resetSeeks();
     }
     retryAtNanos = end == TableWriteJob.Result.NO_SPACE ? nowNanos + RETRY_NANOS : retryAtNanos;
     scheduleSnapshot(group, nowNanos);
@@ -150,8 +153,7 @@ final class CompactionScheduler {
     long minBytes = Long.MAX_VALUE;
     for (int i = 0; i < groups.size(); i++) {
       GroupSchedule each = groups.get(i);
-      Compaction next =
-          each.versions.current().isEmpty() && each.compactions.isEmpty() ? null : next(each);
+      Compaction next = !each.engine.mayWait() && each.compactions.isEmpty() ? null : next(each);
       if (next != null && next.remainingBytes() < minBytes && !takesLastSpace(each)) {
         best = each;
         minBytes = next.remainingBytes();
@@ -180,6 +182,13 @@ final class CompactionScheduler {
 
   /** A group's next compaction; null if there is none. */
   private @Nullable Compaction next(GroupSchedule target) {
+    boolean cancelsRange = false;
+    for (Compaction each : target.compactions) {
+      cancelsRange |= each.isOfRange() && each.isInvalid();
+    }
+    if (cancelsRange) {
+      target.compactions.removeIf(Compaction::isOfRange);
+    }
     target.compactions.removeIf(Compaction::isInvalid);
     if (target.versions.isInvalid()) {
       return null;
@@ -195,13 +204,19 @@ final class CompactionScheduler {
     }
     boolean isFullCompaction =
         mayCompactAll && target.fullCompaction == GroupSchedule.FullCompaction.COMPACTION;
-    boolean slowsScans = mayCompactAll && from + 1 < to && target.versions.needsSeekCompaction();
+    boolean slowsScans =
+        mayCompactAll
+            && from + 1 < to
+            && target.versions.scans().seekBytes() >= target.versions.current().itemBytes();
     int end = isFullCompaction || slowsScans ? to : endOfDue(target, from, to);
     if (end > from) {
       target.compactions.addFirst(
-          new Compaction(target.engine, from, end, reads, context.chunkBytes()));
+          Compaction.ofRuns(target.engine, from, end, reads, context.chunkBytes()));
       target.fullCompaction =
           isFullCompaction ? GroupSchedule.FullCompaction.NONE : target.fullCompaction;
+    }
+    if (to == runs.size() && target.compactions.isEmpty()) {
+      startRangeCompaction(target, from);
     }
     Compaction first = target.compactions.peekFirst();
     for (SortedRun run : first == null ? List.<SortedRun>of() : first.inputs()) {
@@ -210,6 +225,34 @@ final class CompactionScheduler {
       }
     }
     return first;
+  }
+
+  /** A nearly full disk has no space for splits. It compacts all runs early instead. */
+  private void startRangeCompaction(GroupSchedule target, int firstRun) {
+    if (context.files().space().isLow()) {
+      return;
+    }
+    if (target.rangePlan == null) {
+      ScanStatistics.GarbageRange due = target.versions.scans().takeDue(knobs);
+      target.rangePlan = due == null ? null : new RangeCompactionPlan(target.versions, reads, due);
+      return;
+    }
+    List<RangeCompactionPlan.Step> steps = target.rangePlan.steps(firstRun);
+    if (steps == null) {
+      return;
+    }
+    target.rangePlan = null;
+    LsmVersion version = target.versions.current();
+    if (!steps.isEmpty()
+        && picker.isFragmented(
+            version.tables().size(), version.fileBytes() / GroupSchedule.minTableBytes(limits))) {
+      target.fullCompaction = GroupSchedule.FullCompaction.COMPACTION;
+      return;
+    }
+    steps.forEach(
+        step ->
+            target.compactions.addLast(
+                Compaction.ofRange(target.engine, step, reads, context.chunkBytes())));
   }
 
   private boolean hasGarbage(GroupSchedule target) {

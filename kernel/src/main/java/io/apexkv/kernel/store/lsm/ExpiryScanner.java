@@ -169,7 +169,8 @@ final class ExpiryScanner implements Engine.ReadCallback {
       found(0, diskTier.get(entry, item) ? item : null);
       return;
     }
-    diskTier.read(entry.buffer(), entry.keyOffset(), entry.keyLength(), Long.MIN_VALUE, this, 0);
+    diskTier.read(
+        entry.buffer(), entry.keyOffset(), entry.keyLength(), Long.MIN_VALUE, false, this, 0);
     if (checked != null && wasLastStale) {
       index.readAhead(ANY_TIME, prefetch);
     }

@@ -158,6 +158,12 @@ final class FlushScheduler implements MemoryReclaimer {
       return;
     }
     target.engine.endFlush();
+    if (target.rangePlan != null) {
+      target.rangePlan.flushed();
+    }
+    if (ended.isOfRange()) {
+      return;
+    }
     if (isComplete) {
       target.flushed(ended);
     }
@@ -258,7 +264,14 @@ final class FlushScheduler implements MemoryReclaimer {
         isFullCompaction ? MemtableFlush.Renewables.TOMBSTONES : MemtableFlush.Renewables.SKIPPED;
     MemtableFlush.Renewables usual =
         takesRenewables && isForMemory ? MemtableFlush.Renewables.COPIED : staying;
-    flush = new MemtableFlush(target.engine, backup == null ? usual : backup.beginFlush(), knobs);
+    RangeCompactionPlan plan =
+        isForMemory || isFullCompaction || backup != null ? null : target.rangePlan;
+    flush =
+        new MemtableFlush(
+            target.engine,
+            backup == null ? usual : backup.beginFlush(),
+            plan == null ? null : plan.span(),
+            knobs);
     dueCompactedBytes = 0;
     flushBytes = 0;
     maxMemoryBytes = Math.max(memoryBytes, budget.memtableBytes()) + budget.poolBytes() / 16;

@@ -24,6 +24,9 @@ final class GroupSchedule {
 
   FullCompaction fullCompaction = FullCompaction.NONE;
 
+  /** The range compaction that is being prepared, if any. */
+  @Nullable RangeCompactionPlan rangePlan;
+
   /** When a snapshot must release obsolete tables, unless a flush triggers it sooner. */
   long snapshotAtNanos = Long.MAX_VALUE;
 
@@ -41,7 +44,9 @@ final class GroupSchedule {
 
   /** Whether it needs a flush for another reason than memory. */
   boolean wantsFlush() {
-    return fullCompaction == FullCompaction.FLUSH || (backup != null && backup.wantsFlush());
+    return fullCompaction == FullCompaction.FLUSH
+        || (backup != null && backup.wantsFlush())
+        || (rangePlan != null && rangePlan.wantsFlush());
   }
 
   /** Estimates the memory that a flush of its plain keys would free. */
@@ -84,9 +89,12 @@ final class GroupSchedule {
         + memtable.slackBytes();
   }
 
-  /** The size of all shadowed items and tombstones. */
+  /** The size of all shadowed items, tombstones, and trimmed parts of tables. */
   long garbageBytes() {
-    return versions.current().itemBytes() + engine.memtableBytes() - engine.itemBytes();
+    return versions.current().itemBytes()
+        + versions.current().trimmedBytes()
+        + engine.memtableBytes()
+        - engine.itemBytes();
   }
 
   /**

@@ -68,11 +68,13 @@ final class LsmDiskTier implements DiskTier, Engine.ReadCallback {
       int keyOffset,
       int keyLength,
       long dueMillis,
+      boolean needsValue,
       Engine.ReadCallback reader,
       int cookie) {
     scheduler
         .lookup(key, keyOffset, keyLength)
         .asOf(dueMillis)
+        .withValue(needsValue)
         .begin(versions.current(), PointLookup.Mode.REQUIRED, reader, cookie);
   }
 
@@ -94,11 +96,12 @@ final class LsmDiskTier implements DiskTier, Engine.ReadCallback {
 
   /** Prefetches the key of an index entry, unless the disk is saturated. */
   void readAhead(ValueRef entry) {
-    peek(engine.hash(entry), entry.buffer(), entry.keyOffset(), entry.keyLength(), item);
+    peek(engine.hash(entry), entry.buffer(), entry.keyOffset(), entry.keyLength(), true, item);
   }
 
   @Override
-  public Presence peek(long hash, ByteBuffer key, int keyOffset, int keyLength, ValueRef value) {
+  public Presence peek(
+      long hash, ByteBuffer key, int keyOffset, int keyLength, boolean needsValue, ValueRef value) {
     if (!isCold(hash, key, keyOffset, keyLength)) {
       return engine.get(hash, key, keyOffset, keyLength, value)
           ? Presence.PRESENT
@@ -107,6 +110,7 @@ final class LsmDiskTier implements DiskTier, Engine.ReadCallback {
     presence = Presence.UNKNOWN;
     scheduler
         .lookup(key, keyOffset, keyLength)
+        .withValue(needsValue)
         .begin(versions.current(), PointLookup.Mode.PREFETCH, this, peekId);
     peekId++;
     if (presence == Presence.PRESENT) {
@@ -201,7 +205,12 @@ final class LsmDiskTier implements DiskTier, Engine.ReadCallback {
     while (hasItem && (item.isHidden() ? !span.endsBefore(item) : newest.offer(item))) {
       hasItem = item.isHidden() ? passHidden(span) : memtable.step(span.isBackwards(), item);
     }
-    scheduler.read(versions, span, newest, maxKeys, maxBytes, reader);
+    scheduler.read(versions, span, newest, reader);
+  }
+
+  @Override
+  public long visitedEntries() {
+    return versions.scans().visitedEntries();
   }
 
   private boolean passHidden(KeySpan span) {

@@ -1,5 +1,9 @@
 package io.apexkv.kernel.store.lsm;
 
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
+import io.apexkv.kernel.base.Check;
+import io.apexkv.kernel.base.LongQueue;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.DiskTier;
 import io.apexkv.kernel.store.ForwardingEngine;
@@ -27,6 +31,11 @@ final class LsmEngine extends ForwardingEngine {
   private final LsmDiskTier diskTier;
   private final ValueRef item = new ValueRef();
   private final TombstoneEncoder tombstone = new TombstoneEncoder();
+
+  /** The hashes of tombstones that shadow nothing. */
+  private final LongQueue needlessTombstones = new LongQueue();
+
+  private final Knobs knobs;
 
   /**
    * Whether the memtable may differ from the contents. Only then are the totals below maintained.
@@ -62,6 +71,7 @@ final class LsmEngine extends ForwardingEngine {
     this.memtable = memtable;
     this.versions = versions;
     this.schema = schema;
+    knobs = scheduler.reads().knobs();
     diskTier = new LsmDiskTier(this, scheduler, tickets, blocked);
   }
 
@@ -113,19 +123,37 @@ final class LsmEngine extends ForwardingEngine {
     }
     int oldBytes = bytesOf(hash, key, keyOffset, keyLength);
     long created = oldBytes == 0 ? index : item.created();
+    long memtableKeys = memtable.size();
     memtable.put(hash, key, keyOffset, keyLength, value, valueOffset, valueLength, index);
     memtable.get(hash, key, keyOffset, keyLength, item);
     Items.setHistory(item.buffer(), item.item(), created, index);
     count(oldBytes, item.itemBytes());
+    if (isNewKey(oldBytes, memtableKeys)) {
+      memtable.setUnflushed(hash, key, keyOffset, keyLength);
+    }
   }
 
   @Override
   public void store(long hash, ByteBuffer buffer, int at) {
-    if (isTiered) {
-      int oldBytes = bytesOf(hash, buffer, at + Items.HEADER_BYTES, Items.keyLength(buffer, at));
-      count(oldBytes, Items.bytes(buffer, at));
+    if (!isTiered) {
+      memtable.store(hash, buffer, at);
+      return;
     }
+    int keyLength = Items.keyLength(buffer, at);
+    int oldBytes = bytesOf(hash, buffer, at + Items.HEADER_BYTES, keyLength);
+    long memtableKeys = memtable.size();
+    count(oldBytes, Items.bytes(buffer, at));
     memtable.store(hash, buffer, at);
+    if (isNewKey(oldBytes, memtableKeys)) {
+      memtable.setUnflushed(hash, buffer, at + Items.HEADER_BYTES, keyLength);
+    }
+  }
+
+  /**
+   * Whether a write replaced neither a live item nor a memtable tombstone, which may shadow one.
+   */
+  private boolean isNewKey(int oldBytes, long oldMemtableKeys) {
+    return oldBytes == 0 && memtable.size() > oldMemtableKeys;
   }
 
   @Override
@@ -143,6 +171,7 @@ final class LsmEngine extends ForwardingEngine {
       long hash, ByteBuffer key, int keyOffset, int keyLength, long expiresAtMillis) {
     if (isTiered && diskTier.isCold(hash, key, keyOffset, keyLength)) {
       diskTier.pins().get(key, keyOffset, keyLength, item);
+      Check.that(!item.isTruncated(), "an item that is rewritten is pinned with its value");
       memtable.store(hash, item.buffer(), item.item());
     }
     memtable.replaceExpiry(hash, key, keyOffset, keyLength, expiresAtMillis);
@@ -165,7 +194,10 @@ final class LsmEngine extends ForwardingEngine {
     if (diskTier.isCold(hash, key, keyOffset, keyLength)) {
       memtable.store(hash, tombstone.of(key, keyOffset, keyLength).buffer(), 0);
     } else if (!schema.staysInMemory(key, keyOffset, keyLength)) {
-      memtable.bury(hash, key, keyOffset, keyLength);
+      if (memtable.bury(hash, key, keyOffset, keyLength)
+          && knobs.allows(Knob.TOMBSTONE_EVICTION_QUEUE, needlessTombstones.size())) {
+        needlessTombstones.addLast(hash);
+      }
     } else {
       memtable.delete(hash, key, keyOffset, keyLength);
     }
@@ -173,7 +205,7 @@ final class LsmEngine extends ForwardingEngine {
 
   /** Bytes of a key's item, at which {@link #item} points then; 0 if it is absent. */
   private int bytesOf(long hash, ByteBuffer key, int keyOffset, int keyLength) {
-    return get(hash, key, keyOffset, keyLength, item) ? item.itemBytes() : 0;
+    return get(hash, key, keyOffset, keyLength, item) ? item.fullItemBytes() : 0;
   }
 
   private void count(int oldBytes, int newBytes) {
@@ -303,6 +335,15 @@ final class LsmEngine extends ForwardingEngine {
     return isTiered && diskTier.expiry().poll(nowNanos);
   }
 
+  boolean hasNeedlessTombstones() {
+    return !needlessTombstones.isEmpty();
+  }
+
+  /** Call it between entries: an entry may read a key that it has deleted, without a new pin. */
+  void evictNeedlessTombstone() {
+    memtable.evictTombstone(needlessTombstones.removeFirst());
+  }
+
   VersionSet versions() {
     return versions;
   }
@@ -322,7 +363,6 @@ final class LsmEngine extends ForwardingEngine {
     itemBytes = itemBytes();
     isTiered = true;
     isFlushing = true;
-    memtable.forgetSlack();
   }
 
   /** See {@link #isFrozen()}. */

@@ -4,6 +4,7 @@ import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.LsmStats;
 import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.TraceQueue;
@@ -224,6 +225,7 @@ public final class LsmStore implements SnapshotListener {
     for (int i = 0; i < groups.size(); i++) {
       GroupSchedule each = groups.get(i);
       hasWork |= each.engine.skipStaleExpiries(nowNanos);
+      hasWork |= evictTombstones(each.engine);
       if (nowNanos >= each.snapshotAtNanos) {
         each.snapshotAtNanos = Long.MAX_VALUE;
         snapshots.wantAgain(each.versions.group());
@@ -233,6 +235,21 @@ public final class LsmStore implements SnapshotListener {
         each.engine.leaveTablesIf(snapshots.mayChange(each.versions.group()));
       }
     }
+  }
+
+  /** Evicts tombstones that shadow nothing; returns whether more work is ready. */
+  private boolean evictTombstones(LsmEngine engine) {
+    long group = engine.versions().group();
+    if (!engine.hasNeedlessTombstones() || snapshots.isChanging(group)) {
+      return false;
+    }
+    for (int i = 0; engine.hasNeedlessTombstones() && snapshots.mayChange(group); i++) {
+      if (!config.knobs().allows(Knob.MEMTABLE_EVICTIONS, i)) {
+        return true;
+      }
+      engine.evictNeedlessTombstone();
+    }
+    return false;
   }
 
   public long nextDeadlineNanos() {

@@ -18,6 +18,7 @@ public final class LsmVersion {
   private final List<SsTable> tables = new ArrayList<>();
   private long itemBytes;
   private long fileBytes;
+  private long trimmedBytes;
   private int maxValueBytes;
 
   /** The secondary indexes that have leased keys or locks. */
@@ -44,6 +45,7 @@ public final class LsmVersion {
     }
     for (SsTable table : tables) {
       fileBytes += table.fileBytes();
+      trimmedBytes += table.fromOffset();
       maxValueBytes = Math.max(maxValueBytes, table.maxValueBytes());
       manifestBytes += Manifest.bytes(table);
       if (table.secondaryIndex().mayHaveRenewables(0, Items.NEVER)) {
@@ -77,6 +79,11 @@ public final class LsmVersion {
 
   long itemBytes() {
     return itemBytes;
+  }
+
+  /** The payload that compactions have consumed, in files that are still live. */
+  long trimmedBytes() {
+    return trimmedBytes;
   }
 
   public long fileBytes() {
@@ -120,7 +127,7 @@ public final class LsmVersion {
     return -1;
   }
 
-  /** A copy with a table appended to a run. A new run is inserted at the given position. */
+  /** A copy with a table added to a run. A new run is inserted at the given position. */
   LsmVersion plus(long number, int newPosition, SsTable table) {
     List<SortedRun> changed = new ArrayList<>(runs);
     int position = positionOf(number);

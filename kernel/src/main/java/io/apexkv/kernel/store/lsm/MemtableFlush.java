@@ -34,6 +34,10 @@ final class MemtableFlush implements TableSource {
   private final long generation;
   private final long run;
   private final Renewables renewables;
+
+  /** If not null, only the tombstones of this range are flushed. */
+  private final @Nullable KeySpan range;
+
   private final ValueRef next = new ValueRef();
   private final TombstoneEncoder tombstone = new TombstoneEncoder();
 
@@ -55,12 +59,14 @@ final class MemtableFlush implements TableSource {
 
   private boolean isInstalled;
   private long remainingBytes;
+  private long copiedBytes;
 
   // The sizes of the items that are never flushed.
   private long residentPlainBytes;
   private long residentRenewableBytes;
 
-  MemtableFlush(LsmEngine engine, Renewables renewables, Knobs knobs) {
+  MemtableFlush(LsmEngine engine, Renewables renewables, @Nullable KeySpan range, Knobs knobs) {
+    this.range = range;
     this.knobs = knobs;
     this.engine = engine;
     this.renewables = renewables;
@@ -70,8 +76,17 @@ final class MemtableFlush implements TableSource {
     run = versions.newRun();
     remainingBytes =
         renewables == Renewables.SKIPPED ? memtable.plainBytes() : engine.memtableBytes();
-    lastKey = memtable.lastBefore(KeySpan.OPEN, 0, 0, next) ? KeySpan.keyOf(next) : KeySpan.OPEN;
+    ByteBuffer upper = range == null ? KeySpan.OPEN : range.upper();
+    lastKey =
+        memtable.lastBefore(upper, 0, upper.capacity(), next) ? KeySpan.keyOf(next) : KeySpan.OPEN;
     engine.beginFlush();
+    if (range == null) {
+      memtable.forgetSlack();
+    }
+  }
+
+  boolean isOfRange() {
+    return range != null;
   }
 
   @Override
@@ -99,13 +114,17 @@ final class MemtableFlush implements TableSource {
   /** Overwrites and deletions do not count, because a compaction reclaims their space. */
   @Override
   public boolean addsData() {
-    return engine.itemBytes() - engine.memtableBytes() + takenBytes()
-        > versions.current().itemBytes();
+    return range == null
+        && engine.itemBytes() - engine.memtableBytes() + takenBytes()
+            > versions.current().itemBytes();
   }
 
   /** Keys arrive during the flush. If its last tables were small, it might never catch up. */
   @Override
   public long remainingBytes() {
+    if (range != null) {
+      return Math.min(remainingBytes, knobs.get(Knob.RANGE_TOMBSTONE_BYTES)) + 4 * copiedBytes;
+    }
     return remainingBytes > takenBytes() / 4 ? remainingBytes : takenBytes();
   }
 
@@ -133,7 +152,7 @@ final class MemtableFlush implements TableSource {
       residentPlainBytes += next.isRenewable() ? 0 : next.itemBytes();
       residentRenewableBytes += next.isRenewable() ? next.itemBytes() : 0;
     }
-    if (stays || (staysRenewable() && renewables == Renewables.SKIPPED)) {
+    if (stays || isLeftOut() || (staysRenewable() && renewables == Renewables.SKIPPED)) {
       advance();
       return Next.SKIPPED;
     }
@@ -144,6 +163,7 @@ final class MemtableFlush implements TableSource {
   @Override
   public void take(ValueRef item) {
     remainingBytes -= item.itemBytes();
+    copiedBytes += item.itemBytes();
     if (!staysRenewable()) {
       memtable.mark(next);
     }
@@ -152,6 +172,10 @@ final class MemtableFlush implements TableSource {
 
   private boolean staysRenewable() {
     return renewables != Renewables.COPIED && next.isRenewable();
+  }
+
+  private boolean isLeftOut() {
+    return range != null && !next.isTombstone();
   }
 
   private void advance() {
@@ -164,6 +188,9 @@ final class MemtableFlush implements TableSource {
   }
 
   private boolean seekAfter(GrowingBuffer key) {
+    if (range != null && key.length() == 0) {
+      return memtable.firstFrom(range.lower(), 0, range.lower().capacity(), next);
+    }
     return memtable.firstFrom(key.buffer(), 0, key.length(), next)
         && (next.compareKey(key.buffer(), 0, key.length()) > 0 || memtable.step(false, next));
   }
@@ -175,7 +202,8 @@ final class MemtableFlush implements TableSource {
     }
     isInstalled = true;
     // An earlier flush that failed may have marked any item.
-    BooleanSupplier mayEvict = () -> isCopied() && !staysRenewable() && mayChange.getAsBoolean();
+    BooleanSupplier mayEvict =
+        () -> isCopied() && !staysRenewable() && !isLeftOut() && mayChange.getAsBoolean();
     boolean hasItem = seekAfter(evicted);
     for (int left = knobs.get(Knob.MEMTABLE_EVICTIONS);
         knobs.hasLeft(Knob.MEMTABLE_EVICTIONS, left) && mayChange.getAsBoolean(); ) {

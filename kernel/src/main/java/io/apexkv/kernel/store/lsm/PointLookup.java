@@ -30,6 +30,7 @@ final class PointLookup extends TableSearch {
   private Mode mode = Mode.REQUIRED;
   private int cookie;
   private long dueMillis;
+  private boolean needsValue;
   private int nextRun;
   private long hash;
 
@@ -49,7 +50,21 @@ final class PointLookup extends TableSearch {
     key.set(buffer, keyOffset, keyLength);
     hash = BloomFilter.hash(buffer, keyOffset, keyLength);
     dueMillis = Long.MIN_VALUE;
+    needsValue = true;
     return this;
+  }
+
+  /**
+   * If the value is not needed, a large item is found {@linkplain ValueRef#isTruncated truncated}.
+   */
+  PointLookup withValue(boolean isNeeded) {
+    needsValue = isNeeded;
+    return this;
+  }
+
+  @Override
+  boolean needsValue() {
+    return needsValue;
   }
 
   /** A key that expires by then counts as absent. */

@@ -4,55 +4,60 @@ import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.CopiedPage;
-import io.apexkv.kernel.store.Items;
+import io.apexkv.kernel.store.GrowingBuffer;
+import io.apexkv.kernel.store.ItemPage;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.ValueRef;
-import io.apexkv.kernel.store.lsm.sstable.IndexBlock;
-import io.apexkv.kernel.store.lsm.sstable.SsTable;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.PriorityQueue;
 import java.util.function.Consumer;
 
 /**
- * Reads one page of a range scan. It copies the memtable's part at once, and then overlays the runs
- * one at a time, oldest first. The oldest run has the most keys, so it narrows the range for the
- * others.
+ * Reads one page of a range scan: a k-way merge of the sorted runs and a copy of the memtable's
+ * part. It reads a large value only if the page returns it.
  *
- * <p>If newer runs have deleted too many of these keys, another <em>pass</em> follows. After many
- * blocks or passes the page ends short, which bounds its latency.
+ * <p>Each <em>pass</em> skips a bounded number of tombstones, shadowed items and due keys, and then
+ * yields to the event loop. After many passes or blocks the page ends short, and may be empty.
  */
-final class RangeScan extends TableSearch {
-
-  /** Read-ahead is half of the blocks read from a run so far, up to this limit. */
-  private static final int MAX_BLOCKS_AHEAD = 16;
+final class RangeScan {
+  /** Skipping a large item takes a disk read, so it counts as this many small items. */
+  private static final int LARGE_ITEM_WEIGHT = 64;
 
   private final Knobs knobs;
   private final BlockReader reads;
-
-  private final KeySpan whole;
-  private final VersionSet group;
+  private final ScanStatistics statistics;
   private final LsmVersion runs;
-  private final PageBuilder memtablePage;
+  private final KeySpan whole;
   private final PageBuilder page;
-  private final int maxBytes;
   private final Consumer<@Nullable CopiedPage> reader;
   private final Consumer<Runnable> later;
-  private final ValueRef item = new ValueRef();
-  private int maxKeys;
+
+  private final ItemPage memtable;
+  private final ValueRef memtableItem = new ValueRef();
+  private boolean hasMemtableItem;
+
+  private final List<RunCursor> cursors = new ArrayList<>();
+
+  /** The cursors that have an item, by key and then newest first. */
+  private final PriorityQueue<RunCursor> heap = new PriorityQueue<>(this::compare);
+
+  private final GrowingBuffer lastKey = new GrowingBuffer();
+
+  private int pendingCursors;
+  private int pendingValues;
+  private boolean isMerged;
+  private boolean hasFailed;
+
   private int passes;
-  private int blocksOfPage;
-  private int blocksOfRun;
+  private int skipsInPass;
+  private int blocks;
+  private int visited;
 
-  /** The merged items of the older runs. */
-  private PageBuilder result;
-
-  private PageBuilder ofRun;
-  private int run;
-
-  /** The seek key of the next block. */
-  private ByteBuffer key = KeySpan.OPEN;
-
-  private @Nullable ByteBuffer nextKey;
+  // The weights of the visited items that a compaction would drop, and keep.
+  private int garbage;
+  private int kept;
 
   /**
    * @param memtablePage the memtable's part of the range
@@ -60,171 +65,174 @@ final class RangeScan extends TableSearch {
    */
   RangeScan(
       BlockReader reads,
-      VersionSet group,
+      VersionSet versions,
       KeySpan whole,
       PageBuilder memtablePage,
-      int maxKeys,
-      int maxBytes,
       Consumer<@Nullable CopiedPage> reader,
       Consumer<Runnable> later) {
-    super(reads);
     knobs = reads.knobs();
     this.reads = reads;
-    this.group = group;
-    runs = group.current();
+    statistics = versions.scans();
+    runs = versions.current();
     this.whole = whole;
-    this.memtablePage = memtablePage;
-    page = memtablePage.newBuilder(memtablePage.span(), maxKeys, maxBytes);
-    // A pass needs one key more than the page, to show that the range continues.
-    this.maxKeys = maxKeys + 1;
-    this.maxBytes = maxBytes + SsTable.PAGE_BYTES;
+    page = memtablePage.newBuilder();
+    memtable = memtablePage.page(KeySpan.OPEN);
+    hasMemtableItem = memtable.first(memtableItem);
     this.reader = reader;
     this.later = later;
-    result = newBuilder(memtablePage.span());
-    ofRun = result;
+  }
+
+  /** Seeks in all runs concurrently. */
+  void start() {
     runs.retain();
+    for (int age = 0; age < runs.runs().size(); age++) {
+      RunCursor cursor = new RunCursor(reads, runs, age, page.span(), this::cursorReady);
+      cursors.add(cursor);
+      moved(cursor, cursor.open());
+    }
+    merge();
   }
 
-  /** Reads all runs once. */
-  void pass() {
-    run = runs.runs().size();
-    enterNextRun();
-    proceed();
+  private void moved(RunCursor cursor, boolean isReady) {
+    if (!isReady) {
+      pendingCursors++;
+      return;
+    }
+    blocks += cursor.blocksRead();
+    hasFailed |= cursor.hasFailed();
+    if (cursor.hasItem()) {
+      heap.add(cursor);
+    }
   }
 
-  private PageBuilder newBuilder(KeySpan span) {
-    return memtablePage.newBuilder(span, maxKeys, maxBytes);
+  private void cursorReady(RunCursor cursor) {
+    pendingCursors--;
+    moved(cursor, true);
+    merge();
   }
 
-  private void enterNextRun() {
-    while (--run >= 0) {
-      KeySpan span = result.span();
-      ofRun = newBuilder(span);
-      blocksOfRun = 0;
-      if (seek(span.isBackwards() ? span.upper() : span.lower())) {
+  private void merge() {
+    while (pendingCursors == 0 && !isMerged) {
+      if (!knobs.allows(Knob.RANGE_PASS_SKIPS, skipsInPass)) {
+        skipsInPass = 0;
+        passes++;
+        later.accept(this::merge);
         return;
       }
+      isMerged = hasFailed || !mergeNext();
     }
-    endPass();
+    finishIfComplete();
   }
 
-  /** Enters the table with the next keys from a bound on; false if the run has none. */
-  private boolean seek(ByteBuffer bound) {
-    SortedRun present = runs.runs().get(run);
-    List<SsTable> tables = present.tables();
-    key = bound;
-    int position = isAtEnd() ? tables.size() - 1 : present.floor(key, 0, key.capacity(), isBack());
-    if (position < 0 && isBack()) {
+  /** Consumes the first item of all sources; false if the page is complete. */
+  private boolean mergeNext() {
+    RunCursor first = heap.peek();
+    if (hasMemtableItem && (first == null || compareKeys(memtableItem, first.item()) <= 0)) {
+      boolean continues = visit(memtableItem, null);
+      hasMemtableItem = memtable.step(memtableItem);
+      return continues;
+    }
+    if (first == null || !visit(first.item(), first)) {
       return false;
     }
-    if (position < 0) {
-      key = tables.getFirst().firstKey();
-      position = 0;
-    }
-    nextKey = position + 1 < tables.size() ? tables.get(position + 1).firstKey() : null;
-    enter(tables.get(position));
+    heap.remove();
+    blocks -= first.blocksRead(); // counted again after the move
+    moved(first, first.advance());
     return true;
   }
 
-  @Override
-  int choose(BlockKind of, IndexBlock blocks) {
-    int block = isAtEnd() ? blocks.count() - 1 : blocks.floor(key, 0, key.capacity(), isBack());
-    if (isBack()) {
-      ByteBuffer first = blocks.key(block);
-      nextKey = KeySpan.compare(first, table().firstKey()) > 0 ? first : table().firstKey();
-    } else if (block + 1 < blocks.count()) {
-      nextKey = blocks.key(block + 1);
-    }
-    if (of == BlockKind.SECTION) {
-      readAhead(blocks, block);
-    }
-    return block;
-  }
-
-  @Override
-  boolean waitsFor(BlockKind of) {
-    if (blocksOfRun == 0 && run < runs.runs().size() - 1) {
-      group.chargeSeek();
-    }
-    return true;
-  }
-
-  private void readAhead(IndexBlock blocks, int present) {
-    int count =
-        Math.min(
-            Math.min(blocksOfRun / 2, MAX_BLOCKS_AHEAD),
-            knobs.get(Knob.RANGE_PAGE_BLOCKS) - blocksOfRun - 1);
-    for (int i = 1; i <= count && !reads.isSaturated(); i++) {
-      int block = isBack() ? present - i : present + i;
-      if (block >= 0 && block < blocks.count()) {
-        reads.prefetch(runs, table(), blocks.offset(block), blocks.bytes(block));
+  /** False if the page ends before this item. */
+  private boolean visit(ValueRef item, @Nullable RunCursor source) {
+    boolean isShadowed = visited > 0 && item.compareKey(lastKey.buffer(), 0, lastKey.length()) == 0;
+    boolean isLive = !isShadowed && page.isLive(item);
+    if (!isShadowed) {
+      if (visited > 0 && ((isLive && page.isFull()) || !hasBudget())) {
+        page.endAt(
+            whole.isBackwards()
+                ? KeySpan.copyOf(lastKey.buffer(), 0, lastKey.length())
+                : KeySpan.keyOf(item));
+        return false;
       }
+      lastKey.set(item.buffer(), item.keyOffset(), item.keyLength());
     }
-  }
-
-  @Override
-  void takeItems(ByteBuffer buffer, int from, int to) {
-    int[] offsets = new int[Math.min(to - from, 2 * SsTable.PAGE_BYTES) / Items.HEADER_BYTES + 1];
-    int count = 0;
-    ByteBuffer firstKey = table().firstKey();
-    for (int at = from; at < to; at += Items.bytes(buffer, at)) {
-      item.set(buffer, at);
-      if (item.compareKey(firstKey, 0, firstKey.capacity()) >= 0) {
-        offsets[count++] = at;
-      }
-    }
-    boolean wantsMore = true;
-    for (int i = 0; wantsMore && i < count; i++) {
-      item.set(buffer, offsets[isBack() ? count - 1 - i : i]);
-      wantsMore = ofRun.offer(item);
-    }
-    blocksOfPage++;
-    ByteBuffer more = wantsMore && nextKey != null && isInSpan(nextKey) ? nextKey : null;
-    boolean endsShort = more != null && !knobs.allows(Knob.RANGE_PAGE_BLOCKS, ++blocksOfRun);
-    if (more == null || endsShort || !seek(more)) {
-      KeySpan span = more != null && endsShort ? ofRun.span().until(more) : ofRun.span();
-      result = newBuilder(span).merge(result, ofRun);
-      enterNextRun();
-    }
-  }
-
-  /** Whether the range has keys beyond a bound. */
-  private boolean isInSpan(ByteBuffer bound) {
-    ByteBuffer end = ofRun.span().end();
-    int order = KeySpan.compare(bound, end);
-    return end.capacity() == 0 || (isBack() ? order > 0 : order < 0);
-  }
-
-  private void endPass() {
-    end();
-    result = newBuilder(result.span()).merge(result, memtablePage);
-    ByteBuffer passed = result.span().end();
-    boolean wantsMore = page.takeAll(result) && !passed.equals(memtablePage.span().end());
-    if (wantsMore
-        && knobs.allows(Knob.RANGE_PAGE_PASSES, ++passes)
-        && knobs.allows(Knob.RANGE_PAGE_BLOCKS, blocksOfPage)) {
-      maxKeys = Math.min(2 * maxKeys, knobs.get(Knob.RANGE_PAGE_KEYS));
-      result = newBuilder(memtablePage.span().from(passed));
-      later.accept(this::pass);
+    count(item, isShadowed || item.isTombstone());
+    if (!isLive) {
+      skipsInPass++;
+    } else if (source != null && page.lacksValue(item)) {
+      readValue(source);
     } else {
-      ByteBuffer rest = wantsMore ? passed : page.span().end();
-      runs.release();
-      reader.accept(page.page(rest.equals(whole.end()) ? KeySpan.OPEN : rest));
+      page.add(item);
     }
+    return true;
   }
 
-  @Override
-  public void failed() {
-    end();
+  private boolean hasBudget() {
+    return knobs.allows(Knob.RANGE_PAGE_PASSES, passes)
+        && knobs.allows(Knob.RANGE_PAGE_BLOCKS, blocks);
+  }
+
+  private void count(ValueRef item, boolean isGarbage) {
+    int weight =
+        Math.min(1 + item.fullItemBytes() / ScanStatistics.SKIP_WORK_BYTES, LARGE_ITEM_WEIGHT);
+    garbage += isGarbage ? weight : 0;
+    kept += isGarbage ? 0 : weight;
+    visited++;
+    statistics.countVisit();
+  }
+
+  /** Reads a large item into the page, while the merge continues. */
+  private void readValue(RunCursor source) {
+    int bytes = source.item().fullItemBytes();
+    int offset = page.reserve(bytes);
+    long address = reads.cache().find(source.itemTable().sequence(), source.itemOffset());
+    if (address != BlockCache.NONE) {
+      page.fill(offset, reads.cache().buffer(address), BlockCache.offset(address));
+      return;
+    }
+    pendingValues++;
+    reads.block(
+        source.itemTable(),
+        source.itemOffset(),
+        bytes,
+        new BlockReader.Waiter() {
+          @Override
+          public void arrived(ByteBuffer buffer, int at) {
+            page.fill(offset, buffer, at);
+            pendingValues--;
+            finishIfComplete();
+          }
+
+          @Override
+          public void failed() {
+            hasFailed = true;
+            pendingValues--;
+            finishIfComplete();
+          }
+        });
+  }
+
+  private void finishIfComplete() {
+    if (!isMerged || pendingValues > 0) {
+      return;
+    }
     runs.release();
-    reader.accept(null);
+    for (int age = 0; age + 1 < cursors.size(); age++) {
+      statistics.chargeSeeks(cursors.get(age).seekReads());
+    }
+    if (garbage > 2 * kept && !hasFailed) {
+      statistics.chargeSkips(page.span(), garbage);
+    }
+    ByteBuffer rest = page.span().end();
+    reader.accept(hasFailed ? null : page.page(rest.equals(whole.end()) ? KeySpan.OPEN : rest));
   }
 
-  private boolean isBack() {
-    return whole.isBackwards();
+  private int compare(RunCursor one, RunCursor other) {
+    int order = compareKeys(one.item(), other.item());
+    return order != 0 ? order : Integer.compare(one.age(), other.age());
   }
 
-  private boolean isAtEnd() {
-    return isBack() && key.capacity() == 0;
+  private int compareKeys(ValueRef one, ValueRef other) {
+    int order = one.compareKey(other.buffer(), other.keyOffset(), other.keyLength());
+    return whole.isBackwards() ? -order : order;
   }
 }

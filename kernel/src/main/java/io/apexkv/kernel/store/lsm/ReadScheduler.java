@@ -89,8 +89,6 @@ final class ReadScheduler {
       VersionSet versions,
       KeySpan span,
       PageBuilder newest,
-      int maxKeys,
-      int maxBytes,
       Consumer<@Nullable CopiedPage> reader) {
     pages++;
     Consumer<@Nullable CopiedPage> counted =
@@ -100,7 +98,7 @@ final class ReadScheduler {
           hasFreedCapacity = true;
           reader.accept(page);
         };
-    new RangeScan(reads, versions, span, newest, maxKeys, maxBytes, counted, this::later).pass();
+    new RangeScan(reads, versions, span, newest, counted, this::later).start();
   }
 
   /** Runs a task in the next {@link #poll}. */

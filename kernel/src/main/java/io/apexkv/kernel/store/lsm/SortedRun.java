@@ -23,13 +23,36 @@ public record SortedRun(long number, List<SsTable> tables, long itemBytes) {
     return new SortedRun(number, List.copyOf(tables), bytes);
   }
 
-  SortedRun plus(SsTable last) {
-    Check.that(
-        KeySpan.compare(tables.getLast().firstKey(), last.firstKey()) < 0,
-        "the tables of a run ascend");
+  SortedRun plus(SsTable table) {
     List<SsTable> more = new ArrayList<>(tables);
-    more.add(last);
+    int position = countBefore(table.firstKey());
+    Check.that(
+        position == more.size() || !more.get(position).firstKey().equals(table.firstKey()),
+        "the tables of a run ascend");
+    more.add(position, table);
     return of(number, more);
+  }
+
+  /** The tables that begin in an ascending range. */
+  SortedRun slice(KeySpan range) {
+    int end = range.upper().capacity() == 0 ? tables.size() : countBefore(range.upper());
+    return of(number, tables.subList(countBefore(range.lower()), end));
+  }
+
+  /** A copy in which a {@link #slice} is replaced by what a compaction has left of it. */
+  SortedRun replace(KeySpan range, SortedRun remainder) {
+    int from = countBefore(range.lower());
+    int count = slice(range).tables.size();
+    List<SsTable> changed = new ArrayList<>(tables);
+    if (count > 0) { // else the remainder lies beyond the range, and is unchanged
+      changed.subList(from, from + count).clear();
+      changed.addAll(from, remainder.tables);
+    }
+    return of(number, changed);
+  }
+
+  private int countBefore(ByteBuffer key) {
+    return floor(key, 0, key.capacity(), true) + 1;
   }
 
   /**

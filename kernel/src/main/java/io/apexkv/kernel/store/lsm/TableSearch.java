@@ -1,6 +1,7 @@
 package io.apexkv.kernel.store.lsm;
 
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.lsm.sstable.IndexBlock;
 import io.apexkv.kernel.store.lsm.sstable.SsTable;
 import java.nio.ByteBuffer;
@@ -42,6 +43,28 @@ abstract class TableSearch implements BlockReader.Waiter {
     return true;
   }
 
+  /** Whether a large item must be read whole. If not, it arrives truncated. */
+  abstract boolean needsValue();
+
+  /** Called after a disk read, when the search has ended or waits again. */
+  void resumed() {}
+
+  final boolean isSearching() {
+    return kind != BlockKind.DONE;
+  }
+
+  /** Continues with a data block whose location is known. */
+  final void enterBlock(SsTable of, int blockOffset, int blockBytes) {
+    table = of;
+    kind = BlockKind.DATA;
+    offset = blockOffset;
+    bytes = blockBytes;
+  }
+
+  private boolean isTruncating() {
+    return kind == BlockKind.DATA && bytes > SsTable.MAX_SHARED_BLOCK_BYTES && !needsValue();
+  }
+
   final SsTable table() {
     return Objects.requireNonNull(table);
   }
@@ -62,11 +85,18 @@ abstract class TableSearch implements BlockReader.Waiter {
   final void proceed() {
     BlockCache cache = reads.cache();
     while (kind != BlockKind.DONE) {
-      long address = cache.find(table().sequence(), offset);
+      long address =
+          isTruncating()
+              ? reads.findKeyBlock(table(), offset, bytes)
+              : cache.find(table().sequence(), offset);
       if (address != BlockCache.NONE) {
         take(cache.buffer(address), BlockCache.offset(address));
       } else if (waitsFor(kind)) {
-        reads.block(table(), offset, bytes, this);
+        if (isTruncating()) {
+          reads.keyBlock(table(), offset, bytes, this);
+        } else {
+          reads.block(table(), offset, bytes, this);
+        }
         return;
       }
     }
@@ -76,11 +106,12 @@ abstract class TableSearch implements BlockReader.Waiter {
   public final void arrived(ByteBuffer buffer, int at) {
     take(buffer, at);
     proceed();
+    resumed();
   }
 
   private void take(ByteBuffer buffer, int at) {
     if (kind == BlockKind.DATA) {
-      takeItems(buffer, at, at + bytes);
+      takeItems(buffer, at, at + (isTruncating() ? Items.bytes(buffer, at) : bytes));
       return;
     }
     index.wrap(buffer, at);

@@ -54,8 +54,7 @@ final class VersionSet {
   private boolean isInvalid;
   private boolean mayHaveObsoleteFiles;
 
-  /** See {@link #chargeSeek}. */
-  private long seekBytes;
+  private final ScanStatistics scans = new ScanStatistics();
 
   VersionSet(long group, DiskSpace space) {
     this.group = group;
@@ -80,18 +79,8 @@ final class VersionSet {
     mayHaveObsoleteFiles = true;
   }
 
-  /** Records a disk read with which a scan positioned itself in a run other than the oldest. */
-  void chargeSeek() {
-    seekBytes += SsTable.PAGE_BYTES;
-  }
-
-  /** Whether such seeks have read as much as a full compaction would. */
-  boolean needsSeekCompaction() {
-    return seekBytes >= current.itemBytes();
-  }
-
-  void resetSeeks() {
-    seekBytes = 0;
+  ScanStatistics scans() {
+    return scans;
   }
 
   long newRun() {
@@ -116,7 +105,7 @@ final class VersionSet {
   void clear() {
     install(none);
     saving = current;
-    resetSeeks();
+    scans.clear();
     isInvalid = false;
     generation++;
   }

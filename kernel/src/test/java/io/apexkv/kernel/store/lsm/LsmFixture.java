@@ -112,6 +112,7 @@ public final class LsmFixture
   private boolean wantsSnapshot;
   private boolean isInEntry;
   private long steps;
+  private long readBytes;
   private long crashAtStep;
   private long fullUntilStep;
   private long scarceUntilStep;
@@ -194,6 +195,11 @@ public final class LsmFixture
     }
   }
 
+  /** The bytes that were read from the disk so far. */
+  public long readBytes() {
+    return readBytes;
+  }
+
   public LsmStats report() {
     return store.report();
   }
@@ -242,6 +248,7 @@ public final class LsmFixture
       if (isRead && !device.files.containsKey(operation.file())) {
         disk.done(device.pending.remove(i).ticket(), DiskStatus.NO_SUCH_FILE, null, 0);
       } else if (random.nextInt(isRead ? setup.readSteps() : 2) == 0) {
+        readBytes += isRead ? operation.length() : 0;
         device.complete(i, disk);
       }
     }

@@ -53,6 +53,8 @@ final class LsmModelTest {
     GET,
     SCAN,
     SCAN_BACKWARDS,
+    /** Deletes most keys of a range, and scans it until that may trigger a range compaction. */
+    DRAIN,
     EXPIRE,
     RENEW,
     IDLE,
@@ -154,6 +156,23 @@ final class LsmModelTest {
           item.lease());
     }
 
+    /** An item from a read without values. A value repeats its version, so it can be restored. */
+    static Item ofMetadata(ValueRef item) {
+      Item read = of(item);
+      if (!item.isTruncated()) {
+        return read;
+      }
+      String value =
+          read.value.substring(0, Items.VALUE_PREFIX_BYTES)
+              + valueOf(read.changed, item.fullLength()).substring(Items.VALUE_PREFIX_BYTES);
+      return new Item(
+          read.key, value, read.created, read.changed, read.expiresAtMillis, read.lease);
+    }
+
+    static String valueOf(long version, int bytes) {
+      return (version + ",").repeat(bytes).substring(0, bytes);
+    }
+
     ByteBuffer encode() {
       ByteBuffer item = ByteBuffer.allocate(Items.bytes(key.length(), value.length()) + 16);
       Items.begin(item, 0, bytes(key), 0, key.length(), value.length());
@@ -176,6 +195,7 @@ final class LsmModelTest {
     private TreeMap<String, Item> model = new TreeMap<>();
     private long index;
     private long nowMillis;
+    private int reads;
     private int pendingReads;
     private int failedReads;
 
@@ -223,6 +243,20 @@ final class LsmModelTest {
           KeySpan span = new KeySpan(bytes(key(action.first())), bytes(key(2 * end)), isBackwards);
           scan(span, action.count(), _ -> {});
         }
+        case DRAIN -> {
+          lsm.apply(
+              () -> {
+                for (int i = action.first(); i < end; i += i % 20 == 0 ? 2 : 1) {
+                  lsm.await(lsm::mayChange);
+                  write(new Action(Kind.DELETE, i, 1, 0), key(i), lease);
+                  lsm.engine().unpin();
+                }
+              });
+          for (int i = 0; i < 12; i++) {
+            scan(new KeySpan(bytes(key(action.first())), bytes(key(end)), i % 3 == 0), 30, _ -> {});
+            lsm.idle(3);
+          }
+        }
         case EXPIRE -> lsm.apply(() -> expire(nowMillis + action.count()));
         case RENEW -> lsm.apply(() -> renew(lease));
         case IDLE -> lsm.idle(action.count());
@@ -249,7 +283,7 @@ final class LsmModelTest {
         return;
       }
       index++;
-      String value = (index + ",").repeat(action.valueBytes()).substring(0, action.valueBytes());
+      String value = Item.valueOf(index, action.valueBytes());
       long created = old == null ? index : old.created();
       if (action.kind() == Kind.PUT) {
         engine.put(hash, name, 0, key.length(), bytes(value), 0, value.length(), index);
@@ -326,6 +360,7 @@ final class LsmModelTest {
     /** Starts a point read, which may end during later actions. */
     private void get(String key) {
       Engine engine = lsm.engine();
+      boolean withValue = ++reads % 3 > 0;
       Item stored = model.get(key);
       Item expected = stored != null && stored.expiresAtMillis() > nowMillis ? stored : null;
       Engine.ReadCallback reader =
@@ -333,7 +368,9 @@ final class LsmModelTest {
             @Override
             public void found(int cookie, @Nullable ValueRef item) {
               pendingReads--;
-              assertEquals(expected, item == null ? null : Item.of(item));
+              assertEquals(
+                  expected,
+                  item == null ? null : withValue ? Item.of(item) : Item.ofMetadata(item));
             }
 
             @Override
@@ -342,7 +379,11 @@ final class LsmModelTest {
             }
           };
       pendingReads++;
-      engine.read(bytes(key), 0, key.length(), nowMillis, reader, 0);
+      if (withValue) {
+        engine.read(bytes(key), 0, key.length(), nowMillis, reader, 0);
+      } else {
+        engine.readMetadata(bytes(key), 0, key.length(), nowMillis, reader, 0);
+      }
     }
 
     /** Starts to read a page. It may end anywhere, but must have all keys up to its end. */
@@ -350,6 +391,7 @@ final class LsmModelTest {
       Engine engine = lsm.engine();
       awaitReady(() -> engine.admitRead(KeySpan.OPEN, 0, 0, true));
       long dueMillis = nowMillis;
+      boolean withValues = ++reads % 3 > 0;
       boolean isBounded = engine.mayWait();
       NavigableMap<String, Item> before = new TreeMap<>(slice(model, span));
       before.values().removeIf(item -> item.expiresAtMillis() <= nowMillis);
@@ -364,7 +406,7 @@ final class LsmModelTest {
             List<Item> items = new ArrayList<>();
             ValueRef item = new ValueRef();
             for (boolean has = page.first(item); has; has = page.step(item)) {
-              items.add(Item.of(item));
+              items.add(withValues ? Item.of(item) : Item.ofMetadata(item));
             }
             items.removeIf(each -> !isBounded && each.expiresAtMillis() <= dueMillis);
             KeySpan covered = page.rest().capacity() == 0 ? span : span.until(page.rest());
@@ -373,7 +415,7 @@ final class LsmModelTest {
             assertTrue(!isBounded || items.size() <= maxKeys);
             then.accept(page.rest());
           };
-      engine.scan(span, maxKeys, 256 << 10, nowMillis, true, reader);
+      engine.scan(span, maxKeys, 256 << 10, nowMillis, withValues, reader);
     }
 
     private void readFailed() {

@@ -89,6 +89,9 @@ public record KnobMark(Knob knob) implements Mark {
           RANGE_PAGE_KEYS,
           RANGE_PAGE_BLOCKS,
           RANGE_PAGE_PASSES,
+          RANGE_PASS_SKIPS,
+          RANGE_COMPACTION_SKIPS,
+          TOMBSTONE_EVICTION_QUEUE,
           RANGE_TOMBSTONE_BYTES,
           BACKUP_BYTES ->
           Needs.TABLES;

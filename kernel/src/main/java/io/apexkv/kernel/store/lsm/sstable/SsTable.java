@@ -28,6 +28,9 @@ public record SsTable(
   /** The payload of one block of the disk. */
   public static final int PAGE_BYTES = Sectors.payloadCapacity(Sectors.BLOCK_BYTES);
 
+  /** A longer data block has a single <em>large</em> item. Every lock is shorter. */
+  public static final int MAX_SHARED_BLOCK_BYTES = 4 * PAGE_BYTES;
+
   /** No snapshot has such a sequence, so a FETCH can name either. */
   private static final long SEQUENCE_BIT = 1L << 62;
 

@@ -16,6 +16,7 @@ public final class ScanFeature implements Feature {
       List.of(
           Knob.RANGE_PAGE_BLOCKS,
           Knob.RANGE_PAGE_PASSES,
+          Knob.RANGE_PASS_SKIPS,
           Knob.RANGE_PAGE_KEYS,
           Knob.RANGE_TOMBSTONE_BYTES);
 
