@@ -48,6 +48,7 @@ import picocli.CommandLine.Parameters;
       EtcdBenchCommand.class,
       FeaturesBenchCommand.class,
       GroupsBenchCommand.class,
+      GrowthBenchCommand.class,
       RecoveryBenchCommand.class,
       RedisBenchCommand.class,
       QuorumBenchCommand.class,

@@ -11,6 +11,7 @@ import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.text.Amounts;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.tools.trial.ScratchCluster;
 import java.io.IOException;
@@ -147,13 +148,16 @@ final class BenchRun implements AutoCloseable {
    * served.
    */
   void prepareKeyspace() {
-    if (protocol != LoadProtocol.QUORUM) {
-      return;
+    if (protocol == LoadProtocol.QUORUM) {
+      prepareKeyspace(servers, ApexTarget.KEYSPACE);
     }
-    String name = ApexTarget.KEYSPACE.name();
+  }
+
+  static void prepareKeyspace(List<String> servers, KeyspaceSettings settings) {
+    String name = settings.name();
     MapClient cluster = new MapClient(servers, CHANGE_TIME);
     if (cluster.await("read the map", _ -> true).keyspaces().named(name) == null) {
-      cluster.change(new MapChange.CreateKeyspace(ApexTarget.KEYSPACE));
+      cluster.change(new MapChange.CreateKeyspace(settings));
     }
     for (NodeView node : ApexTarget.view(servers).nodes()) {
       new MapClient(List.of(node.address()), CHANGE_TIME)

@@ -46,11 +46,15 @@ final class BenchmarkCluster implements AutoCloseable {
   BenchmarkCluster(
       Path directory, int nodes, int groups, long memoryBytes, Consumer<String> progress)
       throws IOException {
+    this(directory, nodes, groups, Map.of("memory", "" + memoryBytes), progress);
+  }
+
+  BenchmarkCluster(
+      Path directory, int nodes, int groups, Map<String, String> options, Consumer<String> progress)
+      throws IOException {
     this.progress = progress;
     progress.accept("starting " + Amounts.count(nodes, "node"));
-    cluster =
-        ScratchCluster.start(
-            directory, nodes, groups, Map.of("memory", Long.toString(memoryBytes)));
+    cluster = ScratchCluster.start(directory, nodes, groups, options);
   }
 
   Path directory() {
@@ -115,12 +119,13 @@ final class BenchmarkCluster implements AutoCloseable {
     return ApexTarget.await(cluster.addresses(), null, LoadProtocol.BINARY, null);
   }
 
+  List<Long> pids() {
+    return IntStream.rangeClosed(1, nodes().nodes()).mapToObj(nodes()::pid).toList();
+  }
+
   /** User and system time of all nodes so far. */
   long cpuNanos() throws IOException {
-    long nanos =
-        IntStream.rangeClosed(1, nodes().nodes())
-            .mapToLong(node -> CpuMeter.nanosOf(nodes().pid(node)))
-            .sum();
+    long nanos = pids().stream().mapToLong(CpuMeter::nanosOf).sum();
     cluster.requireRunning();
     return nanos;
   }

@@ -57,7 +57,7 @@ final class ReportPng {
   }
 
   /** The height is computed late, because measuring a chart already loads AWT, which may fail. */
-  private static void render(Path file, int width, IntSupplier height, Consumer<Graphics2D> drawing)
+  static void render(Path file, int width, IntSupplier height, Consumer<Graphics2D> drawing)
       throws IOException {
     System.setProperty("java.awt.headless", "true");
     try {

@@ -16,13 +16,13 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
 /** A gRPC connection to etcd, or to ApexKV's etcd endpoint. */
-final class EtcdConnection implements AutoCloseable {
+public final class EtcdConnection implements AutoCloseable {
 
   static final long TIMEOUT_SECONDS = 120;
 
   final ManagedChannel channel;
 
-  EtcdConnection(Target store) throws IOException {
+  public EtcdConnection(Target store) throws IOException {
     channel =
         QuietChannels.to(
                 "127.0.0.1", store.address(0).getPort(), InsecureChannelCredentials.create())
@@ -32,7 +32,7 @@ final class EtcdConnection implements AutoCloseable {
   }
 
   /** A key below a prefix. Keys are in the order of their numbers. */
-  static ByteString key(String prefix, int number) {
+  public static ByteString key(String prefix, int number) {
     return ByteString.copyFromUtf8(prefix + (1_000_000_000 + number));
   }
 
@@ -48,7 +48,7 @@ final class EtcdConnection implements AutoCloseable {
     return ByteString.copyFrom(value);
   }
 
-  <Q, A> A call(MethodDescriptor<Q, A> method, Q request) throws IOException {
+  public <Q, A> A call(MethodDescriptor<Q, A> method, Q request) throws IOException {
     CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     try {
       return ClientCalls.blockingUnaryCall(channel, method, options, request);
@@ -58,7 +58,7 @@ final class EtcdConnection implements AutoCloseable {
   }
 
   /** Returns the revision. */
-  long put(ByteString key, ByteString value) throws IOException {
+  public long put(ByteString key, ByteString value) throws IOException {
     return call(KVGrpc.getPutMethod(), PutRequest.newBuilder().setKey(key).setValue(value).build())
         .getHeader()
         .getRevision();

@@ -8,18 +8,18 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** Runs a fixed number of calls on several threads, and measures their throughput. */
-final class ParallelCalls {
+public final class ParallelCalls {
 
   /** One of the calls. */
   @FunctionalInterface
-  interface NumberedCall {
+  public interface NumberedCall {
     void run(int number) throws IOException;
   }
 
   private ParallelCalls() {}
 
   /** Runs calls 0 to {@code count - 1}, stopping at the first failure. Returns calls per second. */
-  static double perSecond(int threads, int count, NumberedCall call) throws IOException {
+  public static double perSecond(int threads, int count, NumberedCall call) throws IOException {
     AtomicInteger next = new AtomicInteger();
     AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
     Runnable work =

@@ -63,10 +63,19 @@ public final class CpuMeter {
 
   /** What it has sent to block devices; 0 where the system does not tell. */
   private static long writtenBytesOf(long pid) {
+    return ioCounter(pid, WRITTEN);
+  }
+
+  /** The bytes that a process has read from block devices. */
+  public static long readBytesOf(long pid) {
+    return ioCounter(pid, "read_bytes: ");
+  }
+
+  private static long ioCounter(long pid, String label) {
     try {
       return Files.readAllLines(Path.of("/proc", Long.toString(pid), "io")).stream()
-          .filter(line -> line.startsWith(WRITTEN))
-          .mapToLong(line -> Long.parseLong(line.substring(WRITTEN.length())))
+          .filter(line -> line.startsWith(label))
+          .mapToLong(line -> Long.parseLong(line.substring(label.length())))
           .sum();
     } catch (IOException unknown) {
       return 0;

@@ -19,7 +19,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
 /** Finds programs of other systems, starts each in its own directory, and ends them. */
-final class Programs implements AutoCloseable {
+public final class Programs implements AutoCloseable {
 
   private static final long START_NANOS = TimeUnit.SECONDS.toNanos(20);
   private static final long POLL_MILLIS = 20;
@@ -60,7 +60,7 @@ final class Programs implements AutoCloseable {
     return null;
   }
 
-  static List<Integer> freePorts(int count) throws IOException {
+  public static List<Integer> freePorts(int count) throws IOException {
     List<ServerSocket> sockets = new ArrayList<>();
     List<Integer> ports = new ArrayList<>();
     for (int i = 0; i < count; i++) {

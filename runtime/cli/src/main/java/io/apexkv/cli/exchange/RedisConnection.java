@@ -22,7 +22,7 @@ import javax.net.ssl.SSLSocketFactory;
  * A connection to Redis, in RESP2. Commands are pipelined: send some, then read their replies. A
  * string of Redis may have 512 MiB, so the caller says how much of each reply to keep.
  */
-final class RedisConnection implements Closeable {
+public final class RedisConnection implements Closeable {
 
   private static final int BUFFER_BYTES = 64 << 10;
   private static final int MAX_LINE_BYTES = 4096;
@@ -33,13 +33,13 @@ final class RedisConnection implements Closeable {
    * @param number the integer, or the length of a bulk string or array; -1 for nil
    * @param bytes the simple string, the error, or the beginning of the bulk string
    */
-  record RedisReply(char type, long number, byte[] bytes) {
+  public record RedisReply(char type, long number, byte[] bytes) {
 
-    boolean isError() {
+    public boolean isError() {
       return type == '-';
     }
 
-    String text() {
+    public String text() {
       return new String(bytes, UTF_8);
     }
   }
@@ -48,7 +48,8 @@ final class RedisConnection implements Closeable {
   private final InputStream in;
   private final OutputStream out;
 
-  private RedisConnection(Socket socket) throws IOException {
+  /** Uses a connected socket, and closes it in the end. */
+  public RedisConnection(Socket socket) throws IOException {
     this.socket = socket;
     in = new BufferedInputStream(socket.getInputStream(), BUFFER_BYTES);
     out = new BufferedOutputStream(socket.getOutputStream(), BUFFER_BYTES);
@@ -81,7 +82,7 @@ final class RedisConnection implements Closeable {
   }
 
   /** Sends a command, and reads its first reply. */
-  RedisReply ask(String... words) throws IOException {
+  public RedisReply ask(String... words) throws IOException {
     writeHead('*', words.length);
     for (String word : words) {
       write(ByteText.bytes(word));
@@ -108,7 +109,7 @@ final class RedisConnection implements Closeable {
   }
 
   /** Reads the next reply, truncating a bulk string to the given length. */
-  RedisReply read(int maxBytes) throws IOException {
+  public RedisReply read(int maxBytes) throws IOException {
     out.flush();
     char type = nextByte();
     if ("+-:$*".indexOf(type) < 0) {
