@@ -65,7 +65,7 @@ public final class SnapshotOffer {
   /** The sender's level in a body of this length, which has this configuration; 0 below 2. */
   public static int level(ByteBuffer buffer, int body, int length, Configuration configuration) {
     if (length == bytes(configuration, ClusterLevel.THREE)) {
-      return Math.clamp(buffer.getLong(body + length - Long.BYTES), 0, Integer.MAX_VALUE);
+      return (int) buffer.getLong(body + length - Long.BYTES);
     }
     return length == bytes(configuration, ClusterLevel.TWO) ? ClusterLevel.TWO : 0;
   }
