@@ -70,8 +70,9 @@ etcd_options="$grpc_options -Xms256m -Xmn128m -XX:+ExitOnOutOfMemoryError
 short_options='-XX:TieredStopAtLevel=1'
 # Simulations run much code, and each new seed makes the compiler begin some of it again. With its usual inlining and
 # guesses it takes half of the time for minutes. Simulated disks live for one run: a small heap would copy them often.
+# In a guided search, each thread has its own compiled kernel.
 sim_options='-XX:FreqInlineSize=60 -XX:InlineSmallCode=600 -XX:TypeProfileLevel=0 -XX:-UseProfiledLoopPredicate
-  -XX:LoopOptsCount=5 -XX:InitialRAMPercentage=12'
+  -XX:LoopOptsCount=5 -XX:InitialRAMPercentage=12 -XX:ReservedCodeCacheSize=1g'
 
 # The jars of a directory, without those that an older release left there.
 class_path() {

@@ -17,7 +17,10 @@ final class Modules {
    * io.apexkv.sim} is.
    */
   private static final String[] DRIVERS_OF_SIM = {
-    "io.apexkv.sim.campaign..", "io.apexkv.sim.mutants..", "io.apexkv.sim.cli.."
+    "io.apexkv.sim.campaign..",
+    "io.apexkv.sim.search..",
+    "io.apexkv.sim.mutants..",
+    "io.apexkv.sim.cli.."
   };
 
   static final JavaClasses ALL =

@@ -7,6 +7,7 @@ import io.apexkv.sim.run.Run;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystem;
@@ -39,7 +40,7 @@ public record BuildIdentity(String fingerprint, String commit, String classPath)
 
   private static final Pattern DECIDES_RUNS =
       Pattern.compile(
-          "io/apexkv/(kernel|client/core|checker|sim)/(?!cli/|mutants/|spark/).*(?<!-info)\\.class");
+          "io/apexkv/(kernel|client/core|checker|sim)/(?!cli/|mutants/|spark/).*(?<!-info)\\.(class|txt)");
 
   private static final int FINGERPRINT_BYTES = 8;
 
@@ -68,6 +69,15 @@ public record BuildIdentity(String fingerprint, String commit, String classPath)
       visit(location, root -> addClasses(digest, root));
     }
     return HexFormat.of().formatHex(digest.digest(), 0, FINGERPRINT_BYTES);
+  }
+
+  /** Whether this process has the same classes. */
+  boolean isRunning() {
+    try {
+      return fingerprint.equals(fingerprint(List.of()));
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException(unreadable);
+    }
   }
 
   /** The folder or jar from which a class was loaded. */

@@ -65,6 +65,9 @@ public final class Campaign {
           listener.ended(some);
           totals.add(some);
           seeds.ended(some.seeds());
+          if (totals.coverage().isSampleDue(elapsedNanos())) {
+            totals.sampleCoverage(elapsedNanos());
+          }
         }
         listener.progressed(summary());
       }
@@ -76,6 +79,7 @@ public final class Campaign {
       };
     } finally {
       work.cancel(true);
+      totals.sampleCoverage(elapsedNanos());
     }
   }
 
@@ -89,7 +93,11 @@ public final class Campaign {
 
   /** The summary of the finished seeds. Its totals change while the campaign runs. */
   public CampaignSummary summary() {
-    long elapsedNanos = before.elapsedNanos() + System.nanoTime() - startNanos;
-    return new CampaignSummary(before.build(), before.options(), totals, elapsedNanos, !hasEnded);
+
+    return new CampaignSummary(before.build(), before.options(), totals, elapsedNanos(), !hasEnded);
+  }
+
+  private long elapsedNanos() {
+    return before.elapsedNanos() + System.nanoTime() - startNanos;
   }
 }

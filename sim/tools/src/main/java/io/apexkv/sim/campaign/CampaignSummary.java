@@ -73,6 +73,12 @@ public record CampaignSummary(
                 + " seeds, into a new folder");
       }
     }
+    // Probes mean nothing to another build, which therefore reports the largest part's coverage.
+    if (!sum.coverage().isEmpty()
+        && sum.runs() > largest.totals.runs()
+        && largest.build.isRunning()) {
+      sum.sampleCoverage(elapsedNanos);
+    }
     return new CampaignSummary(largest.build, largest.options, sum, elapsedNanos, isUnfinished);
   }
 
@@ -134,15 +140,29 @@ public record CampaignSummary(
     if (totals.runs() == 0) {
       return List.of("no seed has ended");
     }
-    List<String> missing =
-        new ArrayList<>(
-            isOfGuest()
-                ? CoverageThresholds.missingForGuest(totals)
-                : CoverageThresholds.missing(totals));
+    List<String> missing = new ArrayList<>(missedThresholds());
     if (isUnfinished) {
       missing.addFirst("it was stopped, or still runs; to finish it, repeat its command");
     }
     return missing;
+  }
+
+  private List<String> missedThresholds() {
+    if (isOfGuest()) {
+      return CoverageThresholds.missingForGuest(totals);
+    }
+    if (options.contains(CoveredWork.CORPUS)) {
+      return CoverageThresholds.missingForCorpus(totals);
+    }
+    // The other thresholds assume the distribution of plain seeds.
+    return isSearch() || options.contains(PlanOptions.VARIANT)
+        ? CoverageThresholds.missingForVariants(totals)
+        : CoverageThresholds.missing(totals);
+  }
+
+  /** Whether it is a guided search. */
+  public boolean isSearch() {
+    return options.contains(CoveredWork.SEARCH);
   }
 
   /** Whether no seed failed, and the coverage is sufficient. */

@@ -14,6 +14,7 @@ public final class CoverageThresholds {
   private static final long WRITES = 100_000;
   private static final long READS = 50_000;
   private static final long LEADER_CHANGES = 500;
+  private static final long CORPUS_BRANCH_PERCENT = 82;
 
   /** Some fault kinds fire in only half of the plans that enable them. */
   private static final long PLANS_FOR_A_FAULT = 15;
@@ -34,9 +35,7 @@ public final class CoverageThresholds {
       sums(missing, totals);
       faults(missing, totals);
     }
-    if (!totals.undecided().isEmpty()) {
-      missing.add("linearizability is undecided for seeds [" + totals.undecided().brief() + "]");
-    }
+    undecided(missing, totals);
     if (runs >= SEEDS_FOR_MARKS) {
       for (MarkTally tally : totals.marks()) {
         if (tally.isMissing()) {
@@ -64,11 +63,47 @@ public final class CoverageThresholds {
     return missing;
   }
 
+  /** Like {@link #missing}, for plans of any size and any mix of features. */
+  static List<String> missingForVariants(Totals totals) {
+    List<String> missing = new ArrayList<>();
+    if (totals.runs() >= SEEDS_FOR_SUMS) {
+      liveness(missing, totals);
+    }
+    undecided(missing, totals);
+    return missing;
+  }
+
+  /** Like {@link #missing}, for the packaged corpus, which loses coverage as the kernel changes. */
+  static List<String> missingForCorpus(Totals totals) {
+    List<String> missing = missingForVariants(totals);
+    faults(missing, totals);
+    CoverageHistory.Branches branches = totals.coverage().branches();
+    if (100 * branches.covered() < CORPUS_BRANCH_PERCENT * branches.total()) {
+      missing.add(
+          "the corpus covers "
+              + branches.percent()
+              + " of the kernel's branches, expected at least "
+              + CORPUS_BRANCH_PERCENT
+              + " %. Regenerate it with --write-corpus");
+    }
+    return missing;
+  }
+
+  private static void undecided(List<String> missing, Totals totals) {
+    if (!totals.undecided().isEmpty()) {
+      missing.add("linearizability is undecided for seeds [" + totals.undecided().brief() + "]");
+    }
+  }
+
   private static void sums(List<String> missing, Totals totals) {
     long runs = totals.runs();
     atLeast(missing, "acknowledged writes", totals.acknowledgedWrites(), WRITES, runs);
     atLeast(missing, "acknowledged reads", totals.acknowledgedReads(), READS, runs);
     atLeast(missing, "leader changes", totals.leaderChanges(), LEADER_CHANGES, runs);
+    liveness(missing, totals);
+  }
+
+  private static void liveness(List<String> missing, Totals totals) {
     if (3 * totals.livenessOk() < 2 * totals.livenessOperations()) {
       missing.add(
           "only "

@@ -45,7 +45,12 @@ public final class Determinism {
 
   /** The result of a plan that runs twice: that of the one run, if the other's is the same. */
   static RunResult runTwice(Plan plan, SubjectFactory factory, Set<String> off) {
-    RunResult one = new Run(plan, factory, off).run();
+    return confirm(new Run(plan, factory, off).run(), factory, off);
+  }
+
+  /** Runs a result's plan again. Returns the result if the runs are equal, or else a failure. */
+  static RunResult confirm(RunResult one, SubjectFactory factory, Set<String> off) {
+    Plan plan = one.plan();
     RunResult other = new Run(plan, factory, off).run();
     return one.equals(other) ? one : differing(one, other, LockStep.compare(plan, factory, off));
   }

@@ -29,6 +29,9 @@ public record KernelWork(
 
   public static final String WITHOUT_CHECK = "--without-check";
 
+  /** Stands for the failed check of a searched plan whose verdict is unknown. */
+  static final String UNDECIDED = "undecided";
+
   @Override
   public List<String> options() {
     return options(plans, off);
@@ -48,7 +51,7 @@ public record KernelWork(
   }
 
   private Totals run(long seed, SubjectFactory kernels, Consumer<FailedSeed> shrinking) {
-    boolean twice = Determinism.runsTwice(seed, alsoTwice) && !off.contains(Determinism.CHECK);
+    boolean twice = runsTwice(seed);
     Plan plan = plans.plan(seed);
     RunResult result =
         Watchdog.await(
@@ -59,18 +62,30 @@ public record KernelWork(
                     : new Run(plan, kernels, off).run());
     Totals one = Totals.of(result, Features.MARKS);
     one.count("runsTwice", twice ? 1 : 0);
-    if (!result.passed() && shrinkRuns > 0) {
-      FailedSeed failure = FailedSeed.of(result);
-      shrinking.accept(failure);
-      one.fail(failure.withScenario(scenario(plan, failure.check(), kernels)));
+    if (!result.passed()) {
+      one.fail(shrunk(FailedSeed.of(result), plan, kernels, shrinking));
     }
     return one;
   }
 
+  boolean runsTwice(long seed) {
+    return Determinism.runsTwice(seed, alsoTwice) && !off.contains(Determinism.CHECK);
+  }
+
+  /** Adds the shrunk plan to a failure, unless shrinking is disabled or the run had no result. */
+  FailedSeed shrunk(
+      FailedSeed failure, Plan plan, SubjectFactory kernels, Consumer<FailedSeed> shrinking) {
+    if (shrinkRuns == 0 || failure.events() == 0) {
+      return failure;
+    }
+    shrinking.accept(failure);
+    return failure.withScenario(scenario(failure.seed(), plan, failure.check(), kernels));
+  }
+
   /** The smallest plan that fails the check, or the whole plan if it can't be shrunk. */
-  private String scenario(Plan plan, String check, SubjectFactory kernels) {
-    String whose = "seed " + plan.seed() + ", which fails the check " + check;
-    if (check.equals(Determinism.CHECK)) {
+  private String scenario(long seed, Plan plan, String check, SubjectFactory kernels) {
+    String whose = "seed " + seed + ", which fails the check " + check;
+    if (check.equals(Determinism.CHECK) || check.equals(UNDECIDED)) {
       return ScenarioWriter.write("The whole plan of " + whose + ".", plan);
     }
     Trials.Goal goal = new Trials.Goal(new OwnPlanRunner(kernels), Optional.empty(), check, off);

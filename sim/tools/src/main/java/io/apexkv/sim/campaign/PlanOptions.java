@@ -1,25 +1,29 @@
 package io.apexkv.sim.campaign;
 
 import io.apexkv.sim.plan.Plan;
+import io.apexkv.sim.plan.Variants;
 import io.apexkv.sim.run.Features;
 import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.List;
 
 /** The options of {@code apex sim} that change the plan of a seed. */
-public record PlanOptions(boolean membership, boolean features, boolean keyspaces)
+public record PlanOptions(boolean membership, boolean features, boolean keyspaces, String variant)
     implements Serializable {
 
   public static final String MEMBERSHIP = "--membership";
   public static final String FEATURES = "--features";
   public static final String KEYSPACES = "--keyspaces";
+  public static final String VARIANT = "--variant";
 
   /** No option is given. */
-  public static final PlanOptions NONE = new PlanOptions(false, false, false);
+  public static final PlanOptions NONE = new PlanOptions(false, false, false, "");
 
   /** The plan of a seed. */
   public Plan plan(long seed) {
-    return Features.plan(seed, membership, features, keyspaces);
+    return variant.isEmpty()
+        ? Features.plan(seed, membership, features, keyspaces)
+        : Features.plan(Variants.parse(seed, variant));
   }
 
   /** The options as command-line arguments. */
@@ -33,6 +37,9 @@ public record PlanOptions(boolean membership, boolean features, boolean keyspace
     }
     if (keyspaces) {
       words.add(KEYSPACES);
+    }
+    if (!variant.isEmpty()) {
+      words.addAll(List.of(VARIANT, variant));
     }
     return words;
   }

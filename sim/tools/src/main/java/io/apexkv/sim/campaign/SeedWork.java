@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
 /** The task that a campaign runs for each seed. It is serializable, for remote workers. */
-public sealed interface SeedWork extends Serializable permits KernelWork, GuestWork {
+public sealed interface SeedWork extends Serializable permits KernelWork, CoveredWork, GuestWork {
 
   /** The options of {@code apex sim} that decide the result of a seed, in a fixed order. */
   List<String> options();

@@ -1,11 +1,16 @@
 package io.apexkv.sim.campaign;
 
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.sim.search.Corpus;
+import io.apexkv.sim.search.Feedback;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Base64;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
 import tools.jackson.core.JacksonException;
@@ -27,6 +32,8 @@ final class SummaryFile {
   private static final long FORMAT = 1;
   private static final String CHECKSUM = "checksum";
   private static final String UNFINISHED = "unfinished";
+  private static final String CORPUS = "corpus";
+  private static final String RECIPE = "recipe";
   private static final JsonFactory JSON = new JsonFactory();
 
   private SummaryFile() {}
@@ -70,6 +77,12 @@ final class SummaryFile {
       json.writeArrayPropertyStart("failures");
       totals.failures.values().forEach(failure -> write(json, failure));
       json.writeEndArray();
+      if (!totals.coverage.isEmpty()) {
+        json.writeArrayPropertyStart(CORPUS);
+        totals.corpus.entries().forEach(entry -> write(json, entry));
+        json.writeEndArray();
+        CoverageJson.write(json, totals.coverage);
+      }
       json.writeEndObject();
     }
     return text.toString();
@@ -96,6 +109,26 @@ final class SummaryFile {
     json.writeNumberProperty("traceHash", failure.traceHash());
     json.writeNumberProperty("events", failure.events());
     json.writeNumberProperty("simulatedNanos", failure.simulatedNanos());
+    if (!failure.recipe().isEmpty()) {
+      json.writeStringProperty(RECIPE, failure.recipe());
+    }
+    json.writeEndObject();
+  }
+
+  private static void write(JsonGenerator json, Corpus.Entry entry) {
+    json.writeStartObject();
+    json.writeStringProperty(RECIPE, entry.recipe());
+    json.writeNumberProperty("cost", entry.cost());
+    json.writeBinaryProperty("targets", entry.targets().toByteArray());
+    json.writeArrayPropertyStart("sightings");
+    for (Feedback.Sighting sighting : entry.sightings()) {
+      json.writeStartObject();
+      json.writeNumberProperty("state", sighting.state());
+      json.writeNumberProperty("node", sighting.node());
+      json.writeNumberProperty("atMicros", sighting.atMicros());
+      json.writeEndObject();
+    }
+    json.writeEndArray();
     json.writeEndObject();
   }
 
@@ -165,9 +198,48 @@ final class SummaryFile {
               failure.get("traceHash").number(),
               failure.get("events").number(),
               failure.get("simulatedNanos").number(),
-              ""));
+              "",
+              failure.names().contains(RECIPE) ? failure.get(RECIPE).text() : ""));
+    }
+    if (file.names().contains(CORPUS)) {
+      totals.corpus.addAll(file.get(CORPUS).list().stream().map(SummaryFile::entry).toList());
+      totals.coverage = coverage(file.get("coverage"));
     }
     return totals;
+  }
+
+  private static Corpus.Entry entry(Value entry) {
+    List<Feedback.Sighting> sightings = new ArrayList<>();
+    for (Value each : entry.get("sightings").list()) {
+      sightings.add(
+          new Feedback.Sighting(
+              (int) each.get("state").number(),
+              (int) each.get("node").number(),
+              (int) each.get("atMicros").number()));
+    }
+    BitSet targets = BitSet.valueOf(Base64.getDecoder().decode(entry.get("targets").text()));
+    return new Corpus.Entry(
+        entry.get(RECIPE).text(), entry.get("cost").number(), targets, sightings);
+  }
+
+  private static CoverageHistory coverage(Value coverage) {
+    SortedMap<String, CoverageHistory.Branches> packages = new TreeMap<>();
+    for (String name : coverage.get("packages").names()) {
+      Value each = coverage.get("packages").get(name);
+      packages.put(
+          name,
+          new CoverageHistory.Branches(
+              each.get("coveredBranches").number(), each.get("totalBranches").number()));
+    }
+    List<CoverageHistory.Sample> samples = new ArrayList<>();
+    for (Value each : coverage.get("samples").list()) {
+      samples.add(
+          new CoverageHistory.Sample(
+              each.get("elapsedNanos").number(),
+              each.get("coveredBranches").number(),
+              each.get("states").number()));
+    }
+    return new CoverageHistory(packages, samples);
   }
 
   private static Value parse(byte[] bytes) {

@@ -3,6 +3,7 @@ package io.apexkv.sim.campaign;
 import io.apexkv.sim.marks.Mark;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.run.RunResult;
+import io.apexkv.sim.search.Corpus;
 import java.io.Serializable;
 import java.util.Collections;
 import java.util.Comparator;
@@ -34,10 +35,18 @@ public final class Totals implements Serializable {
   final TreeMap<String, TreeMap<String, Long>> tables = new TreeMap<>();
   final TreeMap<String, MarkTally> marks = new TreeMap<>();
   final TreeMap<Long, FailedSeed> failures = new TreeMap<>();
+  final Corpus corpus = new Corpus();
+
+  /** Not a sum: an addition keeps the first history, until {@link #sampleCoverage} extends it. */
+  CoverageHistory coverage = CoverageHistory.NONE;
 
   /** The totals of one kernel run, counting the given marks. */
   public static Totals of(RunResult result, List<? extends Mark> counted) {
-    long seed = result.plan().seed();
+    return of(result.plan().seed(), result, counted);
+  }
+
+  /** The totals of a run whose seed in the campaign may differ from the seed of its plan. */
+  static Totals of(long seed, RunResult result, List<? extends Mark> counted) {
     Totals one = of(seed, result.traceHash(), result.events(), result.simulatedNanos());
     one.count("acknowledgedWrites", result.acknowledgedWrites());
     one.count("acknowledgedReads", result.acknowledgedReads());
@@ -57,7 +66,7 @@ public final class Totals implements Serializable {
     }
     OverlapTotals.count(result, one);
     if (!result.passed()) {
-      one.fail(FailedSeed.of(result));
+      one.fail(FailedSeed.of(seed, result));
     }
     if (result.undecided()) {
       one.undecided.add(seed, seed);
@@ -98,6 +107,24 @@ public final class Totals implements Serializable {
     other.tables.forEach(this::count);
     other.marks.forEach((label, tally) -> marks.merge(label, tally, MarkTally::plus));
     other.failures.values().forEach(this::fail);
+    corpus.addAll(other.corpus.entries());
+    coverage = coverage.isEmpty() ? other.coverage : coverage;
+  }
+
+  /** Measures the coverage of the corpus, if there is one. It must be of the running build. */
+  void sampleCoverage(long elapsedNanos) {
+    if (!corpus.entries().isEmpty()) {
+      coverage = coverage.sampled(corpus, elapsedNanos);
+    }
+  }
+
+  /** The plans that were kept for their coverage; empty in a campaign of plain seeds. */
+  public Corpus corpus() {
+    return corpus;
+  }
+
+  public CoverageHistory coverage() {
+    return coverage;
   }
 
   void count(String sum, long more) {

@@ -16,6 +16,9 @@ final class CampaignMonitor implements Campaign.Listener {
   /** The checkpoint interval. After a crash, the seeds since the last checkpoint run again. */
   private static final long SAVE_NANOS = 2_000_000_000L;
 
+  /** The summary of a search holds its corpus, which takes megabytes. */
+  private static final long SEARCH_SAVE_NANOS = 20_000_000_000L;
+
   private final ShrunkPlans plans;
   private final CampaignSummary before;
   private final Optional<CampaignFolder> folder;
@@ -68,11 +71,14 @@ final class CampaignMonitor implements Campaign.Listener {
 
   @Override
   public void progressed(CampaignSummary summary) throws IOException {
+    progress.covered(summary.totals().coverage());
     progress.show();
     progress.showStall(seeds);
     // A failure of determinism may not show again if its seed runs again after a crash.
     boolean isUrgent = hasNewFailure && summary.totals().failed().size() <= Totals.MAX_FAILURES;
-    if (isUrgent || summary.elapsedNanos() - saved.elapsedNanos() >= SAVE_NANOS) {
+    if (isUrgent
+        || summary.elapsedNanos() - saved.elapsedNanos()
+            >= (summary.isSearch() ? SEARCH_SAVE_NANOS : SAVE_NANOS)) {
       save(summary);
     }
   }

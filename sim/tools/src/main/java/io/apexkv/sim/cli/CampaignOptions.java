@@ -2,6 +2,7 @@ package io.apexkv.sim.cli;
 
 import io.apexkv.sim.campaign.CampaignFolder;
 import io.apexkv.sim.campaign.CampaignSummary;
+import io.apexkv.sim.search.Corpus;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.Path;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options of {@code apex sim} that say which seeds a campaign has, and where they run. */
@@ -64,9 +66,15 @@ final class CampaignOptions {
       description = "Runs the campaign on Apache Spark, such as spark://HOST:7077.")
   private Optional<String> spark = Optional.empty();
 
+  @Mixin private SearchOptions search = new SearchOptions();
+
+  SearchOptions search() {
+    return search;
+  }
+
   /** Whether seeds are to run. */
   boolean hasSeeds() {
-    return seeds.isPresent() || minutes.isPresent();
+    return seeds.isPresent() || minutes.isPresent() || search.isCorpusOnly();
   }
 
   boolean isMerge() {
@@ -106,6 +114,9 @@ final class CampaignOptions {
   }
 
   Optional<SeedRange> range(CommandLine line) {
+    if (search.isCorpusOnly()) {
+      return Optional.of(new SeedRange(1, Corpus.packaged().size()));
+    }
     return seeds.map(text -> SeedRange.parse(line, text));
   }
 

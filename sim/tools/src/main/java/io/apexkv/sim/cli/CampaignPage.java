@@ -48,6 +48,7 @@ public final class CampaignPage {
     sums();
     failures();
     missing();
+    CoveragePlot.write(html, totals.coverage());
     CoverageTables.pairs(html, totals);
     CoverageTables.marks(html, totals.marks());
     html.close();
@@ -55,7 +56,8 @@ public final class CampaignPage {
   }
 
   private String title() {
-    return "Campaign of " + count(totals.runs(), "seed");
+    return (summary.isSearch() ? "Guided search of " : "Campaign of ")
+        + count(totals.runs(), "seed");
   }
 
   private String verdict() {
@@ -85,7 +87,7 @@ public final class CampaignPage {
             "hash of all traces " + TraceHash.hex(totals.hash()));
     html.element("p", facts, "id", "facts");
     String options = Reports.words(summary.replayOptions());
-    boolean isOneRange = totals.runs() > 0 && !seeds.contains(",");
+    boolean isOneRange = totals.runs() > 0 && !seeds.contains(",") && totals.coverage().isEmpty();
     if (isOneRange) {
       html.open("p").element("code", Reports.apex("sim", "--seeds", seeds) + options).close();
     } else if (!options.isEmpty()) {
@@ -107,6 +109,10 @@ public final class CampaignPage {
       sum(number(totals.acknowledgedWrites()), "writes acknowledged");
       sum(number(totals.acknowledgedReads()), "reads acknowledged");
       sum(number(totals.leaderChanges()), "leader changes");
+    }
+    if (!totals.coverage().isEmpty()) {
+      sum(totals.coverage().branches().percent(), "of the kernel's branches");
+      sum(number(totals.corpus().entries().size()), "plans kept");
     }
     html.close().close();
   }
@@ -158,11 +164,12 @@ public final class CampaignPage {
 
   /** The command that replays a failure, with an HTML page of the run if possible. */
   private String command(FailedSeed failure) {
-    long seed = failure.seed();
+    long seed = failure.replaySeed();
+    List<String> options = failure.replayOptions(summary.replayOptions());
     if (failure.check().equals(Determinism.CHECK)) {
-      return Reports.replayTwice(seed, summary.replayOptions());
+      return Reports.replayTwice(seed, options);
     }
-    String replay = Reports.replay(seed, summary.replayOptions());
+    String replay = Reports.replay(seed, options);
     return summary.isOfGuest() ? replay : replay + " --html seed-" + seed + ".html";
   }
 

@@ -2,6 +2,7 @@ package io.apexkv.sim.cli;
 
 import io.apexkv.console.text.StandardError;
 import io.apexkv.console.text.StatusLine;
+import io.apexkv.sim.campaign.CoverageHistory;
 import io.apexkv.sim.campaign.FailedSeed;
 import io.apexkv.sim.campaign.SeedQueue;
 import io.apexkv.sim.campaign.Totals;
@@ -40,6 +41,7 @@ final class CampaignProgress {
   private long failed;
   private long events;
   private long simulatedNanos;
+  private String coverage = "";
 
   CampaignProgress(PrintWriter out, long seeds, long maxNanos) {
     this(out, StandardError.isTerminal(), System::nanoTime, seeds, maxNanos);
@@ -68,6 +70,13 @@ final class CampaignProgress {
     failed += some.failed().size();
     events += some.events();
     simulatedNanos += some.simulatedNanos();
+  }
+
+  /** Shows the coverage instead of the speed, if the campaign measures it. */
+  void covered(CoverageHistory history) {
+    if (!history.isEmpty()) {
+      coverage = history.branches().percent() + " of branches";
+    }
   }
 
   /** Shows the state, if that is due. */
@@ -110,14 +119,19 @@ final class CampaignProgress {
 
   private String figures(long nanos) {
     long millis = Math.max(1, nanos / 1_000_000);
+    String speed =
+        String.format(
+            Locale.ROOT,
+            "%,dk events/s, %,d simulated s/s",
+            events / millis,
+            simulatedNanos / 1_000_000 / millis);
     return String.format(
         Locale.ROOT,
-        "%,d%s seeds, %,d failed, %,dk events/s, %,d simulated s/s, %,d%s s",
+        "%,d%s seeds, %,d failed, %s, %,d%s s",
         done,
         limit(seeds, 1),
         failed,
-        events / millis,
-        simulatedNanos / 1_000_000 / millis,
+        coverage.isEmpty() ? speed : coverage,
         millis / 1000,
         limit(maxNanos, 1_000_000_000));
   }

@@ -1,6 +1,8 @@
 package io.apexkv.sim.cli;
 
 import io.apexkv.sim.campaign.CampaignSummary;
+import io.apexkv.sim.campaign.CoverageHistory;
+import io.apexkv.sim.campaign.CoverageJson;
 import io.apexkv.sim.campaign.CoverageThresholds;
 import io.apexkv.sim.campaign.FailedSeed;
 import io.apexkv.sim.campaign.GuestWork;
@@ -32,6 +34,20 @@ final class CampaignReport {
       printGuest(out, totals);
     } else {
       printKernel(out, totals);
+    }
+    if (!totals.coverage().isEmpty()) {
+      CoverageHistory.Branches branches = totals.coverage().branches();
+      out.println(
+          "coverage: "
+              + branches.covered()
+              + " of "
+              + branches.total()
+              + " kernel branches ("
+              + branches.percent()
+              + "), "
+              + totals.corpus().states()
+              + " abstract states");
+      out.println("plans kept: " + totals.corpus().entries().size());
     }
     out.println("determinism: " + totals.runsTwice() + " seeds were run twice");
     out.println("build: " + summary.build());
@@ -141,6 +157,10 @@ final class CampaignReport {
       } else {
         kernel(json, totals);
       }
+      if (!totals.coverage().isEmpty()) {
+        CoverageJson.write(json, totals.coverage());
+        json.writeNumberProperty("keptPlans", totals.corpus().entries().size());
+      }
       strings(json, "missing", summary.missing());
       failures(json, totals);
       json.writeEndObject();
@@ -183,6 +203,9 @@ final class CampaignReport {
       json.writeStringProperty("check", failure.check());
       json.writeStringProperty("message", failure.message());
       json.writeNumberProperty("event", failure.event());
+      if (!failure.recipe().isEmpty()) {
+        json.writeStringProperty("recipe", failure.recipe());
+      }
       json.writeEndObject();
     }
     totals.failed().stream()

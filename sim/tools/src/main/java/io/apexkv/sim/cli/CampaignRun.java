@@ -18,7 +18,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.LongFunction;
+import java.util.function.BiFunction;
 import picocli.CommandLine;
 
 /** One invocation of a campaign: chooses the seeds and the folder, runs them, and reports. */
@@ -60,9 +60,9 @@ final class CampaignRun {
    * Runs seeds, and reports; false if the campaign failed or was aborted.
    *
    * @param wanted an empty campaign with the build and options of this command
-   * @param workers creates the workers, given the seed that must run twice
+   * @param workers creates the workers, given the seed that must run twice and the resumed totals
    */
-  boolean run(CampaignSummary wanted, LongFunction<Workers> workers)
+  boolean run(CampaignSummary wanted, BiFunction<Long, Totals, Workers> workers)
       throws IOException, InterruptedException {
     long fresh = SEEDS_APART * new SecureRandom().nextInt(1, BEGINNINGS);
     if (!options.isPersistent()) {
@@ -87,7 +87,7 @@ final class CampaignRun {
       CampaignSummary before,
       Optional<CampaignFolder> folder,
       long fresh,
-      LongFunction<Workers> workers)
+      BiFunction<Long, Totals, Workers> workers)
       throws IOException, InterruptedException {
     SeedSet done = before.totals().seeds();
     Optional<SeedRange> asked = options.range(line);
@@ -115,7 +115,7 @@ final class CampaignRun {
         new CampaignMonitor(plans(before), folder, seeds, progress, failuresOut());
     // With a time limit, only the first seed is sure to run.
     long sure = maxNanos == CampaignProgress.UNLIMITED ? range.last() : range.first();
-    Workers ready = workers.apply(Determinism.firstTwice(range.first(), sure));
+    Workers ready = workers.apply(Determinism.firstTwice(range.first(), sure), before.totals());
     Campaign campaign = new Campaign(before);
     try (ShutdownLatch ctrlC = new ShutdownLatch()) {
       CampaignSummary after;
@@ -173,7 +173,8 @@ final class CampaignRun {
       CampaignReport.print(out, summary);
     }
     out.flush();
-    return page.write(line, plans(summary)) && summary.passed();
+    boolean isWritten = options.search().writeCorpus(line, summary.totals());
+    return page.write(line, plans(summary)) && isWritten && summary.passed();
   }
 
   private void noteSeeds(String what, SeedSet seeds) {

@@ -139,6 +139,8 @@ public final class MutantsCommand implements Callable<Integer> {
       description = "Writes the results into the table of this page: docs/reference/mutants.md.")
   private Optional<Path> manual = Optional.empty();
 
+  @Mixin private SearchComparison comparison = new SearchComparison();
+
   @Mixin private EmitOptions emit = new EmitOptions();
 
   @Mixin private MutantShrinkOptions shrinks = new MutantShrinkOptions();
@@ -175,6 +177,10 @@ public final class MutantsCommand implements Callable<Integer> {
     sample.check(spec.commandLine());
     if (sample.isWanted()) {
       return huntSample();
+    }
+    if (comparison.isWanted(spec.commandLine())) {
+      comparison.run(spec.commandLine(), mutants(), ranges.orElse(1));
+      return ALL_KILLED;
     }
     if (emit.isWanted()) {
       emit.run(spec.commandLine(), mutant(emit.name(spec.commandLine())), chosen);

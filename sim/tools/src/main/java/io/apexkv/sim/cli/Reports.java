@@ -84,12 +84,21 @@ final class Reports {
             + "\n  "
             + failure.message().lines().map(Printable::of).collect(Collectors.joining("\n"))
             + "\n";
-    String replay = replay(seed, options);
+    String replay = replay(failure.replaySeed(), failure.replayOptions(options));
     if (options.contains(GuestWork.SIMULATION)) {
       return what + "  replay: " + replay + "\n";
     }
     if (failure.check().equals(Determinism.CHECK)) {
-      return what + "  again:  " + replayTwice(seed, options) + "\n";
+      return what
+          + "  again:  "
+          + replayTwice(failure.replaySeed(), failure.replayOptions(options))
+          + "\n";
+    }
+    if (!failure.recipe().isEmpty()) { // too long to repeat
+      return what
+          + "  replay: "
+          + replay
+          + "\n  add --shrink to minimize it, or --html FILE to draw it\n";
     }
     return what
         + ("  replay: " + replay + "\n")

@@ -15,6 +15,7 @@ import static io.apexkv.sim.cli.PageOptions.MUTANT;
 import static io.apexkv.sim.cli.ShrinkOptions.SHRINK;
 
 import io.apexkv.console.shell.Installation;
+import io.apexkv.console.shell.Printable;
 import io.apexkv.console.shell.ShellLine;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.campaign.BuildIdentity;
@@ -25,10 +26,12 @@ import io.apexkv.sim.campaign.KernelWork;
 import io.apexkv.sim.campaign.LocalWorkers;
 import io.apexkv.sim.campaign.PlanOptions;
 import io.apexkv.sim.campaign.SeedWork;
+import io.apexkv.sim.campaign.Totals;
 import io.apexkv.sim.campaign.Workers;
 import io.apexkv.sim.page.Origin;
 import io.apexkv.sim.page.RecordedRun;
 import io.apexkv.sim.plan.Plan;
+import io.apexkv.sim.plan.Variants;
 import io.apexkv.sim.run.KernelSubject;
 import io.apexkv.sim.run.Run;
 import io.apexkv.sim.run.RunResult;
@@ -42,7 +45,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.function.LongFunction;
+import java.util.function.BiFunction;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -70,6 +73,9 @@ import picocli.CommandLine.Spec;
       "  ./apex sim --seeds 1..200    a campaign",
       "  ./apex sim --minutes 60 --dir night",
       "                               an hour of new seeds; the same line resumes it",
+      "  ./apex sim --search --minutes 10",
+      "                               a coverage-guided search",
+      "  ./apex sim --corpus          the best plans of earlier searches",
       "  ./apex sim --merge one two   the sum of two campaigns",
       "  ./apex sim --seed 42         one seed: its plan, verdict and trace hash",
       "  ./apex sim --seed 42 --shrink",
@@ -85,7 +91,7 @@ public final class SimCommand implements Callable<Integer> {
   private static final int FAILED = 1;
   static final int WRONG_USE = 64;
 
-  private static final String SEED = "--seed";
+  static final String SEED = "--seed";
   private static final String JSON = "--json";
 
   private final SubjectFactory factory;
@@ -118,6 +124,14 @@ public final class SimCommand implements Callable<Integer> {
       description =
           "Adds quorum keyspaces and their clients to every seed. Default: to some seeds.")
   private boolean keyspaces;
+
+  @Option(
+      names = PlanOptions.VARIANT,
+      paramLabel = "TEXT",
+      description =
+          "Fixes parts of each seed's plan, such as groups=2,faults=crash+pause. A search prints"
+              + " the variant of each failure.")
+  private String variant = "";
 
   @Mixin private GuestOptions guest = new GuestOptions();
 
@@ -165,6 +179,7 @@ public final class SimCommand implements Callable<Integer> {
     CommandLine line = line();
     refuseCombinations(line);
     page.check(line);
+    checkVariant(line);
     String one = seed;
     try {
       if (one != null) {
@@ -177,7 +192,21 @@ public final class SimCommand implements Callable<Integer> {
     }
   }
 
+  private void checkVariant(CommandLine line) {
+    try {
+      if (WrongUse.isGiven(line, PlanOptions.VARIANT)) {
+        Variants.parse(0, variant);
+      }
+    } catch (IllegalArgumentException invalid) {
+      throw new ParameterException(
+          line, Printable.of(String.valueOf(invalid.getMessage())), invalid);
+    }
+  }
+
   private void refuseCombinations(CommandLine line) {
+    campaign.search().refuseCombinations(line);
+    WrongUse.alone(
+        line, PlanOptions.VARIANT, MERGE, SIMULATION, MUTANT, MEMBERSHIP, FEATURES, KEYSPACES);
     if (seed == null && !campaign.hasSeeds() && !campaign.isMerge()) {
       throw WrongUse.found(
           line, "no seeds", "--seed S, --seeds A..B, --minutes N or --merge DIR...");
@@ -260,7 +289,7 @@ public final class SimCommand implements Callable<Integer> {
   }
 
   private PlanOptions plans() {
-    return new PlanOptions(membership, features, keyspaces);
+    return new PlanOptions(membership, features, keyspaces, variant);
   }
 
   /** An unknown verdict counts as a failure. */
@@ -276,20 +305,20 @@ public final class SimCommand implements Callable<Integer> {
           "this program has no Spark. Use ./apex of a checkout, or spark-submit with"
               + " apexkv-spark.jar (docs/guides/campaigns.md)");
     }
-    LongFunction<SeedWork> work = work(line);
+    BiFunction<Long, Totals, SeedWork> work = work(line);
     List<Path> classPath = guest.classPath(line);
     try (URLClassLoader classes = guest.loader(line)) {
       // Validate the user's simulation before creating a folder for it.
       guest.method().ifPresent(method -> GuestWork.simulations(method, classes));
       BuildIdentity build = BuildIdentity.running(Installation.current().commit(), classPath);
       return run.run(
-          CampaignSummary.empty(build, work.apply(0).options()),
-          twice ->
+          CampaignSummary.empty(build, work.apply(0L, new Totals()).options()),
+          (twice, before) ->
               remote.isPresent()
-                  ? remote.get().at(campaign.spark(), work.apply(twice), classPath)
+                  ? remote.get().at(campaign.spark(), work.apply(twice, before), classPath)
                   : new LocalWorkers(
                       campaign.jobs(),
-                      work.apply(twice)
+                      work.apply(twice, before)
                           .prepare(
                               factory,
                               classes,
@@ -297,8 +326,8 @@ public final class SimCommand implements Callable<Integer> {
     }
   }
 
-  /** The work of a campaign, by the seed that must run twice. */
-  private LongFunction<SeedWork> work(CommandLine line) {
+  /** The work of a campaign, by the seed that must run twice and the resumed totals. */
+  private BiFunction<Long, Totals, SeedWork> work(CommandLine line) {
     boolean shrinks = campaign.isPersistent();
     if (!shrinks) {
       WrongUse.needs(line, ShrinkOptions.SECONDS, DIR);
@@ -307,10 +336,15 @@ public final class SimCommand implements Callable<Integer> {
     Trials.Bounds bounds = shrink.limits(line);
     Set<String> off = checks.off(line);
     Optional<String> method = guest.method();
-    return twice ->
+    return (twice, before) ->
         method.isPresent()
             ? new GuestWork(method.get(), twice, shrinks)
-            : new KernelWork(plans(), off, twice, shrinks ? bounds.runs() : 0, bounds.nanos());
+            : campaign
+                .search()
+                .work(
+                    new KernelWork(
+                        plans(), off, twice, shrinks ? bounds.runs() : 0, bounds.nanos()),
+                    before);
   }
 
   private CommandLine line() {

@@ -1,15 +1,10 @@
 package io.apexkv.sim.mutants;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.sim.marks.RarePath;
 import io.apexkv.sim.plan.Plan;
-import io.apexkv.sim.plan.SwarmConfig;
-import io.apexkv.sim.plan.SwarmOption;
-import io.apexkv.sim.run.Features;
-import io.apexkv.sim.run.KernelSubject;
-import io.apexkv.sim.run.Run;
+import io.apexkv.sim.run.PathSearch;
 import io.apexkv.sim.run.RunResult;
 import io.apexkv.sim.scenario.ScenarioWriter;
 import java.util.List;
@@ -24,22 +19,29 @@ import org.junit.jupiter.api.Test;
 @Tag("full")
 class FullMemoryServiceTest {
 
-  /** It has one group and few chunks, and they run full. */
-  private static final Plan PLAN =
-      Features.plan(SwarmConfig.of(142, SwarmOption.FULL_MEMORY, SwarmOption.RUSH));
+  /** One group with few chunks, and clients whose values exceed them. */
+  private static final String VARIANT =
+      "options=full-memory,faults=,nodes=3,groups=1,fault-ms=2500,rate=300";
 
   private static void isFound(List<Edit> bug, String saying) {
     SeedRunner runner =
         new MutantLoader(new MutantCompiler(Sources.packaged()).compile(bug)).runner();
-    SeedResult found = runner.runScenario("plan", ScenarioWriter.write("A plan.", PLAN), Set.of());
-    assertEquals("convergence", found.failedCheck(), found::message);
-    assertTrue(found.message().contains(saying), found::message);
+    assertTrue(
+        PathSearch.plans(VARIANT, _ -> true)
+            .anyMatch(
+                plan -> {
+                  SeedResult found =
+                      runner.runScenario("plan", ScenarioWriter.write("A plan.", plan), Set.of());
+                  return found.failedCheck().equals("convergence")
+                      && found.message().contains(saying)
+                      && PathSearch.passing(plan).passed();
+                }));
   }
 
   @Test
   void theKernelServesWhatNeedsNoRoomAndTakesWritesWhenThereIsRoomAgain() {
-    RunResult result = new Run(PLAN.withWholeLiveness(), KernelSubject.FACTORY, Set.of()).run();
-    assertTrue(result.passed(), () -> result.failure() + "");
+    Plan plan = PathSearch.reaching(VARIANT, RarePath.MEMORY_FULL.label()).plan();
+    RunResult result = PathSearch.passing(plan.withWholeLiveness());
     assertTrue(result.marks().containsKey(RarePath.MEMORY_FULL.label()), "memory was full");
     assertTrue(result.livenessOperations() > 100, () -> result.livenessOperations() + " counted");
     assertTrue(4 * result.livenessOk() > 3 * result.livenessOperations());

@@ -29,10 +29,13 @@ public enum ExtraWorkload {
   /** The default for a scenario that names no workloads. */
   public static final List<ExtraWorkload> USUAL = List.of(LOCKS, SCANS, WATCHES, HIDDEN_KEYS);
 
+  /** The workloads that have no {@link SwarmOption} of their own. */
+  public static final List<ExtraWorkload> DRAWN = List.copyOf(EnumSet.range(LOCKS, USERS));
+
   /** Picks the workloads for a seed. */
   static List<ExtraWorkload> of(SwarmConfig swarm, Prng prng) {
     List<ExtraWorkload> drawn = new ArrayList<>();
-    for (ExtraWorkload activity : EnumSet.range(LOCKS, USERS)) {
+    for (ExtraWorkload activity : DRAWN) {
       // Reads at replicas take the place of reads at leaders, in which more can go wrong.
       boolean isOn = prng.chance(1, activity == REPLICA_READS ? 8 : 2);
       if (swarm.has(SwarmOption.EVERY_ACTIVITY)
@@ -40,7 +43,7 @@ public enum ExtraWorkload {
         drawn.add(activity);
       }
     }
-    return drawn;
+    return swarm.overrides().clients().orElse(drawn);
   }
 
   boolean needsTransactions() {

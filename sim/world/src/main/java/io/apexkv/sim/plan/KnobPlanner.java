@@ -18,8 +18,8 @@ public final class KnobPlanner {
   private KnobPlanner() {}
 
   /** Adds overrides for the knobs that {@code isUsed} accepts. */
-  public static Plan addTo(Plan plan, Predicate<Knob> isUsed) {
-    Prng swarm = Planner.section(plan, SECTION);
+  public static Plan addTo(Plan plan, SwarmConfig config, Predicate<Knob> isUsed) {
+    Prng swarm = Planner.section(config.luckOf(PlanParameter.KNOBS), SECTION);
     int onOfFour = 1 + (int) swarm.below(3);
     long salt = swarm.next();
     List<KnobOverride> overrides = new ArrayList<>();

@@ -13,6 +13,7 @@ import io.apexkv.sim.event.Purpose;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Makes a plan from a seed. Each section of the plan and each kind of fault has its own random
@@ -44,23 +45,43 @@ public final class Planner {
   /** Few seeds draw more, but they would take most of a campaign's time. */
   private static final long USUAL_OPERATIONS_A_SECOND = 2_000;
 
+  /** The fault kinds that are enabled one by one. The others follow from swarm options. */
+  public static final List<FaultKind> SWARM_FAULTS =
+      Stream.of(FaultKind.values())
+          .filter(
+              kind ->
+                  switch (kind) {
+                    case UNEVEN_MEMORY, UPGRADE, DAMAGE, GROUP_CUT, ALTER -> false;
+                    default -> !kind.isChange();
+                  })
+          .toList();
+
   private Planner() {}
 
   /** The plan of a recipe, before features add to it. */
   public static Plan base(SwarmConfig recipe) {
     long seed = recipe.seed();
     Luck luck = new Luck(seed);
-    Cluster cluster = cluster(section(luck, 1), recipe);
+    Luck limits = recipe.luckOf(PlanParameter.LIMITS);
+    Luck load = recipe.luckOf(PlanParameter.WORKLOAD);
+    Luck schedule = recipe.luckOf(PlanParameter.SCHEDULE);
+    PlanOverrides overrides = recipe.overrides();
+    Cluster cluster = cluster(section(limits, 1), recipe);
     Prng phases = section(luck, 4);
     // A second with tables costs about twice the CPU time, so those runs are shorter and lighter.
     boolean hasTables = recipe.has(SwarmOption.TABLES);
-    long safetyNanos = (5 + phases.below(hasTables ? 4 : 7)) * SECOND;
+    long safetyNanos =
+        overrides.valueOr(PlanParameter.FAULT_MS, (5 + phases.below(hasTables ? 4 : 7)) * 1000)
+            * MILLI;
     boolean changes = recipe.changesCluster();
     List<Fault> story = List.of();
     if (changes) {
       ChangePlanner planner =
           new ChangePlanner(
-              new Prng(luck.draw(Purpose.MEMBERSHIP, 0, 0, 0)), cluster, safetyNanos, recipe);
+              new Prng(recipe.luckOf(PlanParameter.MEMBERSHIP).draw(Purpose.MEMBERSHIP, 0, 0, 0)),
+              cluster,
+              safetyNanos,
+              recipe);
       story = planner.plan();
       cluster = planner.cluster();
     }
@@ -68,32 +89,32 @@ public final class Planner {
       cluster = cluster.with(ChangePlanner.GOSSIP);
     }
     Workload workload =
-        workload(section(luck, 2), section(luck, 7), cluster)
+        workload(section(load, 2), section(load, 7), cluster)
             .withActivities(ExtraWorkload.of(recipe, section(luck, 19)));
     if (recipe.has(SwarmOption.FULL_MEMORY)) {
-      Prng chunks = section(luck, 9);
+      Prng chunks = section(limits, 9);
       cluster = FewChunks.cluster(chunks, cluster);
       workload = FewChunks.workload(chunks, workload);
     }
     boolean isUneven = recipe.has(SwarmOption.UNEVEN_MEMORY);
     if (isUneven) {
-      cluster = FewChunks.unevenCluster(section(luck, 11), cluster);
-      workload = FewChunks.workload(section(luck, 12), workload);
+      cluster = FewChunks.unevenCluster(section(limits, 11), cluster);
+      workload = FewChunks.workload(section(load, 12), workload);
     }
     if (recipe.has(SwarmOption.CHOSEN_KEYS)) {
-      workload = ChosenKeys.workload(section(luck, 14), workload);
+      workload = ChosenKeys.workload(section(load, 14), workload);
     }
     if (!recipe.has(SwarmOption.RUSH)) {
       workload =
           workload.atMost(hasTables ? USUAL_OPERATIONS_A_SECOND / 2 : USUAL_OPERATIONS_A_SECOND);
     }
-    Prng messages = section(luck, 15);
+    Prng messages = section(limits, 15);
     if (messages.chance(1, 8)) {
       // One entry a message, and mostly one message at a time: who falls, falls in between.
       cluster = withAppends(cluster, 1, 1 << messages.below(10));
     }
-    cluster = withSnapshots(cluster, section(luck, 16));
-    cluster = cluster.with(durability(section(luck, 17), recipe));
+    cluster = withSnapshots(cluster, section(limits, 16));
+    cluster = cluster.with(durability(section(limits, 17), recipe));
     if (recipe.has(SwarmOption.LEVEL_2)) {
       cluster =
           cluster.withLevel(
@@ -105,19 +126,21 @@ public final class Planner {
     if (recipe.has(SwarmOption.READ_LEASES)) {
       cluster = cluster.with(cluster.timing().with(ReadLeaseMode.USED));
     }
-    Shapes shapes = shapes(section(luck, 3));
+    Shapes shapes = shapes(section(recipe.luckOf(PlanParameter.LATENCIES), 3));
     long livenessNanos = 3 * SECOND + 15 * cluster.timing().electionTimeoutNanos();
     int core = core(phases, cluster);
     Outsiders outsiders = oneOf(phases, Outsiders.values());
-    FaultPlanner.Intensity intensity = intensity(luck);
+    FaultPlanner.Intensity intensity = intensity(schedule);
     Prng swarm = section(luck, 5);
     int onOfFour = onOfFour(swarm);
     List<FaultKind> enabled = new ArrayList<>();
     List<Fault> faults = new ArrayList<>();
     for (FaultKind kind : FaultKind.values()) {
-      boolean isOn = swarm.chance(onOfFour, 4) || (cluster.isUnsafe() && losesWrites(kind));
+      boolean isOn =
+          overrides.enables(kind, swarm.chance(onOfFour, 4))
+              || (cluster.isUnsafe() && losesWrites(kind));
       if (kind == FaultKind.DOWNTIME) {
-        isOn = section(luck, 41).chance(1, 4);
+        isOn = overrides.enables(kind, section(luck, 41).chance(1, 4));
       } else if (kind == FaultKind.GROUP_CUT) {
         isOn = false; // its feature plans it
       } else if (kind == FaultKind.UPGRADE) {
@@ -130,7 +153,7 @@ public final class Planner {
         }
       } else if (kind == FaultKind.UNEVEN_MEMORY ? isUneven : isOn) {
         enabled.add(kind);
-        Prng prng = sectionOf(luck, kind);
+        Prng prng = sectionOf(schedule, kind);
         int clients = workload.clients();
         new FaultPlanner(prng, cluster, clients, safetyNanos, intensity).plan(kind, faults);
       }
@@ -140,13 +163,13 @@ public final class Planner {
           fault ->
               fault.kind() == FaultKind.UPGRADE ? fault.withMagnitude(ClusterLevel.TWO) : fault);
     }
-    faults = new FaultWaves(section(luck, 8), cluster, intensity).arrange(faults, safetyNanos);
+    faults = new FaultWaves(section(schedule, 8), cluster, intensity).arrange(faults, safetyNanos);
     if (cluster.isUnsafe()) {
       faults.addAll(stallsBeforeCrashes(faults));
     }
     faults.addAll(story);
     faults.sort(Comparator.comparingLong(Fault::atNanos));
-    return DiskRollbackScenario.addTo(
+    Plan plan =
         new Plan(
             seed,
             cluster,
@@ -159,7 +182,8 @@ public final class Planner {
             core,
             outsiders,
             List.of(),
-            enoughServiceNanos(section(luck, 60), cluster)));
+            enoughServiceNanos(section(luck, 60), cluster));
+    return DiskRollbackScenario.addTo(overrides.inject(plan));
   }
 
   /**
@@ -220,7 +244,10 @@ public final class Planner {
     int nodes = new int[] {1, 3, 3, 3, 3, 3, 5, 5, 5, 5}[(int) prng.below(10)];
     int groups = 1 + (int) prng.below(prng.chance(1, 2) ? 2 : 8);
     prng.below(4); // not needed any more, but seeds keep their plans
-    long electionNanos = (50 + prng.below(150)) * MILLI;
+    PlanOverrides overrides = recipe.overrides();
+    nodes = (int) overrides.valueOr(PlanParameter.NODES, nodes) | 1;
+    groups = (int) overrides.valueOr(PlanParameter.GROUPS, groups);
+    long electionNanos = overrides.valueOr(PlanParameter.ELECTION_MS, 50 + prng.below(150)) * MILLI;
     Timing timing = new Timing(electionNanos, electionNanos / (3 + prng.below(5)));
     int segmentBytes = CHUNK_BYTES << prng.below(4);
     prng.below(20); // not needed any more either

@@ -11,14 +11,14 @@ import java.util.stream.Stream;
  *
  * @param wanted the requested options, of which some may {@linkplain Exclusions exclude} others
  */
-public record SwarmConfig(long seed, List<SwarmOption> wanted) {
+public record SwarmConfig(long seed, List<SwarmOption> wanted, PlanOverrides overrides) {
   public SwarmConfig {
     wanted = wanted.stream().distinct().sorted().toList();
   }
 
   /** A configuration with exactly these options. */
   public static SwarmConfig of(long seed, SwarmOption... options) {
-    return new SwarmConfig(seed, List.of(options));
+    return new SwarmConfig(seed, List.of(options), PlanOverrides.NONE);
   }
 
   /** A configuration with the options that the seed picks at random. */
@@ -32,23 +32,29 @@ public record SwarmConfig(long seed, List<SwarmOption> wanted) {
         drawn.add(option);
       }
     }
-    return new SwarmConfig(seed, drawn);
+    return new SwarmConfig(seed, drawn, PlanOverrides.NONE);
   }
 
   /** A copy with these options added. */
   public SwarmConfig with(SwarmOption... more) {
-    return new SwarmConfig(seed, Stream.concat(wanted.stream(), Stream.of(more)).toList());
+    return new SwarmConfig(
+        seed, Stream.concat(wanted.stream(), Stream.of(more)).toList(), overrides);
   }
 
   /** A copy with these options removed. */
   public SwarmConfig without(SwarmOption... fewer) {
     return new SwarmConfig(
-        seed, wanted.stream().filter(each -> !List.of(fewer).contains(each)).toList());
+        seed, wanted.stream().filter(each -> !List.of(fewer).contains(each)).toList(), overrides);
   }
 
   /** Whether an option is requested, and not excluded. */
   public boolean has(SwarmOption option) {
     return wanted.contains(option) && Exclusions.allow(option, this);
+  }
+
+  /** The source of the random draws for one part of the plan. */
+  Luck luckOf(PlanParameter part) {
+    return new Luck(overrides.valueOr(part, seed));
   }
 
   boolean changesCluster() {

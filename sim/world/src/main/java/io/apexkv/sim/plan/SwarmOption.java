@@ -56,7 +56,7 @@ public enum SwarmOption {
   }
 
   /** The percentage of seeds that enable this option. */
-  int percent() {
+  public int percent() {
     return percent;
   }
 }

@@ -99,9 +99,9 @@ public final class Features {
     for (FeatureKind kind : ALL) {
       plan = kind.draw(plan, swarm);
     }
-    Plan fitted = Exclusions.fit(plan);
+    Plan fitted = swarm.overrides().limitRate(Exclusions.fit(plan));
     return swarm.has(SwarmOption.TINY_KNOBS)
-        ? KnobPlanner.addTo(fitted, knob -> new KnobMark(knob).isUsedIn(fitted))
+        ? KnobPlanner.addTo(fitted, swarm, knob -> new KnobMark(knob).isUsedIn(fitted))
         : fitted;
   }
 

@@ -30,6 +30,7 @@ import io.apexkv.sim.world.ReplicaView;
 import io.apexkv.sim.world.StoredWrite;
 import io.apexkv.sim.world.Subject;
 import io.apexkv.sim.world.SubjectFactory;
+import java.io.Serializable;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,29 +40,31 @@ import java.util.function.Consumer;
 public final class KernelSubject implements Subject {
 
   /** Makes kernels. */
-  public static final SubjectFactory FACTORY =
-      new SubjectFactory() {
-        @Override
-        public byte[] format(Config config) {
-          Superblock first =
-              config.joined()
-                  ? Superblock.joined(config.cluster(), config.node(), config.groups())
-                  : Superblock.formatted(config.cluster(), config.node(), config.groups());
-          ByteBuffer file = ByteBuffer.allocate(Superblock.FILE_BYTES);
-          for (long sequence = 1; sequence <= 2; sequence++) {
-            Superblock copy = first.withSequence(sequence);
-            copy.encode(file, (int) Superblock.slotOffset(sequence));
-          }
-          return file.array();
-        }
+  public static final SubjectFactory FACTORY = new Factory();
 
-        @Override
-        public Subject boot(Config config, long seed, Host host, Lateness lateness) {
-          DigestingEngines engines = new DigestingEngines(new LateEngines(lateness));
-          ObservedEngines observed = new ObservedEngines(engines);
-          return new KernelSubject(new Kernel(config, seed, host, observed), engines, observed);
-        }
-      };
+  /** Serializable, so that a guided search can pass it to another class loader. */
+  private record Factory() implements SubjectFactory, Serializable {
+    @Override
+    public byte[] format(Config config) {
+      Superblock first =
+          config.joined()
+              ? Superblock.joined(config.cluster(), config.node(), config.groups())
+              : Superblock.formatted(config.cluster(), config.node(), config.groups());
+      ByteBuffer file = ByteBuffer.allocate(Superblock.FILE_BYTES);
+      for (long sequence = 1; sequence <= 2; sequence++) {
+        Superblock copy = first.withSequence(sequence);
+        copy.encode(file, (int) Superblock.slotOffset(sequence));
+      }
+      return file.array();
+    }
+
+    @Override
+    public Subject boot(Config config, long seed, Host host, Lateness lateness) {
+      DigestingEngines engines = new DigestingEngines(new LateEngines(lateness));
+      ObservedEngines observed = new ObservedEngines(engines);
+      return new KernelSubject(new Kernel(config, seed, host, observed), engines, observed);
+    }
+  }
 
   private final Kernel kernel;
   private final ObservedEngines observed;

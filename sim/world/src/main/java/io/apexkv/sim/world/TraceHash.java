@@ -30,6 +30,7 @@ public final class TraceHash {
   private @Nullable Listener listener;
   private long hash;
   private long folded;
+  private long foldedBytes;
 
   /** Lets somebody hear; to be called before anything happens. */
   public void listen(Listener newListener) {
@@ -46,6 +47,11 @@ public final class TraceHash {
     return folded;
   }
 
+  /** The total size of the payloads that were folded in. */
+  public long foldedBytes() {
+    return foldedBytes;
+  }
+
   /** Folds in something that consists of numbers. */
   public void fold(int code, int node, long a, long b) {
     fold(code, node, a, b, NO_BYTES, 0, 0);
@@ -58,6 +64,7 @@ public final class TraceHash {
 
   private void fold(int code, int node, long a, long b, ByteBuffer bytes, int offset, int length) {
     folded++;
+    foldedBytes += length;
     hash = Streams.draw(hash, code, node, a, b);
     Listener to = listener;
     if (to != null) {

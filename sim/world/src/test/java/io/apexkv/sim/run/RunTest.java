@@ -13,7 +13,6 @@ import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.plan.SwarmConfig;
-import io.apexkv.sim.plan.SwarmOption;
 import io.apexkv.sim.world.World;
 import java.util.List;
 import java.util.Set;
@@ -48,7 +47,13 @@ class RunTest {
   @Test
   void fiveNodesThatDrewShortValuesStillReachLevel2() {
     Plan plan =
-        Features.plan(SwarmConfig.of(71, SwarmOption.LEVEL_2)).without(List.of(FaultKind.values()));
+        PathSearch.plans(
+                "options=level-2,faults=,nodes=5",
+                drawn ->
+                    Features.plan(SwarmConfig.of(drawn.seed())).cluster().limits().maxValueBytes()
+                        == 64)
+            .findFirst()
+            .orElseThrow();
     World world = new World(plan, KernelSubject.FACTORY);
     world.runUntil(1_500_000_000L);
     assertEquals(ClusterLevel.TWO, world.newestMap().level());
@@ -318,15 +323,11 @@ class RunTest {
 
   @Test
   void deposedLeadersMakeLogsGrowApart() {
-    Plan plan = shortPlan(3);
-    long milli = 1_000_000L;
-    int everyClient = (1 << plan.workload().clients()) - 1;
-    Fault depose =
-        new Fault(FaultKind.DEPOSE, 500 * milli, 1_990 * milli, 0, 1, everyClient, 50_000);
-    RunResult result = run(plan.withFaults(List.of(depose)));
-    assertNull(result.failure());
-    assertTrue(plan.cluster().nodes() > 1 && result.leaderTerms() > plan.cluster().groups() + 1);
-    assertTrue(result.marks().containsKey(RarePath.TRUNCATED.label()));
-    assertTrue(result.marks().containsKey(RarePath.QUORUM_LOST.label()));
+    RunResult result =
+        PathSearch.reaching(
+            "options=,faults=depose,nodes=3,groups=1,election-ms=50,fault-ms=2500,rate=300",
+            RarePath.TRUNCATED.label(),
+            RarePath.QUORUM_LOST.label());
+    assertTrue(result.leaderTerms() > 2);
   }
 }

@@ -2,15 +2,12 @@ package io.apexkv.sim.feature.keyspaces;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.sim.plan.Plan;
-import io.apexkv.sim.plan.SwarmConfig;
-import io.apexkv.sim.plan.SwarmOption;
 import io.apexkv.sim.run.Features;
 import io.apexkv.sim.run.KernelSubject;
+import io.apexkv.sim.run.PathSearch;
 import io.apexkv.sim.run.Run;
-import io.apexkv.sim.run.RunResult;
 import io.apexkv.sim.run.SavedPlans;
 import io.apexkv.sim.scenario.ScenarioReader;
 import io.apexkv.sim.scenario.ScenarioWriter;
@@ -21,27 +18,18 @@ import org.junit.jupiter.api.Test;
 @Tag("full")
 class KeyspaceRunTest {
 
-  private static void assertPassesThrough(SwarmConfig recipe, String... marks) {
-    RunResult result = new Run(Features.plan(recipe), KernelSubject.FACTORY, Set.of()).run();
-    assertNull(result.failure());
-    for (String mark : marks) {
-      assertTrue(result.marks().containsKey(mark), mark);
-    }
-  }
+  private static final String SMALL = ",faults=crash+partition,groups=1,fault-ms=3000,rate=100";
 
   @Test
   void aSloppyKeyspaceKeepsItsPromises() {
-    assertPassesThrough(
-        SwarmConfig.of(2, SwarmOption.KEYSPACES),
-        "sloppy answer",
-        "hints delivered",
-        "tombstones forgotten");
+    PathSearch.reaching(
+        "options=keyspaces" + SMALL, "sloppy answer", "hints delivered", "tombstones forgotten");
   }
 
   @Test
   void soDoesOneThatMoves() {
-    assertPassesThrough(
-        SwarmConfig.of(4, SwarmOption.KEYSPACES, SwarmOption.MEMBERSHIP, SwarmOption.LEVEL_2),
+    PathSearch.reaching(
+        "options=keyspaces+membership+level-2" + SMALL,
         "copies moved",
         "epoch refused",
         "read repair");

@@ -1,7 +1,6 @@
 package io.apexkv.sim.feature.revisions;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.sim.plan.Plan;
@@ -9,9 +8,9 @@ import io.apexkv.sim.plan.SwarmConfig;
 import io.apexkv.sim.plan.SwarmOption;
 import io.apexkv.sim.run.Features;
 import io.apexkv.sim.run.KernelSubject;
+import io.apexkv.sim.run.PathSearch;
 import io.apexkv.sim.run.Run;
 import io.apexkv.sim.run.RunResult;
-import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,17 +34,11 @@ class RevisionRunTest {
   @Tag("full")
   @Test
   void aRunWithColdHistoryPassesAndRepeatsItself() {
-    Plan plan =
-        Features.plan(
-            SwarmConfig.of(62, SwarmOption.LEVEL_2, SwarmOption.HISTORY, SwarmOption.TABLES));
-    RunResult result = new Run(plan, KernelSubject.FACTORY, Set.of()).run();
-    assertNull(result.failure());
-    assertTrue(
-        result
-            .marks()
-            .keySet()
-            .containsAll(List.of("spilled", MvccFeature.READ_AT_COMPACT_REVISION.label())),
-        () -> "marks: " + result.marks());
-    assertEquals(result, new Run(plan, KernelSubject.FACTORY, Set.of()).run());
+    RunResult result =
+        PathSearch.reaching(
+            "options=level-2+level-3+history+tables,groups=1,fault-ms=3000,rate=100",
+            "spilled",
+            MvccFeature.READ_AT_COMPACT_REVISION.label());
+    assertEquals(result, new Run(result.plan(), KernelSubject.FACTORY, Set.of()).run());
   }
 }

@@ -1,0 +1,17 @@
+package io.apexkv.sim.search;
+
+import java.io.Serializable;
+import java.util.BitSet;
+import java.util.List;
+
+/**
+ * What the search learns from one run, apart from code coverage.
+ *
+ * @param states the hashes of the {@linkplain AbstractStates abstract states} that it reached
+ * @param sightings the first occurrence of each state at which a fault could be injected
+ * @param cost a deterministic estimate of its CPU time, in about microseconds
+ */
+public record Feedback(BitSet states, List<Sighting> sightings, long cost) implements Serializable {
+  /** A node was in an abstract state at a simulated time. */
+  public record Sighting(int state, int node, int atMicros) implements Serializable {}
+}

@@ -1,0 +1,9 @@
+/**
+ * Coverage-guided search for simulation plans.
+ *
+ * <p>{@link io.apexkv.sim.search.GuidedSearch} picks a plan of its {@link
+ * io.apexkv.sim.search.Corpus}, and {@link io.apexkv.sim.search.PlanMutator} changes it. The
+ * feedback of a run is JaCoCo's probes and its {@link io.apexkv.sim.search.AbstractStates}. {@link
+ * io.apexkv.sim.search.TimedHunt} compares the search with plain seeds.
+ */
+package io.apexkv.sim.search;
