@@ -1,5 +1,6 @@
 package io.apexkv.server.protocol;
 
+import io.apexkv.kernel.wire.ClusterLevel;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -50,7 +51,9 @@ final class ServerFacts {
                 fact("uptime_in_seconds", node.upSeconds()),
                 fact("uptime_in_days", Duration.ofSeconds(node.upSeconds()).toDays()),
                 fact("apexkv_node", node.node()),
-                fact("apexkv_level", node.level()),
+                // Scripts wait for level 2 here, because it enables the last Redis commands.
+                fact("apexkv_level", Math.min(node.level(), ClusterLevel.TWO)),
+                fact("apexkv_cluster_level", node.level()),
                 fact("apexkv_cluster_key", node.hasClusterKey() ? "yes" : "no"),
                 fact("apexkv_exposed", node.isExposed() ? "yes" : "no"),
                 fact("apexkv_peer_tls", node.requiresPeerTls() ? "required" : "no"),

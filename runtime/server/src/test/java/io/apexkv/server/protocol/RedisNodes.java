@@ -44,7 +44,9 @@ final class RedisNodes implements AutoCloseable {
   private boolean serves(int node) throws IOException {
     try (RedisSocket client = connect(node)) {
       return client.call("DBSIZE").equals(":0")
-          && client.call("INFO").contains("apexkv_level:" + Compatibility.PROGRAM_LEVEL);
+          && client
+              .call("INFO")
+              .contains("apexkv_level:2\r\napexkv_cluster_level:" + Compatibility.PROGRAM_LEVEL);
     }
   }
 
