@@ -45,11 +45,6 @@ public record AdminClient(NodeDialer dialer, String address, Duration timeout) {
     return pending.stream().map(CompletableFuture::join).toList();
   }
 
-  /** Like {@link #fanOut}, without the empty results. */
-  public static <N, T> List<T> gather(Collection<N> nodes, Function<N, Optional<T>> call) {
-    return fanOut(nodes, call).stream().flatMap(Optional::stream).toList();
-  }
-
   /** Opens a connection, which the caller must close. */
   public NodeConnection connect() throws IOException {
     return dialer.connection(address, timeout);

@@ -18,26 +18,30 @@ import java.util.function.Function;
  * Gathers the status reports of a cluster's nodes. Each method queries all nodes concurrently, and
  * omits those that do not answer.
  *
- * @param addresses by node id; the caller has verified that these nodes belong to the cluster
+ * @param addresses by node id; {@link ClusterDiscovery} has verified that these nodes belong to the
+ *     cluster
  */
-public record ClusterStatus(Map<Integer, String> addresses, Duration timeout) {
+public record ClusterStatus(Map<Integer, String> addresses, Function<String, AdminClient> clients) {
 
-  private static final Duration SUBCOMMAND_TIMEOUT = Duration.ofSeconds(5);
+  /** Connects with the credentials of this process. */
+  public ClusterStatus(Map<Integer, String> addresses, Duration timeout) {
+    this(addresses, address -> AdminClient.of(address, timeout));
+  }
 
   /** Each node's copies of the quorum keyspaces. */
   public SortedMap<Integer, KeyspaceReport> keyspaces() {
-    return gather(timeout, node -> node.tryCall(NodeConnection::keyspaces));
+    return gather(node -> node.tryCall(NodeConnection::keyspaces));
   }
 
   /** Each node's corruption, repairs and scrubs. */
   public SortedMap<Integer, RepairReport> repairs() {
-    return gather(timeout, node -> node.tryCall(NodeConnection::repairs));
+    return gather(node -> node.tryCall(NodeConnection::repairs));
   }
 
   /** For each certificate, the nodes that report it. */
   public Map<CertificateExpiry, List<Integer>> certificates() {
     Map<CertificateExpiry, List<Integer>> nodes = new LinkedHashMap<>();
-    var reports = gather(SUBCOMMAND_TIMEOUT, node -> Optional.of(node.certificates()));
+    var reports = gather(node -> Optional.of(node.certificates()));
     reports.forEach(
         (id, report) ->
             report.forEach(each -> nodes.computeIfAbsent(each, _ -> new ArrayList<>()).add(id)));
@@ -46,23 +50,21 @@ public record ClusterStatus(Map<Integer, String> addresses, Duration timeout) {
 
   /** All nodes' requests to history keyspaces. */
   public List<HistoryTraffic> historyTraffic() {
-    var reports = gather(SUBCOMMAND_TIMEOUT, node -> Optional.of(node.historyTraffic()));
+    var reports = gather(node -> Optional.of(node.historyTraffic()));
     return reports.values().stream().flatMap(List::stream).toList();
   }
 
   /** The nodes that accept unauthenticated clients from other machines. */
   public List<Integer> exposed() {
-    var replies = gather(timeout, node -> Optional.of(node.info()));
+    var replies = gather(node -> Optional.of(node.info()));
     replies.values().removeIf(info -> !info.contains("apexkv_exposed:yes"));
     return List.copyOf(replies.keySet());
   }
 
-  private <T> SortedMap<Integer, T> gather(
-      Duration limit, Function<AdminClient, Optional<T>> call) {
+  private <T> SortedMap<Integer, T> gather(Function<AdminClient, Optional<T>> call) {
     var nodes = addresses.entrySet();
     var answers =
-        AdminClient.fanOut(nodes, node -> call.apply(AdminClient.of(node.getValue(), limit)))
-            .iterator();
+        AdminClient.fanOut(nodes, node -> call.apply(clients.apply(node.getValue()))).iterator();
     SortedMap<Integer, T> reports = new TreeMap<>();
     nodes.forEach(node -> answers.next().ifPresent(report -> reports.put(node.getKey(), report)));
     return reports;

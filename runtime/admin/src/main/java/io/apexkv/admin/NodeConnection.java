@@ -14,6 +14,7 @@ import io.apexkv.kernel.users.UserReport;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.GroupReport;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.ProtocolException;
@@ -101,6 +102,14 @@ public final class NodeConnection implements AutoCloseable {
   /** Asks for the newest users that the node has. A release does not know this. */
   public UserReport users() throws IOException {
     return decode(ask(ClientCommand.GET_USERS), ClientAnswer.USERS, UserCodec::decodeReport);
+  }
+
+  /** Asks for the node's Raft state in a group; null if the node rejects the request. */
+  public @Nullable GroupReport group(long group) throws IOException {
+    AnswerFrame answer = ask(ClientCommand.GET_GROUP, group);
+    return answer.code() == ClientAnswer.GROUP
+        ? GroupReport.decode(answer.payload(), 0, answer.payload().limit())
+        : null;
   }
 
   /** Asks about the node's damage, repairs and scrubs. A release does not know this. */

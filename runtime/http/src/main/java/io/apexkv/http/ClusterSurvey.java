@@ -1,6 +1,10 @@
 package io.apexkv.http;
 
+import io.apexkv.admin.ClusterDiscovery;
+import io.apexkv.admin.ClusterDiscovery.Probed;
+import io.apexkv.admin.ClusterStatus;
 import io.apexkv.admin.NodeConnection;
+import io.apexkv.admin.NodeProbe.Answer;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
@@ -13,13 +17,13 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Asks the nodes to describe themselves. */
+/** Caches the nodes' descriptions for the HTTP endpoints, and renders {@code /v1/cluster}. */
 final class ClusterSurvey {
 
   /** Below a second, which is how long health checks usually wait. */
@@ -51,13 +55,13 @@ final class ClusterSurvey {
 
   /** The same, and not from a moment ago. */
   Optional<ClusterDescription> ownNow() {
-    return ask(node.settings().node(), node.localAddress()).join();
+    return describeAll(List.of(new Member(node.settings().node(), node.localAddress()))).stream()
+        .findAny();
   }
 
   /** What these servers say, without those that do not answer. */
   List<ClusterDescription> of(List<ClusterDescription.Member> servers) {
-    var answers = servers.stream().map(server -> ask(server.node(), server.address())).toList();
-    return answers.stream().flatMap(answer -> answer.join().stream()).toList();
+    return describeAll(servers.stream().map(one -> new Member(one.node(), one.address())).toList());
   }
 
   /** How far the leader of a replica has committed, asked over the connection between servers. */
@@ -108,18 +112,31 @@ final class ClusterSurvey {
     return cluster.get();
   }
 
-  private CompletableFuture<Optional<ClusterDescription>> ask(int id, String address) {
-    return client
-        .get()
-        .describeAsync(id == node.settings().node() ? node.localAddress() : address)
-        .handle((told, failure) -> Optional.ofNullable(told).filter(one -> isFrom(id, one)));
+  /** The source of further reports from the other servers that answer. */
+  ClusterStatus peers() {
+    List<Member> peers =
+        members().stream().filter(one -> one.node() != node.settings().node()).toList();
+    ClusterDiscovery found =
+        discover(peers, address -> ClusterDiscovery.probe(node.admin(address)));
+    return new ClusterStatus(found.answering(), node::admin);
   }
 
-  /** Whether a description is that of this server, and of this cluster. */
-  boolean isFrom(int id, ClusterDescription told) {
-    return told.node() == id
-        && told.clusterHigh() == node.cluster().high()
-        && told.clusterLow() == node.cluster().low();
+  private ClusterDiscovery discover(List<Member> members, Function<String, Probed> probe) {
+    return new ClusterDiscovery(probe)
+        .expecting(node.cluster().toString())
+        .ask(node.addresses(members));
+  }
+
+  /** Health checks are frequent, so this probe keeps its connections open. */
+  private Probed probe(String address) {
+    Answer answer =
+        client
+            .get()
+            .describeAsync(address)
+            .<Answer>thenApply(Answer.Described::new)
+            .exceptionally(failure -> new Answer.Silent(failure.toString()))
+            .join();
+    return new Probed(0, address, answer, null);
   }
 
   private ObjectNode askAll() {
@@ -144,8 +161,7 @@ final class ClusterSurvey {
   }
 
   private List<ClusterDescription> describeAll(List<Member> members) {
-    var answers = members.stream().map(member -> ask(member.node(), member.address())).toList();
-    return answers.stream().flatMap(answer -> answer.join().stream()).toList();
+    return discover(members, this::probe).descriptions();
   }
 
   Optional<RepairReport> ownRepairs() {

@@ -1,6 +1,5 @@
 package io.apexkv.http;
 
-import io.apexkv.admin.AdminClient;
 import io.apexkv.client.core.Address;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.ring.Ring;
@@ -133,7 +132,7 @@ final class DashboardState {
             .filter(one -> one.has("groups"))
             .map(one -> new Member(one.path("node").asInt(), one.path("address").asString()))
             .toList();
-    return AdminClient.gather(asked, member -> NodeRepairs.forDashboard(node, member));
+    return NodeRepairs.forDashboard(node, asked);
   }
 
   /** The groups in their order on the ring. */

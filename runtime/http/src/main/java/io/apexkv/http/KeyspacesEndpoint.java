@@ -1,8 +1,6 @@
 package io.apexkv.http;
 
-import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.NodeConnection;
-import io.apexkv.kernel.Member;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.Holding;
 import io.apexkv.kernel.map.Keyspace;
@@ -10,6 +8,7 @@ import io.apexkv.kernel.map.KeyspaceReport;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.server.meter.HistoryTraffic;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,7 +34,7 @@ final class KeyspacesEndpoint {
   KeyspacesEndpoint(ServedNode node, ClusterSurvey cluster) {
     this.node = node;
     this.cluster = cluster;
-    own = new BrieflyKept<>(() -> ask(node.settings().node(), node.localAddress()));
+    own = new BrieflyKept<>(() -> node.admin(node.localAddress()).tryCall(this::ask));
     all = new BrieflyKept<>(() -> own().map(this::askAll));
   }
 
@@ -64,57 +63,35 @@ final class KeyspacesEndpoint {
                 .toList());
   }
 
-  private void addHistories(ArrayNode json) {
-    List<HistoryState> states = histories();
-    if (states.isEmpty()) {
-      return;
-    }
-    var traffic =
-        AdminClient.fanOut(cluster.members(), this::trafficOf).stream()
-            .flatMap(List::stream)
-            .toList();
-    states.forEach(state -> json.addPOJO(state.fields(traffic)));
-  }
-
-  private List<HistoryTraffic> trafficOf(Member member) {
-    return member.node() == node.settings().node()
-        ? node.meters().historyTraffic()
-        : node.admin(member.address()).historyTraffic();
-  }
-
   void answer(HttpCall call) throws IOException, HttpRefusal {
     call.send(200, all().orElseThrow(() -> HealthEndpoint.notReady("does not tell its map now")));
   }
 
-  private Optional<NodeKeyspaces> ask(int id, String address) {
-    try (NodeConnection connection = node.admin(address).connect()) {
-      if (id != node.settings().node() && !cluster.isFrom(id, connection.describe())) {
-        return Optional.empty();
-      }
-      List<Keyspace> keyspaces = connection.map().map().keyspaces().rows();
-      return Optional.of(new NodeKeyspaces(id, keyspaces, connection.keyspaces()));
-    } catch (IOException silent) {
-      return Optional.empty();
-    }
-  }
-
-  private Optional<NodeKeyspaces> ask(Member member) {
-    return member.node() == node.settings().node() ? own() : ask(member.node(), member.address());
+  private NodeKeyspaces ask(NodeConnection connection) throws IOException {
+    List<Keyspace> keyspaces = connection.map().map().keyspaces().rows();
+    return new NodeKeyspaces(node.settings().node(), keyspaces, connection.keyspaces());
   }
 
   private ObjectNode askAll(NodeKeyspaces here) {
-    List<Member> members = here.keyspaces().isEmpty() ? List.of() : cluster.members();
-    var states = AdminClient.gather(members, this::ask);
-
     Map<Integer, KeyspaceReport> reports = new TreeMap<>();
-    states.forEach(state -> reports.put(state.node(), state.report()));
+    if (!here.keyspaces().isEmpty()) {
+      reports.put(here.node(), here.report());
+      reports.putAll(cluster.peers().keyspaces());
+    }
+    List<NodeKeyspaces> states = new ArrayList<>();
+    reports.forEach((id, report) -> states.add(new NodeKeyspaces(id, here.keyspaces(), report)));
     var quorums = here.keyspaces().stream().map(one -> new KeyspaceQuorums(one, reports)).toList();
 
     ObjectNode json = node.identity().put("health", health(quorums, new ClockSkew(reports)));
     ArrayNode keyspaces = json.putArray("keyspaces");
     keyspaces.addObject().put("name", KeyspaceSettings.DEFAULT_NAME).put("kind", "linearizable");
     quorums.forEach(one -> describe(keyspaces.addObject(), one, states));
-    addHistories(keyspaces);
+    List<HistoryState> withHistory = histories();
+    if (!withHistory.isEmpty()) {
+      List<HistoryTraffic> traffic = new ArrayList<>(node.meters().historyTraffic());
+      traffic.addAll(cluster.peers().historyTraffic());
+      withHistory.forEach(state -> keyspaces.addPOJO(state.fields(traffic)));
+    }
     ArrayNode nodes = json.putArray("nodes");
     states.forEach(state -> describe(nodes.addObject(), state, here));
     return json;

@@ -1,10 +1,12 @@
 package io.apexkv.http;
 
+import io.apexkv.admin.ClusterStatus;
 import io.apexkv.admin.NodeConnection;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.RepairReport;
 import io.apexkv.kernel.RepairReport.OpenDamage;
 import io.apexkv.kernel.RepairReport.Scrubs;
+import java.util.List;
 import java.util.Optional;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -18,11 +20,10 @@ final class NodeRepairs {
     return node.admin(node.localAddress()).tryCall(NodeConnection::repairs);
   }
 
-  /** The member must have described itself as a node of this cluster a moment ago. */
-  static Optional<ObjectNode> forDashboard(ServedNode node, Member member) {
-    boolean isOwn = member.node() == node.settings().node();
-    return (isOwn ? own(node) : node.admin(member.address()).tryCall(NodeConnection::repairs))
-        .map(report -> json(member.node(), report));
+  /** The members must have described themselves as nodes of this cluster a moment ago. */
+  static List<ObjectNode> forDashboard(ServedNode node, List<Member> members) {
+    var reports = new ClusterStatus(node.addresses(members), node::admin).repairs();
+    return reports.entrySet().stream().map(one -> json(one.getKey(), one.getValue())).toList();
   }
 
   private static ObjectNode json(int node, RepairReport report) {

@@ -3,12 +3,15 @@ package io.apexkv.http;
 import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.NodeDialer;
 import io.apexkv.kernel.ClusterId;
+import io.apexkv.kernel.Member;
 import io.apexkv.server.access.AuthState;
 import io.apexkv.server.meter.NodeMeters;
 import io.apexkv.server.node.NodeSettings;
 import io.apexkv.server.tls.CertificateExpiry;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -57,5 +60,13 @@ public record ServedNode(
   /** A client of this node or a peer, with this node's credentials. */
   AdminClient admin(String address) {
     return new AdminClient(dialer(), address, ClusterSurvey.PATIENCE);
+  }
+
+  /** Where this process reaches these servers, by id. */
+  Map<Integer, String> addresses(List<Member> servers) {
+    Map<Integer, String> addresses = new TreeMap<>();
+    servers.forEach(server -> addresses.put(server.node(), server.address()));
+    addresses.replace(settings.node(), localAddress());
+    return addresses;
   }
 }

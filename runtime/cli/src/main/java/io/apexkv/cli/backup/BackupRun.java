@@ -3,6 +3,7 @@ package io.apexkv.cli.backup;
 import io.apexkv.cli.backup.BackupSources.SourceFailed;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.shell.Deadline;
 import io.apexkv.console.text.Amounts;
 import io.apexkv.console.text.ProgressLine;
 import io.apexkv.kernel.ClusterId;
@@ -108,7 +109,7 @@ final class BackupRun {
   }
 
   private OfferedSnapshot awaitSnapshot(int group, long index) throws SourceFailed {
-    for (long beganNanos = System.nanoTime(); !sources.isOverdue(beganNanos); ) {
+    for (Deadline deadline = sources.deadline(); !deadline.hasPassed(); ) {
       ByteBuffer offer = askToSave(group, index);
       if (offer != null) {
         SnapshotHeader header =

@@ -1,10 +1,11 @@
 package io.apexkv.cli.local;
 
+import io.apexkv.admin.ClusterAffiliation;
+import io.apexkv.admin.NodeProbe;
 import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.process.LocalCluster;
 import io.apexkv.cli.process.PortList;
 import io.apexkv.cli.status.ClusterView;
-import io.apexkv.cli.status.NodeProbe;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.console.command.UserMistake;
 import java.io.IOException;
@@ -76,7 +77,7 @@ public final class Ports {
     }
     NodeProbe.Answer answer = NodeProbe.ask(cluster.address(node), ClusterView.PATIENCE);
     if (answer instanceof NodeProbe.Answer.Described(ClusterDescription told)) {
-      String id = ClusterView.idOf(told);
+      String id = ClusterAffiliation.idOf(told);
       if (id.equals(cluster.id())) {
         throw new UserMistake(
             "node "

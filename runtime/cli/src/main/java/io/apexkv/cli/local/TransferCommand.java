@@ -2,10 +2,10 @@ package io.apexkv.cli.local;
 
 import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.NodeConnection;
+import io.apexkv.admin.NodeProbe;
 import io.apexkv.cli.local.LeaderMoves.Move;
 import io.apexkv.cli.process.DirOption;
 import io.apexkv.cli.status.ClusterView;
-import io.apexkv.cli.status.NodeProbe;
 import io.apexkv.cli.status.Quorums;
 import io.apexkv.cli.status.Reachable;
 import io.apexkv.cli.status.ServersOption;

@@ -1,10 +1,10 @@
 package io.apexkv.cli.repl;
 
 import io.apexkv.admin.NodeConnector;
+import io.apexkv.admin.NodeProbe;
 import io.apexkv.cli.process.DirOption;
 import io.apexkv.cli.status.ClusterView;
 import io.apexkv.cli.status.HistoryCatalog;
-import io.apexkv.cli.status.NodeProbe;
 import io.apexkv.cli.status.Reachable;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.HistoryKeyspace;

@@ -1,18 +1,21 @@
 package io.apexkv.cli.server;
 
 import io.apexkv.admin.AdminClient;
+import io.apexkv.admin.ClusterAffiliation;
+import io.apexkv.admin.ClusterDiscovery;
+import io.apexkv.admin.ClusterStatus;
 import io.apexkv.admin.NodeConnection;
-import io.apexkv.cli.status.ClusterAffiliation;
+import io.apexkv.admin.NodeProbe;
+import io.apexkv.admin.PermissionErrors;
 import io.apexkv.cli.status.HistoryCatalog;
 import io.apexkv.cli.status.KeyspaceState;
 import io.apexkv.cli.status.KeyspaceSurvey;
-import io.apexkv.cli.status.NodeProbe;
-import io.apexkv.cli.status.PermissionErrors;
 import io.apexkv.cli.status.Reachable;
 import io.apexkv.cli.status.RepairStatus;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
 import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.shell.Deadline;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.Assignment;
 import io.apexkv.kernel.map.ClusterMap;
@@ -21,7 +24,6 @@ import io.apexkv.kernel.map.KeyspaceReport;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.map.Liveness;
 import io.apexkv.kernel.map.MapReport;
-import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.wire.Configuration;
 import java.io.IOException;
 import java.time.Duration;
@@ -31,7 +33,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * What the servers of a cluster said a moment ago.
@@ -49,16 +50,7 @@ record Census(List<Voice> voices) implements Liveness.Seen {
       String address,
       ClusterDescription description,
       MapReport report,
-      @Nullable KeyspaceReport keyspaces) {
-
-    private boolean isInClusterOf(Voice other) {
-      return !origin().differsFrom(other.origin());
-    }
-
-    private ClusterAffiliation origin() {
-      return ClusterAffiliation.of(address, description, report.map());
-    }
-  }
+      @Nullable KeyspaceReport keyspaces) {}
 
   private static final Duration ANSWER_TIME = Duration.ofSeconds(2);
 
@@ -72,16 +64,15 @@ record Census(List<Voice> voices) implements Liveness.Seen {
    * @throws UserMistake if none of them has a map
    */
   static Census take(List<String> addresses) {
-    List<Voice> voices = ask(addresses);
+    List<Voice> voices = discover(addresses);
     if (voices.isEmpty()) {
       requireRight(addresses.getFirst());
     }
-    long untilNanos = System.nanoTime() + Reachable.START_TIME.toNanos();
+    Deadline deadline = Deadline.after(Reachable.START_TIME);
     while (voices.isEmpty()
-        && System.nanoTime() - untilNanos < 0
-        && Reachable.listensAny(addresses)) {
-      LockSupport.parkNanos(Reachable.RETRY_TIME.toNanos());
-      voices = ask(addresses);
+        && Reachable.listensAny(addresses)
+        && deadline.pause(Reachable.RETRY_TIME)) {
+      voices = discover(addresses);
     }
     if (voices.isEmpty()) {
       throw new UserMistake(
@@ -89,46 +80,39 @@ record Census(List<Voice> voices) implements Liveness.Seen {
           "no node at " + String.join(", ", addresses) + " answers with the cluster's map.",
           "A node has it when it has read its log. Check the nodes with 'apex status'.");
     }
-    Voice first = voices.getFirst();
-    voices.removeIf(voice -> !voice.isInClusterOf(first));
-    return new Census(voices).completed(addresses);
+    return new Census(voices);
   }
 
   /** Asks the same cluster again. Empty if no server answers now. */
   Optional<Census> again() {
-    List<String> addresses = new ArrayList<>(voices.stream().map(Voice::address).toList());
-    addresses.addAll(missing(addresses));
-    List<Voice> now = ask(addresses);
-    now.removeIf(voice -> !voice.isInClusterOf(voices.getFirst()));
+    Voice first = voices.getFirst();
+    ClusterDiscovery found =
+        new ClusterDiscovery(ANSWER_TIME)
+            .expecting(ClusterAffiliation.of(first.address, first.description, first.report.map()));
+    List<Voice> now = voices(found.askSeeds(addresses()).askServers(map()));
     return now.isEmpty() ? Optional.empty() : Optional.of(new Census(now));
   }
 
-  private Census completed(List<String> asked) {
-    List<Voice> all = new ArrayList<>(voices);
-    ask(missing(asked)).stream().filter(voices.getFirst()::isInClusterOf).forEach(all::add);
-    return new Census(all);
+  private static List<Voice> discover(List<String> seeds) {
+    ClusterDiscovery found = new ClusterDiscovery(ANSWER_TIME).askSeeds(seeds);
+    ClusterMap map = found.changedMap();
+    return voices(map == null ? found.askMembers() : found.askServers(map));
   }
 
-  /** The addresses of servers that have not been heard. A lost one would only cost time. */
-  private List<String> missing(List<String> asked) {
-    return map().servers().stream()
-        .filter(server -> voice(server.id()) == null && server.state() != ServerRow.State.LOST)
-        .map(ServerRow::address)
-        .filter(address -> !asked.contains(address))
-        .toList();
-  }
-
-  private static List<Voice> ask(List<String> addresses) {
-    return new ArrayList<>(
-        AdminClient.gather(
-            addresses, one -> AdminClient.of(one, ANSWER_TIME).tryCall(node -> hear(one, node))));
-  }
-
-  private static Voice hear(String address, NodeConnection node) throws IOException {
-    ClusterDescription description = node.describe();
-    MapReport report = node.map();
-    KeyspaceReport keyspaces = report.map().keyspaces().rows().isEmpty() ? null : node.keyspaces();
-    return new Voice(address, description, report, keyspaces);
+  private static List<Voice> voices(ClusterDiscovery found) {
+    ClusterMap newest = found.changedMap();
+    Map<Integer, KeyspaceReport> keyspaces =
+        newest == null || newest.keyspaces().rows().isEmpty()
+            ? Map.of()
+            : new ClusterStatus(found.answering(), ANSWER_TIME).keyspaces();
+    List<Voice> voices = new ArrayList<>();
+    for (var node : found.nodes()) {
+      if (node.description() instanceof ClusterDescription description
+          && node.map() instanceof MapReport map) {
+        voices.add(new Voice(node.address(), description, map, keyspaces.get(node.id())));
+      }
+    }
+    return voices;
   }
 
   /** The report with the newest map. */

@@ -1,7 +1,7 @@
 package io.apexkv.cli.server;
 
 import io.apexkv.admin.NodeConnector;
-import io.apexkv.cli.status.PermissionErrors;
+import io.apexkv.admin.PermissionErrors;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.FailedException;
 import io.apexkv.client.UnknownOutcomeException;

@@ -5,8 +5,6 @@ import io.apexkv.admin.NodeConnection;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.LostMajority;
 import io.apexkv.kernel.map.MapChange.Stateless;
-import io.apexkv.kernel.wire.ClientAnswer;
-import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.Configuration.Row;
 import io.apexkv.kernel.wire.GroupReport;
 import java.io.IOException;
@@ -35,11 +33,7 @@ record Testimony(long group, Map<Integer, GroupReport> reports) {
     for (Census.Voice voice : census.voices()) {
       try (NodeConnection node = AdminClient.of(voice.address(), ANSWER_TIME).connect()) {
         for (Testimony testimony : all) {
-          NodeConnection.AnswerFrame answer = node.ask(ClientCommand.GET_GROUP, testimony.group);
-          GroupReport report =
-              answer.code() == ClientAnswer.GROUP
-                  ? GroupReport.decode(answer.payload(), 0, answer.payload().limit())
-                  : null;
+          GroupReport report = node.group(testimony.group);
           if (report != null) {
             testimony.reports.put(voice.description().node(), report);
           }

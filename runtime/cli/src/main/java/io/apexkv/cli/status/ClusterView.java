@@ -1,33 +1,34 @@
 package io.apexkv.cli.status;
 
 import io.apexkv.admin.AdminClient;
+import io.apexkv.admin.ClusterAffiliation;
+import io.apexkv.admin.ClusterDiscovery;
 import io.apexkv.admin.ClusterStatus;
+import io.apexkv.admin.NodeProbe;
 import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.process.LastHalt;
 import io.apexkv.cli.process.LocalCluster;
+import io.apexkv.cli.process.NodeProcess;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
-import io.apexkv.client.core.ClusterDescription.Member;
 import io.apexkv.client.core.ClusterDescription.Role;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
-import io.apexkv.kernel.ClusterId;
+import io.apexkv.console.shell.Deadline;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.ServerRow;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What is known of a cluster's nodes at one moment.
@@ -41,7 +42,7 @@ public record ClusterView(List<NodeView> nodes, @Nullable ClusterMap map, List<L
   /** How long a node may take to answer before it counts as silent. */
   public static final Duration PATIENCE = Duration.ofMillis(800);
 
-  /** The same for who asks again and again until the answer is good. */
+  /** The response timeout for callers that poll. */
   public static final Duration IMPATIENCE = Duration.ofMillis(250);
 
   private static final Duration KEYSPACE_PATIENCE = Duration.ofSeconds(2);
@@ -69,18 +70,22 @@ public record ClusterView(List<NodeView> nodes, @Nullable ClusterMap map, List<L
     return of(files, cluster, PATIENCE);
   }
 
-  /** The same with another patience. */
+  /** Looks at a local cluster, with a given response timeout. */
   public static ClusterView of(ClusterFiles files, LocalCluster cluster, Duration patience)
       throws IOException {
-    List<NodeProbe.Answer> answers = NodeProbe.askAll(cluster.addresses(), patience);
-    List<NodeView> nodes = new ArrayList<>();
+    Map<Integer, NodeProcess> processes = new TreeMap<>();
+    Map<Integer, String> running = new TreeMap<>();
+    Map<Integer, String> all = new TreeMap<>();
     for (int node : cluster.ids()) {
-      NodeProbe.Answer answer = ofCluster(cluster.id(), answers.get(nodes.size()));
-      nodes.add(new NodeView(node, cluster.address(node), files.pid(node).living(), answer));
+      all.put(node, cluster.address(node));
+      if (files.pid(node).living() instanceof NodeProcess process) {
+        processes.put(node, process);
+        running.put(node, cluster.address(node));
+      }
     }
-    ClusterAffiliation own = originOf(nodes.stream().filter(one -> one.process() != null).toList());
-    nodes.replaceAll(one -> one.process() == null ? markedIfNotOf(own, one) : one);
-    ClusterView view = withMap(cluster.id(), nodes, patience);
+    // Our own processes come first, because they define the cluster's identity.
+    ClusterView view =
+        of(new ClusterDiscovery(patience).expecting(cluster.id()).ask(running).ask(all), processes);
     cluster.ids().stream().filter(view.quorums()::isOut).forEach(files::noteOut);
     List<LastHalt> halts =
         view.nodes.stream()
@@ -90,87 +95,42 @@ public record ClusterView(List<NodeView> nodes, @Nullable ClusterMap map, List<L
     return new ClusterView(view.nodes, view.map, halts);
   }
 
-  /** Asks for the map. Then it leaves out nodes that are gone, and asks those that are missing. */
-  private static ClusterView withMap(String cluster, List<NodeView> asked, Duration patience) {
-    List<String> serving =
-        asked.stream().filter(NodeView::isServing).map(NodeView::address).toList();
-    ClusterMap map = NodeProbe.newestMap(serving, patience);
-    if (map == null) {
-      return new ClusterView(asked);
-    }
+  /** Adds the other servers of the map, and leaves out nodes that are gone. */
+  private static ClusterView of(ClusterDiscovery found, Map<Integer, NodeProcess> processes) {
+    ClusterMap map = found.changedMap();
     Map<Integer, NodeView> nodes = new TreeMap<>();
-    asked.stream()
-        .filter(one -> !map.isGone(one.node()))
-        .forEach(one -> nodes.put(one.node(), one));
-    List<ServerRow> others =
-        map.servers().stream().filter(row -> !nodes.containsKey(row.id())).toList();
-    List<NodeProbe.Answer> answers =
-        NodeProbe.askAll(others.stream().map(ServerRow::address).toList(), patience);
-    ClusterAffiliation own = originOf(asked);
-    for (int i = 0; i < others.size(); i++) {
-      ServerRow row = others.get(i);
-      NodeProbe.Answer answer = ofCluster(cluster, answers.get(i));
-      nodes.put(row.id(), markedIfNotOf(own, new NodeView(row.id(), row.address(), null, answer)));
+    for (var node : (map == null ? found : found.askServers(map)).nodes()) {
+      nodes.put(
+          node.id(),
+          new NodeView(node.id(), node.address(), processes.get(node.id()), node.answer()));
     }
-    for (ServerRow row : map.servers()) {
-      if (row.state() == ServerRow.State.LOST) { // another server may have its address
-        nodes.put(
-            row.id(), new NodeView(row.id(), row.address(), null, new NodeProbe.Answer.Lost()));
+    if (map != null) {
+      nodes.keySet().removeIf(map::isGone);
+      for (ServerRow row : map.servers()) {
+        if (row.state() == ServerRow.State.LOST) { // another server may have its address
+          nodes.put(
+              row.id(), new NodeView(row.id(), row.address(), null, new NodeProbe.Answer.Lost()));
+        }
       }
     }
     return new ClusterView(List.copyOf(nodes.values()), map);
   }
 
-  /**
-   * Asks nodes anywhere, and then those that the first of them names as members. Who answers at a
-   * given address is not looked for elsewhere: behind a forwarded port, or in a container, a node
-   * names an address that only its peers can reach.
-   *
-   * @param addresses at least 1
-   * @return null if none answers as a node
-   */
+  /** Asks nodes anywhere, and then the other members. Null if no node answers. */
   public static @Nullable ClusterView of(List<String> addresses) {
-    return of(addresses, NodeProbe.askAll(addresses, PATIENCE));
-  }
-
-  private static @Nullable ClusterView of(List<String> addresses, List<NodeProbe.Answer> given) {
-    ClusterDescription first = null;
-    Map<Integer, NodeView> nodes = new TreeMap<>();
-    for (int i = 0; i < given.size(); i++) {
-      if (given.get(i) instanceof NodeProbe.Answer.Described(ClusterDescription told)) {
-        first = first == null ? told : first;
-        if (idOf(told).equals(idOf(first))) {
-          nodes.putIfAbsent(
-              told.node(), new NodeView(told.node(), addresses.get(i), null, given.get(i)));
-        }
-      }
-    }
-    if (first == null) {
-      return null;
-    }
-    List<Member> others =
-        first.members().stream().filter(member -> !nodes.containsKey(member.node())).toList();
-    List<NodeProbe.Answer> answers =
-        NodeProbe.askAll(others.stream().map(Member::address).toList(), PATIENCE);
-    ClusterAffiliation own = originOf(nodes.values());
-    for (int i = 0; i < others.size(); i++) {
-      Member member = others.get(i);
-      NodeProbe.Answer answer = ofCluster(idOf(first), answers.get(i));
-      NodeView node = new NodeView(member.node(), member.address(), null, answer);
-      nodes.put(member.node(), markedIfNotOf(own, node));
-    }
-    return withMap(idOf(first), List.copyOf(nodes.values()), PATIENCE);
+    ClusterDiscovery found = new ClusterDiscovery(PATIENCE).askSeeds(addresses).askMembers();
+    return found.nodes().isEmpty() ? null : of(found, Map.of());
   }
 
   /**
-   * The same for addresses that a user gave.
+   * Looks at the cluster at addresses that a user gave.
    *
    * @throws UserMistake if one is not an address, no node answers, or they are of different
    *     clusters
    */
   public static ClusterView require(List<String> addresses) {
     List<NodeProbe.Answer> answers = ClusterAffiliation.askOneCluster(addresses, PATIENCE);
-    ClusterView view = of(addresses, answers);
+    ClusterView view = of(Reachable.answering(addresses, answers));
     if (view == null) {
       ConnectionErrors.requireNoRefusal(addresses, answers, ExitCodes.FAILED);
       throw new UserMistake(
@@ -181,7 +141,7 @@ public record ClusterView(List<NodeView> nodes, @Nullable ClusterMap map, List<L
     return view;
   }
 
-  /** The same view after asking the serving nodes again. */
+  /** Returns this view with new answers from the serving nodes. */
   ClusterView refreshed() {
     return new ClusterView(AdminClient.fanOut(nodes, ClusterView::askAgain), map, halts);
   }
@@ -191,7 +151,13 @@ public record ClusterView(List<NodeView> nodes, @Nullable ClusterMap map, List<L
     if (before == null || !node.isServing()) {
       return node;
     }
-    NodeProbe.Answer answer = ofCluster(idOf(before), NodeProbe.ask(node.address(), PATIENCE));
+    NodeProbe.Answer answer =
+        new ClusterDiscovery(PATIENCE)
+            .expecting(ClusterAffiliation.idOf(before))
+            .ask(Map.of(node.node(), node.address()))
+            .nodes()
+            .getFirst()
+            .answer();
     return new NodeView(node.node(), node.address(), node.process(), answer);
   }
 
@@ -200,7 +166,7 @@ public record ClusterView(List<NodeView> nodes, @Nullable ClusterMap map, List<L
     return node.groups().stream().mapToLong(this::behind).sum();
   }
 
-  /** The same for one replica. */
+  /** The committed entries that one replica has not applied. */
   long behind(GroupStatus replica) {
     return replica.role() == Role.NO_REPLICA
         ? 0
@@ -209,12 +175,18 @@ public record ClusterView(List<NodeView> nodes, @Nullable ClusterMap map, List<L
 
   /** The highest commit index that a node reports for a group. */
   long commitOf(long group) {
-    return nodes.stream()
-        .map(NodeView::description)
-        .filter(Objects::nonNull)
-        .mapToLong(told -> Health.statusOf(group, told).commit())
-        .max()
-        .orElse(0);
+    return replicas(group).mapToLong(GroupStatus::commit).max().orElse(0);
+  }
+
+  /** A group's status on each node that has answered. */
+  Stream<GroupStatus> replicas(long group) {
+    return descriptions()
+        .filter(node -> group <= node.groups().size())
+        .map(node -> Health.statusOf(group, node));
+  }
+
+  Stream<ClusterDescription> descriptions() {
+    return nodes.stream().flatMap(node -> Stream.ofNullable(node.description()));
   }
 
   /** Addresses "host:port" where nodes of the cluster answered. */
@@ -233,15 +205,15 @@ public record ClusterView(List<NodeView> nodes, @Nullable ClusterMap map, List<L
   /** Asks the nodes that serve about the quorum keyspaces, if there are any. */
   public KeyspaceSurvey surveyKeyspaces() {
     return new KeyspaceSurvey(
-        keyspaces(), keyspaces().isEmpty() ? Map.of() : status(NodeView::isServing).keyspaces());
+        keyspaces(),
+        keyspaces().isEmpty() ? Map.of() : status(NodeView::isServing, PATIENCE).keyspaces());
   }
 
-  /** The same, but a keyspace that is new or loads gets a moment, if all else is well. */
+  /** Surveys the quorum keyspaces. In a healthy cluster, waits briefly for those that load. */
   public KeyspaceSurvey surveyKeyspacesPatiently() {
-    long untilNanos = System.nanoTime() + KEYSPACE_PATIENCE.toNanos();
+    Deadline deadline = Deadline.after(KEYSPACE_PATIENCE);
     KeyspaceSurvey survey = surveyKeyspaces();
-    while (!survey.isWell() && health().isHealthy() && System.nanoTime() - untilNanos < 0) {
-      LockSupport.parkNanos(Reachable.RETRY_TIME.toNanos());
+    while (!survey.isWell() && health().isHealthy() && deadline.pause(Reachable.RETRY_TIME)) {
       survey = surveyKeyspaces();
     }
     return survey;
@@ -249,20 +221,20 @@ public record ClusterView(List<NodeView> nodes, @Nullable ClusterMap map, List<L
 
   /** Asks the nodes that answer about their damage, repairs and scrubs. */
   public RepairStatus surveyRepairs() {
-    return new RepairStatus(status().repairs());
+    return new RepairStatus(status(PATIENCE).repairs());
   }
 
   /** The source of further reports from the nodes that have answered. */
-  ClusterStatus status() {
-    return status(node -> node.description() != null);
+  ClusterStatus status(Duration timeout) {
+    return status(node -> node.description() != null, timeout);
   }
 
-  ClusterStatus status(Predicate<NodeView> included) {
+  ClusterStatus status(Predicate<NodeView> included, Duration timeout) {
     return new ClusterStatus(
         nodes.stream()
             .filter(included)
             .collect(Collectors.toMap(NodeView::node, NodeView::address)),
-        PATIENCE);
+        timeout);
   }
 
   /** Why a node that is down has halted, if it has. */
@@ -270,59 +242,14 @@ public record ClusterView(List<NodeView> nodes, @Nullable ClusterMap map, List<L
     return halts.stream().filter(halt -> halt.node() == node).findAny();
   }
 
-  /** The id of the cluster that a node belongs to. */
-  public static String idOf(ClusterDescription description) {
-    return new ClusterId(description.clusterHigh(), description.clusterLow()).toString();
-  }
-
-  /** The answer, marked if it comes from a node of another cluster. */
-  private static NodeProbe.Answer ofCluster(String cluster, NodeProbe.Answer answer) {
-    return answer instanceof NodeProbe.Answer.Described(ClusterDescription told)
-            && !idOf(told).equals(cluster)
-        ? new NodeProbe.Answer.Foreign(told)
-        : answer;
-  }
-
-  /** That of the first of these nodes that is sure of it; null if none is. */
-  private static @Nullable ClusterAffiliation originOf(Collection<NodeView> nodes) {
-    for (NodeView node : nodes) {
-      if (node.answer() instanceof NodeProbe.Answer.Described(ClusterDescription told)
-          && ClusterAffiliation.of(node.address(), told).isSure()) {
-        return ClusterAffiliation.of(node.address(), told);
-      }
-    }
-    return null;
-  }
-
-  /** The node, marked if it is of another cluster with the same id. */
-  private static NodeView markedIfNotOf(@Nullable ClusterAffiliation own, NodeView node) {
-    return own != null
-            && node.answer() instanceof NodeProbe.Answer.Described(ClusterDescription told)
-            && own.differsFrom(ClusterAffiliation.of(node.address(), told))
-        ? new NodeView(node.node(), node.address(), null, new NodeProbe.Answer.Foreign(told))
-        : node;
-  }
-
   /** The node of a number, or null if the cluster has none. */
   public @Nullable NodeView node(int number) {
-    for (NodeView node : nodes) {
-      if (node.node() == number) {
-        return node;
-      }
-    }
-    return null;
+    return nodes.stream().filter(node -> node.node() == number).findFirst().orElse(null);
   }
 
   /** What those nodes that serve said. */
   public List<ClusterDescription> serving() {
-    List<ClusterDescription> serving = new ArrayList<>();
-    for (NodeView node : nodes) {
-      ClusterDescription description = node.description();
-      if (description != null && node.isServing()) {
-        serving.add(description);
-      }
-    }
-    return serving;
+    return descriptions().filter(node -> node.state() == ClusterDescription.State.SERVING).toList();
   }
 
   /** Which nodes are a majority of each group. */
@@ -348,13 +275,7 @@ public record ClusterView(List<NodeView> nodes, @Nullable ClusterMap map, List<L
 
   /** Raft groups, as far as any node tells. */
   public int groups() {
-    for (NodeView node : nodes) {
-      ClusterDescription description = node.description();
-      if (description != null) {
-        return description.groups().size();
-      }
-    }
-    return 0;
+    return descriptions().findFirst().map(node -> node.groups().size()).orElse(0);
   }
 
   /** The node that leads a group with a majority behind it; 0 if there is none. */
@@ -368,12 +289,8 @@ public record ClusterView(List<NodeView> nodes, @Nullable ClusterMap map, List<L
    */
   public boolean takePart(Collection<Integer> numbers) {
     List<Integer> expected = numbers.stream().filter(this::expects).toList();
-    List<ClusterDescription> them = new ArrayList<>();
-    for (ClusterDescription one : serving()) {
-      if (expected.contains(one.node())) {
-        them.add(one);
-      }
-    }
+    List<ClusterDescription> them =
+        serving().stream().filter(one -> expected.contains(one.node())).toList();
     return them.size() == expected.size()
         && (!quorums().isMajorityOfAll(expected) || Health.allFollow(quorums(), them));
   }

@@ -1,5 +1,6 @@
 package io.apexkv.cli.status;
 
+import io.apexkv.admin.NodeProbe;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.ErrorWord;

@@ -93,8 +93,8 @@ public record Health(
   }
 
   /**
-   * The same from outside, where some nodes may be out of reach. If too few nodes answer to see a
-   * majority, but they name a leader of every group, the health is unclear.
+   * Judges a cluster from outside, where some nodes may be out of reach. If too few nodes answer to
+   * see a majority, but they name a leader of every group, the health is unclear.
    */
   static Health fromOutside(Quorums quorums, List<ClusterDescription> serving) {
     Health seen = of(quorums, serving);
@@ -102,16 +102,7 @@ public record Health(
         !serving.isEmpty()
             && !quorums.isMajorityOfAll(serving.stream().map(ClusterDescription::node).toList())
             && seen.leaderless.stream().allMatch(group -> isNamed(group, serving));
-    return seen.level == Level.UNAVAILABLE && named
-        ? new Health(
-            Level.UNCLEAR,
-            seen.members,
-            seen.serving,
-            false,
-            seen.shortage,
-            seen.refusing,
-            seen.leaderless)
-        : seen;
+    return seen.level == Level.UNAVAILABLE && named ? seen.at(Level.UNCLEAR) : seen;
   }
 
   /**
@@ -149,12 +140,7 @@ public record Health(
 
   /** Nodes, the leader among them, that follow it in its term. */
   private static List<Integer> followers(long group, int leader, List<ClusterDescription> serving) {
-    long term = 0;
-    for (ClusterDescription one : serving) {
-      if (one.node() == leader) {
-        term = statusOf(group, one).term();
-      }
-    }
+    long term = statusOf(group, saidBy(leader, serving)).term();
     List<Integer> followers = new ArrayList<>();
     for (ClusterDescription one : serving) {
       GroupStatus status = statusOf(group, one);
@@ -178,21 +164,22 @@ public record Health(
     return new GroupStatus(group, Role.FOLLOWER, 0, 0, 0, 0, 0, false, false, false);
   }
 
-  /** The same with the quorum keyspaces, which can only make it worse. */
+  /** Includes the quorum keyspaces, which can only make the health worse. */
   public Health with(KeyspaceSurvey survey) {
     if (!isAvailable() || survey.isWell()) {
       return this;
     }
     boolean servesAll = survey.withoutQuorum().isEmpty() && survey.stampsAhead().isEmpty();
-    Level worse = servesAll ? Level.DEGRADED : Level.UNAVAILABLE;
-    return new Health(worse, members, serving, whole, shortage, refusing, leaderless);
+    return at(servesAll ? Level.DEGRADED : Level.UNAVAILABLE);
   }
 
-  /** The same, but at best degraded if there is a problem. */
+  /** Turns HEALTHY into DEGRADED if there is a problem. */
   Health degradedIf(boolean hasProblem) {
-    return level != Level.HEALTHY || !hasProblem
-        ? this
-        : new Health(Level.DEGRADED, members, serving, whole, shortage, refusing, leaderless);
+    return level != Level.HEALTHY || !hasProblem ? this : at(Level.DEGRADED);
+  }
+
+  private Health at(Level other) {
+    return new Health(other, members, serving, whole, shortage, refusing, leaderless);
   }
 
   /** Whether nothing is wrong. */

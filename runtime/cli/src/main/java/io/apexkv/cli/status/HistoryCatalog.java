@@ -1,6 +1,7 @@
 package io.apexkv.cli.status;
 
 import io.apexkv.admin.NodeConnector;
+import io.apexkv.admin.PermissionErrors;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.history.HistoryCallback;
 import io.apexkv.client.history.HistoryCalls;

@@ -1,5 +1,6 @@
 package io.apexkv.cli.status;
 
+import io.apexkv.admin.ClusterClient;
 import io.apexkv.admin.NodeConnector;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.history.HistoryStatus;
@@ -31,7 +32,8 @@ public record HistorySurvey(List<HistoryState> keyspaces, List<HistoryTraffic> t
       List<HistoryState> keyspaces = HistoryState.askAll(client).orElse(List.of());
       return keyspaces.isEmpty()
           ? NONE
-          : new HistorySurvey(keyspaces, view.status().historyTraffic());
+          : new HistorySurvey(
+              keyspaces, view.status(ClusterClient.RESPONSE_TIMEOUT).historyTraffic());
     }
   }
 

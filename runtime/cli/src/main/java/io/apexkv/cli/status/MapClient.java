@@ -1,12 +1,12 @@
 package io.apexkv.cli.status;
 
 import io.apexkv.admin.AdminClient;
+import io.apexkv.admin.ClusterClient;
 import io.apexkv.admin.NodeConnection;
 import io.apexkv.admin.NodeConnection.AnswerFrame;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
-import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.map.MapCodec;
@@ -16,29 +16,20 @@ import io.apexkv.kernel.wire.ErrorWord;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
 /** Reads and changes a cluster's map. It asks the nodes in turn, until one of them succeeds. */
 public final class MapClient {
-  /** A node answers within this time, or never. */
-  private static final Duration ANSWER_TIME = Duration.ofSeconds(5);
 
-  private static final Duration PAUSE = Duration.ofMillis(50);
-
-  private final List<String> addresses;
+  private final ClusterClient cluster;
   private final Duration timeout;
-  private int turn;
-
-  /** That of the first node that was sure of it. Nodes of other clusters are left out. */
-  private @Nullable ClusterAffiliation own;
 
   /**
    * @param addresses of nodes of one cluster, at least 1
    * @param timeout how long each call may try
    */
   public MapClient(List<String> addresses, Duration timeout) {
-    this.addresses = List.copyOf(addresses);
+    cluster = ClusterClient.ofLineage(addresses);
     this.timeout = timeout;
   }
 
@@ -87,41 +78,19 @@ public final class MapClient {
         });
   }
 
-  private void requireOwn(String address, NodeConnection node) throws IOException {
-    ClusterAffiliation origin = ClusterAffiliation.of(address, node.describe(), node.map().map());
-    if (own != null && own.differsFrom(origin)) {
-      throw new IOException("a node of another cluster answers there");
-    }
-    own = own != null && own.isSure() ? own : origin;
-  }
-
   private <T> T repeat(String what, AdminClient.Request<T> request) {
-    long beganNanos = System.nanoTime();
+    var retries =
+        cluster.retries(
+            timeout,
+            "can't " + what + " within " + timeout.toSeconds() + " s;",
+            "A change needs a majority of the servers. Check them with 'apex status', then repeat"
+                + " the command. If the majority is lost for good, see 'apex explain'.");
     while (true) {
-      String address = addresses.get(turn);
-      try (NodeConnection node = AdminClient.of(address, ANSWER_TIME).connect()) {
-        requireOwn(address, node);
-        return request.send(node);
+      try (cluster) {
+        return request.send(cluster.connection());
       } catch (IOException failed) {
-        PermissionErrors.throwIfDenied(failed.getMessage());
-        if (System.nanoTime() - beganNanos > timeout.toNanos()) {
-          throw new UserMistake(
-              ExitCodes.FAILED,
-              "can't "
-                  + what
-                  + " within "
-                  + timeout.toSeconds()
-                  + " s; "
-                  + address
-                  + ": "
-                  + failed.getMessage()
-                  + ".",
-              "A change needs a majority of the servers. Check them with 'apex status', then repeat"
-                  + " the command. If the majority is lost for good, see 'apex explain'.");
-        }
+        retries.accept(failed.getMessage());
       }
-      turn = (turn + 1) % addresses.size();
-      LockSupport.parkNanos(PAUSE.toNanos());
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.apexkv.cli.status;
 
+import io.apexkv.admin.NodeProbe;
 import io.apexkv.cli.process.NodeProcess;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.kernel.base.Nullable;

@@ -1,16 +1,18 @@
 package io.apexkv.cli.status;
 
+import io.apexkv.admin.ClusterAffiliation;
+import io.apexkv.admin.NodeProbe;
 import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.process.DirOption;
 import io.apexkv.cli.process.LocalCluster;
 import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.shell.Deadline;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 
 /** Nodes that answered a moment ago, for a client to connect to. */
 public final class Reachable {
@@ -49,14 +51,13 @@ public final class Reachable {
           "Give the address of a node " + where + ", or start a cluster: ./apex up");
     }
     ClusterView view = ClusterView.of(files, LocalCluster.read(files));
-    long untilNanos = System.nanoTime() + START_TIME.toNanos();
+    Deadline deadline = Deadline.after(START_TIME);
     while (view.answering().isEmpty()) {
       view = ClusterView.of(files, LocalCluster.read(files), SLOW_ANSWER_TIME);
       if (view.nodes().stream().noneMatch(node -> node.condition() == NodeView.Condition.SILENT)
-          || System.nanoTime() - untilNanos > 0) {
+          || !deadline.pause(RETRY_TIME)) {
         break;
       }
-      LockSupport.parkNanos(RETRY_TIME.toNanos());
     }
     List<String> answering = view.answering();
     if (answering.isEmpty()) {
@@ -128,7 +129,7 @@ public final class Reachable {
         .isEmpty();
   }
 
-  private static List<String> answering(List<String> addresses, List<NodeProbe.Answer> answers) {
+  static List<String> answering(List<String> addresses, List<NodeProbe.Answer> answers) {
     List<String> answering = new ArrayList<>();
     for (int i = 0; i < addresses.size(); i++) {
       if (answers.get(i) instanceof NodeProbe.Answer.Described) {

@@ -72,7 +72,8 @@ public final class StatusCommand extends ApexCommand {
     StatusReport report =
         StatusReport.collect(given.isEmpty() ? local() : ClusterView.require(given));
     ClusterView view = report.view();
-    List<Integer> exposed = given.isEmpty() ? List.of() : view.status().exposed();
+    List<Integer> exposed =
+        given.isEmpty() ? List.of() : view.status(ClusterView.PATIENCE).exposed();
     Optional<LocalEtcdView> etcd =
         given.isEmpty() ? LocalEtcdView.of(dir.files()) : Optional.empty();
     if (json) {

@@ -1,5 +1,6 @@
 package io.apexkv.cli.status;
 
+import io.apexkv.admin.ClusterAffiliation;
 import io.apexkv.cli.process.NodeProcess;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
@@ -97,7 +98,7 @@ public final class StatusJson {
     if (!node.innerAddress().isEmpty()) {
       json.writeStringProperty("innerAddress", node.innerAddress());
     }
-    json.writeStringProperty("cluster", ClusterView.idOf(told));
+    json.writeStringProperty("cluster", ClusterAffiliation.idOf(told));
     json.writeNumberProperty("bootCounter", told.bootCounter());
     json.writeNumberProperty("upNanos", told.upNanos());
     json.writeNumberProperty("logBytes", told.logBytes());

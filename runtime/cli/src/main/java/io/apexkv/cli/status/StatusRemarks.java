@@ -1,5 +1,7 @@
 package io.apexkv.cli.status;
 
+import io.apexkv.admin.ClusterAffiliation;
+import io.apexkv.admin.NodeProbe;
 import io.apexkv.cli.process.DirOption;
 import io.apexkv.cli.status.NodeView.Condition;
 import io.apexkv.client.core.ClusterDescription;
@@ -346,7 +348,7 @@ public record StatusRemarks(ClusterView view, boolean local, String toPaste, Scr
   private static String foreigner(NodeView node) {
     return switch (node.answer()) {
       case NodeProbe.Answer.Foreign(ClusterDescription told) ->
-          "; node " + told.node() + " of cluster " + ClusterView.idOf(told) + " does";
+          "; node " + told.node() + " of cluster " + ClusterAffiliation.idOf(told) + " does";
       case NodeProbe.Answer.Described(ClusterDescription told) -> "; node " + told.node() + " does";
       default -> "";
     };

@@ -1,9 +1,10 @@
 package io.apexkv.cli.status;
 
+import io.apexkv.admin.ClusterClient;
+import io.apexkv.console.shell.Deadline;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
 
 /**
@@ -44,7 +45,9 @@ public record StatusReport(
         view.surveyKeyspacesPatiently(),
         view.surveyRepairs(),
         watched.lagging(),
-        new CertificateSurvey(view.status(NodeView::isServing).certificates(), Instant.now()),
+        new CertificateSurvey(
+            view.status(NodeView::isServing, ClusterClient.RESPONSE_TIMEOUT).certificates(),
+            Instant.now()),
         HistorySurvey.take(view));
   }
 
@@ -55,9 +58,8 @@ public record StatusReport(
     ClusterView view = first;
     CatchUp catchUp = new CatchUp(view.nodes().stream().map(NodeView::node).toList());
     List<Integer> lagging = catchUp.lagging(view.serving());
-    long deadline = System.nanoTime() + timeout.toNanos();
-    while (!lagging.isEmpty() && view.health().isAvailable() && System.nanoTime() - deadline < 0) {
-      LockSupport.parkNanos(SAMPLE_INTERVAL.toNanos());
+    Deadline deadline = Deadline.after(timeout);
+    while (!lagging.isEmpty() && view.health().isAvailable() && deadline.pause(SAMPLE_INTERVAL)) {
       view = refresh.apply(view);
       lagging = catchUp.lagging(view.serving());
     }

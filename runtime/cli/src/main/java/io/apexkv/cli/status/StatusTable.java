@@ -12,7 +12,6 @@ import io.apexkv.console.text.Style;
 import io.apexkv.console.text.Table;
 import io.apexkv.console.text.Table.Cell;
 import io.apexkv.console.text.TerminalWidth;
-import io.apexkv.kernel.base.Nullable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -44,7 +43,7 @@ public final class StatusTable {
   }
 
   /**
-   * The same for a local cluster that is not where commands look by themselves.
+   * The tables of a local cluster that may be outside the default directory.
    *
    * @param toPaste what makes a command mean it ({@link DirOption#toPaste})
    * @param columns of the terminal
@@ -62,7 +61,7 @@ public final class StatusTable {
     print(StatusReport.of(view, RepairStatus.NONE));
   }
 
-  /** The same with the remarks of a full report on this view. */
+  /** Writes the tables, and the remarks of a report on this view. */
   public void print(StatusReport report) {
     nodes().lines(screen.colour(), columns).forEach(screen::say);
     List<Long> listed = listedGroups();
@@ -182,7 +181,7 @@ public final class StatusTable {
       int leader = view.leaderOf(group);
       if (view.groups() <= FEW_GROUPS
           || leader == 0
-          || !replicas(group).stream().allMatch(replica -> replica.leader() == leader)) {
+          || !view.replicas(group).allMatch(replica -> replica.leader() == leader)) {
         listed.add(group);
       }
     }
@@ -198,7 +197,7 @@ public final class StatusTable {
           List.of(
               Cell.of(group),
               leader == 0 ? new Cell("none", Style.BAD) : Cell.of("node " + leader),
-              Cell.of(replicas(group).stream().mapToLong(GroupStatus::term).max().orElse(0)),
+              Cell.of(view.replicas(group).mapToLong(GroupStatus::term).max().orElse(0)),
               Cell.of(view.commitOf(group)),
               Cell.of(String.join(", ", laggards(group)))));
     }
@@ -207,31 +206,12 @@ public final class StatusTable {
 
   private List<String> laggards(long group) {
     List<String> laggards = new ArrayList<>();
-    for (NodeView node : view.nodes()) {
-      ClusterDescription told = node.description();
-      GroupStatus replica = told == null ? null : replica(told, group);
-      if (replica != null && view.behind(replica) > 0) {
-        laggards.add("node " + node.node() + " by " + view.behind(replica));
+    for (ClusterDescription node : view.descriptions().toList()) {
+      long behind = group > node.groups().size() ? 0 : view.behind(Health.statusOf(group, node));
+      if (behind > 0) {
+        laggards.add("node " + node.node() + " by " + behind);
       }
     }
     return laggards;
-  }
-
-  /** What the nodes that answer say of a group. */
-  private List<GroupStatus> replicas(long group) {
-    List<GroupStatus> replicas = new ArrayList<>();
-    for (NodeView node : view.nodes()) {
-      ClusterDescription told = node.description();
-      GroupStatus replica = told == null ? null : replica(told, group);
-      if (replica != null) {
-        replicas.add(replica);
-      }
-    }
-    return replicas;
-  }
-
-  /** Groups stand in the order of their numbers, from 1. */
-  private static @Nullable GroupStatus replica(ClusterDescription told, long group) {
-    return group <= told.groups().size() ? told.groups().get((int) group - 1) : null;
   }
 }

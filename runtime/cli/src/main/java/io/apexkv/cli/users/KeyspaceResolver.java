@@ -1,8 +1,8 @@
 package io.apexkv.cli.users;
 
+import io.apexkv.admin.NodeProbe;
 import io.apexkv.cli.status.ClusterView;
 import io.apexkv.cli.status.HistoryCatalog;
-import io.apexkv.cli.status.NodeProbe;
 import io.apexkv.client.history.HistoryName;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;

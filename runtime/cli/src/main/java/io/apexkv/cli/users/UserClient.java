@@ -1,12 +1,13 @@
 package io.apexkv.cli.users;
 
 import io.apexkv.admin.AdminClient;
+import io.apexkv.admin.ClusterClient;
 import io.apexkv.admin.NodeConnection;
 import io.apexkv.admin.NodeConnection.AnswerFrame;
 import io.apexkv.client.core.ClusterDescription;
-import io.apexkv.client.core.ToldIdentity;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.shell.Deadline;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.users.UserCodec;
 import io.apexkv.kernel.users.UserReport;
@@ -30,11 +31,11 @@ import java.util.stream.Stream;
 /** Reads and changes the users of a cluster. */
 public final class UserClient {
 
-  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(15);
   private static final Duration CONFIRM_TIMEOUT = Duration.ofSeconds(5);
-  private static final Duration PAUSE = Duration.ofMillis(50);
+  private static final String TIMEOUT_REMEDY =
+      "Check the nodes with 'apex status', and the users with 'apex user list'.";
 
   /** One node's user table, or the error from fetching it. */
   private record NodeResponse(@Nullable UserReport report, String error) {
@@ -43,32 +44,28 @@ public final class UserClient {
     }
   }
 
-  /** The given addresses, followed by the other servers. */
-  private final List<String> addresses;
-
   private final List<ClusterDescription.Member> members;
-  private final ClusterDescription cluster;
-  private int addressIndex;
+  private final ClusterClient cluster;
 
   /**
    * @param answering nodes of one cluster, at least 1
    */
   public UserClient(List<String> answering) {
-    cluster =
-        answering.stream()
-            .flatMap(
-                address ->
-                    AdminClient.of(address, RESPONSE_TIMEOUT)
-                        .tryCall(NodeConnection::describe)
-                        .stream())
-            .findFirst()
-            .orElseThrow(
-                () -> new UserMistake(ExitCodes.FAILED, "no node answers any more.", "Try again."));
-    members = cluster.members();
-    addresses =
-        Stream.concat(answering.stream(), members.stream().map(ClusterDescription.Member::address))
-            .distinct()
-            .toList();
+    cluster = ClusterClient.ofIncarnation(answering);
+    ClusterDescription description = describe();
+    cluster.useMembers(description);
+    members = description.members();
+  }
+
+  private ClusterDescription describe() {
+    var retries = cluster.retries(Duration.ZERO, "no node answers any more.", "Try again.");
+    while (true) {
+      try (cluster) {
+        return cluster.describe();
+      } catch (IOException failed) {
+        retries.accept(failed.getMessage());
+      }
+    }
   }
 
   /** The addresses of all servers. */
@@ -76,17 +73,9 @@ public final class UserClient {
     return members.stream().map(ClusterDescription.Member::address).toList();
   }
 
-  /** An address of a server may lead to another cluster by now. */
-  private void requireSameCluster(NodeConnection node) throws IOException {
-    if (!ToldIdentity.of(cluster).admits(ToldIdentity.of(node.describe()))) {
-      throw new IOException("a node of another cluster answers there");
-    }
-  }
-
   private NodeResponse ask(String address) {
-    try (NodeConnection node = AdminClient.of(address, READ_TIMEOUT).connect()) {
-      requireSameCluster(node);
-      return new NodeResponse(node.users(), "");
+    try {
+      return new NodeResponse(cluster.callAt(address, READ_TIMEOUT, NodeConnection::users), "");
     } catch (IOException failed) {
       return new NodeResponse(null, String.valueOf(failed.getMessage()));
     }
@@ -98,12 +87,9 @@ public final class UserClient {
    * @throws UserMistake if no server responds in time
    */
   public UserReport newest() {
-    return newest(System.nanoTime());
-  }
-
-  private UserReport newest(long beganNanos) {
+    Deadline deadline = Deadline.after(CHANGE_TIMEOUT);
     while (true) {
-      List<NodeResponse> answers = AdminClient.fanOut(addresses, this::ask);
+      List<NodeResponse> answers = AdminClient.fanOut(cluster.addresses(), this::ask);
       Optional<UserReport> best =
           answers.stream()
               .flatMap(response -> Stream.ofNullable(response.report()))
@@ -120,22 +106,21 @@ public final class UserClient {
               response.error(), "Log in as an admin: --token-file FILE, or --cluster-key FILE.");
         }
       }
-      pause(beganNanos, "read the users", answers.getFirst().error());
+      if (!deadline.pause(ClusterClient.RETRY_PAUSE)) {
+        throw new UserMistake(
+            ExitCodes.FAILED,
+            timedOut("read") + " " + answers.getFirst().error() + ".",
+            TIMEOUT_REMEDY);
+      }
     }
+  }
+
+  private static String timedOut(String verb) {
+    return "can't " + verb + " the users within " + CHANGE_TIMEOUT.toSeconds() + " s:";
   }
 
   private static UserMistake refusal(String message, String remedy) {
     return new UserMistake("the cluster refuses: " + ErrorWord.sentence(message) + ".", remedy);
-  }
-
-  private static void pause(long beganNanos, String what, String error) {
-    if (System.nanoTime() - beganNanos > CHANGE_TIMEOUT.toNanos()) {
-      throw new UserMistake(
-          ExitCodes.FAILED,
-          "can't " + what + " within " + CHANGE_TIMEOUT.toSeconds() + " s: " + error + ".",
-          "Check the nodes with 'apex status', and the users with 'apex user list'.");
-    }
-    LockSupport.parkNanos(PAUSE.toNanos());
   }
 
   /**
@@ -145,12 +130,12 @@ public final class UserClient {
    * @throws UserMistake if the cluster rejects the change, or on timeout
    */
   public List<ClusterDescription.Member> change(UnaryOperator<UserTable> change) {
-    long beganNanos = System.nanoTime();
+    var retries = cluster.retries(CHANGE_TIMEOUT, timedOut("change"), TIMEOUT_REMEDY);
     Set<UserTable> sent = new HashSet<>();
     while (true) {
       UserReport last;
       try {
-        last = newest(beganNanos);
+        last = newest();
       } catch (UserMistake failed) {
         throw sent.isEmpty() || failed.exitCode() == ExitCodes.FAILED
             ? failed
@@ -165,16 +150,14 @@ public final class UserClient {
       if (error.isEmpty()) {
         return lagging(last.version() + 1);
       }
-      pause(beganNanos, "change the users", error);
+      retries.accept(error);
     }
   }
 
   /** Sends a change. Returns why it may not have taken effect; empty on success. */
   private String send(ByteBuffer change) {
-    try (NodeConnection node =
-        AdminClient.of(addresses.get(addressIndex), RESPONSE_TIMEOUT).connect()) {
-      requireSameCluster(node);
-      AnswerFrame answer = node.ask(ClientCommand.SET_USERS, change);
+    try (cluster) {
+      AnswerFrame answer = cluster.connection().ask(ClientCommand.SET_USERS, change);
       ErrorWord word = answer.code() == ClientAnswer.ERROR ? ErrorWord.of(answer.message()) : null;
       if (word == ErrorWord.REFUSED || word == ErrorWord.TOO_LARGE) {
         throw refusal(answer.message(), "Nothing was changed.");
@@ -184,14 +167,13 @@ public final class UserClient {
       }
       return answer.code() == ClientAnswer.OK ? "" : "somebody else changes them too";
     } catch (IOException failed) {
-      addressIndex = (addressIndex + 1) % addresses.size();
       return String.valueOf(failed.getMessage());
     }
   }
 
   /** A node rejects the caller if the change revoked its permissions, but also if the node lags. */
   private List<ClusterDescription.Member> lagging(long version) {
-    long beganNanos = System.nanoTime();
+    Deadline deadline = Deadline.after(CONFIRM_TIMEOUT);
     List<ClusterDescription.Member> lagging = members;
     while (true) {
       List<ClusterDescription.Member> asked = lagging;
@@ -201,7 +183,7 @@ public final class UserClient {
               .filter(i -> !hasPersisted(answers.get(i).report(), version))
               .mapToObj(asked::get)
               .toList();
-      boolean isOver = System.nanoTime() - beganNanos > CONFIRM_TIMEOUT.toNanos();
+      boolean isOver = deadline.hasPassed();
       if (lagging.size() == members.size()
           && answers.stream().anyMatch(NodeResponse::isRefusal)
           && (isOver || answers.stream().allMatch(response -> response.report() == null))) {
@@ -210,7 +192,7 @@ public final class UserClient {
       if (lagging.isEmpty() || isOver) {
         return lagging;
       }
-      LockSupport.parkNanos(PAUSE.toNanos());
+      LockSupport.parkNanos(ClusterClient.RETRY_PAUSE.toNanos());
     }
   }
 

@@ -2,9 +2,9 @@ package io.apexkv.cli.local;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.apexkv.admin.NodeProbe;
 import io.apexkv.cli.status.ClusterView;
 import io.apexkv.cli.status.ExampleDescriptions;
-import io.apexkv.cli.status.NodeProbe;
 import io.apexkv.cli.status.NodeView;
 import io.apexkv.client.core.ClusterDescription.Role;
 import java.util.ArrayList;

@@ -3,6 +3,7 @@ package io.apexkv.cli.status;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.admin.ClusterAffiliation;
 import io.apexkv.client.core.ClusterDescription.Role;
 import java.util.HashMap;
 import java.util.List;

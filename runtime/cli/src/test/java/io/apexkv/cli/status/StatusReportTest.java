@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.admin.NodeProbe;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
 import io.apexkv.console.text.Screen;

@@ -1,7 +1,6 @@
 package io.apexkv.etcd.link;
 
-import io.apexkv.admin.AdminClient;
-import io.apexkv.admin.NodeConnection;
+import io.apexkv.admin.ClusterClient;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ToldIdentity;
 import io.apexkv.kernel.base.Mix;
@@ -13,7 +12,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * Polls the leader of the keyspaces with history for the user table. So the endpoint's permissions
@@ -24,17 +22,11 @@ final class LeaderPoller implements AutoCloseable {
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(1);
   private static final UserReport NO_USERS = new UserReport(-1, false, UserTable.OPEN);
 
-  private final List<String> seeds;
-  private final Predicate<ToldIdentity> isServed;
+  private final ClusterClient nodes;
 
-  /** The servers that the last leader has named, and the seeds. */
-  private List<String> addresses;
-
-  /** The node to query first. */
-  private String address;
-
-  private @Nullable NodeConnection connection;
+  /** The cluster that {@link #newest} belongs to. */
   private @Nullable ToldIdentity identity;
+
   private UserReport newest = NO_USERS;
   private long answers;
 
@@ -42,29 +34,26 @@ final class LeaderPoller implements AutoCloseable {
    * @param isServed whether the endpoint's requests go to this cluster by now
    */
   LeaderPoller(List<String> seeds, Predicate<ToldIdentity> isServed) {
-    this.isServed = isServed;
-    this.seeds = seeds;
-    addresses = seeds;
-    address = seeds.getFirst();
+    nodes =
+        new ClusterClient(
+            seeds, RESPONSE_TIMEOUT, (own, other) -> !own.excludes(other) || isServed.test(other));
   }
 
   /** Fails if the node neither is nor knows the leader. The next call tries another node. */
   LeaderStatus ask() throws IOException {
-    int first = addresses.indexOf(address);
+
     try {
-      ClusterDescription description = describe();
+      ClusterDescription description = nodes.describe();
       int leader = groupOf(description).leader();
       for (ClusterDescription.Member member : description.members()) {
         if (member.node() == leader && leader != description.node()) {
-          switchTo(member.address());
-          return statusOf(describe());
+          nodes.switchTo(member.address());
+          return statusOf(nodes.describe());
         }
       }
       return statusOf(description);
     } catch (IOException failed) {
-      IOException named = new IOException(address + ": " + failed.getMessage(), failed);
-      switchTo(addresses.get((first + 1) % addresses.size()));
-      throw named;
+      throw new IOException(nodes.failOver() + ": " + failed.getMessage(), failed);
     }
   }
 
@@ -73,35 +62,19 @@ final class LeaderPoller implements AutoCloseable {
     if (group.leader() != description.node()) {
       throw new IOException("the node knows no leader");
     }
-    UserReport report = connection().users();
+    UserReport report = nodes.connection().users();
     // A node that has not loaded its users yet reports unrestricted access.
     if (report.version() == 0 && !report.isKept()) {
       throw new IOException("the node does not know its users yet");
     }
-    if (report.version() > newest.version()) {
+    boolean isOtherCluster = identity != null && identity.excludes(ToldIdentity.of(description));
+    if (isOtherCluster || report.version() > newest.version()) {
       newest = report;
     }
     identity = ToldIdentity.of(description);
-    addresses =
-        Stream.concat(
-                description.members().stream().map(ClusterDescription.Member::address),
-                seeds.stream())
-            .distinct()
-            .toList();
+    nodes.useMembers(description);
     long cluster = (Mix.mix64(description.clusterHigh() ^ description.clusterLow()) >>> 1) | 1;
     return new LeaderStatus(++answers, cluster, group.term(), group.commit(), newest.table());
-  }
-
-  private ClusterDescription describe() throws IOException {
-    ClusterDescription description = connection().describe();
-    if (identity != null && identity.excludes(ToldIdentity.of(description))) {
-      if (!isServed.test(ToldIdentity.of(description))) {
-        throw new IOException("another cluster answers there");
-      }
-      identity = ToldIdentity.of(description);
-      newest = NO_USERS;
-    }
-    return description;
   }
 
   private static ClusterDescription.GroupStatus groupOf(ClusterDescription description)
@@ -112,24 +85,8 @@ final class LeaderPoller implements AutoCloseable {
         .orElseThrow(() -> new IOException("the node does not know its groups yet"));
   }
 
-  private NodeConnection connection() throws IOException {
-    if (connection == null) {
-      connection = AdminClient.of(address, RESPONSE_TIMEOUT).connect();
-    }
-    return connection;
-  }
-
-  private void switchTo(String next) {
-    close();
-    address = next;
-  }
-
   @Override
   public void close() {
-    try (NodeConnection _ = connection) {
-      connection = null;
-    } catch (IOException broken) {
-      // The connection is discarded anyway.
-    }
+    nodes.close();
   }
 }

@@ -1,5 +1,6 @@
 package io.apexkv.tools.trial;
 
+import io.apexkv.admin.NodeProbe;
 import io.apexkv.cli.config.LabelOptions.Labels;
 import io.apexkv.cli.local.NewNode;
 import io.apexkv.cli.local.Ports;
@@ -15,7 +16,6 @@ import io.apexkv.cli.process.NodeStarter.Started;
 import io.apexkv.cli.process.Signal;
 import io.apexkv.cli.process.Wipe;
 import io.apexkv.cli.status.ClusterView;
-import io.apexkv.cli.status.NodeProbe;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;

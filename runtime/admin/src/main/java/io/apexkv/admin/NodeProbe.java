@@ -1,7 +1,5 @@
-package io.apexkv.cli.status;
+package io.apexkv.admin;
 
-import io.apexkv.admin.AdminClient;
-import io.apexkv.admin.NodeConnection;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
@@ -11,7 +9,6 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import javax.net.ssl.SSLException;
 
@@ -50,13 +47,7 @@ public final class NodeProbe {
 
   /** The newest map that these nodes have; null if the cluster was never changed, or none tells. */
   public static @Nullable ClusterMap newestMap(List<String> addresses, Duration limit) {
-    return AdminClient.gather(
-            addresses, one -> AdminClient.of(one, limit).tryCall(NodeConnection::map))
-        .stream()
-        .filter(NodeProbe::showsChange)
-        .max(Comparator.comparingLong(MapReport::version))
-        .map(MapReport::map)
-        .orElse(null);
+    return new ClusterDiscovery(limit).askSeeds(addresses).changedMap();
   }
 
   /** Whether a cluster's map was ever changed. */
@@ -66,16 +57,21 @@ public final class NodeProbe {
 
   /** Asks one address, and waits {@code limit} at most for each of connection and answer. */
   public static Answer ask(String address, Duration limit) {
-    try (NodeConnection node = AdminClient.of(address, limit).connect()) {
-      return new Answer.Described(node.describe());
-    } catch (SocketTimeoutException late) {
-      return new Answer.Silent("no answer within " + limit.toMillis() + " ms");
-    } catch (ConnectException refused) {
-      return new Answer.Refused();
-    } catch (SSLException failed) {
-      return new Answer.Silent(ErrorCause.TLS_FAILED.message(String.valueOf(failed.getMessage())));
+    try {
+      return new Answer.Described(AdminClient.of(address, limit).call(NodeConnection::describe));
     } catch (IOException failed) {
-      return new Answer.Silent(String.valueOf(failed.getMessage()));
+      return failure(failed, limit);
     }
+  }
+
+  static Answer failure(IOException failed, Duration limit) {
+    String reason = String.valueOf(failed.getMessage());
+    return switch (failed) {
+      case SocketTimeoutException _ ->
+          new Answer.Silent("no answer within " + limit.toMillis() + " ms");
+      case ConnectException _ -> new Answer.Refused();
+      case SSLException _ -> new Answer.Silent(ErrorCause.TLS_FAILED.message(reason));
+      default -> new Answer.Silent(reason);
+    };
   }
 }

@@ -1,11 +1,10 @@
-package io.apexkv.cli.status;
+package io.apexkv.admin;
 
-import io.apexkv.admin.AdminClient;
-import io.apexkv.admin.NodeConnection;
 import io.apexkv.client.core.Address;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ToldIdentity;
 import io.apexkv.console.command.UserMistake;
+import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.map.ClusterMap;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,9 +18,12 @@ import java.util.function.ToLongFunction;
  */
 public final class ClusterAffiliation {
 
+  private static final Duration LINEAGE_TIMEOUT = Duration.ofMillis(800);
+  private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
+
   private final String address;
   private final ClusterDescription description;
-  private final ToldIdentity identity;
+  final ToldIdentity identity;
 
   private final ToLongFunction<String> lineageAt;
 
@@ -31,7 +33,7 @@ public final class ClusterAffiliation {
   /**
    * @param lineageAt asks an address; 0 if no lineage is known there
    */
-  ClusterAffiliation(
+  public ClusterAffiliation(
       String address,
       ClusterDescription description,
       long lineage,
@@ -55,8 +57,13 @@ public final class ClusterAffiliation {
         address, description, map.identity().lineage(), ClusterAffiliation::askForLineage);
   }
 
+  /** The id of the cluster that a node belongs to. */
+  public static String idOf(ClusterDescription description) {
+    return new ClusterId(description.clusterHigh(), description.clusterLow()).toString();
+  }
+
   private static long askForLineage(String address) {
-    return AdminClient.of(address, ClusterView.PATIENCE)
+    return AdminClient.of(address, LINEAGE_TIMEOUT)
         .tryCall(NodeConnection::map)
         .map(report -> report.map().identity().lineage())
         .orElse(0L);
@@ -85,7 +92,7 @@ public final class ClusterAffiliation {
   }
 
   private boolean hasIdOf(ClusterAffiliation other) {
-    return ClusterView.idOf(description).equals(ClusterView.idOf(other.description));
+    return idOf(description).equals(idOf(other.description));
   }
 
   /**
@@ -93,7 +100,7 @@ public final class ClusterAffiliation {
    *
    * @throws UserMistake if an address is invalid, or the nodes are in different clusters
    */
-  static List<NodeProbe.Answer> askOneCluster(List<String> addresses, Duration timeout) {
+  public static List<NodeProbe.Answer> askOneCluster(List<String> addresses, Duration timeout) {
     for (String address : addresses) {
       String problem = Address.problem(address);
       if (problem != null) {
@@ -111,7 +118,7 @@ public final class ClusterAffiliation {
       if (pair.getFirst().identity.staysApartFrom(pair.getLast().identity, waitedNanos)) {
         throw pair.getFirst().disagreementWith(pair.getLast());
       }
-      LockSupport.parkNanos(Reachable.RETRY_TIME.toNanos());
+      LockSupport.parkNanos(RETRY_PAUSE.toNanos());
     }
   }
 
@@ -133,7 +140,7 @@ public final class ClusterAffiliation {
   }
 
   private UserMistake disagreementWith(ClusterAffiliation other) {
-    String id = ClusterView.idOf(description);
+    String id = idOf(description);
     return new UserMistake(
         address
             + " and "
@@ -141,7 +148,7 @@ public final class ClusterAffiliation {
             + " are of different clusters"
             + (hasIdOf(other)
                 ? ", although both have the id " + id
-                : ": " + id + " and " + ClusterView.idOf(other.description))
+                : ": " + id + " and " + idOf(other.description))
             + ".",
         "Give only the addresses of one. 'apex status ADDRESS' shows the servers of each.");
   }

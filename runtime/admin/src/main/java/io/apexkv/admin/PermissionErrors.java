@@ -1,4 +1,4 @@
-package io.apexkv.cli.status;
+package io.apexkv.admin;
 
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.kernel.base.Nullable;
