@@ -78,7 +78,7 @@ sim_options='-XX:FreqInlineSize=60 -XX:InlineSmallCode=600 -XX:TypeProfileLevel=
 class_path() {
   path=
   for jar in "$1"/*.jar; do
-    case ${apexkv_jars:-} in '' | *" ${jar##*/} "*) path=$path${path:+:}$jar ;; esac
+    if is_current_jar "$jar"; then path=$path${path:+:}$jar; fi
   done
   printf '%s' "$path"
 }

@@ -23,3 +23,8 @@ done
 if [ -n "$classes_first" ]; then
   echo "apex: warning: by APEX_CLASSES_FIRST these come before ApexKV's own classes: ${classes_first%:}" >&2
 fi
+
+# Fails for a jar that an older release left in the folder. A release lists its own in apexkv_jars.
+is_current_jar() {
+  case ${apexkv_jars:-} in '' | *" ${1##*/} "*) ;; *) return 1 ;; esac
+}

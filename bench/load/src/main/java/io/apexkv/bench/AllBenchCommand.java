@@ -7,7 +7,6 @@ import io.apexkv.console.shell.Installation;
 import io.apexkv.console.text.Screen;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,7 +89,7 @@ final class AllBenchCommand extends ApexCommand {
   }
 
   private List<String> chosen() throws IOException {
-    if (!Installation.current().isCheckout() || !Files.exists(page.file())) {
+    if (!Installation.current().isCheckout()) {
       throw new UserMistake(
           "'bench all' needs ApexKV's sources, because it builds other systems' clients.",
           "Run it from a checkout: ./apex bench all");

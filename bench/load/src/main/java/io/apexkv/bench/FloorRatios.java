@@ -1,6 +1,7 @@
 package io.apexkv.bench;
 
 import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.shell.Installation;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;
@@ -36,7 +37,7 @@ record FloorRatios(Map<String, Double> shares) {
 
   /** The file of this repository. */
   static Path usualFile() {
-    return Path.of(System.getProperty("apex.home", "")).resolve(FILE);
+    return Installation.workspace().resolve(FILE);
   }
 
   /** The ratios of results: PUTs by synced writes, GETs by the echo. */

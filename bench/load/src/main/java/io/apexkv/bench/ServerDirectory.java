@@ -1,6 +1,7 @@
 package io.apexkv.bench;
 
 import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.shell.Installation;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.cli.OutputFile;
 import java.io.IOException;
@@ -48,7 +49,7 @@ final class ServerDirectory {
 
   /** The default directory for benchmark files. */
   static Path defaultPath() {
-    return Path.of(System.getProperty("apex.home", ""), "target", "bench").toAbsolutePath();
+    return Installation.workspace().resolve("target", "bench").toAbsolutePath();
   }
 
   private static UserMistake refused(Path path, String reason) {

@@ -8,7 +8,8 @@ import picocli.CommandLine;
 
 /**
  * Completes the lines to paste in messages, such as {@code ./apex status}: with the path of the
- * launcher that the user called, and with the {@code --dir} that the user gave.
+ * launcher that the user called, and with the {@code --dir} that the user gave. So the code that
+ * throws an error needs to know neither, and must not add {@code --dir} to these commands itself.
  */
 final class Advice {
 
@@ -20,7 +21,10 @@ final class Advice {
 
   /** A message of a command, with lines that can be pasted where its user is. */
   static String completed(String message, CommandLine command) {
-    String dir = message.contains(" --dir ") ? "" : dirOption(command);
+    String dir =
+        SecurityOptionInstaller.mixin(command.getCommandSpec(), DirOption.class)
+            .map(DirOption::toPaste)
+            .orElse("");
     return LINE.matcher(message)
         .replaceAll(
             line -> {
@@ -28,17 +32,5 @@ final class Advice {
               String words = cluster == null ? "" : cluster + dir;
               return Matcher.quoteReplacement(ShellLine.apex() + words);
             });
-  }
-
-  /**
-   * What names the cluster that a command was about; nothing if it was the default one, or none.
-   */
-  private static String dirOption(CommandLine command) {
-    for (Object mixin : command.getMixins().values()) {
-      if (mixin instanceof DirOption dir) {
-        return dir.toPaste();
-      }
-    }
-    return "";
   }
 }

@@ -58,7 +58,7 @@ final class SecurityOptionInstaller {
                 : local.dialer(address).map(localLogin).orElse(remote));
   }
 
-  private static <T> Optional<T> mixin(CommandSpec command, Class<T> type) {
+  static <T> Optional<T> mixin(CommandSpec command, Class<T> type) {
     return command.mixins().values().stream()
         .flatMap(
             mixin ->

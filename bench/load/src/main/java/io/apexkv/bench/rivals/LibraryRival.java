@@ -3,6 +3,7 @@ package io.apexkv.bench.rivals;
 import io.apexkv.bench.load.ApexWire;
 import io.apexkv.bench.load.Load;
 import io.apexkv.bench.load.Wire;
+import io.apexkv.console.shell.Installation;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -66,8 +67,7 @@ final class LibraryRival extends ReplicatedRival {
   }
 
   private static Path modules() {
-    return Path.of(System.getProperty("apex.home", ""), "bench", "rivals", "target")
-        .toAbsolutePath();
+    return Installation.workspace().resolve("bench", "rivals", "target").toAbsolutePath();
   }
 
   /** The last node that said that it leads. The programs count from 1. */

@@ -377,7 +377,7 @@ public final class ClientCore {
           return false;
         }
         if (answer == ClientAnswer.ERROR) {
-          coordinators.refused(call, link, nowNanos);
+          coordinators.refused(call, link, text, nowNanos);
           refusals.refused(call, link, text, nowNanos);
         } else {
           refusals.redirected(call, link, text, nowNanos);

@@ -2,6 +2,7 @@ package io.apexkv.client.core;
 
 import io.apexkv.kernel.base.Mix;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.ErrorWord;
 import java.util.List;
 
 /**
@@ -106,13 +107,14 @@ final class Coordinators {
   }
 
   /** A node has answered a call with an error. */
-  void refused(Call call, NodeLink link, long nowNanos) {
+  void refused(Call call, NodeLink link, String message, long nowNanos) {
     KeyLane lane = call.lane;
-    if (lane != null) {
+    // A stopping node is avoided after any call: a quorum write that meets the close can't retry.
+    if (lane != null || ErrorWord.of(message) == ErrorWord.STOPPING) {
       link.shunnedUntilNanos = nowNanos + SHUN_NANOS;
-      if (lane.link == link) {
-        lane.link = null;
-      }
+    }
+    if (lane != null && lane.link == link) {
+      lane.link = null;
     }
   }
 

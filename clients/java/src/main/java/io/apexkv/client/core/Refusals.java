@@ -64,9 +64,6 @@ final class Refusals {
     }
     switch (word) {
       case NO_LEADER, RECOVERING, STOPPING -> {
-        if (word == ErrorWord.STOPPING) { // a quorum write that meets the close can't be retried
-          link.shunnedUntilNanos = nowNanos + Coordinators.SHUN_NANOS;
-        }
         leadsNot(call, link);
         core.pause(call, message);
         topology.lookElsewhere(nowNanos);

@@ -24,7 +24,7 @@ public record NodeFiles(Path certificate, Path key, @Nullable Path clientAuthori
   public void watch(ServerTls tls) {
     // A pipe can be read only once.
     if (all().stream().allMatch(Files::isRegularFile)) {
-      new CertificateWatch(this, tls).start();
+      new CertificateReloader(this, tls).start();
     }
   }
 

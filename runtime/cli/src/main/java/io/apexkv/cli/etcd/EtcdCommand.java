@@ -16,7 +16,7 @@ import io.apexkv.console.shell.Durations;
 import io.apexkv.etcd.EtcdEndpoint;
 import io.apexkv.etcd.gateway.GatewayServer;
 import io.apexkv.etcd.link.ClusterLink;
-import io.apexkv.etcd.link.TroubleLog;
+import io.apexkv.etcd.link.OutageLogger;
 import io.apexkv.etcd.service.EtcdServices;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
@@ -154,7 +154,7 @@ public final class EtcdCommand extends ApexCommand {
   /** Waits until the cluster that the options name serves the keyspace. */
   private ClusterLink awaitCluster() throws IOException, InterruptedException {
     boolean isLocal = servers.given().isEmpty();
-    TroubleLog troubles = new TroubleLog();
+    OutageLogger troubles = new OutageLogger();
     while (true) {
       try {
         List<String> answering = servers.reach(dir).addresses();

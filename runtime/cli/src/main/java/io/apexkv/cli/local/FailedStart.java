@@ -48,10 +48,8 @@ final class FailedStart {
     Started died = result.died();
     if (died == null) {
       String slow =
-          "The nodes still run; they may only be slow. To look again: ./apex status"
-              + dir.toPaste()
-              + ". To see why: ./apex logs"
-              + dir.toPaste();
+          "The nodes still run; they may only be slow. To look again: ./apex status. To see why:"
+              + " ./apex logs";
       return new UserMistake(
           ExitCodes.FAILED,
           "the cluster is not healthy after " + timeoutSeconds + " s: " + conditions(result),
@@ -79,9 +77,7 @@ final class FailedStart {
   private String remedy(boolean available) {
     return available
         ? "The other nodes serve and still run. When you have removed the cause, start the rest:"
-            + " ./apex up"
-            + dir.toPaste()
-            + "."
+            + " ./apex up."
         : "The nodes that this command started were stopped again.";
   }
 

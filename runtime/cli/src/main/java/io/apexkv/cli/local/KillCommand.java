@@ -95,7 +95,7 @@ public final class KillCommand extends ApexCommand {
           ExitCodes.FAILED,
           (nodes.size() == 1 ? "node " + nodes.getFirst() + " does" : "the nodes do")
               + " not run, so there was nothing to signal.",
-          "To see what runs: ./apex status" + dir.toPaste());
+          "To see what runs: ./apex status");
     }
     awaitEffect(files, nodes);
     return awaitLeader(files, cluster, before, screen);
@@ -176,7 +176,7 @@ public final class KillCommand extends ApexCommand {
       throw new UserMistake(
           ExitCodes.FAILED,
           rest + ", but no leader after " + LEADER_LIMIT.toSeconds() + " s.",
-          "To see why: ./apex status" + dir.toPaste());
+          "To see why: ./apex status");
     }
     screen.say(
         screen.paint(Style.GOOD, rest + ", serving")

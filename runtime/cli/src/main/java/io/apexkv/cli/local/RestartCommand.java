@@ -131,8 +131,7 @@ public final class RestartCommand extends ApexCommand {
               + " not serve, so without node "
               + step.getFirst()
               + " keys could not be read or written. It was not restarted.",
-          "Use 'all', which first starts the nodes that do not serve: ./apex restart all"
-              + dir.toPaste());
+          "Use 'all', which first starts the nodes that do not serve: ./apex restart all");
     }
   }
 

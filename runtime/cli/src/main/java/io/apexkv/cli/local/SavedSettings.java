@@ -3,6 +3,7 @@ package io.apexkv.cli.local;
 import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.process.LocalCluster;
 import io.apexkv.cli.process.Wipe;
+import io.apexkv.console.shell.FileProblem;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 
@@ -37,7 +38,7 @@ record SavedSettings(ClusterFiles files, @Nullable LocalCluster before, LocalClu
       return "The new settings are still in "
           + ClusterFiles.shown(files.cluster())
           + ": the old ones can't be restored ("
-          + ClusterFiles.reason(refused)
+          + FileProblem.of(refused)
           + ").";
     }
     return "The old settings were restored.";

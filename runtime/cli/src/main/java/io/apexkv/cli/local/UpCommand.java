@@ -27,6 +27,7 @@ import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.OptionRange;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.shell.Durations;
+import io.apexkv.console.shell.FileProblem;
 import io.apexkv.console.shell.ShellLine;
 import io.apexkv.console.text.Paragraph;
 import io.apexkv.console.text.Screen;
@@ -276,7 +277,7 @@ public final class UpCommand extends ApexCommand {
           "the new settings can't be saved in '"
               + ClusterFiles.shown(files.cluster())
               + "' ("
-              + ClusterFiles.reason(refused)
+              + FileProblem.of(refused)
               + "), so nothing was started.",
           "Make room on that disk, or start the nodes with the old settings: ./apex up");
     }

@@ -1,10 +1,9 @@
 package io.apexkv.cli.process;
 
 import io.apexkv.cli.tls.CertFolder;
-import io.apexkv.console.shell.FileName;
+import io.apexkv.console.shell.Installation;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -41,9 +40,7 @@ public record ClusterFiles(Path root) {
 
   /** The default directory: in the checkout, or in the current directory of a release. */
   public static ClusterFiles usual() {
-    String home = System.getProperty("apex.home", "");
-    Path root = home.isEmpty() ? FileName.of(NAME) : Path.of(home, NAME);
-    return new ClusterFiles(root.toAbsolutePath().normalize());
+    return new ClusterFiles(Installation.workspace().resolve(NAME).toAbsolutePath().normalize());
   }
 
   public Path cluster() {
@@ -162,14 +159,6 @@ public record ClusterFiles(Path root) {
   /** Whether a cluster was made here. */
   public boolean hasCluster() {
     return Files.exists(cluster());
-  }
-
-  /** Why the system refused to write a file, in its own words. */
-  public static String reason(IOException refused) {
-    if (refused instanceof FileSystemException file) {
-      return file.getReason() == null ? "the system refuses" : file.getReason();
-    }
-    return String.valueOf(refused.getMessage());
   }
 
   /** A path for a person: relative to where they are if it lies below, else whole. */

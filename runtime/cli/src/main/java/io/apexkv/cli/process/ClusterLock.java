@@ -1,6 +1,7 @@
 package io.apexkv.cli.process;
 
 import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.shell.FileProblem;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -62,7 +63,7 @@ public final class ClusterLock implements AutoCloseable {
           "'"
               + ClusterFiles.shown(files.root())
               + "' can't be written: "
-              + (refused.getReason() == null ? "the system refuses" : refused.getReason())
+              + FileProblem.of(refused)
               + ".",
           "Give --dir a directory where you may write.");
     }

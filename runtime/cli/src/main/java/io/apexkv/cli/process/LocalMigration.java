@@ -1,7 +1,6 @@
 package io.apexkv.cli.process;
 
 import io.apexkv.console.command.UserMistake;
-import io.apexkv.console.shell.ShellLine;
 import io.apexkv.console.text.Amounts;
 import io.apexkv.console.text.Paragraph;
 import io.apexkv.console.text.ProgressLine;
@@ -101,7 +100,7 @@ public final class LocalMigration {
       if (old.pid(node).living() != null) {
         throw new UserMistake(
             "the cluster has disk format 1 and needs a migration, but node " + node + " runs.",
-            "Stop the cluster, then try again: " + ShellLine.apex("down") + dir.toPaste());
+            "Stop the cluster, then try again: ./apex down");
       }
     }
   }

@@ -110,8 +110,7 @@ public final class NewCluster {
                 + " replace "
                 + node
                 + dir.toPaste()
-                + ", then ./apex up --add"
-                + dir.toPaste());
+                + ", then ./apex up --add");
       }
     }
   }

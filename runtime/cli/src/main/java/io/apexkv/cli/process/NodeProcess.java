@@ -1,15 +1,13 @@
 package io.apexkv.cli.process;
 
+import io.apexkv.console.shell.Deadline;
+import io.apexkv.console.shell.Subprocess;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 
 /**
  * A process, identified by its id and the time of its start (its birth).
@@ -30,7 +28,7 @@ public record NodeProcess(long pid, String birth) {
   private static final int STATE_FIELD = 0;
   private static final int THREADS_FIELD = 17;
   private static final int START_FIELD = 19;
-  private static final long POLL_MILLIS = 20;
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
   /** What a process is doing. */
   public enum State {
@@ -64,10 +62,9 @@ public record NodeProcess(long pid, String birth) {
   private State stateFromPs() {
     String flags;
     try {
-      Process ps = new ProcessBuilder("ps", "-o", "stat=", "-p", Long.toString(pid)).start();
-      try (InputStream output = ps.getInputStream()) {
-        flags = new String(output.readAllBytes(), StandardCharsets.US_ASCII).strip();
-      }
+      flags =
+          Subprocess.run(new ProcessBuilder("ps", "-o", "stat=", "-p", Long.toString(pid)))
+              .output();
     } catch (IOException noPs) {
       return State.RUNNING;
     }
@@ -123,14 +120,8 @@ public record NodeProcess(long pid, String birth) {
         // the shell's own kill: not every machine has it as a program
         new ProcessBuilder("sh", "-c", "kill -" + signal + " " + pid).redirectErrorStream(true);
     kill.environment().put("LC_ALL", "C");
-    Process process = kill.start();
-    try (InputStream output = process.getInputStream()) {
-      String complaint = new String(output.readAllBytes(), StandardCharsets.US_ASCII).strip();
-      return process.waitFor() == 0 ? "" : "refused: " + complaint;
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      return "interrupted";
-    }
+    Subprocess result = Subprocess.run(kill);
+    return result.succeeded() ? "" : "refused: " + result.output();
   }
 
   /** Whether a process of another user has this id on a system that shows only one's own. */
@@ -151,28 +142,12 @@ public record NodeProcess(long pid, String birth) {
    * @return whether it ended in time
    */
   public boolean awaitEnd(Duration limit) {
-    return await(() -> !isAlive(), limit);
+    return Deadline.after(limit).await(POLL_INTERVAL, () -> !isAlive());
   }
 
   /** Waits until a signal has had its effect, and answers whether that came in time. */
   public boolean await(State wanted, Duration limit) {
-    return await(() -> state() == wanted, limit);
-  }
-
-  private static boolean await(BooleanSupplier condition, Duration limit) {
-    long end = System.nanoTime() + limit.toNanos();
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - end >= 0) {
-        return false;
-      }
-      try {
-        TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-      } catch (InterruptedException interrupted) {
-        Thread.currentThread().interrupt();
-        return false;
-      }
-    }
-    return true;
+    return Deadline.after(limit).await(POLL_INTERVAL, () -> state() == wanted);
   }
 
   private static @Nullable String birthOf(long pid) {

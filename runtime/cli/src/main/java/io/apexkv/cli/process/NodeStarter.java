@@ -5,6 +5,7 @@ import io.apexkv.cli.config.NodeVariables;
 import io.apexkv.cli.config.RecordOptions;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.shell.FileProblem;
 import io.apexkv.server.node.MutantInFront;
 import java.io.File;
 import java.io.IOException;
@@ -122,7 +123,7 @@ public final class NodeStarter {
             + " can't be saved in '"
             + ClusterFiles.shown(files.pid(node).file())
             + "' ("
-            + ClusterFiles.reason(refused)
+            + FileProblem.of(refused)
             + "), so the node "
             + outcome
             + ".",

@@ -3,10 +3,10 @@ package io.apexkv.cli.process;
 import io.apexkv.console.command.ApexCommand;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.shell.Subprocess;
 import io.apexkv.console.text.ProgressLine;
 import io.apexkv.console.text.Screen;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -32,7 +32,7 @@ import picocli.CommandLine.Command;
 public final class TrainCommand extends ApexCommand {
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Integer call() throws IOException {
     Path cache = Path.of(System.getProperty(NodeStarter.NODE_CACHE, ""));
     Path folder = cache.getParent();
     if (folder == null) {
@@ -56,7 +56,7 @@ public final class TrainCommand extends ApexCommand {
   }
 
   /** Returns the new cache. */
-  private static Path train(Path scratch) throws IOException, InterruptedException {
+  private static Path train(Path scratch) throws IOException {
     Path cache = scratch.resolve("cache");
     List<String> command = new ArrayList<>(NodeStarter.java());
     command.addAll(
@@ -66,10 +66,9 @@ public final class TrainCommand extends ApexCommand {
             "-cp",
             System.getProperty("java.class.path")));
     command.addAll(List.of("io.apexkv.cli.Training", "node", scratch.toString()));
-    Process java = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String output = new String(java.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    if (java.waitFor() != 0 || !Files.exists(cache)) {
-      String last = output.lines().reduce("Java made no cache", (_, line) -> line);
+    Subprocess java = Subprocess.run(command);
+    if (!java.succeeded() || !Files.exists(cache)) {
+      String last = java.output().lines().reduce("Java made no cache", (_, line) -> line);
       throw new UserMistake(
           ExitCodes.FAILED,
           "the training failed: " + last + ".",

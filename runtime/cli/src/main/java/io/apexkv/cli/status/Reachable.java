@@ -65,10 +65,7 @@ public final class Reachable {
       throw new UserMistake(
           CANNOT_CONNECT,
           "no node of the local cluster answers.",
-          "To start it: ./apex up"
-              + dir.toPaste()
-              + ". To see what runs: ./apex status"
-              + dir.toPaste());
+          "To start it: ./apex up. To see what runs: ./apex status");
     }
     return new Reachable(answering, files);
   }

@@ -151,11 +151,7 @@ public record RepairStatus(SortedMap<Integer, RepairReport> reports) {
     return lines.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            "The nodes still run. To look again: "
-                + ShellLine.apex()
-                + " status"
-                + clusterArgs
-                + ". They report:\n    "
+            "The nodes still run. To look again: ./apex status. They report:\n    "
                 + String.join("\n    ", lines));
   }
 

@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apexkv.admin.tls.CertificateWatch;
+import io.apexkv.admin.tls.CertificateReloader;
 import io.apexkv.admin.tls.NodeFiles;
 import io.apexkv.client.ClientTls;
 import io.apexkv.console.command.UserMistake;
@@ -133,7 +133,7 @@ class TlsFilesTest {
     ServerTls tls = keys.ofNode();
     Instant first = tls.expiry().orElseThrow();
     var files = new NodeFiles(certificate, key, keys.folder().certificate("ca"));
-    CertificateWatch watch = new CertificateWatch(files, tls);
+    CertificateReloader watch = new CertificateReloader(files, tls);
     Runnable looks = () -> List.of(1, 2).forEach(_ -> watch.poll(Instant.now()));
 
     Files.writeString(key, Files.readString(keys.folder().key("client")));

@@ -1,7 +1,6 @@
 package io.apexkv.console.shell;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,15 +14,23 @@ import java.util.Optional;
  */
 public record Installation(Path root) {
 
+  /** The launcher sets this property only in a checkout. */
+  private static final String CHECKOUT = "apex.home";
+
   /** The installation that the launcher names. Without a launcher, the current directory. */
   public static Installation current() {
     String release = System.getProperty("apex.release", "");
-    return new Installation(Path.of(System.getProperty("apex.home", release)));
+    return new Installation(Path.of(System.getProperty(CHECKOUT, release)));
   }
 
-  /** Whether the sources are here. */
+  /** Where commands keep files by default: the checkout, or the current directory of a release. */
+  public static Path workspace() {
+    return FileName.of(System.getProperty(CHECKOUT, ""));
+  }
+
+  /** Whether this is the root of ApexKV's sources, and not any other Maven module. */
   public boolean isCheckout() {
-    return Files.exists(root.resolve("pom.xml"));
+    return Files.exists(root.resolve("pom.xml")) && Files.exists(root.resolve("apex"));
   }
 
   /** The abbreviated commit, with {@code -dirty} for a modified checkout; or {@code unknown}. */
@@ -42,10 +49,10 @@ public record Installation(Path root) {
     List<String> command = new ArrayList<>(List.of("git", "-C", root.toString()));
     command.addAll(List.of(arguments));
     try {
-      Process git =
-          new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
-      String output = new String(git.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      return git.onExit().join().exitValue() == 0 ? Optional.of(output.strip()) : Optional.empty();
+      Subprocess git =
+          Subprocess.run(
+              new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD));
+      return git.succeeded() ? Optional.of(git.output()) : Optional.empty();
     } catch (IOException noGit) {
       return Optional.empty();
     }

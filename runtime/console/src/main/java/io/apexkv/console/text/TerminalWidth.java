@@ -1,9 +1,8 @@
 package io.apexkv.console.text;
 
+import io.apexkv.console.shell.Subprocess;
 import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 
 /** How many columns a line of output may have. */
 public final class TerminalWidth {
@@ -40,14 +39,11 @@ public final class TerminalWidth {
    */
   private static String sttySize(String stream) {
     try {
-      Process stty =
-          new ProcessBuilder("stty", "size")
-              .redirectInput(new File(stream))
-              .redirectError(ProcessBuilder.Redirect.DISCARD)
-              .start();
-      try (InputStream said = stty.getInputStream()) {
-        return new String(said.readAllBytes(), StandardCharsets.US_ASCII);
-      }
+      return Subprocess.run(
+              new ProcessBuilder("stty", "size")
+                  .redirectInput(new File(stream))
+                  .redirectError(ProcessBuilder.Redirect.DISCARD))
+          .output();
     } catch (IOException unknown) {
       return "";
     }

@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -93,13 +94,9 @@ public final class ClusterLink implements AutoCloseable {
 
   /** Sends requests as a batch. Waking a client's thread costs more than sending one request. */
   public void submitAll(List<SubmittedRequest> all) {
-    for (ApexClient client : clients) {
-      List<SubmittedRequest> own =
-          all.stream().filter(each -> clientFor(each.request()).equals(client)).toList();
-      if (!own.isEmpty()) {
-        client.submitAll(own);
-      }
-    }
+    all.stream()
+        .collect(Collectors.groupingBy(each -> clientFor(each.request())))
+        .forEach(ApexClient::submitAll);
   }
 
   private ApexClient clientFor(ClientRequest request) {
@@ -152,7 +149,7 @@ public final class ClusterLink implements AutoCloseable {
   }
 
   private void begin() throws InterruptedException {
-    TroubleLog errorLog = new TroubleLog();
+    OutageLogger errorLog = new OutageLogger();
     while (keyspace == 0) {
       try {
         leaderStatus = poll.ask();
@@ -213,7 +210,7 @@ public final class ClusterLink implements AutoCloseable {
   }
 
   private void pollLoop() {
-    TroubleLog errorLog = new TroubleLog();
+    OutageLogger errorLog = new OutageLogger();
     while (!Thread.currentThread().isInterrupted()) {
       try {
         leaderStatus = poll.ask();

@@ -2,6 +2,7 @@ package io.apexkv.etcd.service;
 
 import io.apexkv.client.history.RangeQuery;
 import io.apexkv.client.history.RangeResult;
+import io.apexkv.etcd.service.RangeService.PageKey;
 import io.apexkv.kernel.base.Nullable;
 import io.grpc.Status;
 import java.time.Duration;
@@ -12,10 +13,8 @@ import java.util.function.Consumer;
 /**
  * Prefetches the next page of a paginated Range while the client consumes the previous page. A
  * revision is immutable, so the prefetched page equals a later read.
- *
- * @param <K> identifies a page
  */
-final class PagePrefetcher<K> {
+final class PagePrefetcher {
 
   private static final int MAX_PAGES = 4;
 
@@ -26,7 +25,7 @@ final class PagePrefetcher<K> {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   private final ServiceContext served;
-  private final Map<K, Page> pages = new HashMap<>();
+  private final Map<PageKey, Page> pages = new HashMap<>();
 
   PagePrefetcher(ServiceContext served) {
     this.served = served;
@@ -37,7 +36,7 @@ final class PagePrefetcher<K> {
    *
    * @param lastBytes the size of the previous page
    */
-  void prefetch(K name, RangeQuery query, EtcdCaller caller, long lastBytes) {
+  void prefetch(PageKey name, RangeQuery query, EtcdCaller caller, long lastBytes) {
     long maxBytes = served.memory.maxBytesPerCall() / PAGE_BUDGET_DIVISOR;
     if (pages.size() < MAX_PAGES
         && lastBytes < maxBytes
@@ -49,12 +48,12 @@ final class PagePrefetcher<K> {
     }
   }
 
-  boolean has(K name) {
+  boolean has(PageKey name) {
     return pages.containsKey(name);
   }
 
   /** Transfers a page and its memory reservation to a call, as soon as the page is read. */
-  void claim(K name, EtcdCall<?> call, Consumer<RangeResult> consumer, Runnable onMiss) {
+  void claim(PageKey name, EtcdCall<?> call, Consumer<RangeResult> consumer, Runnable onMiss) {
     Page page = pages.get(name);
     if (page == null || page.onEnd != null) {
       onMiss.run();
@@ -82,14 +81,14 @@ final class PagePrefetcher<K> {
   /** A prefetched page. It is read by an internal call, whose response it receives. */
   private final class Page implements OutboundStream<RangeResult> {
 
-    private final K name;
+    private final PageKey name;
     private final EtcdCall<RangeResult> reading;
     private @Nullable RangeResult found;
 
     /** The callback of the call that waits for this page. */
     private @Nullable Runnable onEnd;
 
-    Page(K name, EtcdCaller caller) {
+    Page(PageKey name, EtcdCaller caller) {
       this.name = name;
       reading = new EtcdCall<>(served, caller, this);
     }

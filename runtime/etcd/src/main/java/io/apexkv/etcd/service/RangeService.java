@@ -20,7 +20,7 @@ final class RangeService {
 
   private static final int MAX_LISTS = 1024;
 
-  private record RemainingRange(int keyspace, long revision, ByteString key, ByteString end) {
+  record RemainingRange(int keyspace, long revision, ByteString key, ByteString end) {
 
     RemainingRange(int keyspace, RangeQuery query) {
       this(
@@ -31,7 +31,7 @@ final class RangeService {
     }
   }
 
-  private record PageKey(RemainingRange rest, long limit, boolean withValues) {
+  record PageKey(RemainingRange rest, long limit, boolean withValues) {
 
     PageKey(int keyspace, RangeQuery query) {
       this(new RemainingRange(keyspace, query), query.limit(), query.withValues());
@@ -41,10 +41,10 @@ final class RangeService {
   /** The cached counts, in insertion order. */
   private final LinkedHashMap<RemainingRange, Long> counts = new LinkedHashMap<>();
 
-  private final PagePrefetcher<PageKey> prefetcher;
+  private final PagePrefetcher prefetcher;
 
   RangeService(ServiceContext served) {
-    prefetcher = new PagePrefetcher<>(served);
+    prefetcher = new PagePrefetcher(served);
   }
 
   void range(RangeRequest request, EtcdCall<RangeResponse> call) {

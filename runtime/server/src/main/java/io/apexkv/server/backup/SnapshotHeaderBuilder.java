@@ -27,11 +27,15 @@ final class SnapshotHeaderBuilder {
   }
 
   SnapshotHeader header(long group, Instant logTime) {
+    return header(group, FIRST, FIRST, logTime.toEpochMilli());
+  }
+
+  SnapshotHeader header(long group, long index, long term, long logTimeMillis) {
     return new SnapshotHeader(
         group,
-        FIRST,
-        FIRST,
-        logTime.toEpochMilli(),
+        index,
+        term,
+        logTimeMillis,
         SnapshotHeader.digest(digest, 0),
         items,
         bytes,

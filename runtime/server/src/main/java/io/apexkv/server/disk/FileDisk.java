@@ -23,7 +23,7 @@ import java.util.function.Supplier;
  * one for tables, one for the superblock's second file, and one for the log and all else. So the
  * log never waits for the sync or the deletion of a large file, a snapshot does not get just one
  * slice between two large batches, and a vote goes to both files of the superblock at once. {@link
- * TableReads} has further threads.
+ * SsTableReadPool} has further threads.
  *
  * <p>Even a single small write goes to a thread. On two cores and a virtual disk, a durable write
  * of 4 KiB took 117 us with the thread (median; 151 us in the 99th percentile), and 108 us (139 us)
@@ -46,7 +46,7 @@ public final class FileDisk implements AsyncDisk {
   private final DiskThread snapshots;
   private final DiskThread tables;
   private final DiskThread secondSuperblock;
-  private final TableReads tableReads;
+  private final SsTableReadPool tableReads;
   private final Duration patience;
   private final ArrayDeque<DiskOperation> free = new ArrayDeque<>();
 
@@ -123,7 +123,7 @@ public final class FileDisk implements AsyncDisk {
     log = new DiskThread(threadName, OPERATIONS, performers.get(), wakeLoop);
     snapshots = new DiskThread(threadName + "-snapshots", OPERATIONS, performers.get(), wakeLoop);
     tables = new DiskThread(threadName + "-tables", OPERATIONS, performers.get(), wakeLoop);
-    tableReads = new TableReads(openTables, threadName + "-read", OPERATIONS, wakeLoop);
+    tableReads = new SsTableReadPool(openTables, threadName + "-read", OPERATIONS, wakeLoop);
     secondSuperblock =
         new DiskThread(threadName + "-superblock", OPERATIONS, performers.get(), wakeLoop);
   }

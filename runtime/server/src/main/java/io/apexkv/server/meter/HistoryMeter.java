@@ -1,10 +1,16 @@
 package io.apexkv.server.meter;
 
 import io.apexkv.kernel.wire.RevisionRequest;
-import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 
-/** Counts the served requests of each history keyspace, without allocating. Thread-safe. */
+/**
+ * Counts the served requests of each history keyspace, without allocating or locking. Only the
+ * event loop counts. Other threads read the totals, and rates of seconds that have ended.
+ */
 final class HistoryMeter {
 
   /** Rates are averages over this many whole seconds. */
@@ -16,13 +22,15 @@ final class HistoryMeter {
   private static final class Counter {
     private final long[] seconds = new long[WINDOW_SECONDS + 1];
     private final long[] counts = new long[WINDOW_SECONDS + 1];
-    private long total;
+
+    /** Written last, so that a reader of the total also sees the ring. */
+    private final AtomicLong total = new AtomicLong();
 
     void increment(long second) {
       int slot = Math.floorMod(second, seconds.length);
       counts[slot] = seconds[slot] == second ? counts[slot] + 1 : 1;
       seconds[slot] = second;
-      total++;
+      total.setRelease(total.getPlain() + 1);
     }
 
     double rate(long second) {
@@ -37,38 +45,42 @@ final class HistoryMeter {
     }
   }
 
-  private record Counters(int keyspace, Counter reads, Counter writes) {}
+  private record Counters(int keyspace, Counter reads, Counter writes, AtomicLong lastUse) {}
 
-  /** The most recently used last, so that dropped keyspaces are evicted in the end. */
-  private final List<Counters> keyspaces = new ArrayList<>();
+  /** The least recently used is evicted, so that dropped keyspaces do not accumulate. */
+  private final List<Counters> keyspaces = new CopyOnWriteArrayList<>();
 
-  synchronized void served(long nowNanos, int keyspace, boolean isWrite) {
-    Counters counters = take(keyspace);
-    keyspaces.add(counters);
+  private long requests;
+
+  void served(long nowNanos, int keyspace, boolean isWrite) {
+    Counters counters = countersOf(keyspace);
+    counters.lastUse.setPlain(++requests);
     (isWrite ? counters.writes : counters.reads).increment(Math.floorDiv(nowNanos, SECOND_NANOS));
   }
 
-  private Counters take(int keyspace) {
+  private Counters countersOf(int keyspace) {
     for (int i = keyspaces.size() - 1; i >= 0; i--) {
       if (keyspaces.get(i).keyspace == keyspace) {
-        return keyspaces.remove(i);
+        return keyspaces.get(i);
       }
     }
     if (keyspaces.size() == 2 * RevisionRequest.MAX_KEYSPACES) {
-      keyspaces.removeFirst();
+      keyspaces.remove(
+          Collections.min(keyspaces, Comparator.comparingLong(each -> each.lastUse.getPlain())));
     }
-    return new Counters(keyspace, new Counter(), new Counter());
+    keyspaces.add(new Counters(keyspace, new Counter(), new Counter(), new AtomicLong()));
+    return keyspaces.getLast();
   }
 
-  synchronized List<HistoryTraffic> traffic(long nowNanos) {
+  List<HistoryTraffic> traffic(long nowNanos) {
     long second = Math.floorDiv(nowNanos, SECOND_NANOS);
     return keyspaces.stream()
         .map(
             each ->
                 new HistoryTraffic(
                     each.keyspace,
-                    each.reads.total,
-                    each.writes.total,
+                    each.reads.total.get(),
+                    each.writes.total.get(),
                     each.reads.rate(second),
                     each.writes.rate(second)))
         .toList();

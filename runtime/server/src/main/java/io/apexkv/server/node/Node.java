@@ -219,7 +219,7 @@ public final class Node {
     }
     host.follow(core::map);
     AuthState logins = new AuthState(settings.audit());
-    transport.useLogins(logins, new UserNews(settings, core, logins));
+    transport.useLogins(logins, new UserTablePublisher(settings, core, logins));
     protocols.serveRedis(
         settings.redisAtomicity(),
         new RedisInfoSupplier(settings, bounds, core, meters, logins, clock),

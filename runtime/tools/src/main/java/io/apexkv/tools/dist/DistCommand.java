@@ -1,6 +1,7 @@
 package io.apexkv.tools.dist;
 
 import io.apexkv.cli.process.ClusterFiles;
+import io.apexkv.cli.process.Wipe;
 import io.apexkv.console.command.ApexCommand;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
@@ -88,7 +89,7 @@ public final class DistCommand extends ApexCommand {
   }
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Integer call() throws IOException {
     if (!new Installation(repository).isCheckout()) {
       throw new UserMistake(
           "a release is packed from a checkout of the sources, but this is not one.",
@@ -114,7 +115,7 @@ public final class DistCommand extends ApexCommand {
     return ExitCodes.OK;
   }
 
-  private void packArchives(String notices) throws IOException, InterruptedException {
+  private void packArchives(String notices) throws IOException {
     Jdk running = Jdk.at(javaHome);
     List<Jdk> jdks = new ArrayList<>();
     for (Path home : otherJdks) {
@@ -170,7 +171,7 @@ public final class DistCommand extends ApexCommand {
 
   /** Packs one archive; without a JDK it has no Java. */
   private void pack(ReleasePlatform target, @Nullable Jdk jdk, Jdk running, String notices)
-      throws IOException, InterruptedException {
+      throws IOException {
     ReleaseFiles files = ReleaseFiles.of(repository, Version.ofProject());
     String name = files.folder() + "-" + target + (jdk == null ? "-needs-java" : "") + ".tar.gz";
     Path file = output != null ? output.toAbsolutePath() : repository.resolve("target/" + name);
@@ -185,7 +186,7 @@ public final class DistCommand extends ApexCommand {
       Files.writeString(lib.resolve("release.sh"), ReleaseFiles.manifest(repository));
       sha256 = files.with(scratch).save(file);
     } finally {
-      delete(scratch);
+      Wipe.delete(List.of(scratch));
     }
     String java =
         jdk == null
@@ -197,13 +198,5 @@ public final class DistCommand extends ApexCommand {
     out.println("sha256   " + sha256);
     out.println("java     " + java);
     out.flush();
-  }
-
-  private static void delete(Path folder) throws IOException {
-    try (Stream<Path> files = Files.walk(folder)) {
-      for (Path file : files.toList().reversed()) {
-        Files.delete(file);
-      }
-    }
   }
 }

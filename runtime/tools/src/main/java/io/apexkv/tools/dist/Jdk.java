@@ -2,9 +2,9 @@ package io.apexkv.tools.dist;
 
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.shell.Subprocess;
 import java.io.IOException;
 import java.io.Reader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -63,7 +63,7 @@ record Jdk(Path home, String version, String system, String processor) {
    * @param output must not exist
    * @throws UserMistake if jlink fails
    */
-  void link(Jdk running, Path output) throws IOException, InterruptedException {
+  void link(Jdk running, Path output) throws IOException {
     Path jmods = home.resolve("jmods");
     boolean hasJmods = Files.isDirectory(jmods);
     if (!hasJmods && !processor.equals(running.processor)) {
@@ -79,12 +79,11 @@ record Jdk(Path home, String version, String system, String processor) {
     command.addAll(List.of("--no-header-files", "--no-man-pages"));
     command.addAll(
         List.of("--exclude-files", "**.debuginfo,**/ct.sym", "--output", output.toString()));
-    Process jlink = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String said = new String(jlink.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    if (jlink.waitFor() != 0) {
+    Subprocess jlink = Subprocess.run(command);
+    if (!jlink.succeeded()) {
       throw new UserMistake(
           ExitCodes.FAILED,
-          "jlink can't make a runtime from '" + home + "': " + said.strip(),
+          "jlink can't make a runtime from '" + home + "': " + jlink.output(),
           "Give another JDK 25 with --jdk.");
     }
   }

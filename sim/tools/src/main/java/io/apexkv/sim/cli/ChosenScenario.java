@@ -2,6 +2,7 @@ package io.apexkv.sim.cli;
 
 import io.apexkv.console.shell.FileName;
 import io.apexkv.console.shell.FileProblem;
+import io.apexkv.console.shell.Installation;
 import io.apexkv.sim.scenario.Scenario;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,8 +33,7 @@ record ChosenScenario(
 
   private static ChosenScenario golden(CommandLine line, String name, String text) {
     Scenario scenario = ScenarioFile.parse(line, name + Scenario.ENDING, text);
-    Path home = Path.of(System.getProperty("apex.home", ""));
-    Path file = home.resolve(FOLDER).resolve(name + Scenario.ENDING);
+    Path file = Installation.workspace().resolve(FOLDER).resolve(name + Scenario.ENDING);
     Optional<String> trace = ScenarioFiles.goldenTrace(name);
     return new ChosenScenario(name, text, scenario, trace, ScenarioFiles.traceOf(file));
   }

@@ -9,9 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Publishes the kernel's user table to the connections after each batch, and logs changes. */
-final class UserNews implements Runnable {
+final class UserTablePublisher implements Runnable {
 
-  private static final Logger LOG = LoggerFactory.getLogger(UserNews.class);
+  private static final Logger LOG = LoggerFactory.getLogger("io.apexkv.server.node.UserNews");
 
   private final NodeSettings settings;
   private final Kernel kernel;
@@ -20,7 +20,7 @@ final class UserNews implements Runnable {
   /** Whether the default user was disabled at the last check; null before the first check. */
   private @Nullable Boolean wasDefaultOff;
 
-  UserNews(NodeSettings settings, Kernel kernel, AuthState logins) {
+  UserTablePublisher(NodeSettings settings, Kernel kernel, AuthState logins) {
     this.settings = settings;
     this.kernel = kernel;
     this.logins = logins;

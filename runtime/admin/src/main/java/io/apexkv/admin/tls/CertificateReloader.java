@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * Reloads a node's PEM files when they change. It compares contents, because many tools swap
  * symlinks or preserve modification times. Invalid files are not applied.
  */
-public final class CertificateWatch {
+public final class CertificateReloader {
 
   private static final Logger LOG = LoggerFactory.getLogger("io.apexkv.cli.tls.CertificateWatch");
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
@@ -34,7 +34,7 @@ public final class CertificateWatch {
 
   private Instant warnAgainAt = Instant.MIN;
 
-  public CertificateWatch(NodeFiles files, ServerTls tls) {
+  public CertificateReloader(NodeFiles files, ServerTls tls) {
     this.files = files;
     this.tls = tls;
   }

@@ -20,10 +20,10 @@ import org.slf4j.event.Level;
  * A thread pool for SSTable reads, because a device is fast only at a high queue depth. Threads
  * start on demand, so a node without SSTables has none.
  */
-final class TableReads {
+final class SsTableReadPool {
   static final int THREADS = 16;
 
-  private static final Logger LOG = LoggerFactory.getLogger(TableReads.class);
+  private static final Logger LOG = LoggerFactory.getLogger("io.apexkv.server.disk.TableReads");
 
   /** A poison pill that stops one thread. */
   private static final DiskOperation STOP = new DiskOperation();
@@ -39,7 +39,7 @@ final class TableReads {
   /**
    * @param operations the maximum number of in-flight reads
    */
-  TableReads(TableFileCache tables, String name, int operations, Runnable wakeLoop) {
+  SsTableReadPool(TableFileCache tables, String name, int operations, Runnable wakeLoop) {
     this.tables = tables;
     this.name = name;
     this.wakeLoop = wakeLoop;

@@ -6,9 +6,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Logs each distinct error once while the cluster is unavailable. */
-public final class TroubleLog {
+public final class OutageLogger {
 
-  private static final Logger LOG = LoggerFactory.getLogger(TroubleLog.class);
+  private static final Logger LOG = LoggerFactory.getLogger("io.apexkv.etcd.link.TroubleLog");
   private static final int MAX_REASONS = 64;
 
   private final Set<String> logged = new HashSet<>();
