@@ -10,6 +10,7 @@ import java.net.ProtocolException;
 import java.net.Socket;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -104,14 +105,20 @@ public record AdminClient(NodeDialer dialer, String address, Duration timeout) {
     }
   }
 
-  private String subcommand(String... arguments) throws IOException {
-    StringBuilder request =
-        new StringBuilder("*" + (arguments.length + 1) + "\r\n$6\r\nAPEXKV\r\n");
-    for (String argument : arguments) {
-      request.append("$" + argument.getBytes(UTF_8).length + "\r\n" + argument + "\r\n");
+  /** Encodes a command in the Redis protocol. */
+  public static String redisCommand(String... words) {
+    StringBuilder command = new StringBuilder("*" + words.length + "\r\n");
+    for (String word : words) {
+      command.append("$" + word.getBytes(UTF_8).length + "\r\n" + word + "\r\n");
     }
+    return command.toString();
+  }
+
+  private String subcommand(String... arguments) throws IOException {
+    List<String> words = new ArrayList<>(List.of(arguments));
+    words.addFirst("APEXKV");
     byte[] login = dialer.redisLogin();
-    String replies = exchange(login, request.toString());
+    String replies = exchange(login, redisCommand(words.toArray(String[]::new)));
     return content(login.length == 0 ? replies : replies.substring(replies.indexOf('\n') + 1));
   }
 

@@ -14,7 +14,6 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.List;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
@@ -101,11 +100,8 @@ public final class NodeDialer {
   /** The Redis AUTH command, which gets the response OK. Empty without credentials. */
   public byte[] redisLogin() {
     String current = secret.get();
-    StringBuilder command = new StringBuilder("*3\r\n");
-    for (String word : List.of("AUTH", user, current)) {
-      command.append("$" + word.getBytes(StandardCharsets.UTF_8).length + "\r\n" + word + "\r\n");
-    }
-    return current.isEmpty() ? new byte[0] : command.toString().getBytes(StandardCharsets.UTF_8);
+    String command = AdminClient.redisCommand("AUTH", user, current);
+    return current.isEmpty() ? new byte[0] : command.getBytes(StandardCharsets.UTF_8);
   }
 
   /** Null for plain text. */

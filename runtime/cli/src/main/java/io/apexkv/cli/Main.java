@@ -44,6 +44,7 @@ import io.apexkv.console.text.ControlCharacterFilter;
 import io.apexkv.console.text.Paragraph;
 import io.apexkv.console.text.StandardError;
 import io.apexkv.console.text.TerminalWidth;
+import io.apexkv.server.node.StartRefused;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -316,6 +317,9 @@ public final class Main {
     if (cause instanceof UserMistake mistake) { // also of a thread that asked a node
       complain(command, Advice.completed(mistake.paragraph(), command));
       return mistake.exitCode();
+    }
+    if (thrown instanceof StartRefused refused) {
+      return explain(new UserMistake(refused.problem(), refused.remedy()), command);
     }
     if (thrown instanceof IOException failed) {
       complain(command, asSentence(failed));

@@ -1,5 +1,6 @@
 package io.apexkv.cli;
 
+import static io.apexkv.admin.AdminClient.redisCommand;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.apexkv.admin.NodeDialer;
@@ -113,9 +114,12 @@ final class TrainingLoad {
   private void sendRedis(Socket socket) throws IOException {
     StringBuilder commands = new StringBuilder();
     for (int i = 0; i < BATCH; i++) {
-      commands.append(i < BATCH / 2 ? words("SET", key(), "value") : words("GET", key()));
+      commands.append(
+          i < BATCH / 2 ? redisCommand("SET", key(), "value") : redisCommand("GET", key()));
     }
-    socket.getOutputStream().write(commands.append(words("ECHO", "~")).toString().getBytes(UTF_8));
+    socket
+        .getOutputStream()
+        .write(commands.append(redisCommand("ECHO", "~")).toString().getBytes(UTF_8));
     InputStream answers = new BufferedInputStream(socket.getInputStream());
     for (int next = answers.read(); next != '~'; next = answers.read()) {
       if (next < 0) {
@@ -123,13 +127,5 @@ final class TrainingLoad {
       }
     }
     answers.skipNBytes(2);
-  }
-
-  private static String words(String... words) {
-    StringBuilder command = new StringBuilder("*" + words.length + "\r\n");
-    for (String word : words) {
-      command.append('$').append(word.length()).append("\r\n").append(word).append("\r\n");
-    }
-    return command.toString();
   }
 }

@@ -18,32 +18,24 @@ import io.apexkv.server.meter.SnapshotTimes;
 import io.apexkv.server.tls.CertificateExpiry;
 import io.apexkv.server.tls.ServerTls;
 import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
-import io.prometheus.metrics.model.snapshots.CounterSnapshot;
-import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
-import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
-import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
-import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import io.prometheus.metrics.model.snapshots.SummarySnapshot;
 import io.prometheus.metrics.model.snapshots.SummarySnapshot.SummaryDataPointSnapshot;
 import java.io.File;
-import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 
 /** The metrics of a node at one moment: from its meters, and from its description. */
 final class NodeScrape {
 
-  static final String PREFIX = "apexkv_";
-
-  private final List<MetricSnapshot> metrics = new ArrayList<>();
+  private final MetricFamilies metrics = new MetricFamilies();
 
   private NodeScrape() {}
 
@@ -65,19 +57,15 @@ final class NodeScrape {
     scrape.logins(node.logins());
     description.ifPresent(scrape::state);
     description.map(ClusterDescription::groups).ifPresent(scrape::groups);
-    description
-        .flatMap(_ -> keyspaces.own())
-        .ifPresent(state -> scrape.metrics.addAll(new KeyspaceScrape(state).metrics()));
-    description
-        .flatMap(told -> NodeRepairs.own(node).map(report -> new RepairMetrics(report, told)))
-        .ifPresent(
-            repairs -> {
-              scrape.metrics.addAll(repairs.metrics());
-              scrape.metrics.addAll(new LsmMetrics(repairs.report().tables()).metrics());
-            });
-    scrape.metrics.addAll(
-        new HistoryScrape(keyspaces.histories(), node.meters().historyTraffic()).metrics());
-    return new MetricSnapshots(scrape.metrics);
+    if (description.isPresent()) {
+      keyspaces.own().ifPresent(state -> new KeyspaceScrape(state, scrape.metrics).collect());
+      NodeRepairs.own(node)
+          .ifPresent(
+              report -> new StorageMetrics(report, scrape.metrics).collect(description.get()));
+    }
+    new HistoryScrape(keyspaces.histories(), node.meters().historyTraffic(), scrape.metrics)
+        .collect();
+    return scrape.metrics.build();
   }
 
   /**
@@ -85,48 +73,48 @@ final class NodeScrape {
    * lines.
    */
   private void requests(RequestTimes requests) {
-    var counts =
-        CounterSnapshot.builder()
-            .name(PREFIX + "requests")
-            .help("Answered requests of this node's clients.");
+    var counts = metrics.counter("requests", "Answered requests of this node's clients.");
     var times =
-        HistogramSnapshot.builder()
-            .name(PREFIX + "request_duration_seconds")
-            .help("Time from reading a request to making its answer.");
+        metrics.add(
+            HistogramSnapshot.builder(),
+            "request_duration_seconds",
+            "Time from reading a request to making its answer.");
     for (RequestKind command : RequestKind.values()) {
       for (AnswerKind outcome : AnswerKind.values()) {
         Labels labels = Labels.of("command", label(command), "outcome", label(outcome));
-        counts.dataPoint(count(labels, requests.of(command, outcome).count()));
+        counts.add(
+            requests.of(command, outcome).count(),
+            "command",
+            label(command),
+            "outcome",
+            label(outcome));
         if (command != RequestKind.HISTORY_WATCH) {
           addIfUsed(times, labels, requests.of(command, outcome));
         }
       }
     }
-    metrics.add(counts.build());
-    metrics.add(times.build());
-    counter(
+    metrics.counter(
         "requests_untimed",
         "Answers that the other request metrics miss, because too many were pending.",
         requests.untimed());
   }
 
   private void tls(ServerTls tls) {
-    metrics.add(
-        gaugeOf(
-            "tls_expiry_timestamp_seconds",
-            "When the node's certificate expires; infinite without one.",
-            tls.expiry().map(at -> (double) at.getEpochSecond()).orElse(Double.POSITIVE_INFINITY)));
-    counter(
+    metrics.gauge(
+        "tls_expiry_timestamp_seconds",
+        "When the node's certificate expires; infinite without one.",
+        tls.expiry().map(at -> (double) at.getEpochSecond()).orElse(Double.POSITIVE_INFINITY));
+    metrics.counter(
         "tls_plain_clients",
         "Connections and HTTP requests that were let in without TLS, or a needed certificate.",
         tls.plainClients());
   }
 
   private void certificates(List<CertificateExpiry> certificates) {
-    Map<Labels, Long> earliest = new TreeMap<>();
+    Map<List<String>, Long> earliest = new HashMap<>();
     for (CertificateExpiry each : certificates) {
-      Labels labels =
-          Labels.of(
+      List<String> labels =
+          List.of(
               "kind",
               each.kind().label(),
               "subject",
@@ -136,33 +124,28 @@ final class NodeScrape {
       earliest.merge(labels, each.notAfter().getEpochSecond(), Math::min);
     }
     var gauge =
-        GaugeSnapshot.builder()
-            .name(PREFIX + "certificate_expiry_timestamp_seconds")
-            .help("When a certificate on which clients depend expires.");
-    earliest.forEach((labels, seconds) -> gauge.dataPoint(level(labels, seconds.doubleValue())));
-    metrics.add(gauge.build());
+        metrics.gauge(
+            "certificate_expiry_timestamp_seconds",
+            "When a certificate on which clients depend expires.");
+    earliest.forEach((labels, seconds) -> gauge.add(seconds, labels.toArray(String[]::new)));
   }
 
   private void logins(AuthState logins) {
     var counts =
-        CounterSnapshot.builder()
-            .name(PREFIX + "logins")
-            .help("Clients that came in as the default user or as another one, and wrong logins.");
+        metrics.counter(
+            "logins",
+            "Clients that came in as the default user or as another one, and wrong logins.");
     for (AuthState.LoginResult way : AuthState.LoginResult.values()) {
-      counts.dataPoint(
-          CounterSnapshot.CounterDataPointSnapshot.builder()
-              .labels(Labels.of("way", HttpCall.label(way)))
-              .value((double) logins.count(way))
-              .build());
+      counts.add(logins.count(way), "way", label(way));
     }
-    metrics.add(counts.build());
   }
 
   private void disk(DiskTimes disk) {
     var times =
-        HistogramSnapshot.builder()
-            .name(PREFIX + "disk_duration_seconds")
-            .help("Time of disk operations, with their wait in the queue.");
+        metrics.add(
+            HistogramSnapshot.builder(),
+            "disk_duration_seconds",
+            "Time of disk operations, with their wait in the queue.");
     for (FileId.Kind file : FileId.Kind.values()) {
       for (DiskTimes.Access access : DiskTimes.Access.values()) {
         addIfUsed(
@@ -171,15 +154,15 @@ final class NodeScrape {
             disk.of(file, access));
       }
     }
-    metrics.add(times.build());
   }
 
   /** No histogram: a large snapshot takes longer than the last bucket of the others. */
   private void snapshots(SnapshotTimes snapshots) {
     var times =
-        SummarySnapshot.builder()
-            .name(PREFIX + "snapshot_duration_seconds")
-            .help("Time from the first write of a snapshot until it is durable.");
+        metrics.add(
+            SummarySnapshot.builder(),
+            "snapshot_duration_seconds",
+            "Time from the first write of a snapshot until it is durable.");
     for (SnapshotTimes.Origin origin : SnapshotTimes.Origin.values()) {
       times.dataPoint(
           SummaryDataPointSnapshot.builder()
@@ -188,70 +171,63 @@ final class NodeScrape {
               .sum(snapshots.of(origin).sumSeconds())
               .build());
     }
-    metrics.add(times.build());
   }
 
   private void events(NodeMeters meters) {
     var events =
-        CounterSnapshot.builder()
-            .name(PREFIX + "events")
-            .help("Events that the kernel reported, by their name in the node's log.");
+        metrics.counter(
+            "events", "Events that the kernel reported, by their name in the node's log.");
     for (Trace event : Trace.values()) {
-      events.dataPoint(count(Labels.of("event", label(event)), meters.events(event)));
+      events.add(meters.events(event), "event", label(event));
     }
-    metrics.add(events.build());
-    counter(
+    metrics.counter(
         "elections_started",
         "Elections in which this node was a candidate.",
         meters.events(Trace.CANDIDATE));
-    counter("elections_won", "Elections that this node won.", meters.events(Trace.LEADER));
+    metrics.counter("elections_won", "Elections that this node won.", meters.events(Trace.LEADER));
   }
 
   private void resources(ServedNode node) {
-    gauge(
+    metrics.gauge(
         "client_connections",
         "Open connections of clients on the node's own port.",
         node.meters().clients());
-    gauge(
+    metrics.gauge(
         "memory_taken_bytes",
         "The part of --memory that the node has taken.",
         node.meters().memoryBytes());
-    gauge("memory_budget_bytes", "The value of --memory.", node.settings().memoryBytes());
+    metrics.gauge("memory_budget_bytes", "The value of --memory.", node.settings().memoryBytes());
     File directory = node.settings().dataDirectory().toFile();
-    gauge("disk_size_bytes", "Size of the data's file system.", directory.getTotalSpace());
-    gauge("disk_free_bytes", "What the node may still write there.", directory.getUsableSpace());
+    metrics.gauge("disk_size_bytes", "Size of the data's file system.", directory.getTotalSpace());
+    metrics.gauge(
+        "disk_free_bytes", "What the node may still write there.", directory.getUsableSpace());
   }
 
   private void state(ClusterDescription told) {
-    gauge(
+    metrics.gauge(
         "serving",
         "1 if the node neither recovers nor stops.",
         told.state() == ClusterDescription.State.SERVING ? 1 : 0);
-    gauge("servers", "Servers in this node's map of the cluster.", told.members().size());
-    gauge("log_bytes", "Size of the log on disk.", told.logBytes());
-    gauge("snapshot_bytes", "Size of the snapshots on disk.", told.snapshotBytes());
-    gauge(
+    metrics.gauge("servers", "Servers in this node's map of the cluster.", told.members().size());
+    metrics.gauge("log_bytes", "Size of the log on disk.", told.logBytes());
+    metrics.gauge("snapshot_bytes", "Size of the snapshots on disk.", told.snapshotBytes());
+    metrics.gauge(
         "log_budget_bytes",
         "The log's budget: --log-budget, or less on a small disk.",
         told.logBudgetBytes());
-    gauge(
+    metrics.gauge(
         "disk_full",
-        "1 if the disk has no room for the log or for the next snapshot.",
+        "1 if the disk has no free space for the log or for the next snapshot.",
         ClusterSurvey.isDiskFull(told) ? 1 : 0);
   }
 
   private void groups(List<GroupStatus> groups) {
-    var roles =
-        GaugeSnapshot.builder()
-            .name(PREFIX + "group_role")
-            .help("1 for the role that this node has in the group.");
+    var roles = metrics.gauge("group_role", "1 for the role that this node has in the group.");
     for (GroupStatus group : groups) {
       for (Role role : EnumSet.complementOf(EnumSet.of(Role.OTHER))) {
-        roles.dataPoint(
-            level(labels(group).add("role", label(role)), group.role() == role ? 1 : 0));
+        roles.add(group.role() == role ? 1 : 0, "group", "" + group.group(), "role", label(role));
       }
     }
-    metrics.add(roles.build());
     byGroup(groups, "term", "Raft's term.", GroupStatus::term);
     byGroup(
         groups,
@@ -272,46 +248,8 @@ final class NodeScrape {
 
   private void byGroup(
       List<GroupStatus> groups, String name, String help, ToLongFunction<GroupStatus> value) {
-    var gauge = GaugeSnapshot.builder().name(PREFIX + "group_" + name).help(help);
-    groups.forEach(
-        group -> gauge.dataPoint(level(labels(group), (double) value.applyAsLong(group))));
-    metrics.add(gauge.build());
-  }
-
-  private void gauge(String name, String help, long value) {
-    metrics.add(gaugeOf(name, help, (double) value));
-  }
-
-  static MetricSnapshot gaugeOf(String name, String help, double value) {
-    return GaugeSnapshot.builder()
-        .name(PREFIX + name)
-        .help(help)
-        .dataPoint(level(Labels.EMPTY, value))
-        .build();
-  }
-
-  private void counter(String name, String help, long value) {
-    metrics.add(counterOf(name, help, value));
-  }
-
-  static MetricSnapshot counterOf(String name, String help, long value) {
-    return CounterSnapshot.builder()
-        .name(PREFIX + name)
-        .help(help)
-        .dataPoint(count(Labels.EMPTY, value))
-        .build();
-  }
-
-  private static Labels labels(GroupStatus group) {
-    return Labels.of("group", Long.toString(group.group()));
-  }
-
-  static GaugeDataPointSnapshot level(Labels labels, double value) {
-    return GaugeDataPointSnapshot.builder().labels(labels).value(value).build();
-  }
-
-  static CounterDataPointSnapshot count(Labels labels, long value) {
-    return CounterDataPointSnapshot.builder().labels(labels).value((double) value).build();
+    var gauge = metrics.gauge("group_" + name, help);
+    groups.forEach(group -> gauge.add(value.applyAsLong(group), "group", "" + group.group()));
   }
 
   private static void addIfUsed(

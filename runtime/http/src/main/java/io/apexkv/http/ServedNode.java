@@ -32,11 +32,7 @@ public record ServedNode(
 
   /** Where this process reaches the node. The address that others use may not work from here. */
   String localAddress() {
-    String bind = settings.bind();
-    String host = bind.equals("0.0.0.0") || bind.equals("::") ? "127.0.0.1" : bind;
-    return (host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host)
-        + ":"
-        + settings.port();
+    return settings.localAddress();
   }
 
   /** How this process connects to its node, and to other servers. */

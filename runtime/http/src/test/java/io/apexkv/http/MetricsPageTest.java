@@ -19,7 +19,6 @@ import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.quorum.Stamp;
 import io.apexkv.server.tls.CertificateExpiry;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
-import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -107,9 +106,11 @@ class MetricsPageTest {
             List.of(new Holding(7, 1, steps, 11, 12, Stamp.time(76_500), 14, 15, List.of())),
             new KeyspaceReport.Counts(21, 22, 23, 24, 25),
             List.of(new KeyspaceReport.Clock(2, -250)));
-    KeyspaceScrape scrape = new KeyspaceScrape(new NodeKeyspaces(1, List.of(carts), report));
+    KeyspaceScrape scrape =
+        new KeyspaceScrape(new NodeKeyspaces(1, List.of(carts), report), new MetricFamilies());
+    scrape.collect();
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    PrometheusTextFormatWriter.create().write(out, new MetricSnapshots(scrape.metrics()));
+    PrometheusTextFormatWriter.create().write(out, scrape.metrics().build());
     return out.toString(UTF_8);
   }
 

@@ -1,10 +1,8 @@
 package io.apexkv.cli.backup;
 
-import io.apexkv.cli.process.DirOption;
+import io.apexkv.cli.status.ClusterCommand;
 import io.apexkv.cli.status.ClusterView;
 import io.apexkv.cli.status.Reachable;
-import io.apexkv.cli.status.ServersOption;
-import io.apexkv.console.command.ApexCommand;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.OptionRange;
 import io.apexkv.console.command.OutputFileCheck;
@@ -26,7 +24,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -51,7 +48,7 @@ import picocli.CommandLine.Parameters;
       "  ./apex backup monday.backup",
       "  ./apex backup --servers 10.0.0.1:7001,10.0.0.2:7001 --json monday.backup"
     })
-public final class BackupCommand extends ApexCommand {
+public final class BackupCommand extends ClusterCommand {
 
   private static final int MOST_SECONDS = 86_400;
   private static final int INCOMPLETE = 2;
@@ -61,8 +58,6 @@ public final class BackupCommand extends ApexCommand {
       paramLabel = "FILE",
       description = "The file to create. It must not exist.")
   private Path file;
-
-  @Mixin private ServersOption servers;
 
   @Option(
       names = "--timeout",
@@ -76,11 +71,6 @@ public final class BackupCommand extends ApexCommand {
 
   @Option(names = "--without-keyspaces", description = "Excludes quorum keyspaces.")
   private boolean withoutKeyspaces;
-
-  @Option(names = "--json", description = "Writes one JSON object.")
-  private boolean json;
-
-  @Mixin private DirOption dir;
 
   @Override
   public Integer call() throws IOException {

@@ -1,5 +1,6 @@
 package io.apexkv.cli.backup;
 
+import io.apexkv.cli.status.KeyspaceState;
 import io.apexkv.console.text.Amounts;
 import io.apexkv.console.text.Facts;
 import io.apexkv.kernel.map.KeyspaceSettings;
@@ -58,14 +59,7 @@ public final class BackupFacts {
   }
 
   private static Facts keyspace(SavedKeyspace saved) {
-    KeyspaceSettings settings = saved.settings();
-    return new Facts()
-        .add("name", settings.name())
-        .add("copies", settings.copies())
-        .add("read", settings.read())
-        .add("write", settings.write())
-        .add("sloppy", settings.isSloppy())
-        .add("graceMillis", settings.graceMillis())
+    return KeyspaceState.addSettings(new Facts(), saved.settings())
         .add("keys", saved.keys())
         .add("mayLack", lack(saved));
   }
@@ -77,14 +71,11 @@ public final class BackupFacts {
 
   private static String keyspaceLine(SavedKeyspace saved) {
     KeyspaceSettings settings = saved.settings();
-    return "with keyspace %s: %s, N = %d, R = %d, W = %d%s%s"
+    return "with keyspace %s: %s, %s%s"
         .formatted(
             settings.name(),
             Amounts.count(saved.keys(), "key"),
-            settings.copies(),
-            settings.read(),
-            settings.write(),
-            settings.isSloppy() ? ", sloppy" : "",
+            KeyspaceState.describe(settings),
             saved.missing() == SavedKeyspace.MissingWrites.NOTHING
                 ? ""
                 : "; MAY LACK " + lack(saved));

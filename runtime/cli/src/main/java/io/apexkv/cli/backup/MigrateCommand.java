@@ -11,7 +11,6 @@ import io.apexkv.console.text.Paragraph;
 import io.apexkv.console.text.ProgressLine;
 import io.apexkv.console.text.Screen;
 import io.apexkv.console.text.Style;
-import io.apexkv.console.text.TerminalWidth;
 import io.apexkv.server.backup.BackupFile;
 import io.apexkv.server.migration.Migration;
 import io.apexkv.server.node.StartRefused;
@@ -65,20 +64,16 @@ public final class MigrateCommand extends ApexCommand {
   private boolean json;
 
   @Override
-  public Integer call() throws IOException {
+  public Integer call() throws IOException, StartRefused {
     requireNewFile();
     Screen screen = Screen.of(spec);
-    try {
-      Migration.Report report = migrate(screen);
-      try (BackupFile backup = BackupFile.open(file)) {
-        if (json) {
-          screen.say(facts(backup, report).json());
-        } else {
-          print(backup, report, screen);
-        }
+    Migration.Report report = migrate(screen);
+    try (BackupFile backup = BackupFile.open(file)) {
+      if (json) {
+        screen.say(facts(backup, report).json());
+      } else {
+        print(backup, report, screen);
       }
-    } catch (StartRefused refused) {
-      throw new UserMistake(refused.problem(), refused.remedy());
     }
     return ExitCodes.OK;
   }
@@ -89,7 +84,7 @@ public final class MigrateCommand extends ApexCommand {
           new Migration((step, done, all) -> progress.showBar(done, all, step))
               .write(directories, 0, file);
       for (String warning : report.warnings()) {
-        Paragraph.lines(warning, TerminalWidth.ofErrors()).forEach(progress::say);
+        Paragraph.forErrors(warning).forEach(progress::say);
       }
       return report;
     }
@@ -106,13 +101,13 @@ public final class MigrateCommand extends ApexCommand {
 
   private void print(BackupFile backup, Migration.Report report, Screen screen) throws IOException {
     String restore = ShellLine.apex("restore", ShellLine.file(file));
-    List.of(
+    screen.paragraphs(
+        List.of(
             "migrated %s from %s to %s"
                 .formatted(
                     BackupFacts.summary(backup), Amounts.numbered("node", report.nodes()), file),
             "For each node, make a new data directory: " + restore + " --cluster ID --id N DATA",
-            screen.paint(Style.WARNING, OLD_CLIENTS))
-        .forEach(text -> Paragraph.lines(text, TerminalWidth.of(screen)).forEach(screen::say));
+            screen.paint(Style.WARNING, OLD_CLIENTS)));
   }
 
   private Facts facts(BackupFile backup, Migration.Report report) throws IOException {

@@ -16,7 +16,6 @@ import io.apexkv.console.text.Facts;
 import io.apexkv.console.text.Paragraph;
 import io.apexkv.console.text.ProgressLine;
 import io.apexkv.console.text.Screen;
-import io.apexkv.console.text.TerminalWidth;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.Principal;
 import io.apexkv.kernel.base.Nullable;
@@ -107,7 +106,7 @@ public final class RestoreCommand extends ApexCommand {
   private long doneBytes;
 
   @Override
-  public Integer call() throws IOException {
+  public Integer call() throws IOException, StartRefused {
     Screen screen = Screen.of(spec);
     List<String> report;
     boolean needsOldClients;
@@ -116,13 +115,10 @@ public final class RestoreCommand extends ApexCommand {
       boolean isLocal = data == null && cluster == null && node == null;
       report = isLocal ? restoreCluster(backup, progress) : restoreNode(backup, progress);
       needsOldClients = !isLocal && Migration.wrote(backup);
-    } catch (StartRefused refused) {
-      throw new UserMistake(refused.problem(), refused.remedy());
     }
     report.forEach(screen::say);
     if (needsOldClients) {
-      Paragraph.lines(MigrateCommand.OLD_CLIENTS, TerminalWidth.ofErrors())
-          .forEach(screen.err()::println);
+      Paragraph.forErrors(MigrateCommand.OLD_CLIENTS).forEach(screen.err()::println);
     }
     return ExitCodes.OK;
   }

@@ -1,5 +1,6 @@
 package io.apexkv.cli.bootstrap;
 
+import io.apexkv.admin.AdminClient;
 import io.apexkv.cli.config.LabelOptions.Labels;
 import io.apexkv.cli.status.MapClient;
 import io.apexkv.kernel.ClusterId;
@@ -17,7 +18,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Gatherers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -85,7 +85,8 @@ public final class Bootstrap {
             file.save(self.line()); // the servers may be down at the next start
             port.tell(self);
           }
-          BootstrapStep step = BootstrapStep.next(self, address, askOthers());
+          BootstrapStep step =
+              BootstrapStep.next(self, address, AdminClient.fanOut(others, PeerState::of));
           switch (step) {
             case BootstrapStep.Agree _ when !hasListened -> Thread.sleep(PAUSE);
             case BootstrapStep.Agree(ClusterId cluster) -> {
@@ -121,12 +122,6 @@ public final class Bootstrap {
             .orElse(fresh);
     file.save(self.line());
     return self;
-  }
-
-  private List<PeerState> askOthers() {
-    return others.stream()
-        .gather(Gatherers.mapConcurrent(settings.members().size(), PeerState::of))
-        .toList();
   }
 
   private void join(List<String> servers) throws StartRefused, IOException {

@@ -7,7 +7,6 @@ import io.apexkv.console.text.Facts;
 import io.apexkv.console.text.Paragraph;
 import io.apexkv.console.text.ProgressLine;
 import io.apexkv.console.text.Screen;
-import io.apexkv.console.text.TerminalWidth;
 import io.apexkv.console.text.ValueText;
 import io.apexkv.etcd.copy.EtcdAddress;
 import io.apexkv.etcd.copy.EtcdCopier;
@@ -108,7 +107,7 @@ final class EtcdCopyRunner {
         String warning =
             "The source has changed since, first at the key %s. The copy lacks these changes. Before you use it in place of the source, stop the writers, %s"
                 .formatted(ValueText.excerpt(changed), remedy);
-        Paragraph.lines(warning, TerminalWidth.ofErrors()).forEach(screen.err()::println);
+        Paragraph.forErrors(warning).forEach(screen.err()::println);
       }
     }
     return changed == null ? ExitCodes.OK : SOURCE_CHANGED;

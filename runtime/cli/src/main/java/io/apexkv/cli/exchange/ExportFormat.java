@@ -1,5 +1,6 @@
 package io.apexkv.cli.exchange;
 
+import io.apexkv.cli.status.KeyspaceState;
 import io.apexkv.console.text.Facts;
 import io.apexkv.console.text.JsonLine;
 import io.apexkv.console.text.ValueText;
@@ -24,15 +25,7 @@ final class ExportFormat {
   }
 
   static String keyspace(KeyspaceSettings settings) {
-    return new Facts()
-        .add(MARK, "keyspace")
-        .add("name", settings.name())
-        .add("copies", settings.copies())
-        .add("read", settings.read())
-        .add("write", settings.write())
-        .add("sloppy", settings.isSloppy())
-        .add("graceMillis", settings.graceMillis())
-        .json();
+    return KeyspaceState.addSettings(new Facts().add(MARK, "keyspace"), settings).json();
   }
 
   static String key(PortableEntry key) {

@@ -5,7 +5,6 @@ import io.apexkv.console.text.Facts;
 import io.apexkv.console.text.Paragraph;
 import io.apexkv.console.text.ProgressLine;
 import io.apexkv.console.text.Screen;
-import io.apexkv.console.text.TerminalWidth;
 import io.apexkv.console.text.ValueText;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -98,7 +97,6 @@ final class ImportReport {
   }
 
   private void say(String sentence) {
-    Paragraph.lines(ExportFormat.escapeControls(sentence), TerminalWidth.ofErrors())
-        .forEach(line::say);
+    Paragraph.forErrors(ExportFormat.escapeControls(sentence)).forEach(line::say);
   }
 }

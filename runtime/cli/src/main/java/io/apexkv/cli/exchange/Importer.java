@@ -1,6 +1,7 @@
 package io.apexkv.cli.exchange;
 
 import io.apexkv.cli.exchange.SkippedItem.Cause;
+import io.apexkv.cli.status.KeyspaceState;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
@@ -136,14 +137,7 @@ final class Importer implements ImportSource.Receiver {
           "To choose other settings, run 'apex keyspace create', and then the same import again.");
     }
     keyspaces.put(settings.name(), settings);
-    note(
-        "created keyspace %s: N = %d, R = %d, W = %d%s"
-            .formatted(
-                settings.name(),
-                settings.copies(),
-                settings.read(),
-                settings.write(),
-                settings.isSloppy() ? ", sloppy" : ""));
+    note("created keyspace " + settings.name() + ": " + KeyspaceState.describe(settings));
   }
 
   @Override

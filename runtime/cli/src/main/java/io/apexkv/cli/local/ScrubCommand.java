@@ -1,21 +1,16 @@
 package io.apexkv.cli.local;
 
-import io.apexkv.cli.process.DirOption;
+import io.apexkv.cli.status.ClusterCommand;
 import io.apexkv.cli.status.ClusterView;
 import io.apexkv.cli.status.NodeScrub;
 import io.apexkv.cli.status.NodeView;
 import io.apexkv.cli.status.Reachable;
 import io.apexkv.cli.status.RepairStatus;
-import io.apexkv.cli.status.ServersOption;
-import io.apexkv.console.command.ApexCommand;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.text.Amounts;
 import io.apexkv.console.text.Facts;
-import io.apexkv.console.text.Paragraph;
 import io.apexkv.console.text.ProgressLine;
-import io.apexkv.console.text.Screen;
-import io.apexkv.console.text.TerminalWidth;
 import io.apexkv.kernel.RepairReport;
 import io.apexkv.kernel.wire.ErrorWord;
 import java.io.IOException;
@@ -26,7 +21,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -46,7 +40,7 @@ import picocli.CommandLine.Parameters;
       ExitCodes.WRONG_USE_TEXT
     },
     footer = {"  ./apex scrub --wait", "  ./apex scrub 2 --servers 10.0.0.1:7001 --json"})
-public final class ScrubCommand extends ApexCommand {
+public final class ScrubCommand extends ClusterCommand {
 
   private static final long POLL_MILLIS = 100;
 
@@ -58,13 +52,6 @@ public final class ScrubCommand extends ApexCommand {
       description = "Waits for the scrubs and repairs. Ctrl-C does not cancel them.")
   private boolean wait;
 
-  @Mixin private ServersOption servers;
-
-  @Option(names = "--json", description = "Writes one JSON object.")
-  private boolean json;
-
-  @Mixin private DirOption dir;
-
   /** By node id. Each node is in either {@code scrubs} or {@code failures}. */
   private final SortedMap<Integer, NodeScrub> scrubs = new TreeMap<>();
 
@@ -73,8 +60,7 @@ public final class ScrubCommand extends ApexCommand {
   @Override
   public Integer call() throws IOException, InterruptedException {
     List<NodeView> nodes = nodes();
-    Screen screen = Screen.of(spec);
-    try (ProgressLine progress = new ProgressLine(screen)) {
+    try (ProgressLine progress = new ProgressLine(screen())) {
       nodes.forEach(this::begin);
       while (wait && !scrubs.values().stream().allMatch(ScrubCommand::isOver)) {
         TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
@@ -88,7 +74,7 @@ public final class ScrubCommand extends ApexCommand {
     }
     SortedMap<Integer, RepairReport> reports = new TreeMap<>();
     scrubs.forEach((node, scrub) -> reports.put(node, scrub.report()));
-    printResults(nodes.stream().map(NodeView::node).toList(), new RepairStatus(reports), screen);
+    printResults(nodes.stream().map(NodeView::node).toList(), new RepairStatus(reports));
     boolean isDamaged = wait && reports.values().stream().anyMatch(report -> report.open() > 0);
     return failures.isEmpty() && !isDamaged ? ExitCodes.OK : ExitCodes.FAILED;
   }
@@ -155,19 +141,16 @@ public final class ScrubCommand extends ApexCommand {
     progress.showBar(readBytes, Math.max(1, totalBytes), read + repairing);
   }
 
-  private void printResults(List<Integer> nodes, RepairStatus survey, Screen screen) {
-    if (json) {
-      List<Facts> facts = nodes.stream().map(node -> survey.addTo(facts(node), node)).toList();
-      screen.say(new Facts().add("nodes", facts).json());
-      return;
-    }
+  private void printResults(List<Integer> nodes, RepairStatus survey) {
+
     List<String> lines = new ArrayList<>();
     nodes.forEach(node -> lines.add("node " + node + ": " + result(node)));
     lines.addAll(survey.problems("node"));
     if (!wait && !scrubs.isEmpty()) {
       lines.add("'apex status' shows how far they are, and what they find.");
     }
-    lines.forEach(line -> Paragraph.lines(line, TerminalWidth.of(screen)).forEach(screen::say));
+    List<Facts> facts = nodes.stream().map(node -> survey.addTo(facts(node), node)).toList();
+    say(new Facts().add("nodes", facts), lines);
   }
 
   private Facts facts(int node) {

@@ -4,13 +4,11 @@ import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.NodeConnection;
 import io.apexkv.admin.NodeProbe;
 import io.apexkv.cli.local.LeaderMoves.Move;
-import io.apexkv.cli.process.DirOption;
+import io.apexkv.cli.status.ClusterCommand;
 import io.apexkv.cli.status.ClusterView;
 import io.apexkv.cli.status.Quorums;
 import io.apexkv.cli.status.Reachable;
-import io.apexkv.cli.status.ServersOption;
 import io.apexkv.client.core.ClusterDescription;
-import io.apexkv.console.command.ApexCommand;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.OptionRange;
 import io.apexkv.console.command.UserMistake;
@@ -27,7 +25,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -50,12 +47,9 @@ import picocli.CommandLine.Parameters;
       ExitCodes.WRONG_USE_TEXT
     },
     footer = {"  ./apex transfer --to 2", "  ./apex transfer 1 4 --json"})
-public final class TransferCommand extends ApexCommand {
+public final class TransferCommand extends ClusterCommand {
 
   private static final int MOST_SECONDS = 3_600;
-
-  /** More groups than this are counted, not listed. */
-  private static final int MOST_LISTED = 8;
 
   @Parameters(
       paramLabel = "GROUP",
@@ -68,8 +62,6 @@ public final class TransferCommand extends ApexCommand {
       description = "The next leader. Default: the follower with the longest log.")
   private @Nullable Integer to;
 
-  @Mixin private ServersOption servers;
-
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
@@ -77,11 +69,6 @@ public final class TransferCommand extends ApexCommand {
       defaultValue = "10",
       description = "Timeout, including retries. Default: ${DEFAULT-VALUE}.")
   private int timeoutSeconds;
-
-  @Option(names = "--json", description = "Writes one JSON object.")
-  private boolean json;
-
-  @Mixin private DirOption dir;
 
   @Override
   public Integer call() throws IOException {
@@ -106,7 +93,11 @@ public final class TransferCommand extends ApexCommand {
       List<Long> skipped = new ArrayList<>(chosen(cluster));
       moves.forEach(move -> skipped.remove((Long) move.group));
       if (!skipped.isEmpty()) {
-        screen.say(named(skipped) + ": unchanged, because node " + target + " has no vote there");
+        screen.say(
+            Amounts.listed("group", skipped)
+                + ": unchanged, because node "
+                + target
+                + " has no vote there");
       }
       if (map != null && moves.stream().anyMatch(move -> move.leader != move.from)) {
         screen.say("This cluster spreads its leaders evenly, so it soon moves them back.");
@@ -138,7 +129,11 @@ public final class TransferCommand extends ApexCommand {
     for (long group : groups) {
       if (!all.contains(group)) {
         throw new UserMistake(
-            "there is no group " + group + "; the cluster has " + named(all) + ".",
+            "there is no group "
+                + group
+                + "; the cluster has "
+                + Amounts.listed("group", all)
+                + ".",
             "Give one of these, or none for all.");
       }
     }
@@ -152,7 +147,11 @@ public final class TransferCommand extends ApexCommand {
     if (possible.isEmpty() || possible.size() < groups.size()) {
       List<Long> others = chosen.stream().filter(group -> !possible.contains(group)).toList();
       throw new UserMistake(
-          "node " + target + " has no vote in " + named(others) + ", so it can't lead there.",
+          "node "
+              + target
+              + " has no vote in "
+              + Amounts.listed("group", others)
+              + ", so it can't lead there.",
           "Choose another node; 'apex ring' shows where the replicas are.");
     }
     return possible;
@@ -181,7 +180,7 @@ public final class TransferCommand extends ApexCommand {
       }
     }
     return byResult.entrySet().stream()
-        .map(each -> named(each.getValue()) + ": " + each.getKey())
+        .map(each -> Amounts.listed("group", each.getValue()) + ": " + each.getKey())
         .toList();
   }
 
@@ -192,12 +191,6 @@ public final class TransferCommand extends ApexCommand {
     return "node "
         + move.leader
         + (move.leader == move.from ? " leads already" : " took over from node " + move.from);
-  }
-
-  private static String named(List<Long> groups) {
-    return groups.size() > MOST_LISTED
-        ? Amounts.count(groups.size(), "group")
-        : Amounts.numbered("group", groups);
   }
 
   private static Facts facts(Move move) {

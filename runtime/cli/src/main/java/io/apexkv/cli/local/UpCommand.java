@@ -29,9 +29,7 @@ import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.shell.Durations;
 import io.apexkv.console.shell.FileProblem;
 import io.apexkv.console.shell.ShellLine;
-import io.apexkv.console.text.Paragraph;
 import io.apexkv.console.text.Screen;
-import io.apexkv.console.text.TerminalWidth;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.time.Duration;
@@ -180,7 +178,7 @@ public final class UpCommand extends ApexCommand {
                 + ShellLine.apex()
                 + " restart all"
                 + dir.toPaste();
-        Paragraph.lines(kept, TerminalWidth.of(screen)).forEach(screen::say);
+        screen.paragraph(kept);
       }
       return ExitCodes.OK;
     }

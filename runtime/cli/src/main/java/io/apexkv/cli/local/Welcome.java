@@ -21,7 +21,6 @@ import io.apexkv.console.text.Screen;
 import io.apexkv.console.text.Style;
 import io.apexkv.console.text.Table;
 import io.apexkv.console.text.Table.Cell;
-import io.apexkv.console.text.TerminalWidth;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
@@ -56,7 +55,7 @@ final class Welcome {
     StatusRemarks.durability(view, screen).forEach(screen::say);
     StatusRemarks.moves(view, dir.toPaste()).forEach(screen::say);
     screen.say("");
-    table(cluster, view).lines(screen.colour(), TerminalWidth.of(screen)).forEach(screen::say);
+    screen.table(table(cluster, view));
     screen.say("");
     List<String> http = new LocalHttp(cluster).lines(dir);
     for (int i = 0; i < http.size(); i++) {
@@ -128,15 +127,11 @@ final class Welcome {
       ClusterDescription told = node.description();
       NodeProcess process = node.process();
       table.row(
-          List.of(
-              Cell.of(node.node()),
-              told == null ? Cell.of(node.condition().word()) : role(told),
-              Cell.of(node.address()),
-              Cell.of(process == null ? "" : Long.toString(process.pid())),
-              Cell.of(
-                  cluster.ids().contains(node.node())
-                      ? ClusterFiles.shown(files.data(node.node()))
-                      : "")));
+          node.node(),
+          told == null ? Cell.of(node.condition().word()) : role(told),
+          node.address(),
+          process == null ? "" : Long.toString(process.pid()),
+          cluster.ids().contains(node.node()) ? ClusterFiles.shown(files.data(node.node())) : "");
     }
     return table;
   }

@@ -74,8 +74,7 @@ final class AddressAnnouncer {
     file = settings.dataDirectory().resolve(MetadataFiles.ADDRESS);
     String bind = settings.bind();
     boolean bindsAll = bind.equals("0.0.0.0") || bind.equals("::");
-    String host = bind.contains(":") && !bind.startsWith("[") ? "[" + bind + "]" : bind;
-    local = (bindsAll ? "127.0.0.1" : host) + ":" + settings.port();
+    local = settings.localAddress();
     isInferred = hasJoined && !bindsAll && !local.equals(listed(settings));
     advertised = isInferred ? local : listed(settings);
     savedAddress = ChecksummedTextFile.read(file).map(String::strip).orElse(null);

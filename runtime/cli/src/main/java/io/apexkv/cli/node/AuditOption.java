@@ -1,8 +1,8 @@
 package io.apexkv.cli.node;
 
 import io.apexkv.cli.log.AuditFile;
+import io.apexkv.console.command.OutputFileCheck;
 import io.apexkv.console.command.UserMistake;
-import io.apexkv.console.shell.FileProblem;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.node.NodeSettings;
 import java.io.IOException;
@@ -35,9 +35,7 @@ final class AuditOption {
       opened = AuditFile.open(file, bytes, settings.node());
       return settings.withAudit(opened);
     } catch (IOException refused) {
-      throw new UserMistake(
-          "--audit-log is '" + file + "', which can't be written: " + FileProblem.of(refused) + ".",
-          "Give a file in a directory that exists, and where you may write.");
+      throw OutputFileCheck.unwritable("--audit-log", file, refused);
     }
   }
 

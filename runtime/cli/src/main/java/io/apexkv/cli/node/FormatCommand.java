@@ -103,7 +103,7 @@ public final class FormatCommand extends ApexCommand {
   private Path directory;
 
   @Override
-  public Integer call() throws IOException {
+  public Integer call() throws IOException, StartRefused {
     partitions.warn(spec);
     Superblock made = join.isEmpty() ? found() : join();
     spec.commandLine()
@@ -126,7 +126,7 @@ public final class FormatCommand extends ApexCommand {
     return ExitCodes.OK;
   }
 
-  private Superblock found() {
+  private Superblock found() throws StartRefused {
     refuse("is only for --join.", "--address", "--zone", "--virtual-nodes");
     if (cluster == null || !isGiven("--id")) {
       throw new UserMistake(
@@ -136,11 +136,7 @@ public final class FormatCommand extends ApexCommand {
     OptionRange.require("--id", node, 1, OptionRange.MAX_NODE);
     OptionRange.require("--groups", groups, 1, Config.MAX_GROUPS);
     Superblock first = Superblock.formatted(cluster, node, groups);
-    try {
-      DataDirectory.format(directory, first, () -> {});
-    } catch (StartRefused refused) {
-      throw new UserMistake(refused.problem(), refused.remedy());
-    }
+    DataDirectory.format(directory, first, () -> {});
     return first;
   }
 

@@ -17,8 +17,8 @@ import io.apexkv.console.command.ApexCommand;
 import io.apexkv.console.command.ClusterIdConverter;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.OptionRange;
+import io.apexkv.console.command.OutputFileCheck;
 import io.apexkv.console.command.UserMistake;
-import io.apexkv.console.shell.FileProblem;
 import io.apexkv.http.HttpFront;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.HaltReason;
@@ -258,13 +258,7 @@ public final class NodeCommand extends ApexCommand {
     try {
       new PidFile(pidFile).writeThisProcess();
     } catch (IOException refused) {
-      throw new UserMistake(
-          "--pid-file is '"
-              + pidFile
-              + "', which can't be written: "
-              + FileProblem.of(refused)
-              + ".",
-          "Give a file in a directory that exists, and where you may write.");
+      throw OutputFileCheck.unwritable("--pid-file", pidFile, refused);
     }
   }
 
@@ -272,13 +266,7 @@ public final class NodeCommand extends ApexCommand {
     try {
       Logs.start(options.logLevel(), logFile, options.logFileBytes());
     } catch (IOException refused) {
-      throw new UserMistake(
-          "--log-file is '"
-              + logFile
-              + "', which can't be written: "
-              + FileProblem.of(refused)
-              + ".",
-          "Give a file in a directory that exists, and where you may write.");
+      throw OutputFileCheck.unwritable("--log-file", logFile, refused);
     }
   }
 

@@ -61,7 +61,7 @@ public final class InspectCommand extends ApexCommand {
   private boolean json;
 
   @Override
-  public Integer call() throws IOException {
+  public Integer call() throws IOException, StartRefused {
     Screen screen = Screen.of(spec);
     Consumer<Facts> row = facts -> screen.say(json ? facts.json() : facts.line());
     FileExplanation explanation =
@@ -77,12 +77,10 @@ public final class InspectCommand extends ApexCommand {
     return explanation.isIntact() ? ExitCodes.OK : ExitCodes.FAILED;
   }
 
-  private FileExplanation explainDataFile(Consumer<Facts> rows) throws IOException {
+  private FileExplanation explainDataFile(Consumer<Facts> rows) throws IOException, StartRefused {
     FileId file = file();
     try (StoppedFiles files = StoppedFiles.open(directory())) {
       return FileExplanation.of(files, file, rows);
-    } catch (StartRefused refused) {
-      throw new UserMistake(refused.problem(), refused.remedy());
     }
   }
 

@@ -2,10 +2,7 @@ package io.apexkv.cli.offline;
 
 import io.apexkv.console.command.ApexCommand;
 import io.apexkv.console.command.ExitCodes;
-import io.apexkv.console.command.UserMistake;
-import io.apexkv.console.text.Paragraph;
 import io.apexkv.console.text.Screen;
-import io.apexkv.console.text.TerminalWidth;
 import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.server.node.Readmission;
 import io.apexkv.server.node.StartRefused;
@@ -32,19 +29,14 @@ public final class ReadmitCommand extends ApexCommand {
   private Path directory;
 
   @Override
-  public Integer call() throws IOException {
-    Optional<Superblock> readmitted;
-    try {
-      readmitted = Readmission.of(directory);
-    } catch (StartRefused refused) {
-      throw new UserMistake(refused.problem(), refused.remedy());
-    }
+  public Integer call() throws IOException, StartRefused {
+    Optional<Superblock> readmitted = Readmission.of(directory);
     String text =
         readmitted
             .map(ReadmitCommand::nextSteps)
             .orElse("The directory is not marked as refused, so nothing was changed.");
     Screen screen = Screen.of(spec);
-    Paragraph.lines(text, TerminalWidth.of(screen)).forEach(screen::say);
+    screen.paragraph(text);
     return ExitCodes.OK;
   }
 

@@ -3,14 +3,11 @@ package io.apexkv.cli.offline;
 import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.console.command.ApexCommand;
 import io.apexkv.console.command.ExitCodes;
-import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.text.Amounts;
 import io.apexkv.console.text.Facts;
-import io.apexkv.console.text.Paragraph;
 import io.apexkv.console.text.ProgressLine;
 import io.apexkv.console.text.Screen;
 import io.apexkv.console.text.Style;
-import io.apexkv.console.text.TerminalWidth;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
@@ -60,7 +57,7 @@ public final class VerifyCommand extends ApexCommand {
   private @Nullable String oldLog;
 
   @Override
-  public Integer call() throws IOException {
+  public Integer call() throws IOException, StartRefused {
     Screen screen = Screen.of(spec);
     DirectoryCheck check = check(screen);
     if (json) {
@@ -77,7 +74,7 @@ public final class VerifyCommand extends ApexCommand {
     return isFine ? ExitCodes.OK : ExitCodes.FAILED;
   }
 
-  private DirectoryCheck check(Screen screen) throws IOException {
+  private DirectoryCheck check(Screen screen) throws IOException, StartRefused {
     try (StoppedFiles files = StoppedFiles.open(directory);
         ProgressLine progress = new ProgressLine(screen)) {
       if (progress.moves()) {
@@ -88,29 +85,27 @@ public final class VerifyCommand extends ApexCommand {
         oldLog = damage == null ? "Its log is intact." : "It is also damaged: " + damage + ".";
       }
       return DirectoryCheck.of(files);
-    } catch (StartRefused refused) {
-      throw new UserMistake(refused.problem(), refused.remedy());
     }
   }
 
   private void print(DirectoryCheck check, Screen screen) {
-    int columns = TerminalWidth.of(screen);
+
     List<DamagedRange> damages = check.damages();
     for (DamagedRange damage : damages.subList(0, Math.min(damages.size(), MOST_DAMAGES))) {
       screen.say(screen.paint(Style.BAD, place(damage)));
-      Paragraph.lines("  " + damage.what() + ".", columns).forEach(screen::say);
+      screen.paragraph("  " + damage.what() + ".");
     }
     if (damages.size() > MOST_DAMAGES) {
       screen.say("and " + (damages.size() - MOST_DAMAGES) + " more: --json");
     }
     for (MetadataFiles.Damaged damage : check.smallDamages()) {
       screen.say(screen.paint(Style.BAD, damage.name()));
-      Paragraph.lines("  " + damage.what() + ".", columns).forEach(screen::say);
+      screen.paragraph("  " + damage.what() + ".");
     }
     if (check.hasDamage()) {
       screen.say("");
     }
-    Paragraph.lines(verdict(check, screen), columns).forEach(screen::say);
+    screen.paragraph(verdict(check, screen));
   }
 
   private static String place(DamagedRange damage) {

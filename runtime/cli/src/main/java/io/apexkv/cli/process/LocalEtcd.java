@@ -2,10 +2,10 @@ package io.apexkv.cli.process;
 
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.shell.Deadline;
+import io.apexkv.console.shell.Subprocess;
 import io.apexkv.kernel.base.Nullable;
-import java.io.File;
 import java.io.IOException;
-import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -94,47 +93,33 @@ public record LocalEtcd(ClusterFiles files) {
       Files.move(log(), file("log.1"), StandardCopyOption.REPLACE_EXISTING);
     }
     long logBytes = LogTail.size(log());
-    long beganNanos = System.nanoTime();
-    Process process = launch(command(cluster, ports));
+    Deadline deadline = Deadline.after(timeout);
+    Process process = NodeStarter.launch(new ProcessBuilder(command(cluster, ports)), files, log());
+    pid().writeOrKill(process);
     while (!ports.areOpen()) {
       if (!process.isAlive()) {
         throw failure("has ended with exit code " + process.exitValue(), logBytes);
       }
-      if (System.nanoTime() - beganNanos > timeout.toNanos()) {
+      if (!deadline.pause(POLL_PAUSE)) {
         process.destroyForcibly().onExit().join();
         throw failure(
             "did not serve within " + timeout.toSeconds() + " s, and was stopped", logBytes);
       }
-      LockSupport.parkNanos(POLL_PAUSE.toNanos());
     }
   }
 
-  private Process launch(List<String> command) throws IOException {
-    Process process =
-        new ProcessBuilder(command)
-            .directory(files.root().toFile())
-            .redirectInput(Redirect.from(new File("/dev/null")))
-            .redirectErrorStream(true)
-            .redirectOutput(Redirect.appendTo(log().toFile()))
-            .start();
-    NodeProcess identity = NodeProcess.of(process.pid());
-    try {
-      if (identity != null) {
-        pid().write(identity);
-      }
-    } catch (IOException refused) {
-      process.destroyForcibly(); // no command would find it
-      throw refused;
-    }
-    return process;
+  /** The command that runs {@code apex etcd} on this JVM's classes, without options. */
+  public static List<String> program() {
+    List<String> command = new ArrayList<>(List.of(Subprocess.JAVA));
+    command.addAll(
+        List.of(System.getProperty(JAVA_OPTIONS, "-XX:+UseSerialGC").strip().split("\\s+")));
+    command.addAll(List.of("-cp", System.getProperty("java.class.path"), NodeStarter.MAIN, NAME));
+    return command;
   }
 
   private List<String> command(LocalCluster cluster, EtcdPorts ports) throws IOException {
     List<String> command = new ArrayList<>(NodeStarter.apartFromTheTerminal());
-    command.add(NodeStarter.java().getFirst());
-    command.addAll(
-        List.of(System.getProperty(JAVA_OPTIONS, "-XX:+UseSerialGC").strip().split("\\s+")));
-    command.addAll(List.of("-cp", System.getProperty("java.class.path"), NodeStarter.MAIN, NAME));
+    command.addAll(program());
     command.addAll(List.of("--dir=" + files.root(), "--port=" + ports.grpc()));
     if (ports.gateway() != 0) {
       command.add("--gateway-port=" + ports.gateway());

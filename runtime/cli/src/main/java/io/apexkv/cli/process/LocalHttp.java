@@ -1,5 +1,6 @@
 package io.apexkv.cli.process;
 
+import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.NodeConnector;
 import io.apexkv.admin.NodeDialer;
 import io.apexkv.cli.config.HttpOptions;
@@ -14,7 +15,6 @@ import io.apexkv.kernel.Member;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 
 /** The HTTP ports of a local cluster. */
 public final class LocalHttp {
@@ -57,14 +57,7 @@ public final class LocalHttp {
     if (port.rule() == HttpPort.Rule.OFF) {
       return List.of();
     }
-    return members.stream()
-        .map(
-            member ->
-                CompletableFuture.supplyAsync(() -> line(member, dir), Thread::startVirtualThread))
-        .toList()
-        .stream()
-        .map(CompletableFuture::join)
-        .toList();
+    return AdminClient.fanOut(members, member -> line(member, dir));
   }
 
   private String line(Member member, DirOption dir) {

@@ -5,7 +5,6 @@ import io.apexkv.console.text.Amounts;
 import io.apexkv.console.text.Paragraph;
 import io.apexkv.console.text.ProgressLine;
 import io.apexkv.console.text.Screen;
-import io.apexkv.console.text.TerminalWidth;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.base.Crc;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
@@ -73,7 +72,7 @@ public final class LocalMigration {
   private void migrate(Screen screen) throws IOException, StartRefused {
     LocalCluster before = LocalCluster.read(old);
     requireStopped(before);
-    say(screen, "The cluster in " + ClusterFiles.shown(old.root()) + " has disk format 1.");
+    screen.paragraph("The cluster in " + ClusterFiles.shown(old.root()) + " has disk format 1.");
     ClusterFiles staging = old.migrating();
     Wipe.delete(List.of(staging.root()));
     Files.createDirectory(staging.root());
@@ -89,8 +88,7 @@ public final class LocalMigration {
     } finally {
       Wipe.delete(List.of(staging.root()));
     }
-    say(
-        screen,
+    screen.paragraph(
         "Migrated %s to %s, with --old-clients. The old files are unchanged."
             .formatted(Amounts.count(keys, "key"), ClusterFiles.shown(old.migrated().root())));
   }
@@ -145,7 +143,7 @@ public final class LocalMigration {
     }
     Migration migration = new Migration((step, done, all) -> progress.showBar(done, all, step));
     for (String warning : migration.write(directories, before.nodes(), file).warnings()) {
-      Paragraph.lines(warning, TerminalWidth.ofErrors()).forEach(progress::say);
+      Paragraph.forErrors(warning).forEach(progress::say);
     }
   }
 
@@ -193,9 +191,5 @@ public final class LocalMigration {
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
       channel.force(true);
     }
-  }
-
-  private static void say(Screen screen, String text) {
-    Paragraph.lines(text, TerminalWidth.of(screen)).forEach(screen::say);
   }
 }

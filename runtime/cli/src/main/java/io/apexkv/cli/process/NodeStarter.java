@@ -6,6 +6,7 @@ import io.apexkv.cli.config.RecordOptions;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.shell.FileProblem;
+import io.apexkv.console.shell.Subprocess;
 import io.apexkv.server.node.MutantInFront;
 import java.io.File;
 import java.io.IOException;
@@ -96,23 +97,24 @@ public final class NodeStarter {
             GLIBC_TUNABLES,
             HUGE_PAGES,
             (given, ours) -> given.isEmpty() ? ours : ours + ":" + given);
-    Process process =
-        builder
-            .directory(files.root().toFile())
-            .redirectInput(Redirect.from(new File("/dev/null")))
-            .redirectErrorStream(true)
-            .redirectOutput(Redirect.appendTo(stderr.toFile()))
-            .start();
-    NodeProcess identity = NodeProcess.of(process.pid());
-    if (identity != null) { // else it is dead already; its log says why
-      try {
-        files.pid(node).write(identity);
-      } catch (IOException refused) {
-        process.destroyForcibly().onExit().join();
-        throw notWritten(node, refused, "was stopped again");
-      }
+    Process process = launch(builder, files, stderr);
+    try {
+      files.pid(node).writeOrKill(process);
+    } catch (IOException refused) {
+      throw notWritten(node, refused, "was stopped again");
     }
     return new Started(node, process, began);
+  }
+
+  /** Starts a process in the cluster's directory, and appends its output to a file. */
+  static Process launch(ProcessBuilder builder, ClusterFiles files, Path output)
+      throws IOException {
+    return builder
+        .directory(files.root().toFile())
+        .redirectInput(Redirect.from(new File("/dev/null")))
+        .redirectErrorStream(true)
+        .redirectOutput(Redirect.appendTo(output.toFile()))
+        .start();
   }
 
   private UserMistake notWritten(int node, IOException refused, String outcome) {
@@ -133,7 +135,7 @@ public final class NodeStarter {
   /** The program that runs a node, and its options. */
   static List<String> java() {
     List<String> words = new ArrayList<>();
-    words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    words.add(Subprocess.JAVA);
     words.addAll(
         List.of(System.getProperty(NODE_OPTIONS, USUAL_NODE_OPTIONS).strip().split("\\s+")));
     return words;

@@ -66,6 +66,18 @@ public record PidFile(Path file) {
     }
   }
 
+  /** Saves a child process. If that fails, the child is killed: no command would find it. */
+  void writeOrKill(Process child) throws IOException {
+    try {
+      if (NodeProcess.of(child.pid()) instanceof NodeProcess alive) { // else its log says why not
+        write(alive);
+      }
+    } catch (IOException refused) {
+      child.destroyForcibly().onExit().join();
+      throw refused;
+    }
+  }
+
   /** Writes a process down. */
   public void write(NodeProcess process) throws IOException {
     write(process.pid() + " " + process.birth());

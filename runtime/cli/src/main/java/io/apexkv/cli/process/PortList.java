@@ -3,6 +3,7 @@ package io.apexkv.cli.process;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
@@ -24,11 +25,7 @@ public record PortList(List<Integer> ports) {
 
   /** {@code count} ports from {@code first} on. */
   public static PortList from(int first, int count) {
-    List<Integer> ports = new ArrayList<>();
-    for (int i = 0; i < count; i++) {
-      ports.add(first + i);
-    }
-    return new PortList(ports);
+    return new PortList(IntStream.range(first, first + count).boxed().toList());
   }
 
   /**
@@ -39,7 +36,7 @@ public record PortList(List<Integer> ports) {
   public static PortList parse(String text) {
     List<Integer> ports = new ArrayList<>();
     for (String word : text.split(",", -1)) {
-      int port = number(word.strip());
+      int port = word.strip().matches("[0-9]{1,5}") ? Integer.parseInt(word.strip()) : -1;
       if (port < 1 || port > LAST) {
         throw new IllegalArgumentException(
             "'"
@@ -54,18 +51,6 @@ public record PortList(List<Integer> ports) {
       ports.add(port);
     }
     return new PortList(ports);
-  }
-
-  private static int number(String word) {
-    if (word.isEmpty() || word.length() > 5) {
-      return -1;
-    }
-    for (int i = 0; i < word.length(); i++) {
-      if (word.charAt(i) < '0' || word.charAt(i) > '9') {
-        return -1;
-      }
-    }
-    return Integer.parseInt(word);
   }
 
   @Override

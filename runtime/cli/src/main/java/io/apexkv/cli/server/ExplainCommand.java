@@ -43,8 +43,6 @@ import picocli.CommandLine.Parameters;
     })
 public final class ExplainCommand extends MapCommand {
 
-  private static final int MOST_GROUPS = 8;
-
   @Parameters(
       arity = "0..2",
       paramLabel = "WHAT",
@@ -95,7 +93,7 @@ public final class ExplainCommand extends MapCommand {
       List<String> sentences = new ArrayList<>(new KeyspaceExplanation(state).sentences());
       RepairStatus repairs = census.repairs();
       for (int server : repairs.nodesWith(damage -> damage.group() == Config.LOCAL_GROUP)) {
-        sentences.addAll(asSentences(repairs.of(server).problems("server")));
+        sentences.addAll(Outlook.asSentences(repairs.of(server).problems("server")));
       }
       tell(state.facts(), sentences);
     }
@@ -165,8 +163,8 @@ public final class ExplainCommand extends MapCommand {
     ServerStory story = new ServerStory(server, census);
     RepairStatus repairs = census.repairs().of(server);
     List<String> sentences = new ArrayList<>(story.sentences());
-    sentences.addAll(asSentences(repairs.problems("server")));
-    sentences.addAll(asSentences(repairs.history("server")));
+    sentences.addAll(Outlook.asSentences(repairs.problems("server")));
+    sentences.addAll(Outlook.asSentences(repairs.history("server")));
     tell(repairs.addTo(story.facts(), server), sentences);
   }
 
@@ -187,18 +185,12 @@ public final class ExplainCommand extends MapCommand {
     }
     byReason.forEach(
         (reason, ids) ->
-            sentences.add(
-                "No leader in "
-                    + (ids.size() > MOST_GROUPS
-                        ? Amounts.count(ids.size(), "group")
-                        : Amounts.numbered("group", ids))
-                    + ". "
-                    + reason));
+            sentences.add("No leader in " + Amounts.listed("group", ids) + ". " + reason));
     if (leaderless.isEmpty()) {
       sentences.add("Every group has a leader.");
       sentences.addAll(new Outlook(census).sentences());
     }
-    sentences.addAll(asSentences(repairs.problems("server")));
+    sentences.addAll(Outlook.asSentences(repairs.problems("server")));
     KeyspaceSurvey survey = census.keyspaces();
     survey.states().forEach(state -> sentences.addAll(new KeyspaceExplanation(state).problems()));
     if (!survey.keyspaces().isEmpty() && survey.withoutQuorum().isEmpty()) {
@@ -211,12 +203,6 @@ public final class ExplainCommand extends MapCommand {
             .add("keyspacesWithoutQuorum", survey.withoutQuorum())
             .add("damaged", repairs.nodesWith(_ -> true)),
         sentences);
-  }
-
-  private static List<String> asSentences(List<String> remarks) {
-    return remarks.stream()
-        .map(remark -> Character.toUpperCase(remark.charAt(0)) + remark.substring(1) + ".")
-        .toList();
   }
 
   private void tell(Facts facts, List<String> sentences) {

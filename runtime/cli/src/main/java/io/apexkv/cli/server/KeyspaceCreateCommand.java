@@ -171,7 +171,7 @@ final class KeyspaceCreateCommand extends MapCommand {
             new MapChange.CreateKeyspace(settings),
             map -> map.keyspaces().named(name) != null);
     Census census = await(changed, now -> awaited(now).isEmpty(), this::progress, WAIT_SECONDS);
-    boolean hasQuorums = census.keyspace(name).partitionsWithoutQuorum() == 0;
+    boolean hasQuorums = census.keyspace(name).quorums().partitionsWithoutQuorum() == 0;
     List<String> sentences = new ArrayList<>();
     sentences.add(
         "Keyspace %s %s: %s, R = %d, W = %d%s."

@@ -34,14 +34,16 @@ record KeyspaceExplanation(KeyspaceState state) {
       return List.of("Keyspace " + keyspace().name() + " has no copies yet, so it can't serve.");
     }
     List<Integer> absent =
-        state.absent(
-            Stream.concat(keyspace().copies().stream(), keyspace().next().stream())
-                .flatMap(List::stream)
-                .toList());
+        state
+            .quorums()
+            .absent(
+                Stream.concat(keyspace().copies().stream(), keyspace().next().stream())
+                    .flatMap(List::stream)
+                    .toList());
     if (absent.isEmpty()) {
       return List.of();
     }
-    long stuck = state.partitionsWithoutQuorum();
+    long stuck = state.quorums().partitionsWithoutQuorum();
     return List.of(
         "The copies of keyspace %s on %s do not answer. %s"
             .formatted(
@@ -75,7 +77,7 @@ record KeyspaceExplanation(KeyspaceState state) {
                 settings.read(),
                 settings.write(),
                 settings.isSloppy() ? ", and other servers may stand in" : "",
-                abilities(state.answering(partition), settings)));
+                abilities(state.quorums().answering(partition), settings)));
     return sentences;
   }
 
@@ -92,14 +94,16 @@ record KeyspaceExplanation(KeyspaceState state) {
         .add("partition", partition)
         .add("servers", keyspace().isPlaced() ? keyspace().copies().get(partition) : List.of())
         .add("absentServers", keyspace().isPlaced() ? absent(partition) : List.of())
-        .add("hasQuorum", !state.lacksQuorum(partition));
+        .add("hasQuorum", !state.quorums().lacksQuorum(partition));
   }
 
   private List<Integer> absent(int partition) {
-    return state.absent(
-        Stream.of(keyspace().copies(), keyspace().next())
-            .flatMap(table -> table.get(partition).stream())
-            .toList());
+    return state
+        .quorums()
+        .absent(
+            Stream.of(keyspace().copies(), keyspace().next())
+                .flatMap(table -> table.get(partition).stream())
+                .toList());
   }
 
   private static String servers(List<Integer> ids) {

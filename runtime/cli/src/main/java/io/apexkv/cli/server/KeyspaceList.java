@@ -10,7 +10,6 @@ import io.apexkv.console.text.Table.Cell;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.map.ServerRow;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 
 /** The output of {@code apex keyspace list}. */
@@ -21,26 +20,14 @@ record KeyspaceList(Census census, HistoryCatalog catalog, List<HistoryAdmin.Lis
   Table table() {
     Table table = new Table().left("NAME").needed().left("KIND").right("N").right("R").right("W");
     table.right("KEYS").right("HINTS").right("DIFFER").right("TOMBSTONE").right("GRACE");
-    List<Cell> first = new ArrayList<>();
-    first.add(Cell.of(KeyspaceSettings.DEFAULT_NAME));
-    first.add(Cell.of(LINEARIZABLE));
-    first.add(Cell.of(census.map().policy().copies()));
-    first.addAll(Collections.nCopies(7, Cell.of("")));
-    table.row(first);
+    int copies = census.map().policy().copies();
+    table.row(KeyspaceSettings.DEFAULT_NAME, LINEARIZABLE, copies, "", "", "", "", "", "", "");
     census.keyspaces().states().forEach(state -> table.row(row(state)));
-    histories.forEach(history -> table.row(row(history)));
+    for (HistoryAdmin.Listed history : histories) {
+      String keys = history.status().map(status -> Long.toString(status.keys())).orElse("?");
+      table.row(history.keyspace().name(), HistoryAdmin.KIND, copies, "", "", keys, "", "", "", "");
+    }
     return table;
-  }
-
-  private List<Cell> row(HistoryAdmin.Listed history) {
-    List<Cell> row = new ArrayList<>();
-    row.add(Cell.of(history.keyspace().name()));
-    row.add(Cell.of(HistoryAdmin.KIND));
-    row.add(Cell.of(census.map().policy().copies()));
-    row.addAll(Collections.nCopies(2, Cell.of("")));
-    row.add(history.status().map(told -> Cell.of(told.keys())).orElse(Cell.of("?")));
-    row.addAll(Collections.nCopies(4, Cell.of("")));
-    return row;
   }
 
   private static List<Cell> row(KeyspaceState state) {

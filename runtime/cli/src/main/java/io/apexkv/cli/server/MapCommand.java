@@ -1,16 +1,13 @@
 package io.apexkv.cli.server;
 
-import io.apexkv.cli.process.DirOption;
+import io.apexkv.cli.status.ClusterCommand;
 import io.apexkv.cli.status.MapClient;
 import io.apexkv.cli.status.Reachable;
-import io.apexkv.cli.status.ServersOption;
-import io.apexkv.console.command.ApexCommand;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.OptionRange;
 import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.shell.Deadline;
 import io.apexkv.console.shell.ShellLine;
-import io.apexkv.console.text.Facts;
-import io.apexkv.console.text.Paragraph;
 import io.apexkv.console.text.ProgressLine;
 import io.apexkv.console.text.Screen;
 import io.apexkv.console.text.Table;
@@ -23,28 +20,17 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 
 /**
  * What all commands of this package share: how they find the cluster, change it, wait and print.
  */
-abstract class MapCommand extends ApexCommand {
+abstract class MapCommand extends ClusterCommand {
 
-  static final String NO_ANSWER_TEXT = "3:No node is reachable.";
-  static final String NOT_CHANGED_TEXT = "1:The cluster did not confirm the change in time.";
   static final String REFUSED_TEXT = "64:Invalid option, or the cluster refuses the change.";
 
   private static final Duration CHANGE_TIME = Duration.ofSeconds(30);
   private static final Duration PAUSE = Duration.ofMillis(200);
   private static final int MOST_SECONDS = 86_400;
-
-  @Mixin private ServersOption servers;
-
-  @Option(names = "--json", description = "Writes one JSON object.")
-  private boolean json;
-
-  @Mixin private DirOption dir;
 
   private int exitCode = ExitCodes.OK;
 
@@ -103,10 +89,9 @@ abstract class MapCommand extends ApexCommand {
   final Census poll(
       Census first, Predicate<Census> isDone, Function<Census, String> progress, Duration limit) {
     Census census = first;
-    long beganNanos = System.nanoTime();
+    Deadline deadline = Deadline.after(limit);
     try (ProgressLine line = new ProgressLine(Screen.of(spec))) {
-      while (!isDone.test(census)
-          && limit.minusNanos(System.nanoTime() - beganNanos).isPositive()) {
+      while (!isDone.test(census) && !deadline.hasPassed()) {
         line.show(progress.apply(census));
         LockSupport.parkNanos(PAUSE.toNanos());
         census = census.again().orElse(census);
@@ -142,16 +127,6 @@ abstract class MapCommand extends ApexCommand {
             + "'. A node that waits with --bootstrap joins by itself.";
   }
 
-  /** Writes a result: the facts for programs, or else the sentences. */
-  final void say(Facts facts, List<String> sentences) {
-    if (json) {
-      screen().say(facts.json());
-    } else {
-      int columns = TerminalWidth.of(screen());
-      sentences.forEach(sentence -> Paragraph.lines(sentence, columns).forEach(screen()::say));
-    }
-  }
-
   /** Writes a table, for people only. */
   final void show(Table table) {
     show(table.lines(screen().colour(), TerminalWidth.of(screen())));
@@ -163,9 +138,5 @@ abstract class MapCommand extends ApexCommand {
       lines.forEach(screen()::say);
       screen().say("");
     }
-  }
-
-  final Screen screen() {
-    return Screen.of(spec);
   }
 }

@@ -104,7 +104,11 @@ final class Outlook {
 
   /** A sentence for each clock that disturbs the quorum keyspaces. */
   List<String> clocks() {
-    return census.keyspaces().clockRemarks("server").stream()
+    return asSentences(census.keyspaces().clockRemarks("server"));
+  }
+
+  static List<String> asSentences(List<String> remarks) {
+    return remarks.stream()
         .map(remark -> Character.toUpperCase(remark.charAt(0)) + remark.substring(1) + ".")
         .toList();
   }
@@ -145,9 +149,7 @@ final class Outlook {
     if (!stuck.isEmpty()) {
       obstacles.add(
           "Most voters of "
-              + (stuck.size() > MOST_MOVES
-                  ? Amounts.count(stuck.size(), "partition")
-                  : Amounts.numbered("partition", stuck))
+              + Amounts.listed("partition", stuck)
               + " do not answer. A partition can't serve or move without them.");
     }
     if (Rebalancer.isPaused(map, census)) {

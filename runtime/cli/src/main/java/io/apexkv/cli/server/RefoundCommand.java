@@ -4,6 +4,7 @@ import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.NodeConnection;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.shell.Deadline;
 import io.apexkv.console.shell.Printable;
 import io.apexkv.console.text.Amounts;
 import io.apexkv.console.text.Facts;
@@ -182,8 +183,7 @@ public final class RefoundCommand extends MapCommand {
 
   private String awaitCheckpoint(int server, AdminClient node, Instant time) {
     try (ProgressLine progress = new ProgressLine(screen())) {
-      long deadline = System.nanoTime() + CHECKPOINT_TIMEOUT.toNanos();
-      while (System.nanoTime() - deadline < 0) {
+      for (Deadline deadline = Deadline.after(CHECKPOINT_TIMEOUT); !deadline.hasPassed(); ) {
         Optional<String> path = node.checkpoint(time);
         if (path.isPresent()) {
           return path.get();

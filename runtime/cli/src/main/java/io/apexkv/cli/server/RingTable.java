@@ -51,19 +51,16 @@ final class RingTable {
       long share = shares.ofServer(id);
       boolean isNear = Math.abs(census.replicas(id) * Shares.ONE - share) < Shares.ONE;
       table.row(
-          List.of(
-              Cell.of(id),
-              Cell.of(server.zone()),
-              Cell.of(server.virtualNodes()),
-              Cell.of(Math.round(100.0 * share / Math.max(1, all)) + " %"),
-              new Cell(
-                  census.replicas(id) + " of " + fraction(share),
-                  isNear ? Style.PLAIN : Style.WARNING),
-              Cell.of(census.leads(id) + (census.isPlanned() ? " of " + firstPlaces(id) : "")),
-              Cell.of(keyspaces.keyspaces().isEmpty() ? "" : Long.toString(keyspaces.copiesOn(id))),
-              Cell.of(
-                  keyspaces.reports().containsKey(id) ? Long.toString(keyspaces.hintsOn(id)) : ""),
-              new Cell(remark(server), Style.WARNING)));
+          id,
+          server.zone(),
+          server.virtualNodes(),
+          Math.round(100.0 * share / Math.max(1, all)) + " %",
+          new Cell(
+              census.replicas(id) + " of " + fraction(share), isNear ? Style.PLAIN : Style.WARNING),
+          census.leads(id) + (census.isPlanned() ? " of " + firstPlaces(id) : ""),
+          keyspaces.keyspaces().isEmpty() ? "" : Long.toString(keyspaces.copiesOn(id)),
+          keyspaces.reports().containsKey(id) ? Long.toString(keyspaces.hintsOn(id)) : "",
+          new Cell(remark(server), Style.WARNING));
     }
     return table;
   }
@@ -136,11 +133,10 @@ final class RingTable {
     Table table = new Table().right("DEGREES").left("WHAT");
     for (Mark mark : marks()) {
       table.row(
-          List.of(
-              Cell.of(degrees(mark.position)),
-              mark.server == 0
-                  ? new Cell("partition " + mark.partition, Style.BOLD)
-                  : Cell.of("server " + mark.server)));
+          degrees(mark.position),
+          mark.server == 0
+              ? new Cell("partition " + mark.partition, Style.BOLD)
+              : Cell.of("server " + mark.server));
     }
     return table;
   }

@@ -23,15 +23,14 @@ record ServerTable(Census census) {
     for (ServerRow server : census.map().servers()) {
       int id = server.id();
       table.row(
-          List.of(
-              Cell.of(id),
-              Cell.of(server.zone()),
-              new Cell(state(server), server.isMember() ? Style.PLAIN : Style.WARNING),
-              Cell.of(server.address()),
-              Cell.of(census.replicas(id)),
-              Cell.of(census.voice(id) == null ? "" : Long.toString(census.leads(id))),
-              connections(id),
-              Cell.of(roleInMap(id))));
+          id,
+          server.zone(),
+          new Cell(state(server), server.isMember() ? Style.PLAIN : Style.WARNING),
+          server.address(),
+          census.replicas(id),
+          census.voice(id) == null ? "" : Long.toString(census.leads(id)),
+          connections(id),
+          roleInMap(id));
     }
     return table;
   }

@@ -19,8 +19,6 @@ import java.util.stream.Stream;
  */
 public record CertificateSurvey(Map<CertificateExpiry, List<Integer>> nodes, Instant now) {
 
-  static final CertificateSurvey NONE = new CertificateSurvey(Map.of(), Instant.EPOCH);
-
   private static final int MAX_WARNINGS = 8;
 
   /** Whether no TLS client can connect to some node or etcd endpoint. */

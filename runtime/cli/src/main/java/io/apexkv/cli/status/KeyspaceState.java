@@ -11,7 +11,6 @@ import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.quorum.Stamp;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -26,7 +25,7 @@ import java.util.stream.Stream;
  */
 public record KeyspaceState(Keyspace keyspace, Map<Integer, KeyspaceReport> reports) {
 
-  KeyspaceQuorums quorums() {
+  public KeyspaceQuorums quorums() {
     return new KeyspaceQuorums(keyspace, reports);
   }
 
@@ -101,7 +100,7 @@ public record KeyspaceState(Keyspace keyspace, Map<Integer, KeyspaceReport> repo
     if (keyspace.isMoving()) {
       parts.add("moving");
     }
-    List<Integer> idle = absent(reports.keySet());
+    List<Integer> idle = quorums().absent(reports.keySet());
     if (!idle.isEmpty()) {
       parts.add(
           "not served by "
@@ -112,31 +111,11 @@ public record KeyspaceState(Keyspace keyspace, Map<Integer, KeyspaceReport> repo
     if (full > 0) {
       parts.add("no memory for their copies on " + Amounts.count(full, "server"));
     }
-    long stuck = partitionsWithoutQuorum();
+    long stuck = quorums().partitionsWithoutQuorum();
     if (stuck > 0) {
       parts.add("no quorum answers for " + stuck + " of " + Keyspace.PARTITIONS + " partitions");
     }
     return String.join(", ", parts);
-  }
-
-  /** Those of some servers that did not answer, or do not serve it; ascending. */
-  public List<Integer> absent(Collection<Integer> servers) {
-    return quorums().absent(servers);
-  }
-
-  /** How many {@link #lacksQuorum(int) lack a quorum}. */
-  public long partitionsWithoutQuorum() {
-    return quorums().partitionsWithoutQuorum();
-  }
-
-  /** Whether too few servers answer for the reads of a partition, or for its writes. */
-  public boolean lacksQuorum(int partition) {
-    return quorums().lacksQuorum(partition);
-  }
-
-  /** The servers that count for a partition's quorums. */
-  public int answering(int partition) {
-    return quorums().answering(partition);
   }
 
   /** {@code 1 copy}, {@code 3 copies}. */
@@ -146,21 +125,32 @@ public record KeyspaceState(Keyspace keyspace, Map<Integer, KeyspaceReport> repo
 
   /** For programs. */
   public Facts facts() {
-    KeyspaceSettings settings = keyspace.settings();
-    return new Facts()
-        .add("name", settings.name())
-        .add("kind", "quorum")
-        .add("copies", settings.copies())
-        .add("read", settings.read())
-        .add("write", settings.write())
-        .add("sloppy", settings.isSloppy())
-        .add("graceMillis", settings.graceMillis())
+    return addSettings(
+            new Facts().add("name", keyspace.name()).add("kind", "quorum"), keyspace.settings())
         .add("epoch", keyspace.epoch())
         .add("moving", keyspace.isMoving())
         .add("keys", keys())
         .add("hints", hints())
         .add("differingCopies", differing())
-        .add("partitionsWithoutQuorum", partitionsWithoutQuorum())
+        .add("partitionsWithoutQuorum", quorums().partitionsWithoutQuorum())
         .add("oldestTombstoneMillis", oldestTombstone().orElse(Duration.ZERO).toMillis());
+  }
+
+  /** Adds the JSON fields that status, backups and exports share. */
+  public static Facts addSettings(Facts facts, KeyspaceSettings settings) {
+    return facts
+        .add("name", settings.name())
+        .add("copies", settings.copies())
+        .add("read", settings.read())
+        .add("write", settings.write())
+        .add("sloppy", settings.isSloppy())
+        .add("graceMillis", settings.graceMillis());
+  }
+
+  /** Such as {@code N = 3, R = 2, W = 2, sloppy}. */
+  public static String describe(KeyspaceSettings settings) {
+    String sloppy = settings.isSloppy() ? ", sloppy" : "";
+    return "N = %d, R = %d, W = %d%s"
+        .formatted(settings.copies(), settings.read(), settings.write(), sloppy);
   }
 }

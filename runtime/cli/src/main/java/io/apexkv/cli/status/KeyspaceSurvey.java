@@ -43,7 +43,7 @@ public record KeyspaceSurvey(List<Keyspace> keyspaces, Map<Integer, KeyspaceRepo
   /** The names of the keyspaces in which some keys can't be read, or can't be written. */
   public List<String> withoutQuorum() {
     return states().stream()
-        .filter(state -> state.partitionsWithoutQuorum() > 0)
+        .filter(state -> state.quorums().partitionsWithoutQuorum() > 0)
         .map(state -> state.keyspace().name())
         .toList();
   }

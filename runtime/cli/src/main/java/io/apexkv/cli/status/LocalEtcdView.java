@@ -12,7 +12,6 @@ import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import tools.jackson.core.JsonGenerator;
 
 /**
  * The status of a local cluster's etcd endpoint.
@@ -64,9 +63,7 @@ record LocalEtcdView(String state, List<String> urls, long pid) {
             + dir.toPaste();
   }
 
-  void write(JsonGenerator json) {
-    json.writeObjectPropertyStart("etcd");
-    new Facts().add("state", state).add("urls", urls).add("pid", pid).write(json);
-    json.writeEndObject();
+  Facts facts() {
+    return new Facts().add("state", state).add("urls", urls).add("pid", pid);
   }
 }

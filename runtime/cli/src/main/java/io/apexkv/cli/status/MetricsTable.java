@@ -3,8 +3,6 @@ package io.apexkv.cli.status;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.NodeMetrics;
 import io.apexkv.console.text.Table;
-import io.apexkv.console.text.Table.Cell;
-import java.util.List;
 
 /** What each node has counted since it started. */
 public final class MetricsTable {
@@ -13,25 +11,21 @@ public final class MetricsTable {
 
   /** A row for each node; a node that does not answer has dashes. */
   public static Table of(ClusterView view) {
-    Table table = new Table().right("NODE").right("GETS").right("PUTS");
-    table.right("P99 GET US").right("P99 PUT US").left("ADDRESS").needed();
+    Table table = new Table().right("NODE", "GETS", "PUTS", "P99 GET US", "P99 PUT US");
+    table.left("ADDRESS").needed();
     for (NodeView node : view.nodes()) {
       ClusterDescription told = node.description();
-      Cell number = Cell.of(node.node());
-      Cell address = Cell.of(node.address());
       if (told == null) {
-        Cell unknown = Cell.of("-");
-        table.row(List.of(number, unknown, unknown, unknown, unknown, address));
+        table.row(node.node(), "-", "-", "-", "-", node.address());
       } else {
         NodeMetrics metrics = told.metrics();
         table.row(
-            List.of(
-                number,
-                Cell.of(metrics.gets()),
-                Cell.of(metrics.puts()),
-                Cell.of(metrics.p99GetMicros()),
-                Cell.of(metrics.p99PutMicros()),
-                address));
+            node.node(),
+            metrics.gets(),
+            metrics.puts(),
+            metrics.p99GetMicros(),
+            metrics.p99PutMicros(),
+            node.address());
       }
     }
     return table;

@@ -42,9 +42,6 @@ public record RepairStatus(SortedMap<Integer, RepairReport> reports) {
       "keep all data directories, which still hold the undamaged keys, and restore a backup into a"
           + " new cluster";
 
-  /** More groups than this are counted, not listed. */
-  private static final int MAX_GROUPS = 8;
-
   /** Queries the nodes in a map from node id to address. */
   public static RepairStatus take(Map<Integer, String> addresses) {
     return new RepairStatus(new ClusterStatus(addresses, ClusterView.PATIENCE).repairs());
@@ -121,7 +118,7 @@ public record RepairStatus(SortedMap<Integer, RepairReport> reports) {
     return stopped.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            Style.BAD.paint("damage stops " + named(stopped), colour)
+            Style.BAD.paint("damage stops " + Amounts.listed("group", stopped), colour)
                 + ": too few nodes are up and intact; see "
                 + ShellLine.apex()
                 + " explain"
@@ -200,14 +197,8 @@ public record RepairStatus(SortedMap<Integer, RepairReport> reports) {
     FileId file = first.file();
     return "its "
         + first.part().label()
-        + (groups.isEmpty() ? "" : " of " + named(groups))
+        + (groups.isEmpty() ? "" : " of " + Amounts.listed("group", groups))
         + (file == null || ofOnePart.size() > 1 ? "" : " (" + FileNames.of(file) + ")");
-  }
-
-  private static String named(List<Long> groups) {
-    return groups.size() > MAX_GROUPS
-        ? Amounts.count(groups.size(), "group")
-        : Amounts.numbered("group", groups);
   }
 
   /** Summarizes the nodes' SSTables, repairs and scrubs; without full stops. */

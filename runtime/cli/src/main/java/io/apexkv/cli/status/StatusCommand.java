@@ -7,7 +7,6 @@ import io.apexkv.console.command.AddressConverter;
 import io.apexkv.console.command.ApexCommand;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.text.Amounts;
-import io.apexkv.console.text.Paragraph;
 import io.apexkv.console.text.Screen;
 import io.apexkv.console.text.TerminalWidth;
 import java.io.IOException;
@@ -81,13 +80,13 @@ public final class StatusCommand extends ApexCommand {
     } else {
       int columns = TerminalWidth.of(screen);
       new StatusTable(view, given.isEmpty(), dir.toPaste(), screen, columns).print(report);
-      etcd.ifPresent(seen -> Paragraph.lines(seen.sentence(dir), columns).forEach(screen::say));
+      etcd.ifPresent(seen -> screen.paragraph(seen.sentence(dir)));
       if (!exposed.isEmpty()) {
         String warning =
             "warning: whoever reaches "
                 + Amounts.numbered("node", exposed)
                 + " can read and write everything; see docs/guides/tls.md";
-        Paragraph.lines(warning, columns).forEach(screen::say);
+        screen.paragraph(warning);
       }
     }
     boolean isHealthy = report.health().isHealthy();

@@ -5,74 +5,49 @@ import io.apexkv.cli.process.NodeProcess;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
 import io.apexkv.console.text.Facts;
-import io.apexkv.console.text.JsonLine;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import tools.jackson.core.JsonGenerator;
 
 /** A cluster's nodes as one line of JSON for programs. */
 public final class StatusJson {
 
   private StatusJson() {}
 
-  /** The line. */
-  public static String of(ClusterView view) {
-    return of(StatusReport.of(view, RepairStatus.NONE));
-  }
-
   /** The line for a full report. */
   public static String of(StatusReport report) {
-    return JsonLine.object(json -> write(report, json));
+    return facts(report).json();
   }
 
-  /** The same with the nodes that strangers could use, and with a local etcd endpoint. */
+  /** The line, with the nodes that accept anonymous remote clients, and the etcd endpoint. */
   static String of(StatusReport report, List<Integer> exposed, Optional<LocalEtcdView> etcd) {
-    return JsonLine.object(
-        json -> {
-          write(report, json);
-          json.writeArrayPropertyStart("exposed");
-          exposed.forEach(json::writeNumber);
-          json.writeEndArray();
-          etcd.ifPresent(seen -> seen.write(json));
-        });
+    Facts facts = facts(report).add("exposed", exposed);
+    etcd.ifPresent(endpoint -> facts.add("etcd", endpoint.facts()));
+    return facts.json();
   }
 
-  private static void write(StatusReport report, JsonGenerator json) {
+  private static Facts facts(StatusReport report) {
     ClusterView view = report.view();
     Health health = report.health();
-    json.writeStringProperty("health", word(health));
-    json.writeNumberProperty("members", health.members());
-    json.writeNumberProperty("serving", health.serving());
-    json.writeArrayPropertyStart("leaders");
+    List<Facts> leaders = new ArrayList<>();
     for (long group = 1; group <= view.groups(); group++) {
-      json.writeStartObject();
-      json.writeNumberProperty("group", group);
-      json.writeNumberProperty("node", view.leaderOf(group));
-      json.writeEndObject();
+      leaders.add(new Facts().add("group", group).add("node", view.leaderOf(group)));
     }
-    json.writeEndArray();
-    json.writeArrayPropertyStart("nodes");
+    List<Facts> nodes = new ArrayList<>();
     for (NodeView node : view.nodes()) {
-      json.writeStartObject();
-      write(node, json);
-      report.repairs().addTo(new Facts(), node.node()).write(json);
-      ClusterDescription told = node.description();
-      if (told != null) {
-        json.writeNumberProperty("behind", view.behind(told));
-        json.writeBooleanProperty("lagging", report.lagging().contains(node.node()));
+      Facts facts = report.repairs().addTo(facts(node), node.node());
+      if (node.description() instanceof ClusterDescription description) {
+        facts.add("behind", view.behind(description));
+        facts.add("lagging", report.lagging().contains(node.node()));
       }
-      view.haltOf(node.node())
-          .ifPresent(halt -> json.writeNumberProperty("exitCode", halt.exitCode()));
-      json.writeEndObject();
+      view.haltOf(node.node()).ifPresent(halt -> facts.add("exitCode", halt.exitCode()));
+      nodes.add(facts);
     }
-    json.writeEndArray();
-    report
-        .keyspaces()
-        .addTo(new Facts())
-        .add("historyKeyspaces", report.histories().facts())
-        .add("certificates", report.certificates().facts())
-        .write(json);
+    Facts facts = new Facts().add("health", word(health)).add("members", health.members());
+    facts.add("serving", health.serving()).add("leaders", leaders).add("nodes", nodes);
+    report.keyspaces().addTo(facts).add("historyKeyspaces", report.histories().facts());
+    return facts.add("certificates", report.certificates().facts());
   }
 
   private static String word(Health health) {
@@ -83,50 +58,50 @@ public final class StatusJson {
     return health.level().name().toLowerCase(Locale.ROOT);
   }
 
-  private static void write(NodeView node, JsonGenerator json) {
-    json.writeNumberProperty("node", node.node());
-    json.writeStringProperty("address", node.address());
-    json.writeStringProperty("state", node.condition().name().toLowerCase(Locale.ROOT));
+  private static Facts facts(NodeView node) {
+    Facts facts = new Facts();
+    facts.add("node", node.node());
+    facts.add("address", node.address());
+    facts.add("state", node.condition().name().toLowerCase(Locale.ROOT));
     NodeProcess process = node.process();
     if (process != null) {
-      json.writeNumberProperty("pid", process.pid());
+      facts.add("pid", process.pid());
     }
     ClusterDescription told = node.description();
     if (told == null) {
-      return;
+      return facts;
     }
     if (!node.innerAddress().isEmpty()) {
-      json.writeStringProperty("innerAddress", node.innerAddress());
+      facts.add("innerAddress", node.innerAddress());
     }
-    json.writeStringProperty("cluster", ClusterAffiliation.idOf(told));
-    json.writeNumberProperty("bootCounter", told.bootCounter());
-    json.writeNumberProperty("upNanos", told.upNanos());
-    json.writeNumberProperty("logBytes", told.logBytes());
-    json.writeNumberProperty("logBudgetBytes", told.logBudgetBytes());
-    json.writeNumberProperty("snapshotBytes", told.snapshotBytes());
-    json.writeStringProperty("diskMode", Shortage.diskMode(told));
-    json.writeStringProperty("durability", told.durability().name().toLowerCase(Locale.ROOT));
-    json.writeBooleanProperty("diskFull", Shortage.isDiskFull(told));
-    json.writeNumberProperty("gets", told.metrics().gets());
-    json.writeNumberProperty("puts", told.metrics().puts());
-    json.writeNumberProperty("p99GetMicros", told.metrics().p99GetMicros());
-    json.writeNumberProperty("p99PutMicros", told.metrics().p99PutMicros());
-    json.writeNumberProperty("partitions", told.placement().partitions());
-    json.writeArrayPropertyStart("groups");
-    for (GroupStatus group : told.groups()) {
-      json.writeStartObject();
-      json.writeNumberProperty("group", group.group());
-      json.writeStringProperty("role", StatusTable.word(group.role()));
-      json.writeNumberProperty("leader", group.leader());
-      json.writeNumberProperty("term", group.term());
-      json.writeNumberProperty("commit", group.commit());
-      json.writeNumberProperty("applied", group.applied());
-      json.writeNumberProperty("lastIndex", group.lastIndex());
-      json.writeBooleanProperty("stalled", group.stalled());
-      json.writeBooleanProperty("refusing", group.refusing());
-      json.writeBooleanProperty("inDoubt", group.inDoubt());
-      json.writeEndObject();
-    }
-    json.writeEndArray();
+    facts.add("cluster", ClusterAffiliation.idOf(told));
+    facts.add("bootCounter", told.bootCounter());
+    facts.add("upNanos", told.upNanos());
+    facts.add("logBytes", told.logBytes());
+    facts.add("logBudgetBytes", told.logBudgetBytes());
+    facts.add("snapshotBytes", told.snapshotBytes());
+    facts.add("diskMode", Shortage.diskMode(told));
+    facts.add("durability", told.durability().name().toLowerCase(Locale.ROOT));
+    facts.add("diskFull", Shortage.isDiskFull(told));
+    facts.add("gets", told.metrics().gets());
+    facts.add("puts", told.metrics().puts());
+    facts.add("p99GetMicros", told.metrics().p99GetMicros());
+    facts.add("p99PutMicros", told.metrics().p99PutMicros());
+    facts.add("partitions", told.placement().partitions());
+    return facts.add("groups", told.groups().stream().map(StatusJson::facts).toList());
+  }
+
+  private static Facts facts(GroupStatus group) {
+    return new Facts()
+        .add("group", group.group())
+        .add("role", StatusTable.word(group.role()))
+        .add("leader", group.leader())
+        .add("term", group.term())
+        .add("commit", group.commit())
+        .add("applied", group.applied())
+        .add("lastIndex", group.lastIndex())
+        .add("stalled", group.stalled())
+        .add("refusing", group.refusing())
+        .add("inDoubt", group.inDoubt());
   }
 }

@@ -25,17 +25,6 @@ public record StatusReport(
 
   private static final Duration SAMPLE_INTERVAL = Duration.ofMillis(100);
 
-  /** A report without lag, certificates and history keyspaces. */
-  static StatusReport of(ClusterView view, RepairStatus repairs) {
-    return new StatusReport(
-        view,
-        view.surveyKeyspaces(),
-        repairs,
-        List.of(),
-        CertificateSurvey.NONE,
-        HistorySurvey.NONE);
-  }
-
   /** Asks the nodes. If some are behind, it watches whether they catch up. */
   public static StatusReport collect(ClusterView first) {
     Watched watched = watch(first, ClusterView::refreshed, CATCH_UP_TIMEOUT);

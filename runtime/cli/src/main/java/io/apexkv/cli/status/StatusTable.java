@@ -56,11 +56,6 @@ public final class StatusTable {
     this.columns = columns;
   }
 
-  /** Writes the tables, and remarks about the cluster. */
-  public void print() {
-    print(StatusReport.of(view, RepairStatus.NONE));
-  }
-
   /** Writes the tables, and the remarks of a report on this view. */
   public void print(StatusReport report) {
     nodes().lines(screen.colour(), columns).forEach(screen::say);

@@ -1,11 +1,9 @@
 package io.apexkv.cli.users;
 
 import io.apexkv.admin.AdminClient;
-import io.apexkv.cli.process.DirOption;
+import io.apexkv.cli.status.ClusterCommand;
 import io.apexkv.cli.status.ClusterView;
-import io.apexkv.cli.status.ServersOption;
 import io.apexkv.client.core.ClusterDescription;
-import io.apexkv.console.command.ApexCommand;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.text.Amounts;
@@ -13,7 +11,6 @@ import io.apexkv.console.text.Facts;
 import io.apexkv.console.text.Paragraph;
 import io.apexkv.console.text.Screen;
 import io.apexkv.console.text.Table;
-import io.apexkv.console.text.TerminalWidth;
 import io.apexkv.kernel.Principal;
 import io.apexkv.kernel.users.RoleRow;
 import io.apexkv.kernel.users.UserRow;
@@ -22,26 +19,25 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Command;
 
 /** The base class of the {@code apex user} and {@code apex role} subcommands. */
-abstract class AuthSubcommand extends ApexCommand {
+@Command(
+    sortOptions = false,
+    exitCodeList = {
+      ExitCodes.OK_TEXT,
+      AuthSubcommand.NOT_CHANGED_TEXT,
+      AuthSubcommand.LAGS_TEXT,
+      AuthSubcommand.NO_ANSWER_TEXT,
+      AuthSubcommand.REFUSED_TEXT
+    })
+abstract class AuthSubcommand extends ClusterCommand {
 
-  static final String NOT_CHANGED_TEXT = "1:The cluster did not confirm the change in time.";
   static final String LAGS_TEXT =
       "2:The change is made, but some servers may still use the old permissions.";
-  static final String NO_ANSWER_TEXT = "3:No node is reachable.";
   static final String REFUSED_TEXT = "64:Invalid option, or the cluster refuses.";
 
   static final int LAGS = 2;
-
-  @Mixin private ServersOption servers;
-
-  @Option(names = "--json", description = "Writes one JSON object.")
-  private boolean json;
-
-  @Mixin private DirOption dir;
 
   private List<String> answering = List.of();
 
@@ -62,6 +58,11 @@ abstract class AuthSubcommand extends ApexCommand {
     return new KeyspaceResolver(answering);
   }
 
+  final void change(
+      UserClient cluster, UnaryOperator<UserTable> change, Facts facts, String sentence) {
+    change(cluster, change, facts, sentence, "");
+  }
+
   /** Applies and reports a change. A token goes to standard output alone, for redirection. */
   final void change(
       UserClient cluster,
@@ -77,9 +78,9 @@ abstract class AuthSubcommand extends ApexCommand {
       screen.say(
           (token.isEmpty() ? facts : facts.add("token", token)).add("lagging", nodes).json());
     } else if (token.isEmpty()) {
-      Paragraph.lines(sentence, TerminalWidth.of(screen)).forEach(screen::say);
+      screen.paragraph(sentence);
     } else {
-      Paragraph.lines(sentence + " Its token is shown only now.", TerminalWidth.ofErrors())
+      Paragraph.forErrors(sentence + " Its token is shown only now.")
           .forEach(screen.err()::println);
       screen.say(token);
     }
@@ -116,9 +117,11 @@ abstract class AuthSubcommand extends ApexCommand {
 
   /** Prints the table, or the JSON with {@code --json}. */
   final void show(Table table, Facts facts) {
-    Screen screen = Screen.of(spec);
-    (json ? List.of(facts.json()) : table.lines(screen.colour(), TerminalWidth.of(screen)))
-        .forEach(screen::say);
+    if (json) {
+      screen().say(facts.json());
+    } else {
+      screen().table(table);
+    }
   }
 
   static UserRow user(UserTable table, String name) {

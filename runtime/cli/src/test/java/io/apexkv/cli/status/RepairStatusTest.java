@@ -60,7 +60,7 @@ class RepairStatusTest {
   private static List<String> remarks(ClusterView view, RepairReport... reports) {
     PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
     return new StatusRemarks(view, true, "", new Screen(nowhere, nowhere, false, false))
-        .all(StatusReport.of(view, survey(reports)));
+        .all(StatusReports.of(view, survey(reports)));
   }
 
   @Test
@@ -135,7 +135,7 @@ class RepairStatusTest {
   @Test
   void programsGetEachDamage() {
     ClusterView view = cluster(1);
-    String json = StatusJson.of(StatusReport.of(view, survey(damaged(true))));
+    String json = StatusJson.of(StatusReports.of(view, survey(damaged(true))));
     assertTrue(json.startsWith("{\"health\":\"degraded\""), json);
     String damages =
         "'damages':[{'part':'log','file':'wal-0000000000000002','offset':4096,'ageMillis':3000,"

@@ -54,7 +54,8 @@ class StatusReportTest {
 
   @Test
   void aNodeThatStaysBehindDegradesTheCluster() {
-    StatusReport report = report(cluster(400_000, 34_643, false), CertificateSurvey.NONE);
+    StatusReport report =
+        report(cluster(400_000, 34_643, false), new CertificateSurvey(Map.of(), Instant.EPOCH));
     assertFalse(report.health().isHealthy());
     assertEquals(
         "node 3 is 365,357 entries behind: wait for it before you stop another node",
@@ -66,7 +67,10 @@ class StatusReportTest {
 
   @Test
   void aReplicaInDoubtHasNotCaughtUp() {
-    assertFalse(report(cluster(9, 9, true), CertificateSurvey.NONE).health().isHealthy());
+    assertFalse(
+        report(cluster(9, 9, true), new CertificateSurvey(Map.of(), Instant.EPOCH))
+            .health()
+            .isHealthy());
   }
 
   @Test

@@ -115,7 +115,7 @@ class StatusTableTest {
     StringWriter out = new StringWriter();
     PrintWriter writer = new PrintWriter(out, true);
     Screen colourful = new Screen(writer, writer, false, true);
-    new StatusTable(degraded(), true, colourful).print();
+    new StatusTable(degraded(), true, colourful).print(StatusReports.of(degraded()));
     assertTrue(out.toString().contains("\u001b[31mdown"));
   }
 
@@ -185,7 +185,8 @@ class StatusTableTest {
             .contains(
                 "node 2 has no memory for the next entry of its group: restart it with more"
                     + " --memory"));
-    assertTrue(StatusJson.of(view).contains("\"lastIndex\":101,\"stalled\":true"));
+    assertTrue(
+        StatusJson.of(StatusReports.of(view)).contains("\"lastIndex\":101,\"stalled\":true"));
     assertEquals(Health.Level.DEGRADED, view.health().level(), "one node applies nothing more");
   }
 
@@ -211,7 +212,7 @@ class StatusTableTest {
         lines::toString);
     assertTrue(lines.getLast().contains("delete keys, or restart"), lines::toString);
     assertFalse(view.health().isHealthy());
-    assertTrue(StatusJson.of(view).startsWith("{\"health\":\"refusing-values\""));
+    assertTrue(StatusJson.of(StatusReports.of(view)).startsWith("{\"health\":\"refusing-values\""));
   }
 
   private static ClusterView withFullDisks(Integer... full) {
@@ -238,7 +239,7 @@ class StatusTableTest {
       assertTrue(print(view, WIDE).contains(verdict), () -> print(view, WIDE).toString());
       assertFalse(view.health().isHealthy());
       assertTrue(view.health().whole());
-      assertTrue(StatusJson.of(view).startsWith("{\"health\":\"read-only\""));
+      assertTrue(StatusJson.of(StatusReports.of(view)).startsWith("{\"health\":\"read-only\""));
     }
     List<String> lines = print(withFullDisks(2, 3), WIDE);
     assertTrue(
@@ -266,7 +267,7 @@ class StatusTableTest {
                 "serving reads, and few writes or none: the log is full; 2 of 2 nodes serving"));
     assertFalse(full.health().isHealthy());
     assertTrue(full.health().whole());
-    assertTrue(StatusJson.of(full).startsWith("{\"health\":\"read-only\""));
+    assertTrue(StatusJson.of(StatusReports.of(full)).startsWith("{\"health\":\"read-only\""));
     ClusterView half =
         new ClusterView(
             List.of(view(1, leading(Role.LEADER, 8L << 30)), view(2, leading(Role.FOLLOWER, 9))));
@@ -328,12 +329,13 @@ class StatusTableTest {
     assertTrue(
         lines.contains("unclear: 1 of 3 nodes answers from here, and has a leader"),
         lines::toString);
-    assertTrue(StatusJson.of(view).contains("\"innerAddress\":\"127.0.0.1:7001\""));
+    assertTrue(
+        StatusJson.of(StatusReports.of(view)).contains("\"innerAddress\":\"127.0.0.1:7001\""));
   }
 
   @Test
   void jsonTellsTheSame() {
-    String json = StatusJson.of(degraded());
+    String json = StatusJson.of(StatusReports.of(degraded()));
     assertTrue(json.startsWith("{\"health\":\"degraded\",\"members\":3,\"serving\":2,"), json);
     assertTrue(
         json.contains("{\"node\":3,\"address\":\"127.0.0.1:7003\",\"state\":\"down\"}"), json);
@@ -373,7 +375,7 @@ class StatusTableTest {
     StringWriter out = new StringWriter();
     PrintWriter writer = new PrintWriter(out, true);
     Screen screen = new Screen(writer, writer, false, false);
-    new StatusTable(view, true, "", screen, columns).print();
+    new StatusTable(view, true, "", screen, columns).print(StatusReports.of(view));
     return out.toString().lines().toList();
   }
 

@@ -1,5 +1,8 @@
 package io.apexkv.console.command;
 
+import io.apexkv.console.shell.FileProblem;
+import io.apexkv.kernel.base.Nullable;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -23,5 +26,12 @@ public final class OutputFileCheck {
     if (parent != null && !Files.isDirectory(parent)) {
       throw new UserMistake("there is no directory '" + parent + "'.", "Make it first.");
     }
+  }
+
+  /** The error for an option whose file could not be opened for writing. */
+  public static UserMistake unwritable(String option, @Nullable Path file, IOException cause) {
+    return new UserMistake(
+        option + " is '" + file + "', which can't be written: " + FileProblem.of(cause) + ".",
+        "Give a file in a directory that exists, and where you may write.");
   }
 }

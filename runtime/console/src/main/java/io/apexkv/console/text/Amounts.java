@@ -70,4 +70,9 @@ public final class Amounts {
   public static String count(long number, String noun) {
     return number + " " + noun + (number == 1 ? "" : "s");
   }
+
+  /** Like {@link #numbered}, but more than eight are only counted: {@code 12 groups}. */
+  public static String listed(String noun, List<? extends Number> numbers) {
+    return numbers.size() > 8 ? count(numbers.size(), noun) : numbered(noun, numbers);
+  }
 }

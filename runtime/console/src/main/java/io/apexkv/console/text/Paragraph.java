@@ -47,9 +47,14 @@ public final class Paragraph {
     return lines.stream().map(one -> one.replace(GLUE, ' ')).toList();
   }
 
+  /** Breaks a text for standard error. */
+  public static List<String> forErrors(String text) {
+    return lines(text, TerminalWidth.ofErrors());
+  }
+
   /** Prints a warning to standard error, wrapped to the terminal's width. */
   public static void warn(PrintWriter err, String text) {
-    lines("warning: " + text, TerminalWidth.ofErrors()).forEach(err::println);
+    forErrors("warning: " + text).forEach(err::println);
   }
 
   private static int width(CharSequence text) {

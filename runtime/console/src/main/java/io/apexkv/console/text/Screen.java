@@ -2,6 +2,7 @@ package io.apexkv.console.text;
 
 import java.io.Console;
 import java.io.PrintWriter;
+import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -74,6 +75,22 @@ public record Screen(PrintWriter out, PrintWriter err, boolean terminal, boolean
   /** Writes a line of a result. */
   public void say(String line) {
     out.println(line);
+  }
+
+  /** Writes a text, wrapped to the terminal's width. */
+  public void paragraph(String text) {
+    paragraphs(List.of(text));
+  }
+
+  /** Writes each text as a {@link #paragraph}. */
+  public void paragraphs(List<String> texts) {
+    int columns = TerminalWidth.of(this);
+    texts.forEach(text -> Paragraph.lines(text, columns).forEach(this::say));
+  }
+
+  /** Writes as many columns of a table as fit the terminal. */
+  public void table(Table table) {
+    table.lines(colour, TerminalWidth.of(this)).forEach(this::say);
   }
 
   /** Writes a line with its control characters, which {@link #say} would escape. */

@@ -69,9 +69,12 @@ public final class Table {
     rows.add(cells.stream().map(one -> new Cell(Printable.of(one.text()), one.style())).toList());
   }
 
-  /** Adds a row of unstyled cells. */
-  public void row(String... texts) {
-    row(Arrays.stream(texts).map(Cell::of).toList());
+  /** Adds a row. A value that is not a {@link Cell} becomes unstyled text. */
+  public void row(Object... values) {
+    row(
+        Arrays.stream(values)
+            .map(value -> value instanceof Cell cell ? cell : Cell.of(value.toString()))
+            .toList());
   }
 
   /** Rows so far. */

@@ -1,7 +1,5 @@
 package io.apexkv.server.net;
 
-import java.util.function.Consumer;
-
 /**
  * The bounds of a node's connections: sizes in bytes, times in nanoseconds.
  *
@@ -75,74 +73,21 @@ public record NetBounds(
     return Math.min(Math.min(patienceNanos, handshakeNanos), peerSilenceNanos) / 4;
   }
 
-  /** These bounds with another patience, handshake time and silence: for tests that can't wait. */
-  public NetBounds withPatience(long patience, long handshake, long silence) {
-    return but(
-        copy -> {
-          copy.patienceNanos = patience;
-          copy.handshakeNanos = handshake;
-          copy.peerSilenceNanos = silence;
-        });
-  }
-
   /** These bounds with room for other numbers of connections. */
   public NetBounds withPlaces(int mostConnections, int mostStanding) {
-    return but(
-        copy -> {
-          copy.connections = mostConnections;
-          copy.standing = mostStanding;
-        });
-  }
-
-  /** These bounds with as many bytes of buffers for clients. */
-  public NetBounds withClientBuffers(long bytes) {
-    return but(copy -> copy.clientBufferBytes = bytes);
-  }
-
-  /** These bounds with others for clients. */
-  public NetBounds withClients(int mostConnections, int pauseBytes, int closeBytes) {
-    return but(
-        copy -> {
-          copy.connections = mostConnections;
-          copy.backlogPauseBytes = pauseBytes;
-          copy.backlogCloseBytes = closeBytes;
-        });
-  }
-
-  /** These bounds with as many requests in a batch. */
-  public NetBounds withBatch(int requests) {
-    return but(copy -> copy.batchRequests = requests);
-  }
-
-  private NetBounds but(Consumer<Copy> change) {
-    Copy copy = new Copy();
-    change.accept(copy);
     return new NetBounds(
-        copy.connections,
-        copy.standing,
-        copy.clientBufferBytes,
-        copy.backlogPauseBytes,
-        copy.backlogCloseBytes,
-        copy.batchRequests,
+        mostConnections,
+        mostStanding,
+        clientBufferBytes,
+        backlogPauseBytes,
+        backlogCloseBytes,
+        batchRequests,
         peerCreditBytes,
-        copy.patienceNanos,
-        copy.handshakeNanos,
+        patienceNanos,
+        handshakeNanos,
         idleNanos,
-        copy.peerSilenceNanos,
+        peerSilenceNanos,
         dialLeastNanos,
         dialMostNanos);
-  }
-
-  /** The components that a {@code with} method can change. */
-  private final class Copy {
-    int connections = connections();
-    int standing = standing();
-    long clientBufferBytes = clientBufferBytes();
-    int backlogPauseBytes = backlogPauseBytes();
-    int backlogCloseBytes = backlogCloseBytes();
-    int batchRequests = batchRequests();
-    long patienceNanos = patienceNanos();
-    long handshakeNanos = handshakeNanos();
-    long peerSilenceNanos = peerSilenceNanos();
   }
 }

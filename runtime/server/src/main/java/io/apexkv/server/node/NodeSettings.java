@@ -198,4 +198,10 @@ public record NodeSettings(
     MemtableFlushPolicy spilling = spilling();
     Audit audit = audit();
   }
+
+  /** Where the node's own process reaches it. The advertised address may not work from there. */
+  public String localAddress() {
+    String host = bind.equals("0.0.0.0") || bind.equals("::") ? "127.0.0.1" : bind;
+    return (host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host) + ":" + port;
+  }
 }

@@ -264,7 +264,8 @@ class ClientConnectionsTest {
 
   @Test
   void oneConnectionTooManyIsToldSoAndOthersStay() throws Exception {
-    try (ToyNode small = ToyNode.alone(ToyNode.BOUNDS.withClients(1, 1 << 20, 64 << 20));
+    try (ToyNode small =
+            ToyNode.alone(new TestBounds(ToyNode.BOUNDS).withClients(1, 1 << 20, 64 << 20));
         RawSocketClient first = new RawSocketClient(small.port);
         RawSocketClient second = new RawSocketClient(small.port)) {
       first.send(RawSocketClient.ping(1));
@@ -320,7 +321,7 @@ class ClientConnectionsTest {
 
   @Test
   void aClientThatReadsNothingMaySendUpToHalfOfTheBuffers() throws Exception {
-    restart(ToyNode.BOUNDS.withClientBuffers(96 << 20));
+    restart(new TestBounds(ToyNode.BOUNDS).withClientBuffers(96 << 20));
     ByteBuffer mebibyte = ByteBuffer.allocate(1 << 20);
     client.send(RawSocketClient.ping(1));
     client.read();
@@ -355,7 +356,8 @@ class ClientConnectionsTest {
 
   @Test
   void answersBeyondTheBoundCloseTheConnectionAtOnce() throws Exception {
-    try (ToyNode small = ToyNode.alone(ToyNode.BOUNDS.withClients(10, 1 << 20, 12 << 20));
+    try (ToyNode small =
+            ToyNode.alone(new TestBounds(ToyNode.BOUNDS).withClients(10, 1 << 20, 12 << 20));
         RawSocketClient slow = new RawSocketClient(small.port)) {
       ByteBuffer mebibyte = ByteBuffer.allocate(1 << 20);
       slow.send(RawSocketClient.ping(1));

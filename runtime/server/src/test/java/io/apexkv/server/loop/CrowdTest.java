@@ -62,7 +62,7 @@ class CrowdTest {
 
   @Test
   void whoHasHeldBuffersForLongestWithoutProgressGivesThemToOthers() throws Exception {
-    ToyNode node = start(ToyNode.BOUNDS.withClientBuffers(1 << 20));
+    ToyNode node = start(new TestBounds(ToyNode.BOUNDS).withClientBuffers(1 << 20));
     byte[] half = new byte[100_000];
     ClientFrame.header(ByteBuffer.wrap(half), 0, ClientCommand.PUT, 0, 0, 200_000, 1);
     List<RawSocketClient> slow = new ArrayList<>();
@@ -83,7 +83,7 @@ class CrowdTest {
   /** Answers that a kernel has at once wait for its next flush, and must not fill the heap. */
   @Test
   void aBatchHasABoundHoweverManyAskAtOnce() throws Exception {
-    ToyNode node = start(ToyNode.BOUNDS.withBatch(10));
+    ToyNode node = start(new TestBounds(ToyNode.BOUNDS).withBatch(10));
     ByteBuffer pings = ByteBuffer.allocate(30 * ClientFrame.HEADER_BYTES);
     for (int i = 1; i <= 30; i++) {
       pings.put(RawSocketClient.ping(i));
@@ -132,7 +132,7 @@ class CrowdTest {
 
   @Test
   void aClientThatEndsItsSideIsAnsweredInFullHoweverManyBatchesThatTakes() throws Exception {
-    ToyNode node = start(ToyNode.BOUNDS.withBatch(10));
+    ToyNode node = start(new TestBounds(ToyNode.BOUNDS).withBatch(10));
     ByteBuffer pings = ByteBuffer.allocate(30 * ClientFrame.HEADER_BYTES);
     for (int i = 1; i <= 30; i++) {
       pings.put(RawSocketClient.ping(i));
@@ -148,7 +148,7 @@ class CrowdTest {
 
   @Test
   void buffersThatHeldManyAnswersServeOneLargeRequest() throws Exception {
-    ToyNode node = start(ToyNode.BOUNDS.withClientBuffers(4 << 20));
+    ToyNode node = start(new TestBounds(ToyNode.BOUNDS).withClientBuffers(4 << 20));
     ByteBuffer mebibyte = ByteBuffer.allocate(1 << 20);
     RawSocketClient deaf = connect(node, 4096);
     deaf.send(RawSocketClient.ping(1));

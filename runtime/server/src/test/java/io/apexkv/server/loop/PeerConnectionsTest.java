@@ -364,7 +364,7 @@ class PeerConnectionsTest {
 
   @Test
   void clientsThatTookAllBuffersKeepNoServerOut() throws Exception {
-    restart(ToyNode.BOUNDS.withClientBuffers(1 << 20));
+    restart(new TestBounds(ToyNode.BOUNDS).withClientBuffers(1 << 20));
     List<RawSocketClient> clients = new ArrayList<>();
     try {
       for (int i = 0; i < 16; i++) {

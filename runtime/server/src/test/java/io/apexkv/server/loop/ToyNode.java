@@ -36,14 +36,15 @@ final class ToyNode implements AutoCloseable {
 
   /** Bounds in time that tests reach soon. */
   static final NetBounds IMPATIENT =
-      NetBounds.DEFAULT.withPatience(400_000_000, 400_000_000, 400_000_000);
+      new TestBounds(NetBounds.DEFAULT).withPatience(400_000_000, 400_000_000, 400_000_000);
 
   /**
    * The same, but whoever connects may take its time to say what it is: a test on a busy machine
    * may be kept from it for longer than 400 ms.
    */
   static final NetBounds PATIENT_UNTIL_GREETED =
-      NetBounds.DEFAULT.withPatience(400_000_000, BOUNDS.handshakeNanos(), 400_000_000);
+      new TestBounds(NetBounds.DEFAULT)
+          .withPatience(400_000_000, BOUNDS.handshakeNanos(), 400_000_000);
 
   final PongKernel kernel = new PongKernel();
   final int port;

@@ -4,12 +4,10 @@ import io.apexkv.checker.linearizability.Verdict;
 import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.console.text.Facts;
 import io.apexkv.console.text.JsonLine;
-import io.apexkv.console.text.Paragraph;
 import io.apexkv.console.text.Screen;
 import io.apexkv.console.text.Style;
 import io.apexkv.console.text.Table;
 import io.apexkv.console.text.Table.Cell;
-import io.apexkv.console.text.TerminalWidth;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.tools.trial.TrialCluster.Fall;
 import java.nio.file.Path;
@@ -163,7 +161,7 @@ final class ChaosReport {
         passed()
             ? screen.paint(Style.GOOD, "passed") + success
             : screen.paint(Style.BAD, "failed") + ": " + String.join("; ", problems());
-    Paragraph.lines("verdict: " + verdict, TerminalWidth.of(screen)).forEach(screen::say);
+    screen.paragraph("verdict: " + verdict);
     crashLog.forEach(line -> screen.say("  " + line));
     if (ownsCluster && !passed()) {
       Path logs = directory.cluster().resolve("node-*/log");

@@ -1,6 +1,6 @@
 package io.apexkv.tools.trial;
 
-import io.apexkv.admin.NodeProbe;
+import io.apexkv.admin.ClusterDiscovery;
 import io.apexkv.cli.config.LabelOptions.Labels;
 import io.apexkv.cli.local.NewNode;
 import io.apexkv.cli.local.Ports;
@@ -16,9 +16,9 @@ import io.apexkv.cli.process.NodeStarter.Started;
 import io.apexkv.cli.process.Signal;
 import io.apexkv.cli.process.Wipe;
 import io.apexkv.cli.status.ClusterView;
-import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.shell.Deadline;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.tools.trial.TrialSnapshot.State;
 import java.io.IOException;
@@ -28,7 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
+import java.util.TreeMap;
 
 /**
  * A cluster for one command, which may do anything to its nodes. They are real processes on free
@@ -39,7 +39,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class TrialCluster implements AutoCloseable {
 
-  private static final long POLL_MILLIS = 20;
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
   private final ClusterFiles files;
   private final ClusterLock lock;
@@ -77,17 +77,6 @@ public final class TrialCluster implements AutoCloseable {
     for (int node = 1; node <= cluster.nodes(); node++) {
       members.add(new Member());
     }
-  }
-
-  /** One with one group, whose nodes have no options. */
-  public static TrialCluster make(Path root, int nodes) throws IOException {
-    return make(root, nodes, Map.of());
-  }
-
-  /** One with one group. */
-  public static TrialCluster make(Path root, int nodes, Map<String, String> nodeOptions)
-      throws IOException {
-    return make(root, nodes, 1, nodeOptions);
   }
 
   /**
@@ -160,7 +149,7 @@ public final class TrialCluster implements AutoCloseable {
     if (process != null && process.isAlive()) {
       member.killed = true;
       process.destroyForcibly();
-      awaitEnd(process);
+      process.onExit().join();
     }
   }
 
@@ -176,7 +165,7 @@ public final class TrialCluster implements AutoCloseable {
       member.killed = true;
     }
     process.destroy();
-    awaitEnd(process);
+    process.onExit().join();
   }
 
   /**
@@ -262,24 +251,14 @@ public final class TrialCluster implements AutoCloseable {
   public TrialSnapshot look() {
     long asOfNanos = System.nanoTime();
     List<State> processes = processes();
-    List<Integer> asked = new ArrayList<>();
-    List<String> addresses = new ArrayList<>();
-    List<@Nullable ClusterDescription> answers = new ArrayList<>();
+    Map<Integer, String> running = new TreeMap<>();
     for (int node = 1; node <= processes.size(); node++) {
-      answers.add(null);
       if (processes.get(node - 1) == State.STARTING) {
-        asked.add(node);
-        addresses.add(cluster.address(node));
+        running.put(node, cluster.address(node));
       }
     }
-    List<NodeProbe.Answer> given = NodeProbe.askAll(addresses, ClusterView.IMPATIENCE);
-    for (int i = 0; i < asked.size(); i++) {
-      if (given.get(i) instanceof NodeProbe.Answer.Described(ClusterDescription told)
-          && told.node() == asked.get(i)) {
-        answers.set(asked.get(i) - 1, told);
-      }
-    }
-    return TrialSnapshot.of(asOfNanos, processes, answers);
+    ClusterDiscovery found = new ClusterDiscovery(ClusterView.IMPATIENCE).ask(running);
+    return TrialSnapshot.of(asOfNanos, processes, new ArrayList<>(found.descriptions()));
   }
 
   private synchronized List<State> processes() {
@@ -300,15 +279,9 @@ public final class TrialCluster implements AutoCloseable {
       resume(node);
       start(node);
     }
-    long endNanos = System.nanoTime() + limit.toNanos();
+    Deadline deadline = Deadline.after(limit);
     while (!look().whole()) {
-      if (System.nanoTime() - endNanos >= 0 || fallen() != null) {
-        return false;
-      }
-      try {
-        TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-      } catch (InterruptedException interrupted) {
-        Thread.currentThread().interrupt();
+      if (fallen() != null || !deadline.pause(POLL_INTERVAL)) {
         return false;
       }
     }
@@ -356,13 +329,5 @@ public final class TrialCluster implements AutoCloseable {
   private static boolean isAlive(Member member) {
     Process process = member.process();
     return process != null && process.isAlive();
-  }
-
-  private static void awaitEnd(Process process) {
-    try {
-      process.waitFor();
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-    }
   }
 }

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -35,7 +36,7 @@ class WitnessEndToEndTest {
 
   @Test
   void itPassesWhileTheLeaderIsKilledANodePausedAndAllAreRestarted() throws Exception {
-    try (TrialCluster cluster = TrialCluster.make(directory.resolve("trial"), 3)) {
+    try (TrialCluster cluster = TrialCluster.make(directory.resolve("trial"), 3, 1, Map.of())) {
       assertTrue(cluster.heal(LIMIT));
       Process witness = witness(cluster, "60");
       awaitWrites(witness, 100);
@@ -65,7 +66,7 @@ class WitnessEndToEndTest {
 
   @Test
   void itFindsWritesThatAClusterHasLost() throws Exception {
-    try (TrialCluster cluster = TrialCluster.make(directory.resolve("trial"), 1)) {
+    try (TrialCluster cluster = TrialCluster.make(directory.resolve("trial"), 1, 1, Map.of())) {
       assertTrue(cluster.heal(LIMIT));
       CompletableFuture<ApexRun> witness =
           CompletableFuture.supplyAsync(

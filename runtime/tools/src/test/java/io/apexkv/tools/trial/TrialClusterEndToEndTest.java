@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,7 +40,7 @@ class TrialClusterEndToEndTest {
 
   @Test
   void itsNodesCanBePausedAndKilledAndAreGoneWhenItIsClosed() throws Exception {
-    TrialCluster cluster = TrialCluster.make(directory.resolve("trial"), 3);
+    TrialCluster cluster = TrialCluster.make(directory.resolve("trial"), 3, 1, Map.of());
     NodeProcess survivor;
     try (cluster) {
       assertTrue(cluster.heal(LIMIT));
@@ -56,7 +57,8 @@ class TrialClusterEndToEndTest {
       assertNull(cluster.fallen(), "who was killed has not fallen");
       assertTrue(cluster.heal(LIMIT), "and comes back");
       assertTrue(cluster.look().term() > whole.term(), "under another leader");
-      assertThrows(UserMistake.class, () -> TrialCluster.make(directory.resolve("trial"), 3));
+      assertThrows(
+          UserMistake.class, () -> TrialCluster.make(directory.resolve("trial"), 3, 1, Map.of()));
 
       cluster.pause(1);
       survivor = new ClusterFiles(cluster.root()).pid(1).living();
@@ -71,7 +73,7 @@ class TrialClusterEndToEndTest {
 
   @Test
   void aNodeBehindAForwardedPortIsShownWhereItAnswers() throws Exception {
-    try (TrialCluster cluster = TrialCluster.make(directory.resolve("trial"), 1);
+    try (TrialCluster cluster = TrialCluster.make(directory.resolve("trial"), 1, 1, Map.of());
         ServerSocket forwarded = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
       assertTrue(cluster.heal(LIMIT));
       Thread.ofVirtual().start(() -> forward(forwarded, cluster.addresses().getFirst()));
@@ -110,7 +112,7 @@ class TrialClusterEndToEndTest {
 
   @Test
   void aNodeThatEndsByItselfHasFallen() throws Exception {
-    try (TrialCluster cluster = TrialCluster.make(directory.resolve("trial"), 1)) {
+    try (TrialCluster cluster = TrialCluster.make(directory.resolve("trial"), 1, 1, Map.of())) {
       assertTrue(cluster.heal(LIMIT));
       NodeProcess node = new ClusterFiles(cluster.root()).pid(1).living();
       assertNotNull(node);

@@ -1,11 +1,15 @@
 package io.apexkv.sim.scenario;
 
+import java.math.BigDecimal;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Nanoseconds, written in the largest unit that they reach: {@code 20us}, {@code 1.5s}. */
 final class Durations implements ValueFormat<Long> {
 
   private static final String EXPECTED = "a duration as 20us, 150ms or 1.5s";
+  private static final Pattern FORM = Pattern.compile("([0-9]{1,9}(?:\\.[0-9]+)?)([a-z]+)");
   private static final long SECOND = 1_000_000_000L;
 
   /** Sums of many still fit 64 bits. */
@@ -17,24 +21,12 @@ final class Durations implements ValueFormat<Long> {
   @Override
   public Long read(WordReader words) {
     String word = words.next(EXPECTED);
-    int digits = 0;
-    while (digits < word.length() && "0123456789.".indexOf(word.charAt(digits)) >= 0) {
-      digits++;
-    }
-    int unit = UNITS.indexOf(word.substring(digits));
-    int point = word.indexOf('.');
-    String whole = word.substring(0, point < 0 ? digits : point);
-    String fraction = point < 0 ? "" : word.substring(point + 1, digits);
-    if (unit < 0
-        || whole.isEmpty()
-        || whole.length() > 9
-        || fraction.length() > 3 * unit
-        || fraction.indexOf('.') >= 0
-        || (point >= 0 && fraction.isEmpty())) {
+    Matcher parts = FORM.matcher(word);
+    int decimals = parts.matches() ? 3 * UNITS.indexOf(parts.group(2)) : -1;
+    if (decimals < 0 || new BigDecimal(parts.group(1)).scale() > decimals) {
       throw words.wrong(word, EXPECTED);
     }
-    String padded = fraction + "0".repeat(3 * unit - fraction.length());
-    long nanos = Long.parseLong(whole + padded);
+    long nanos = new BigDecimal(parts.group(1)).movePointRight(decimals).longValue();
     if (nanos > MOST) {
       throw words.wrong(word, "at most " + write(MOST));
     }
@@ -43,18 +35,9 @@ final class Durations implements ValueFormat<Long> {
 
   @Override
   public String write(Long nanos) {
-    int unit = 0;
-    long scale = 1;
-    while (unit + 1 < UNITS.size() && scale < SECOND && nanos >= 1000 * scale) {
-      scale *= 1000;
-      unit++;
-    }
-    String fraction = Long.toString(scale + nanos % scale).substring(1);
-    int digits = fraction.length();
-    while (digits > 0 && fraction.charAt(digits - 1) == '0') {
-      digits--;
-    }
-    String point = digits == 0 ? "" : "." + fraction.substring(0, digits);
-    return nanos / scale + point + UNITS.get(nanos == 0 ? 3 : unit);
+    int unit =
+        nanos == 0 || nanos >= SECOND ? 3 : (Long.toString(Math.max(0, nanos)).length() - 1) / 3;
+    return BigDecimal.valueOf(nanos, 3 * unit).stripTrailingZeros().toPlainString()
+        + UNITS.get(unit);
   }
 }

@@ -85,16 +85,9 @@ record Magnitudes(int least, int most, String unit) {
   /** Reads the number alone. */
   static int readNumber(WordReader words, FaultKind kind, int nodes) {
     Magnitudes allowed = of(kind, nodes);
-    String word = words.next(allowed.expected());
-    try {
-      int magnitude = Integer.parseInt(word);
-      if (magnitude >= allowed.least && magnitude <= allowed.most) {
-        return magnitude;
-      }
-    } catch (NumberFormatException notANumber) {
-      // said below, like a number out of bounds
-    }
-    throw words.wrong(word, allowed.expected());
+    return ValueFormats.wide(allowed.least, allowed.most, allowed.expected())
+        .read(words)
+        .intValue();
   }
 
   private String expected() {

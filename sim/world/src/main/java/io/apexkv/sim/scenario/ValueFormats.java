@@ -38,23 +38,15 @@ final class ValueFormats {
 
   /** Whole numbers, both ends included. */
   static ValueFormat<Integer> number(int least, int most) {
-    ValueFormat<Long> wide = wide(least, most);
-    return new ValueFormat<>() {
-      @Override
-      public Integer read(WordReader words) {
-        return wide.read(words).intValue();
-      }
-
-      @Override
-      public String write(Integer value) {
-        return Integer.toString(value);
-      }
-    };
+    return narrowed(wide(least, most));
   }
 
   /** Whole numbers of 64 bits, both ends included. */
   static ValueFormat<Long> wide(long least, long most) {
-    String expected = "a whole number from " + least + " to " + most;
+    return wide(least, most, "a whole number from " + least + " to " + most);
+  }
+
+  static ValueFormat<Long> wide(long least, long most, String expected) {
     return new ValueFormat<>() {
       @Override
       public Long read(WordReader words) {
@@ -89,7 +81,10 @@ final class ValueFormats {
 
   /** Sizes of up to so many bytes. */
   static ValueFormat<Integer> bytes(int most) {
-    ValueFormat<Long> wide = new Sizes(most);
+    return narrowed(new Sizes(most));
+  }
+
+  private static ValueFormat<Integer> narrowed(ValueFormat<Long> wide) {
     return new ValueFormat<>() {
       @Override
       public Integer read(WordReader words) {
@@ -230,11 +225,7 @@ final class ValueFormats {
     }
 
     private String expected() {
-      StringBuilder text = new StringBuilder("one of");
-      for (E constant : constants) {
-        text.append(text.length() > 6 ? ", " : " ").append(label(constant));
-      }
-      return text.toString();
+      return "one of " + String.join(", ", constants.stream().map(this::write).toList());
     }
   }
 }
