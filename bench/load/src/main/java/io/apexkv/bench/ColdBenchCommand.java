@@ -58,7 +58,7 @@ final class ColdBenchCommand extends FigureCommand {
       throw new UserMistake(
           "--memory is too large: at most 64g, and '"
               + dataDir
-              + "' must have 64 times as much room.",
+              + "' must have 64 times as much free space.",
           "Give less --memory, or another --dir.");
     }
     if (Fio.in(dataDir, 0).isEmpty()) {

@@ -168,7 +168,7 @@ final class EtcdBenchCommand extends FigureCommand {
     long neededBytes = historyNodes * historyBytes * 3 / 2;
     if (Files.getFileStore(dataDir).getUsableSpace() < neededBytes) {
       throw new UserMistake(
-          "'" + dataDir + "' must have " + Amounts.bytes(neededBytes) + " of room.",
+          "'" + dataDir + "' must have " + Amounts.bytes(neededBytes) + " of free space.",
           "Give less --history, fewer --history-nodes, or another --dir.");
     }
   }

@@ -60,7 +60,7 @@ final class Importer implements ImportSource.Receiver {
       throw new UserMistake(
           ExitCodes.FAILED,
           "the import has stopped: " + unreadable.getMessage() + ".",
-          "When that is mended, run the same import again.");
+          "When that is fixed, run the same import again.");
     }
     writes.finish();
   }

@@ -150,7 +150,7 @@ public final class DownCommand extends ApexCommand {
                 + ClusterFiles.shown(files.root())
                 + " and deletes all its data ("
                 + Amounts.bytes(Wipe.bytes(targets))
-                + ") for good. Type yes to do it: ");
+                + ") permanently. Type yes to do it: ");
     return answer.equalsIgnoreCase("yes");
   }
 }

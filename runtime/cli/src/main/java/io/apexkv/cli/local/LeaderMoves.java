@@ -80,7 +80,7 @@ final class LeaderMoves {
     AnswerFrame answer = node.ask(ClientCommand.TRANSFER_LEADER, move.group, target);
     if (answer.code() == ClientAnswer.OK) {
       move.wasBegun = true;
-      move.problem = "the hand-over began, but the successor was not elected";
+      move.problem = "the leadership transfer began, but the successor was not elected";
       return;
     }
     String refusal = answer.message();

@@ -277,7 +277,7 @@ public final class UpCommand extends ApexCommand {
               + "' ("
               + FileProblem.of(refused)
               + "), so nothing was started.",
-          "Make room on that disk, or start the nodes with the old settings: ./apex up");
+          "Free space on that disk, or start the nodes with the old settings: ./apex up");
     }
   }
 
@@ -302,7 +302,7 @@ public final class UpCommand extends ApexCommand {
         started.add(starter.start(node));
       } else if (process != null && process.state() == NodeProcess.State.PAUSED) {
         process.signal(Signal.CONT);
-        screen.say("node " + node + " was paused and goes on");
+        screen.say("node " + node + " was paused and is resumed");
       }
     }
     return started;

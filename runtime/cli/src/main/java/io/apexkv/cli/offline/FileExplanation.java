@@ -75,7 +75,7 @@ record FileExplanation(boolean isIntact, Facts facts) {
       case SUPERBLOCK -> superblock(file, superblocks.of(file), newest);
       case BALLAST ->
           throw new UserMistake(
-              "this file is ballast: it keeps room for the next snapshots, and holds nothing.",
+              "this file is ballast: it reserves space for the next snapshots, and holds nothing.",
               "Name a superblock, a log file or a snapshot.");
       case WAL -> LogFileExplanation.of(files, newest, file, rows);
       case TABLE -> SsTableExplanation.of(files, newest, file, rows);

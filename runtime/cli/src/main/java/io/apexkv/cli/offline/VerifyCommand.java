@@ -127,7 +127,8 @@ public final class VerifyCommand extends ApexCommand {
           + check.loss()
           + ". It would not vote until leaders have sent it what is missing. "
           + (lost.isEmpty()
-              ? "Without a healthy majority, only 'apex refound' goes on, and may lose writes."
+              ? "Without a healthy majority, only 'apex refound' restores service, and may lose"
+                    + " writes."
               : lost);
     }
     if (!lost.isEmpty()) {
@@ -141,7 +142,7 @@ public final class VerifyCommand extends ApexCommand {
     if (check.hasDamage()) {
       return node
           + " would start, because it does not need these bytes; from level 2 on it also repairs"
-          + " them. But the device that lost them may lose others: if that goes on, replace it.";
+          + " them. But the device that lost them may lose others: if that continues, replace it.";
     }
     long keys =
         check.snapshots().stream()

@@ -155,7 +155,7 @@ public final class LocalMigration {
           "the old release has run in "
               + ClusterFiles.shown(old.root())
               + " after the migration. The migrated cluster lacks what was written then.",
-          "To go on with the migrated cluster, delete '"
+          "To continue with the migrated cluster, delete '"
               + ClusterFiles.shown(source)
               + "'. To migrate again, stop the cluster and move '"
               + ClusterFiles.shown(old.migrated().root())

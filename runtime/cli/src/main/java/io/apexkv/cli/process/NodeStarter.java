@@ -129,7 +129,7 @@ public final class NodeStarter {
             + "), so the node "
             + outcome
             + ".",
-        "Make room on that disk, or make the file writable, then try again.");
+        "Free space on that disk, or make the file writable, then try again.");
   }
 
   /** The program that runs a node, and its options. */

@@ -8,7 +8,7 @@ import java.util.List;
 /** The {@code apex cli} commands for a keyspace with history. */
 enum HistoryVerb {
   GET("key", "prints the value of a key", "--revision"),
-  ITEM("key", "prints it with its revision and lease", "--revision"),
+  ITEM("key", "prints a value with its revision and lease", "--revision"),
   PUT("key value", "sets a key, and prints the new revision"),
   DEL("key", "deletes a key, or all with a prefix", "--prefix"),
   SCAN(
@@ -27,11 +27,11 @@ enum HistoryVerb {
       "--previous",
       "--count"),
   REVISION("", "prints the newest revision"),
-  COMPACT("revision", "gives up the states before a revision"),
-  GRANT("time", "begins a lease, and prints its id"),
-  PUTIN("lease key value", "sets a key that ends with a lease"),
-  KEEPALIVE("lease", "gives a lease its whole time again, once"),
-  REVOKE("lease", "ends a lease, and deletes its keys"),
+  COMPACT("revision", "discards the history before a revision"),
+  GRANT("time", "grants a lease, and prints its id"),
+  PUTIN("lease key value", "sets a key, attached to a lease"),
+  KEEPALIVE("lease", "renews a lease once"),
+  REVOKE("lease", "revokes a lease, and deletes its keys"),
   LEASES("", "prints all leases");
 
   final String synopsis;

@@ -11,7 +11,7 @@ enum Verb {
   GET(
       "GET key",
       "prints the value of a key, or (not found); after the key --replica: a follower may answer;"
-          + " --stale: even with an old value",
+          + " --stale: the value may be stale",
       "GET greeting",
       1,
       "READ EXISTS MGET"),
@@ -35,7 +35,7 @@ enum Verb {
       "DELETE REMOVE RM UNLINK"),
   CAS(
       "CAS key expected new",
-      "replaces the expected value; --absent: makes a new key; --version 7: replaces this version",
+      "replaces the expected value; --absent: creates a key; --version 7: replaces this version",
       "CAS owner --absent me",
       3,
       "SETNX SWAP"),
@@ -46,77 +46,64 @@ enum Verb {
       2,
       "DELIFEQ"),
   GETSET(
-      "GETSET key value",
-      "sets a key, and prints the value that it had",
-      "GETSET owner you",
-      2,
-      ""),
+      "GETSET key value", "sets a key, and prints its previous value", "GETSET owner you", 2, ""),
   INCR(
       "INCR key [number]",
-      "adds a number to that in a key, and prints the sum. Default: 1",
+      "increments a key, and prints the new value. Default: 1",
       "INCR visits",
       1,
       "INCRBY DECR DECRBY"),
   APPEND(
-      "APPEND key value",
-      "adds to the end of a value, and prints its length",
-      "APPEND greeting !",
-      2,
-      ""),
+      "APPEND key value", "appends to a value, and prints its length", "APPEND greeting !", 2, ""),
   PUTEX(
       "PUTEX key time value",
       "sets a key that expires after a time: 30 (seconds), 500ms, 5m, 2h or 7d",
       "PUTEX token 30s secret",
       3,
       "SETEX PSETEX"),
-  EXPIRE(
-      "EXPIRE key time",
-      "lets a key expire after a time from now",
-      "EXPIRE token 5m",
-      2,
-      "PEXPIRE"),
-  PERSIST("PERSIST key", "lets a key never expire", "PERSIST token", 1, ""),
-  TTL("TTL key", "prints how long a key still lives, or (no expiry)", "TTL token", 1, "PTTL"),
+  EXPIRE("EXPIRE key time", "sets the time to live of a key", "EXPIRE token 5m", 2, "PEXPIRE"),
+  PERSIST("PERSIST key", "removes the expiry of a key", "PERSIST token", 1, ""),
+  TTL("TTL key", "prints the time to live of a key, or (no expiry)", "TTL token", 1, "PTTL"),
   LEASE(
       "LEASE name time",
-      "begins a lease, and prints its id. Its keys end together when the time is over",
+      "grants a lease, and prints its id. Its keys are deleted when it expires",
       "LEASE {w7} 30s",
       2,
       "GRANT"),
   PUTIN(
       "PUTIN lease key value",
-      "sets a key that ends with a lease",
+      "sets a key, attached to a lease",
       "PUTIN {w7} {w7}:address 10.0.0.7",
       3,
       "ATTACH"),
   RENEW(
       "RENEW lease time",
-      "lets a lease live for a time from now",
+      "renews a lease, with this time to live",
       "RENEW {w7} 30s",
       2,
       "KEEPALIVE"),
   REVOKE("REVOKE lease", "deletes all keys of a lease", "REVOKE {w7}", 1, ""),
   LOCK(
       "LOCK name time",
-      "waits for a lock, and prints its token. The lock ends when the time is over",
+      "acquires a lock that expires after this time, and prints its fencing token",
       "LOCK {report} 30s",
       2,
       "ACQUIRE"),
   RELOCK(
-      "RELOCK name token", "lets a lock live for its whole time again", "RELOCK {report} 7", 2, ""),
+      "RELOCK name token", "renews a lock for its full time to live", "RELOCK {report} 7", 2, ""),
   UNLOCK(
-      "UNLOCK name token", "gives a lock to the next in line", "UNLOCK {report} 7", 2, "RELEASE"),
+      "UNLOCK name token", "releases a lock to the next waiter", "UNLOCK {report} 7", 2, "RELEASE"),
   FENCED(
       "FENCED name token ...",
-      "makes any write, but only while the token holds the lock",
+      "runs any write, but only while the token holds the lock",
       "FENCED {report} 7 PUT {report}:text done",
       3,
       "FENCE"),
   TXN(
       "TXN IF..THEN..ELSE..",
-      "does all in one step. Compare with key = value, key VERSION 7, key ABSENT or key PRESENT;"
-          + " then GET, PUT, DEL, INCR, APPEND, PUTEX, EXPIRE, PERSIST or TTL. Join several with"
-          + " AND",
+      "runs an atomic transaction. Compare with key = value, key VERSION 7, key ABSENT or key"
+          + " PRESENT; then GET, PUT, DEL, INCR, APPEND, PUTEX, EXPIRE, PERSIST or TTL. Join"
+          + " several with AND",
       "TXN IF {a}owner ABSENT THEN PUT {a}owner me AND INCR {a}owners ELSE GET {a}owner",
       1,
       "MULTI EXEC BEGIN TRANSACTION"),
@@ -135,8 +122,8 @@ enum Verb {
       "LS LIST"),
   WATCH(
       "WATCH key [options]",
-      "prints each change of a key. --prefix: of all keys that begin so; --previous: with the old"
-          + " value; --after 7: begins after this version; --count 3: ends after so many",
+      "prints each change of a key. --prefix: of all keys with this prefix; --previous: with the"
+          + " old value; --after 7: begins after this version; --count 3: stops after 3 changes",
       "WATCH user: --prefix --previous",
       1,
       "SUBSCRIBE PSUBSCRIBE MONITOR"),
@@ -156,7 +143,7 @@ enum Verb {
       "INFO NODES MEMBERS CLUSTER ROLE"),
   DESCRIBE("DESCRIBE", "the same as STATUS", "DESCRIBE", 0, ""),
   HELP("HELP [command]", "shows this, or more about one command", "HELP CAS", 0, "? MAN COMMANDS"),
-  EXIT("EXIT", "leaves, as QUIT and Ctrl-D do", "EXIT", 0, "BYE Q END LOGOUT");
+  EXIT("EXIT", "exits, as QUIT and Ctrl-D do", "EXIT", 0, "BYE Q END LOGOUT");
 
   final String synopsis;
   final String summary;

@@ -64,7 +64,7 @@ final class WatchPrinter {
             .err()
             .println(
                 isCutOff
-                    ? "No leader answers, so changes may be missing. The watch goes on."
+                    ? "No leader answers, so changes may be missing. The watch continues."
                     : "A leader answers again.");
         screen.err().flush();
       }

@@ -75,7 +75,7 @@ record GroupStory(
     int former = campaign.formerLeader();
     String because =
         switch (campaign.cause()) {
-          case HAND_OVER -> "server " + former + " handed over";
+          case HAND_OVER -> "server " + former + " transferred leadership";
           case DISCONNECTION -> "its connection to the leader, server " + former + ", closed";
           case SILENCE -> {
             if (former == 0) {
@@ -129,14 +129,14 @@ record GroupStory(
     List<Integer> voters = voters();
     List<Integer> silent = voters.stream().filter(id -> !connected.containsKey(id)).toList();
     if (LostMajority.awaitsRefounding(map.assignment(said.group()))) {
-      return "The majority is lost for good. Finish 'apex refound'.";
+      return "The majority is permanently lost. Finish 'apex refound'.";
     }
     if (!hasMajorityWithout(silent)) {
       return "A leader needs a majority of "
           + Amounts.numbered("server", voters)
           + ", and there is no answer from "
           + Amounts.numbered("server", silent)
-          + ". Start one again. If they are lost for good, "
+          + ". Start one again. If they are permanently lost, "
           + lastResort("see 'apex refound'.");
     }
     if (voters.stream().noneMatch(this::reachesMajority)) {
@@ -152,7 +152,7 @@ record GroupStory(
               ? "If that lasts"
               : "Start " + Amounts.numbered("server", silent) + " again. If that is impossible")
           + ", "
-          + lastResort("'apex refound' goes on, and may lose writes.");
+          + lastResort("'apex refound' restores service, and may lose writes.");
     }
     if (!said.canElectWithout(silent, map)) {
       return "After a crash with unsafe durability, "
@@ -162,7 +162,7 @@ record GroupStory(
           + " again. If that is impossible, "
           + lastResort("see 'apex refound'.");
     }
-    return "A majority is there, so an election is under way. Ask again in a moment.";
+    return "A majority is there, so an election is in progress. Ask again in a moment.";
   }
 
   /** Refounding drops a replica with a damaged state, however few of its keys are damaged. */

@@ -46,7 +46,7 @@ record HistoryAdmin(Census census) {
       if (keyspace.isLoading()) {
         return "An import fills " + keyspace.name() + ". If it has failed, drop the keyspace.";
       }
-      return keyspace.name() + status.map(Listed::describe).orElse(" does not tell its state.");
+      return keyspace.name() + status.map(Listed::describe).orElse(" does not report its state.");
     }
 
     private static String describe(HistoryStatus result) {

@@ -74,7 +74,7 @@ final class KeyspaceDropCommand extends MapCommand {
           "this deletes " + what + ", but there is no terminal to ask you on. Nothing was done.",
           "To delete without a question, add --yes.");
     }
-    String answer = screen().ask("This deletes " + what + " for good. Type yes to do it: ");
+    String answer = screen().ask("This deletes " + what + " permanently. Type yes to do it: ");
     if (!answer.equalsIgnoreCase("yes")) {
       throw new UserMistake(ExitCodes.FAILED, "you did not type yes.", "Nothing was done.");
     }

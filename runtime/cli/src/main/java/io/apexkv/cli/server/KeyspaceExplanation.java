@@ -76,7 +76,7 @@ record KeyspaceExplanation(KeyspaceState state) {
             .formatted(
                 settings.read(),
                 settings.write(),
-                settings.isSloppy() ? ", and other servers may stand in" : "",
+                settings.isSloppy() ? ", and fallback servers count too" : "",
                 abilities(state.quorums().answering(partition), settings)));
     return sentences;
   }

@@ -80,7 +80,7 @@ abstract class MapCommand extends ClusterCommand {
       throw new UserMistake(
           ExitCodes.FAILED,
           "not done after " + seconds + " s. " + String.join(" ", new Outlook(census).sentences()),
-          "The cluster goes on by itself. To watch it: ./apex ring" + whichCluster());
+          "The cluster continues by itself. To watch it: ./apex ring" + whichCluster());
     }
     return census;
   }

@@ -266,7 +266,7 @@ public final class RefoundCommand extends MapCommand {
       sentences.add(
           "Without a majority: "
               + Amounts.count(partitions.size(), "partition")
-              + ". Each goes on with the best log of its survivors. Acknowledged writes that no"
+              + ". Each continues with the best log of its survivors. Acknowledged writes that no"
               + " survivor has are lost: usually the last ones, or all since a survivor fell"
               + " behind.");
     }

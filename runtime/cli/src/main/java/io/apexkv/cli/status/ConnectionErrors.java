@@ -42,7 +42,7 @@ final class ConnectionErrors {
       return "Dial a host that is in the node's certificate, or add this one: ./apex certs --help";
     }
     return reason.contains("fatal alert")
-        ? "Check that the node has a --tls-cert, and that yours is valid and from its authority."
+        ? "Check that the node has a --tls-cert, and that yours is valid and from its CA."
         : "Check that --cacert or --cluster-key is this cluster's, and that the node's"
             + " certificate has not expired.";
   }

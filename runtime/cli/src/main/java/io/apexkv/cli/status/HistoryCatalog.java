@@ -82,7 +82,7 @@ public record HistoryCatalog(List<HistoryName> names, String error) {
 
   /** The message for a catalog that could not be fetched. */
   public String unavailableMessage() {
-    return "Group 1 does not tell its keyspaces with history (" + error + ").";
+    return "Group 1 does not report its history keyspaces (" + error + ").";
   }
 
   /**

@@ -84,7 +84,7 @@ public final class MapClient {
             timeout,
             "can't " + what + " within " + timeout.toSeconds() + " s;",
             "A change needs a majority of the servers. Check them with 'apex status', then repeat"
-                + " the command. If the majority is lost for good, see 'apex explain'.");
+                + " the command. If the majority is permanently lost, see 'apex explain'.");
     while (true) {
       try (cluster) {
         return request.send(cluster.connection());

@@ -162,7 +162,7 @@ public record RepairStatus(SortedMap<Integer, RepairReport> reports) {
       lastResort =
           "stop it, keep its data directory, and run 'apex server replace', which may lose writes";
     } else if (nodesWith(RepairStatus::losesReplica).isEmpty()) {
-      lastResort = "'apex refound' goes on, and may lose writes";
+      lastResort = "'apex refound' restores service, and may lose writes";
     } else {
       lastResort = KEEP_FILES;
     }
@@ -216,7 +216,7 @@ public record RepairStatus(SortedMap<Integer, RepairReport> reports) {
           }
           if (report.repaired() > 0) {
             lines.add(
-                "%s %d has repaired %s since its start; if that goes on, replace its disk"
+                "%s %d has repaired %s since its start; if that continues, replace its disk"
                     .formatted(noun, node, Amounts.count(report.repaired(), "damage")));
           }
         });

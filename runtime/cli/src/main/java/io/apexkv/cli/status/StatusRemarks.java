@@ -327,7 +327,7 @@ public record StatusRemarks(ClusterView view, boolean local, String toPaste, Scr
       case STOPPING -> "is stopping";
       case OTHER -> "is in a state that this version does not know: update this program";
       case PAUSED ->
-          "is paused; to let it go on: "
+          "is paused; to resume it: "
               + ShellLine.apex()
               + " kill "
               + node.node()

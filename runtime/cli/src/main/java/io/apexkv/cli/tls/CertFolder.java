@@ -64,7 +64,7 @@ public record CertFolder(Path folder) {
   public NodeDialer dialer() {
     return NodeDialer.of(
         TlsContexts.ofClient(
-            PemFiles.certificates(new PemFiles.Named("the authority", certificate(CA))), null));
+            PemFiles.certificates(new PemFiles.Named("the CA", certificate(CA))), null));
   }
 
   public Path clusterKey() {
@@ -90,7 +90,7 @@ public record CertFolder(Path folder) {
     Instant last = ca.certificate().getNotAfter().toInstant();
     if (last.isBefore(Instant.now())) {
       throw new UserMistake(
-          "the authority in '" + folder + "' expired at " + last + ".",
+          "the CA in '" + folder + "' expired at " + last + ".",
           "Make a new one in another folder; see docs/guides/tls.md.");
     }
     Instant wanted = Instant.now().plus(Duration.ofDays(days));
@@ -101,8 +101,8 @@ public record CertFolder(Path folder) {
   private TlsIdentity ca() throws IOException {
     if (has(CA) || Files.exists(key(CA))) {
       return PemFiles.identity(
-          new PemFiles.Named("the authority", certificate(CA)),
-          new PemFiles.Named("the authority's key", key(CA)));
+          new PemFiles.Named("the CA", certificate(CA)),
+          new PemFiles.Named("the CA's key", key(CA)));
     }
     TlsIdentity created = Certificates.ca(Instant.now().plus(Duration.ofDays(MAX_DAYS)));
     save(CA, created);

@@ -88,7 +88,7 @@ abstract class AuthSubcommand extends ClusterCommand {
       throw new UserMistake(
           LAGS,
           "the change is made, but " + Amounts.numbered("node", nodes) + " did not confirm it.",
-          "Such a node uses the old rights until it reaches the others. See 'apex status'.");
+          "Such a node uses the old permissions until it reaches the others. See 'apex status'.");
     }
   }
 
@@ -104,7 +104,7 @@ abstract class AuthSubcommand extends ClusterCommand {
             .info()
             .contains("apexkv_peer_tls:required")) {
           throw new UserMistake(
-              "the user 'default' must keep its rights, because "
+              "the user 'default' must keep its permissions, because "
                   + server
                   + " does not say that it requires TLS of servers. So anybody could pose as one.",
               "Run all nodes with --peer-tls require; see docs/guides/tls.md. Nothing was"

@@ -17,7 +17,7 @@ final class GrantArguments {
 
   @Parameters(
       index = "1",
-      paramLabel = "RIGHT",
+      paramLabel = "PERMISSION",
       description = "The permission: read or write, for keys; or monitor, backup or admin.")
   private Permission permission = Permission.READ;
 
@@ -42,12 +42,12 @@ final class GrantArguments {
   void check() {
     if (permission.isForKeys() && prefix == null) {
       throw new UserMistake(
-          "the right to " + UserFormatter.label(permission) + " needs a PREFIX.",
+          "the permission to " + UserFormatter.label(permission) + " needs a PREFIX.",
           "Give one, such as order: or '' for all keys.");
     }
     if (!permission.isForKeys() && (prefix != null || keyspace != null)) {
       throw new UserMistake(
-          "the right " + UserFormatter.label(permission) + " is for the whole cluster.",
+          "the permission " + UserFormatter.label(permission) + " is for the whole cluster.",
           "Leave PREFIX and --keyspace out.");
     }
   }
@@ -61,12 +61,12 @@ final class GrantArguments {
             new String(prefix.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1));
   }
 
-  /** Such as {@code the right to write keys that begin with 'order:'}. */
+  /** Such as {@code the permission to write keys that begin with 'order:'}. */
   String describe() {
     if (prefix == null) {
-      return "the right " + UserFormatter.label(permission);
+      return "the permission " + UserFormatter.label(permission);
     }
-    return "the right to "
+    return "the permission to "
         + UserFormatter.label(permission)
         + (prefix.isEmpty() ? " all keys" : " keys that begin with '" + prefix + "'")
         + (keyspace == null ? "" : " in keyspace " + keyspace);

@@ -48,7 +48,7 @@ final class KeyspaceResolver {
           .filter(each -> each.id() == id)
           .map(HistoryName::name)
           .findAny()
-          .orElse(histories().isKnown() ? DROPPED : "(group 1 does not tell)");
+          .orElse(histories().isKnown() ? DROPPED : "(group 1 does not answer)");
     }
     return switch (id) {
       case Grant.EVERY_KEYSPACE -> EVERY_KEYSPACE;

@@ -65,7 +65,7 @@ public final class RoleCommand extends ApexCommand {
     @Override
     void run(UserClient cluster) {
       KeyspaceResolver keyspaces = keyspaces();
-      Table table = new Table().left("ROLE").left("RIGHT").left("KEYSPACE").left("PREFIX");
+      Table table = new Table().left("ROLE").left("PERMISSION").left("KEYSPACE").left("PREFIX");
       List<Facts> roles = new ArrayList<>();
       for (RoleRow role : cluster.newest().table().roles()) {
         List<Facts> grants = new ArrayList<>();

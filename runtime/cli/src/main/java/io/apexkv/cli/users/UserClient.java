@@ -199,7 +199,9 @@ public final class UserClient {
   private static UserMistake lockedOut(String certainty) {
     return new UserMistake(
         AuthSubcommand.LAGS,
-        "the change " + certainty + " made. It takes your own rights, so no node can confirm it.",
+        "the change "
+            + certainty
+            + " made. It revokes your own permissions, so no node can confirm it.",
         "Log in as another admin, or with --cluster-key FILE, and run this again.");
   }
 

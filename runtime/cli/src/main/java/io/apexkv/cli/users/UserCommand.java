@@ -130,7 +130,7 @@ public final class UserCommand extends ApexCommand {
       SecretOptions.NewSecret first = Objects.requireNonNull(newSecret);
       String permissionHint =
           roles.isEmpty()
-              ? " It has no rights yet: " + ShellLine.apex() + " user grant " + name + " ROLE"
+              ? " It has no permissions yet: " + ShellLine.apex() + " user grant " + name + " ROLE"
               : "";
       change(
           cluster,

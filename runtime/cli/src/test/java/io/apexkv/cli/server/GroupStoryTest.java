@@ -52,8 +52,8 @@ final class GroupStoryTest {
     Testimony said = new Testimony(1, new TreeMap<>(Map.of(1, doubting, 2, report(2, 0, 0, 0))));
     assertEquals(
         "Damage on server 1 leaves too few intact voters, and a leader without them could lose"
-            + " writes. Start server 3 again. If that is impossible, 'apex refound' goes on, and"
-            + " may lose writes.",
+            + " writes. Start server 3 again. If that is impossible, 'apex refound' restores"
+            + " service, and may lose writes.",
         new GroupStory(said, MAP, Map.of(1, List.of(2), 2, List.of(1)), List.of(1), false)
             .whyNoLeader());
   }

@@ -100,7 +100,7 @@ class RepairStatusTest {
         "damage stops group 1: too few nodes are up and intact; see ./apex explain",
         remarks.get(1));
     assertTrue(remarks.get(2).startsWith("node 2 can't repair its log"), remarks.get(2));
-    assertTrue(remarks.get(2).contains("'apex refound' goes on"), remarks.get(2));
+    assertTrue(remarks.get(2).contains("'apex refound' restores service"), remarks.get(2));
     assertEquals(4, remarks.size(), "their doubt is not that of a crash: " + remarks);
   }
 
@@ -123,7 +123,7 @@ class RepairStatusTest {
             "degraded: 3 of 3 nodes serving; every key can still be read and written",
             "node 3 can't keep up, although node 1 slows writes down for it: check its disk and"
                 + " link",
-            "node 1 has repaired 2 damages since its start; if that goes on, replace its disk",
+            "node 1 has repaired 2 damages since its start; if that continues, replace its disk",
             "last scrub: 2h0m ago (the next is at 40%) on node 1; none yet on nodes 2 and 3"),
         remarks(
             cluster(1),

@@ -105,7 +105,7 @@ class RightsTableTest {
     TOKENS.put("nobody", run("user add nobody"));
     apex("user", "revoke", "default", "admin", "--servers", address)
         .ended(2)
-        .said("It takes your own rights");
+        .said("It revokes your own permissions");
   }
 
   private static String run(String words) {

@@ -196,6 +196,6 @@ final class EtcdImport {
         remedy
             + (mayBeOpen
                 ? "Run 'apex keyspace drop " + name + "', and import again."
-                : "The same command begins anew."));
+                : "The same command starts over."));
   }
 }

@@ -67,7 +67,7 @@ final class FaultLog {
   private void tellFailover(FailoverMeter.Failover failover, int leader) {
     tell(
         failover.fault().atNanos() + failover.nanos(),
-        "node " + leader + " leads; writes go on after " + Amounts.took(failover.nanos()));
+        "node " + leader + " leads; writes resume after " + Amounts.took(failover.nanos()));
   }
 
   private void tell(long atNanos, String what) {
