@@ -13,10 +13,6 @@ public final class IndexRanges {
   /** Ascending. Neighbours that touch have different values. */
   private final List<Range> ranges = new ArrayList<>();
 
-  public boolean isEmpty() {
-    return ranges.isEmpty();
-  }
-
   /** The range that has an index, or null. */
   public @Nullable Range at(long index) {
     Range range = from(index);

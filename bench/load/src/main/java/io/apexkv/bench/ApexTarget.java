@@ -10,14 +10,14 @@ import io.apexkv.cli.status.ClusterView;
 import io.apexkv.cli.status.NodeView;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.shell.Deadline;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.tools.trial.ScratchCluster;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * A cluster of ApexKV. With one group, all connections go to its leader, like those of a client.
@@ -31,9 +31,9 @@ final class ApexTarget implements Target {
       new KeyspaceSettings("bench", 3, 2, 2, false, KeyspaceSettings.DEFAULT_GRACE_MILLIS);
 
   private static final long GROUP = 1;
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(10);
   private static final int TRANSACTION_KEYS = 4;
-  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
   private final List<String> servers;
   private final @Nullable ScratchCluster own;
@@ -81,15 +81,14 @@ final class ApexTarget implements Target {
       @Nullable ScratchCluster own,
       LoadProtocol protocol,
       @Nullable AcknowledgedWrites writes) {
-    long end = System.nanoTime() + PATIENCE_NANOS;
+    Deadline deadline = Deadline.after(LEADER_TIMEOUT);
     while (true) {
       try {
         return new ApexTarget(servers, own, protocol, writes);
       } catch (UserMistake notYet) {
-        if (System.nanoTime() - end > 0) {
+        if (!deadline.pause(POLL_INTERVAL)) {
           throw notYet;
         }
-        LockSupport.parkNanos(POLL_NANOS);
       }
     }
   }

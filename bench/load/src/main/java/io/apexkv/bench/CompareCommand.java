@@ -3,7 +3,7 @@ package io.apexkv.bench;
 import io.apexkv.bench.load.Load;
 import io.apexkv.bench.load.LoadRun;
 import io.apexkv.bench.rivals.Rival;
-import io.apexkv.bench.rivals.RocksDbRival;
+import io.apexkv.bench.rivals.SingleNodeRival;
 import io.apexkv.console.command.ApexCommand;
 import io.apexkv.console.command.ByteSize;
 import io.apexkv.console.command.ExitCodes;
@@ -100,10 +100,10 @@ final class CompareCommand extends ApexCommand {
     List<Rival.Kind> known =
         new ArrayList<>(
             isSecure
-                ? List.of(new PlaintextBaseline.Kind(nodes, memory), Rival.etcdWithTls())
+                ? List.of(PlaintextBaseline.kind(nodes, memory), Rival.etcdWithTls())
                 : Rival.all());
     if (memoryBytes > 0 && !isSecure) {
-      known.add(new RocksDbRival.Kind(memoryBytes));
+      known.add(SingleNodeRival.rocksDb(memoryBytes));
     }
     others.choose(screen, known, loads.values());
     Path directory = options.directory();
@@ -112,8 +112,7 @@ final class CompareCommand extends ApexCommand {
     try (ProgressLine progress = new ProgressLine(screen)) {
       results = measure(progress, directory, loads, memory);
     }
-    report.printComparison(screen, machine, "APEXKV", results, others.absent());
-    return results.stream().allMatch(BenchResult::isClean) ? ExitCodes.OK : ExitCodes.FAILED;
+    return report.printComparison(screen, machine, "APEXKV", results, others.absent());
   }
 
   private List<BenchResult> measure(

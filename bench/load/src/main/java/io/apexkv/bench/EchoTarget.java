@@ -4,19 +4,21 @@ import io.apexkv.bench.load.ApexWire;
 import io.apexkv.bench.load.Load;
 import io.apexkv.bench.load.Target;
 import io.apexkv.bench.load.Wire;
+import io.apexkv.console.shell.Subprocess;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.List;
 
-/** An {@link EchoServer} in a process of its own. */
+/** An {@link EchoServer} in a process of its own, which exits when its standard input is closed. */
 final class EchoTarget implements Target, AutoCloseable {
 
   /** Enough for the buffers of the most connections that a load may have. */
   private static final int DIRECT_MEMORY_MEGABYTES = 2048;
 
   private final int valueBytes;
-  private final ChildJava process;
+  private final Process process;
   private final InetSocketAddress address;
 
   EchoTarget(int valueBytes) throws IOException {
@@ -26,9 +28,17 @@ final class EchoTarget implements Target, AutoCloseable {
   /** For tests: with less memory for connections. */
   EchoTarget(int valueBytes, int directMemoryMegabytes) throws IOException {
     this.valueBytes = valueBytes;
-    process =
-        ChildJava.start(EchoServer.class, directMemoryMegabytes, Integer.toString(valueBytes));
-    int port = Integer.parseInt(process.line());
+    List<String> command =
+        new ArrayList<>(List.of(Subprocess.JAVA, "-XX:+UseSerialGC", "-Xms64m", "-Xmx64m"));
+    command.add("-XX:MaxDirectMemorySize=" + directMemoryMegabytes + "m");
+    command.addAll(List.of("-cp", System.getProperty("java.class.path")));
+    command.addAll(List.of(EchoServer.class.getName(), Integer.toString(valueBytes)));
+    process = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+    String line = process.inputReader().readLine();
+    if (line == null) {
+      throw new IOException("the echo server exited at its start");
+    }
+    int port = Integer.parseInt(line);
     address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
   }
 
@@ -54,6 +64,7 @@ final class EchoTarget implements Target, AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    process.close();
+    process.destroy();
+    process.onExit().join();
   }
 }

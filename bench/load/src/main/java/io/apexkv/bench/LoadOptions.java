@@ -7,7 +7,6 @@ import io.apexkv.console.shell.Durations;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -126,35 +125,15 @@ final class LoadOptions {
           "Leave out the names, or these options.");
     }
     Map<String, Load> loads = new LinkedHashMap<>();
-    if (names.isEmpty() && isCustom()) {
+    if (isCustom()) {
       loads.put(CUSTOM, load(Preset.Shape.of(8, 32, 50), sessions));
-    }
-    for (Preset preset : chosen(names, usual)) {
-      if (!names.isEmpty() || !isCustom()) {
+    } else {
+      for (Preset preset : names.isEmpty() ? usual : names.stream().map(Preset::named).toList()) {
         loads.put(preset.word(), load(preset.shape(), sessions));
       }
     }
     loads.values().forEach(LoadOptions::checkInFlight);
     return loads;
-  }
-
-  private static List<Preset> chosen(List<String> names, List<Preset> usual) {
-    if (names.isEmpty()) {
-      return usual;
-    }
-    List<Preset> chosen = new ArrayList<>();
-    for (String name : names) {
-      Preset preset = Preset.of(name);
-      if (preset == null) {
-        throw new UserMistake(
-            "there is no load '" + name + "'.",
-            "Expected some of "
-                + Preset.words()
-                + ", or your own load with --connections, --depth and --read-share.");
-      }
-      chosen.add(preset);
-    }
-    return chosen;
   }
 
   private Load load(Preset.Shape usual, boolean sessions) {

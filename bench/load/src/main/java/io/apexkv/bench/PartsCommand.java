@@ -3,6 +3,7 @@ package io.apexkv.bench;
 import io.apexkv.console.command.ApexCommand;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.shell.Installation;
+import io.apexkv.console.shell.Subprocess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -73,7 +74,7 @@ final class PartsCommand extends ApexCommand {
     List<String> command =
         new ArrayList<>(
             List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                Subprocess.JAVA,
                 "-XX:+UseSerialGC",
                 "-cp",
                 target + "/classes:" + target + "/lib/*",

@@ -3,10 +3,8 @@ package io.apexkv.bench;
 import io.apexkv.bench.load.Load;
 import io.apexkv.bench.load.Wire;
 import io.apexkv.bench.rivals.Rival;
-import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.util.List;
 
 /** ApexKV without TLS and authentication, as the baseline for measuring their overhead. */
@@ -42,26 +40,11 @@ record PlaintextBaseline(BenchRun run) implements Rival {
   }
 
   /** Starts a baseline cluster of the same size as the secure cluster. */
-  record Kind(int nodes, long memoryBytes) implements Rival.Kind {
-    @Override
-    public String name() {
-      return "plain";
-    }
-
-    @Override
-    public String setting() {
-      return "ApexKV without TLS and users";
-    }
-
-    @Override
-    public @Nullable String missing() {
-      return null;
-    }
-
-    @Override
-    public Rival start(Path directory) throws IOException {
-      return new PlaintextBaseline(
-          BenchRun.onNewCluster(directory, nodes, memoryBytes, LoadProtocol.BINARY, _ -> {}));
-    }
+  static Rival.Kind kind(int nodes, long memoryBytes) {
+    Rival.Launcher launcher =
+        directory ->
+            new PlaintextBaseline(
+                BenchRun.onNewCluster(directory, nodes, memoryBytes, LoadProtocol.BINARY, _ -> {}));
+    return new Rival.Kind("plain", "ApexKV without TLS and users", null, launcher);
   }
 }

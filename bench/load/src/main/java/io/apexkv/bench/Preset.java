@@ -1,11 +1,10 @@
 package io.apexkv.bench;
 
 import io.apexkv.bench.load.Load;
-import io.apexkv.kernel.base.Nullable;
+import io.apexkv.console.command.UserMistake;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 
 /** The loads that have names. */
 enum Preset {
@@ -67,19 +66,17 @@ enum Preset {
         TimeUnit.SECONDS.toNanos(seconds));
   }
 
-  /** The load of a name, or null. */
-  static @Nullable Preset of(String word) {
-    for (Preset preset : values()) {
-      if (preset.word.equals(word)) {
-        return preset;
-      }
+  /** The load that a user has named. */
+  static Preset named(String name) {
+    List<String> words = Arrays.stream(values()).map(Preset::word).toList();
+    if (!words.contains(name)) {
+      throw new UserMistake(
+          "there is no load '" + name + "'.",
+          "Expected some of "
+              + String.join(", ", words)
+              + ", or your own load with --connections, --depth and --read-share.");
     }
-    return null;
-  }
-
-  /** All names, for a message. */
-  static String words() {
-    return Arrays.stream(values()).map(Preset::word).collect(Collectors.joining(", "));
+    return values()[words.indexOf(name)];
   }
 
   /** Those that run if none is named: the others take long to write their keys. */

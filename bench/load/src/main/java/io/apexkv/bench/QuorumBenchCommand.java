@@ -71,8 +71,7 @@ final class QuorumBenchCommand extends ApexCommand {
                 new BenchCommand.Said(progress))) {
       results = turns(run, run.speaking(LoadProtocol.QUORUM)).run(loads, rounds);
     }
-    report.printComparison(screen, machine, "QUORUM", results, Map.of());
-    return results.stream().allMatch(BenchResult::isClean) ? ExitCodes.OK : ExitCodes.FAILED;
+    return report.printComparison(screen, machine, "QUORUM", results, Map.of());
   }
 
   private static Turns turns(BenchRun linearizable, BenchRun quorum) {

@@ -4,15 +4,12 @@ import io.apexkv.bench.load.Load;
 import io.apexkv.bench.load.Measurement;
 import io.apexkv.bench.load.ReadBack;
 import io.apexkv.console.text.Facts;
-import io.apexkv.console.text.JsonLine;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Properties;
 import org.HdrHistogram.Histogram;
-import tools.jackson.core.JsonParser;
-import tools.jackson.core.JsonToken;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * The JSON of every benchmark: one object with {@code figures}. A load test adds {@code machine},
@@ -138,40 +135,20 @@ final class ReportJson {
 
   /** The figures of a report; none if a system was absent from it. */
   static List<Figure> readFigures(String report) {
-    List<Figure> figures = new ArrayList<>();
-    try (JsonParser json = JsonLine.parser(report)) {
-      json.nextToken();
-      for (String name = json.nextName(); name != null; name = json.nextName()) {
-        json.nextToken();
-        if (name.equals(ABSENT)) {
-          return List.of();
-        }
-        while (name.equals(FIGURES) && json.nextToken() == JsonToken.START_OBJECT) {
-          figures.add(readFigure(json));
-        }
-        json.skipChildren();
-      }
-    }
-    return figures;
+    JsonNode json = JsonMapper.shared().readTree(report);
+    return json.has(ABSENT)
+        ? List.of()
+        : json.path(FIGURES).valueStream().map(ReportJson::readFigure).toList();
   }
 
-  private static Figure readFigure(JsonParser json) {
-    Properties fields = new Properties();
-    for (String name = json.nextName(); name != null; name = json.nextName()) {
-      json.nextToken();
-      fields.setProperty(name, json.getString());
-    }
+  private static Figure readFigure(JsonNode json) {
     return new Figure(
-        fields.getProperty("name", ""),
-        number(fields, "ours"),
-        fields.getProperty("against", ""),
-        number(fields, "other"),
-        fields.getProperty("unit", ""),
-        number(fields, "aim"),
-        Boolean.parseBoolean(fields.getProperty("lowerIsBetter")));
-  }
-
-  private static double number(Properties fields, String name) {
-    return Double.parseDouble(fields.getProperty(name, "0"));
+        json.path("name").asString(),
+        json.path("ours").asDouble(),
+        json.path("against").asString(),
+        json.path("other").asDouble(),
+        json.path("unit").asString(),
+        json.path("aim").asDouble(Figure.NO_TARGET),
+        json.path("lowerIsBetter").asBoolean());
   }
 }

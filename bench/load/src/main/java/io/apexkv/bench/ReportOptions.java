@@ -2,6 +2,7 @@ package io.apexkv.bench;
 
 import io.apexkv.bench.load.Measurement;
 import io.apexkv.bench.load.ReadBack;
+import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.text.Screen;
 import io.apexkv.console.text.Style;
 import io.apexkv.console.text.Table;
@@ -40,12 +41,12 @@ final class ReportOptions {
   }
 
   /**
-   * The same, with ratios to other systems in place of floors.
+   * Shows results with ratios to other systems in place of floors, and returns the exit code.
    *
    * @param ours what the others are compared with, for a headline
    * @param absent why a system is not, or not everywhere, in the results; said already
    */
-  void printComparison(
+  int printComparison(
       Screen screen,
       Machine machine,
       String ours,
@@ -53,6 +54,7 @@ final class ReportOptions {
       Map<String, String> absent)
       throws IOException {
     print(screen, machine, results, absent, ReportTables.ratios(ours, results));
+    return results.stream().allMatch(BenchResult::isClean) ? ExitCodes.OK : ExitCodes.FAILED;
   }
 
   private void print(

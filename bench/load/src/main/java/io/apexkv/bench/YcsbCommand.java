@@ -130,8 +130,7 @@ final class YcsbCommand extends ApexCommand {
     try (ProgressLine progress = new ProgressLine(screen)) {
       results = measure(progress, module, dataDir, loads);
     }
-    report.printComparison(screen, machine, "APEXKV", results, others.absent());
-    return results.stream().allMatch(BenchResult::isClean) ? ExitCodes.OK : ExitCodes.FAILED;
+    return report.printComparison(screen, machine, "APEXKV", results, others.absent());
   }
 
   private Map<String, Load> loads() {

@@ -214,11 +214,6 @@ public final class Main {
     return apex.execute(arranged);
   }
 
-  /** Every command, {@code help} too. */
-  static List<String> commandNames() {
-    return List.copyOf(commandLine().getSubcommands().keySet());
-  }
-
   /** All commands, with nothing said yet about where output goes. */
   static CommandLine commandLine() {
     return commandLine(commands());

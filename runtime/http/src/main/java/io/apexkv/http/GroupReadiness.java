@@ -31,13 +31,6 @@ final class GroupReadiness {
   private boolean wasReady;
 
   /**
-   * @param others fresh descriptions from the leaders; from all servers if a leader is unknown
-   */
-  Verdict evaluate(long nowNanos, ClusterDescription own, List<ClusterDescription> others) {
-    return evaluate(nowNanos, own, leaders(others));
-  }
-
-  /**
    * @param leaders each group's status, freshly reported by its leader
    */
   Verdict evaluate(long nowNanos, ClusterDescription own, Map<Long, GroupStatus> leaders) {

@@ -12,7 +12,7 @@ class HttpPortTest {
 
   @Test
   void aPortIsFixedOrAnOffset() {
-    assertEquals("http://[::1]:9001", HttpPort.DEFAULT.url("[::1]:7001"));
+    assertEquals("http://[::1]:9001", HttpPort.DEFAULT.url("[::1]:7001", false));
     assertEquals(7101, HttpPort.parse("+100").orElseThrow().of(7001));
     assertEquals(100, HttpPort.parse("100").orElseThrow().of(7001));
     assertTrue(HttpPort.parse("off").orElseThrow().obstacle(7001, List.of()).isPresent());

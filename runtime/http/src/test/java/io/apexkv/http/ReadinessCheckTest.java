@@ -51,7 +51,7 @@ class ReadinessCheckTest {
 
   private @Nullable String obstacle(long seconds, GroupStatus own, long committed) {
     ClusterDescription leader = server(2, replica(1, Role.LEADER, 2, committed));
-    return readiness.evaluate(seconds * SECOND, server(1, own), List.of(leader)).notReadyReason();
+    return evaluate(seconds * SECOND, server(1, own), List.of(leader)).notReadyReason();
   }
 
   private boolean isReady(long seconds, long applied, long committed) {
@@ -83,9 +83,9 @@ class ReadinessCheckTest {
     ClusterDescription own = server(1, replica(1, Role.FOLLOWER, 2, 100));
     assertEquals(
         "has not caught up in group 1: its leader does not answer",
-        readiness.evaluate(0, own, List.of()).notReadyReason());
+        evaluate(0, own, List.of()).notReadyReason());
     assertTrue(isReady(1, 100, 100));
-    assertNull(readiness.evaluate(60 * SECOND, own, List.of()).notReadyReason());
+    assertNull(evaluate(60 * SECOND, own, List.of()).notReadyReason());
   }
 
   @Test
@@ -105,13 +105,10 @@ class ReadinessCheckTest {
     GroupStatus lost = replica(2, Role.PRE_CANDIDATE, 0, 7);
     ClusterDescription own = server(1, replica(1, Role.FOLLOWER, 2, 9), lost);
     GroupStatus first = replica(1, Role.LEADER, 2, 9);
-    assertEquals(
-        new Verdict(null, List.of(2L)),
-        readiness.evaluate(0, own, List.of(server(2, first, lost))));
+    assertEquals(new Verdict(null, List.of(2L)), evaluate(0, own, List.of(server(2, first, lost))));
     assertEquals(
         "knows no leader of group 2, though it has one",
-        readiness
-            .evaluate(0, own, List.of(server(2, first, replica(2, Role.LEADER, 2, 7))))
+        evaluate(0, own, List.of(server(2, first, replica(2, Role.LEADER, 2, 7))))
             .notReadyReason());
   }
 
@@ -168,5 +165,10 @@ class ReadinessCheckTest {
     assertFalse(lag.isLagging(1));
     assertTrue(lag.isLagging(3));
     assertEquals(17_990, lag.behind(slow));
+  }
+
+  private GroupReadiness.Verdict evaluate(
+      long nowNanos, ClusterDescription own, List<ClusterDescription> others) {
+    return readiness.evaluate(nowNanos, own, GroupReadiness.leaders(others));
   }
 }

@@ -31,7 +31,7 @@ class MainTest {
 
   @Test
   void everyCommandHasHelpWithAnExampleAndExitCodes() {
-    for (String command : Main.commandNames()) {
+    for (String command : Main.commandLine().getSubcommands().keySet()) {
       out.reset();
       assertEquals(ExitCodes.OK, apex(command, "--help"), command);
       assertTrue(out().contains("Example"), this::out);
@@ -56,7 +56,7 @@ class MainTest {
     PrintStream usual = System.err;
     System.setErr(new PrintStream(err, true, StandardCharsets.UTF_8));
     try {
-      for (String command : Main.commandNames()) {
+      for (String command : Main.commandLine().getSubcommands().keySet()) {
         assertEquals(ExitCodes.OK, apex(command, "--help"), command);
         assertEquals("", err(), command);
         assertFalse(out().contains("WARN"), this::out);
@@ -237,7 +237,7 @@ class MainTest {
     apex("--help");
     assertTrue(out().lines().limit(8).anyMatch(line -> line.contains("./apex up")), this::out);
     assertTrue(out().lines().allMatch(line -> line.length() <= 80), this::out);
-    for (String name : Main.commandNames()) {
+    for (String name : Main.commandLine().getSubcommands().keySet()) {
       String row = "  " + name + " ";
       assertEquals(1, out().lines().filter(line -> line.startsWith(row)).count(), name);
       assertEquals(

@@ -43,12 +43,7 @@ public record Measurement(
    * @param process its name for a person
    * @param microsPerOperation microseconds, divided by all operations of the measurement
    */
-  public record Cpu(String process, double microsPerOperation, double writtenBytesPerOperation) {
-    /** Of a process whose writes are not known. */
-    public Cpu(String process, double microsPerOperation) {
-      this(process, microsPerOperation, 0);
-    }
-  }
+  public record Cpu(String process, double microsPerOperation, double writtenBytesPerOperation) {}
 
   public Measurement {
     cpu = List.copyOf(cpu);

@@ -13,13 +13,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 
 /** Three nodes of etcd; the load goes to the leader. */
 final class Etcd extends ReplicatedRival {
 
-  private static final String PROGRAM = "etcd";
-  private static final long ELECTION_NANOS = TimeUnit.SECONDS.toNanos(20);
+  static final String PROGRAM = "etcd";
 
   /** Null without TLS. */
   private final @Nullable CertFolder certificates;
@@ -73,18 +71,13 @@ final class Etcd extends ReplicatedRival {
   }
 
   @Override
-  int awaitLeader() throws IOException {
-    long end = System.nanoTime() + ELECTION_NANOS;
-    while (System.nanoTime() - end < 0) {
-      for (int node = 0; node < NODES; node++) {
-        if (isLeader(sparePorts.get(node))) {
-          return node;
-        }
+  int findLeader() throws IOException {
+    for (int node = 0; node < NODES; node++) {
+      if (isLeader(sparePorts.get(node))) {
+        return node;
       }
-      programs.requireRunning();
-      Programs.pause();
     }
-    throw new IOException("etcd has no leader after 20 s");
+    return -1;
   }
 
   private static boolean isLeader(int port) throws IOException {
@@ -101,37 +94,19 @@ final class Etcd extends ReplicatedRival {
     return new EtcdWire(load, "127.0.0.1:" + leaderPort());
   }
 
-  /** Whether it is installed. */
-  record Kind(boolean hasTls) implements Rival.Kind {
+  static Kind kind(boolean hasTls) {
+    return new Kind(
+        PROGRAM,
+        "three nodes, synced, linearizable reads, gRPC to the leader" + (hasTls ? ", TLS" : ""),
+        Programs.find(PROGRAM) == null ? PROGRAM + " (apt install etcd-server)" : null,
+        directory -> new Etcd(directory, hasTls).started());
+  }
 
-    @Override
-    public String name() {
-      return PROGRAM;
-    }
-
-    @Override
-    public String setting() {
-      return "three nodes, synced, linearizable reads, gRPC to the leader"
-          + (hasTls ? ", TLS" : "");
-    }
-
-    @Override
-    public @Nullable String missing() {
-      return Programs.find(PROGRAM) == null ? PROGRAM + " (apt install etcd-server)" : null;
-    }
-
-    @Override
-    public @Nullable String unfit(Load load) {
-      return load.valueBytes() <= EtcdWire.MOST_VALUE_BYTES
-          ? null
-          : "takes values of at most "
-              + EtcdWire.MOST_VALUE_BYTES
-              + " bytes here: a message has to fit into one frame of HTTP/2";
-    }
-
-    @Override
-    public Rival start(Path directory) throws IOException {
-      return new Etcd(directory, hasTls).started();
-    }
+  static @Nullable String unfit(Load load) {
+    return load.valueBytes() <= EtcdWire.MOST_VALUE_BYTES
+        ? null
+        : "takes values of at most "
+            + EtcdWire.MOST_VALUE_BYTES
+            + " bytes here: a message has to fit into one frame of HTTP/2";
   }
 }

@@ -1,7 +1,8 @@
 package io.apexkv.bench.rivals;
 
+import io.apexkv.console.shell.Subprocess;
+import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -62,18 +63,15 @@ public final class Fio {
                 "--minimal"));
     command.addAll(List.of("--filename=" + file.getFileName(), "--size=" + bytes));
     command.addAll(List.of(options));
-    Process process =
-        new ProcessBuilder(command)
-            .directory(file.toAbsolutePath().resolveSibling(".").toFile())
-            .redirectErrorStream(true)
-            .start();
-    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    File directory = file.toAbsolutePath().resolveSibling(".").toFile();
+    ProcessBuilder fio = new ProcessBuilder(command).directory(directory).redirectErrorStream(true);
+    String output = Subprocess.run(fio).output();
     return output
         .lines()
         .filter(line -> line.startsWith("3;"))
         .map(line -> Double.parseDouble(line.split(";", -1)[field]))
         .filter(value -> value > 0)
         .findFirst()
-        .orElseThrow(() -> new IOException("fio failed: " + output.strip()));
+        .orElseThrow(() -> new IOException("fio failed: " + output));
   }
 }

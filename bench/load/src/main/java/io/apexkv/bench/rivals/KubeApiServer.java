@@ -1,5 +1,6 @@
 package io.apexkv.bench.rivals;
 
+import io.apexkv.admin.tls.ClientTlsFiles;
 import io.apexkv.console.shell.Installation;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
@@ -9,15 +10,10 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.CertificateFactory;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.HttpsURLConnection;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
-import javax.net.ssl.TrustManagerFactory;
 
 /** A kube-apiserver on loopback, started by the script in {@code deploy}, and requests to it. */
 public final class KubeApiServer implements AutoCloseable {
@@ -53,7 +49,10 @@ public final class KubeApiServer implements AutoCloseable {
         Programs.pause();
       }
       token = Files.readString(home.resolve("tokens")).split(",", -1)[0];
-      sockets = trusting(home.resolve("server.pem"));
+      sockets =
+          new ClientTlsFiles("", home.resolve("server.pem"), null, null)
+              .context()
+              .getSocketFactory();
     } catch (IOException failed) {
       throw programs.giveUp(failed);
     }
@@ -62,22 +61,6 @@ public final class KubeApiServer implements AutoCloseable {
   /** Whether this is a checkout, and the program is on the PATH. */
   public static boolean isAvailable() {
     return Files.exists(SCRIPT) && Programs.find("kube-apiserver") != null;
-  }
-
-  private static SSLSocketFactory trusting(Path certificate) throws IOException {
-    try (InputStream pem = Files.newInputStream(certificate)) {
-      KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
-      trusted.load(null, null);
-      trusted.setCertificateEntry(
-          "server", CertificateFactory.getInstance("X.509").generateCertificate(pem));
-      TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-      trust.init(trusted);
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, trust.getTrustManagers(), null);
-      return context.getSocketFactory();
-    } catch (GeneralSecurityException failed) {
-      throw new IOException("'" + certificate + "' is no certificate", failed);
-    }
   }
 
   /** POSTs the JSON, or sends a GET if it is null. Returns the response body. Thread-safe. */

@@ -4,13 +4,13 @@ import io.apexkv.bench.load.ApexWire;
 import io.apexkv.bench.load.Load;
 import io.apexkv.bench.load.Wire;
 import io.apexkv.console.shell.Installation;
+import io.apexkv.console.shell.Subprocess;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
@@ -19,20 +19,19 @@ import java.util.stream.Collectors;
  */
 final class LibraryRival extends ReplicatedRival {
 
-  private static final long ELECTION_NANOS = TimeUnit.SECONDS.toNanos(60);
   private static final String LEADER = "LEADER ";
 
-  private final Kind kind;
+  private final String main;
 
-  private LibraryRival(Kind kind, Path parent) throws IOException {
-    super(parent, kind.name);
-    this.kind = kind;
+  private LibraryRival(String name, String main, Path parent) throws IOException {
+    super(parent, name);
+    this.main = main;
   }
 
   @Override
   List<String> command(int node) {
     return java(
-        kind.main,
+        main,
         Integer.toString(node + 1),
         clientPorts.get(node).toString(),
         programs.directory().resolve("node-" + (node + 1)).toString(),
@@ -44,7 +43,7 @@ final class LibraryRival extends ReplicatedRival {
     List<String> command =
         new ArrayList<>(
             List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                Subprocess.JAVA,
                 "-XX:+UseSerialGC",
                 "-Xms512m",
                 "-Xmx512m",
@@ -72,20 +71,12 @@ final class LibraryRival extends ReplicatedRival {
 
   /** The last node that said that it leads. The programs count from 1. */
   @Override
-  int awaitLeader() throws IOException {
-    long end = System.nanoTime() + ELECTION_NANOS;
-    while (System.nanoTime() - end < 0) {
-      int said = 0;
-      for (String line : Files.readAllLines(programs.log())) {
-        said = line.startsWith(LEADER) ? Integer.parseInt(line.substring(LEADER.length())) : said;
-      }
-      if (said > 0) {
-        return said - 1;
-      }
-      programs.requireRunning();
-      Programs.pause();
+  int findLeader() throws IOException {
+    int said = 0;
+    for (String line : Files.readAllLines(programs.log())) {
+      said = line.startsWith(LEADER) ? Integer.parseInt(line.substring(LEADER.length())) : said;
     }
-    throw new IOException("nobody leads after 60 s");
+    return said - 1;
   }
 
   @Override
@@ -93,21 +84,12 @@ final class LibraryRival extends ReplicatedRival {
     return new ApexWire(load, false, false);
   }
 
-  /**
-   * Whether the module was built.
-   *
-   * @param main class of a node
-   */
-  record Kind(String name, String main, String setting) implements Rival.Kind {
-
-    @Override
-    public @Nullable String missing() {
-      return missingBuild();
-    }
-
-    @Override
-    public Rival start(Path directory) throws IOException {
-      return new LibraryRival(this, directory).started();
-    }
+  /** A library whose nodes run this main class. */
+  static Rival.Kind kind(String name, String main, String setting) {
+    return new Rival.Kind(
+        name,
+        setting,
+        missingBuild(),
+        directory -> new LibraryRival(name, main, directory).started());
   }
 }

@@ -1,8 +1,8 @@
 package io.apexkv.bench.rivals;
 
+import io.apexkv.console.shell.Subprocess;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,11 +38,10 @@ public final class RedisBenchmark {
     command.addAll(List.of("-h", server.getHostString(), "-p", Integer.toString(server.getPort())));
     command.addAll(List.of("-P", Integer.toString(pipeline), "-n", Integer.toString(requests)));
     command.addAll(List.of("-c", "50", "-r", "100000", "-d", "256"));
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    Matcher rate = RATE.matcher(output);
-    if (process.onExit().join().exitValue() != 0 || !rate.find()) {
-      throw new IOException("redis-benchmark failed: " + output.strip());
+    Subprocess run = Subprocess.run(command);
+    Matcher rate = RATE.matcher(run.output());
+    if (!run.succeeded() || !rate.find()) {
+      throw new IOException("redis-benchmark failed: " + run.output());
     }
     return Double.parseDouble(rate.group(1));
   }

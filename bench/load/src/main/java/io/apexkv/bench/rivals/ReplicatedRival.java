@@ -1,9 +1,11 @@
 package io.apexkv.bench.rivals;
 
+import io.apexkv.console.shell.Deadline;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -32,8 +34,20 @@ abstract class ReplicatedRival extends ProgramRival {
 
   abstract List<String> command(int node);
 
-  /** Waits until some node leads, and returns it. */
-  abstract int awaitLeader() throws IOException;
+  /** The node that leads now; negative if there is none. */
+  abstract int findLeader() throws IOException;
+
+  private int awaitLeader() throws IOException {
+    for (Deadline deadline = Deadline.after(Duration.ofMinutes(1)); !deadline.hasPassed(); ) {
+      int found = findLeader();
+      if (found >= 0) {
+        return found;
+      }
+      programs.requireRunning();
+      Programs.pause();
+    }
+    throw new IOException("it has no leader after a minute");
+  }
 
   /** Starts all nodes, and waits until one leads. */
   final Rival started() throws IOException {

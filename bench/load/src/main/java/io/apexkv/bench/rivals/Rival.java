@@ -25,45 +25,42 @@ public interface Rival extends Target, AutoCloseable {
   @Override
   void close() throws IOException;
 
-  /** A system that may or may not be installed. */
-  interface Kind {
+  /** Starts a system and waits until it serves. A failure has the last lines that it wrote. */
+  interface Launcher {
+    Rival start(Path directory) throws IOException;
+  }
 
-    /** As the user writes it, and as tables show it. */
-    String name();
-
-    /** What it is and how it is run, for a person. */
-    String setting();
-
-    /** What has to be installed; null if nothing. */
-    @Nullable
-    String missing();
-
-    /** Why it can't be put under a load, in words that follow its name; null if it can. */
-    default @Nullable String unfit(Load load) {
-      return null;
+  /**
+   * A system that may or may not be installed.
+   *
+   * @param name as the user writes it, and as tables show it
+   * @param setting what it is and how it is run, for a person
+   * @param missing what has to be installed; null if nothing
+   */
+  record Kind(String name, String setting, @Nullable String missing, Launcher launcher) {
+    public Rival start(Path directory) throws IOException {
+      return launcher.start(directory);
     }
 
-    /**
-     * Starts it and waits until it serves.
-     *
-     * @throws IOException if it does not, with the last lines that it wrote
-     */
-    Rival start(Path directory) throws IOException;
+    /** Why it can't be put under a load, in words that follow its name; null if it can. */
+    public @Nullable String unfit(Load load) {
+      return name.equals(Etcd.PROGRAM) ? Etcd.unfit(load) : null;
+    }
   }
 
   /** Three nodes. */
   static Kind etcd() {
-    return new Etcd.Kind(false);
+    return Etcd.kind(false);
   }
 
   /** For clients, and between its nodes. */
   static Kind etcdWithTls() {
-    return new Etcd.Kind(true);
+    return Etcd.kind(true);
   }
 
   /** One process that syncs every write. */
   static Kind redis() {
-    return new Redis.Kind("redis");
+    return SingleNodeRival.redis("redis");
   }
 
   /** Every system that is known here. */
@@ -71,12 +68,12 @@ public interface Rival extends Target, AutoCloseable {
     return List.of(
         etcd(),
         redis(),
-        new Redis.Kind("valkey"),
-        new LibraryRival.Kind(
+        SingleNodeRival.redis("valkey"),
+        LibraryRival.kind(
             "sofajraft",
             "io.apexkv.rivals.SofaServer",
             "three JVMs of SOFAJRaft, synced, reads by ReadIndex, ApexKV's frames to the leader"),
-        new LibraryRival.Kind(
+        LibraryRival.kind(
             "ratis",
             "io.apexkv.rivals.RatisServer",
             "three JVMs of Apache Ratis, synced, linearizable reads, ApexKV's frames to the"

@@ -13,25 +13,16 @@ import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.EntryCodec;
 import io.apexkv.kernel.wire.Placement;
 import java.nio.ByteBuffer;
-import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
-import org.openjdk.jmh.annotations.BenchmarkMode;
-import org.openjdk.jmh.annotations.Mode;
-import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Param;
-import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
-import org.openjdk.jmh.annotations.State;
 
 /**
  * Applies a committed entry with the calls that {@code Applier} makes. It parses the entry,
  * reserves memory, loads the key, checks the session, runs the command on the memory engine and
  * saves the answer. 8-byte keys in random order, values of 256 bytes.
  */
-@State(Scope.Thread)
-@BenchmarkMode(Mode.AverageTime)
-@OutputTimeUnit(TimeUnit.NANOSECONDS)
-public class ApplyBenchmark {
+public class ApplyBenchmark extends NanosPerOperation {
 
   private static final int KEY_BYTES = 8;
   private static final int VALUE_BYTES = 256;

@@ -10,19 +10,10 @@ import io.apexkv.kernel.wire.FrameError;
 import io.apexkv.kernel.wire.Operation;
 import io.apexkv.kernel.wire.PeerFrame;
 import java.nio.ByteBuffer;
-import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
-import org.openjdk.jmh.annotations.BenchmarkMode;
-import org.openjdk.jmh.annotations.Mode;
-import org.openjdk.jmh.annotations.OutputTimeUnit;
-import org.openjdk.jmh.annotations.Scope;
-import org.openjdk.jmh.annotations.State;
 
 /** Frames and entries with a key of 8 and a value of 256 bytes. */
-@State(Scope.Thread)
-@BenchmarkMode(Mode.AverageTime)
-@OutputTimeUnit(TimeUnit.NANOSECONDS)
-public class CodecBenchmark {
+public class CodecBenchmark extends NanosPerOperation {
 
   private static final ClusterId CLUSTER = new ClusterId(5, 5);
   private static final int VALUE_BYTES = 256;

@@ -5,21 +5,12 @@ import io.apexkv.kernel.store.MemoryEngine;
 import io.apexkv.kernel.store.Slabs;
 import io.apexkv.kernel.store.ValueRef;
 import java.nio.ByteBuffer;
-import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
-import org.openjdk.jmh.annotations.BenchmarkMode;
-import org.openjdk.jmh.annotations.Mode;
-import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Param;
-import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
-import org.openjdk.jmh.annotations.State;
 
 /** The memory engine: 8-byte keys in random order, values of 256 bytes. */
-@State(Scope.Thread)
-@BenchmarkMode(Mode.AverageTime)
-@OutputTimeUnit(TimeUnit.NANOSECONDS)
-public class EngineBenchmark {
+public class EngineBenchmark extends NanosPerOperation {
 
   private static final int VALUE_BYTES = 256;
   private static final int SHORTEST = 16;

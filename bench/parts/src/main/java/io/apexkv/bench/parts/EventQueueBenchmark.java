@@ -3,21 +3,12 @@ package io.apexkv.bench.parts;
 import io.apexkv.kernel.base.Prng;
 import io.apexkv.sim.event.Event;
 import io.apexkv.sim.event.EventQueue;
-import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
-import org.openjdk.jmh.annotations.BenchmarkMode;
-import org.openjdk.jmh.annotations.Mode;
-import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Param;
-import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
-import org.openjdk.jmh.annotations.State;
 
 /** The simulator's future: an event happens and schedules itself again. */
-@State(Scope.Thread)
-@BenchmarkMode(Mode.AverageTime)
-@OutputTimeUnit(TimeUnit.NANOSECONDS)
-public class EventQueueBenchmark {
+public class EventQueueBenchmark extends NanosPerOperation {
 
   private static final long LONGEST_NANOS = 1_000_000;
 

@@ -4,24 +4,15 @@ import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.WatchFrames;
 import java.nio.ByteBuffer;
-import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
-import org.openjdk.jmh.annotations.BenchmarkMode;
-import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.annotations.OperationsPerInvocation;
-import org.openjdk.jmh.annotations.OutputTimeUnit;
-import org.openjdk.jmh.annotations.Scope;
-import org.openjdk.jmh.annotations.State;
 
 /**
  * A request through three whole kernels on one thread, from the client's frame to the answer. It
  * measures all the logic of a cluster, without sockets and disks. 8-byte keys, 256-byte values, 256
  * requests under way.
  */
-@State(Scope.Thread)
-@BenchmarkMode(Mode.AverageTime)
-@OutputTimeUnit(TimeUnit.NANOSECONDS)
-public class KernelBenchmark {
+public class KernelBenchmark extends NanosPerOperation {
 
   private static final int BATCH = 256;
   private static final int KEYS = 4096;

@@ -128,7 +128,7 @@ public final class VerifyCommand extends ApexCommand {
           + ". It would not vote until leaders have sent it what is missing. "
           + (lost.isEmpty()
               ? "Without a healthy majority, only 'apex refound' restores service, and may lose"
-                    + " writes."
+                  + " writes."
               : lost);
     }
     if (!lost.isEmpty()) {

@@ -87,8 +87,8 @@ public record KeyspaceSurvey(List<Keyspace> keyspaces, Map<Integer, KeyspaceRepo
             millis ->
                 remarks.add(
                     ("quorum keyspaces refuse writes, because stored stamps are %s ahead of the"
-                         + " clocks. Set the clocks if they are behind. Otherwise writes resume"
-                         + " when most %ss answer and the cluster is at level 2")
+                            + " clocks. Set the clocks if they are behind. Otherwise writes resume"
+                            + " when most %ss answer and the cluster is at level 2")
                         .formatted(Amounts.span(Duration.ofMillis(millis)), noun)));
     return remarks;
   }

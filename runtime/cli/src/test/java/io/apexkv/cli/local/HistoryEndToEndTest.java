@@ -68,7 +68,7 @@ class HistoryEndToEndTest extends LocalClusterFixture {
     apex("keyspace drop config --yes").ended(64).said("there is no keyspace");
 
     apex("kill 2").ended(0);
-    apex("keyspace list").ended(0).said("carts quorum").said("Group 1 does not tell");
+    apex("keyspace list").ended(0).said("carts quorum").said("Group 1 does not report");
     apex("cli --keyspace carts", "PUT a 1").ended(0);
   }
 

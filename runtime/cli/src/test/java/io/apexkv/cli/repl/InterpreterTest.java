@@ -98,7 +98,8 @@ class InterpreterTest {
   void rawValuesAreTheirBytesAndNothingElse() throws Exception {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     StringWriter err = new StringWriter();
-    Screen screen = new Screen(new ByteWriter(bytes), new PrintWriter(err, true), false, false);
+    Screen screen =
+        new Screen(new ByteWriter(bytes, text -> text), new PrintWriter(err, true), false, false);
     Interpreter interpreter = new Interpreter(target(), screen, Form.RAW);
     byte[] value = {'a', (byte) 0xff, 0, '\n'};
     outcomes.addAll(List.of(new Outcome.Done(), new Outcome.Value(value), new Outcome.NotFound()));

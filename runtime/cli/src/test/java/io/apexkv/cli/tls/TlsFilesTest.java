@@ -170,6 +170,6 @@ class TlsFilesTest {
     apex("certs", folder.toString(), "--client", "../up").ended(64);
     apex("certs", folder.toString(), "--hosts", "kv:7001").ended(64).said("Leave out ports");
     Files.delete(kept.getFirst());
-    apex("certs", folder.toString(), "--client", "late").ended(64).said("the authority's key");
+    apex("certs", folder.toString(), "--client", "late").ended(64).said("the CA's key");
   }
 }

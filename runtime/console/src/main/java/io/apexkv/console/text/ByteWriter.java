@@ -12,11 +12,7 @@ public final class ByteWriter extends PrintWriter {
   private final OutputStream stream;
   private final UnaryOperator<String> filter;
 
-  public ByteWriter(OutputStream stream) {
-    this(stream, UnaryOperator.identity());
-  }
-
-  /** The same with a filter for all text. */
+  /** All text passes through the filter. */
   public ByteWriter(OutputStream stream, UnaryOperator<String> filter) {
     super(stream, true, StandardCharsets.UTF_8);
     this.stream = stream;

@@ -3,7 +3,6 @@ package io.apexkv.checker.history;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.Writer;
-import java.util.Arrays;
 import java.util.Optional;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
@@ -98,61 +97,6 @@ public final class HistoryWriter implements Closeable {
   /** What was done to the cluster; checkers pass over it, people want to see it. */
   public void nemesis(String fault, String detail, long timeNanos) throws IOException {
     write(line -> line.nemesis(fault, detail), timeNanos);
-  }
-
-  /** Writes all events of a history in their order; their positions stand for times. */
-  public void write(History history) throws IOException {
-    long[] events = new long[2 * history.size()];
-    int count = 0;
-    for (int operation = 0; operation < history.size(); operation++) {
-      events[count++] = (long) history.invokedAt(operation) << 32 | operation;
-      if (history.outcome(operation) != OperationStatus.UNKNOWN) {
-        events[count++] = (long) history.returnedAt(operation) << 32 | operation;
-      }
-    }
-    Arrays.sort(events, 0, count);
-    for (int i = 0; i < count; i++) {
-      writeEvent(history, (int) events[i], (int) (events[i] >>> 32));
-    }
-  }
-
-  private void writeEvent(History history, int operation, int position) throws IOException {
-    int process = history.process(operation);
-    Action action = history.action(operation);
-    ByteString key = history.keys().bytes(history.key(operation));
-    if (position == history.invokedAt(operation)) {
-      switch (action) {
-        case READ -> invokeRead(process, key, position);
-        case DELETE -> invokeDelete(process, key, position);
-        case WRITE -> invokeWrite(process, key, bytes(history, operation), position);
-        case APPEND -> invokeAppend(process, key, bytes(history, operation), position);
-        case CAS ->
-            invokeCas(
-                process,
-                key,
-                value(history, history.value(operation)),
-                value(history, history.replacement(operation)),
-                position);
-      }
-    } else if (history.outcome(operation) == OperationStatus.FAILED) {
-      fail(process, action, key, position);
-    } else if (action == Action.READ) {
-      okRead(process, key, value(history, history.value(operation)), position);
-    } else if (action == Action.CAS) {
-      okCas(process, key, history.observation(operation) == Observation.YES, position);
-    } else if (history.observation(operation) == Observation.UNSAID) {
-      ok(process, action, key, position);
-    } else {
-      okDelete(process, key, history.observation(operation) == Observation.YES, position);
-    }
-  }
-
-  private static ByteString bytes(History history, int operation) {
-    return history.values().bytes(history.value(operation));
-  }
-
-  private static Optional<ByteString> value(History history, long value) {
-    return value == History.ABSENT ? Optional.empty() : Optional.of(history.values().bytes(value));
   }
 
   @Override

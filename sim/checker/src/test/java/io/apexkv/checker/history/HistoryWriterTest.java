@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
@@ -73,29 +71,6 @@ class HistoryWriterTest {
   }
 
   @Example
-  void aWholeHistoryComesBackAsItWas() throws Exception {
-    HistoryBuilder builder = new HistoryBuilder();
-    int write = builder.invokeWrite(0, 4, 70);
-    int cas = builder.invokeCas(1, 4, History.ABSENT, 71);
-    int lost = builder.invokeWrite(2, 5, 72);
-    builder.okCas(cas, true);
-    builder.info(lost);
-    int failed = builder.invokeDelete(1, 5);
-    builder.ok(write);
-    builder.fail(failed);
-    builder.okDelete(builder.invokeDelete(1, 5), false);
-    builder.ok(builder.invokeDelete(1, 5));
-    builder.okRead(builder.invokeRead(0, 4), 71);
-    builder.invokeRead(3, 4);
-    History history = builder.build();
-    StringWriter text = new StringWriter();
-    try (HistoryWriter writer = new HistoryWriter(text)) {
-      writer.write(history);
-    }
-    assertEquals(describe(history), describe(read(text.toString())));
-  }
-
-  @Example
   void anAnswerWithoutItsValueIsRefused() {
     HistoryWriter writer = new HistoryWriter(new StringWriter());
     assertThrows(IllegalArgumentException.class, () -> writer.ok(0, Action.READ, KEY, 0));
@@ -104,23 +79,5 @@ class HistoryWriterTest {
 
   private static History read(String text) throws UnreadableHistoryException {
     return HistoryReader.of(text.getBytes(StandardCharsets.UTF_8)).read(Optional.empty()).history();
-  }
-
-  /** Everything but the positions. */
-  private static List<String> describe(History history) {
-    List<String> operations = new ArrayList<>();
-    for (int i = 0; i < history.size(); i++) {
-      operations.add(
-          "%d %s %s %s %s %s %s"
-              .formatted(
-                  history.process(i),
-                  history.keyName(history.key(i)),
-                  history.action(i),
-                  history.outcome(i),
-                  history.observation(i),
-                  history.valueName(history.value(i)),
-                  history.valueName(history.replacement(i))));
-    }
-    return operations;
   }
 }

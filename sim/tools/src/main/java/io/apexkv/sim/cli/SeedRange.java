@@ -8,11 +8,6 @@ record SeedRange(long first, long last) {
 
   private static final String EXPECTED = "A..B with A not above B";
 
-  /** How many; at most {@link Long#MAX_VALUE}. */
-  long size() {
-    return last - first + 1;
-  }
-
   /** As many seeds as a range can have, from this one on. */
   static SeedRange from(long first) {
     return new SeedRange(first, first > 0 ? Long.MAX_VALUE : first + (Long.MAX_VALUE - 1));

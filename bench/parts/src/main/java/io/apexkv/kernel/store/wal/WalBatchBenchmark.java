@@ -1,27 +1,19 @@
 package io.apexkv.kernel.store.wal;
 
+import io.apexkv.bench.parts.NanosPerOperation;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
-import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
-import org.openjdk.jmh.annotations.BenchmarkMode;
-import org.openjdk.jmh.annotations.Mode;
-import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Param;
-import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
-import org.openjdk.jmh.annotations.State;
 
 /**
  * Builds a batch of the log, from entries to stamped sectors. It is in the package of the classes
  * that it measures, because they are not public. Entries of 340 bytes, as a PUT of 256 makes them.
  */
-@State(Scope.Thread)
-@BenchmarkMode(Mode.AverageTime)
-@OutputTimeUnit(TimeUnit.NANOSECONDS)
-public class WalBatchBenchmark {
+public class WalBatchBenchmark extends NanosPerOperation {
 
   private static final int CHUNK_BYTES = 4 << 20;
   private static final int ENTRY_BYTES = 340;
