@@ -46,11 +46,6 @@ public record HttpPort(Rule rule, int number) {
   }
 
   /** The URL of the node at "host:port", without a path. */
-  public String url(String nodeAddress) {
-    return url(nodeAddress, false);
-  }
-
-  /** The same, if the node may have a certificate. */
   public String url(String nodeAddress, boolean hasTls) {
     String host = nodeAddress.substring(0, nodeAddress.lastIndexOf(':'));
     return (hasTls ? "https://" : "http://") + host + ":" + of(Address.parse(nodeAddress).port());

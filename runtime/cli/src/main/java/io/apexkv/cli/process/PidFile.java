@@ -68,8 +68,9 @@ public record PidFile(Path file) {
 
   /** Saves a child process. If that fails, the child is killed: no command would find it. */
   void writeOrKill(Process child) throws IOException {
+    NodeProcess alive = NodeProcess.of(child.pid());
     try {
-      if (NodeProcess.of(child.pid()) instanceof NodeProcess alive) { // else its log says why not
+      if (alive != null) { // else it has exited, and its log says why
         write(alive);
       }
     } catch (IOException refused) {

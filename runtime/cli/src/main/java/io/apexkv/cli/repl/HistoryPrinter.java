@@ -13,7 +13,6 @@ import io.apexkv.client.history.StepResult;
 import io.apexkv.console.shell.Printable;
 import io.apexkv.console.text.Amounts;
 import io.apexkv.console.text.Facts;
-import io.apexkv.console.text.JsonLine;
 import io.apexkv.console.text.Screen;
 import io.apexkv.console.text.Style;
 import io.apexkv.console.text.ValueText;
@@ -21,8 +20,6 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
-import tools.jackson.core.JsonGenerator;
 
 /** Prints the result of one {@code apex cli} command on a keyspace with history. */
 final class HistoryPrinter {
@@ -52,13 +49,11 @@ final class HistoryPrinter {
     String lease = version.lease() == 0 ? "" : ", lease " + id(version.lease());
     String more =
         arguments.verb == HistoryVerb.ITEM ? "  (revision " + version.revision() + lease + ")" : "";
-    return end(
-        plain(ValueText.shown(version.value(), screen.terminal()) + more),
-        json -> write(version, json));
+    return end(plain(ValueText.shown(version.value(), screen.terminal()) + more), facts(version));
   }
 
   Result notFound() {
-    return end(OutcomeText.of(new Outcome.NotFound(), false, false), _ -> {});
+    return end(OutcomeText.of(new Outcome.NotFound(), false, false), new Facts());
   }
 
   Result done(long revision) {
@@ -75,16 +70,16 @@ final class HistoryPrinter {
   private Result changed(String text, long revision, Facts facts) {
     OutcomeText line =
         new OutcomeText("OK", text + "  (revision " + revision + ")", Style.GOOD, Result.FINE);
-    return form == Form.RAW ? Result.FINE : end(line, facts.add("revision", revision)::write);
+    return form == Form.RAW ? Result.FINE : end(line, facts.add("revision", revision));
   }
 
   Result status(HistoryStatus status) {
     Facts facts = new Facts().add("revision", status.revision()).add("compacted", status.floor());
-    return end(plain(Long.toString(status.revision())), facts::write);
+    return end(plain(Long.toString(status.revision())), facts);
   }
 
   Result granted(LeaseState lease) {
-    return end(plain(id(lease.id())), facts(lease)::write);
+    return end(plain(id(lease.id())), facts(lease));
   }
 
   Result leases(List<LeaseState> leases) {
@@ -103,18 +98,13 @@ final class HistoryPrinter {
               + (arguments.verb == HistoryVerb.SCAN ? " = " + quoted(version.value()) : ""));
       return;
     }
-    screen.say(
-        JsonLine.object(
-            json -> {
-              ValueText.write("key", version.key(), json);
-              write(version, json);
-            }));
+    screen.say(new Facts().add("key", version.key()).addAll(facts(version)).json());
   }
 
   Result endOfRows(long count, Facts facts) {
     boolean isShown = form == Form.JSON || (form == Form.TIMED && count == 0);
     return isShown
-        ? end(new OutcomeText("OK", "(none)", Style.DIM, Result.FINE), facts::write)
+        ? end(new OutcomeText("OK", "(none)", Style.DIM, Result.FINE), facts)
         : Result.FINE;
   }
 
@@ -137,7 +127,7 @@ final class HistoryPrinter {
 
   void change(KeyChange change) {
     switch (form) {
-      case JSON -> screen.say(JsonLine.object(json -> write(change, json)));
+      case JSON -> screen.say(facts(change).json());
       case RAW -> {
         screen.write(change.version().value());
         screen.say("");
@@ -163,8 +153,7 @@ final class HistoryPrinter {
                 failed.historyFailure().flatMap(HistoryPrinter::withBounds).orElse(message))
             : new Outcome.Unknown(message);
     return end(
-        OutcomeText.of(outcome, arguments.verb.writes(), false),
-        json -> OutcomeText.writeDetail(outcome, json));
+        OutcomeText.of(outcome, arguments.verb.writes(), false), OutcomeText.details(outcome));
   }
 
   private static Optional<String> withBounds(HistoryFailure failure) {
@@ -176,7 +165,7 @@ final class HistoryPrinter {
     };
   }
 
-  private Result end(OutcomeText text, Consumer<JsonGenerator> details) {
+  private Result end(OutcomeText text, Facts details) {
     long tookNanos = System.nanoTime() - beganNanos;
     String line = screen.paint(text.style(), text.text());
     boolean isOnlyData =
@@ -184,7 +173,11 @@ final class HistoryPrinter {
             || arguments.verb == HistoryVerb.SCAN
             || arguments.verb == HistoryVerb.KEYS;
     if (form == Form.JSON) {
-      screen.say(json(text, details, tookNanos));
+      Facts request = OutcomeText.command(arguments.verb);
+      if (arguments.key.length > 0) {
+        request.add(arguments.isPrefix ? "prefix" : "key", arguments.key);
+      }
+      screen.say(text.json(request, details, tookNanos));
     } else if (isOnlyData && text.result() != Result.FINE) {
       screen.out().flush();
       screen.err().println(text.text());
@@ -198,41 +191,28 @@ final class HistoryPrinter {
     return text.result();
   }
 
-  private String json(OutcomeText text, Consumer<JsonGenerator> details, long tookNanos) {
-    return JsonLine.object(
-        json -> {
-          json.writeStringProperty("command", arguments.verb.name());
-          if (arguments.key.length > 0) {
-            ValueText.write(arguments.isPrefix ? "prefix" : "key", arguments.key, json);
-          }
-          json.writeStringProperty("outcome", text.word());
-          details.accept(json);
-          json.writeNumberProperty("micros", tookNanos / 1000);
-        });
-  }
-
-  private void write(KeyChange change, JsonGenerator json) {
-    json.writeStringProperty("command", "WATCH");
-    json.writeStringProperty("change", change.version().isDeletion() ? "DELETED" : "PUT");
-    ValueText.write("key", change.version().key(), json);
-    write(change.version(), json);
+  private Facts facts(KeyChange change) {
+    Facts json = OutcomeText.command(Verb.WATCH);
+    json.add("change", change.version().isDeletion() ? "DELETED" : "PUT");
+    json.add("key", change.version().key());
+    json.addAll(facts(change.version()));
     KeyVersion previous = change.previous();
     if (previous != null) {
-      ValueText.write("previous", previous.value(), json);
-      json.writeNumberProperty("previousRevision", previous.revision());
+      json.add("previous", previous.value());
+      json.add("previousRevision", previous.revision());
     }
+    return json;
   }
 
-  private void write(KeyVersion version, JsonGenerator json) {
+  private Facts facts(KeyVersion version) {
+    Facts json = new Facts();
     if (!version.isDeletion() && arguments.verb != HistoryVerb.KEYS) {
-      ValueText.write("value", version.value(), json);
-      json.writeNumberProperty("created", version.created());
-      json.writeNumberProperty("writes", version.writes());
+      json.add("value", version.value());
+      json.add("created", version.created());
+      json.add("writes", version.writes());
     }
-    json.writeNumberProperty("revision", version.revision());
-    if (version.lease() != 0) {
-      json.writeStringProperty("lease", id(version.lease()));
-    }
+    json.add("revision", version.revision());
+    return version.lease() == 0 ? json : json.add("lease", id(version.lease()));
   }
 
   private static Facts facts(LeaseState lease) {

@@ -16,7 +16,6 @@ import io.apexkv.console.shell.Printable;
 import io.apexkv.console.text.Amounts;
 import io.apexkv.console.text.Screen;
 import io.apexkv.console.text.Style;
-import io.apexkv.console.text.TerminalWidth;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.util.Objects;
@@ -186,7 +185,7 @@ final class Interpreter {
   private Result tell(Verb verb, Outcome outcome, long tookNanos) {
     OutcomeText text = OutcomeText.of(outcome, false, screen.terminal());
     if (form == Form.JSON) {
-      screen.say(OutcomeText.json(verb.name(), text, tookNanos));
+      screen.say(text.json(verb, tookNanos));
     } else if (form == Form.RAW && verb != Verb.PING) {
       raw(outcome, text);
     } else {
@@ -222,7 +221,7 @@ final class Interpreter {
     if (form == Form.JSON) {
       screen.say(StatusJson.of(StatusReport.collect(view)));
     } else {
-      MetricsTable.of(view).lines(screen.colour(), TerminalWidth.of(screen)).forEach(screen::say);
+      screen.table(MetricsTable.of(view));
     }
     return Result.FINE;
   }

@@ -5,10 +5,9 @@ import io.apexkv.client.core.Page;
 import io.apexkv.client.core.QuorumStamp;
 import io.apexkv.client.core.Stamped;
 import io.apexkv.client.core.TransactionResult;
-import io.apexkv.console.text.JsonLine;
+import io.apexkv.console.text.Facts;
 import io.apexkv.console.text.Style;
 import io.apexkv.console.text.ValueText;
-import tools.jackson.core.JsonGenerator;
 
 /**
  * An outcome in words.
@@ -65,10 +64,10 @@ record OutcomeText(String word, String text, Style style, Result result) {
   }
 
   /** Writes a stamp as a text that sorts as stamps do, because many parsers round large numbers. */
-  static void write(QuorumStamp stamp, JsonGenerator json) {
-    json.writeStringProperty("stamp", "%016x%08x".formatted(stamp.time(), stamp.origin()));
+  static void write(QuorumStamp stamp, Facts json) {
+    json.add("stamp", "%016x%08x".formatted(stamp.time(), stamp.origin()));
     if (stamp.server() != 0) {
-      json.writeStringProperty("written", stamp.instant().toString());
+      json.add("written", stamp.instant().toString());
     }
   }
 
@@ -87,46 +86,42 @@ record OutcomeText(String word, String text, Style style, Result result) {
 
   /** As one line of JSON. */
   static String json(Statement.Operation operation, Outcome outcome, long tookNanos) {
-    OutcomeText text = of(outcome, operation.isWrite(), false);
-    return JsonLine.object(
-        json -> {
-          json.writeStringProperty("command", operation.verb().name());
-          ValueText.write("key", operation.key(), json);
-          json.writeStringProperty("outcome", text.word());
-          writeDetail(outcome, json);
-          json.writeNumberProperty("micros", tookNanos / 1000);
-        });
+    Facts request = command(operation.verb()).add("key", operation.key());
+    return of(outcome, operation.isWrite(), false).json(request, details(outcome), tookNanos);
   }
 
   /** As one line of JSON, of a command without a key. */
-  static String json(String command, OutcomeText text, long tookNanos) {
-    return JsonLine.object(
-        json -> {
-          json.writeStringProperty("command", command);
-          json.writeStringProperty("outcome", text.word());
-          if (text.result() != Result.FINE) {
-            json.writeStringProperty("message", text.text());
-          }
-          json.writeNumberProperty("micros", tookNanos / 1000);
-        });
+  String json(Verb verb, long tookNanos) {
+    Facts details = result == Result.FINE ? new Facts() : new Facts().add("message", text);
+    return json(command(verb), details, tookNanos);
   }
 
-  static void writeDetail(Outcome outcome, JsonGenerator json) {
+  String json(Facts request, Facts details, long tookNanos) {
+    return request.add("outcome", word).addAll(details).add("micros", tookNanos / 1000).json();
+  }
+
+  static Facts command(Enum<?> verb) {
+    return new Facts().add("command", verb.name());
+  }
+
+  static Facts details(Outcome outcome) {
+    Facts json = new Facts();
     switch (outcome) {
-      case Outcome.Value value -> ValueText.write("value", value.bytes(), json);
+      case Outcome.Value value -> json.add("value", value.bytes());
       case Outcome.Item item -> {
-        ValueText.write("value", item.value(), json);
-        json.writeNumberProperty("version", item.version());
-        json.writeNumberProperty("created", item.created());
+        json.add("value", item.value());
+        json.add("version", item.version());
+        json.add("created", item.created());
       }
       case Stamped stamped -> {
-        stamped.value().ifPresent(value -> ValueText.write("value", value, json));
+        stamped.value().ifPresent(value -> json.add("value", value));
         write(stamped.stamp(), json);
-        json.writeBooleanProperty("sloppy", stamped.isSloppy());
+        json.add("sloppy", stamped.isSloppy());
       }
-      case Outcome.Failed(String message) -> json.writeStringProperty("message", message);
-      case Outcome.Unknown(String message) -> json.writeStringProperty("message", message);
+      case Outcome.Failed(String message) -> json.add("message", message);
+      case Outcome.Unknown(String message) -> json.add("message", message);
       default -> {}
     }
+    return json;
   }
 }

@@ -5,13 +5,12 @@ import io.apexkv.client.core.KeyValue;
 import io.apexkv.client.core.MergedScan;
 import io.apexkv.client.core.Outcome;
 import io.apexkv.client.core.Page;
-import io.apexkv.console.text.JsonLine;
+import io.apexkv.console.text.Facts;
 import io.apexkv.console.text.Screen;
 import io.apexkv.console.text.Style;
 import io.apexkv.console.text.ValueText;
 import java.util.Iterator;
 import java.util.List;
-import tools.jackson.core.JsonGenerator;
 
 /** Runs SCAN or KEYS, and prints a line for each key as its page comes. */
 final class ScanRun {
@@ -64,7 +63,7 @@ final class ScanRun {
       end = OutcomeText.of(failure.outcome, false, screen.terminal());
     }
     if (form == Interpreter.Form.JSON) {
-      screen.say(OutcomeText.json(listing.verb().name(), end, System.nanoTime() - began));
+      screen.say(end.json(listing.verb(), System.nanoTime() - began));
     } else if (end.result() != Result.FINE) {
       screen.out().flush();
       screen.err().println(end.text());
@@ -105,21 +104,17 @@ final class ScanRun {
       screen.say(hasValue ? key + " = " + ValueText.shown(item.value(), true) : key);
       return;
     }
-    screen.say(
-        JsonLine.object(
-            json -> {
-              ValueText.write("key", item.key(), json);
-              if (hasValue) {
-                ValueText.write("value", item.value(), json);
-                writeHistory(item, json);
-              }
-            }));
+    Facts json = new Facts().add("key", item.key());
+    if (hasValue) {
+      writeHistory(item, json.add("value", item.value()));
+    }
+    screen.say(json.json());
   }
 
-  private void writeHistory(KeyValue item, JsonGenerator json) {
+  private void writeHistory(KeyValue item, Facts json) {
     if (keyspace.isDefault()) {
-      json.writeNumberProperty("version", item.version());
-      json.writeNumberProperty("created", item.created());
+      json.add("version", item.version());
+      json.add("created", item.created());
     } else {
       OutcomeText.write(item.stamp(), json);
     }

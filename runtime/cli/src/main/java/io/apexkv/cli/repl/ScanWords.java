@@ -36,7 +36,8 @@ final class ScanWords {
     return switch (option.quoted() ? "" : option.text()) {
       case "--from" -> scan.from(Statement.next(verb, words).bytes());
       case "--to" -> scan.to(Statement.next(verb, words).bytes());
-      case "--limit" -> scan.limit(limit(Statement.next(verb, words)));
+      case "--limit" ->
+          scan.limit(Statement.number(Statement.next(verb, words), "a limit is a number"));
       case "--backwards" -> scan.backwards();
       default ->
           throw new BadLine(
@@ -44,13 +45,5 @@ final class ScanWords {
                   + option.text()
                   + "'.");
     };
-  }
-
-  private static long limit(Word word) throws BadLine {
-    try {
-      return Long.parseLong(word.text());
-    } catch (NumberFormatException notANumber) {
-      throw new BadLine("a limit is a number, but got '" + word.text() + "'.");
-    }
   }
 }

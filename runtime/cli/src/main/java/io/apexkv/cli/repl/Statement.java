@@ -7,7 +7,6 @@ import io.apexkv.client.core.ReadFrom;
 import io.apexkv.client.core.Scan;
 import io.apexkv.client.core.Transaction;
 import io.apexkv.client.core.WatchRequest;
-import io.apexkv.console.shell.ByteText;
 import io.apexkv.kernel.base.Nullable;
 import java.util.Arrays;
 import java.util.List;
@@ -83,16 +82,6 @@ sealed interface Statement {
 
   /** The end. */
   record Exit() implements Statement {}
-
-  /** Reads a line, bytes as they came. */
-  static Statement parse(byte[] line) throws BadLine {
-    return parse(new LineWords(line));
-  }
-
-  /** Reads a line of {@link ByteText}. */
-  static Statement parse(String line) throws BadLine {
-    return parse(ByteText.bytes(line));
-  }
 
   /** Reads words. */
   static Statement parse(CommandWords words) throws BadLine {
@@ -239,7 +228,7 @@ sealed interface Statement {
     return number(word, "a version is a number, as ITEM shows it");
   }
 
-  private static long number(Word word, String expected) throws BadLine {
+  static long number(Word word, String expected) throws BadLine {
     try {
       return Long.parseLong(word.text());
     } catch (NumberFormatException notANumber) {

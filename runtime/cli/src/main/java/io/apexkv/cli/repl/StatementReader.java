@@ -26,11 +26,6 @@ final class StatementReader {
 
   private Optional<HistoryKeyspace> history = Optional.empty();
 
-  /** For lines that use no keyspace with history. */
-  StatementReader(Screen screen) {
-    this(screen, ChosenKeyspace.DEFAULT, _ -> Optional.empty());
-  }
-
   /**
    * @param first the keyspace of the lines before a USE
    * @param histories see {@link Interpreter.Target#history}

@@ -4,14 +4,14 @@ import io.apexkv.client.core.OperationResult;
 import io.apexkv.client.core.Outcome;
 import io.apexkv.client.core.Transaction;
 import io.apexkv.client.core.TransactionResult;
-import io.apexkv.console.text.JsonLine;
+import io.apexkv.console.text.Facts;
 import io.apexkv.console.text.Style;
 import io.apexkv.console.text.ValueText;
 import io.apexkv.kernel.wire.ClauseKind;
 import io.apexkv.kernel.wire.Clauses;
 import java.math.BigDecimal;
 import java.util.List;
-import tools.jackson.core.JsonGenerator;
+import java.util.stream.IntStream;
 
 /** The outcome of a transaction, or of a short form of one, in words and in JSON. */
 final class TransactionText {
@@ -77,39 +77,31 @@ final class TransactionText {
 
   /** As one line of JSON. */
   static String json(Statement.Transact statement, Outcome outcome, long tookNanos) {
-    return JsonLine.object(
-        json -> {
-          json.writeStringProperty("command", statement.verb().name());
-          json.writeStringProperty("outcome", of(statement, outcome, false).word());
-          OutcomeText.writeDetail(outcome, json);
-          if (outcome instanceof TransactionResult result) {
-            json.writeArrayPropertyStart("results");
-            List<Transaction.Clause> ran = ran(statement, result);
-            for (int i = 0; i < ran.size(); i++) {
-              write(ran.get(i), result.get(i), json);
-            }
-            json.writeEndArray();
-          }
-          json.writeNumberProperty("micros", tookNanos / 1000);
-        });
+    Facts details = OutcomeText.details(outcome);
+    if (outcome instanceof TransactionResult result) {
+      List<Transaction.Clause> ran = ran(statement, result);
+      var results = IntStream.range(0, ran.size()).mapToObj(i -> facts(ran.get(i), result.get(i)));
+      details.add("results", results.toList());
+    }
+    Facts request = OutcomeText.command(statement.verb());
+    return of(statement, outcome, false).json(request, details, tookNanos);
   }
 
-  private static void write(Transaction.Clause clause, OperationResult result, JsonGenerator json) {
-    json.writeStartObject();
-    json.writeStringProperty("operation", clause.kind().name());
-    ValueText.write("key", clause.key(), json);
-    json.writeBooleanProperty("found", result.found());
+  private static Facts facts(Transaction.Clause clause, OperationResult result) {
+    Facts json = new Facts().add("operation", clause.kind().name());
+    json.add("key", clause.key());
+    json.add("found", result.found());
     byte[] value = result.value();
     if (value != null) {
-      ValueText.write("value", value, json);
+      json.add("value", value);
     }
     if (result.found() && hasNumber(clause.kind())) {
-      json.writeNumberProperty("number", result.number());
+      json.add("number", result.number());
     }
     if (result.version() > 0) {
       boolean isTicket = clause.kind() == ClauseKind.LOCK || clause.kind() == ClauseKind.RENEW_LOCK;
-      json.writeNumberProperty(isTicket ? "token" : "version", result.version());
+      json.add(isTicket ? "token" : "version", result.version());
     }
-    json.writeEndObject();
+    return json;
   }
 }

@@ -6,7 +6,7 @@ import io.apexkv.client.FailedException;
 import io.apexkv.client.Watch;
 import io.apexkv.client.core.Outcome;
 import io.apexkv.client.core.WatchEvent;
-import io.apexkv.console.text.JsonLine;
+import io.apexkv.console.text.Facts;
 import io.apexkv.console.text.Screen;
 import io.apexkv.console.text.Style;
 import io.apexkv.console.text.ValueText;
@@ -75,7 +75,7 @@ final class WatchPrinter {
   private Result failed(String message) {
     OutcomeText text = OutcomeText.of(new Outcome.Failed(message), false, false);
     switch (form) {
-      case JSON -> screen.say(OutcomeText.json("WATCH", text, 0));
+      case JSON -> screen.say(text.json(Verb.WATCH, 0));
       case RAW -> screen.err().println(text.text());
       case WORDS, TIMED -> screen.say(screen.paint(text.style(), text.text()));
     }
@@ -105,21 +105,17 @@ final class WatchPrinter {
   }
 
   private static String json(WatchEvent event, String position) {
-    return JsonLine.object(
-        json -> {
-          json.writeStringProperty("command", "WATCH");
-          json.writeStringProperty("change", event.kind().name());
-          ValueText.write("key", event.key(), json);
-          if (event.kind() == WatchEvent.Kind.PUT) {
-            ValueText.write("value", event.value(), json);
-          }
-          json.writeNumberProperty("version", event.version());
-          byte[] previous = event.previous();
-          if (previous != null) {
-            ValueText.write("previous", previous, json);
-            json.writeNumberProperty("previousVersion", event.previousVersion());
-          }
-          json.writeStringProperty("position", position);
-        });
+    Facts json = OutcomeText.command(Verb.WATCH).add("change", event.kind().name());
+    json.add("key", event.key());
+    if (event.kind() == WatchEvent.Kind.PUT) {
+      json.add("value", event.value());
+    }
+    json.add("version", event.version());
+    byte[] previous = event.previous();
+    if (previous != null) {
+      json.add("previous", previous);
+      json.add("previousVersion", event.previousVersion());
+    }
+    return json.add("position", position).json();
   }
 }

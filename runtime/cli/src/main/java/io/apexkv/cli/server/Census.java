@@ -107,8 +107,9 @@ record Census(List<Voice> voices) implements Liveness.Seen {
             : new ClusterStatus(found.answering(), ANSWER_TIME).keyspaces();
     List<Voice> voices = new ArrayList<>();
     for (var node : found.nodes()) {
-      if (node.description() instanceof ClusterDescription description
-          && node.map() instanceof MapReport map) {
+      ClusterDescription description = node.description();
+      MapReport map = node.map();
+      if (description != null && map != null) {
         voices.add(new Voice(node.address(), description, map, keyspaces.get(node.id())));
       }
     }

@@ -78,7 +78,8 @@ public record ClusterView(List<NodeView> nodes, @Nullable ClusterMap map, List<L
     Map<Integer, String> all = new TreeMap<>();
     for (int node : cluster.ids()) {
       all.put(node, cluster.address(node));
-      if (files.pid(node).living() instanceof NodeProcess process) {
+      NodeProcess process = files.pid(node).living();
+      if (process != null) {
         processes.put(node, process);
         running.put(node, cluster.address(node));
       }

@@ -37,7 +37,8 @@ public final class StatusJson {
     List<Facts> nodes = new ArrayList<>();
     for (NodeView node : view.nodes()) {
       Facts facts = report.repairs().addTo(facts(node), node.node());
-      if (node.description() instanceof ClusterDescription description) {
+      ClusterDescription description = node.description();
+      if (description != null) {
         facts.add("behind", view.behind(description));
         facts.add("lagging", report.lagging().contains(node.node()));
       }

@@ -70,10 +70,10 @@ class InterpreterTest {
     Interpreter interpreter = interpreter(Form.WORDS);
     outcomes.addAll(
         List.of(new Outcome.Done(), new Outcome.Unknown("UNKNOWN: x"), new Outcome.NotFound()));
-    interpreter.run(Statement.parse("PUT a b"));
+    interpreter.run(Statements.parse("PUT a b"));
     assertEquals(0, interpreter.worst().exitCode);
-    interpreter.run(Statement.parse("PUT a b"));
-    interpreter.run(Statement.parse("GET a"));
+    interpreter.run(Statements.parse("PUT a b"));
+    interpreter.run(Statements.parse("GET a"));
     assertEquals(2, interpreter.worst().exitCode);
   }
 
@@ -81,8 +81,8 @@ class InterpreterTest {
   void jsonTellsTheOutcomeByItsWord() throws Exception {
     Interpreter interpreter = interpreter(Form.JSON);
     outcomes.addAll(List.of(new Outcome.NotFound(), new Outcome.Failed("BUSY: no")));
-    interpreter.run(Statement.parse("GET 'a \"b'"));
-    interpreter.run(Statement.parse("PUT a b"));
+    interpreter.run(Statements.parse("GET 'a \"b'"));
+    interpreter.run(Statements.parse("PUT a b"));
     List<String> lines = out.toString().lines().toList();
     assertTrue(
         lines
@@ -103,9 +103,9 @@ class InterpreterTest {
     Interpreter interpreter = new Interpreter(target(), screen, Form.RAW);
     byte[] value = {'a', (byte) 0xff, 0, '\n'};
     outcomes.addAll(List.of(new Outcome.Done(), new Outcome.Value(value), new Outcome.NotFound()));
-    interpreter.run(Statement.parse("PUT a b"));
-    interpreter.run(Statement.parse("GET a"));
-    interpreter.run(Statement.parse("GET b"));
+    interpreter.run(Statements.parse("PUT a b"));
+    interpreter.run(Statements.parse("GET a"));
+    interpreter.run(Statements.parse("GET b"));
     assertArrayEquals(value, bytes.toByteArray());
     assertEquals("(not found)", err.toString().strip());
     assertEquals(1, interpreter.worst().exitCode);
@@ -114,7 +114,7 @@ class InterpreterTest {
   @Test
   void timesAreToldOnlyWhereTheyAreWanted() throws Exception {
     outcomes.add(new Outcome.Done());
-    interpreter(Form.TIMED).run(Statement.parse("PUT a b"));
+    interpreter(Form.TIMED).run(Statements.parse("PUT a b"));
     assertTrue(out.toString().matches("OK {2}\\(\\d+\\.\\d\\d ms\\)\\R"), out.toString());
   }
 
@@ -136,7 +136,7 @@ class InterpreterTest {
     outcomes.add(new Stamped(new byte[] {'v'}, 1, 2, false));
     outcomes.add(new Stamped(null, 1, 3, true));
     for (String line : List.of("USE carts", "PUT k v", "GET k", "GET gone")) {
-      interpreter.run(Statement.parse(line));
+      interpreter.run(Statements.parse(line));
     }
     assertEquals(
         List.of("OK", "OK  (sloppy)", "v", "(not found)  (sloppy: it may be out of date)"),
@@ -144,12 +144,12 @@ class InterpreterTest {
 
     for (String line : List.of("CAS k a b", "INCR k", "WATCH k", "GET k --stale")) {
       out.getBuffer().setLength(0);
-      interpreter.run(Statement.parse(line));
+      interpreter.run(Statements.parse(line));
       assertTrue(out.toString().contains("has only plain GET, PUT and DEL"), line);
     }
-    interpreter.run(Statement.parse("USE default"));
+    interpreter.run(Statements.parse("USE default"));
     outcomes.add(new Outcome.Done());
-    interpreter.run(Statement.parse("CAS k a b"));
+    interpreter.run(Statements.parse("CAS k a b"));
     assertTrue(outcomes.isEmpty());
   }
 
@@ -158,7 +158,7 @@ class InterpreterTest {
     view = new ClusterView(List.of(), null);
     Interpreter interpreter = interpreter(Form.WORDS);
     outcomes.add(new Outcome.Failed("REFUSED: this node knows no quorum keyspace 'typo'"));
-    interpreter.run(Statement.parse("USE typo"));
+    interpreter.run(Statements.parse("USE typo"));
     assertTrue(out.toString().startsWith("FAILED. REFUSED: this node knows no"), out::toString);
     assertEquals(1, interpreter.worst().exitCode);
     assertEquals("typo", interpreter.keyspace().name());
@@ -170,7 +170,7 @@ class InterpreterTest {
     ByteWriter filtered = new ByteWriter(bytes, new ControlCharacterFilter(false));
     Screen pipe = new Screen(filtered, filtered, false, false);
     outcomes.add(new Outcome.Value("a\r\n\033".getBytes(StandardCharsets.UTF_8)));
-    new Interpreter(target(), pipe, Form.WORDS).run(Statement.parse("GET a"));
+    new Interpreter(target(), pipe, Form.WORDS).run(Statements.parse("GET a"));
     assertEquals("a\r\n\033\n", bytes.toString(StandardCharsets.UTF_8));
   }
 
@@ -184,14 +184,14 @@ class InterpreterTest {
   @Test
   void aClusterThatDoesNotAnswerIsSaidSo() throws Exception {
     Interpreter interpreter = interpreter(Form.WORDS);
-    interpreter.run(Statement.parse("STATUS"));
+    interpreter.run(Statements.parse("STATUS"));
     assertEquals(1, interpreter.worst().exitCode);
     assertTrue(out.toString().contains("no node answers"), out.toString());
   }
 
   @Test
   void helpListsEveryCommand() throws Exception {
-    interpreter(Form.WORDS).run(Statement.parse("HELP"));
+    interpreter(Form.WORDS).run(Statements.parse("HELP"));
     for (Verb verb : Verb.values()) {
       assertTrue(out.toString().contains(verb.synopsis), out.toString());
     }
@@ -202,7 +202,7 @@ class InterpreterTest {
     out.getBuffer().setLength(0);
     outcomes.add(outcome);
     Interpreter interpreter = interpreter(Form.WORDS);
-    assertTrue(interpreter.run(Statement.parse(line)));
+    assertTrue(interpreter.run(Statements.parse(line)));
     assertEquals(exitCode, interpreter.worst().exitCode, line);
     return out.toString().replace(System.lineSeparator(), "\n");
   }

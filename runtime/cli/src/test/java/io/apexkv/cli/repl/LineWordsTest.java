@@ -53,7 +53,8 @@ class LineWordsTest {
   void aNameThatIsNoTextIsRefusedAndNotChanged() throws BadLine {
     assertEquals("ä", new CommandWords.Word("ä".getBytes(UTF_8), false).name());
     for (String line : List.of("LOCK %s 1", "LEASE %s 1", "REVOKE %s", "FENCED %s 1 DEL a")) {
-      BadLine bad = assertThrows(BadLine.class, () -> Statement.parse(line.formatted("\"\\xff\"")));
+      BadLine bad =
+          assertThrows(BadLine.class, () -> Statements.parse(line.formatted("\"\\xff\"")));
       assertEquals(
           "the name of a lock or lease is UTF-8 text, but this one is not.", bad.getMessage());
     }

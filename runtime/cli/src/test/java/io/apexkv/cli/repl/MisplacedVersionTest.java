@@ -18,6 +18,6 @@ class MisplacedVersionTest {
   @ParameterizedTest
   @ValueSource(strings = {"CAS k --version=3 z", "CAS --version 3 k z"})
   void itIsNotTakenForAKeyOrAValue(String line) {
-    assertThrows(BadLine.class, () -> Statement.parse(line));
+    assertThrows(BadLine.class, () -> Statements.parse(line));
   }
 }

@@ -11,6 +11,7 @@ import java.io.StringWriter;
 import java.io.Writer;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class StatementReaderTest {
@@ -18,7 +19,9 @@ class StatementReaderTest {
   private final StringWriter err = new StringWriter();
   private final StatementReader parser =
       new StatementReader(
-          new Screen(new PrintWriter(Writer.nullWriter()), new PrintWriter(err), false, false));
+          new Screen(new PrintWriter(Writer.nullWriter()), new PrintWriter(err), false, false),
+          ChosenKeyspace.DEFAULT,
+          _ -> Optional.empty());
 
   private String warnings(String line) throws BadLine {
     err.getBuffer().setLength(0);

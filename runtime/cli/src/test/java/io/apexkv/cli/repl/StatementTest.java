@@ -17,8 +17,8 @@ class StatementTest {
     assertEquals(Verb.PUT, operation("Put a b").verb());
     assertEquals(Verb.DEL, operation("DEL a").verb());
     assertEquals(Verb.CAS, operation("cas a b c").verb());
-    assertInstanceOf(Statement.Status.class, Statement.parse("describe"));
-    assertInstanceOf(Statement.Exit.class, Statement.parse("quit"));
+    assertInstanceOf(Statement.Status.class, Statements.parse("describe"));
+    assertInstanceOf(Statement.Exit.class, Statements.parse("quit"));
   }
 
   @Test
@@ -36,8 +36,8 @@ class StatementTest {
 
   @Test
   void emptyLinesAndCommentsAreNothing() throws BadLine {
-    assertInstanceOf(Statement.Nothing.class, Statement.parse(""));
-    assertInstanceOf(Statement.Nothing.class, Statement.parse("  # PUT a b"));
+    assertInstanceOf(Statement.Nothing.class, Statements.parse(""));
+    assertInstanceOf(Statement.Nothing.class, Statements.parse("  # PUT a b"));
   }
 
   @Test
@@ -80,22 +80,22 @@ class StatementTest {
     String key = "k".repeat(4097);
     assertTrue(complaint("PUT " + key + " v").contains("4097"), "the length is told");
     String value = "v".repeat((1 << 20) + 1);
-    assertThrows(BadLine.class, () -> Statement.parse("PUT k " + value));
+    assertThrows(BadLine.class, () -> Statements.parse("PUT k " + value));
   }
 
   @Test
   void everyExampleOfTheHelpIsAStatement() throws BadLine {
     for (Verb verb : Verb.values()) {
-      Statement.parse(verb.example);
+      Statements.parse(verb.example);
       assertEquals(verb, Verb.of(verb.synopsis.split(" ", 2)[0]));
     }
   }
 
   private static Statement.Operation operation(String line) throws BadLine {
-    return assertInstanceOf(Statement.Operation.class, Statement.parse(line));
+    return assertInstanceOf(Statement.Operation.class, Statements.parse(line));
   }
 
   private static String complaint(String line) {
-    return assertThrows(BadLine.class, () -> Statement.parse(line)).sentence();
+    return assertThrows(BadLine.class, () -> Statements.parse(line)).sentence();
   }
 }

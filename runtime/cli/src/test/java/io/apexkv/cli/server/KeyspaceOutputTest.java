@@ -90,7 +90,7 @@ class KeyspaceOutputTest {
     assertEquals(Health.Level.DEGRADED, raft.with(survey).level());
     reports.put(3, loading);
     assertEquals(Health.Level.UNAVAILABLE, raft.with(survey).level());
-    assertEquals(0, ithoutQuorum(), "server 4 stands in");
+    assertEquals(0, state(true).quorums().partitionsWithoutQuorum(), "server 4 stands in");
   }
 
   @Test

@@ -31,6 +31,12 @@ public final class Facts {
     return this;
   }
 
+  /** Adds all values of other facts. */
+  public Facts addAll(Facts more) {
+    values.putAll(more.values);
+    return this;
+  }
+
   /** Adds an empty nested object, and returns that object. */
   public Facts object(String name) {
     Facts nested = new Facts();

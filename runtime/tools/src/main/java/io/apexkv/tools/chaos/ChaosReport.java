@@ -3,7 +3,6 @@ package io.apexkv.tools.chaos;
 import io.apexkv.checker.linearizability.Verdict;
 import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.console.text.Facts;
-import io.apexkv.console.text.JsonLine;
 import io.apexkv.console.text.Screen;
 import io.apexkv.console.text.Style;
 import io.apexkv.console.text.Table;
@@ -120,17 +119,13 @@ final class ChaosReport {
 
   /** One object on one line, with times in nanoseconds. */
   String json() {
-    Facts verdict =
-        new Facts()
-            .add("passed", passed())
-            .add("verdict", check.verdictWords())
-            .add("problems", problems())
-            .add("explanation", check.explanation());
-    return JsonLine.object(
-        json -> {
-          verdict.write(json);
-          fields.write(json);
-        });
+    return new Facts()
+        .add("passed", passed())
+        .add("verdict", check.verdictWords())
+        .add("problems", problems())
+        .add("explanation", check.explanation())
+        .addAll(fields)
+        .json();
   }
 
   void print(Screen screen) {

@@ -25,12 +25,12 @@ final class ClientPool implements AutoCloseable {
    */
   private static final Duration IMPATIENT = Duration.ofMillis(20);
 
-  private final String seeds;
+  private final List<String> seeds;
   private final Deque<ApexClient> clients = new ArrayDeque<>();
   private boolean closed;
 
   ClientPool(List<String> addresses) {
-    seeds = String.join(",", addresses);
+    seeds = addresses;
   }
 
   /** Writes under sessions: what is sent again is applied once. */
@@ -40,28 +40,17 @@ final class ClientPool implements AutoCloseable {
 
   /** The same with another limit for an operation with all its repetitions. */
   ApexClient withSessions(Duration operation) {
-    return add(
-        builder()
-            .timeout(operation)
-            .attemptTimeout(ATTEMPT)
-            .backoff(Duration.ofMillis(5), Duration.ofMillis(40))
-            .build());
+    return add(builder(operation).build());
   }
 
   /** A client as a user gets it: under sessions, and with the default patience. */
   ApexClient withDefaults() {
-    return add(builder().build());
+    return add(NodeConnector.client(seeds).build());
   }
 
   /** Writes without sessions: sent once, and UNKNOWN if the answer is lost. */
   ApexClient withoutSessions() {
-    return add(
-        builder()
-            .timeout(OPERATION)
-            .attemptTimeout(ATTEMPT)
-            .backoff(Duration.ofMillis(5), Duration.ofMillis(40))
-            .withoutSessions()
-            .build());
+    return add(builder(OPERATION).withoutSessions().build());
   }
 
   /** A session of its own that gives up too soon: for buggy clients. */
@@ -106,7 +95,10 @@ final class ClientPool implements AutoCloseable {
     all.forEach(ApexClient::close);
   }
 
-  private ApexClientBuilder builder() {
-    return NodeConnector.client(List.of(seeds.split(",")));
+  private ApexClientBuilder builder(Duration operation) {
+    return NodeConnector.client(seeds)
+        .timeout(operation)
+        .attemptTimeout(ATTEMPT)
+        .backoff(Duration.ofMillis(5), Duration.ofMillis(40));
   }
 }

@@ -22,8 +22,8 @@ class ScheduleTest {
     int pauses = 0;
     for (PlannedFault fault : Schedule.of(seed, seconds)) {
       if (fault.kind().isNeeded()) {
-        leaderKills += fault.kind().leaderKills();
-        pauses += fault.kind().pauses();
+        leaderKills += leaderKills(fault.kind());
+        pauses += fault.kind().isPause() ? 1 : 0;
       }
     }
     assertTrue(leaderKills >= floors.leaderKills(), leaderKills + " of " + floors);
@@ -47,8 +47,8 @@ class ScheduleTest {
   @Test
   void aMinuteHasHalfAsMuchAgainAsItsFloors() {
     List<PlannedFault> minute = Schedule.of(42, 60);
-    int leaderKills = minute.stream().mapToInt(fault -> fault.kind().leaderKills()).sum();
-    int pauses = minute.stream().mapToInt(fault -> fault.kind().pauses()).sum();
+    int leaderKills = minute.stream().mapToInt(fault -> leaderKills(fault.kind())).sum();
+    int pauses = minute.stream().mapToInt(fault -> fault.kind().isPause() ? 1 : 0).sum();
     assertTrue(leaderKills >= 18, "leader kills: " + leaderKills);
     assertTrue(pauses >= 5, "pauses: " + pauses);
   }
@@ -64,5 +64,13 @@ class ScheduleTest {
   void theSeedDecides() {
     assertEquals(Schedule.of(1, 60), Schedule.of(1, 60));
     assertNotEquals(Schedule.of(1, 60), Schedule.of(2, 60));
+  }
+
+  private static int leaderKills(ChaosFault kind) {
+    return switch (kind) {
+      case KILL_LEADER, KILL_ALL -> 1;
+      case KILL_TWO_LEADERS -> 2;
+      default -> 0;
+    };
   }
 }
