@@ -120,12 +120,11 @@ public final class ClusterDiscovery {
     return ask(members);
   }
 
-  /** Adds the servers of a map. A lost server is skipped, because it would only cost time. */
-  public ClusterDiscovery askServers(ClusterMap map) {
-    return ask(
-        map.servers().stream()
-            .filter(row -> row.state() != ServerRow.State.LOST)
-            .collect(Collectors.toMap(ServerRow::id, ServerRow::address)));
+  /** A map's servers that are not known yet. Lost ones are left out: they would only cost time. */
+  public Map<Integer, String> unknownServers(ClusterMap map) {
+    return map.servers().stream()
+        .filter(row -> row.state() != ServerRow.State.LOST && !nodes.containsKey(row.id()))
+        .collect(Collectors.toMap(ServerRow::id, ServerRow::address));
   }
 
   private Probed verified(int id, Probed node) {

@@ -21,8 +21,6 @@ import java.util.List;
 /** The nodes of one cluster. One of them is asked until it fails, and then the next one. */
 final class BackupSources implements AutoCloseable {
 
-  private static final Duration RETRY_PAUSE = Duration.ofMillis(50);
-
   /** The present node can't help now. An {@link IOException} is about the local disk instead. */
   static final class SourceFailed extends Exception {
     SourceFailed(String reason) {

@@ -89,14 +89,19 @@ record Census(List<Voice> voices) implements Liveness.Seen {
     ClusterDiscovery found =
         new ClusterDiscovery(ANSWER_TIME)
             .expecting(ClusterAffiliation.of(first.address, first.description, first.report.map()));
-    List<Voice> now = voices(found.askSeeds(addresses()).askServers(map()));
+    List<Voice> now = voices(askOthers(found.askSeeds(addresses()), map()));
     return now.isEmpty() ? Optional.empty() : Optional.of(new Census(now));
   }
 
   private static List<Voice> discover(List<String> seeds) {
     ClusterDiscovery found = new ClusterDiscovery(ANSWER_TIME).askSeeds(seeds);
     ClusterMap map = found.changedMap();
-    return voices(map == null ? found.askMembers() : found.askServers(map));
+    return voices(map == null ? found.askMembers() : askOthers(found, map));
+  }
+
+  /** Any server may answer at an address, because a survivor's map can be out of date. */
+  private static ClusterDiscovery askOthers(ClusterDiscovery found, ClusterMap map) {
+    return found.askSeeds(found.unknownServers(map).values());
   }
 
   private static List<Voice> voices(ClusterDiscovery found) {

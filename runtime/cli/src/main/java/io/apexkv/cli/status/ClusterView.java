@@ -100,7 +100,7 @@ public record ClusterView(List<NodeView> nodes, @Nullable ClusterMap map, List<L
   private static ClusterView of(ClusterDiscovery found, Map<Integer, NodeProcess> processes) {
     ClusterMap map = found.changedMap();
     Map<Integer, NodeView> nodes = new TreeMap<>();
-    for (var node : (map == null ? found : found.askServers(map)).nodes()) {
+    for (var node : (map == null ? found : found.ask(found.unknownServers(map))).nodes()) {
       nodes.put(
           node.id(),
           new NodeView(node.id(), node.address(), processes.get(node.id()), node.answer()));
