@@ -55,7 +55,7 @@ public final class UserCommand extends ApexCommand {
         "To see what there is: ./apex user list");
   }
 
-  private abstract static class UserChange extends AuthSubcommand {
+  abstract static class UserChange extends AuthSubcommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "The user.")
     String name = "";
   }
