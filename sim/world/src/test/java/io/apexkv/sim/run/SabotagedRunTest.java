@@ -47,7 +47,7 @@ class SabotagedRunTest {
 
   @Test
   void aDiskRisesInAHeldCluster() {
-    assertFails(calm(), Sabotage.NOT_HELD, "held-level", "writes disk format 5");
+    assertFails(calm(), Sabotage.NOT_HELD, "held-level", "writes disk format 6");
   }
 
   @Test
@@ -59,7 +59,7 @@ class SabotagedRunTest {
         plan.withFaults(List.of(upgrade), FaultKind.UPGRADE),
         Sabotage.NOT_HELD,
         "held-level",
-        "writes disk format 5");
+        "writes disk format 6");
   }
 
   @Test
