@@ -18,6 +18,8 @@ public enum Knob {
   APPLY_READ_BYTES(1 << 20),
   /** Expired keys that one entry deletes. */
   EXPIRY_BATCH_KEYS(1024, Scope.CLUSTER),
+  /** Expired items that one tick with a horizon deletes. */
+  EXPIRY_BATCH_BYTES(8 << 20, Scope.CLUSTER),
   /** Keys that one CHECK entry hashes. */
   DIGEST_PAGE_KEYS(1024, Scope.CLUSTER),
   /** Keys and values that one CHECK entry hashes. */
@@ -31,6 +33,12 @@ public enum Knob {
   READ_TURN_BYTES(64 << 10),
   /** Keys and values in a page of a scan, unless the page has only one key. */
   SCAN_PAGE_BYTES(64 << 10),
+  /** Lookups in flight for all read-only transactions, and as many for all prefetches. */
+  MULTI_GET_LOOKUPS(64),
+  /** Heap of the read-only transactions that wait for the disk. One of them may exceed this. */
+  READ_TXN_BYTES(16 << 20),
+  /** Heap of the items that are prefetched for long transactions. */
+  TXN_PREFETCH_BYTES(32 << 20),
   /** Changes that all watches send in one flush. */
   WATCH_FLUSH_BYTES(1 << 20),
   /** Changes that a watch sends in one round-robin turn. */

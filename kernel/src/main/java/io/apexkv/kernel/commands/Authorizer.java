@@ -44,7 +44,7 @@ public final class Authorizer {
 
   // The current request.
   private final Operation operation = new Operation();
-  private final Clauses clauses = new Clauses();
+  private final Clauses shortClauses = new Clauses();
   private final ScanRange range = new ScanRange();
   private final RevisionRequest history = new RevisionRequest();
   private final RevisionAuthorizer historyAuthorizer = new RevisionAuthorizer();
@@ -114,7 +114,12 @@ public final class Authorizer {
           ClientCommand.DEL,
           ClientCommand.CAS ->
           ofOperation(Grant.DEFAULT_KEYSPACE, command, payload);
-      case ClientCommand.TXN -> ofTransaction(payload);
+      case ClientCommand.TXN -> ofTransaction(shortClauses, payload);
+      case ClientCommand.READ_TXN -> ofTransaction(Clauses.forBytes(end - payload), payload);
+      case ClientCommand.COUNT_KEYS ->
+          permissions.hasPrefix(Permission.READ, Grant.DEFAULT_KEYSPACE, frame, payload, 0)
+              ? null
+              : Permissions.denial(Permission.READ, "all keys");
       case ClientCommand.COMMAND -> ofCommand(payload);
       case ClientCommand.SCAN -> ofScan(Grant.DEFAULT_KEYSPACE, payload);
       case ClientCommand.WATCH -> ofWatch(payload);
@@ -124,7 +129,8 @@ public final class Authorizer {
       case ClientCommand.CLOSE_SESSION -> ofSession(payload + Long.BYTES);
       case ClientCommand.DESCRIBE, ClientCommand.WATCH_MORE, ClientCommand.UNWATCH -> null;
       case ClientCommand.READ_INDEX -> needs(Permission.READ);
-      case ClientCommand.LONG_TXN -> needs(who.isTranslated() ? Permission.READ : Permission.ADMIN);
+      case ClientCommand.LONG_TXN, ClientCommand.PREFETCH_TXN ->
+          needs(who.isTranslated() ? Permission.READ : Permission.ADMIN);
       case ClientCommand.GET_MAP -> who.isTranslated() ? null : needs(Permission.MONITOR);
       case ClientCommand.METRICS,
           ClientCommand.GET_GROUP,
@@ -161,7 +167,7 @@ public final class Authorizer {
   }
 
   /** All clauses count, whichever branch will run. */
-  private @Nullable String ofTransaction(int parts) {
+  private @Nullable String ofTransaction(Clauses clauses, int parts) {
     String refusal = clauses.parse(frame, parts, end - parts, maxValueBytes);
     for (int i = 0; refusal == null && i < clauses.count(); i++) {
       ClauseKind kind = clauses.kind(i);

@@ -9,6 +9,7 @@ import io.apexkv.kernel.clients.Answers;
 import io.apexkv.kernel.clients.Request;
 import io.apexkv.kernel.raft.Proposal;
 import io.apexkv.kernel.replica.GroupService;
+import io.apexkv.kernel.replica.GroupServices;
 import io.apexkv.kernel.replica.MapService;
 import io.apexkv.kernel.route.ReplicaReads;
 import io.apexkv.kernel.route.Routes;
@@ -18,6 +19,8 @@ import io.apexkv.kernel.state.LogEntry;
 import io.apexkv.kernel.state.LongTransaction;
 import io.apexkv.kernel.state.TransactionEntry;
 import io.apexkv.kernel.store.MemoryDemand;
+import io.apexkv.kernel.wire.Clauses;
+import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.EntryCodec;
@@ -38,6 +41,7 @@ public final class KeyRequests implements CommandHandler {
   private final TraceQueue traces;
   private final Answers answers;
   private final MapService maps;
+  private final GroupServices services;
   private final Routes routes;
   private final ReplicaReads replicaReads;
   private final int maxValueBytes;
@@ -59,11 +63,13 @@ public final class KeyRequests implements CommandHandler {
       TraceQueue traces,
       Answers answers,
       MapService maps,
+      GroupServices services,
       Routes routes,
       ReplicaReads replicaReads) {
     this.traces = traces;
     this.answers = answers;
     this.maps = maps;
+    this.services = services;
     this.routes = routes;
     this.replicaReads = replicaReads;
     maxValueBytes = config.limits().maxValueBytes();
@@ -83,7 +89,10 @@ public final class KeyRequests implements CommandHandler {
         }
         writeInSession(request, frame, offset, length);
       }
-      case ClientCommand.LONG_TXN -> longTransaction(request, frame, offset, length);
+      case ClientCommand.READ_TXN -> readTransaction(request, frame, offset, length);
+      case ClientCommand.COUNT_KEYS -> countKeys(request, frame, offset, length);
+      case ClientCommand.LONG_TXN, ClientCommand.PREFETCH_TXN ->
+          longTransaction(request, frame, offset, length);
       case ClientCommand.SCAN -> scan(request, frame, offset, length);
       case ClientCommand.READ_INDEX -> readIndex(request, frame, offset, length);
       default -> {
@@ -113,6 +122,10 @@ public final class KeyRequests implements CommandHandler {
     if (answers.refuses(request, parse(code, frame, offset + PAYLOAD, length - PAYLOAD))) {
       return;
     }
+    if (code == ClientCommand.TXN && transaction.clauses().isReadOnly()) {
+      readKeys(request, transaction.clauses(), offset, length);
+      return;
+    }
     long number = groupOf(request, code, frame);
     GroupService group = routes.lead(request, number, false, frame, offset, length);
     if (group == null) {
@@ -125,6 +138,41 @@ public final class KeyRequests implements CommandHandler {
     } else if (!answers.refuses(request, transaction.bound(group.state().engine(), false))) {
       propose(head, 0, ClientFrame.flags(frame, offset));
       group.writes().add(request, proposal, transaction.growth(growth));
+    }
+  }
+
+  private void readTransaction(Request request, ByteBuffer frame, int offset, int length) {
+    Clauses clauses = Clauses.forBytes(length - PAYLOAD);
+    if (answers.refuses(
+            request, clauses.parse(frame, offset + PAYLOAD, length - PAYLOAD, maxValueBytes))
+        || answers.refuses(request, sizeProblem("READ_TXN", length - PAYLOAD))
+        || answers.refuses(request, clauses.groupsProblem(placement))) {
+      return;
+    }
+    if (clauses.isReadOnly()) {
+      readKeys(request, clauses, offset, length);
+    } else {
+      answers.error(request, "MALFORMED: READ_TXN takes no writes, FENCE or LEASE; use TXN");
+    }
+  }
+
+  /** A read-only transaction, whose frame is the buffer of its clauses. */
+  private void readKeys(Request request, Clauses clauses, int offset, int length) {
+    ByteBuffer frame = clauses.buffer();
+    long number = placement.groupOf(frame, clauses.keyOffset(0), clauses.keyLength(0));
+    request.keyHash = Request.ALL_KEYS; // a retry must see no later write of its connection
+    GroupService leader = routes.lead(request, number, true, frame, offset, length);
+    if (leader != null) {
+      leader.reads().add(request, frame, offset + PAYLOAD, length - PAYLOAD);
+    }
+  }
+
+  private void countKeys(Request request, ByteBuffer frame, int offset, int length) {
+    if (length == PAYLOAD + Long.BYTES) {
+      request.keyHash = Request.ALL_KEYS;
+      readGroup(request, frame, offset, length);
+    } else {
+      answers.error(request, "MALFORMED: COUNT_KEYS has a payload of 8 bytes: group");
     }
   }
 
@@ -194,8 +242,12 @@ public final class KeyRequests implements CommandHandler {
       return;
     }
     long number = groupOf(request, ClientCommand.GET, frame);
-    GroupService group = routes.lead(request, number, false, frame, offset, length);
-    if (group != null) {
+    boolean isPrefetch = request.command == ClientCommand.PREFETCH_TXN;
+    GroupService group = routes.lead(request, number, isPrefetch, frame, offset, length);
+    if (group != null && isPrefetch) {
+      boolean isDone = services.prefetch(group, frame, payload);
+      answers.empty(request, isDone ? ClientAnswer.OK : ClientAnswer.NOT_FOUND);
+    } else if (group != null) {
       ByteBuffer entry = LongTransaction.payloadOf(frame, payload, maxValueBytes);
       proposal.set(EntryCodec.COMMAND, entry, 0, entry.capacity());
       group.writes().add(request, proposal, growth.none());
@@ -204,16 +256,21 @@ public final class KeyRequests implements CommandHandler {
 
   private void scan(Request request, ByteBuffer frame, int offset, int length) {
     int bytes = length - PAYLOAD;
-    // Buffers are sized for the longest CAS. Only tests have a value limit low enough to hit this.
-    int maxBytes = 2 * maxValueBytes + Limits.MAX_KEY_BYTES;
-    String problem = range.parse(frame, offset + PAYLOAD, bytes);
-    if (problem == null && bytes > maxBytes) {
-      problem = "TOO_LARGE: a SCAN has at most " + maxBytes + " bytes, this one has " + bytes;
-    }
-    if (!answers.refuses(request, problem)) {
+    if (!answers.refuses(request, range.parse(frame, offset + PAYLOAD, bytes))
+        && !answers.refuses(request, sizeProblem("SCAN", bytes))) {
       request.keyHash = Request.ALL_KEYS;
       readGroup(request, frame, offset, length);
     }
+  }
+
+  /**
+   * Buffers are sized for the longest CAS. Only tests have a value limit low enough to hit this.
+   */
+  private @Nullable String sizeProblem(String command, int bytes) {
+    int maxBytes = 2 * maxValueBytes + Limits.MAX_KEY_BYTES;
+    return bytes <= maxBytes
+        ? null
+        : "TOO_LARGE: a " + command + " has at most " + maxBytes + " bytes, this one has " + bytes;
   }
 
   private void readIndex(Request request, ByteBuffer frame, int offset, int length) {

@@ -7,6 +7,7 @@ import io.apexkv.kernel.raft.Groups;
 import io.apexkv.kernel.raft.NodeClock;
 import io.apexkv.kernel.store.wal.Superblock.HardState;
 import io.apexkv.kernel.store.wal.Wal;
+import io.apexkv.kernel.wire.ClusterLevel;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -82,6 +83,9 @@ final class ClockOffsetSaver {
   private void followLevel() {
     if (wal.notes().isAtLevel2()) {
       clock.beginRealTime();
+    }
+    if (wal.notes().level() >= ClusterLevel.THREE) {
+      clock.enableTickHorizons();
     }
   }
 

@@ -469,6 +469,11 @@ public final class Kernel implements Inputs {
     return replicas.services.get(group).state().isChanging();
   }
 
+  /** Whether a leader has held or rejected a possible renewal, and accepted no write since. */
+  public boolean blocksRenewals(long group) {
+    return replicas.services.get(group).raft().time().outage().isBlocked();
+  }
+
   /** Open sessions of a group. */
   public int sessions(long group) {
     return replicas.services.get(group).state().sessions().size();

@@ -98,7 +98,8 @@ final class RequestSubsystem {
         new WatchService(
             config, clock, life, admission, answers, clients.replies, routes, replicas.histories);
     entitlements = new ConnectionPermissions(users, admission, clients.order, watches);
-    KeyRequests keys = new KeyRequests(config, traces, answers, maps, routes, replicaReads);
+    KeyRequests keys =
+        new KeyRequests(config, traces, answers, maps, services, routes, replicaReads);
     List<CommandHandler> others =
         List.of(
             new RevisionRequests(limits, answers, maps, routes, keys),
@@ -162,6 +163,7 @@ final class RequestSubsystem {
     refreshGroupZero();
     watches.flush();
     boolean hasReads = replicas.services.revisionReads().flush();
+    hasReads |= replicas.services.flushTransactionReads();
     serveIfReady();
     if (replicas.keyspaces.wantsGroup()) {
       replicas.maker.group(Config.LOCAL_GROUP);

@@ -50,7 +50,9 @@ final class Leadership {
     long gapMillis = nowMillis - log.lastLogTimeMillis();
     boolean isHandOver = standing.lastCampaign().cause() == LastCampaign.Cause.HAND_OVER;
     int flags = time.isOn() ? outage.begin(nowNanos, gapMillis, isHandOver) : 0;
-    if (!log.beginTerm(hardState.term(), nowMillis, wallMillis, flags)) {
+    Proposal noop =
+        flags == 0 && time.hasTickHorizons() ? Proposal.withoutUpkeep() : new Proposal();
+    if (!log.beginTerm(hardState.term(), nowMillis, wallMillis, flags, noop)) {
       standing.becomeFollower(nowNanos, null); // no memory even for that: let others lead
       return;
     }

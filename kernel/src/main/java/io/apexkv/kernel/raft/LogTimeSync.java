@@ -81,6 +81,11 @@ public final class LogTimeSync {
     return isPartition && node.isRealTime();
   }
 
+  /** Whether a NOOP of this group may have an expiry horizon. */
+  public boolean hasTickHorizons() {
+    return isPartition && node.hasTickHorizons();
+  }
+
   /** The log time of an entry that this replica creates now. */
   public long stamp(long nowNanos, long wallMillis) {
     return isOn() ? clock.count(nowNanos, wallMillis) : clock.stamp(nowNanos, wallMillis);

@@ -7,6 +7,7 @@ public final class NodeClock {
   public static final long NO_OFFSET = Long.MIN_VALUE;
 
   private boolean isRealTime;
+  private boolean hasTickHorizons;
   private boolean hasNewLeader;
   private long wallMillis;
 
@@ -21,6 +22,15 @@ public final class NodeClock {
   public void beginRealTime() {
     hasNewLeader |= !isRealTime;
     isRealTime = true;
+  }
+
+  /** Records that the cluster has reached level 3. */
+  public void enableTickHorizons() {
+    hasTickHorizons = true;
+  }
+
+  boolean hasTickHorizons() {
+    return hasTickHorizons;
   }
 
   /** Sets the wall clock for what follows. */

@@ -7,8 +7,8 @@ import io.apexkv.kernel.wire.EntryCodec;
  * first entry resets their TTLs. But it serves only once its log is applied, which can be slow
  * after a restart. Until then it repeats the reset before log time advances.
  *
- * <p>A <em>stall</em> within a term is an outage too: the leader was paused, alone or with the
- * others, or committed nothing because disks hung.
+ * <p>A <em>stall</em> within a term is an outage too: the leader was paused, committed nothing
+ * because disks hung, lagged in applying its log, or held or rejected the writes that renew.
  */
 public final class OutageTracker {
 
@@ -31,6 +31,20 @@ public final class OutageTracker {
   /** When the pending entries count as a stall, unless one of them commits first. */
   private long stallsAtNanos = NEVER;
 
+  // A committed entry, and when it counts as a stall unless it is applied first.
+  private long watchedIndex;
+  private long lagsAtNanos = NEVER;
+
+  // The start of the TTL reset that is being applied, and the duration of the last one.
+  private long resetSinceNanos = NEVER;
+  private long resetNanos;
+
+  /** When the blocked renewals count as a stall. */
+  private long blockedAtNanos = NEVER;
+
+  /** The size of the largest of them. A shorter write does not show that they would be accepted. */
+  private int blockedBytes;
+
   OutageTracker(long electionTimeoutNanos) {
     repeatNanos = electionTimeoutNanos;
     stallNanos = Math.max(electionTimeoutNanos, MIN_STALL_NANOS);
@@ -41,16 +55,18 @@ public final class OutageTracker {
     lasts = !isHandOver || gapMillis > MAX_TRANSFER_MILLIS;
     freshUntilNanos = nowNanos + repeatNanos;
     stallsAtNanos = nowNanos + stallNanos;
+    lagsAtNanos = NEVER;
+    resetSinceNanos = NEVER;
+    unblock();
     return lasts ? EntryCodec.ENDS_OUTAGE : 0;
   }
 
-  /** Records that this leader was paused or unresponsive. Returns whether that is a stall. */
-  public boolean missed(long nowNanos, long missedNanos) {
+  /** Records that this leader was paused or unresponsive. */
+  void missed(long nowNanos, long missedNanos) {
     if (missedNanos >= stallNanos) {
       lasts = true;
       freshUntilNanos = nowNanos;
     }
-    return missedNanos >= stallNanos;
   }
 
   /** This leader has appended an entry. */
@@ -64,6 +80,49 @@ public final class OutageTracker {
     stallsAtNanos = isAll ? NEVER : nowNanos + stallNanos;
   }
 
+  /**
+   * Records the applier's progress. A TTL reset is never a stall, or each would cause the next. Nor
+   * is a lag that is shorter than the reset would be.
+   */
+  public void applied(long nowNanos, long appliedIndex, long commitIndex, boolean isResetting) {
+    if (isResetting || resetSinceNanos != NEVER) {
+      resetSinceNanos = Math.min(resetSinceNanos, nowNanos);
+      resetNanos = nowNanos - resetSinceNanos;
+      resetSinceNanos = isResetting ? resetSinceNanos : NEVER;
+      lagsAtNanos = NEVER;
+    } else if (appliedIndex >= watchedIndex) {
+      lasts |= nowNanos >= lagsAtNanos;
+      lagsAtNanos = NEVER;
+    }
+    if (lagsAtNanos == NEVER && appliedIndex < commitIndex && !isResetting) {
+      watchedIndex = commitIndex;
+      lagsAtNanos = nowNanos + Math.max(stallNanos, resetNanos);
+    }
+  }
+
+  /** A write that may be a renewal is held or rejected, like any of at least this size. */
+  public void blocked(long nowNanos, int bytes) {
+    blockedAtNanos = Math.min(blockedAtNanos, nowNanos + stallNanos);
+    blockedBytes = Math.max(blockedBytes, bytes);
+  }
+
+  /** A client's write of this size was appended. */
+  public void accepted(int bytes) {
+    if (bytes >= blockedBytes) {
+      unblock();
+    }
+  }
+
+  /** Whether renewals were blocked since the last accepted write or TTL reset. */
+  public boolean isBlocked() {
+    return blockedAtNanos != NEVER;
+  }
+
+  private void unblock() {
+    blockedAtNanos = NEVER;
+    blockedBytes = 0;
+  }
+
   /** Whether this replica, if it leads, has not begun to serve, or to serve again. */
   public boolean lasts() {
     return lasts;
@@ -71,10 +130,13 @@ public final class OutageTracker {
 
   /** Whether a TTL reset must precede any other entry appended now. */
   public boolean needsTtlReset(long nowNanos) {
-    return (lasts || nowNanos >= stallsAtNanos) && nowNanos >= freshUntilNanos;
+    boolean isDelayed = nowNanos >= Math.min(lagsAtNanos, blockedAtNanos);
+    return (lasts || nowNanos >= stallsAtNanos || isDelayed) && nowNanos >= freshUntilNanos;
   }
 
   void ttlResetAppended(long nowNanos) {
+    lagsAtNanos = lagsAtNanos == NEVER ? NEVER : nowNanos + Math.max(stallNanos, resetNanos);
+    unblock();
     freshUntilNanos = nowNanos + repeatNanos;
   }
 

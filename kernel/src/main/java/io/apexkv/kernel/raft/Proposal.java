@@ -41,6 +41,11 @@ public final class Proposal {
     return new Proposal().set(EntryCodec.CONFIGURATION, payload, 0, payload.capacity());
   }
 
+  /** A NOOP with the expiry horizon 0, which removes no key. It needs level 3. */
+  static Proposal withoutUpkeep() {
+    return new Proposal().set(EntryCodec.NOOP, ByteBuffer.allocate(Long.BYTES), 0, Long.BYTES);
+  }
+
   /** A {@link EntryCodec#JUMP}. */
   static Proposal jump(long wallMillis, long sureVersion) {
     ByteBuffer payload = ByteBuffer.allocate(EntryCodec.JUMP_BYTES);

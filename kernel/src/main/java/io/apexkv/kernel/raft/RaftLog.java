@@ -221,8 +221,8 @@ final class RaftLog {
    * Appends the first entry of a leader's term; false likewise. Directly behind a restored snapshot
    * it is a jump, so every log that goes on from there has one before all that clients can see.
    */
-  boolean beginTerm(long term, long logTimeMillis, long wallMillis, int flags) {
-    Proposal first = owesJump() ? Proposal.jump(wallMillis, Long.MAX_VALUE) : new Proposal();
+  boolean beginTerm(long term, long logTimeMillis, long wallMillis, int flags, Proposal noop) {
+    Proposal first = owesJump() ? Proposal.jump(wallMillis, Long.MAX_VALUE) : noop;
     return append(term, logTimeMillis, first, flags);
   }
 

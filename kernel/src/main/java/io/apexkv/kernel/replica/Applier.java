@@ -203,7 +203,7 @@ final class Applier implements WriteBackpressure {
     touched = applied + 1;
     machine.addKey(ahead, entry.buffer(), entry.offset());
     next.set(entry.buffer(), entry.offset());
-    while (touched < end && findFollowing()) {
+    while (touched < end && !ahead.isFull() && findFollowing()) {
       machine.addKey(ahead, next.buffer(), next.offset());
       touched++;
     }

@@ -5,16 +5,19 @@ import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.base.TimerQueue;
 import io.apexkv.kernel.clients.Request;
-import io.apexkv.kernel.mvcc.MvccStore;
 import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.raft.Proposal;
 import io.apexkv.kernel.session.SessionTable;
+import io.apexkv.kernel.state.DueKeys;
 import io.apexkv.kernel.state.StateMachine;
 import io.apexkv.kernel.state.TtlReset;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.wire.ClauseKind;
+import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
@@ -57,6 +60,7 @@ final class ExpiryTicks {
   private final TraceQueue traces;
   private final ProposalGate gate;
   private final TimerQueue timers;
+  private final ByteBuffer horizon = ByteBuffer.allocate(Long.BYTES);
   private final Proposal tick = new Proposal();
   private final ValueRef value = new ValueRef();
 
@@ -69,14 +73,13 @@ final class ExpiryTicks {
   /** The entry that ended the last long outage of which this leader has warned. */
   private long warnedIndex;
 
-  // The last MVCC entry that took several flushes, and the start of its unreported stall time.
-  private long longIndex;
-  private long longSinceNanos;
-
   // The last tick of this leader.
   private long term;
   private long tickIndex;
   private long tickMillis;
+
+  /** Its last tick that removes keys. */
+  private long upkeepIndex;
 
   ExpiryTicks(
       KernelClock clock,
@@ -110,9 +113,11 @@ final class ExpiryTicks {
     long nowMillis = nowMillis();
     int lane = (int) read.origin & (LANES - 1);
     long neededMillis =
-        engine.firstExpiryMillis() > nowMillis
-            ? 0
-            : neededMillis(read, nowMillis, key, keyOffset, keyLength);
+        readsTtl(read, key, keyOffset, keyLength)
+            ? nowMillis
+            : engine.firstExpiryMillis() > nowMillis
+                ? 0
+                : neededMillis(read, nowMillis, key, keyOffset, keyLength);
     if (neededMillis > sessions.logTimeMillis()) {
       if (neededMillis > tickMillis && !append(nowMillis)) {
         return REFUSED;
@@ -120,6 +125,18 @@ final class ExpiryTicks {
       awaited[lane] = tickIndex;
     }
     return awaited[lane];
+  }
+
+  /** A reported TTL counts from a committed time, so that it never grows under a later leader. */
+  private boolean readsTtl(Request read, ByteBuffer clauses, int offset, int length) {
+    if (TransactionReads.handles(read.command) && engine.firstExpiryMillis() != Items.NEVER) {
+      for (int at = offset; at < offset + length; at = Clauses.after(clauses, at)) {
+        if (Clauses.kindAt(clauses, at) == ClauseKind.TTL) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   private boolean isBackup(Request read) {
@@ -150,8 +167,8 @@ final class ExpiryTicks {
     if (read.command == ClientCommand.HISTORY_READ) {
       return 0; // an MVCC key exists until an entry has expired its lease
     }
-    if (read.command == ClientCommand.SCAN) {
-      return nowMillis; // any key may be on its page
+    if (read.command != ClientCommand.GET && read.command != ClientCommand.GET_ITEM) {
+      return nowMillis; // it may see any key
     }
     long hash = engine.hash(key, offset, length);
     if (engine.minExpiryMillis(hash, key, offset, length) > nowMillis) {
@@ -166,7 +183,11 @@ final class ExpiryTicks {
 
   /** After entries were applied: appends a tick if one is due, or sets the timer for the next. */
   void flush(long applied) {
-    noteLongEntry(applied + 1);
+    if (raft.leadsUpToDate() && raft.time().isOn()) {
+      raft.time()
+          .outage()
+          .applied(clock.nowNanos(), applied, raft.view().commitIndex(), machine.isResettingTtls());
+    }
     if (raft.time().outage().lasts() && raft.leadsUpToDate()) {
       endOutage();
     }
@@ -175,7 +196,7 @@ final class ExpiryTicks {
       return;
     }
     long nowMillis = nowMillis();
-    if (tickIndex > applied) {
+    if (upkeepIndex > applied) {
       return; // the group is visited when that one is applied
     }
     long atMillis =
@@ -188,18 +209,6 @@ final class ExpiryTicks {
       sleep(atMillis - nowMillis);
     } else if (!append(nowMillis)) {
       sleep(RETRY_MILLIS);
-    }
-  }
-
-  /** A large deletion may take longer than a lease lives, and no renewal is answered meanwhile. */
-  private void noteLongEntry(long index) {
-    MvccStore revisions = machine.revisions();
-    if (revisions == null || !revisions.isApplying() || !raft.isLeader()) {
-      longIndex = 0;
-    } else if (index != longIndex
-        || raft.time().outage().missed(clock.nowNanos(), clock.nowNanos() - longSinceNanos)) {
-      longIndex = index;
-      longSinceNanos = clock.nowNanos();
     }
   }
 
@@ -229,17 +238,25 @@ final class ExpiryTicks {
     if (term != raft.view().term()) {
       term = raft.view().term();
       tickIndex = 0;
+      upkeepIndex = 0;
       tickMillis = 0;
       Arrays.fill(awaited, 0);
     }
     return raft.time().stamp(clock.nowNanos(), clock.wallMillis());
   }
 
+  /** From level 3 on, only one tick at a time removes keys, however many reads need one. */
   private boolean append(long nowMillis) {
+    boolean hasHorizon = raft.time().hasTickHorizons();
+    boolean isUpkeep = !hasHorizon || upkeepIndex <= raft.view().appliedIndex();
+    horizon.putLong(
+        0, isUpkeep ? machine.dueKeys().nextHorizonMillis(nowMillis) : DueKeys.NO_UPKEEP);
+    tick.set(EntryCodec.NOOP, horizon, 0, hasHorizon ? Long.BYTES : 0);
     boolean isAppended = gate.appendTick(tick);
     if (isAppended) {
       tickIndex = raft.view().lastIndex();
       tickMillis = nowMillis;
+      upkeepIndex = isUpkeep ? tickIndex : upkeepIndex;
     }
     return isAppended;
   }

@@ -11,6 +11,7 @@ import io.apexkv.kernel.clients.PendingReads;
 import io.apexkv.kernel.clients.Request;
 import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.wire.ClientCommand;
 import java.util.ArrayDeque;
 import java.util.Objects;
 
@@ -47,6 +48,9 @@ final class FairReadScheduler {
   /** Bytes of the answers sent without deferral in this flush. */
   private int directBytes;
 
+  /** Whether the store cannot start the scan that was just admitted. */
+  private boolean isScanBlocked;
+
   /** By connection: the ticket of a read that the store cannot start yet. It gets no turn. */
   private LongLongMap blocked = new LongLongMap(Engine.READY);
 
@@ -72,10 +76,23 @@ final class FairReadScheduler {
     return order.isEmpty();
   }
 
+  /**
+   * Returns {@link Engine#READY} if a read can be {@linkplain #serve served}, else a ticket for
+   * which the log waits. A scan beyond the store's concurrency limit is deferred instead.
+   */
+  long admit(int slot) {
+    long ticket = answers.prefetch(slot, applier.machine().engine());
+    isScanBlocked =
+        ticket != Engine.READY
+            && reads.request(slot).command == ClientCommand.SCAN
+            && raft.isLeader();
+    return isScanBlocked ? Engine.READY : ticket;
+  }
+
   /** Answers or defers a read that is due; returns the bytes of the answer. */
   int serve(int slot) {
     boolean isCrowded = !knobs.allows(Knob.READ_BURST_BYTES, directBytes) || !isEmpty();
-    if (isCrowded && needsTurn(slot)) {
+    if (isScanBlocked || (isCrowded && needsTurn(slot))) {
       queue(reads.request(slot).origin).addLast(slot);
       return 0;
     }

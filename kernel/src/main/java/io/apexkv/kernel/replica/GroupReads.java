@@ -124,7 +124,7 @@ public final class GroupReads implements Applier.Reads {
 
   @Override
   public long prefetchFirst() {
-    return readAnswers.prefetch(waiting.firstSlot(), engine);
+    return turns.admit(waiting.firstSlot());
   }
 
   @Override
@@ -184,6 +184,10 @@ public final class GroupReads implements Applier.Reads {
     if (reads.request(slot).ordered()) {
       rerouter.adopt(reads.request(slot), raft.view().group(), reads.frame(slot));
       reads.remove(slot);
+    } else if (reads.request(slot).forwarded()
+        && reads.request(slot).command == ClientCommand.TXN) {
+      // An older peer takes any TXN for a write. After NO_LEADER it would repeat the later writes.
+      fail(slot, "BUSY: leadership was lost; read again");
     } else {
       fail(slot, ErrorCause.LEADERSHIP_LOST.message());
     }

@@ -18,10 +18,13 @@ import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.state.PageDigest;
 import io.apexkv.kernel.state.StateMachine;
 import io.apexkv.kernel.state.TransactionWorkspace;
+import io.apexkv.kernel.state.TxnPrefetcher;
 import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.Slabs;
 import io.apexkv.kernel.watch.GroupHistory;
 import io.apexkv.kernel.wire.RevisionKeys;
+import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.function.Function;
 
@@ -42,6 +45,7 @@ public final class GroupServices {
   private final PendingReads reads = new PendingReads();
   private final ReadExecutor readAnswers;
   private final TransactionWorkspace drafts;
+
   private PageDigest.Listener checks = (group, page) -> {};
   private final LongMap<GroupService> services = new LongMap<>();
 
@@ -67,7 +71,7 @@ public final class GroupServices {
     this.answers = answers;
     this.rerouter = rerouter;
     readAnswers = new ReadExecutor(config, clock, reads, admission, answers, histories);
-    drafts = new TransactionWorkspace(config.placement());
+    drafts = new TransactionWorkspace(config.placement(), config.knobs());
   }
 
   /** Sets the listener for the CHECK entries of all groups. */
@@ -92,7 +96,7 @@ public final class GroupServices {
       machine.keep(new MvccStore(contents, config.knobs()));
     }
     Applier applier = appliers.create(raft, machine);
-    ProposalGate gate = gates.of(raft);
+    ProposalGate gate = gates.of(raft, () -> machine.dueMillis() != Items.NEVER);
     NewSessions newSessions = new NewSessions(config, clock, traces, raft, sessions, slabs);
     ExpiryTicks ticks = new ExpiryTicks(clock, traces, raft, machine, gate, appliers.timers());
     GroupWrites writes =
@@ -121,6 +125,20 @@ public final class GroupServices {
   /** The reads that wait, of all groups. */
   public PendingReads reads() {
     return reads;
+  }
+
+  /** See {@link TxnPrefetcher#poll}. */
+  public boolean prefetch(GroupService group, ByteBuffer frame, int payload) {
+    long expiresAtNanos = clock.nowNanos() + config.timing().patienceNanos();
+    return group.raft().view().isLoading()
+        || drafts.prefetcher.poll(
+            group.number(), group.state().engine(), frame, payload, expiresAtNanos);
+  }
+
+  /** Resumes the disk reads of transactions; returns whether more work is ready. */
+  public boolean flushTransactionReads() {
+    boolean hasPrefetches = drafts.prefetcher.flush(clock.nowNanos());
+    return readAnswers.transactionReads.flush() || hasPrefetches;
   }
 
   /** The confirmed reads of MVCC keyspaces. */

@@ -44,7 +44,7 @@ final class LocalGroup implements LocalLog, ApplyScheduler.Hosted, Applier.Write
     node = nodes.apply(this);
     EntryMachine machine = new QuorumStateMachine(node, slabs);
     applier = appliers.create(raft, machine);
-    gate = gates.of(raft);
+    gate = gates.of(raft, () -> false);
     appliers.add(applier, this);
     node.engine().onReady(this::ready);
   }

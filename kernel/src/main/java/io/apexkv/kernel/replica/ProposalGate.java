@@ -13,6 +13,7 @@ import io.apexkv.kernel.store.MemoryReclaimer;
 import io.apexkv.kernel.store.Slabs;
 import io.apexkv.kernel.wire.ErrorCause;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
  * Admission control for a leader's proposals: checks all limits, and appends the entry. Limits act
@@ -42,8 +43,11 @@ public final class ProposalGate {
   public record Factory(
       Config config, KernelClock clock, Lifecycle life, Slabs slabs, WriteBudgets budgets) {
 
-    ProposalGate of(Group raft) {
-      return new ProposalGate(config, clock, life, raft, budgets, slabs);
+    /**
+     * @param hasExpiries whether the group may have leases or locks
+     */
+    ProposalGate of(Group raft, BooleanSupplier hasExpiries) {
+      return new ProposalGate(config, clock, life, raft, budgets, slabs, hasExpiries);
     }
   }
 
@@ -57,6 +61,7 @@ public final class ProposalGate {
   private final Group raft;
   private final WriteBudgets budgets;
   private final Slabs slabs;
+  private final BooleanSupplier hasExpiries;
   private final long group;
 
   /** Shorter than a forwarding peer's timeout, so that the peer receives the rejection. */
@@ -74,7 +79,9 @@ public final class ProposalGate {
       Lifecycle life,
       Group raft,
       WriteBudgets budgets,
-      Slabs slabs) {
+      Slabs slabs,
+      BooleanSupplier hasExpiries) {
+    this.hasExpiries = hasExpiries;
     this.slabs = slabs;
 
     this.clock = clock;
@@ -109,7 +116,17 @@ public final class ProposalGate {
       return isPaced && budgets.pace().isAhead(clock.nowNanos());
     }
     holdsUntilNanos = Math.min(holdsUntilNanos, clock.nowNanos() + timeoutNanos);
-    return clock.nowNanos() < holdsUntilNanos && !budgets.staysFull();
+    boolean holds = clock.nowNanos() < holdsUntilNanos && !budgets.staysFull();
+    if (holds) {
+      blockRenewals(0); // they queue behind this write
+    }
+    return holds;
+  }
+
+  private void blockRenewals(int fromBytes) {
+    if (raft.time().isOn() && hasExpiries.getAsBoolean()) {
+      raft.time().outage().blocked(clock.nowNanos(), fromBytes);
+    }
   }
 
   /** Followers that flush memtables are short of memory only while their flushes lag. */
@@ -124,6 +141,16 @@ public final class ProposalGate {
    * @param canWait whether its client's later writes wait in its socket
    */
   Verdict append(Proposal proposal, MemoryDemand growth, boolean canWait) {
+    Verdict verdict = admit(proposal, growth, canWait);
+    if (verdict == Verdict.APPENDED) {
+      raft.time().outage().accepted(proposal.payloadBytes());
+    } else if (growth.kind() == MemoryDemand.Kind.UPKEEP) {
+      blockRenewals(isLong(proposal, growth) ? proposal.payloadBytes() : 0);
+    }
+    return verdict;
+  }
+
+  private Verdict admit(Proposal proposal, MemoryDemand growth, boolean canWait) {
     Verdict rejection = rejection(growth, isLong(proposal, growth));
     if (rejection == null) {
       return propose(proposal, growth, canWait);

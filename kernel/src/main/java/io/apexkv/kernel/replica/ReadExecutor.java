@@ -25,6 +25,7 @@ final class ReadExecutor {
   private final Histories histories;
   private final AsyncReads asyncReads;
   final RevisionReads revisionReads;
+  final TransactionReads transactionReads;
   final Knobs knobs;
   private final Request answering = new Request();
   private final ValueRef value = new ValueRef();
@@ -42,6 +43,7 @@ final class ReadExecutor {
     this.admission = admission;
     this.answers = answers;
     this.histories = histories;
+    transactionReads = new TransactionReads(config, clock, reads, admission, answers);
     Scans scans = new Scans(answers, reads, limits, knobs);
     asyncReads = new AsyncReads(reads, admission, answers, scans);
     revisionReads = new RevisionReads(limits, clock, reads, admission, answers, knobs);
@@ -57,10 +59,10 @@ final class ReadExecutor {
     return engine.mayWait(reads.hash(slot), reads.key(slot), 0, reads.keyLength(slot));
   }
 
-  /** About how long the answer would be. A page counts as the longest value. */
+  /** About how long the answer would be. A page or a transaction counts as the longest value. */
   int expectedBytes(int slot, EntryMachine state) {
     int command = reads.request(slot).command;
-    if (command == ClientCommand.SCAN) {
+    if (command == ClientCommand.SCAN || TransactionReads.handles(command)) {
       return limits.maxValueBytes();
     }
     boolean hasValue =
@@ -80,6 +82,12 @@ final class ReadExecutor {
       histories.scanned(applier.raft().view().group());
       return asyncReads.scan(slot, state, applier.version());
     }
+    if (TransactionReads.handles(command)) {
+      return transactionReads.begin(slot, applier);
+    }
+    if (command == ClientCommand.COUNT_KEYS) {
+      return countKeys(slot, state);
+    }
     if (command != ClientCommand.READ_INDEX && mayWait(slot, state.engine())) {
       return asyncReads.get(slot, state.engine(), state.sessions().logTimeMillis());
     }
@@ -97,6 +105,20 @@ final class ReadExecutor {
       return ClientFrame.HEADER_BYTES + value.length();
     }
     answers.empty(answering, ClientAnswer.NOT_FOUND);
+    reads.remove(slot);
+    return ClientFrame.HEADER_BYTES;
+  }
+
+  private int countKeys(int slot, EntryMachine state) {
+    Request request = reads.request(slot);
+    admission.finish(request);
+    if (state.hasRevisions()) {
+      answers.error(
+          request,
+          "UNSUPPORTED: a group with history keyspaces has no count of its other keys; use SCAN");
+    } else {
+      answers.index(request, state.engine().visibleSize());
+    }
     reads.remove(slot);
     return ClientFrame.HEADER_BYTES;
   }

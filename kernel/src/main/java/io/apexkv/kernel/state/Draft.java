@@ -2,6 +2,7 @@ package io.apexkv.kernel.state;
 
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Check;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.ValueRef;
@@ -45,6 +46,7 @@ final class Draft {
   private int entryEnd;
   private long version;
   private long logTimeMillis;
+
   private boolean isOutgrown;
 
   /** The bound of all values of a {@link LongTxnEvaluator}; -1 if an entry has the bounds. */
@@ -66,6 +68,7 @@ final class Draft {
   void beginLong(long entryVersion, long entryMillis, int maxValueBytes) {
     version = entryVersion;
     logTimeMillis = entryMillis;
+
     longValueBytes = maxValueBytes;
     results.begin(Integer.MAX_VALUE);
   }
@@ -78,6 +81,25 @@ final class Draft {
     return clauses.kind(clause).compares()
         ? holds(clause, isPresent)
         : run(engine, clause, isPresent);
+  }
+
+  /** Whether a clause needs its key's whole stored item, for itself or for the engine. */
+  static boolean needsValue(Engine engine, ClauseKind kind) {
+    return kind.readsValue() || (kind.writes() && engine.needsOldValues());
+  }
+
+  /** Begins a read-only transaction on a state of this log time. The caller sets the status. */
+  void beginRead(long stateMillis, int maxResultBytes) {
+    logTimeMillis = stateMillis;
+
+    results.begin(maxResultBytes);
+  }
+
+  /** Like {@link #take}, for a clause that only reads; its stored item is null if absent. */
+  boolean read(Engine engine, int clause, @Nullable ValueRef stored) {
+    current.set(stored == null ? current : stored);
+    boolean isLive = stored != null && stored.expiresAtMillis() > logTimeMillis;
+    return clauses.kind(clause).compares() ? holds(clause, isLive) : run(engine, clause, isLive);
   }
 
   /** Takes up the payload of an entry that {@link TransactionEntry} has made. */
@@ -96,6 +118,7 @@ final class Draft {
   void make(Engine engine, long entryVersion, long entryMillis) {
     version = entryVersion;
     logTimeMillis = entryMillis;
+
     begin(engine);
     for (int i = 0; i < clauses.count() && clauses.section(i) == Clauses.IF; i++) {
       if (clauses.kind(i).guards() && !guard(i, find(engine, i))) {

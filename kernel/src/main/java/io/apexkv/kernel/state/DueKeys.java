@@ -2,30 +2,96 @@ package io.apexkv.kernel.state;
 
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
+import java.util.function.Consumer;
 
 /**
  * Removes keys that are <i>due</i>: log time has reached their expiry time. Such a key counts as
  * absent at once, and only its memory waits for this. Empty entries remove them, a fixed number
  * each and in the engine's order of expiry, so replicas stay equal.
+ *
+ * <p>From level 3 on, a tick may have a <i>horizon</i> as its payload. It then removes only keys
+ * that were due by that time, and a bounded number of bytes. With the horizon, a leader bounds the
+ * stale index entries that a tick skips. The tick cannot count these, because replicas differ in
+ * them.
  */
-final class DueKeys {
+public final class DueKeys {
+  /** The horizon of a tick that only advances log time. */
+  public static final long NO_UPKEEP = 0;
+
+  private static final long MIN_WINDOW_MILLIS = 10;
+
+  private final Knobs knobs;
+  private final Consumer<ValueRef> delete;
 
   private final IncrementalKeyTask steps;
   private final Engine engine;
   private final ValueRef item = new ValueRef();
 
+  // The last tick that removed keys, and the expiry times that it covered.
+  private long leftBytes;
+  private long fromMillis;
+  private long toMillis;
+
   DueKeys(Engine engine, Knobs knobs) {
-    steps = new IncrementalKeyTask(engine, keys -> knobs.allows(Knob.EXPIRY_BATCH_KEYS, keys));
+    steps =
+        new IncrementalKeyTask(
+            engine,
+            keys ->
+                knobs.allows(Knob.EXPIRY_BATCH_KEYS, keys)
+                    && knobs.hasLeft(Knob.EXPIRY_BATCH_BYTES, leftBytes));
     this.engine = engine;
+    this.knobs = knobs;
+    delete =
+        due -> {
+          leftBytes -= due.fullItemBytes();
+          steps.delete.accept(due);
+        };
   }
 
-  /** What an empty entry does. */
-  IncrementalKeyTask removeSome(long logTimeMillis) {
-    steps.cursor.openDue(logTimeMillis);
-    return steps.begin(steps.delete);
+  static boolean hasHorizon(ByteBuffer buffer, int entry) {
+    return EntryCodec.kind(buffer, entry) == EntryCodec.NOOP
+        && EntryCodec.payloadBytes(buffer, entry) == Long.BYTES;
+  }
+
+  /** The horizon of a NOOP; {@link Items#NEVER} if it has none. */
+  static long horizonMillis(ByteBuffer buffer, int entry) {
+    return hasHorizon(buffer, entry)
+        ? buffer.getLong(entry + EntryCodec.HEADER_BYTES)
+        : Items.NEVER;
+  }
+
+  /** What a NOOP does; null if nothing. */
+  @Nullable
+  IncrementalKeyTask removeSome(ByteBuffer buffer, int entry) {
+    if (horizonMillis(buffer, entry) == NO_UPKEEP) {
+      return null;
+    }
+    leftBytes = hasHorizon(buffer, entry) ? knobs.get(Knob.EXPIRY_BATCH_BYTES) : Long.MAX_VALUE;
+    toMillis = Math.min(horizonMillis(buffer, entry), EntryCodec.logTimeMillis(buffer, entry));
+    fromMillis = Math.min(engine.firstExpiryMillis(), toMillis);
+    steps.cursor.openDue(toMillis);
+    return steps.begin(delete);
+  }
+
+  /**
+   * The horizon for a leader's next tick. It covers twice the time of the last tick, and
+   * proportionally less if that skipped more than a batch of stale entries.
+   */
+  public long nextHorizonMillis(long nowMillis) {
+    if (!engine.mayWait()) {
+      return nowMillis;
+    }
+    long firstMillis = Math.min(engine.firstExpiryMillis(), nowMillis);
+    long coveredMillis = Math.min(toMillis, firstMillis) - fromMillis;
+    int batch = knobs.get(Knob.EXPIRY_BATCH_KEYS);
+    long windowMillis = 2 * coveredMillis * batch / Math.max(batch, steps.cursor.staleEntries());
+    return Math.min(nowMillis, firstMillis + Math.max(MIN_WINDOW_MILLIS, windowMillis));
   }
 
   /** Removes one key if it is due, so that a plain write finds it absent. */

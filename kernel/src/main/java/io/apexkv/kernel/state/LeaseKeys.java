@@ -5,6 +5,8 @@ import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.LeaseEnd;
 import io.apexkv.kernel.store.ResidentKeys;
 import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.wire.Clauses;
+import io.apexkv.kernel.wire.ResultCodes;
 import java.util.function.Consumer;
 
 /**
@@ -21,9 +23,10 @@ final class LeaseKeys {
   private final IncrementalKeyTask steps;
   private final Consumer<ValueRef> renew;
   private long newEnd;
+  private boolean isCounting;
 
   LeaseKeys(Engine engine) {
-    steps = new IncrementalKeyTask(engine);
+    steps = new IncrementalKeyTask(engine, this::allowsMore);
     renew =
         key ->
             engine.replaceExpiry(
@@ -47,7 +50,8 @@ final class LeaseKeys {
    */
   IncrementalKeyTask change(long lease, long expiresAtMillis, long end) {
     newEnd = end;
-    steps.cursor.openLease(lease, expiresAtMillis);
+    isCounting = false;
+    steps.cursor.openLease(lease, expiresAtMillis, end != DraftLeases.REVOKED);
     return steps.begin(end == DraftLeases.REVOKED ? steps.delete : renew);
   }
 
@@ -57,7 +61,14 @@ final class LeaseKeys {
    */
   @Nullable
   IncrementalKeyTask count(long lease, long expiresAtMillis) {
-    steps.cursor.openLease(lease, expiresAtMillis);
+    isCounting = true;
+    steps.cursor.openLease(lease, expiresAtMillis, false);
     return steps.cursor.mayWait() ? steps.begin(_ -> {}) : null;
+  }
+
+  /** Counting stops early once the index shows that no transaction can exceed the lease's limit. */
+  private boolean allowsMore(int keys) {
+    return !isCounting
+        || steps.cursor.maxRemaining() > ResultCodes.LEASE_KEYS - Clauses.MOST - keys;
   }
 }

@@ -95,6 +95,9 @@ public final class LogEntry {
   }
 
   private static int levelOf(ByteBuffer entries, int at) {
+    if (DueKeys.hasHorizon(entries, at)) {
+      return ClusterLevel.THREE;
+    }
     int kind = EntryCodec.kind(entries, at);
     if (kind == EntryCodec.JUMP
         || kind == EntryCodec.CHECK

@@ -91,7 +91,7 @@ public final class LongTransaction {
         return 0;
       }
       drafts.holder = this;
-      evaluator = new LongTxnEvaluator(engine, drafts.placement, target.group, parameters);
+      evaluator = new LongTxnEvaluator(engine, drafts, target.group, parameters);
     }
     int usedBytes = 0;
     while (usedBytes < budgetBytes && !isDone) {
@@ -202,6 +202,7 @@ public final class LongTransaction {
   /** Releases the workspace: the transaction is done, or its state is discarded. */
   void end() {
     if (evaluator != null) {
+      evaluator.close();
       drafts.holder = null;
       drafts.isWanted = false;
       evaluator = null;

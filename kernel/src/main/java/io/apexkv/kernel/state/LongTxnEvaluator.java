@@ -12,6 +12,7 @@ import io.apexkv.kernel.wire.LongTxn;
 import io.apexkv.kernel.wire.Placement;
 import io.apexkv.kernel.wire.ResultCodes;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 
 /**
  * Evaluates a {@link LongTxn} incrementally: reads its parts, builds a {@link Draft} from their
@@ -49,6 +50,14 @@ final class LongTxnEvaluator {
   private final ByteBuffer text;
   private final Draft draft;
   private final Clauses clauses;
+  private final TransactionWorkspace workspace;
+
+  /** By clause: the slot size of its key's stored item; 0 if there is none. */
+  private final int[] storedSlotBytes;
+
+  /** Null until the clauses are parsed. */
+  private @Nullable ClausePins pins;
+
   private final ValueRef item = new ValueRef();
   private Phase phase = Phase.READING;
 
@@ -63,15 +72,17 @@ final class LongTxnEvaluator {
   private boolean needsPadding;
   private @Nullable String refusal;
 
-  LongTxnEvaluator(Engine engine, Placement placement, long group, Parameters parameters) {
+  LongTxnEvaluator(
+      Engine engine, TransactionWorkspace workspace, long group, Parameters parameters) {
     this.engine = engine;
-    this.placement = placement;
+    placement = workspace.placement;
+    this.workspace = workspace;
     this.group = group;
     this.parameters = parameters;
     names = new HiddenKeys(placement, group);
     text = ByteBuffer.allocate(parameters.clausesBytes);
-    int maxClauses = parameters.clausesBytes / Clauses.FIXED_BYTES + 1;
-    clauses = new Clauses(Math.min(maxClauses, LongTxn.MAX_CLAUSES));
+    clauses = Clauses.forBytes(parameters.clausesBytes);
+    storedSlotBytes = new int[clauses.capacity()];
     draft = new Draft(clauses);
     draft.beginLong(parameters.version, parameters.logTimeMillis, parameters.maxValueBytes);
   }
@@ -95,12 +106,18 @@ final class LongTxnEvaluator {
     if (!engine.get(engine.hash(key, 0, HiddenKeys.BYTES), key, 0, HiddenKeys.BYTES, item)) {
       return refuse("REFUSED: a part of the transaction is absent, or has expired; send it again");
     }
-    int bytes = Math.min(item.length(), text.remaining());
-    Bytes.copy(item.buffer(), item.offset(), text, text.position(), bytes);
-    text.position(text.position() + bytes);
+    int bytes = appendPart(item, text);
     partsBytes += item.length();
     next++;
     return KEY_WORK_BYTES + bytes;
+  }
+
+  /** Appends a part without its padding; returns the bytes appended. */
+  static int appendPart(ValueRef part, ByteBuffer text) {
+    int bytes = Math.min(part.length(), text.remaining());
+    Bytes.copy(part.buffer(), part.offset(), text, text.position(), bytes);
+    text.position(text.position() + bytes);
+    return bytes;
   }
 
   private int parse() {
@@ -111,6 +128,12 @@ final class LongTxnEvaluator {
     if (problem != null) {
       return refuse(problem);
     }
+    pins =
+        new ClausePins(
+            engine,
+            clauses,
+            workspace.readAhead,
+            workspace.prefetcher.take(engine, parameters.firstPart, text));
     phase = Phase.DRAFTING;
     next = 0;
     return clauses.count() * PARSE_WORK_BYTES;
@@ -130,12 +153,16 @@ final class LongTxnEvaluator {
       next++;
       return PARSE_WORK_BYTES;
     }
-    ticket = engine.prefetch(text, key, clauses.keyLength(next));
-    if (ticket != Engine.READY) {
+    if (!pin(next)) {
       return 0;
     }
     int before = draft.workBytes();
-    boolean succeeded = draft.take(engine, next++);
+    boolean succeeded = draft.take(engine, next);
+    if (clauses.kind(next).stores()
+        && engine.get(draft.hash(next), text, key, clauses.keyLength(next), item)) {
+      storedSlotBytes[next] = item.slotBytes() + item.fullItemBytes() - item.itemBytes();
+    }
+    next++;
     unpin();
     if (section == Clauses.IF) {
       holds &= succeeded;
@@ -172,24 +199,19 @@ final class LongTxnEvaluator {
     return PARSE_WORK_BYTES;
   }
 
+  /** A longer item needs a whole new slot, and the old slot may free no memory. */
   private int measureClause() {
-    int clause = next;
-    if (!draft.changes(clause) || draft.item(clause) == Draft.ABSENT) {
-      next++;
-      return PARSE_WORK_BYTES;
+    int clause = next++;
+    if (draft.changes(clause) && draft.item(clause) != Draft.ABSENT) {
+      int bytes = Items.slotBytes(draft.items(), draft.item(clause));
+      neededBytes += bytes <= storedSlotBytes[clause] ? 0 : LongTxn.partBytesFor(bytes);
     }
-    if (!pin(clause)) {
-      return 0;
-    }
-    next++;
-    neededBytes += growthBytes(draft.hash(clause), draft.items(), draft.item(clause));
-    unpin();
-    return KEY_WORK_BYTES / 2;
+    return PARSE_WORK_BYTES;
   }
 
-  /** Pins a clause's key in memory again; false if it has to wait for a {@link #ticket}. */
+  /** Pins a clause's key in memory; false if it has to wait for a {@link #ticket}. */
   boolean pin(int clause) {
-    ticket = engine.pin(text, clauses.keyOffset(clause), clauses.keyLength(clause));
+    ticket = Objects.requireNonNull(pins).pin(clause);
     return ticket == Engine.READY;
   }
 
@@ -198,17 +220,11 @@ final class LongTxnEvaluator {
     engine.unpin();
   }
 
-  /**
-   * The part bytes needed to replace the current item. A longer item needs a whole new slot, and
-   * the old slot may free no memory.
-   */
-  private long growthBytes(long hash, ByteBuffer buffer, int newItem) {
-    int keyLength = Items.keyLength(buffer, newItem);
-    int bytes = Items.slotBytes(buffer, newItem);
-    boolean fitsOldSlot =
-        engine.get(hash, buffer, newItem + Items.HEADER_BYTES, keyLength, item)
-            && bytes <= item.slotBytes();
-    return fitsOldSlot ? 0 : LongTxn.partBytesFor(bytes);
+  /** Releases the prefetched items. */
+  void close() {
+    if (pins != null) {
+      pins.close();
+    }
   }
 
   private int end() {

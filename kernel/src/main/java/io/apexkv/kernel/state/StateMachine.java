@@ -57,6 +57,7 @@ public final class StateMachine implements EntryMachine {
   /** What is left of the next entry, which is applied but for some keys; and its results. */
   private @Nullable IncrementalKeyTask rest;
 
+  private boolean isTtlReset;
   private ByteBuffer resultsOfRest = KeySpan.OPEN;
 
   // The result of the last entry.
@@ -146,8 +147,17 @@ public final class StateMachine implements EntryMachine {
     isOvertaken = hasCheckBehind;
   }
 
+  public DueKeys dueKeys() {
+    return dueKeys;
+  }
+
   public TtlReset ttlReset() {
     return ttlReset;
+  }
+
+  /** Whether the entry in progress resets TTLs after an outage. */
+  public boolean isResettingTtls() {
+    return rest != null && isTtlReset;
   }
 
   /** Whether the last command applied had been applied before, so that its old answer was given. */
@@ -168,15 +178,20 @@ public final class StateMachine implements EntryMachine {
       return;
     }
     int key = payload + LogEntry.OPERATION_PARTS;
-    ahead.add(buffer, key + 4, buffer.getInt(key));
-    // Keys on disk would push each other out of the cache, so those wait for their transaction.
-    if (LogEntry.operation(buffer, payload) == ClientCommand.TXN && !engine.mayWait()) {
-      int end =
-          key + TransactionEntry.clausesBytes(buffer, entry + EntryCodec.bytes(buffer, entry));
-      for (int at = Clauses.after(buffer, key); at < end; at = Clauses.after(buffer, at)) {
-        ahead.add(buffer, at + 4, buffer.getInt(at));
-      }
+    int code = LogEntry.operation(buffer, payload);
+    if (code != ClientCommand.TXN) {
+      ahead.add(buffer, key + 4, buffer.getInt(key), needsValue(code));
+      return;
     }
+    int end = key + TransactionEntry.clausesBytes(buffer, entry + EntryCodec.bytes(buffer, entry));
+    for (int at = key; at < end; at = Clauses.after(buffer, at)) {
+      ahead.add(
+          buffer, at + 4, buffer.getInt(at), Draft.needsValue(engine, Clauses.kindAt(buffer, at)));
+    }
+  }
+
+  private boolean needsValue(int code) {
+    return code == ClientCommand.CAS || engine.needsOldValues();
   }
 
   // Preparing.
@@ -211,13 +226,17 @@ public final class StateMachine implements EntryMachine {
       askedNumber = LogEntry.number(buffer, payload);
       askedLowest = LogEntry.lowestUnanswered(buffer, payload);
       parse(buffer, payload, EntryCodec.payloadBytes(buffer, entry));
-      ticket = engine.prefetch(buffer, operation.keyOffset(), operation.keyLength());
+      ticket =
+          engine.prefetch(buffer, operation.keyOffset(), operation.keyLength(), needsValue(code));
     }
     // A jump may change any key, so it waits for a snapshot to end.
     boolean isReady =
         ticket == Engine.READY && !(askedKind == EntryCodec.JUMP && engine.isSweeping());
     boolean isUpkeep =
-        history != null && (askedKind == EntryCodec.NOOP || askedKind == EntryCodec.JUMP);
+        history != null
+            && ((askedKind == EntryCodec.NOOP
+                    && DueKeys.horizonMillis(buffer, entry) != DueKeys.NO_UPKEEP)
+                || askedKind == EntryCodec.JUMP);
     if (!isReady || (isUpkeep && !runHistory(index, buffer, entry, budgetBytes, snapshot))) {
       return Outcome.WAITS;
     }
@@ -361,11 +380,12 @@ public final class StateMachine implements EntryMachine {
     long beforeMillis = sessions.logTimeMillis();
     long logTimeMillis = EntryCodec.logTimeMillis(buffer, entry);
     sessions.expire(logTimeMillis);
+    isTtlReset = false;
     invalidateVersions();
     if (!isTransaction && EntryCodec.flags(buffer, entry) == EntryCodec.ENDS_OUTAGE) {
       resetTtls(index, buffer, payload, beforeMillis); // it leaves due keys to the next entry
     } else if (askedKind == EntryCodec.NOOP) {
-      start(dueKeys.removeSome(logTimeMillis));
+      start(dueKeys.removeSome(buffer, entry));
     }
     if (rest != null) {
       return Outcome.WAITS;
@@ -427,6 +447,7 @@ public final class StateMachine implements EntryMachine {
             ? index + versions.offsetAfter(index, payload.getLong(offset))
             : versions.at(index);
     ttlReset.note(index, beforeMillis, nowMillis);
+    isTtlReset = true;
     start(ttlReset.apply(version, beforeMillis, nowMillis));
   }
 

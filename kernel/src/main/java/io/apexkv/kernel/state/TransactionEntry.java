@@ -82,6 +82,11 @@ public final class TransactionEntry {
     maxValueBytes = limits.maxValueBytes();
   }
 
+  /** The limit on the results of any transaction that is answered in one frame. */
+  public static int maxResultBytes(int maxValueBytes) {
+    return Limits.MAX_KEY_BYTES + maxValueBytes + Clauses.MOST * ResultCodes.ITEM_BYTES + 1;
+  }
+
   /** Bytes of the clauses of the entry whose payload ends here. */
   static int clausesBytes(ByteBuffer entry, int end) {
     return entry.getInt(end - 4);
@@ -115,7 +120,7 @@ public final class TransactionEntry {
           + length
           + "; split it";
     }
-    return placement.partitions() == 1 ? null : groupsProblem(placement);
+    return clauses.groupsProblem(placement);
   }
 
   /** The most bytes that the results of the transaction may have, after {@link #bound}. */
@@ -126,25 +131,6 @@ public final class TransactionEntry {
   /** The clauses that were parsed last. */
   public Clauses clauses() {
     return clauses;
-  }
-
-  private @Nullable String groupsProblem(Placement placement) {
-    long first = groupOf(0, placement);
-    for (int i = 1; i < clauses.count(); i++) {
-      if (groupOf(i, placement) != first) {
-        return "REFUSED: all keys of a transaction must be in one group, but these are in groups "
-            + first
-            + " and "
-            + groupOf(i, placement)
-            + "; give them the same part in braces, as in order:{42}:items and order:{42}:total";
-      }
-    }
-    return null;
-  }
-
-  private long groupOf(int clause, Placement placement) {
-    return placement.groupOf(
-        clauses.buffer(), clauses.keyOffset(clause), clauses.keyLength(clause));
   }
 
   private int unpaddedBytes() {
@@ -205,7 +191,7 @@ public final class TransactionEntry {
     }
     listSlots(keepsResults);
     if (!keepsResults) {
-      resultsBound = mostBytes() + Clauses.MOST * ResultCodes.ITEM_BYTES + 1; // it costs nothing
+      resultsBound = maxResultBytes(maxValueBytes); // it costs nothing
     }
     return null;
   }

@@ -1,5 +1,7 @@
 package io.apexkv.kernel.state;
 
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.Placement;
 import java.nio.ByteBuffer;
@@ -8,6 +10,10 @@ import java.nio.ByteBuffer;
 public final class TransactionWorkspace {
 
   final Placement placement;
+  public final TxnPrefetcher prefetcher;
+
+  /** For the items that the current long transaction reads ahead. */
+  final MultiGet.Pool readAhead;
 
   /** For all short transactions. */
   final Draft draft = new Draft();
@@ -20,7 +26,9 @@ public final class TransactionWorkspace {
 
   boolean isWanted;
 
-  public TransactionWorkspace(Placement placement) {
+  public TransactionWorkspace(Placement placement, Knobs knobs) {
+    prefetcher = new TxnPrefetcher(placement, knobs);
     this.placement = placement;
+    readAhead = new MultiGet.Pool(knobs, Knob.PINNED_BYTES);
   }
 }

@@ -37,6 +37,7 @@ final class Transactions {
   private long fetchedIndex;
 
   private int fetchedKeys;
+  private long readAheadIndex;
 
   /** Counts the keys of the lease that a key of the next entry joins; null unless it has to. */
   private @Nullable IncrementalKeyTask counting;
@@ -94,32 +95,41 @@ final class Transactions {
     session = LogEntry.session(entry, payload);
     number = LogEntry.number(entry, payload);
     fetchedKeys = index == fetchedIndex ? fetchedKeys : 0;
-    if (index != fetchedIndex) {
-      beginReads(clauses);
-    }
+
     fetchedIndex = index;
     for (; fetchedKeys < clauses.count(); fetchedKeys++) {
       long ticket =
-          engine.prefetch(entry, clauses.keyOffset(fetchedKeys), clauses.keyLength(fetchedKeys));
+          engine.prefetch(
+              entry,
+              clauses.keyOffset(fetchedKeys),
+              clauses.keyLength(fetchedKeys),
+              needsValue(fetchedKeys));
       if (ticket != Engine.READY) {
+        readAhead(index, clauses);
         return ticket;
       }
     }
     return engine.mayWait() ? pinAll(clauses) : Engine.READY;
   }
 
-  /** Starts the disk reads of a transaction's keys in parallel. */
-  private void beginReads(Clauses clauses) {
-    for (int i = 1; engine.mayWait() && i < clauses.count(); i++) {
-      ahead.add(clauses.buffer(), clauses.keyOffset(i), clauses.keyLength(i));
+  /** Starts the remaining reads once, in case the applier's were dropped or evicted. */
+  private void readAhead(long index, Clauses clauses) {
+    for (int i = fetchedKeys + 1; index != readAheadIndex && i < clauses.count(); i++) {
+      ahead.add(clauses.buffer(), clauses.keyOffset(i), clauses.keyLength(i), needsValue(i));
     }
+    readAheadIndex = index;
+  }
+
+  private boolean needsValue(int clause) {
+    return Draft.needsValue(engine, draft.clauses().kind(clause));
   }
 
   /** A key may have left memory while the entry waited for later ones. */
   private long pinAll(Clauses clauses) {
     long ticket = Engine.READY;
     for (int i = 0; ticket == Engine.READY && i < clauses.count(); i++) {
-      ticket = engine.pin(clauses.buffer(), clauses.keyOffset(i), clauses.keyLength(i));
+      ticket =
+          engine.pin(clauses.buffer(), clauses.keyOffset(i), clauses.keyLength(i), needsValue(i));
     }
     return ticket;
   }

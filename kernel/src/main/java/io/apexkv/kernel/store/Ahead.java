@@ -15,6 +15,7 @@ public final class Ahead {
   private final ValueRef unused = new ValueRef();
   private final long[] hashes = new long[KEYS];
   private int count;
+  private int addedKeys;
 
   public Ahead(Engine engine) {
     this.engine = engine;
@@ -30,12 +31,18 @@ public final class Ahead {
 
   /** Adds a key. If it is on disk, its read begins. */
   public void add(ByteBuffer buffer, int key, int keyLength) {
+    add(buffer, key, keyLength, true);
+  }
+
+  /** Unless the value is needed, only the metadata of a large item is read. */
+  public void add(ByteBuffer buffer, int key, int keyLength, boolean needsValue) {
     long hash = engine.hash(buffer, key, keyLength);
     DiskTier cold = engine.diskTier();
     if (cold == null) {
       add(hash);
     } else {
-      cold.peek(hash, buffer, key, keyLength, true, unused);
+      addedKeys++;
+      cold.peek(hash, buffer, key, keyLength, needsValue, unused);
     }
   }
 
@@ -44,9 +51,15 @@ public final class Ahead {
     return engine.diskTier() == null ? KEYS : COLD_KEYS;
   }
 
+  /** Whether further disk reads before the next {@link #touch} could evict earlier ones. */
+  public boolean isFull() {
+    return addedKeys >= COLD_KEYS;
+  }
+
   /** Touches what was added since. */
   public void touch() {
     engine.touch(hashes, count);
     count = 0;
+    addedKeys = 0;
   }
 }

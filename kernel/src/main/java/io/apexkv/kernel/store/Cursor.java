@@ -32,4 +32,14 @@ public interface Cursor {
    * @return the ticket to wait for, or {@link Engine#READY} to retry in the next flush
    */
   long suspend();
+
+  /** An upper bound on the remaining items, which needs no disk read. */
+  default int maxRemaining() {
+    return Integer.MAX_VALUE;
+  }
+
+  /** The stale index entries that the cursor has skipped so far. Replicas differ in this. */
+  default int staleEntries() {
+    return 0;
+  }
 }

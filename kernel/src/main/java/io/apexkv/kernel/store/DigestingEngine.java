@@ -109,4 +109,9 @@ public final class DigestingEngine extends ForwardingEngine {
         ? Items.digest(item.buffer(), item.item())
         : 0;
   }
+
+  @Override
+  public boolean needsOldValues() {
+    return true;
+  }
 }

@@ -2,6 +2,7 @@ package io.apexkv.kernel.store;
 
 import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -28,7 +29,7 @@ public interface DiskTier {
 
   int maxValueBytes(ByteBuffer key, int keyOffset, int keyLength);
 
-  long pin(ByteBuffer key, int keyOffset, int keyLength);
+  long pin(ByteBuffer key, int keyOffset, int keyLength, boolean needsValue);
 
   void pinAs(ByteBuffer key, int keyOffset, int keyLength, @Nullable ValueRef item);
 
@@ -58,7 +59,7 @@ public interface DiskTier {
 
   /** The keys of the whole engine that are due; null if no table has any. */
   @Nullable
-  Cursor dueKeys(long dueMillis);
+  Cursor dueKeys(long dueMillis, BooleanSupplier needsValues);
 
   /**
    * The leased keys and locks of the whole engine that expire within two times; null if no table
@@ -67,7 +68,9 @@ public interface DiskTier {
    * @param lease {@link Items#NO_LEASE} for all
    */
   @Nullable
-  Cursor renewables(long lease, long fromMillis, long toMillis);
+  Cursor renewables(long lease, long fromMillis, long toMillis, BooleanSupplier needsValues);
+
+  TableSnapshot tableSnapshot();
 
   LazyTicket newTicket();
 

@@ -158,4 +158,10 @@ public interface Engine extends Keys, Snapshottable {
       tables.scanIndex(isBackwards, visitor);
     }
   }
+
+  /** Retains the current tables; null while all keys are in memory. */
+  default @Nullable TableSnapshot tableSnapshot() {
+    DiskTier tables = diskTier();
+    return tables == null ? null : tables.tableSnapshot();
+  }
 }

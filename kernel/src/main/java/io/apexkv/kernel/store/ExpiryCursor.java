@@ -2,6 +2,7 @@ package io.apexkv.kernel.store;
 
 import io.apexkv.kernel.base.Nullable;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 
 /**
  * A reusable {@link Cursor} over expiring keys, in an order that is equal on all replicas. The
@@ -19,6 +20,7 @@ public final class ExpiryCursor implements Cursor {
 
   private final Engine engine;
   private final MemoryEngine memtable;
+  private final BooleanSupplier needsValues;
   private final ValueRef item = new ValueRef();
 
   /** The last renewable item, as it was before the caller changed it. */
@@ -26,6 +28,7 @@ public final class ExpiryCursor implements Cursor {
 
   private boolean hasPeeked;
   private boolean isDueKeys;
+  private boolean rewritesItems;
   private long lease;
   private long fromMillis;
   private long toMillis;
@@ -34,20 +37,24 @@ public final class ExpiryCursor implements Cursor {
   public ExpiryCursor(Engine engine) {
     this.engine = engine;
     memtable = engine.memtable();
+    needsValues = () -> rewritesItems || engine.needsOldValues();
   }
 
   /** Opens the keys that expire by a time. The caller must delete each key before it advances. */
   public void openDue(long dueMillis) {
+    rewritesItems = false;
     open(true, Items.NO_LEASE, 0, dueMillis);
   }
 
   /** Opens the keys of a lease, which all expire at the given time. */
-  public void openLease(long id, long expiresAtMillis) {
+  public void openLease(long id, long expiresAtMillis, boolean isRenewal) {
+    rewritesItems = isRenewal;
     open(false, id, expiresAtMillis, expiresAtMillis);
   }
 
   /** Opens all leased keys and locks that expire after a time. */
   public void openRenewable(long afterMillis) {
+    rewritesItems = true;
     open(false, Items.NO_LEASE, afterMillis + 1, Items.NEVER);
   }
 
@@ -66,7 +73,9 @@ public final class ExpiryCursor implements Cursor {
     DiskTier tables = engine.diskTier();
     if (merged == null && tables != null) {
       merged =
-          isDueKeys ? tables.dueKeys(toMillis) : tables.renewables(lease, fromMillis, toMillis);
+          isDueKeys
+              ? tables.dueKeys(toMillis, needsValues)
+              : tables.renewables(lease, fromMillis, toMillis, needsValues);
     }
     return merged != null;
   }
@@ -127,5 +136,15 @@ public final class ExpiryCursor implements Cursor {
   @Override
   public long suspend() {
     return Objects.requireNonNull(merged).suspend();
+  }
+
+  @Override
+  public int maxRemaining() {
+    return merged == null ? Integer.MAX_VALUE : merged.maxRemaining();
+  }
+
+  @Override
+  public int staleEntries() {
+    return merged == null ? 0 : merged.staleEntries();
   }
 }

@@ -137,4 +137,9 @@ public abstract class ForwardingEngine implements Engine {
   public long bytes() {
     return engine.bytes();
   }
+
+  @Override
+  public boolean needsOldValues() {
+    return engine.needsOldValues();
+  }
 }

@@ -43,6 +43,20 @@ public interface Keys {
    */
   long prefetch(ByteBuffer key, int keyOffset, int keyLength);
 
+  /**
+   * Unless the value is needed, a large item may be {@linkplain ValueRef#isTruncated truncated}.
+   */
+  default long prefetch(ByteBuffer key, int keyOffset, int keyLength, boolean needsValue) {
+    return mayWait()
+        ? pin(key, keyOffset, keyLength, needsValue)
+        : prefetch(key, keyOffset, keyLength);
+  }
+
+  /** Whether a key must be pinned with its value to be replaced or deleted, as for a watch. */
+  default boolean needsOldValues() {
+    return false;
+  }
+
   /** Whether any read may have to wait for the disk. */
   default boolean mayWait() {
     return diskTier() != null;
@@ -59,8 +73,15 @@ public interface Keys {
    * pin all keys again after a wait.
    */
   default long pin(ByteBuffer key, int keyOffset, int keyLength) {
+    return pin(key, keyOffset, keyLength, true);
+  }
+
+  /**
+   * Unless the value is needed, a large item may be {@linkplain ValueRef#isTruncated truncated}.
+   */
+  default long pin(ByteBuffer key, int keyOffset, int keyLength, boolean needsValue) {
     DiskTier tables = diskTier();
-    return tables == null ? READY : tables.pin(key, keyOffset, keyLength);
+    return tables == null ? READY : tables.pin(key, keyOffset, keyLength, needsValue);
   }
 
   /** Pins a key without a lookup, because the caller knows its item; null if it is absent. */
@@ -138,6 +159,11 @@ public interface Keys {
 
   /** How many keys are present. */
   long size();
+
+  /** The {@link #size} without the keys that a decorator hides from clients. */
+  default long visibleSize() {
+    return size();
+  }
 
   /** The length of all keys, values and expiry times together, in bytes. */
   long bytes();

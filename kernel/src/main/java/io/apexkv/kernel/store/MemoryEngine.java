@@ -3,6 +3,8 @@ package io.apexkv.kernel.store;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Check;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -31,6 +33,9 @@ public final class MemoryEngine implements Engine {
   private final KeyHash hash;
 
   private long size;
+
+  /** The open filters, which record each key that is inserted. */
+  final List<ChangeFilter> changeFilters = new ArrayList<>();
 
   /** Of all items, with the lengths that each begins with. */
   private long storedBytes;
@@ -180,7 +185,7 @@ public final class MemoryEngine implements Engine {
     Bytes.copy(buffer, item, slabs.buffer(slot), Blocks.offset(slot), itemBytes);
     storedBytes += itemBytes;
     if (location < 0) {
-      order.beforeAdd(keyHash);
+      beforeInsert(keyHash);
       table.insert(keyHash, sweep.entry(slot));
       order.add(keyHash, slot);
       size++;
@@ -349,6 +354,7 @@ public final class MemoryEngine implements Engine {
 
   @Override
   public boolean clear() {
+    changeFilters.forEach(ChangeFilter::engineCleared);
     sweep.giveUp();
     int page = table.anyPage();
     int slot = 0;
@@ -501,10 +507,17 @@ public final class MemoryEngine implements Engine {
 
   /** Makes a slot for a new item, and enters it in the table. The order gets it with its key. */
   private long insert(long keyHash, int itemBytes) {
-    order.beforeAdd(keyHash);
+    beforeInsert(keyHash);
     long address = slabs.allocate(itemBytes);
     table.insert(keyHash, sweep.entry(address));
     return address;
+  }
+
+  private void beforeInsert(long keyHash) {
+    order.beforeAdd(keyHash);
+    for (int i = 0; i < changeFilters.size(); i++) {
+      changeFilters.get(i).add(keyHash);
+    }
   }
 
   private void remove(long location) {

@@ -146,4 +146,9 @@ public final class HiddenKeyEngine extends RecordingEngine {
     hiddenKeys = 0;
     return engine.clear();
   }
+
+  @Override
+  public long visibleSize() {
+    return size() - hiddenKeys;
+  }
 }

@@ -103,4 +103,9 @@ public class RecordingEngine extends ForwardingEngine {
   private void recordRemoval() {
     history.removes(old, old.expiresAtMillis() <= history.logTimeMillis());
   }
+
+  @Override
+  public boolean needsOldValues() {
+    return history.isRecording() || engine.needsOldValues();
+  }
 }

@@ -115,6 +115,16 @@ public enum ClauseKind {
     };
   }
 
+  /** Whether it needs no log entry. Guards do, because only an entry's time expires a ticket. */
+  public boolean isRead() {
+    return !writes() && !guards();
+  }
+
+  /** Whether it needs its key's stored value, and not only versions, expiry time and lease. */
+  public boolean readsValue() {
+    return this == VALUE || this == FENCE || this == INCR || (keepsValue() && this != TTL);
+  }
+
   /** Whether its key may belong to a lease afterwards. */
   public boolean mayLease() {
     return switch (this) {

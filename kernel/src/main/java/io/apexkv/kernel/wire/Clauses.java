@@ -3,6 +3,7 @@ package io.apexkv.kernel.wire;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 
 /**
  * A parsed transaction: its comparisons, then-operations and else-operations, in this order. One
@@ -58,6 +59,11 @@ public final class Clauses {
     lastOfKey = new int[most > MOST ? Integer.highestOneBit(2 * most - 1) * 2 : 0];
   }
 
+  /** An instance with capacity for any clauses of this size, up to {@link LongTxn#MAX_CLAUSES}. */
+  public static Clauses forBytes(int bytes) {
+    return new Clauses(Math.min(bytes / FIXED_BYTES + 1, LongTxn.MAX_CLAUSES));
+  }
+
   /** How many clauses it has room for. */
   public int capacity() {
     return starts.length;
@@ -93,6 +99,12 @@ public final class Clauses {
   public static int after(ByteBuffer source, int clause) {
     int afterKey = clause + Integer.BYTES + source.getInt(clause);
     return afterKey + VALUE + source.getInt(afterKey + VALUE_LENGTH);
+  }
+
+  /** The kind of the well-formed clause that begins at an offset. */
+  public static ClauseKind kindAt(ByteBuffer source, int clause) {
+    return Objects.requireNonNull(
+        ClauseKind.of(source.get(clause + Integer.BYTES + source.getInt(clause) + KIND)));
   }
 
   private boolean fits(int leftBytes) {
@@ -159,6 +171,35 @@ public final class Clauses {
 
   private String malformed(String problem) {
     return "MALFORMED: clause " + count + " of the transaction " + problem;
+  }
+
+  /** Whether each clause {@linkplain ClauseKind#isRead is a read}. */
+  public boolean isReadOnly() {
+    for (int i = 0; i < count; i++) {
+      if (!kinds[i].isRead()) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** The error for the client if the keys are in several groups; else null. */
+  public @Nullable String groupsProblem(Placement placement) {
+    if (placement.partitions() == 1) {
+      return null;
+    }
+    long first = placement.groupOf(buffer, keyOffset(0), keyLength(0));
+    for (int i = 1; i < count; i++) {
+      long group = placement.groupOf(buffer, keyOffset(i), keyLength(i));
+      if (group != first) {
+        return "REFUSED: all keys of a transaction must be in one group, but these are in groups "
+            + first
+            + " and "
+            + group
+            + "; give them the same part in braces, as in order:{42}:items and order:{42}:total";
+      }
+    }
+    return null;
   }
 
   /** Where the keys and values are. */

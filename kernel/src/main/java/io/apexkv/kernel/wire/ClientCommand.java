@@ -94,5 +94,14 @@ public final class ClientCommand {
   /** A write there, likewise. It may be the operation of a {@link #COMMAND}. */
   public static final int HISTORY_WRITE = 0x4D;
 
+  /** A TXN that only reads, with any number of clauses. */
+  public static final int READ_TXN = 0x50;
+
+  /** Asks the leader to read the keys of a LONG_TXN from disk, before that enters the log. */
+  public static final int PREFETCH_TXN = 0x51;
+
+  /** A linearizable read of a group's key count. */
+  public static final int COUNT_KEYS = 0x52;
+
   private ClientCommand() {}
 }

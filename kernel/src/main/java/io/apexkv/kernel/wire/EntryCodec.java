@@ -17,7 +17,8 @@ public final class EntryCodec {
   public static final int HEADER_BYTES = 24;
 
   /**
-   * The first entry of a leader's term (Raft, section 8), or one that lets keys expire; no payload.
+   * The first entry of a leader's term (Raft, section 8), or one that lets keys expire. From level
+   * 3 on, it may have an expiry horizon as its payload.
    */
   public static final int NOOP = 0;
 

@@ -56,7 +56,9 @@ final class FullDiskServiceTest {
             + " there is room",
         answer);
     String longComparisons = "VALUE a " + "v".repeat(8_000) + "; VALUE a " + "v".repeat(8_000);
-    assertEquals(answer, MiniTransaction.run(client, longComparisons), "it is no deletion");
+    assertEquals("ELSE", MiniTransaction.run(client, longComparisons), "it only reads");
+    assertEquals(
+        answer, MiniTransaction.run(client, longComparisons + "; DEL a"), "it is no deletion");
     int deletions = -1;
     do {
       client.delete("none");

@@ -39,6 +39,15 @@ final class MiniServer extends BareHost {
   /** While set, no disk operation ends. */
   boolean diskHeld;
 
+  /** While set, no read of a table ends. */
+  boolean tableReadsHeld;
+
+  /** The bytes of all table reads so far. */
+  long tableReadBytes;
+
+  /** Of the next boot. A {@link #digest} makes each write read the whole old value. */
+  boolean keepsDigests = true;
+
   /** So many more tables find room. */
   int tableSyncsUntilFull = Integer.MAX_VALUE;
 
@@ -76,6 +85,7 @@ final class MiniServer extends BareHost {
   private DigestingEngines engines;
   private final List<Runnable> diskDone = new ArrayList<>();
   private final List<Runnable> snapshotDone = new ArrayList<>();
+  private final List<Runnable> heldReads = new ArrayList<>();
   private final List<Runnable> sent = new ArrayList<>();
 
   /** Of the program that the next boot starts. At level 0, group 0 begins only when it is used. */
@@ -103,10 +113,12 @@ final class MiniServer extends BareHost {
     diskDone.clear();
     snapshotDone.clear();
     sent.clear();
+    heldReads.clear();
     answers.clear();
     memory.reclaim();
     engines = new DigestingEngines(factory);
-    kernel = new Kernel(config.with(compatibility), seed, this, engines, level);
+    kernel =
+        new Kernel(config.with(compatibility), seed, this, keepsDigests ? engines : factory, level);
     kernel.booted(cluster.now, wallMillis());
     kernel.flush(cluster.now);
   }
@@ -138,6 +150,10 @@ final class MiniServer extends BareHost {
     if (!snapshotsHeld) {
       completing.addAll(snapshotDone);
       snapshotDone.clear();
+    }
+    if (!tableReadsHeld) {
+      completing.addAll(heldReads);
+      heldReads.clear();
     }
     completing.forEach(Runnable::run);
   }
@@ -233,6 +249,12 @@ final class MiniServer extends BareHost {
   public void diskRead(
       long ticket, FileId file, long fileOffset, ByteBuffer buffer, int offset, int length) {
     done(ticket, buffer, length, () -> buffer.put(offset, content(file), (int) fileOffset, length));
+    if (file.kind() == FileId.Kind.TABLE) {
+      tableReadBytes += length;
+      if (tableReadsHeld) {
+        heldReads.add(diskDone.removeLast());
+      }
+    }
   }
 
   @Override

@@ -96,7 +96,9 @@ final class TransactionsTest extends OneGroupFixture {
     assertEquals(
         "TOO_LARGE: a transaction stores and returns at most 12288 bytes in both branches together,"
             + " this one 16384; split it",
-        run("GET a; GET a"));
+        run("GET a; GET a; DEL b"));
+    assertEquals(
+        "TOO_LARGE: a transaction returns at most 13633 bytes; split it", run("GET a; GET a"));
     assertBegins("TOO_LARGE: a transaction has at most 64", run("DEL b; ".repeat(64) + "DEL b"));
     assertEquals("THEN" + " absent".repeat(64), run("DEL b; ".repeat(63) + "DEL b"));
     assertBegins(

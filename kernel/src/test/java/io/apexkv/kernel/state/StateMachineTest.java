@@ -29,7 +29,7 @@ class StateMachineTest {
           1,
           engine,
           new SessionTable(slabs, (session, evicted) -> {}),
-          new TransactionWorkspace(Placement.dealt(1)),
+          new TransactionWorkspace(Placement.dealt(1), Knobs.DEFAULT),
           Knobs.DEFAULT);
   private final ValueRef found = new ValueRef();
 

@@ -43,7 +43,7 @@ public class ApplyBenchmark extends NanosPerOperation {
           1,
           new MemoryEngine(slabs, MAX_VALUE_BYTES, 7),
           new SessionTable(slabs, (session, evicted) -> {}),
-          new TransactionWorkspace(Placement.dealt(1)),
+          new TransactionWorkspace(Placement.dealt(1), Knobs.DEFAULT),
           Knobs.DEFAULT);
   private final ByteBuffer put = command(ClientCommand.PUT);
   private final ByteBuffer putOfSession = command(ClientCommand.PUT);

@@ -10,6 +10,7 @@ import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.LazyTicket;
 import io.apexkv.kernel.store.ValueRef;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -37,6 +38,11 @@ final class ExpiryScanner implements Engine.ReadCallback {
   /** The iterator whose entry is being validated in the background. */
   private @Nullable ExpiryIndexIterator checked;
 
+  // The state of the current cursor.
+  private boolean pinsValues;
+  private int staleEntries;
+  private boolean hasYielded;
+
   private int checkedAt;
   private boolean wasLastStale;
   private boolean hasWork;
@@ -46,7 +52,7 @@ final class ExpiryScanner implements Engine.ReadCallback {
     knobs = reads.knobs();
     this.engine = engine;
     this.diskTier = diskTier;
-    prefetch = diskTier::readAhead;
+    prefetch = entry -> diskTier.readAhead(entry, pinsValues);
 
     ticket = tickets.lazy();
     index = new MergedExpiryIndex(engine.versions(), reads, this::hasRead);
@@ -57,15 +63,17 @@ final class ExpiryScanner implements Engine.ReadCallback {
   }
 
   /** As {@link DiskTier#dueKeys}. */
-  Cursor cursor(long dueMillis) {
+  Cursor cursor(long dueMillis, BooleanSupplier needsValues) {
+    staleEntries = 0;
     return new Cursor() {
       private final ValueRef first = new ValueRef();
       private long awaited;
 
       @Override
       public State peek() {
+        pinsValues = needsValues.getAsBoolean();
         awaited = pinFirstDue(dueMillis);
-        return awaited != Engine.READY
+        return awaited != Engine.READY || hasYielded
             ? State.WAIT
             : firstDue(dueMillis, first) ? State.ITEM : State.END;
       }
@@ -81,6 +89,11 @@ final class ExpiryScanner implements Engine.ReadCallback {
       }
 
       @Override
+      public int staleEntries() {
+        return staleEntries;
+      }
+
+      @Override
       public long suspend() {
         return awaited;
       }
@@ -88,6 +101,8 @@ final class ExpiryScanner implements Engine.ReadCallback {
   }
 
   private long pinFirstDue(long dueMillis) {
+    int staleBefore = staleEntries;
+    hasYielded = false;
     for (ExpiryIndexIterator iterator = index.first(dueMillis);
         iterator != null;
         iterator = index.first(dueMillis)) {
@@ -98,7 +113,7 @@ final class ExpiryScanner implements Engine.ReadCallback {
       if (isMemoryFirst(entry)) {
         break;
       }
-      long pinned = diskTier.pin(entry);
+      long pinned = diskTier.pin(entry, pinsValues);
       if (pinned != Engine.READY) {
         index.readAhead(dueMillis, prefetch);
         return pinned;
@@ -108,6 +123,10 @@ final class ExpiryScanner implements Engine.ReadCallback {
       }
       index.skip(iterator);
       diskTier.unpin();
+      hasYielded = !knobs.allows(Knob.EXPIRY_CHECK_KEYS, staleEntries++ - (long) staleBefore);
+      if (hasYielded) {
+        break;
+      }
     }
     return Engine.READY;
   }

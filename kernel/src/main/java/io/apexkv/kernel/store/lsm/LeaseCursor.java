@@ -14,6 +14,7 @@ import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.store.lsm.sstable.SecondaryIndex;
 import java.util.Iterator;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -26,7 +27,7 @@ import java.util.function.Predicate;
 final class LeaseCursor implements Cursor, Engine.IndexVisitor {
 
   /** See {@link DiskTier#renewables}. */
-  record Filter(long lease, long fromMillis, long toMillis) {}
+  record Filter(long lease, long fromMillis, long toMillis, BooleanSupplier needsValues) {}
 
   private static final int KEYS_AHEAD = 128;
 
@@ -76,7 +77,7 @@ final class LeaseCursor implements Cursor, Engine.IndexVisitor {
         collect();
         continue;
       }
-      long pinned = diskTier.pin(entries.first());
+      long pinned = diskTier.pin(entries.first(), filter.needsValues().getAsBoolean());
       if (pinned != Engine.READY) {
         readAhead();
         return pinned;
@@ -102,7 +103,7 @@ final class LeaseCursor implements Cursor, Engine.IndexVisitor {
       keysAhead = 0;
       for (Iterator<ValueRef> next = entries.iterator();
           next.hasNext() && keysAhead < KEYS_AHEAD; ) {
-        diskTier.readAhead(next.next());
+        diskTier.readAhead(next.next(), filter.needsValues().getAsBoolean());
         keysAhead++;
       }
     }
@@ -123,6 +124,11 @@ final class LeaseCursor implements Cursor, Engine.IndexVisitor {
     last = entries.removeFirst();
     keysAhead--;
     diskTier.unpin();
+  }
+
+  @Override
+  public int maxRemaining() {
+    return isReading || hasMoreBatches ? Integer.MAX_VALUE : entries.size();
   }
 
   private void collect() {

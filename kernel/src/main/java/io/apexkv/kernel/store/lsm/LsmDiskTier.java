@@ -9,9 +9,11 @@ import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.LazyTicket;
 import io.apexkv.kernel.store.MemoryEngine;
 import io.apexkv.kernel.store.Presence;
+import io.apexkv.kernel.store.TableSnapshot;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.HiddenKeys;
 import java.nio.ByteBuffer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** The read path from an {@link LsmEngine} into its SSTables: lookups, pins, scans and cursors. */
@@ -90,13 +92,14 @@ final class LsmDiskTier implements DiskTier, Engine.ReadCallback {
         engine.hash(entry), entry.buffer(), entry.keyOffset(), entry.keyLength(), value);
   }
 
-  long pin(ValueRef entry) {
-    return pin(entry.buffer(), entry.keyOffset(), entry.keyLength());
+  long pin(ValueRef entry, boolean needsValue) {
+    return pin(entry.buffer(), entry.keyOffset(), entry.keyLength(), needsValue);
   }
 
   /** Prefetches the key of an index entry, unless the disk is saturated. */
-  void readAhead(ValueRef entry) {
-    peek(engine.hash(entry), entry.buffer(), entry.keyOffset(), entry.keyLength(), true, item);
+  void readAhead(ValueRef entry, boolean needsValue) {
+    peek(
+        engine.hash(entry), entry.buffer(), entry.keyOffset(), entry.keyLength(), needsValue, item);
   }
 
   @Override
@@ -143,9 +146,9 @@ final class LsmDiskTier implements DiskTier, Engine.ReadCallback {
   }
 
   @Override
-  public long pin(ByteBuffer key, int keyOffset, int keyLength) {
+  public long pin(ByteBuffer key, int keyOffset, int keyLength, boolean needsValue) {
     return isCold(memtable.hash(key, keyOffset, keyLength), key, keyOffset, keyLength)
-        ? pins.pin(key, keyOffset, keyLength)
+        ? pins.pin(key, keyOffset, keyLength, needsValue)
         : Engine.READY;
   }
 
@@ -165,16 +168,17 @@ final class LsmDiskTier implements DiskTier, Engine.ReadCallback {
   }
 
   @Override
-  public @Nullable Cursor dueKeys(long dueMillis) {
-    return firstExpiryMillis() > dueMillis ? null : expiry.cursor(dueMillis);
+  public @Nullable Cursor dueKeys(long dueMillis, BooleanSupplier needsValues) {
+    return firstExpiryMillis() > dueMillis ? null : expiry.cursor(dueMillis, needsValues);
   }
 
   @Override
-  public @Nullable Cursor renewables(long lease, long fromMillis, long toMillis) {
+  public @Nullable Cursor renewables(
+      long lease, long fromMillis, long toMillis, BooleanSupplier needsValues) {
     if (!versions.current().mayHaveRenewables(fromMillis, toMillis)) {
       return null;
     }
-    LeaseCursor.Filter wanted = new LeaseCursor.Filter(lease, fromMillis, toMillis);
+    LeaseCursor.Filter wanted = new LeaseCursor.Filter(lease, fromMillis, toMillis, needsValues);
     return new LeaseCursor(engine, this, scheduler, tickets, wanted);
   }
 
@@ -217,6 +221,32 @@ final class LsmDiskTier implements DiskTier, Engine.ReadCallback {
     return span.isBackwards()
         ? memtable.lastBefore(HiddenKeys.prefix(), 0, HiddenKeys.PREFIX_BYTES, item)
         : memtable.firstFrom(HiddenKeys.prefixEnd(), 0, HiddenKeys.PREFIX_BYTES, item);
+  }
+
+  @Override
+  public TableSnapshot tableSnapshot() {
+    LsmVersion runs = versions.current();
+    runs.retain();
+    return new TableSnapshot() {
+      @Override
+      public void read(
+          ByteBuffer key,
+          int keyOffset,
+          int keyLength,
+          boolean needsValue,
+          Engine.ReadCallback callback,
+          int cookie) {
+        scheduler
+            .lookup(key, keyOffset, keyLength)
+            .withValue(needsValue)
+            .begin(runs, PointLookup.Mode.REQUIRED, callback, cookie);
+      }
+
+      @Override
+      public void close() {
+        runs.release();
+      }
+    };
   }
 
   @Override

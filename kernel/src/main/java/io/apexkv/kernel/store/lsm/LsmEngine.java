@@ -87,7 +87,7 @@ final class LsmEngine extends ForwardingEngine {
 
   @Override
   public long prefetch(ByteBuffer key, int keyOffset, int keyLength) {
-    return isTiered ? diskTier.pin(key, keyOffset, keyLength) : READY;
+    return isTiered ? diskTier.pin(key, keyOffset, keyLength, true) : READY;
   }
 
   @Override

@@ -27,6 +27,7 @@ final class PinnedItems implements Engine.ReadCallback {
   private final GrowingBuffer keys = new GrowingBuffer();
 
   private final GrowingBuffer items = new GrowingBuffer();
+  private final ValueRef pinned = new ValueRef();
 
   /** The key of the lookup in flight. */
   private final GrowingBuffer wanted = new GrowingBuffer();
@@ -52,8 +53,9 @@ final class PinnedItems implements Engine.ReadCallback {
   }
 
   /** As {@link Engine#pin}, for a key that the memtable lacks. */
-  long pin(ByteBuffer key, int keyOffset, int keyLength) {
-    if (offsetOf(key, keyOffset, keyLength) >= 0) {
+  long pin(ByteBuffer key, int keyOffset, int keyLength, boolean needsValue) {
+    int known = offsetOf(key, keyOffset, keyLength);
+    if (known >= 0 && !(needsValue && isTruncated(known))) {
       return Engine.READY;
     }
     long maxBytes = (long) items.length() + Items.longestBytes(versions.current().maxValueBytes());
@@ -66,6 +68,7 @@ final class PinnedItems implements Engine.ReadCallback {
       wanted.set(key, keyOffset, keyLength);
       scheduler
           .lookup(key, keyOffset, keyLength)
+          .withValue(needsValue)
           .begin(versions.current(), PointLookup.Mode.REQUIRED, this, ++lookupId);
     }
     return isLookupInFlight ? ticket.take() : Engine.READY;
@@ -82,14 +85,24 @@ final class PinnedItems implements Engine.ReadCallback {
 
   /** See {@link Engine#pinAs}. */
   void pinAs(ByteBuffer key, int keyOffset, int keyLength, @Nullable ValueRef item) {
-    if (offsetOf(key, keyOffset, keyLength) < 0) {
+    int known = offsetOf(key, keyOffset, keyLength);
+    if (known < 0) {
       keys.addInt(keyLength);
       keys.add(key, keyOffset, keyLength);
-      keys.addInt(item == null ? ABSENT : items.length());
-      if (item != null) {
-        items.add(item);
-      }
+      known = keys.extend(Integer.BYTES);
+    } else if (!isTruncated(known)) {
+      return;
     }
+    keys.buffer().putInt(known, item == null ? ABSENT : items.length());
+    if (item != null) {
+      items.add(item);
+    }
+  }
+
+  private boolean isTruncated(int position) {
+    int item = keys.buffer().getInt(position);
+    pinned.set(items.buffer(), item);
+    return item != ABSENT && pinned.isTruncated();
   }
 
   /** The entry waits until the state is replaced. */

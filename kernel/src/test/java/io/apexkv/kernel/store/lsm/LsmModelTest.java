@@ -324,7 +324,7 @@ final class LsmModelTest {
     private void renew(int lease) {
       Engine engine = lsm.engine();
       ExpiryCursor keys = new ExpiryCursor(engine);
-      keys.openLease(lease, leaseEnds[lease]);
+      keys.openLease(lease, leaseEnds[lease], true);
       leaseEnds[lease] += 1000;
       long end = leaseEnds[lease];
       visit(

@@ -11,8 +11,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Runs one Raft group's clauses of a Redis transaction atomically: as a TXN if they fit, else as a
- * {@link LongTxnRequest}. It retries only requests that certainly had no effect.
+ * Runs one Raft group's clauses of a Redis transaction atomically: as a TXN or READ_TXN if they
+ * fit, else as a {@link LongTxnRequest}. It retries only requests that certainly had no effect.
  */
 final class GroupRequest implements Errand {
 
@@ -50,7 +50,8 @@ final class GroupRequest implements Errand {
       throw RedisError.failed(
           "TOO_LARGE: one atomic step has at most 16 MiB, this one " + bytes + " bytes; split it");
     }
-    isLong = clauses.size() > Clauses.MOST || bytes > RequestFrame.MOST_PAYLOAD_BYTES;
+    boolean isRead = clauses.stream().allMatch(clause -> clause.kind.isRead());
+    isLong = (clauses.size() > Clauses.MOST && !isRead) || bytes > RequestFrame.MOST_PAYLOAD_BYTES;
   }
 
   @Override
@@ -77,10 +78,10 @@ final class GroupRequest implements Errand {
     attempts++;
     RequestFrame frame = conversation.port.frame;
     Clause first = clauses.getFirst();
-    if (clauses.size() == 1 && first.kind == ClauseKind.GET) { // that takes no log entry
+    if (clauses.size() == 1 && first.kind == ClauseKind.GET) {
       frame.begin(ClientCommand.GET_ITEM).putString(first.keys, first.key);
     } else {
-      frame.begin(ClientCommand.TXN);
+      frame.begin(isReadTxn() ? ClientCommand.READ_TXN : ClientCommand.TXN);
       clauses.forEach(frame::put);
     }
     conversation.request();
@@ -95,13 +96,21 @@ final class GroupRequest implements Errand {
       results = answer.copyResults();
     } else if (answer.isError(ErrorWord.TOO_LARGE) && mayFitLongTxn()) {
       isLong = true;
+    } else if (answer.isError(ErrorWord.UNSUPPORTED) && isReadTxn()) {
+      isLong = true; // the leader runs an older release
     } else if (!answer.isError(ErrorWord.BUSY) || attempts == ATTEMPTS) {
       throw answer.failure();
     }
   }
 
+  private boolean isReadTxn() {
+    return clauses.size() > Clauses.MOST;
+  }
+
+  /** An optional request gets no padding for long results, and only values need that. */
   private boolean mayFitLongTxn() {
-    return clauses.size() > 1 && !isOptional && conversation.port.hasHiddenKeys();
+    boolean mayFit = !isOptional || (isReadTxn() && clauses.getFirst().kind != ClauseKind.GET);
+    return clauses.size() > 1 && mayFit && conversation.port.hasHiddenKeys();
   }
 
   List<Clause> clauses() {

@@ -1,10 +1,16 @@
 package io.apexkv.server.protocol;
 
-/** DBSIZE. It counts the keys of a walk, because no group knows how many of its keys are due. */
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ErrorWord;
+
+/** DBSIZE. It asks each group for its key count, and scans only a group that has none. */
 final class KeyCounting implements Errand {
 
   private final Conversation talk;
   private final KeyWalk walk;
+
+  /** The partition that is scanned; -1 if none is. */
+  private int scanned = -1;
 
   KeyCounting(Conversation talk) {
     this.talk = talk;
@@ -16,16 +22,29 @@ final class KeyCounting implements Errand {
     if (talk.isOwed() || walk.hasEnded()) {
       return false;
     }
-    walk.ask(Long.MAX_VALUE);
+    if (walk.partition() == scanned) {
+      walk.ask(Long.MAX_VALUE);
+    } else {
+      talk.port
+          .frame
+          .begin(ClientCommand.COUNT_KEYS)
+          .putLong(talk.port.placement.groupAt(walk.partition()));
+      talk.request();
+    }
     return true;
   }
 
   @Override
   public void answered(AnswerReader answer) {
-    if (answer.isFailure()) {
+    if (answer.isError(ErrorWord.UNSUPPORTED) && walk.partition() != scanned) {
+      scanned = walk.partition();
+    } else if (answer.isFailure()) {
       throw answer.failure();
+    } else if (walk.partition() == scanned) {
+      walk.read(answer);
+    } else {
+      walk.skipPartition(answer.buffer().getLong(answer.payload()));
     }
-    walk.read(answer);
     if (walk.hasEnded()) {
       talk.port.out.integer(walk.seenKeys());
     }

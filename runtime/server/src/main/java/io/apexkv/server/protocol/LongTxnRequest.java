@@ -4,6 +4,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.wire.ClauseKind;
 import io.apexkv.kernel.wire.Clauses;
+import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.kernel.wire.HiddenKeys;
@@ -14,8 +15,9 @@ import java.util.List;
 
 /**
  * Runs a transaction too large for one request as a {@link LongTxn}. One request at a time, it
- * stages the parts, sends LONG_TXN, and fetches results that did not fit into the response. Nothing
- * is visible to clients before LONG_TXN. If this node crashes earlier, the parts expire.
+ * stages the parts, lets the leader prefetch the keys, sends LONG_TXN, and fetches results that did
+ * not fit into the response. Nothing is visible to clients before LONG_TXN. If this node crashes
+ * earlier, the parts expire.
  */
 final class LongTxnRequest implements Errand {
 
@@ -34,8 +36,12 @@ final class LongTxnRequest implements Errand {
   /** How many attempts an error other than BUSY counts as, since it may have taken seconds. */
   private static final int SLOW_ATTEMPTS = 100;
 
+  /** The keys of a shorter transaction take only one round of parallel disk reads. */
+  private static final int MIN_PREFETCH_CLAUSES = 256;
+
   private enum Phase {
     STORING,
+    PREFETCHING,
     RUNNING,
     DISCARDING,
     FETCHING,
@@ -46,6 +52,11 @@ final class LongTxnRequest implements Errand {
   private final HiddenKeys names;
   private final ByteBuffer encoded;
   private final boolean isOptional;
+  private final boolean prefetches;
+
+  /** When the transaction runs even if its prefetch is incomplete, lest its parts expire. */
+  private long prefetchDeadlineMillis;
+
   private ByteBuffer fetched = ByteBuffer.allocate(0);
   private Phase phase = Phase.STORING;
 
@@ -78,6 +89,7 @@ final class LongTxnRequest implements Errand {
       boolean isOptional) {
     this.conversation = conversation;
     this.isOptional = isOptional;
+    prefetches = clauses.size() >= MIN_PREFETCH_CLAUSES;
     names = conversation.port.hiddenKeys(group);
     conversation.hold(encodedBytes);
     encoded = ByteBuffer.allocate(encodedBytes);
@@ -102,6 +114,7 @@ final class LongTxnRequest implements Errand {
 
   private void begin(long partsBytes) {
     bytes = Math.min(partsBytes, MAX_BYTES);
+    prefetchDeadlineMillis = conversation.port.wallMillis.getAsLong() + LongTxn.PART_MILLIS / 2;
     firstId = conversation.port.random.nextLong();
     goTo(Phase.STORING, 0);
   }
@@ -127,6 +140,12 @@ final class LongTxnRequest implements Errand {
     byte[] key = RedisWords.copyOf(names.name(HiddenKeys.PART, firstId + part)).bytes(0);
     switch (phase) {
       case STORING -> putPart(frame.begin(ClientCommand.TXN).putString(key));
+      case PREFETCHING ->
+          frame
+              .begin(ClientCommand.PREFETCH_TXN)
+              .putString(key)
+              .putInt(parts())
+              .putInt(encoded.capacity());
       case RUNNING, DISCARDING -> {
         frame.begin(ClientCommand.LONG_TXN).putString(key).putInt(parts());
         frame.putInt(phase == Phase.RUNNING ? encoded.capacity() : 0);
@@ -156,6 +175,8 @@ final class LongTxnRequest implements Errand {
     }
     if (phase == Phase.DELETING) {
       results = fetched.slice(0, fetched.position());
+    } else if (phase == Phase.PREFETCHING) {
+      prefetched(answer);
     } else if (answer.isError()) {
       refused(answer);
     } else if (phase == Phase.RUNNING) {
@@ -165,6 +186,16 @@ final class LongTxnRequest implements Errand {
     } else if (part + 1 < parts()) {
       goTo(Phase.STORING, part + 1);
     } else {
+      goTo(prefetches ? Phase.PREFETCHING : Phase.RUNNING, 0);
+    }
+  }
+
+  /** A prefetch is optional, so its errors are ignored. */
+  private void prefetched(AnswerReader answer) {
+    shouldBackOff =
+        answer.code() == ClientAnswer.NOT_FOUND
+            && conversation.port.wallMillis.getAsLong() < prefetchDeadlineMillis;
+    if (!shouldBackOff) {
       goTo(Phase.RUNNING, 0);
     }
   }

@@ -143,6 +143,7 @@ class RedisCodecTest {
   @Test
   void anMgetThatFailsHalfWayIsOneError() {
     client.receive("MGET" + " a".repeat(65) + "\r\nPING\r\n");
+    client.error("TOO_LARGE: split it");
     client.answer(ClientAnswer.NOT_FOUND);
     while (!client.requests.isEmpty()) {
       client.error("NO_LEADER: none");
@@ -153,6 +154,7 @@ class RedisCodecTest {
   @Test
   void anMgetReadsOnFromTheKeyThatGotBusy() {
     client.receive("MGET" + " a".repeat(65) + "\r\n");
+    client.error("TOO_LARGE: split it");
     client.answer(ClientAnswer.NOT_FOUND);
     client.error("BUSY: too many answers wait");
     for (int i = 2; i < 65; i++) {
@@ -167,6 +169,7 @@ class RedisCodecTest {
   @Test
   void anMgetThatFailsWhenItsReplyHasBegunEndsTheConnection() {
     client.receive("MGET" + " a".repeat(65) + "\r\n");
+    client.error("TOO_LARGE: split it");
     byte[] value = ByteBuffer.allocate(4 + (1 << 20)).putInt(1 << 20).array();
     for (int i = 0; i < KeyByKey.KEPT_BYTES >> 20; i++) {
       client.answer(ClientAnswer.VALUE, value);
@@ -348,5 +351,30 @@ class RedisCodecTest {
       fast = cursors.add(fast.number(), 0, 0, new byte[1]);
     }
     assertEquals(slow, cursors.use(slow.number()));
+  }
+
+  @Test
+  void aLongReadAndDbsizeFallBackIfTheLeaderIsOlder() {
+    level = 2;
+    client.receive("EXISTS" + " a".repeat(65) + "\r\nDBSIZE\r\n");
+    assertEquals(List.of(ClientCommand.READ_TXN), pending());
+    client.error("UNSUPPORTED: no command has code 0x50");
+    client.answer(ClientAnswer.RESULTS, DONE);
+    assertEquals(List.of(ClientCommand.LONG_TXN), pending());
+    client.answer(ClientAnswer.RESULTS, DONE);
+    assertEquals(List.of(ClientCommand.COUNT_KEYS), pending());
+    client.error("UNSUPPORTED: no command has code 0x52");
+    assertEquals(List.of(ClientCommand.SCAN), pending());
+  }
+
+  @Test
+  void aLongWriteWaitsForItsPrefetchButIgnoresAnError() {
+    level = 2;
+    client.receive("DEL" + " a".repeat(300) + "\r\n");
+    client.answer(ClientAnswer.RESULTS, DONE);
+    client.answer(ClientAnswer.NOT_FOUND);
+    assertEquals(List.of(ClientCommand.PREFETCH_TXN), pending());
+    client.error("UNSUPPORTED: no command has code 0x51");
+    assertEquals(List.of(ClientCommand.LONG_TXN), pending());
   }
 }

@@ -65,9 +65,9 @@ final class ExpiryMutants {
           "No key expires before its time (expiry.md).",
           List.of(
               new Edit(
-                  "io.apexkv.kernel.state.StateMachine",
-                  "removeSome(logTimeMillis)",
-                  "removeSome(logTimeMillis + 1000)")),
+                  "io.apexkv.kernel.state.DueKeys",
+                  "openDue(toMillis)",
+                  "openDue(toMillis + 1000)")),
           Set.of(),
           Checker.SERIALIZABLE);
 

@@ -41,7 +41,7 @@ final class ScanMutants {
           List.of(
               new Edit(
                   "io.apexkv.kernel.replica.ExpiryTicks",
-                  "return nowMillis; // any key may be on its page",
+                  "return nowMillis; // it may see any key",
                   "return 0;")),
           Set.of(),
           Checker.SERIALIZABLE);

@@ -87,13 +87,56 @@ final class TransactionMutants {
           Set.of(),
           Checker.SNAPSHOT_IMAGE);
 
+  private static final Mutant READ_OMITS_MEMTABLE =
+      new Mutant(
+              330,
+              "read-omits-memtable",
+              "A read-only transaction with a key on disk reads all its keys from the tables.",
+              "It copies its keys from the memtable first (tables.md, Reads and writes).",
+              List.of(new Edit("io.apexkv.kernel.state.MultiGet", "&& read.mayGrow()", "&& false")),
+              Set.of(),
+              Checker.SERIALIZABLE)
+          .alsoIn("transactions-read-ahead");
+
+  private static final Mutant PREFETCH_IGNORES_CHANGES =
+      new Mutant(
+              331,
+              "prefetch-ignores-changes",
+              "A long transaction uses a prefetched item whose key has changed since.",
+              "The entry reads changed keys again (tables.md, Reads and writes).",
+              List.of(
+                  new Edit(
+                      "io.apexkv.kernel.state.TxnPrefetcher",
+                      "&& !changes.mayHaveChanged(hash)",
+                      "")),
+              Set.of(),
+              Checker.STATE_DIGEST)
+          .alsoIn("transactions-read-ahead");
+
+  private static final Mutant TTL_READ_WITHOUT_TICK =
+      new Mutant(
+          332,
+          "ttl-read-without-tick",
+          "A read-only transaction counts a TTL from the last entry, however old that is.",
+          "A TTL clause waits for an entry that sets the time (wire-protocol.md).",
+          List.of(
+              new Edit(
+                  "io.apexkv.kernel.replica.ExpiryTicks",
+                  "== ClauseKind.TTL",
+                  "== ClauseKind.DEL")),
+          Set.of(),
+          Checker.TIME_TO_LIVE);
+
   static final List<Mutant> ALL =
       List.of(
           HALF_A_TRANSACTION,
           LAST_COMPARISON_DECIDES,
           RETRY_RUNS_AGAIN,
           OUTGROWN_IS_HALF_APPLIED,
-          SNAPSHOT_SEES_TRANSACTION);
+          SNAPSHOT_SEES_TRANSACTION,
+          READ_OMITS_MEMTABLE,
+          PREFETCH_IGNORES_CHANGES,
+          TTL_READ_WITHOUT_TICK);
 
   private TransactionMutants() {}
 }

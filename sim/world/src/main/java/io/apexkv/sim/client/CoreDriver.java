@@ -12,6 +12,7 @@ import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.ResultCodes;
 import io.apexkv.sim.event.Event;
 import io.apexkv.sim.event.Purpose;
 import io.apexkv.sim.network.ClientConnection;
@@ -214,10 +215,22 @@ public final class CoreDriver implements ClientPort, Transport {
     } else if (number >= 0) {
       sessions.received(ByteBuffer.wrap(frame), world.calendar().latestNanos());
       readsChanges = ClientFrame.command(ByteBuffer.wrap(frame), 0) == ClientAnswer.CHANGES;
-      core.onFrame(world.nowNanos(), number, ByteBuffer.wrap(frame), 0, frame.length);
+      byte[] answer = asAnswerToTxn(frame);
+      core.onFrame(world.nowNanos(), number, ByteBuffer.wrap(answer), 0, answer.length);
       readsChanges = false;
       awaitTime();
     }
+  }
+
+  /** The core expects RESULTS for a substituted request: OK counts as THEN, NOT_FOUND as ELSE. */
+  private byte[] asAnswerToTxn(byte[] frame) {
+    int code = ClientFrame.command(ByteBuffer.wrap(frame), 0);
+    if (substitutePayload == null || (code != ClientAnswer.OK && code != ClientAnswer.NOT_FOUND)) {
+      return frame;
+    }
+    int status = code == ClientAnswer.OK ? ResultCodes.THEN_RAN : ResultCodes.ELSE_RAN;
+    return RawFrames.inPlaceOf(
+        ByteBuffer.wrap(frame), ClientAnswer.RESULTS, new byte[] {(byte) status});
   }
 
   /** Whether an answer is one to GET, PUT, DEL, CAS or TXN. */

@@ -1,6 +1,7 @@
 package io.apexkv.sim.marks;
 
 import io.apexkv.kernel.Knob;
+import io.apexkv.sim.plan.ExtraWorkload;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.KnobOverride;
 import io.apexkv.sim.plan.Plan;
@@ -49,6 +50,9 @@ public record KnobMark(Knob knob) implements Mark {
           REPAIR_ROUND_GROUPS,
           INDEX_SEARCH_TABLES,
           INDEX_SEARCH_BLOCKS,
+          MULTI_GET_LOOKUPS,
+          READ_TXN_BYTES,
+          TXN_PREFETCH_BYTES,
           LEASE_BATCH_KEYS ->
           300;
       default -> 50;
@@ -97,7 +101,10 @@ public record KnobMark(Knob knob) implements Mark {
           Needs.TABLES;
       case INDEX_SEARCH_TABLES, INDEX_SEARCH_BLOCKS ->
           Needs.TABLES.and(Needs.TRANSACTIONS.or(quorum));
-      case EXPIRY_CHECK_KEYS, LEASE_BATCH_KEYS -> Needs.TABLES.and(Needs.TRANSACTIONS);
+      case EXPIRY_BATCH_BYTES -> Needs.TRANSACTIONS.and(Needs.LEVEL_3);
+      case TXN_PREFETCH_BYTES -> Needs.TABLES.and(Needs.clients(ExtraWorkload.HIDDEN_KEYS));
+      case EXPIRY_CHECK_KEYS, MULTI_GET_LOOKUPS, READ_TXN_BYTES, LEASE_BATCH_KEYS ->
+          Needs.TABLES.and(Needs.TRANSACTIONS);
       case MVCC_CONCURRENT_READS,
           MVCC_PAGE_BYTES,
           MVCC_PAGE_VISITS,

@@ -289,6 +289,11 @@ public final class KernelSubject implements Subject {
     }
 
     @Override
+    public boolean blocksRenewals() {
+      return kernel.blocksRenewals(view.group());
+    }
+
+    @Override
     public boolean isInsideEntry() {
       return kernel.isInsideEntry(view.group());
     }

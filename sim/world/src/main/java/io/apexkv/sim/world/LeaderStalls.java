@@ -1,13 +1,13 @@
 package io.apexkv.sim.world;
 
+import io.apexkv.kernel.base.LongQueue;
 import io.apexkv.kernel.wire.ClusterLevel;
-import io.apexkv.sim.plan.ExtraWorkload;
 import io.apexkv.sim.plan.Plan;
+import java.util.Arrays;
 
 /**
  * Counts leader stalls that are long enough to reset the TTLs of leases and locks: a leader did not
- * run, commit, or finish an MVCC entry. It observes leaders from outside, ignoring their own
- * reports.
+ * run, commit, apply its log, or accept renewals. It times these conditions itself.
  */
 public final class LeaderStalls {
 
@@ -18,24 +18,27 @@ public final class LeaderStalls {
   private final int groups;
 
   private final long stallNanos;
-  private final boolean hasHistory;
 
   // By node and group: the commit index, and the node's time at which it counts as stalled.
   private final long[][] commits;
   private final long[][] stallsAtNanos;
 
-  // By node: the applied index of group 1, and when the node began to apply the next entry.
-  private final long[] applied;
-  private final long[] insideSinceNanos;
+  /** By node and group: when blocked renewals count as a stall. */
+  private final long[][] blockedAtNanos;
+
+  /** By node and group: pairs of an unapplied commit index and the time of its commit. */
+  private final LongQueue[][] unapplied;
 
   private long count;
 
   LeaderStalls(Plan plan) {
     groups = plan.level() >= ClusterLevel.TWO ? plan.cluster().groups() : 0;
     stallNanos = Math.max(MIN_NANOS, plan.cluster().timing().electionTimeoutNanos());
-    applied = new long[plan.cluster().nodes() + 1];
-    insideSinceNanos = new long[applied.length];
-    hasHistory = groups > 0 && plan.workload().activities().contains(ExtraWorkload.HISTORY);
+    blockedAtNanos = new long[plan.cluster().nodes() + 1][groups + 1];
+    unapplied = new LongQueue[plan.cluster().nodes() + 1][groups + 1];
+    for (LongQueue[] ofNode : unapplied) {
+      Arrays.setAll(ofNode, group -> new LongQueue());
+    }
     commits = new long[plan.cluster().nodes() + 1][groups + 1];
     stallsAtNanos = new long[plan.cluster().nodes() + 1][groups + 1];
   }
@@ -66,20 +69,26 @@ public final class LeaderStalls {
       }
       stallsAtNanos[node][group] = atNanos;
       commits[node][group] = commit;
-    }
-    if (hasHistory) {
-      noteLongEntry(node, subject.replica(1), nowNanos);
+      noteLag(unapplied[node][group], replica, nowNanos);
+      count += replica.leads() && nowNanos >= blockedAtNanos[node][group] ? 1 : 0;
+      blockedAtNanos[node][group] =
+          replica.leads() && replica.blocksRenewals()
+              ? Math.min(blockedAtNanos[node][group], nowNanos + stallNanos)
+              : NEVER;
     }
   }
 
-  private void noteLongEntry(int node, ReplicaView replica, long nowNanos) {
-    if (!replica.isInsideEntry()) {
-      applied[node] = -1;
-    } else if (applied[node] != replica.appliedIndex()) {
-      applied[node] = replica.appliedIndex();
-      insideSinceNanos[node] = nowNanos;
-    } else if (replica.leads() && nowNanos - insideSinceNanos[node] >= stallNanos) {
-      count++;
+  private void noteLag(LongQueue queue, ReplicaView replica, long nowNanos) {
+    if (!replica.leads()) {
+      queue.clear();
+      return;
+    }
+    count += !queue.isEmpty() && nowNanos - queue.get(1) >= stallNanos ? 1 : 0;
+    queue.addLast(replica.commitIndex());
+    queue.addLast(nowNanos);
+    while (!queue.isEmpty() && queue.first() <= replica.appliedIndex()) {
+      queue.removeFirst();
+      queue.removeFirst();
     }
   }
 }

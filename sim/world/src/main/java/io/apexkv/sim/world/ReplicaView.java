@@ -51,6 +51,11 @@ public interface ReplicaView {
     return false;
   }
 
+  /** Whether it has held or rejected a write that may be a renewal, and accepted none since. */
+  default boolean blocksRenewals() {
+    return false;
+  }
+
   /** Whether the next entry is applied in part. Then the state is that of no index. */
   default boolean isInsideEntry() {
     return false;

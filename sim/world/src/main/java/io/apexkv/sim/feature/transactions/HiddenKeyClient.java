@@ -19,6 +19,7 @@ import io.apexkv.sim.client.RawFrames;
 import io.apexkv.sim.client.SimClient;
 import io.apexkv.sim.client.TransactionJournal;
 import io.apexkv.sim.event.Purpose;
+import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.world.World;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -26,13 +27,14 @@ import java.util.function.Consumer;
 
 /**
  * Uses {@link HiddenKeys} as the Redis port does, on the keys of the {@link TransactionClient}s: it
- * sends transactions as LONG_TXN, and makes writes conditional on WATCH marks. The journal records
- * the equivalent operations on the visible keys.
+ * sends transactions as LONG_TXN and READ_TXN, and makes writes conditional on WATCH marks. The
+ * journal records the equivalent operations on the visible keys.
  */
 final class HiddenKeyClient extends SimClient {
 
   private static final long MEAN_THINK_NANOS = 60_000_000;
   private static final Duration TIME_TO_LIVE = Duration.ofSeconds(2);
+  private static final long MAX_PREFETCH_AGE_NANOS = 200_000_000;
   private static final int MAX_PART_BYTES = 1024;
 
   private final TransactionJournal journal;
@@ -89,13 +91,30 @@ final class HiddenKeyClient extends SimClient {
           }
           start();
         };
+    Runnable run =
+        () -> {
+          core.sendInstead(ClientCommand.LONG_TXN, request.array());
+          invoke(transaction, ended);
+        };
     stage(
         names,
         text,
         parts,
-        () -> {
-          core.sendInstead(ClientCommand.LONG_TXN, request.array());
-          invoke(transaction, ended);
+        Needs.TABLES.test(world.plan()) ? () -> prefetch(transaction, request.array(), run) : run);
+  }
+
+  /**
+   * Prefetches and reads the keys. Then it pauses, so that they can change and be flushed again.
+   */
+  private void prefetch(Transaction transaction, byte[] request, Runnable then) {
+    Transaction read = new Transaction();
+    transaction.clauses().forEach(clause -> read.get(clause.key()));
+    core.sendInstead(ClientCommand.PREFETCH_TXN, request);
+    prepare(
+        new Transaction().ifPresent(transaction.clauses().getFirst().key()),
+        prefetched -> {
+          core.sendInstead(ClientCommand.READ_TXN, RawFrames.clauses(read.clauses()).array());
+          invoke(read, outcome -> world.after(1 + prng.below(MAX_PREFETCH_AGE_NANOS), then));
         });
   }
 

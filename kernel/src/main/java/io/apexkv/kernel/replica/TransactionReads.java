@@ -1,0 +1,175 @@
+package io.apexkv.kernel.replica;
+
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
+import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.base.Check;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.clients.Admission;
+import io.apexkv.kernel.clients.Answers;
+import io.apexkv.kernel.clients.PendingReads;
+import io.apexkv.kernel.clients.Request;
+import io.apexkv.kernel.state.MultiGet;
+import io.apexkv.kernel.state.ReadEvaluator;
+import io.apexkv.kernel.state.TransactionEntry;
+import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.wire.Clauses;
+import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClientFrame;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+
+/**
+ * Answers the read-only transactions of all groups. One whose keys are in memory is answered at its
+ * turn. Any other takes a snapshot then, and leaves the group's queue, so nothing waits for it.
+ */
+final class TransactionReads {
+  /** A lookup in memory takes about as long as to apply an entry of this size. */
+  private static final int KEY_WORK_BYTES = 256;
+
+  private record Read(
+      int slot, Engine engine, Clauses clauses, MultiGet snapshot, long stateMillis) {}
+
+  private final Knobs knobs;
+  private final KernelClock clock;
+  private final PendingReads reads;
+  private final Admission admission;
+  private final Answers answers;
+  private final MultiGet.Pool pool;
+  private final int maxResultBytes;
+
+  /** Shorter than a forwarding peer's timeout, so that the peer receives the error. */
+  private final long timeoutNanos;
+
+  // Reused, so that a TXN of keys in memory needs no new objects.
+  private final Clauses shortClauses = new Clauses();
+  private final ReadEvaluator shortEvaluator = new ReadEvaluator(shortClauses);
+
+  /** The reads with lookups to start, in round-robin order. */
+  private final ArrayDeque<Read> starting = new ArrayDeque<>();
+
+  /** The reads that wait for their last lookups. */
+  private final ArrayDeque<Read> finishing = new ArrayDeque<>();
+
+  TransactionReads(
+      Config config, KernelClock clock, PendingReads reads, Admission admission, Answers answers) {
+    this.clock = clock;
+    this.reads = reads;
+    this.admission = admission;
+    this.answers = answers;
+    knobs = config.knobs();
+    pool = new MultiGet.Pool(knobs, Knob.READ_TXN_BYTES);
+    maxResultBytes = TransactionEntry.maxResultBytes(config.limits().maxValueBytes());
+    timeoutNanos = config.timing().patienceNanos() / 4 * 3;
+  }
+
+  /** Whether a pending read with this command is a transaction. */
+  static boolean handles(int command) {
+    return command == ClientCommand.TXN || command == ClientCommand.READ_TXN;
+  }
+
+  /** Begins a read of the group's current state; returns its work so far, in bytes. */
+  int begin(int slot, Applier applier) {
+    Engine engine = applier.machine().engine();
+    long stateMillis = applier.machine().sessions().logTimeMillis();
+
+    boolean isShort = reads.request(slot).command == ClientCommand.TXN;
+    Clauses clauses = parse(slot, isShort ? shortClauses : Clauses.forBytes(reads.keyLength(slot)));
+    int workBytes = clauses.count() * KEY_WORK_BYTES;
+    if (!MultiGet.mayWait(engine, clauses)) {
+      ReadEvaluator evaluator = isShort ? shortEvaluator : new ReadEvaluator(clauses);
+      return workBytes
+          + answer(slot, evaluator.evaluate(engine, null, stateMillis, maxResultBytes));
+    }
+    clauses = isShort ? parse(slot, new Clauses(clauses.count())) : clauses;
+    MultiGet snapshot = MultiGet.ofSnapshot(engine, clauses, pool, maxResultBytes);
+    Read read = new Read(slot, engine, clauses, snapshot, stateMillis);
+    if (!snapshot.hasKeysLeft()) {
+      return workBytes + finish(read);
+    }
+    starting.addLast(read);
+    return workBytes + Engine.LOOKUP_WORK_BYTES;
+  }
+
+  private Clauses parse(int slot, Clauses clauses) {
+    String problem = clauses.parse(reads.key(slot), 0, reads.keyLength(slot), Integer.MAX_VALUE);
+    Check.that(problem == null, "a pending transaction is well formed");
+    return clauses;
+  }
+
+  /** Answers completed reads, and starts further lookups; returns whether more work is ready. */
+  boolean flush() {
+    long leftBytes = knobs.get(Knob.LOOKUP_BYTES);
+    for (int left = finishing.size(); left > 0 && leftBytes > 0; left--) {
+      leftBytes -= finish(finishing.removeFirst());
+    }
+    while (leftBytes > 0 && !starting.isEmpty() && pool.admitsLookup()) {
+      Read read = starting.removeFirst();
+      leftBytes -= read.snapshot.resume();
+      if (!read.snapshot.hasKeysLeft()) {
+        leftBytes -= finish(read);
+      } else if (isOverdue(reads.request(read.slot))) {
+        read.snapshot.close();
+        fail(read.slot, "TOO_LARGE: the disk is too slow to read so many keys in time; split them");
+      } else {
+        starting.addLast(read);
+      }
+    }
+    return leftBytes <= 0;
+  }
+
+  private boolean isOverdue(Request request) {
+    return request.command == ClientCommand.READ_TXN
+        && clock.nowNanos() - request.startedNanos >= timeoutNanos;
+  }
+
+  /** Answers a read without keys left, unless lookups are in flight; returns the answer's bytes. */
+  private int finish(Read read) {
+    MultiGet.State state = read.snapshot.state();
+    if (state == MultiGet.State.READING) {
+      finishing.addLast(read);
+      return 0;
+    }
+    int bytes =
+        switch (state) {
+          case DONE ->
+              answer(
+                  read.slot,
+                  new ReadEvaluator(read.clauses)
+                      .evaluate(read.engine, read.snapshot, read.stateMillis, maxResultBytes));
+          case TOO_LARGE -> answer(read.slot, null);
+          case OUT_OF_MEMORY ->
+              fail(read.slot, "BUSY: too many transactions wait for the disk; read again");
+          default -> fail(read.slot, AsyncReads.FAILED);
+        };
+    read.snapshot.close();
+    return bytes;
+  }
+
+  private int answer(int slot, @Nullable ByteBuffer results) {
+    if (results == null) {
+      return fail(
+          slot, "TOO_LARGE: a transaction returns at most " + maxResultBytes + " bytes; split it");
+    }
+    Request request = reads.request(slot);
+    admission.finish(request);
+    admission.metrics().got(request);
+    int bytes = results.position();
+    if (answers.begin(request, ClientFrame.HEADER_BYTES + bytes)) {
+      Bytes.copy(results, 0, answers.buffer(), answers.offset() + ClientFrame.HEADER_BYTES, bytes);
+      answers.endRead(request, ClientAnswer.RESULTS, bytes);
+    }
+    reads.remove(slot);
+    return ClientFrame.HEADER_BYTES + bytes;
+  }
+
+  private int fail(int slot, String message) {
+    admission.finish(reads.request(slot));
+    answers.error(reads.request(slot), message);
+    reads.remove(slot);
+    return ClientFrame.HEADER_BYTES + message.length();
+  }
+}
