@@ -6,6 +6,7 @@ import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.spi.FilterReply;
 import io.apexkv.kernel.base.Nullable;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,8 +21,8 @@ import org.slf4j.event.KeyValuePair;
  * <ul>
  *   <li>A repeated line is left out for one minute, then for 4, 16 and 60 minutes. In between it is
  *       written once, and {@code leftOut} tells how many were left out.
- *   <li>Different lines about the same subject are limited to {@link #LINES_A_MINUTE}, and are
- *       counted in the same way.
+ *   <li>Different lines of one kind about one subject are limited to {@link #LINES_A_MINUTE}, and are
+ *       counted in the same way. So a group's memtable flushes do not hide its corruption.
  * </ul>
  *
  * <p>A line that reports a change is always written: for example "peer connected" after "no
@@ -37,6 +38,9 @@ final class Repetitions extends Filter<ILoggingEvent> {
   private static final int GROWTH = 4;
   private static final int MOST_SUBJECTS = 1_000;
   private static final int MOST_LINES = 16;
+
+  /** Further kinds of lines about a subject share one rate limit. */
+  private static final int MAX_KINDS = 64;
 
   /** What a subject is told by, if a line has it; else every kind of line is a subject. */
   private static final List<String> IDENTITIES = List.of("peer", "group", "server");
@@ -59,7 +63,7 @@ final class Repetitions extends Filter<ILoggingEvent> {
     long now = nanoClock.getAsLong();
     long leftOut =
         subjects
-            .computeIfAbsent(subjectOf(line), name -> new Subject(now))
+            .computeIfAbsent(subjectOf(line), name -> new Subject())
             .hear(line.getMessage(), contentOf(line), now);
     if (leftOut < 0) {
       return FilterReply.DENY;
@@ -112,14 +116,8 @@ final class Repetitions extends Filter<ILoggingEvent> {
   /** What was said about one thing. */
   private static final class Subject {
     private final Map<String, Line> lines = new Recent<>(MOST_LINES);
+    private final Map<String, RateLimit> limits = new HashMap<>();
     private @Nullable String lastKind;
-    private long minuteBeganNanos;
-    private int inThisMinute;
-    private long leftOut;
-
-    Subject(long nowNanos) {
-      minuteBeganNanos = nowNanos;
-    }
 
     /** Answers how many lines were left out before this one, or -1 if this one is, too. */
     long hear(String kind, String content, long nowNanos) {
@@ -131,6 +129,27 @@ final class Repetitions extends Filter<ILoggingEvent> {
       if (line != null) {
         return line.hearAgain(nowNanos);
       }
+      String key = limits.size() < MAX_KINDS || limits.containsKey(kind) ? kind : "";
+      long leftOut = limits.computeIfAbsent(key, _ -> new RateLimit(nowNanos)).admit(nowNanos);
+      if (leftOut >= 0) {
+        lines.put(content, new Line(nowNanos));
+      }
+      return leftOut;
+    }
+  }
+
+  /** Counts lines in windows of one minute. */
+  private static final class RateLimit {
+    private long minuteBeganNanos;
+    private int inThisMinute;
+    private long leftOut;
+
+    RateLimit(long nowNanos) {
+      minuteBeganNanos = nowNanos;
+    }
+
+    /** Returns the number of lines suppressed before this one, or -1 to suppress it. */
+    long admit(long nowNanos) {
       if (nowNanos - minuteBeganNanos >= SHORTEST_NANOS) {
         minuteBeganNanos = nowNanos;
         inThisMinute = 0;
@@ -139,7 +158,6 @@ final class Repetitions extends Filter<ILoggingEvent> {
         leftOut++;
         return -1;
       }
-      lines.put(content, new Line(nowNanos));
       long before = leftOut;
       leftOut = 0;
       return before;

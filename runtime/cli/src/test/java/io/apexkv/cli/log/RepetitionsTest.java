@@ -83,6 +83,24 @@ class RepetitionsTest {
   }
 
   @Test
+  void aFrequentEventDoesNotSuppressOtherEventsOfItsGroup() {
+    for (int bytes = 0; bytes < 1_000; bytes++) {
+      log.atInfo().addKeyValue("group", 1).addKeyValue("bytes", bytes).log("SPILLED");
+    }
+    log.atWarn().addKeyValue("group", 1).log("DAMAGE_FOUND");
+    log.atInfo().addKeyValue("group", 1).log("LEADER");
+    assertEquals(Repetitions.LINES_A_MINUTE + 2, written.list.size());
+  }
+
+  @Test
+  void messagesThatAllDifferAreStillLimited() {
+    for (int reason = 0; reason < 1_000; reason++) {
+      log.atWarn().addKeyValue("peer", 1).log("reason " + reason);
+    }
+    assertTrue(written.list.size() < 3 * Repetitions.LINES_A_MINUTE);
+  }
+
+  @Test
   void whatHadStoppedIsSaidAtOnce() {
     noConnection(3, "Connection refused");
     seconds = 59;
