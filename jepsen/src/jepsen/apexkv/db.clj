@@ -91,7 +91,7 @@
                           (hosts/node-arguments {:id               (hosts/node-id nodes node)
                                                  :addresses        (map (partial client/address test) nodes)
                                                  :joined?          joined?
-                                                 :cold?            cold
+                                                 :cold?            (or cold (contains? nemesis-faults :corruption))
                                                  :election-timeout election-timeout}))))
 
 (defn- start-endpoint! [{:keys [nodes classes-first node-java-home] :as test} node]

@@ -3,14 +3,15 @@
 
   A nemesis that does nothing makes every system look good. So a run with faults passes only if every kind that was asked for was seen to
   act, and if the nodes' logs tell of exactly the starts that the nemesis knows of."
-  (:require [clojure.string :as str])
+  (:require [clojure.string :as str]
+            [jepsen.apexkv.corruption :as corruption])
   (:import (java.time Instant)))
 
 ;; What nodes log
 
 (defn log-facts
   "Of the lines of one node's log: how often it started and stopped by itself, its last boot counter, the terms in which it led, its errors,
-  the wall-clock times that it wrote, in ms, the lives in which it fetched a snapshot, its repairs, and the replicas of partitions it was given.
+  the wall-clock times that it wrote, in ms, the lives in which it fetched a snapshot, the kinds of files it repaired, and the replicas of partitions it was given.
   Its first start begins life 1. It is no error that a server ends because it was removed: own-deaths knows whether it was asked to."
   [lines]
   (let [json   (filter #(str/starts-with? % "{") lines)
@@ -24,7 +25,8 @@
      :led-terms    (vec (distinct (keep (partial number "term") (with "LEADER"))))
      :fetched-in   (set (for [[life line] (map vector lives json) :when (says? "SNAPSHOT_FETCHED" line)] life))
      :new-replicas (count (filter pos? (keep (partial number "group") (with "REPLICA_CREATED"))))
-     :repairs      (count (filter #(str/includes? % "\"message\":\"DAMAGE_REPAIRED") json))
+     :repairs      (vec (for [line json :when (str/includes? line "\"message\":\"DAMAGE_REPAIRED")]
+                          (or (second (re-find #"\"file\":\"([a-z]+)-" line)) "other")))
      :errors       (filterv #(and (str/includes? % "\"level\":\"ERROR\"") (not (str/includes? % "\"reason\":\"REMOVED\""))) json)
      :wall-ms      (into [] (keep #(some-> (re-find #"\"@timestamp\":\"([^\"]+)\"" %) second Instant/parse .toEpochMilli)) json)}))
 
@@ -129,6 +131,14 @@
           [node offset] (offsets op) :when (< 0.1 (abs (- offset (first-seen node))))]
       node)))
 
+(defn- by-kind
+  "Counts kinds of files, with a zero for each kind that is missing."
+  [kinds]
+  (into (sorted-map) (update-keys (merge (zipmap corruption/kinds (repeat 0)) (frequencies kinds)) keyword)))
+
+(defn- preload-result [ops]
+  (:value (last (filter #(= :verify-preload (:f %)) ops))))
+
 (defn effects
   "How often each kind of fault took effect."
   [ops facts]
@@ -154,7 +164,10 @@
                   :new-replicas     (reduce + (map :new-replicas (vals facts)))})
    :corruption {:files-damaged    (count (answered ops :corrupt :damaged))
                 :nodes-healed     (count (answered ops :scrub :healed))
-                :damages-repaired (reduce + (map :repairs (vals facts)))}
+                :damages-repaired (count (mapcat :repairs (vals facts)))
+                :damaged-by-kind  (by-kind (keep (comp :kind :harm) ops))
+                :repaired-by-kind (by-kind (mapcat :repairs (vals facts)))
+                :preloaded-keys   (preload-result ops)}
    :host-clock {:clocks-stepped (count (stepped ops))}})
 
 (def ^:private proofs
@@ -168,13 +181,13 @@
    :clock      [[:rates-measured] [:clocks-set :false-log-times]]
    :absence    [[:snapshots-fetched]]
    :membership [[:servers-joined :new-replicas]]
-   :corruption [[:files-damaged :damages-repaired]]
+   :corruption [[(comp :table :damaged-by-kind) (comp :snapshot :damaged-by-kind) (comp :table :repaired-by-kind)]]
    :host-clock [[:clocks-stepped]]})
 
 (defn idle
   "Kinds of faults that were asked for and did nothing that anybody saw."
   [faults effects]
-  (let [holds? (fn [kind proof] (every? #(pos? (get-in effects [kind %])) proof))]
+  (let [holds? (fn [kind proof] (every? #(pos? (% (effects kind))) proof))]
     (into (sorted-set) (remove #(some (partial holds? %) (proofs %))) faults)))
 
 (defn miscounted
@@ -209,7 +222,8 @@
                                             :let  [errors (cond->> errors (:corruption faults) (remove of-damage?))]
                                             :when (seq errors)]
                                         [node (take 3 errors)]))]
-    {:valid?     (and (empty? idle) (empty? miscounted) (empty? deaths) (empty? unfinished) (zero? unhealed) (empty? errors))
+    {:valid?     (and (empty? idle) (empty? miscounted) (empty? deaths) (empty? unfinished) (zero? unhealed) (empty? errors)
+                      (or (not (:corruption faults)) (= [] (:lost (preload-result ops)))))
      :effects    effects
      :leaders    (count (distinct (mapcat :led-terms (vals facts))))
      :idle       idle

@@ -16,6 +16,7 @@
                            [grudges :as grudges]
                            [hosts :as hosts]
                            [membership :as membership]
+                           [preload :as preload]
                            [scripts :as scripts]]
             [jepsen.db :as db]
             [jepsen.nemesis.combined :as combined]))
@@ -29,6 +30,10 @@
   "What f returns, with the commands that it runs going to one node."
   [test node f]
   (get (c/on-nodes test [node] (fn [_ _] (f))) node))
+
+(defn- open-client ^java.lang.AutoCloseable [test]
+  (let [addresses (map (partial client/address test) (:nodes test))]
+    (apex-store/open (hosts/seeds (first addresses) addresses) test)))
 
 ;; Partitions
 
@@ -109,9 +114,7 @@
   (fs [_] #{:leave :return})
 
   nemesis/Nemesis
-  (setup! [this test]
-    (let [addresses (map (partial client/address test) (:nodes test))]
-      (assoc this :writer (apex-store/open (hosts/seeds (first addresses) addresses) test))))
+  (setup! [this test] (assoc this :writer (open-client test)))
   (invoke! [_ test op]
     (let [on      (fn [f node] (on-node test node #(f db test node)))
           cluster {:kill! (partial on db/kill!), :start! (partial on db/start!), :put! (partial apex-store/put-text writer)}]
@@ -133,12 +136,16 @@
 
 ;; Damaged files
 
-(defrecord Corruptions [damaged]
+(defn- with-store [test f]
+  (with-open [client (open-client test)]
+    (f (apex-store/->ApexStore client) 60000)))
+
+(defrecord Corruptions [state]
   nemesis/Reflection
-  (fs [_] #{:corrupt :scrub})
+  (fs [_] #{:corrupt :scrub :verify-preload})
 
   nemesis/Nemesis
-  (setup! [this _] this)
+  (setup! [this test] (with-store test preload/write!) this)
   (invoke! [_ test op]
     (let [cluster {:damage! (fn [node harm] (on-node test node #(apex-db/damage! harm)))
                    :scrub!  (fn [node]
@@ -146,18 +153,20 @@
                                    true
                                    (catch Exception e (info node "is not whole yet:" (ex-message e)))))}]
       (case (:f op)
-        :corrupt (corruption/corrupt! damaged cluster op)
-        :scrub   (corruption/scrub! damaged cluster op))))
-  (teardown! [_ _] (reset! damaged nil)))
+        :corrupt        (corruption/corrupt! state cluster op)
+        :scrub          (corruption/scrub! state cluster op)
+        :verify-preload (assoc op :value (with-store test preload/verify)))))
+  (teardown! [_ _] (reset! state nil)))
 
 (defn- corruption-package [{:keys [nemesis-interval]}]
-  (let [damaged (atom nil)
-        scrub   {:type :info, :f :scrub, :value nil}]
-    {:nemesis         (->Corruptions damaged)
+  (let [state (atom nil)
+        scrub {:type :info, :f :scrub, :value nil}]
+    {:nemesis         (->Corruptions state)
      :generator       (flip-flop nemesis-interval
                                  (fn [test _] {:type :info, :f :corrupt, :value [(rand-nth (:nodes test)) (corruption/harm)]})
                                  scrub)
-     :final-generator (gen/time-limit 120 (gen/stagger 0.5 (fn [_ _] (when @damaged scrub))))
+     :final-generator [(gen/time-limit 120 (gen/stagger 0.5 (fn [_ _] (when (:damaged @state) scrub))))
+                       {:type :info, :f :verify-preload, :value nil}]
      :perf            #{{:name "corruption", :fs #{:corrupt}, :color "#E9B5A0"}}}))
 
 ;; Servers that leave or are lost, and join as new ones

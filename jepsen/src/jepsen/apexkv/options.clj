@@ -85,7 +85,7 @@
     :default 4 :parse-fn whole :validate [positive? "Must be a positive whole number"]]
    [nil "--election-timeout MILLIS" "Of the nodes."
     :default 300 :parse-fn whole :validate [positive? "Must be a positive whole number"]]
-   [nil "--cold" "Nodes move keys into tables on their disks as soon as they take 1 KiB."]
+   [nil "--cold" "Nodes move keys into tables on their disks as soon as they take 1 KiB. The fault corruption implies this."]
    [nil "--etcd" "Each host also runs an etcd endpoint, and its clients use that through jetcd."]
    [nil "--node-java-home DIR" "A Java 25 on the nodes; without it the launcher looks for one."]
    [nil "--classes-first DIR" "A folder of class files here that nodes load in front of ApexKV's own: a mutant, by ./apex mutants --emit."]

@@ -78,13 +78,21 @@
 (defn damage
   "Overwrites a block of a data file with random bytes, or cuts the file there; says at which byte. `choice` and `block` count round. It
   spares a node without a second superblock, which is below the level that heals. The write goes around the page cache if it can, because
-  that could undo a write of the node."
+  that could undo a write of the node. Files are preallocated, so it picks among the non-zero blocks of the first 32."
   [{:keys [how kind choice block]}]
   (let [write "dd if=/dev/urandom of=$file bs=4096 seek=$block count=1 iflag=fullblock conv=notrunc,nocreat,fsync status=none"]
     (str "cd " hosts/data " && [ -e superblock-0000000000000001 ] || { echo none; exit 0; }\n"
-         "files=(" kind "-*); file=${files[" choice " % ${#files[@]}]}\n"
-         "blocks=$(($(stat -c %s \"$file\" 2>/dev/null || echo 0) / 4096)); [ $blocks -gt 0 ] || { echo none; exit 0; }\n"
-         "block=$((" block " % blocks))\n"
+         (if (= "table" kind) ; the largest, because compaction soon replaces the small ones
+           "files=($(du table-* 2>/dev/null | sort -rn | awk 'NR == 1 { print $2 }'))\n"
+           (str "files=(" kind "-*)\n"))
+         "written=()\n"
+         "for i in ${!files[@]}; do\n"
+         "  file=${files[(" choice " + i) % ${#files[@]}]}\n"
+         "  written=($(od -An -v -tx8 -w4096 -N128K \"$file\" 2>/dev/null | awk '/[1-9a-f]/ { print NR - 1 }'))\n"
+         "  [ ${#written[@]} = 0 ] || break\n"
+         "done\n"
+         "[ ${#written[@]} -gt 0 ] || { echo none; exit 0; }\n"
+         "block=${written[" block " % ${#written[@]}]}\n"
          (case how
            :scramble (str write " oflag=direct 2>/dev/null || " write)
            :truncate "truncate -c -s $((block * 4096)) $file")

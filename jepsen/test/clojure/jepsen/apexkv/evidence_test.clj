@@ -24,7 +24,7 @@
 (def ^:private faults #{:kill :pause :partition})
 
 (deftest a-log-tells-of-lives-and-leaders
-  (is (= {:starts 2, :stops 0, :boot-counter 2, :led-terms [4 9], :fetched-in #{}, :new-replicas 0, :repairs 0, :errors []}
+  (is (= {:starts 2, :stops 0, :boot-counter 2, :led-terms [4 9], :fetched-in #{}, :new-replicas 0, :repairs [], :errors []}
          (dissoc (facts "n1") :wall-ms)))
   (is (= 1 (count (:errors (evidence/log-facts ["{\"@timestamp\":\"2026-11-20T12:00:00Z\",\"level\":\"ERROR\"}"])))))
   (is (= 0 (:starts (evidence/log-facts [])))))

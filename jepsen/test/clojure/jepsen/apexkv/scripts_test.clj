@@ -127,4 +127,9 @@
     (is (= [8192 4096] [(.length log) (min 4096 (count (take-while #{\x} (slurp log))))]))
     (is (not= text (slurp log)))
     (is (= [:damaged 4096] (damage :truncate "wal")))
-    (is (= 4096 (.length log)))))
+    (is (= 4096 (.length log)))
+    (let [zeros (str/join (repeat 8192 "\u0000"))]
+      (doseq [[kind other] {"parked" zeros, "table" "small"}]
+        (spit (file (str kind "-0000000000000001")) (str zeros "x" zeros zeros))
+        (spit (file (str kind "-0000000000000002")) other)
+        (is (= [:damaged 8192] (damage :scramble kind)) "zero blocks, zero files and small tables are skipped")))))
