@@ -6,8 +6,9 @@
   ;; ./mvnw -Dfast -pl clients/java -am install
   :dependencies [[org.clojure/clojure "1.12.0"]
                  [jepsen "0.3.7"]
-                 [io.etcd/jetcd-core "0.8.7"]
-                 [io.apexkv/apexkv-client "0.2.0"]]
+                 [io.etcd/jetcd-core "0.8.7"]]
+  ;; ./run disables this profile, and uses the checkout's client.
+  :profiles {:provided {:dependencies [[io.apexkv/apexkv-client "0.2.0"]]}}
   :source-paths ["src"]
   :resource-paths ["resources"]
   :test-paths ["test/clojure"]

@@ -1,4 +1,4 @@
-# Looks for rare bugs with new seeds, every night.
+# Looks for rare bugs every night: with new seeds, and with Jepsen and Maelstrom.
 name: Nightly
 
 on:
@@ -54,3 +54,56 @@ jobs:
         with:
           name: spark-${{ github.sha }}
           path: target/spark-test/*.*
+
+  jepsen:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 40
+    strategy:
+      fail-fast: false
+      matrix:
+        options:
+          - --workload register --nemesis corruption,kill,partition
+          - --workload counter --nemesis all
+          - --workload list-append --nemesis membership,partition
+          - --workload list-append --nemesis partition,kill,pause --etcd
+          - --workload lock --nemesis partition,kill,pause
+          - --workload watch --nemesis partition,kill
+          - --workload keyspace --nemesis partition
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-java@v4
+        with: {distribution: temurin, java-version: "25", cache: maven}
+      - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends leiningen gnuplot-nox graphviz
+      # Built without sudo, to use the Maven cache.
+      - run: ./apex dist --output apexkv.tar.gz
+      - run: sudo JAVA_HOME="$JAVA_HOME" jepsen/run --archive apexkv.tar.gz --time-limit 300 ${{ matrix.options }}
+      - uses: actions/upload-artifact@v4
+        if: always()
+        with:
+          name: jepsen-${{ strategy.job-index }}-${{ github.sha }}
+          path: jepsen/store/apexkv*
+
+  maelstrom:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        workload: [lin-kv, txn-list-append, txn-rw-register]
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-java@v4
+        with: {distribution: temurin, java-version: "25", cache: maven}
+      - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends gnuplot-nox graphviz
+      - run: gh release download v0.2.4 --repo jepsen-io/maelstrom --pattern maelstrom.tar.bz2 --output - | tar -xj -C "$RUNNER_TEMP"
+        env:
+          GH_TOKEN: ${{ github.token }}
+      - run: ./apex --help
+      - run: >-
+          "$RUNNER_TEMP/maelstrom/maelstrom" test -w ${{ matrix.workload }} --bin maelstrom/apex-maelstrom --node-count 5
+          --time-limit 240 --rate 100 --concurrency 4n --nemesis partition --nemesis-interval 6
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: maelstrom-${{ matrix.workload }}-${{ github.sha }}
+          path: store/${{ matrix.workload }}

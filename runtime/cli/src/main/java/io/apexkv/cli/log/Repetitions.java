@@ -21,8 +21,8 @@ import org.slf4j.event.KeyValuePair;
  * <ul>
  *   <li>A repeated line is left out for one minute, then for 4, 16 and 60 minutes. In between it is
  *       written once, and {@code leftOut} tells how many were left out.
- *   <li>Different lines of one kind about one subject are limited to {@link #LINES_A_MINUTE}, and are
- *       counted in the same way. So a group's memtable flushes do not hide its corruption.
+ *   <li>Different lines of one kind about one subject are limited to {@link #LINES_A_MINUTE}, and
+ *       are counted in the same way. So a group's memtable flushes do not hide its corruption.
  * </ul>
  *
  * <p>A line that reports a change is always written: for example "peer connected" after "no
