@@ -39,7 +39,7 @@ final class BackgroundRepair implements BackgroundTask.Work {
   @Override
   public void runOnce(BooleanSupplier isStopped) throws IOException, InterruptedException {
     int index = turns++ % cluster.addresses().size();
-    eraseABlock(cluster.data(index + 1));
+    eraseABlock(cluster.cluster().data(index + 1));
     try (NodeScrub scrub = NodeScrub.begin(cluster.addresses().get(index))) {
       BackgroundScrub.pollUntil(scrub, () -> isRepaired(scrub) || isStopped.getAsBoolean());
       repairs += isRepaired(scrub) ? scrub.found() : 0;

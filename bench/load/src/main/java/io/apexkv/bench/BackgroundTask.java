@@ -52,11 +52,33 @@ final class BackgroundTask {
     this.work = work;
   }
 
-  /** Starts the work. The caller must call {@link #stop}. */
-  static BackgroundTask start(Work work) {
+  /** A measurement in the foreground. */
+  interface Foreground<T> {
+    T run() throws IOException;
+  }
+
+  /** The results of a measurement, and of the work beside it. */
+  record Disturbed<T>(T result, Report beside) {
+    T requireClean() throws IOException {
+      if (beside.error != null) {
+        throw new IOException("the background " + beside.name + " failed: " + beside.error);
+      }
+      return result;
+    }
+  }
+
+  /** Repeats the work for as long as a measurement runs. */
+  static <T> Disturbed<T> during(Work work, Foreground<T> measurement) throws IOException {
     BackgroundTask background = new BackgroundTask(work);
     background.thread.start();
-    return background;
+    T result;
+    Report report;
+    try {
+      result = measurement.run();
+    } finally {
+      report = background.stop();
+    }
+    return new Disturbed<>(result, report);
   }
 
   private void run() {
@@ -69,7 +91,7 @@ final class BackgroundTask {
     }
   }
 
-  Report stop() {
+  private Report stop() {
     isStopped = true;
     boolean isInterrupted = false;
     try {

@@ -354,7 +354,7 @@ public final class BenchCommand extends ApexCommand {
           noFloors ? run.run(name, load.getValue()) : run.runWithFloors(name, load.getValue()));
       BenchResult alone = results.getLast();
       for (Supplier<BackgroundTask.Work> work : besides.works(run, load.getValue())) {
-        BenchRun.Disturbed again = run.runBeside(name, load.getValue(), work.get());
+        var again = run.runBeside(name, load.getValue(), work.get());
         besideWords.add(again.beside().describe(alone.measured(), again.result().measured()));
         besideFailed |= again.beside().error() != null;
         results.add(again.result());

@@ -53,13 +53,6 @@ record BenchModule(Path home, String name) {
 
   /** Runs a program on this terminal, and returns whether it succeeded. */
   static boolean run(List<String> command) throws IOException {
-    Process process = new ProcessBuilder(command).inheritIO().start();
-    try {
-      return process.waitFor() == 0;
-    } catch (InterruptedException interrupted) {
-      process.destroy();
-      Thread.currentThread().interrupt();
-      return false;
-    }
+    return new ProcessBuilder(command).inheritIO().start().onExit().join().exitValue() == 0;
   }
 }

@@ -235,20 +235,10 @@ final class BenchRun implements AutoCloseable {
     return run(name + protocol.suffix, load).measured().requireClean();
   }
 
-  /** A load that was measured beside other work. */
-  record Disturbed(BenchResult result, BackgroundTask.Report beside) {}
-
   /** Measures a load that has just run once more, while some work is repeated. */
-  Disturbed runBeside(String name, Load load, BackgroundTask.Work work) throws IOException {
-    BackgroundTask beside = BackgroundTask.start(work);
-    BenchResult result;
-    BackgroundTask.Report report;
-    try {
-      result = run(name + " + " + work.name(), load);
-    } finally {
-      report = beside.stop();
-    }
-    return new Disturbed(result, report);
+  BackgroundTask.Disturbed<BenchResult> runBeside(String name, Load load, BackgroundTask.Work work)
+      throws IOException {
+    return BackgroundTask.during(work, () -> run(name + " + " + work.name(), load));
   }
 
   private @Nullable ReadBack readBack(Load load) throws IOException {

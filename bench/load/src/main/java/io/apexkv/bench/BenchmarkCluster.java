@@ -91,28 +91,27 @@ final class BenchmarkCluster implements AutoCloseable {
     return LoadRun.measure(target, name, load, progress).requireClean();
   }
 
-  /** Repeats a load until it is stopped. */
-  BackgroundTask start(String name, Load load) {
-    return BackgroundTask.start(
-        new BackgroundTask.Work() {
-          @Override
-          public String name() {
-            return name;
-          }
+  /** A load as background work. */
+  BackgroundTask.Work work(String name, Load load) {
+    return new BackgroundTask.Work() {
+      @Override
+      public String name() {
+        return name;
+      }
 
-          @Override
-          public void runOnce(BooleanSupplier isStopped) throws IOException {
-            String error = LoadRun.measure(target(), name, load, _ -> {}).firstError();
-            if (error != null) {
-              throw new IOException(error);
-            }
-          }
+      @Override
+      public void runOnce(BooleanSupplier isStopped) throws IOException {
+        String error = LoadRun.measure(target(), name, load, _ -> {}).firstError();
+        if (error != null) {
+          throw new IOException(error);
+        }
+      }
 
-          @Override
-          public String finish(long nanos) {
-            return name;
-          }
-        });
+      @Override
+      public String finish(long nanos) {
+        return name;
+      }
+    };
   }
 
   private ApexTarget target() {
@@ -149,14 +148,14 @@ final class BenchmarkCluster implements AutoCloseable {
   /** Kills a follower, and returns its node id. */
   int killFollower() {
     int follower = leader() % cluster.addresses().size() + 1;
-    cluster.kill(follower);
+    nodes().kill(follower);
     return follower;
   }
 
   /** Kills the only node; returns the seconds until it has its whole state again, and leads. */
   double restartSeconds() throws IOException {
     long applied = applied(1);
-    cluster.kill(1);
+    nodes().kill(1);
     return secondsToReach(1, () -> applied + 1);
   }
 
@@ -164,11 +163,11 @@ final class BenchmarkCluster implements AutoCloseable {
   double restartAllSeconds() throws IOException {
     progress.accept("restarting all nodes");
     for (int node = 1; node <= nodes().nodes(); node++) {
-      cluster.kill(node);
+      nodes().kill(node);
     }
     long beganNanos = System.nanoTime();
     for (int node = 1; node <= nodes().nodes(); node++) {
-      cluster.start(node);
+      nodes().start(node);
     }
     heal();
     try (ApexClient client = connect()) {
@@ -194,7 +193,7 @@ final class BenchmarkCluster implements AutoCloseable {
   private double secondsToReach(int node, LongSupplier index) throws IOException {
     progress.accept("starting node " + node);
     long beganNanos = System.nanoTime();
-    cluster.start(node);
+    nodes().start(node);
     while (index.getAsLong() > applied(node)) {
       if (System.nanoTime() - beganNanos > TIMEOUT_NANOS) {
         throw new IOException("node " + node + " has not caught up in 20 minutes");

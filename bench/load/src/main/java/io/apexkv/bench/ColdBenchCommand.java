@@ -140,18 +140,7 @@ final class ColdBenchCommand extends FigureCommand {
 
   private static double beside(BenchmarkCluster cluster, Load puts, Figure.Sampler turn)
       throws IOException {
-    BackgroundTask beside = cluster.start("PUT", puts);
-    double result;
-    String error;
-    try {
-      result = turn.take();
-    } finally {
-      error = beside.stop().error();
-    }
-    if (error != null) {
-      throw new IOException("a PUT beside the measurement failed: " + error);
-    }
-    return result;
+    return BackgroundTask.during(cluster.work("PUT", puts), turn::take).requireClean();
   }
 
   /** Measures the catch-up of a node that missed all writes. Runs once, as it needs new data. */

@@ -60,11 +60,7 @@ record FeatureBenchmark(BenchRun plain, int rounds) {
   }
 
   private Measurement measureDuring(BackgroundTask.Work work, Load load) throws IOException {
-    BenchRun.Disturbed disturbed = plain.runBeside("put-32", load, work);
-    if (disturbed.beside().error() != null) {
-      throw new IOException("the " + work.name() + " failed: " + disturbed.beside().error());
-    }
-    return disturbed.result().measured().requireClean();
+    return plain.runBeside("put-32", load, work).requireClean().measured().requireClean();
   }
 
   private Figure.Pair watchers() throws IOException, InterruptedException {

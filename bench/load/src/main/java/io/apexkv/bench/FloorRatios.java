@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -32,7 +33,7 @@ record FloorRatios(Map<String, Double> shares) {
   private static final String OF_WRITES = ".of-writes";
 
   FloorRatios {
-    shares = Map.copyOf(shares);
+    shares = Collections.unmodifiableMap(new TreeMap<>(shares));
   }
 
   /** The file of this repository. */
@@ -117,7 +118,7 @@ record FloorRatios(Map<String, Double> shares) {
     text.append("# Made by './apex bench --calibrate', read by './apex bench --smoke':\n");
     text.append("# each load against its floor, or a feature against its absence. Measured on\n");
     text.append("# ").append(machine.words()).append('\n');
-    for (Map.Entry<String, Double> share : new TreeMap<>(shares).entrySet()) {
+    for (Map.Entry<String, Double> share : shares.entrySet()) {
       text.append(String.format(Locale.ROOT, "%s=%.4f%n", share.getKey(), share.getValue()));
     }
     Files.createDirectories(file.toAbsolutePath().getParent());
@@ -127,7 +128,7 @@ record FloorRatios(Map<String, Double> shares) {
   /** What has fallen below half of what it was, as sentences; empty if nothing has. */
   List<String> fallen(FloorRatios measured) {
     List<String> fallen = new ArrayList<>();
-    for (Map.Entry<String, Double> share : new TreeMap<>(shares).entrySet()) {
+    for (Map.Entry<String, Double> share : shares.entrySet()) {
       Double now = measured.shares.get(share.getKey());
       if (now == null) {
         fallen.add(share.getKey() + " was not measured");
@@ -141,7 +142,7 @@ record FloorRatios(Map<String, Double> shares) {
                 share.getValue()));
       }
     }
-    for (String name : new TreeMap<>(measured.shares).keySet()) {
+    for (String name : measured.shares.keySet()) {
       if (!shares.containsKey(name)) {
         fallen.add(name + " was measured, but there is no old value to compare it with");
       }
@@ -152,7 +153,7 @@ record FloorRatios(Map<String, Double> shares) {
   /** What is lower than it was, as sentences; empty if nothing is. */
   List<String> lowered(FloorRatios measured) {
     List<String> lowered = new ArrayList<>();
-    for (Map.Entry<String, Double> share : new TreeMap<>(shares).entrySet()) {
+    for (Map.Entry<String, Double> share : shares.entrySet()) {
       Double now = measured.shares.get(share.getKey());
       if (now != null && now < share.getValue()) {
         lowered.add(

@@ -37,8 +37,8 @@ final class ReportTables {
           millis(latency.getValueAtPercentile(99)),
           millis(latency.getValueAtPercentile(99.9)),
           millis(latency.getMaxValue()),
-          Long.toString(measured.longestPauseMillis()),
-          Long.toString(measured.errors()),
+          measured.longestPauseMillis(),
+          measured.errors(),
           cpu(measured));
     }
     return table;
@@ -145,11 +145,8 @@ final class ReportTables {
   /** Microseconds an operation of all processes but the client. */
   private static double serversCpu(Measurement measured) {
     List<Measurement.Cpu> cpu = measured.cpu();
-    double sum = 0;
-    for (Measurement.Cpu one : cpu.subList(0, cpu.size() - 1)) {
-      sum += one.microsPerOperation();
-    }
-    return Math.max(1e-9, sum);
+    var servers = cpu.stream().limit(cpu.size() - 1);
+    return Math.max(1e-9, servers.mapToDouble(Measurement.Cpu::microsPerOperation).sum());
   }
 
   /** What each process paid for an operation: {@code leader 3.1, follower 1.4, client 0.9}. */

@@ -44,7 +44,7 @@ class VerifyWritesCommandTest {
   @Test
   void aLoadOnManyGroupsLeavesOutANodeThatIsDown() throws Exception {
     try (ScratchCluster cluster = ScratchCluster.start(directory, 3, 4, Map.of("memory", "256m"))) {
-      cluster.kill(3);
+      cluster.cluster().kill(3);
       String load = "bench --connections 3 --depth 8 --read-share 20 --keys 300 --seconds 1";
       apex(load + " --warm-up 0 --no-floors --verify --servers " + cluster.addresses().getFirst())
           .ended(0)

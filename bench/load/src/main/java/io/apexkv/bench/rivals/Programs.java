@@ -1,12 +1,12 @@
 package io.apexkv.bench.rivals;
 
+import io.apexkv.cli.local.Ports;
 import io.apexkv.cli.process.Wipe;
 import io.apexkv.kernel.base.Nullable;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -60,18 +60,8 @@ public final class Programs implements AutoCloseable {
     return null;
   }
 
-  public static List<Integer> freePorts(int count) throws IOException {
-    List<ServerSocket> sockets = new ArrayList<>();
-    List<Integer> ports = new ArrayList<>();
-    for (int i = 0; i < count; i++) {
-      ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-      sockets.add(socket);
-      ports.add(socket.getLocalPort());
-    }
-    for (ServerSocket socket : sockets) {
-      socket.close();
-    }
-    return ports;
+  public static List<Integer> freePorts(int count) {
+    return Ports.someFree(count).ports();
   }
 
   Path directory() {
@@ -187,13 +177,7 @@ public final class Programs implements AutoCloseable {
   @Override
   public void close() throws IOException {
     processes.forEach(Process::destroyForcibly);
-    for (Process process : processes) {
-      try {
-        process.waitFor();
-      } catch (InterruptedException interrupted) {
-        Thread.currentThread().interrupt();
-      }
-    }
+    processes.forEach(process -> process.onExit().join());
     Wipe.delete(List.of(directory));
     try {
       Runtime.getRuntime().removeShutdownHook(onExit);

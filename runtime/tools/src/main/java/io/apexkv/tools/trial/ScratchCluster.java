@@ -90,11 +90,6 @@ public final class ScratchCluster implements AutoCloseable {
     return cluster().pid(node);
   }
 
-  /** Kills a node as kill -9 does. */
-  public void kill(int node) {
-    cluster().kill(node);
-  }
-
   /** Throws if a node has ended that nobody killed. */
   public void requireRunning() throws IOException {
     TrialCluster.Fall fall = cluster().fallen();
@@ -102,16 +97,6 @@ public final class ScratchCluster implements AutoCloseable {
       throw new IOException(
           "node " + fall.node() + " ended: " + String.join(" / ", fall.lastWords()));
     }
-  }
-
-  /** Starts a node that was killed. */
-  public void start(int node) throws IOException {
-    cluster().start(node);
-  }
-
-  /** The data directory of a node. */
-  public Path data(int node) {
-    return cluster().data(node);
   }
 
   /** The directory, on the file system of the nodes' data. */

@@ -128,13 +128,6 @@ public record CampaignSummary(
     return words;
   }
 
-  /** The arguments of {@code apex sim} that replay one seed. */
-  public List<String> replayArguments(long seed) {
-    List<String> words = new ArrayList<>(List.of("--seed", Long.toString(seed)));
-    words.addAll(replayOptions());
-    return words;
-  }
-
   /** One sentence per coverage gap. */
   public List<String> missing() {
     if (totals.runs() == 0) {

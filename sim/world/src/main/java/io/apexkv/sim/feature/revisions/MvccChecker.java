@@ -84,10 +84,6 @@ final class MvccChecker {
         .orElse(0);
   }
 
-  long minCompactRevision() {
-    return minCompactRevision;
-  }
-
   long maxCompactRevision() {
     return maxCompactRevision;
   }
