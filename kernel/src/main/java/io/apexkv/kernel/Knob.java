@@ -118,10 +118,16 @@ public enum Knob {
   MVCC_PAGE_VISITS(4096),
   /** Items that a cursor copies from the memtable at once. */
   MVCC_CURSOR_BYTES(12 << 10),
+  /** Live and deleted keys that share one cached count. */
+  MVCC_SEGMENT_KEYS(512),
+  /** Heap for cached key counts: enough for about ten million keys. */
+  MVCC_COUNT_CACHE_BYTES(8 << 20),
   /** Changes that garbage collection examines in one entry. */
   MVCC_GC_CHANGES(4096, Scope.CLUSTER),
   /** Items of a dropped keyspace that one entry deletes. */
   MVCC_DROP_ITEMS(512, Scope.CLUSTER),
+  /** Deleted keys after which an entry expires no further lease of a keyspace. */
+  MVCC_EXPIRED_KEYS(512, Scope.CLUSTER),
   /** Due leases of a keyspace that one entry examines. */
   MVCC_EXPIRED_LEASES(256, Scope.CLUSTER),
 

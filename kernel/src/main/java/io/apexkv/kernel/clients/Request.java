@@ -1,6 +1,7 @@
 package io.apexkv.kernel.clients;
 
 import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ErrorCause;
 
 /**
  * Who waits for an answer: what must be kept of a request until it can be answered. Mutable and
@@ -53,9 +54,27 @@ public final class Request {
     return origin > 0 && answerNumber != 0;
   }
 
+  /**
+   * Whether it goes to an MVCC keyspace without a session. Read-only transactions are reads too.
+   */
+  public boolean isMvcc() {
+    return command == ClientCommand.HISTORY_READ || command == ClientCommand.HISTORY_WRITE;
+  }
+
   /** Whether it is a replica's question for a read index: from a peer, and with sequence 0. */
   public boolean isQuestion() {
     return command == ClientCommand.READ_INDEX && forwarded() && sequence == 0;
+  }
+
+  /**
+   * The error for a read whose leader was deposed. An older peer takes any transaction for a write,
+   * so after NO_LEADER it would repeat the writes that followed.
+   */
+  public String leadershipLostError() {
+    boolean isTransaction = command == ClientCommand.TXN || command == ClientCommand.HISTORY_WRITE;
+    return forwarded() && isTransaction
+        ? "BUSY: leadership was lost; read again"
+        : ErrorCause.LEADERSHIP_LOST.message();
   }
 
   int peer() {

@@ -78,13 +78,16 @@ public final class RevisionRequests implements CommandHandler {
 
   private void read(Request request, ByteBuffer frame, int offset, int length) {
     int bytes = length - PAYLOAD;
-    if (answers.refuses(
+    if (!answers.refuses(
         request, parsed.parse(request.command, frame, offset + PAYLOAD, bytes, maxValueBytes))) {
-      return;
+      addRead(request, frame, offset, length);
     }
+  }
+
+  private void addRead(Request request, ByteBuffer frame, int offset, int length) {
     GroupService group = routes.lead(request, RevisionKeys.GROUP, true, frame, offset, length);
-    if (group != null) {
-      group.reads().add(request, frame, offset + PAYLOAD, bytes);
+    if (group != null && !answers.refuses(request, levelProblem(frame, offset + PAYLOAD))) {
+      group.reads().add(request, frame, offset + PAYLOAD, length - PAYLOAD);
     }
   }
 
@@ -107,9 +110,14 @@ public final class RevisionRequests implements CommandHandler {
         parsed.parse(ClientCommand.HISTORY_WRITE, frame, offset + partsAt, bytes, maxValueBytes))) {
       return;
     }
+    if (request.command == ClientCommand.HISTORY_WRITE && parsed.isReadOnlyTransaction()) {
+      addRead(request, frame, offset, length);
+      return;
+    }
     GroupService group = routes.lead(request, RevisionKeys.GROUP, false, frame, offset, length);
     if (group == null
         || keys.isAnswered(request, group, head, 0)
+        || answers.refuses(request, levelProblem(frame, offset + partsAt))
         || answers.refuses(request, rejectionReason(group))) {
       return;
     }
@@ -130,6 +138,12 @@ public final class RevisionRequests implements CommandHandler {
                 LogEntry.number(head, 0),
                 LogEntry.lowestUnanswered(head, 0));
     group.writes().add(request, proposal, growth().andSession(sessionBytes));
+  }
+
+  private @Nullable String levelProblem(ByteBuffer frame, int payload) {
+    return RevisionRequest.needsLevel3(frame, payload) && maps.map().level() < ClusterLevel.THREE
+        ? "UNSUPPORTED: COMPARE and TALLY need level 3; send the transaction without them"
+        : null;
   }
 
   /** A keyspace that exists proves the level, also while this node has no map yet. */

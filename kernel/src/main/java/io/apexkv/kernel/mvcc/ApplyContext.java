@@ -15,12 +15,15 @@ import java.nio.ByteBuffer;
  * The engine as the steps of one MVCC log entry use it. It pins their items, records what they wait
  * for, and charges their work to a budget.
  */
-final class ApplyContext {
+final class ApplyContext implements ItemSource {
 
   /** A step takes about as long as to apply an entry of this size. */
   private static final int STEP_BYTES = 512;
 
-  /** Shared, because an entry scans one range at a time. */
+  /** The same for an item that a scan skips. */
+  private static final int SKIP_BYTES = 128;
+
+  /** Shared by the steps of an entry, which run one at a time. */
   final KeyspaceCursor cursor;
 
   final Knobs knobs;
@@ -29,6 +32,7 @@ final class ApplyContext {
   private final ValueRef found = new ValueRef();
   private final ByteBuffer item = ByteBuffer.allocate(Items.longestBytes(0));
   private WriteBackpressure backpressure = () -> true;
+  private @Nullable ValueRef fetched;
   private int budgetBytes;
   private int workBytes;
   private long ticket = Engine.READY;
@@ -47,6 +51,41 @@ final class ApplyContext {
     cursor.resume();
     workBytes = 0;
     ticket = Engine.READY;
+  }
+
+  KeyspaceCursor newCursor() {
+    return new KeyspaceCursor(engine, knobs);
+  }
+
+  boolean hasTables() {
+    return engine.mayWait();
+  }
+
+  StepPrefetcher newPrefetcher(KeyspaceMetadata metadata) {
+    return new StepPrefetcher(engine, metadata);
+  }
+
+  @Override
+  public KeyspaceCursor cursor() {
+    return cursor;
+  }
+
+  @Override
+  public boolean fetch(MvccKey key) {
+    boolean isPinned = pinForRead(key);
+    fetched = isPinned ? get(key) : null;
+    workBytes += fetched == null ? 0 : fetched.length();
+    return isPinned;
+  }
+
+  @Override
+  public @Nullable ValueRef item() {
+    return fetched;
+  }
+
+  @Override
+  public void failMissing() {
+    throw new IllegalStateException("a live version has lost its value");
   }
 
   long ticket() {
@@ -83,23 +122,34 @@ final class ApplyContext {
     return workBytes < budgetBytes && backpressure.mayChange();
   }
 
-  /**
-   * Pins the item of the {@link #cursor} without a lookup. It must not have changed since the scan.
-   */
-  void pinCursorItem() {
-    ValueRef known = cursor.item();
+  /** Pins the item of a cursor without a lookup. It must not have changed since the scan. */
+  void pinItem(ValueRef known) {
     engine.pinAs(known.buffer(), known.keyOffset(), known.keyLength(), known);
   }
 
-  /** Prefetches an item for a later step. */
-  void readAhead(MvccKey key) {
+  /** Like {@link #pinForWrite}, without a lookup, for an item that has no value if it exists. */
+  boolean pinEmpty(MvccKey key, boolean exists) {
+    beginItem(key);
+    Items.setValueLength(item, 0, 0);
+    found.set(item, 0);
+    engine.pinAs(key.buffer(), 0, key.length(), exists ? found : null);
+    return pinForWrite(key);
+  }
+
+  @Override
+  public void readAhead(MvccKey key) {
     ahead.add(key.buffer(), 0, key.length());
   }
 
   /** Whether the {@link #cursor} has an item for the next step. If not, ask {@link #isAtEnd}. */
-  boolean hasItem() {
-    State next = cursor.peek();
-    ticket = next == State.WAIT || next == State.FAILED ? cursor.suspend() : Engine.READY;
+  @Override
+  public boolean hasItem() {
+    return hasItem(cursor);
+  }
+
+  boolean hasItem(KeyspaceCursor scan) {
+    State next = scan.peek();
+    ticket = next == State.WAIT || next == State.FAILED ? scan.suspend() : Engine.READY;
     return next == State.ITEM && workBytes < budgetBytes;
   }
 
@@ -142,7 +192,13 @@ final class ApplyContext {
     engine.delete(key.hash(engine), key.buffer(), 0, key.length());
   }
 
-  void endStep() {
+  /** Charges for an item of the {@link #cursor} that needs no step. */
+  void skipItem() {
+    workBytes += SKIP_BYTES;
+  }
+
+  @Override
+  public void endStep() {
     engine.unpin();
     workBytes += engine.mayWait() ? Engine.LOOKUP_WORK_BYTES : STEP_BYTES;
   }

@@ -1,5 +1,6 @@
 package io.apexkv.kernel.mvcc;
 
+import io.apexkv.kernel.wire.RevisionClause;
 import java.nio.ByteBuffer;
 
 /**
@@ -29,6 +30,11 @@ final class ChangeId {
 
   boolean isBefore(ChangeId other) {
     return revision < other.revision || (revision == other.revision && position < other.position);
+  }
+
+  /** The last revision whose changes all precede this id. */
+  long lastWholeRevision() {
+    return position == RevisionClause.WHOLE ? revision : revision - 1;
   }
 
   void read(ByteBuffer buffer, int at) {

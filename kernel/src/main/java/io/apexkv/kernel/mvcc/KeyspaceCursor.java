@@ -1,6 +1,7 @@
 package io.apexkv.kernel.mvcc;
 
 import io.apexkv.kernel.Knobs;
+import io.apexkv.kernel.store.Cursor.State;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.RangeCursor;
 import io.apexkv.kernel.wire.ByteRange;
@@ -20,11 +21,7 @@ final class KeyspaceCursor extends RangeCursor {
   /** Opens the heads of the key range of a clause. */
   void beginHeads(int keyspace, RevisionClause keys) {
     lower.head(keyspace, keys.key());
-    if (keys.isEndless()) {
-      upper.first(MvccKey.HEADS, keyspace).prefixEnd();
-    } else {
-      upper.head(keyspace, keys.end());
-    }
+    upper.endOfHeads(keyspace, keys);
     begin(true);
   }
 
@@ -44,6 +41,14 @@ final class KeyspaceCursor extends RangeCursor {
 
   void begin(boolean needsValues) {
     open(lower.buffer(), lower.length(), upper.buffer(), upper.length(), needsValues);
+  }
+
+  /** Readable changes are never garbage collected, so their scan need not yield at a pause. */
+  State peekChange() {
+    while (peek() == State.WAIT && isPaused()) {
+      resume();
+    }
+    return peek();
   }
 
   /** Points at the user key at which a paused cursor continues. */

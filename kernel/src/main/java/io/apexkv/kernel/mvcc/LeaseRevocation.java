@@ -11,7 +11,7 @@ final class LeaseRevocation {
   private final LeaseRecord lease;
   private final ByteRange noKey = new ByteRange();
   private final ByteRange key = new ByteRange();
-  private final MvccKey head = new MvccKey();
+  private final HeadJoin heads;
   private boolean isRemoved;
 
   LeaseRevocation(
@@ -20,11 +20,13 @@ final class LeaseRevocation {
     this.metadata = metadata;
     this.writer = writer;
     this.lease = lease;
+    heads = new HeadJoin(context, metadata);
   }
 
   /** Begins with the lease that is loaded. */
   void begin() {
     isRemoved = false;
+    heads.begin();
     context.cursor.beginMembers(metadata.id, lease.id, noKey);
   }
 
@@ -34,12 +36,13 @@ final class LeaseRevocation {
   boolean resume() {
     isRemoved = isRemoved || lease.remove(context);
     for (; isRemoved && context.hasItem(); context.cursor.advance()) {
-      context.pinCursorItem();
-      if (!writer.delete(MvccKey.keyOfMember(context.cursor.item(), key))) {
-        context.cursor.lookAhead(
-            member -> context.readAhead(head.head(metadata.id, MvccKey.keyOfMember(member, key))));
+
+      MvccKey.keyOfMember(context.cursor.item(), key);
+      if (!heads.pin(key) || !writer.delete(key)) {
+        context.cursor.lookAhead(member -> heads.readAhead(MvccKey.keyOfMember(member, key)));
         return false;
       }
+      heads.advance();
     }
     boolean hasEnded = isRemoved && context.isAtEnd();
     if (hasEnded) {

@@ -3,9 +3,11 @@ package io.apexkv.kernel.mvcc;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
+import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.ResidentKeys;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.ByteRange;
+import io.apexkv.kernel.wire.RevisionClause;
 import io.apexkv.kernel.wire.RevisionKeys;
 import java.nio.ByteBuffer;
 
@@ -50,6 +52,11 @@ final class MvccKey {
 
   MvccKey head(int keyspace, ByteRange key) {
     return first(HEADS, keyspace).add(key);
+  }
+
+  /** The exclusive upper bound of the heads in a clause's range. */
+  MvccKey endOfHeads(int keyspace, RevisionClause keys) {
+    return keys.isEndless() ? first(HEADS, keyspace).prefixEnd() : head(keyspace, keys.end());
   }
 
   MvccKey change(int keyspace, ChangeId changeId) {
@@ -98,6 +105,22 @@ final class MvccKey {
     }
     buffer.put(length() - 1, (byte) (buffer.get(length() - 1) + 1));
     return this;
+  }
+
+  /** Advances to the next possible key. */
+  MvccKey successor() {
+    buffer.put((byte) 0);
+    return this;
+  }
+
+  /** Copies the key into a buffer of its size. */
+  ByteBuffer copy() {
+    return KeySpan.copyOf(buffer, 0, length());
+  }
+
+  /** Orders this key and a {@link #copy}. */
+  int compare(ByteBuffer copy) {
+    return Bytes.compare(buffer, 0, length(), copy, 0, copy.capacity());
   }
 
   /** Copies an encoded key. */

@@ -29,12 +29,16 @@ final class MvccMaintenance {
   // From the current entry.
   private long nowMillis;
   private boolean endsOutage;
+  private boolean isBounded;
   private long jumpVersion;
   private long committedVersion;
 
   private Stage stage = Stage.DONE;
   private int lastKeyspace;
   private int leasesLeft;
+
+  /** The live keys of the keyspace before this entry. */
+  private long keysBefore;
 
   MvccMaintenance(
       ApplyContext context, KeyspaceMetadata metadata, VersionWriter writer, LeaseRecord lease) {
@@ -47,7 +51,8 @@ final class MvccMaintenance {
     purge = new KeyspacePurge(context, metadata);
   }
 
-  void begin(long logTimeMillis, boolean extendsLeases) {
+  void begin(long logTimeMillis, boolean extendsLeases, boolean limitsKeys) {
+    isBounded = limitsKeys;
     nowMillis = logTimeMillis;
     endsOutage = extendsLeases;
     jumpVersion = 0;
@@ -87,6 +92,7 @@ final class MvccMaintenance {
       return stage;
     }
     lastKeyspace = metadata.id;
+    keysBefore = metadata.keys;
     if (endsOutage) {
       metadata.outageEndMillis = nowMillis;
     }
@@ -104,7 +110,7 @@ final class MvccMaintenance {
   }
 
   private Stage findDueLease() {
-    for (; leasesLeft > 0 && lease.loadFirstDue(nowMillis); leasesLeft--) {
+    for (; leasesLeft > 0 && lease.loadFirstDue(nowMillis) && mayExpireMore(); leasesLeft--) {
       if (lease.expiresAtMillis() <= nowMillis) {
         leasesLeft--;
         revocation.begin();
@@ -118,6 +124,11 @@ final class MvccMaintenance {
       context.knobs.reached(Knob.MVCC_EXPIRED_LEASES);
     }
     return beginGc();
+  }
+
+  /** A lease expires atomically, so the last one may exceed the limit. */
+  private boolean mayExpireMore() {
+    return !isBounded || context.knobs.allows(Knob.MVCC_EXPIRED_KEYS, keysBefore - metadata.keys);
   }
 
   private Stage beginGc() {

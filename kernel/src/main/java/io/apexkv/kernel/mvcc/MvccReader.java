@@ -12,8 +12,9 @@ import java.nio.ByteBuffer;
 import java.util.function.BooleanSupplier;
 
 /**
- * Serves one MVCC read (HISTORY_READ) at a time. Versions are immutable, so entries are applied
- * while it waits for the disk. It restarts if garbage collection has advanced meanwhile.
+ * Serves one HISTORY_READ or read-only transaction at a time. Versions are immutable, so entries
+ * are applied while it waits for the disk. It restarts if garbage collection has advanced
+ * meanwhile.
  */
 public final class MvccReader {
 
@@ -26,21 +27,30 @@ public final class MvccReader {
   private final RangeRead range;
   private final WatchRead changes;
   private final LeaseRead leases;
-  private final BooleanSupplier mayBeEndingLease;
+  private final ReadContext context;
+  private final CompareRead comparison;
+  private final TxnPlanner transaction;
+  private final BooleanSupplier isApplying;
   private boolean hasBegun;
   private int status;
 
   /** The GC revision when the read began. */
   private long gcRevision;
 
-  MvccReader(Engine engine, Knobs knobs, int pageBytes, BooleanSupplier mayBeEndingLease) {
-    this.mayBeEndingLease = mayBeEndingLease;
+  MvccReader(
+      Engine engine, Knobs knobs, int pageBytes, KeyCountCache counts, BooleanSupplier isApplying) {
+    this.isApplying = isApplying;
     metadata = new KeyspaceMetadata(engine);
     cursor = new KeyspaceCursor(engine, knobs);
     reader = new PointReader(engine);
     page = new ResponsePage(metadata, reader, pageBytes, knobs);
-    range = new RangeRead(metadata, cursor, reader, page);
-    changes = new WatchRead(metadata, cursor, reader, page);
+    context = new ReadContext(cursor, reader, page);
+    range =
+        new RangeRead(
+            metadata, context, reader, page, new HeadScan(metadata, cursor, counts, knobs));
+    changes = new WatchRead(metadata, context, reader, page);
+    comparison = new CompareRead(metadata, context, page);
+    transaction = new TxnPlanner(context, metadata, new StepPrefetcher(engine, metadata));
     leases = new LeaseRead(engine, metadata, cursor, page);
   }
 
@@ -53,7 +63,7 @@ public final class MvccReader {
   /** Continues the read. {@link State#END} means that the {@link #answer} is ready. */
   public State resume(long nowMillis) {
     if (!hasBegun || isOutdated()) {
-      if (awaitsEntry()) {
+      if (mayMeetPartialEntry()) {
         hasBegun = false;
         return State.WAIT;
       }
@@ -65,7 +75,17 @@ public final class MvccReader {
     return reader.hasFailed() || cursor.hasFailed() ? State.FAILED : State.WAIT;
   }
 
-  /** The payload of ROWS, from 0 to the position. */
+  /** After WAIT: whether the read can continue at once, because it has only yielded. */
+  public boolean hasYielded() {
+    return context.hasYielded();
+  }
+
+  /** After WAIT: whether the read cannot begin before the current log entry ends. */
+  public boolean awaitsEntry() {
+    return !hasBegun;
+  }
+
+  /** The payload of ROWS, or of a transaction's RESULTS, from 0 to the position. */
   public ByteBuffer answer() {
     return page.payload();
   }
@@ -89,7 +109,7 @@ public final class MvccReader {
 
   /** Whether the request reads keys, unlike watches and requests for metadata. */
   public boolean isRangeRead() {
-    return clause.kind() == RevisionClause.RANGE;
+    return clause.kind() == RevisionClause.RANGE || clause.kind() == RevisionClause.TRANSACT;
   }
 
   /** Releases large buffers. */
@@ -97,14 +117,23 @@ public final class MvccReader {
     page.clear();
     reader.cancel();
     cursor.close();
+    context.renewBudget();
   }
 
   /**
    * Leases are not versioned: a revoked lease is gone before the revision that deletes its keys.
+   * During an entry, only the TTL of an existing lease can be read.
    */
-  private boolean awaitsEntry() {
-    return (clause.kind() == RevisionClause.LEASE || clause.kind() == RevisionClause.LEASES)
-        && mayBeEndingLease.getAsBoolean();
+  private boolean mayMeetPartialEntry() {
+    return isApplying.getAsBoolean()
+        && switch (clause.kind()) {
+          case RevisionClause.LEASES -> true;
+          case RevisionClause.LEASE ->
+              clause.has(RevisionClause.DETAILS)
+                  || metadata.admit(request) != RevisionAnswer.OK
+                  || !leases.exists(request);
+          default -> false;
+        };
   }
 
   private boolean isOutdated() {
@@ -122,6 +151,7 @@ public final class MvccReader {
     }
     status = metadata.admit(request);
     gcRevision = metadata.gcRevision;
+    long revision = metadata.revision;
     if (status == RevisionAnswer.OK) {
       status =
           switch (clause.kind()) {
@@ -129,10 +159,22 @@ public final class MvccReader {
             case RevisionClause.CHANGES -> changes.begin(clause);
             case RevisionClause.LEASE -> leases.begin(request, nowMillis);
             case RevisionClause.LEASES -> leases.list(request, nowMillis);
+            case RevisionClause.COMPARE -> comparison.begin(clause.body());
+            case RevisionClause.TRANSACT -> {
+              revision =
+                  clause.number() >= Math.max(1, metadata.compactRevision)
+                      ? clause.number()
+                      : revision;
+              transaction.begin(revision);
+              yield RevisionAnswer.OK;
+            }
             default -> addKeyspace(metadata.keys, metadata.bytes);
           };
     }
-    page.setHeader(status, metadata.revision, metadata.compactRevision);
+    page.setHeader(status, revision, metadata.compactRevision);
+    if (clause.kind() == RevisionClause.TRANSACT) {
+      page.payload().position(RevisionAnswer.MARKS_AT);
+    }
   }
 
   private boolean fill() {
@@ -140,8 +182,19 @@ public final class MvccReader {
       case RevisionClause.RANGE -> range.resume(clause);
       case RevisionClause.CHANGES -> changes.resume(clause);
       case RevisionClause.LEASE -> !clause.has(RevisionClause.DETAILS) || leases.addMembers();
+      case RevisionClause.COMPARE -> comparison.resume();
+      case RevisionClause.TRANSACT -> transact();
       default -> true;
     };
+  }
+
+  private boolean transact() {
+    context.renewBudget();
+    boolean isDone = transaction.resume(clause.body());
+    if (isDone) {
+      page.setResults(transaction);
+    }
+    return isDone;
   }
 
   /** Every user may list keyspaces, so the response has only names and ids. */

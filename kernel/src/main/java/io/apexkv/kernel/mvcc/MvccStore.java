@@ -1,5 +1,6 @@
 package io.apexkv.kernel.mvcc;
 
+import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.store.Ahead;
@@ -33,6 +34,7 @@ public final class MvccStore {
   private final WriteExecutor write;
   private final MvccMaintenance maintenance;
   private final Prefetcher prefetcher;
+  private final KeyCountCache counts;
   private final RevisionRequest request = new RevisionRequest();
   private boolean isApplying;
   private boolean isTransaction;
@@ -51,7 +53,8 @@ public final class MvccStore {
     summarized = new KeyspaceMetadata(engine);
     KeyspaceMetadata metadata = new KeyspaceMetadata(engine);
     LeaseRecord lease = new LeaseRecord(engine, metadata);
-    writer = new VersionWriter(context, metadata);
+    counts = new KeyCountCache(knobs);
+    writer = new VersionWriter(context, metadata, counts);
     write = new WriteExecutor(context, metadata, writer, lease);
     maintenance = new MvccMaintenance(context, metadata, writer, lease);
     prefetcher = new Prefetcher(engine, metadata);
@@ -103,7 +106,15 @@ public final class MvccStore {
 
   /** Creates a reader whose pages have about {@code pageBytes}. */
   public MvccReader newReader(int pageBytes) {
-    return new MvccReader(engine, context.knobs, pageBytes, () -> isApplying && !isTransaction);
+    return new MvccReader(engine, context.knobs, pageBytes, counts, this::isApplying);
+  }
+
+  /** Makes a read-only transaction run at the current revision, however late a reader takes it. */
+  public void pinRevision(ByteBuffer payload, int length) {
+    request.set(payload, 0, length);
+    request
+        .clause()
+        .setNumber(summarized.admit(request) == RevisionAnswer.OK ? summarized.revision : 0);
   }
 
   /** Prefetches the items of an upcoming write. Call it in log order. */
@@ -130,15 +141,22 @@ public final class MvccStore {
     if (begins(version)) {
       isTransaction = request.clause().kind() == RevisionClause.TRANSACT;
       write.begin(request, version, logTimeMillis);
+      if (request.clause().kind() == RevisionClause.DROP) {
+        counts.clear();
+      }
     }
     return write.resume(request);
   }
 
-  /** Like {@link #write}, for an empty entry. It may be called again after it has returned true. */
-  public boolean tick(long version, long logTimeMillis, boolean endsOutage) {
+  /**
+   * Like {@link #write}, for an empty entry. It may be called again after it has returned true.
+   *
+   * @param isBounded whether it stops expiring leases after {@link Knob#MVCC_EXPIRED_KEYS}
+   */
+  public boolean tick(long version, long logTimeMillis, boolean endsOutage, boolean isBounded) {
     boolean hasWork = isApplying || (endsOutage ? hasAny() : dueMillis() <= logTimeMillis);
     if (hasWork && begins(version)) {
-      maintenance.begin(logTimeMillis, endsOutage);
+      maintenance.begin(logTimeMillis, endsOutage, isBounded);
     }
     return !hasWork || maintenance.resume();
   }
@@ -147,7 +165,7 @@ public final class MvccStore {
   public boolean jump(long version, long logTimeMillis, long sureVersion) {
     boolean hasWork = isApplying || hasAny();
     if (hasWork && begins(version)) {
-      maintenance.begin(logTimeMillis, true);
+      maintenance.begin(logTimeMillis, true, false);
       maintenance.jumps(version, sureVersion);
     }
     return !hasWork || maintenance.resume();
@@ -192,6 +210,7 @@ public final class MvccStore {
 
   /** Drops cached state, because the engine's contents are replaced. */
   public void forget() {
+    counts.clear();
     isApplying = false;
     isSummarized = false;
   }

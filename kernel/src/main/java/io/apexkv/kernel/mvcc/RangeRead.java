@@ -20,38 +20,46 @@ final class RangeRead {
   private final ResponsePage page;
   private final MvccKey item = new MvccKey();
   private final ByteRange walked = new ByteRange();
-  private final VersionHeader version = new VersionHeader();
+  private final HeadScan heads;
+  private final VersionChain chain;
+  private final VersionHeader version;
   private final VersionHeader later = new VersionHeader();
   private final Consumer<ValueRef> toucher = this::touchValue;
 
   /** The read sees the changes before this id. */
   private final ChangeId bound = new ChangeId();
 
-  /** Whether {@link #version} belongs to the current key. */
-  private boolean hasHead;
-
   private boolean isFull;
   private long count;
+  private long prefetchedRows;
 
   RangeRead(
-      KeyspaceMetadata metadata, KeyspaceCursor cursor, PointReader reader, ResponsePage page) {
+      KeyspaceMetadata metadata,
+      ReadContext context,
+      PointReader reader,
+      ResponsePage page,
+      HeadScan heads) {
     this.metadata = metadata;
-    this.cursor = cursor;
+
     this.reader = reader;
     this.page = page;
+    this.heads = heads;
+    cursor = context.cursor();
+    chain = new VersionChain(context, metadata);
+    version = chain.version;
   }
 
   /** Returns the status. A read inside a revision also needs the previous revision. */
   int begin(RevisionClause range) {
     bound.set(range.number() == 0 ? metadata.revision : range.number(), range.position());
-    hasHead = false;
+    chain.close();
+    prefetchedRows = 0;
     isFull = false;
     count = 0;
     if (!range.isOneKey()) {
-      cursor.beginHeads(metadata.id, range);
+      heads.begin(range);
     }
-    long needed = bound.position == RevisionClause.WHOLE ? bound.revision : bound.revision - 1;
-    if (needed < metadata.oldest(range.has(RevisionClause.BEGUN))) {
+    if (bound.lastWholeRevision() < metadata.oldest(range.has(RevisionClause.BEGUN))) {
       return RevisionAnswer.COMPACTED;
     }
     return bound.revision > metadata.revision ? RevisionAnswer.FUTURE : RevisionAnswer.OK;
@@ -65,50 +73,67 @@ final class RangeRead {
   }
 
   private boolean readOne(RevisionClause range) {
-    if (!hasHead && reader.fetch(item.head(metadata.id, range.key()))) {
-      version.read(reader.item());
-      hasHead = true;
-    }
-    return hasHead && seekVersion() && take(range, range.key());
+    return chain.openKey(range.key()) && chain.seekBefore(bound) && take(range, range.key());
   }
 
   private boolean readAll(RevisionClause range) {
-    for (; !isFull && cursor.peek() == State.ITEM; cursor.advance()) {
-      ByteRange key = MvccKey.keyOfHead(cursor.item(), walked);
-      if (!hasHead && !page.mayVisit()) {
-        return endBefore(key);
-      }
-      if (!hasHead) {
-        if (range.has(RevisionClause.DETAILS)) {
-          cursor.previewPage(range.amount() - count, toucher);
+    while (!isFull) {
+      if (!heads.isOpen()) {
+        count += heads.skip(bound, range.has(RevisionClause.COUNTS) && count >= range.amount());
+        if (heads.isAtEnd()) {
+          return true;
         }
-        page.visit();
-        version.read(cursor.item());
+        if (!page.mayVisit()) {
+          return endBefore(heads.nextKey(walked));
+        }
+        heads.open(range.amount() - count);
       }
-      hasHead = !seekVersion() || !take(range, key);
-      if (hasHead) {
+      if (!readHeads(range)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Returns true when the cursor is at its end, or the page is full. */
+  private boolean readHeads(RevisionClause range) {
+    for (; cursor.peek() == State.ITEM; cursor.advance()) {
+      ByteRange key = MvccKey.keyOfHead(cursor.item(), walked);
+      if (!chain.isOpen()) {
+        if (!page.mayVisit()) {
+          return yieldBefore(key);
+        }
+        visitHead(range);
+      }
+      if (!chain.seekBefore(bound) || !take(range, key)) {
         cursor.lookAhead(head -> readAhead(head, range));
         return false;
       }
+      chain.close();
+      if (isFull) {
+        return true;
+      }
     }
-    return isFull
-        || cursor.peek() == State.END
-        || (cursor.isPaused() && endBefore(cursor.resumeUserKey(walked)));
+    if (cursor.peek() == State.END) {
+      heads.close();
+      page.visit();
+      return true;
+    }
+    return cursor.isPaused() && yieldBefore(cursor.resumeUserKey(walked));
   }
 
-  /**
-   * Only tombstones are collected while a read can reach them, so a missing version means absent.
-   */
-  private boolean seekVersion() {
-    while (!version.id.isBefore(bound)) {
-      ChangeId next = version.skip.isBefore(bound) ? version.previous : version.skip;
-      if (!next.isNone() && !reader.fetch(item.change(metadata.id, next))) {
-        return false;
-      }
-      version.read(next.isNone() ? null : reader.item());
-      page.visit();
+  private void visitHead(RevisionClause range) {
+    if (range.has(RevisionClause.DETAILS)) {
+      cursor.previewPage(range.amount() - count, toucher);
     }
-    return true;
+    page.visit();
+    chain.open(cursor.item());
+    heads.visit(version);
+  }
+
+  private boolean yieldBefore(ByteRange key) {
+    heads.stopBefore(key);
+    return endBefore(key);
   }
 
   private boolean take(RevisionClause range, ByteRange key) {
@@ -133,16 +158,16 @@ final class RangeRead {
   }
 
   private void touchValue(ValueRef head) {
-    later.read(head);
-    reader.touch(item.part(metadata.id, later, 0));
+    if (VersionHeader.isLive(head)) {
+      later.read(head);
+      reader.touch(item.part(metadata.id, later, 0));
+    }
   }
 
   private void readAhead(ValueRef head, RevisionClause range) {
     later.read(head);
-    if (!later.id.isBefore(bound)) {
-      reader.readAhead(item.change(metadata.id, later.previous));
-    } else if (later.isLive() && count < range.amount() && range.has(RevisionClause.DETAILS)) {
-      reader.readAhead(item.part(metadata.id, later, 0));
-    }
+    prefetchedRows = Math.max(prefetchedRows, count) + (later.isLive() ? 1 : 0);
+    chain.readAhead(
+        later, bound, range.has(RevisionClause.DETAILS) && prefetchedRows <= range.amount());
   }
 }

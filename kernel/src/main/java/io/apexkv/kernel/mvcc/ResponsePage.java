@@ -24,6 +24,9 @@ final class ResponsePage {
   private final ByteRange piece = new ByteRange();
   private int visits;
 
+  /** The visits before the current budget. */
+  private int earlierVisits;
+
   /** What the value of the last row still lacks, and its next part. */
   private int missingBytes;
 
@@ -41,6 +44,7 @@ final class ResponsePage {
     bytes.clear();
     bytes.extend(RevisionAnswer.ROWS_AT);
     visits = 0;
+    earlierVisits = 0;
     missingBytes = 0;
     setNumbers(0, 0);
   }
@@ -74,8 +78,25 @@ final class ResponsePage {
     visits++;
   }
 
+  void visit(int count) {
+    visits += count;
+  }
+
   boolean mayVisit() {
-    return knobs.allows(Knob.MVCC_PAGE_VISITS, visits);
+    return knobs.allows(Knob.MVCC_PAGE_VISITS, (long) visits - earlierVisits);
+  }
+
+  void renewVisits() {
+    earlierVisits = visits;
+  }
+
+  /** Completes the RESULTS of a read-only transaction, which end before their marks. */
+  void setResults(TxnPlanner plan) {
+    bytes.buffer().put(0, (byte) plan.status());
+    if (plan.status() == RevisionAnswer.OK) {
+      int at = bytes.extend(plan.size() * Integer.BYTES);
+      plan.putMarks(bytes.buffer().position(at));
+    }
   }
 
   int workBytes() {

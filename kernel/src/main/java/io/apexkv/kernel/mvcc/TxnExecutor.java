@@ -1,6 +1,5 @@
 package io.apexkv.kernel.mvcc;
 
-import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.ByteRange;
 import io.apexkv.kernel.wire.RevisionAnswer;
 import io.apexkv.kernel.wire.RevisionClause;
@@ -17,26 +16,20 @@ final class TxnExecutor {
   private final KeyspaceMetadata metadata;
   private final VersionWriter writer;
   private final LeaseRecord lease;
-  private final CompareEvaluator comparison;
+  private final TxnPlanner plan;
+  private final StepPrefetcher checkPrefetcher;
+  private final StepPrefetcher applyPrefetcher;
   private final RevisionClause step = new RevisionClause();
   private final ByteRange key = new ByteRange();
-  private final VersionHeader later = new VersionHeader();
-  private final MvccKey member = new MvccKey();
 
-  // For each chosen operation: its offset in the request, and its mark in the response.
-  private final int[] starts = new int[RevisionRequest.MAX_STEPS];
-  private final int[] marks = new int[RevisionRequest.MAX_STEPS];
-
-  private int seenBytes;
-  private int chosen;
+  // How many of the chosen operations are validated, and applied.
+  private int checked;
   private int applied;
 
-  /** Whether the current comparison or deletion has opened the cursor. */
+  /** Whether the current deletion has opened the cursor. */
   private boolean isScanning;
 
-  // As in etcd, the error of a PUT takes precedence over the error of any READ.
   private int statusOfPuts;
-  private int statusOfReads;
 
   TxnExecutor(
       ApplyContext context, KeyspaceMetadata metadata, VersionWriter writer, LeaseRecord lease) {
@@ -44,89 +37,49 @@ final class TxnExecutor {
     this.metadata = metadata;
     this.writer = writer;
     this.lease = lease;
-    comparison = new CompareEvaluator(context, metadata, writer);
+    plan = new TxnPlanner(context, metadata, context.newPrefetcher(metadata));
+    checkPrefetcher = context.newPrefetcher(metadata);
+    applyPrefetcher = context.newPrefetcher(metadata);
   }
 
   void begin() {
-    seenBytes = 0;
-    chosen = 0;
+    plan.begin(metadata.revision);
+    checkPrefetcher.reset();
+    applyPrefetcher.reset();
+    checked = 0;
     applied = 0;
     isScanning = false;
     statusOfPuts = RevisionAnswer.OK;
-    statusOfReads = RevisionAnswer.OK;
   }
 
   /** Returns true when done. */
   boolean resume(RevisionRequest request) {
     ByteRange steps = request.clause().body();
-    return choose(steps, request.owner()) && (status() != RevisionAnswer.OK || apply(steps));
+    return plan.resume(steps)
+        && checkPuts(steps, request.owner())
+        && (status() != RevisionAnswer.OK || apply(steps));
   }
 
+  /** As in etcd, the error of a PUT takes precedence over the error of any READ. */
   int status() {
-    return statusOfPuts != RevisionAnswer.OK ? statusOfPuts : statusOfReads;
+    return statusOfPuts != RevisionAnswer.OK ? statusOfPuts : plan.status();
   }
 
   void putMarks(ByteBuffer results) {
-    for (int i = 0; i < applied; i++) {
-      results.putInt(marks[i]);
+    if (applied > 0) {
+      plan.putMarks(results);
     }
   }
 
-  private boolean choose(ByteRange steps, int owner) {
-    for (;
-        statusOfPuts == RevisionAnswer.OK && step.setIn(steps, seenBytes);
-        seenBytes += step.bytes()) {
-      if (step.compares()) {
-        if (!compare(steps)) {
-          return false;
-        }
-      } else if (step.kind() == RevisionClause.ELSE) {
-        skipTo(RevisionClause.END, steps);
-      } else if (step.kind() != RevisionClause.END) {
-        if (!check(owner)) {
-          return false;
-        }
-        starts[chosen] = seenBytes;
-        marks[chosen++] = 1;
+  private boolean checkPuts(ByteRange steps, int owner) {
+    for (; statusOfPuts == RevisionAnswer.OK && checked < plan.size(); checked++) {
+      step.setIn(steps, plan.offsetOf(checked));
+      if (step.kind() == RevisionClause.PUT && !checkPut(owner)) {
+        checkPrefetcher.prefetchSteps(steps, plan.offsetOf(checked));
+        return false;
       }
     }
     return true;
-  }
-
-  private boolean compare(ByteRange steps) {
-    if (!isScanning) {
-      comparison.begin(step);
-    }
-    isScanning = !comparison.resume(step);
-    if (!isScanning && !comparison.holds()) {
-      marks[chosen - 1] = 0;
-      skipTo(RevisionClause.ELSE, steps);
-    }
-    return !isScanning;
-  }
-
-  /** Moves on to the ELSE or the END of the current IF. */
-  private void skipTo(int kind, ByteRange steps) {
-    int depth = 0;
-    while (depth > 0 || step.kind() != kind) {
-      depth += step.kind() == RevisionClause.IF ? 1 : step.kind() == RevisionClause.END ? -1 : 0;
-      seenBytes += step.bytes();
-      step.setIn(steps, seenBytes);
-    }
-  }
-
-  private boolean check(int owner) {
-    if (step.kind() == RevisionClause.READ
-        && step.number() != 0
-        && statusOfReads == RevisionAnswer.OK) {
-      statusOfReads =
-          step.number() > metadata.revision
-              ? RevisionAnswer.FUTURE
-              : step.number() < metadata.compactRevision
-                  ? RevisionAnswer.COMPACTED
-                  : RevisionAnswer.OK;
-    }
-    return step.kind() != RevisionClause.PUT || checkPut(owner);
   }
 
   private boolean checkPut(int owner) {
@@ -146,13 +99,14 @@ final class TxnExecutor {
   }
 
   private boolean apply(ByteRange steps) {
-    for (; applied < chosen; applied++) {
-      step.setIn(steps, starts[applied]);
+    for (; applied < plan.size(); applied++) {
+      step.setIn(steps, plan.offsetOf(applied));
       if (!applyStep()) {
+        applyPrefetcher.prefetchSteps(steps, plan.offsetOf(applied));
         return false;
       }
       if (step.kind() != RevisionClause.IF) {
-        marks[applied] = writer.changes();
+        plan.setMark(applied, writer.changes());
       }
     }
     return true;
@@ -176,20 +130,17 @@ final class TxnExecutor {
       context.cursor.beginHeads(metadata.id, step);
     }
     for (; context.hasItem(); context.cursor.advance()) {
-      context.pinCursorItem();
+      if (!VersionHeader.isLive(context.cursor.item())) {
+        context.skipItem();
+        continue;
+      }
+      context.pinItem(context.cursor.item());
       if (!writer.delete(MvccKey.keyOfHead(context.cursor.item(), key))) {
-        context.cursor.lookAhead(this::readMemberAhead);
+
         break;
       }
     }
     isScanning = !context.isAtEnd();
     return !isScanning;
-  }
-
-  private void readMemberAhead(ValueRef head) {
-    later.read(head);
-    if (later.lease != 0) {
-      context.readAhead(member.member(metadata.id, later.lease, MvccKey.keyOfHead(head, key)));
-    }
   }
 }

@@ -81,6 +81,7 @@ final class VersionCollector {
     if (change.isLive() || change.id.revision >= metadata.gcRevision) {
       return true;
     }
+    context.pinItem(context.cursor.item());
     if (!context.pinForWrite(item.change(metadata.id, change.id))
         || !context.pinForWrite(item.head(metadata.id, key))) {
       return false;

@@ -15,7 +15,9 @@ final class VersionHeader {
 
   static final int BYTES = 64;
 
+  private static final int WRITES_AT = 44;
   private static final int VALUE_BYTES_AT = 60;
+  private static final int MAX_PREFETCH_BYTES = 32 << 10;
 
   final ChangeId id = new ChangeId();
   final ChangeId previous = new ChangeId();
@@ -35,6 +37,21 @@ final class VersionHeader {
 
   boolean isLive() {
     return writes != 0;
+  }
+
+  /** Whether a head or a change is no tombstone. */
+  static boolean isLive(ValueRef item) {
+    return item.buffer().getLong(item.offset() + WRITES_AT) != 0;
+  }
+
+  /** Whether it is a write or deletion of a key that existed. */
+  boolean replacesLive() {
+    return writes != 1;
+  }
+
+  /** Whether it has a value worth prefetching. Many large values would far exceed one page. */
+  boolean hasSmallValue() {
+    return valueBytes > 0 && valueBytes <= MAX_PREFETCH_BYTES;
   }
 
   void set(long newCreated, long newWrites, long newLease, int newValueBytes) {
@@ -60,7 +77,7 @@ final class VersionHeader {
     int stored = from.getInt(at + VALUE_BYTES_AT);
     set(
         from.getLong(at + 36),
-        from.getLong(at + 44),
+        from.getLong(at + WRITES_AT),
         from.getLong(at + 52),
         Math.max(stored, ~stored));
     isInline = stored < 0;

@@ -31,6 +31,7 @@ final class VersionWriter {
 
   private final ApplyContext context;
   private final KeyspaceMetadata metadata;
+  private final KeyCountCache counts;
   private final MvccKey item = new MvccKey();
   private final VersionHeader next = new VersionHeader();
   private final ByteRange noValue = new ByteRange();
@@ -42,7 +43,8 @@ final class VersionWriter {
   private long entry;
   private int changes;
 
-  VersionWriter(ApplyContext context, KeyspaceMetadata metadata) {
+  VersionWriter(ApplyContext context, KeyspaceMetadata metadata, KeyCountCache counts) {
+    this.counts = counts;
     this.context = context;
     this.metadata = metadata;
   }
@@ -114,8 +116,7 @@ final class VersionWriter {
   }
 
   /** Null if it has to wait. Few requests need an old value, so they may allocate. */
-  @Nullable
-  ByteRange copyOfValue(VersionHeader version) {
+  private @Nullable ByteRange copyOfValue(VersionHeader version) {
     int parts = version.isInline ? 1 : metadata.parts(version);
     for (int part = 0; part < parts; part++) {
       if (!context.pinForRead(item.part(metadata.id, version, part))) {
@@ -164,6 +165,9 @@ final class VersionWriter {
       context.endItem();
     }
     long moreKeys = (long) Long.signum(next.writes) - Long.signum(old.writes);
+    if (moreKeys != 0) {
+      counts.update(item.head(metadata.id, key), next.id.revision, next.isLive());
+    }
     metadata.keys += moreKeys;
     metadata.keyBytes += moreKeys * key.length();
     metadata.versions++;
@@ -179,8 +183,8 @@ final class VersionWriter {
     }
     return context.pinForWrite(item.head(metadata.id, key))
         && context.pinNew(item.change(metadata.id, next.id))
-        && (!leavesLease() || context.pinForWrite(item.member(metadata.id, old.lease, key)))
-        && (!joinsLease() || context.pinForWrite(item.member(metadata.id, next.lease, key)));
+        && (!leavesLease() || context.pinEmpty(item.member(metadata.id, old.lease, key), true))
+        && (!joinsLease() || context.pinEmpty(item.member(metadata.id, next.lease, key), false));
   }
 
   private boolean leavesLease() {

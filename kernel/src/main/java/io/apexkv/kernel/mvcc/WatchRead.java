@@ -13,10 +13,14 @@ import io.apexkv.kernel.wire.RevisionRow;
  */
 final class WatchRead {
 
+  /** A watch of one key that is further behind searches the key's versions for its next change. */
+  private static final int MAX_SCANNED_REVISIONS = 16;
+
   private final KeyspaceMetadata metadata;
   private final KeyspaceCursor cursor;
   private final PointReader reader;
   private final ResponsePage page;
+  private final VersionChain chain;
   private final MvccKey item = new MvccKey();
   private final ByteRange key = new ByteRange();
   private final VersionHeader change = new VersionHeader();
@@ -30,13 +34,15 @@ final class WatchRead {
   private boolean hasPrevious;
 
   private boolean isFull;
+  private boolean isSeeking;
 
-  WatchRead(
-      KeyspaceMetadata metadata, KeyspaceCursor cursor, PointReader reader, ResponsePage page) {
+  WatchRead(KeyspaceMetadata metadata, ReadContext context, PointReader reader, ResponsePage page) {
     this.metadata = metadata;
-    this.cursor = cursor;
+
     this.reader = reader;
     this.page = page;
+    cursor = context.cursor();
+    chain = new VersionChain(context, metadata);
   }
 
   /** Returns the status. */
@@ -45,6 +51,8 @@ final class WatchRead {
     newest = metadata.revision;
     hasPrevious = wanted.has(RevisionClause.HAS_PREVIOUS);
     isFull = false;
+    isSeeking = wanted.isOneKey() && newest - wanted.number() > MAX_SCANNED_REVISIONS;
+    chain.close();
     cursor.beginChanges(metadata.id, change.id.set(wanted.number(), wanted.position()), newest);
     return wanted.number() < Math.max(oldest, metadata.firstWatchRevision)
         ? RevisionAnswer.COMPACTED
@@ -53,7 +61,10 @@ final class WatchRead {
 
   /** Whether the page is done. */
   boolean resume(RevisionClause wanted) {
-    for (; peek() == State.ITEM; cursor.advance()) {
+    if (isSeeking && !seek(wanted)) {
+      return false;
+    }
+    for (; cursor.peekChange() == State.ITEM; cursor.advance()) {
       change.read(cursor.item());
       isFull = !page.mayVisit();
       boolean isWanted = wanted.covers(VersionHeader.keyOfChange(cursor.item(), key));
@@ -68,7 +79,7 @@ final class WatchRead {
       page.visit();
     }
     page.setNumbers(nextRevision(wanted), 0);
-    return peek() == State.END;
+    return cursor.peekChange() == State.END;
   }
 
   /** If the finished page is empty and up to date, advances the request to future changes. */
@@ -80,12 +91,15 @@ final class WatchRead {
     return isIdle;
   }
 
-  /** Readable changes are never garbage collected, so this read need not yield at a pause. */
-  private State peek() {
-    while (cursor.peek() == State.WAIT && cursor.isPaused()) {
-      cursor.resume();
+  /** Moves the cursor to the first change of the key. */
+  private boolean seek(RevisionClause wanted) {
+    isSeeking = !chain.openKey(wanted.key()) || !chain.seekBefore(change.id);
+    if (!isSeeking) {
+      ChangeId first = chain.successor.isNone() ? change.id.set(newest + 1, 0) : chain.successor;
+      cursor.beginChanges(metadata.id, first, newest);
+      page.renewVisits();
     }
-    return cursor.peek();
+    return !isSeeking;
   }
 
   private long nextRevision(RevisionClause wanted) {
@@ -94,7 +108,7 @@ final class WatchRead {
 
   private boolean needsPrevious(RevisionClause wanted) {
     return wanted.has(RevisionClause.DETAILS)
-        && !change.previous.isNone()
+        && change.replacesLive()
         && change.id.revision > oldest;
   }
 
@@ -121,10 +135,15 @@ final class WatchRead {
   private void readAhead(ValueRef later, RevisionClause wanted) {
     change.read(later);
     if (wanted.covers(VersionHeader.keyOfChange(later, key))) {
-      reader.readAhead(item.part(metadata.id, change, 0));
+      if (change.hasSmallValue()) {
+        reader.readAhead(item.part(metadata.id, change, 0));
+      }
       if (needsPrevious(wanted)) {
         reader.readAhead(item.change(metadata.id, change.previous));
-        reader.readAhead(item.value(metadata.id, change.previous, 0));
+        // The size of the previous value is unknown, so the last one serves as a guess.
+        if (previous.hasSmallValue() && !previous.isInline) {
+          reader.readAhead(item.value(metadata.id, change.previous, 0));
+        }
       }
     }
   }

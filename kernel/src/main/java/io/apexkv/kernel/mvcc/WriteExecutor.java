@@ -20,6 +20,7 @@ final class WriteExecutor {
   private final LeaseRecord lease;
   private final TxnExecutor transaction;
   private final LeaseRevocation revocation;
+  private final StepPrefetcher loadPrefetcher;
   private final RevisionRow row = new RevisionRow();
   private final ByteBuffer results = ByteBuffer.allocate(MvccStore.MAX_RESULTS_BYTES);
 
@@ -40,6 +41,7 @@ final class WriteExecutor {
     this.lease = lease;
     transaction = new TxnExecutor(context, metadata, writer, lease);
     revocation = new LeaseRevocation(context, metadata, writer, lease);
+    loadPrefetcher = context.newPrefetcher(metadata);
   }
 
   /** Starts a write, with the validation that needs no disk read. */
@@ -48,10 +50,11 @@ final class WriteExecutor {
     salt = Mix.mix64(version) + logTimeMillis;
     number = 0;
     loadedBytes = 0;
-    transaction.begin();
+    loadPrefetcher.reset();
     RevisionClause clause = request.clause();
     status = clause.kind() == RevisionClause.CREATE ? create(clause) : metadata.admit(request);
     status = status == RevisionAnswer.OK ? validate(clause, request.owner()) : status;
+    transaction.begin();
   }
 
   /** Returns true when done. */
@@ -172,6 +175,7 @@ final class WriteExecutor {
     for (; row.setIn(rows, loadedBytes); loadedBytes += row.bytes()) {
       long before = metadata.keys;
       if (!writer.load(row)) {
+        loadPrefetcher.prefetchRows(rows, loadedBytes);
         return false;
       }
       number += metadata.keys - before;

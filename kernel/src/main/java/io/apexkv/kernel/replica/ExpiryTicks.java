@@ -164,7 +164,7 @@ final class ExpiryTicks {
       // A replica may read any key. A backup needs no tick, and must work on a full disk.
       return read.isQuestion() ? nowMillis : 0;
     }
-    if (read.command == ClientCommand.HISTORY_READ) {
+    if (read.isMvcc()) {
       return 0; // an MVCC key exists until an entry has expired its lease
     }
     if (read.command != ClientCommand.GET && read.command != ClientCommand.GET_ITEM) {

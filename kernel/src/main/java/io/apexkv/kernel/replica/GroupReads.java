@@ -10,9 +10,6 @@ import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.raft.ReadSlot;
 import io.apexkv.kernel.store.Ahead;
 import io.apexkv.kernel.store.Engine;
-import io.apexkv.kernel.wire.ClientCommand;
-import io.apexkv.kernel.wire.ErrorCause;
-import io.apexkv.kernel.wire.RevisionRequest;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -110,8 +107,7 @@ public final class GroupReads implements Applier.Reads {
    */
   private boolean mayPassEntries(int slot) {
     Request request = reads.request(slot);
-    return request.command == ClientCommand.HISTORY_READ
-        && !RevisionRequest.readsLeases(reads.key(slot))
+    return request.isMvcc()
         && raft.leadsUpToDate()
         && !raft.mayJump()
         && writes.lastIndexOf(request.origin) <= applier.applied();
@@ -184,12 +180,8 @@ public final class GroupReads implements Applier.Reads {
     if (reads.request(slot).ordered()) {
       rerouter.adopt(reads.request(slot), raft.view().group(), reads.frame(slot));
       reads.remove(slot);
-    } else if (reads.request(slot).forwarded()
-        && reads.request(slot).command == ClientCommand.TXN) {
-      // An older peer takes any TXN for a write. After NO_LEADER it would repeat the later writes.
-      fail(slot, "BUSY: leadership was lost; read again");
     } else {
-      fail(slot, ErrorCause.LEADERSHIP_LOST.message());
+      fail(slot, reads.request(slot).leadershipLostError());
     }
   }
 

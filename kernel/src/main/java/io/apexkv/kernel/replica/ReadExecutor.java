@@ -74,7 +74,7 @@ final class ReadExecutor {
   int answer(int slot, Applier applier) {
     EntryMachine state = applier.machine();
     int command = reads.request(slot).command;
-    if (command == ClientCommand.HISTORY_READ) {
+    if (reads.request(slot).isMvcc()) {
       revisionReads.add(slot, applier);
       return ClientFrame.HEADER_BYTES;
     }

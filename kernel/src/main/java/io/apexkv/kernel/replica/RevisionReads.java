@@ -16,15 +16,16 @@ import io.apexkv.kernel.mvcc.MvccStore;
 import io.apexkv.kernel.store.Cursor.State;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
-import io.apexkv.kernel.wire.ErrorCause;
 import java.util.ArrayDeque;
 import java.util.Objects;
 
 /**
  * Executes the confirmed reads of MVCC keyspaces on their group's leader. Only a few run at a time,
  * because each builds its answer on the heap. A read of changes that finds none is <i>parked</i> (a
- * long poll), until an entry may have added some or it times out.
+ * long poll), until an entry may have added some or it times out. So is a read of leases that must
+ * not see a partial entry.
  */
 public final class RevisionReads {
 
@@ -63,6 +64,7 @@ public final class RevisionReads {
   private @Nullable Applier source;
 
   private int leftBytes;
+  private boolean hasYielded;
 
   RevisionReads(
       Limits limits,
@@ -82,6 +84,10 @@ public final class RevisionReads {
   /** Takes a read that has no entry left to wait for. */
   void add(int slot, Applier from) {
     source = from;
+    if (reads.request(slot).command == ClientCommand.HISTORY_WRITE) {
+      Objects.requireNonNull(from.machine().revisions())
+          .pinRevision(reads.key(slot), reads.keyLength(slot));
+    }
     fresh.addLast(slot);
   }
 
@@ -98,6 +104,7 @@ public final class RevisionReads {
     MvccStore revisions = Objects.requireNonNull(from.machine().revisions());
     long nowMillis = from.raft().time().stamp(clock.nowNanos(), clock.wallMillis());
     wake(revisions.entries());
+    hasYielded = false;
     leftBytes = knobs.get(Knob.APPLY_BYTES);
     for (int left = active.size(); left > 0; left--) {
       resume(active.removeFirst(), nowMillis);
@@ -111,7 +118,7 @@ public final class RevisionReads {
       leftBytes -= Engine.LOOKUP_WORK_BYTES;
       resume(next, nowMillis);
     }
-    return mayBegin();
+    return hasYielded || mayBegin();
   }
 
   public long nextDeadlineNanos() {
@@ -129,9 +136,8 @@ public final class RevisionReads {
     active.clear();
     unused.clear();
     while (!fresh.isEmpty() || !woken.isEmpty()) {
-      fail(
-          (int) (fresh.isEmpty() ? woken : fresh).removeFirst(),
-          ErrorCause.LEADERSHIP_LOST.message());
+      int slot = (int) (fresh.isEmpty() ? woken : fresh).removeFirst();
+      fail(slot, reads.request(slot).leadershipLostError());
     }
   }
 
@@ -168,11 +174,14 @@ public final class RevisionReads {
     int doneBytes = read.reader.workBytes();
     State state = read.reader.resume(nowMillis);
     leftBytes -= read.reader.workBytes() - doneBytes;
-    if (state == State.WAIT) {
+    if (state == State.WAIT && !read.reader.awaitsEntry()) {
+      hasYielded |= read.reader.hasYielded();
       active.addLast(read);
       return;
     }
-    if (state == State.FAILED) {
+    if (state == State.WAIT) {
+      park(read.slot, Long.MAX_VALUE);
+    } else if (state == State.FAILED) {
       fail(read.slot, AsyncReads.FAILED);
     } else {
       answerOrPark(read.slot, read.reader);
@@ -194,7 +203,9 @@ public final class RevisionReads {
     request.startedNanos = clock.nowNanos(); // a wait for changes is no sign of a queue
     admission.finish(request);
     int bytes = reader.answer().position();
-    if (answers.begin(request, ClientFrame.HEADER_BYTES + bytes)) {
+    if (request.command == ClientCommand.HISTORY_WRITE) {
+      answers.results(request, reader.answer(), 0, bytes);
+    } else if (answers.begin(request, ClientFrame.HEADER_BYTES + bytes)) {
       Bytes.copy(
           reader.answer(), 0, answers.buffer(), answers.offset() + ClientFrame.HEADER_BYTES, bytes);
       answers.endRead(request, ClientAnswer.ROWS, bytes);

@@ -4,6 +4,7 @@ import io.apexkv.kernel.base.Mix;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.EntryCodec;
+import io.apexkv.kernel.wire.RevisionRequest;
 import java.nio.ByteBuffer;
 
 /**
@@ -99,6 +100,12 @@ public final class LogEntry {
       return ClusterLevel.THREE;
     }
     int kind = EntryCodec.kind(entries, at);
+    int payload = at + EntryCodec.HEADER_BYTES;
+    if (kind == EntryCodec.COMMAND
+        && operation(entries, payload) == ClientCommand.HISTORY_WRITE
+        && RevisionRequest.needsLevel3(entries, payload + OPERATION_PARTS)) {
+      return ClusterLevel.THREE;
+    }
     if (kind == EntryCodec.JUMP
         || kind == EntryCodec.CHECK
         || EntryCodec.flags(entries, at) != 0

@@ -36,7 +36,8 @@ final class RevisionEntries {
           revisions.tick(
               versions.at(index),
               millis,
-              EntryCodec.flags(buffer, entry) == EntryCodec.ENDS_OUTAGE);
+              EntryCodec.flags(buffer, entry) == EntryCodec.ENDS_OUTAGE,
+              /* isBounded= */ EntryCodec.payloadBytes(buffer, entry) > 0);
       case EntryCodec.JUMP -> {
         long version = index + versions.offsetAfter(index, buffer.getLong(payload));
         long sureVersion = buffer.getLong(payload + Long.BYTES);

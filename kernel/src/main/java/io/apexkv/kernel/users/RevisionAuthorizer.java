@@ -31,7 +31,8 @@ public final class RevisionAuthorizer {
           ofSome(permissions, Permission.WRITE, keyspace);
       case RevisionClause.RANGE, RevisionClause.CHANGES ->
           ofKeys(permissions, Permission.READ, keyspace, request.clause());
-      case RevisionClause.TRANSACT -> ofSteps(permissions, keyspace, request.clause().body());
+      case RevisionClause.TRANSACT, RevisionClause.COMPARE ->
+          ofSteps(permissions, keyspace, request.clause().body());
       case RevisionClause.COMPACT ->
           hasAll(permissions, Permission.WRITE, keyspace)
               ? null
@@ -53,7 +54,8 @@ public final class RevisionAuthorizer {
     for (int done = 0; refusal == null && step.setIn(steps, done); done += step.bytes()) {
       refusal =
           switch (step.kind()) {
-            case RevisionClause.IF, RevisionClause.ELSE, RevisionClause.END -> null;
+            case RevisionClause.IF, RevisionClause.ELSE, RevisionClause.END, RevisionClause.TALLY ->
+                null;
             case RevisionClause.PUT, RevisionClause.DELETE ->
                 ofKeys(permissions, Permission.WRITE, keyspace, step);
             default -> ofKeys(permissions, Permission.READ, keyspace, step);

@@ -22,6 +22,7 @@ public final class RevisionClause {
   public static final int CHANGES = 0x04;
   public static final int LEASE = 0x05;
   public static final int LEASES = 0x06;
+  public static final int COMPARE = 0x07;
 
   // Requests that write.
   public static final int CREATE = 0x10;
@@ -48,6 +49,10 @@ public final class RevisionClause {
   public static final int HAS_REVISION = 0x28;
   public static final int HAS_VALUE = 0x29;
   public static final int HAS_LEASE = 0x2A;
+
+  /** May follow a range comparison. Its body is the row of a response to {@link #COMPARE}. */
+  public static final int TALLY = 0x2B;
+
   public static final int LESS = 1;
   public static final int EQUAL = 2;
   public static final int GREATER = 4;
@@ -74,6 +79,9 @@ public final class RevisionClause {
 
   /** Option of PUT: the key must exist, and keeps its lease. */
   public static final int KEEPS_LEASE = 2;
+
+  /** Option of TRANSACT: it may have {@link #TALLY} steps, and needs level 3. */
+  public static final int HAS_TALLIES = 8;
 
   /** The position after all changes of a revision. */
   public static final int WHOLE = Integer.MAX_VALUE;
@@ -130,6 +138,10 @@ public final class RevisionClause {
     return key.buffer().getLong(at + NUMBER_AT);
   }
 
+  public void setNumber(long number) {
+    key.buffer().putLong(at + NUMBER_AT, number);
+  }
+
   /** The number of preceding changes in the revision. */
   public int position() {
     return key.buffer().getInt(at + POSITION_AT);
@@ -160,7 +172,7 @@ public final class RevisionClause {
   }
 
   public boolean compares() {
-    return kind() >= HAS_WRITES;
+    return kind() >= HAS_WRITES && kind() <= HAS_LEASE;
   }
 
   public boolean isOneKey() {

@@ -59,10 +59,10 @@ public final class RevisionRequest {
     return maxValueBytes + maxValueBytes / 2;
   }
 
-  /** Whether a payload from offset 0 on asks for leases. Unlike keys, they have no history. */
-  public static boolean readsLeases(ByteBuffer payload) {
-    int kind = payload.get(CLAUSE_AT);
-    return kind == RevisionClause.LEASE || kind == RevisionClause.LEASES;
+  /** Whether the well-formed payload at an offset is unknown below level 3. */
+  public static boolean needsLevel3(ByteBuffer buffer, int offset) {
+    return buffer.get(offset + CLAUSE_AT) == RevisionClause.COMPARE
+        || (buffer.get(offset + CLAUSE_AT + 1) & RevisionClause.HAS_TALLIES) != 0;
   }
 
   /** Points at a payload; false if its fields do not fill the range exactly. */
@@ -92,7 +92,7 @@ public final class RevisionRequest {
     }
     boolean isKnown =
         command == ClientCommand.HISTORY_READ
-            ? clause.kind() >= RevisionClause.LIST && clause.kind() <= RevisionClause.LEASES
+            ? clause.kind() >= RevisionClause.LIST && clause.kind() <= RevisionClause.COMPARE
             : clause.kind() >= RevisionClause.CREATE && clause.kind() <= RevisionClause.REVOKE;
     maxMvccValueBytes = maxMvccValueBytes(maxValueBytes);
     String problem = problemOfFields(clause, isKnown);
@@ -111,9 +111,20 @@ public final class RevisionRequest {
     return clause;
   }
 
+  /** Whether it is a transaction without a PUT or DELETE in any branch. */
+  public boolean isReadOnlyTransaction() {
+    boolean isReadOnly = clause.kind() == RevisionClause.TRANSACT;
+    for (int done = 0; isReadOnly && step.setIn(clause.body(), done); done += step.bytes()) {
+      isReadOnly = step.kind() != RevisionClause.PUT && step.kind() != RevisionClause.DELETE;
+    }
+    return isReadOnly;
+  }
+
   /** A bound may be one byte longer than a key, so that it can be any key's immediate successor. */
   private static @Nullable String problemOfFields(RevisionClause of, boolean isKnown) {
-    if (!isKnown || of.options() > ALL_OPTIONS) {
+    int options =
+        ALL_OPTIONS | (of.kind() == RevisionClause.TRANSACT ? RevisionClause.HAS_TALLIES : 0);
+    if (!isKnown || of.options() > options) {
       return "UNSUPPORTED: no clause here has kind " + of.kind() + " and options " + of.options();
     }
     int bytes = Math.max(of.key().length(), of.end().length());
@@ -128,6 +139,7 @@ public final class RevisionRequest {
     long amount = clause.amount();
     return switch (clause.kind()) {
       case RevisionClause.TRANSACT -> problemOfSteps();
+      case RevisionClause.COMPARE -> problemOfComparison();
       case RevisionClause.LOAD -> problemOfRows();
       case RevisionClause.CREATE ->
           unless(
@@ -152,11 +164,7 @@ public final class RevisionRequest {
     boolean mayCompare = false;
     for (int count = 1; step.setIn(clause.body(), done); count++) {
       int kind = step.kind();
-      String problem =
-          problemOfFields(step, kind >= RevisionClause.IF && kind <= RevisionClause.HAS_LEASE);
-      if (problem == null && kind == RevisionClause.PUT) {
-        problem = problemOfPut(step.key(), step.body());
-      }
+      String problem = problemOfStep(clause.has(RevisionClause.HAS_TALLIES));
       if (problem != null) {
         return problem;
       }
@@ -165,6 +173,7 @@ public final class RevisionRequest {
             case RevisionClause.ELSE -> depth > 0 && (elses & 1) == 0;
             case RevisionClause.END -> (elses & 1) == 1;
             case RevisionClause.PUT -> step.isOneKey();
+            case RevisionClause.TALLY -> mayCompare;
             default -> mayCompare || !step.compares();
           };
       if (!fits) {
@@ -182,10 +191,50 @@ public final class RevisionRequest {
       if (count > MAX_STEPS || depth > MAX_DEPTH) {
         return ErrorCause.TOO_MANY_STEPS.message();
       }
-      mayCompare = kind == RevisionClause.IF || step.compares();
+      mayCompare = kind == RevisionClause.IF || kind == RevisionClause.TALLY || step.compares();
       done += step.bytes();
     }
     return unless(depth == 0 && done == clause.body().length(), "the transaction is cut short");
+  }
+
+  private @Nullable String problemOfStep(boolean allowsTally) {
+    int lastKind = allowsTally ? RevisionClause.TALLY : RevisionClause.HAS_LEASE;
+    String problem =
+        problemOfFields(step, step.kind() >= RevisionClause.IF && step.kind() <= lastKind);
+    if (problem != null) {
+      return problem;
+    }
+    return switch (step.kind()) {
+      case RevisionClause.PUT -> problemOfPut(step.key(), step.body());
+      case RevisionClause.TALLY ->
+          unless(isTally(step.body()), "a TALLY has the row of a response to COMPARE");
+      default -> null;
+    };
+  }
+
+  private boolean isTally(ByteRange body) {
+    return row.setIn(body, 0)
+        && row.bytes() == body.length()
+        && row.number(1) >= 0
+        && row.number(1) < RevisionClause.WHOLE
+        && row.key().length() <= MAX_KEY_BYTES + 1;
+  }
+
+  private @Nullable String problemOfComparison() {
+    int done = 0;
+    for (int count = 0; count < 2 && step.setIn(clause.body(), done); count++) {
+      if (count == 0 ? !step.compares() || step.isOneKey() : step.kind() != RevisionClause.TALLY) {
+        break;
+      }
+      String problem = problemOfStep(true);
+      if (problem != null) {
+        return problem;
+      }
+      done += step.bytes();
+    }
+    return unless(
+        done > 0 && done == clause.body().length(),
+        "a COMPARE has one range comparison, and at most one TALLY after it");
   }
 
   private @Nullable String problemOfRows() {

@@ -27,6 +27,12 @@ public final class RevisionRow {
   /** A keyspace, keyed by name. Its numbers: id, 1 while loading, and in STATUS keys and bytes. */
   public static final int KEYSPACE = 6;
 
+  /**
+   * The progress of a range comparison. Its numbers: revision and position of the first change that
+   * it lacks, live keys, mismatches. Its key is the next to scan, or empty after the last.
+   */
+  public static final int TALLY = 7;
+
   /** Bytes of a row besides those of key and value. */
   public static final int FIXED_BYTES = 41;
 

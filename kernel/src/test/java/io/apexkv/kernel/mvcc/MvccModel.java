@@ -70,9 +70,16 @@ final class MvccModel {
   }
 
   TreeMap<String, Row> at(long wanted) {
+    return before(wanted + 1, 0);
+  }
+
+  /** The state after the first {@code position} changes of a revision. */
+  TreeMap<String, Row> before(long wanted, long position) {
+    long left = position;
     TreeMap<String, Row> state = new TreeMap<>();
     for (Event event : events) {
-      if (event.version().revision() <= wanted) {
+      if (event.version().revision() < wanted
+          || (event.version().revision() == wanted && left-- > 0)) {
         state.put(event.version().key(), event.version());
       }
     }

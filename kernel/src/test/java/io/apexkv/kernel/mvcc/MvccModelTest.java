@@ -1,7 +1,6 @@
 package io.apexkv.kernel.mvcc;
 
 import static io.apexkv.kernel.node.MiniHistory.clause;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,7 +11,6 @@ import io.apexkv.kernel.node.MiniHistory;
 import io.apexkv.kernel.node.MiniHistory.Reply;
 import io.apexkv.kernel.node.MiniHistory.Row;
 import io.apexkv.kernel.store.Cursor.State;
-import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.lsm.LsmFixture;
 import io.apexkv.kernel.store.lsm.LsmFixture.Setup;
 import io.apexkv.kernel.wire.RevisionAnswer;
@@ -23,8 +21,10 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -62,6 +62,8 @@ final class MvccModelTest {
     COMPACT,
     TICK,
     RANGE,
+    COUNT,
+    TALLY,
     WATCH,
     SNAPSHOT,
     CRASH,
@@ -122,9 +124,28 @@ final class MvccModelTest {
 
   private record Read(MvccReader reader, Consumer<Reply> then) {}
 
+  /** A range comparison, its meaning, and the TALLY steps that reads have returned so far. */
+  private record Comparison(
+      String from,
+      String to,
+      String clause,
+      Predicate<Row> test,
+      boolean holdsIfEmpty,
+      List<String> tallies) {
+    String lastTally() {
+      return tallies.isEmpty() ? "" : tallies.getLast();
+    }
+
+    boolean holdsIn(TreeMap<String, Row> state) {
+      Collection<Row> rows = state.subMap(from, to).values();
+      return rows.isEmpty() ? holdsIfEmpty : rows.stream().allMatch(test);
+    }
+  }
+
   /** Applies each action to the store and to the model, and compares them. */
   private static final class Driver implements LsmFixture.Model {
     private final ArrayDeque<Read> reads = new ArrayDeque<>();
+    private final ArrayDeque<Comparison> comparisons = new ArrayDeque<>();
     private final Random random;
     private final LsmFixture lsm;
     private MvccModel model = new MvccModel();
@@ -150,6 +171,7 @@ final class MvccModelTest {
         model = saved.copy();
         store = new MvccStore(lsm.engine(), lsm.knobs());
         reads.clear();
+        comparisons.clear();
       };
     }
 
@@ -178,7 +200,16 @@ final class MvccModelTest {
           model.delete(row -> isIn(row, from, to));
           transact(MiniHistory.delete(from, count == 1 ? "" : to));
         }
-        case COMPARE -> compare(from, to);
+        case COMPARE ->
+            compare(comparisons.isEmpty() ? anyComparison(from, to) : comparisons.remove());
+        case TALLY -> {
+          comparisons.add(anyComparison(from, to));
+          comparisons.forEach(this::tally);
+        }
+        case COUNT -> {
+          count("0", "9", model.revision, 0);
+          count(from, to, anyRevision(), random.nextInt(3));
+        }
         case GRANT_OR_RENEW -> {
           for (int i = 0; i < count; i++) {
             grantOrRenew(lease + i);
@@ -199,7 +230,7 @@ final class MvccModelTest {
         }
         case TICK -> tick(count);
         case RANGE -> range(from, to, anyRevision());
-        case WATCH -> watch(from, to, anyRevision());
+        case WATCH -> watch(from, count <= 2 ? "" : to, anyRevision());
         case SNAPSHOT -> lsm.snapshot();
         case CRASH -> lsm.crashIn(count);
         case CORRUPT -> lsm.corrupt();
@@ -225,17 +256,42 @@ final class MvccModelTest {
       }
     }
 
-    /** Writes whether all keys of a range were last modified before some revision. */
-    private void compare(String from, String to) {
+    private Comparison anyComparison(String from, String to) {
+      int orders = random.nextInt(1, 7);
       long bound = anyRevision();
-      boolean holds =
-          model.current.subMap(from, to).values().stream().allMatch(row -> row.revision() < bound);
-      model.put(from, "" + holds, 0);
-      transact(
+      String value =
+          model.current.subMap(from, to).values().stream().map(Row::value).findFirst().orElse("");
+      boolean isOfValues = random.nextBoolean();
+      int kind = isOfValues ? RevisionClause.HAS_VALUE : RevisionClause.HAS_REVISION;
+      Predicate<Row> test =
+          row -> {
+            int order =
+                isOfValues ? row.value().compareTo(value) : Long.compare(row.revision(), bound);
+            return (orders & (1 << (1 + Integer.signum(order)))) != 0;
+          };
+      return new Comparison(
+          from,
+          to,
+          clause(kind, orders, bound, 0, 0, from, to, value),
+          test,
+          !isOfValues && (orders & RevisionClause.LESS) != 0,
+          new ArrayList<>());
+    }
+
+    /** Runs a comparison in a read-only transaction, and in one that writes its result. */
+    private void compare(Comparison comparison) {
+      String steps = comparison.clause() + comparison.lastTally();
+      read(
+          MiniHistory.transactWithTallies(MiniHistory.when(steps, "", "")),
+          reply -> assertEquals(comparison.holdsIn(model.at(reply.revision())), reply.held()));
+      boolean holds = comparison.holdsIn(model.current);
+      String key = comparison.from();
+      model.put(key, "" + holds, 0);
+      model.commit();
+      String choice =
           MiniHistory.when(
-              clause(RevisionClause.HAS_REVISION, RevisionClause.LESS, bound, 0, 0, from, to, ""),
-              MiniHistory.put(from, "true", 0),
-              MiniHistory.put(from, "false", 0)));
+              steps, MiniHistory.put(key, "true", 0), MiniHistory.put(key, "false", 0));
+      assertEquals(holds, write(MiniHistory.transactWithTallies(choice), RevisionAnswer.OK).held());
     }
 
     private void transact(String steps) {
@@ -257,12 +313,13 @@ final class MvccModelTest {
 
     private void tick(int millis) {
       nowMillis += millis;
+      boolean isBounded = random.nextBoolean();
       model.expireLeases(nowMillis);
       lsm.apply(
           () ->
               lsm.await(
                   () -> {
-                    applyEntry(() -> store.tick(index, nowMillis, false));
+                    applyEntry(() -> store.tick(index, nowMillis, false, isBounded));
                     return store.dueMillis() > nowMillis;
                   }));
     }
@@ -271,7 +328,7 @@ final class MvccModelTest {
       ByteBuffer request = request(clause);
       lsm.apply(
           () -> applyEntry(() -> store.write(index, nowMillis, request, 0, request.capacity())));
-      Reply reply = reply(store.results());
+      Reply reply = Reply.copyOf(store.results());
       assertEquals(status, reply.status());
       assertEquals(model.revision, reply.revision());
       assertEquals(model.compactRevision, reply.floor());
@@ -315,6 +372,47 @@ final class MvccModelTest {
                 expected.stream().takeWhile(row -> isIn(row, from, next)).toList(), rows);
             List<Row> rest = List.copyOf(expected.subList(rows.size(), expected.size()));
             rangePage(next, to, revision, RevisionClause.BEGUN, rest);
+          });
+    }
+
+    /** Advances a tally by one page, and checks its counts. */
+    private void tally(Comparison comparison) {
+      read(
+          MiniHistory.compare(comparison.clause(), comparison.lastTally()),
+          page -> {
+            if (page.status() == RevisionAnswer.COMPACTED) {
+              assertTrue(model.compactRevision > 0);
+              return;
+            }
+            Row tally = page.rows().getFirst();
+            Collection<Row> scanned =
+                model
+                    .before(tally.revision(), tally.created())
+                    .subMap(
+                        comparison.from(), tally.key().isEmpty() ? comparison.to() : tally.key())
+                    .values();
+            assertEquals(scanned.size(), tally.writes());
+            assertEquals(
+                scanned.stream().filter(comparison.test().negate()).count(), tally.lease());
+            comparison.tallies().add(page.tally());
+          });
+    }
+
+    private void count(String from, String to, long revision, int limit) {
+      readAt(
+          revision,
+          0,
+          MiniHistory.count(from, to, revision, limit),
+          page -> {
+            List<Row> rows = page.rows();
+            boolean hasMore = !rows.isEmpty() && rows.getLast().kind() == RevisionRow.REST;
+            String end = hasMore ? rows.removeLast().key() : to;
+            Collection<String> keys = model.at(revision).subMap(from, end).keySet();
+            assertEquals(keys.size(), page.number());
+            assertEquals(keys.stream().limit(limit).toList(), rows.stream().map(Row::key).toList());
+            if (hasMore) {
+              count(end, to, revision, limit - rows.size());
+            }
           });
     }
 
@@ -389,7 +487,7 @@ final class MvccModelTest {
         if (state == State.WAIT) {
           reads.add(read);
         } else if (state == State.END) {
-          read.then().accept(reply(read.reader().answer()));
+          read.then().accept(Reply.copyOf(read.reader().answer()));
         } else {
           assertTrue(lsm.isCorrupt(), "only corruption fails a read");
         }
@@ -400,6 +498,7 @@ final class MvccModelTest {
       long oldest = Math.max(1, model.compactRevision);
       for (long revision : new long[] {oldest, anyRevision(), model.revision}) {
         range("0", "9", revision);
+        count("0", "9", revision, 1);
       }
       watch("0", "9", oldest);
       lsm.await(reads::isEmpty);
@@ -409,6 +508,10 @@ final class MvccModelTest {
       lsm.heal();
       assertNoGarbage();
       verifyAll();
+      for (int first = 0; first < 2; first++) {
+        run(new Action(Kind.PUT_LEASED, 9 * first, 9, 0));
+      }
+      tick(LEASE_MILLIS);
       run(new Action(Kind.DELETE, 10, 100, 0));
       compact(model.revision);
       assertNoGarbage();
@@ -446,15 +549,8 @@ final class MvccModelTest {
     }
 
     private ByteBuffer request(String clause) {
-      return ByteBuffer.allocate(RevisionRequest.CLAUSE_AT + clause.length())
-          .putInt(0, keyspace)
-          .put(RevisionRequest.CLAUSE_AT, clause.getBytes(ISO_8859_1));
+      return MiniHistory.request(keyspace, clause);
     }
-  }
-
-  private static Reply reply(ByteBuffer payload) {
-    ByteBuffer in = KeySpan.copyOf(payload, 0, payload.position());
-    return new Reply(in.get(), in.getLong(), in.getLong(), in.getLong(), in);
   }
 
   private static Row asVersion(Row row) {
@@ -469,7 +565,9 @@ final class MvccModelTest {
   }
 
   private static boolean isIn(Row row, String from, String to) {
-    return row.key().compareTo(from) >= 0 && row.key().compareTo(to) < 0;
+    return to.isEmpty()
+        ? row.key().equals(from)
+        : row.key().compareTo(from) >= 0 && row.key().compareTo(to) < 0;
   }
 
   /** Keys ascend with their numbers. One has the maximum length. */

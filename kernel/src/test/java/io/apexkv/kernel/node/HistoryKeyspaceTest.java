@@ -13,6 +13,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.MemtableFlushPolicy;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.node.MiniClient.Payload;
@@ -54,6 +56,15 @@ final class HistoryKeyspaceTest {
     return history.ok(clause(RevisionClause.GRANT, 0, millis)).number();
   }
 
+  private void restartWith(Knobs knobs) {
+    for (int node = 1; node <= 3; node++) {
+      MiniServer server = cluster.server(node);
+      server.config = server.config.with(knobs);
+    }
+    cluster.restartAll();
+    history.connect(cluster.elect(1));
+  }
+
   private void fill(int keys, long lease) {
     for (int i = 0; i < keys; i += 2) {
       history.write(put("k" + i, "v".repeat(200), lease), put("k" + (i + 1), "", lease));
@@ -74,6 +85,56 @@ final class HistoryKeyspaceTest {
     assertEquals(3, history.write(nested));
     assertEquals(3, history.write(nested), "no change makes no revision");
     assertEquals(List.of("a"), history.keys());
+  }
+
+  @Test
+  void aReadOnlyTransactionTakesNoEntryAndKeepsItsPlaceInAPipeline() {
+    String isOld = clause(RevisionClause.HAS_VALUE, RevisionClause.EQUAL, 0, 0, 0, "a", "b", "old");
+    long before = cluster.elect(1).kernel.services().get(1).applied();
+
+    history.client = MiniClient.ordered(cluster, cluster.elect(1), 1);
+    history.send(transact(put("a", "old", 0)));
+    history.send(transact(when(isOld, "", "")));
+    history.send(transact(put("a", "new", 0)));
+
+    assertEquals(2, history.reply().revision());
+    assertTrue(history.reply().held());
+    assertEquals(3, history.reply().revision());
+    assertEquals(before + 2, cluster.elect(1).kernel.services().get(1).applied());
+  }
+
+  @Test
+  void talliesNeedLevel3() {
+    String comparison =
+        clause(RevisionClause.HAS_LEASE, RevisionClause.EQUAL, 0, 0, 0, "a", "b", "");
+    for (String request :
+        List.of(
+            MiniHistory.compare(comparison, ""),
+            MiniHistory.transactWithTallies(put("a", "", 0)))) {
+      history.send(request);
+      assertBegins("UNSUPPORTED: COMPARE and TALLY need level 3", history.client.text());
+    }
+  }
+
+  @Test
+  void onlyReadsOfTheRevokedLeaseWaitForALongRevocation() {
+    restartWith(Knobs.DEFAULT.with(Knob.APPLY_BYTES, 512));
+    long large = grant(600_000);
+    long other = grant(600_000);
+    fill(200, large);
+    long before = history.write();
+    history.send(clause(RevisionClause.REVOKE, large, 0));
+    cluster.run(10);
+    history.connect(cluster.elect(1));
+    MiniClient waiting = history.client;
+    for (int i = 0; i < Knob.MVCC_CONCURRENT_READS.defaultValue(); i++) {
+      history.send(clause(RevisionClause.LEASE, large, 0));
+    }
+
+    history.connect(cluster.elect(1));
+    assertEquals(before, history.ok(clause(RevisionClause.LEASE, other, 0)).revision());
+    history.client = waiting;
+    assertEquals(before + 1, history.reply().revision());
   }
 
   @Test
@@ -137,10 +198,9 @@ final class HistoryKeyspaceTest {
 
   @Test
   void aLongDeletionEndsNoOtherLease() {
+    restartWith(Knobs.DEFAULT.with(Knob.APPLY_BYTES, 512));
     long large = grant(600_000);
-    for (int i = 0; i < 2000; i++) {
-      history.write(put(Integer.reverse(i) + "k".repeat(700), "", large));
-    }
+    fill(2000, large);
     long lease = grant(1500);
     long beganNanos = cluster.now;
     history.send(clause(RevisionClause.REVOKE, large, 0));
@@ -215,18 +275,16 @@ final class HistoryKeyspaceTest {
 
   @Test
   void aPageEndsAmongManyFreedKeysAndADeletionPassesThem() {
-    fill(200, 0);
-    cluster.spill(
-        MemtableFlushPolicy.ALWAYS); // it has tables now, and keeps what follows in memory
-    history.connect(cluster.elect(1));
-    for (int i = 0; i < 100; i++) {
-      history.write(put("a".repeat(3000) + i, "", 0));
+    restartWith(Knobs.DEFAULT.with(Knob.RANGE_PASS_SKIPS, 1).with(Knob.RANGE_PAGE_PASSES, 4));
+    for (int i = 0; i < 20; i++) {
+      history.write(put("a" + i, "", 0));
     }
+    fill(600, 0); // flushes those keys, so that their deletion leaves tombstones
     history.write(delete("a", "b"));
     history.ok(clause(RevisionClause.COMPACT, history.write(put("b", "", 0)), 0));
     cluster.run(GRACE_MILLIS + 50);
     assertEquals(RevisionRow.REST, history.ok(range("a", "c", 0, 0)).rows().getFirst().kind());
-    assertEquals(201, history.keys().size());
+    assertEquals(601, history.keys().size());
     assertEquals(1, history.ok(transact(delete("a", "c"))).number());
   }
 
@@ -317,11 +375,17 @@ final class HistoryKeyspaceTest {
   @Test
   void noDamagedRequestStopsANode() {
     String compare = clause(RevisionClause.HAS_VALUE, RevisionClause.LESS, 0, 0, 0, "a", "c", "v");
+    cluster.raiseLevel(3);
+    history.connect(cluster.elect(1));
+    String tally = history.ok(MiniHistory.compare(compare, "")).tally();
     List<String> good =
         List.of(
             transact(
                 when(compare, when("", put("a", "v", 0), ""), delete("a", ENDLESS)),
                 put("b", "w", 0)),
+            MiniHistory.compare(compare, tally),
+            MiniHistory.transactWithTallies(when(compare + tally, put("b", "v", 0), "")),
+            transact(when(compare, "", "")),
             range("a", ENDLESS, 0, 0),
             changes("a", 2, 0),
             clause(RevisionClause.GRANT, 1, 5),

@@ -41,6 +41,10 @@ final class HistoryModelTest {
       if (step % 150 == 0) {
         floor = random.nextInt(floor + 1, states.size());
         history.ok(MiniHistory.clause(RevisionClause.COMPACT, floor, 0));
+        for (int node = 1; node <= 3; node++) {
+          cluster.server(node).seed +=
+              100; // table names derive from it, so each boot needs its own
+        }
         cluster.restartAll();
         history.connect(cluster.elect(1));
         cluster.run(300);

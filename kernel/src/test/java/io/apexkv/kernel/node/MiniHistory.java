@@ -3,11 +3,13 @@ package io.apexkv.kernel.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.RevisionAnswer;
 import io.apexkv.kernel.wire.RevisionClause;
+import io.apexkv.kernel.wire.RevisionRequest;
 import io.apexkv.kernel.wire.RevisionRow;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -24,6 +26,24 @@ public final class MiniHistory {
       int kind, long revision, long created, long writes, long lease, String key, String value) {}
 
   public record Reply(int status, long revision, long floor, long number, ByteBuffer payload) {
+
+    /** Decodes a payload from 0 to its position. */
+    public static Reply copyOf(ByteBuffer payload) {
+      ByteBuffer in = KeySpan.copyOf(payload, 0, payload.position());
+      return new Reply(in.get(), in.getLong(), in.getLong(), in.getLong(), in);
+    }
+
+    /** The TALLY step that continues from this response to COMPARE. */
+    public String tally() {
+      String row =
+          StandardCharsets.ISO_8859_1.decode(payload.position(RevisionAnswer.ROWS_AT)).toString();
+      return clause(RevisionClause.TALLY, 0, 0, 0, 0, "", "", row);
+    }
+
+    /** Whether the comparisons of a transaction's first IF held. */
+    public boolean held() {
+      return payload.getInt(RevisionAnswer.MARKS_AT) == 1;
+    }
 
     public List<Row> rows() {
       List<Row> rows = new ArrayList<>();
@@ -114,6 +134,27 @@ public final class MiniHistory {
         "");
   }
 
+  /** Counts all keys of a range, and returns the first ones without values. */
+  public static String count(String key, String end, long revision, long limit) {
+    return clause(
+        RevisionClause.RANGE,
+        RevisionClause.COUNTS,
+        revision,
+        RevisionClause.WHOLE,
+        limit,
+        key,
+        end,
+        "");
+  }
+
+  public static String compare(String comparison, String tally) {
+    return clause(RevisionClause.COMPARE, 0, 0, 0, 0, "", "", comparison + tally);
+  }
+
+  public static String transactWithTallies(String steps) {
+    return clause(RevisionClause.TRANSACT, RevisionClause.HAS_TALLIES, 0, 0, 0, "", "", steps);
+  }
+
   public static String changes(String key, long revision, int waitMillis) {
     return clause(RevisionClause.CHANGES, 0, revision, 0, waitMillis, key, "", "");
   }
@@ -124,6 +165,12 @@ public final class MiniHistory {
 
   static MiniClient.Payload payload(MiniClient.Payload head, int id, int owner, String clause) {
     return head.u32(id).u32(owner).raw(StandardCharsets.ISO_8859_1.encode(clause));
+  }
+
+  public static ByteBuffer request(int keyspace, String clause) {
+    return ByteBuffer.allocate(RevisionRequest.CLAUSE_AT + clause.length())
+        .putInt(0, keyspace)
+        .put(RevisionRequest.CLAUSE_AT, clause.getBytes(StandardCharsets.ISO_8859_1));
   }
 
   static int command(String clause) {

@@ -65,7 +65,11 @@ final class ClauseBuilder {
     return this;
   }
 
-  /** Whether the clause needs a Raft log entry. */
+  boolean comparesRange() {
+    return kind >= RevisionClause.HAS_WRITES && kind <= RevisionClause.HAS_LEASE && end.length > 0;
+  }
+
+  /** Whether the clause is sent as a HISTORY_WRITE. */
   boolean isLogged() {
     return kind >= RevisionClause.CREATE;
   }

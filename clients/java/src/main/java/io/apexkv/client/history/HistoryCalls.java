@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -116,7 +117,16 @@ public record HistoryCalls(HistorySender sender, int keyspace, int owner) {
     new RangePaginator(this, query, then).begin();
   }
 
-  /** Runs a transaction. If it has changed keys and its reads then fail, it ends as UNKNOWN. */
+  /** Like {@link #range}, but passes each page to a consumer. The result has no versions. */
+  public void stream(
+      RangeQuery query, Consumer<List<KeyVersion>> pages, HistoryCallback<RangeResult> then) {
+    new RangePaginator(this, query, then).stream(pages);
+  }
+
+  /**
+   * Runs a transaction. If it has changed keys and its reads then fail, it ends as UNKNOWN. Range
+   * comparisons are evaluated before it is sent, so later calls may overtake it.
+   */
   public void run(HistoryStep step, HistoryCallback<StepResult> then) {
     new TransactionCall(this, step, then).begin();
   }

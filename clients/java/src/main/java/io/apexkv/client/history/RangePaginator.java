@@ -4,6 +4,7 @@ import io.apexkv.kernel.wire.RevisionClause;
 import io.apexkv.kernel.wire.RevisionRow;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** Reads a {@link RangeQuery} page by page. The first page fixes the revision of all. */
 final class RangePaginator {
@@ -14,9 +15,12 @@ final class RangePaginator {
   private final ClauseBuilder clause;
   private final List<KeyVersion> versions = new ArrayList<>();
 
+  private Consumer<List<KeyVersion>> pages = versions::addAll;
+
   /** The keyspace's newest revision when the read began; 0 before its first answer. */
   private long revision;
 
+  private long rows;
   private long count;
   private long bytes;
 
@@ -34,7 +38,13 @@ final class RangePaginator {
   }
 
   void begin() {
-    calls.send(clause.amount(query.limit() - versions.size()), then.after(this::take));
+    calls.send(clause.amount(query.limit() - rows), then.after(this::take));
+  }
+
+  /** Passes each page to a consumer, instead of collecting it for the result. */
+  void stream(Consumer<List<KeyVersion>> consumer) {
+    pages = consumer;
+    begin();
   }
 
   /** Reads for a transaction step, which sees the first {@code position} changes of a revision. */
@@ -65,14 +75,22 @@ final class RangePaginator {
                   + " bytes; read them with a limit"));
       return;
     }
+    List<KeyVersion> found = new ArrayList<>();
+    boolean hasMore = false;
     for (RevisionRow row : page.rows()) {
-      if (row.kind() == RevisionRow.REST) {
+      hasMore = row.kind() == RevisionRow.REST;
+      if (hasMore) {
         clause.key(row.key().toArray());
-        begin();
-        return;
+      } else {
+        found.add(KeyVersion.of(row));
       }
-      versions.add(KeyVersion.of(row));
     }
-    then.succeeded(new RangeResult(revision, versions, count));
+    rows += found.size();
+    pages.accept(found);
+    if (hasMore) {
+      begin();
+    } else {
+      then.succeeded(new RangeResult(revision, versions, count));
+    }
   }
 }

@@ -35,7 +35,30 @@ final class TransactionCall {
   void begin() {
     List<ClauseBuilder> clauses = new ArrayList<>();
     encode(root, clauses);
-    calls.send(new ClauseBuilder(RevisionClause.TRANSACT).body(clauses), then.after(this::resume));
+    for (ClauseBuilder clause : clauses) {
+      if (clause.comparesRange()) {
+        new RangeTallies(calls, clauses, then.after(tallied -> submit(tallied, clauses))).begin();
+        return;
+      }
+    }
+    submit(clauses, clauses);
+  }
+
+  private void submit(List<ClauseBuilder> steps, List<ClauseBuilder> withoutTallies) {
+    boolean hasTallies = steps.size() > withoutTallies.size();
+    calls.send(
+        new ClauseBuilder(RevisionClause.TRANSACT)
+            .option(RevisionClause.HAS_TALLIES, hasTallies)
+            .body(steps),
+        HistoryCallback.of(
+            this::resume,
+            failure -> {
+              if (hasTallies && RangeTallies.areRefused(failure)) {
+                submit(withoutTallies, withoutTallies);
+              } else {
+                then.failed(failure);
+              }
+            }));
   }
 
   private static void encode(HistoryStep step, List<ClauseBuilder> clauses) {

@@ -22,6 +22,7 @@ import io.etcd.jetcd.api.CampaignResponse;
 import io.etcd.jetcd.api.CompactionRequest;
 import io.etcd.jetcd.api.ElectionGrpc;
 import io.etcd.jetcd.api.KVGrpc;
+import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.LeaderKey;
 import io.etcd.jetcd.api.LeaderRequest;
 import io.etcd.jetcd.api.ProclaimRequest;
@@ -140,6 +141,30 @@ class EndpointCallsTest {
           both.stream()
               .map(part -> ProtocolExtensions.number(part, ProtocolExtensions.IS_FRAGMENT))
               .toList());
+    }
+  }
+
+  @Test
+  void aSortedRangeNeedsMemoryOnlyForItsAnswer() throws Exception {
+    List<Long> written = putLarge("sorted/", 28);
+    try (EtcdEndpoint small = own.anotherEndpoint("--call-memory=8m");
+        RawEtcd its = new RawEtcd(small.url())) {
+      for (int limit : List.of(1, 9)) { // by point reads, and by a second scan
+        var newest =
+            its.kv.range(
+                range("sorted/")
+                    .setSortTarget(RangeRequest.SortTarget.MOD)
+                    .setSortOrder(RangeRequest.SortOrder.DESCEND)
+                    .setLimit(limit)
+                    .build());
+
+        assertEquals(
+            written.reversed().subList(0, limit),
+            newest.getKvsList().stream().map(KeyValue::getModRevision).toList());
+        assertEquals(LARGE, newest.getKvs(0).getValue().toStringUtf8());
+        assertEquals(28, newest.getCount());
+        assertTrue(newest.getMore());
+      }
     }
   }
 

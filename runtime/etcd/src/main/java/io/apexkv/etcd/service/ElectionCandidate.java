@@ -106,7 +106,7 @@ final class ElectionCandidate implements HubWatch.Listener {
                 KeyComparison.created(KeyInterval.of(key), KeyComparison.Relation.EQUAL, created)),
             List.of(unlessOldest),
             List.of());
-    call.keyspace().run(ifSame, CallerAuthorizer.ignoreResult());
+    call.keyspaceForCleanup().run(ifSame, CallerAuthorizer.ignoreResult());
   }
 
   private void readCandidates() {

@@ -116,16 +116,21 @@ final class EtcdCall<R> {
 
   /** The keyspace, with the caller's permissions. Reads never complete once the call has ended. */
   HistoryCalls keyspace() {
+    return new HistoryCalls(
+        (request, then) -> submit(request, outcome -> complete(request.isWrite(), outcome, then)),
+        served.keyspace());
+  }
+
+  /** Like {@link #keyspace}, for cleanup after the call has ended. */
+  HistoryCalls keyspaceForCleanup() {
     return new HistoryCalls(this::submit, served.keyspace());
   }
 
   private void submit(ClientRequest request, Completion completion) {
-    boolean isWrite = request.isWrite();
-    readsForWrite &= !isWrite;
+    readsForWrite &= !request.isWrite();
     refuseIf(served.knowsUsers() ? null : EtcdErrors.NO_CLUSTER);
     refuseIf(served.authorizerOf(caller).allows(request) ? null : EtcdErrors.PERMISSION_DENIED);
-    served.submit(
-        request, outcome -> run(() -> complete(isWrite, outcome, completion)), this::hasEnded);
+    served.submit(request, outcome -> run(() -> completion.completed(outcome)), this::hasEnded);
   }
 
   private void complete(boolean isWrite, Outcome outcome, Completion completion) {

@@ -40,6 +40,11 @@ final class EtcdRanges {
         && !request.getCountOnly();
   }
 
+  /** Whether the whole range must be examined, although the answer may have only a part. */
+  static boolean isSelective(RangeRequest request) {
+    return keysToRead(request) == Long.MAX_VALUE && (request.getLimit() > 0 || filters(request));
+  }
+
   /** Builds the response, without its header. */
   static RangeResponse.Builder response(RangeRequest request, RangeResult found) {
     List<KeyVersion> versions = found.versions();
@@ -72,7 +77,7 @@ final class EtcdRanges {
         : Long.MAX_VALUE;
   }
 
-  private static long limit(RangeRequest request) {
+  static long limit(RangeRequest request) {
     return request.getLimit() > 0
         ? Math.min(request.getLimit(), Integer.MAX_VALUE)
         : Integer.MAX_VALUE;
@@ -85,7 +90,7 @@ final class EtcdRanges {
         || request.getMaxCreateRevision() != 0;
   }
 
-  private static boolean passes(RangeRequest request, KeyVersion version) {
+  static boolean passes(RangeRequest request, KeyVersion version) {
     return isWithin(version.revision(), request.getMinModRevision(), request.getMaxModRevision())
         && isWithin(
             version.created(), request.getMinCreateRevision(), request.getMaxCreateRevision());
@@ -95,7 +100,7 @@ final class EtcdRanges {
     return revision >= min && (max == 0 || revision <= max);
   }
 
-  private static Comparator<KeyVersion> order(RangeRequest request) {
+  static Comparator<KeyVersion> order(RangeRequest request) {
     Comparator<KeyVersion> ascending =
         switch (request.getSortTarget()) {
           case VERSION -> Comparator.comparingLong(KeyVersion::writes);

@@ -49,6 +49,10 @@ final class RangeService {
 
   void range(RangeRequest request, EtcdCall<RangeResponse> call) {
     RangeQuery query = EtcdRanges.query(request);
+    if (EtcdRanges.isSelective(request)) {
+      new SelectiveRange(request, query, call).begin();
+      return;
+    }
     HistoryCalls calls = call.keyspace();
     Long known =
         query.revision() == 0 ? null : counts.get(new RemainingRange(calls.keyspace(), query));

@@ -82,7 +82,7 @@ final class RevisionMutants {
           "A read finds the last version up to its revision (history-format.md).",
           List.of(
               new Edit(
-                  KERNEL + "mvcc.RangeRead",
+                  KERNEL + "mvcc.VersionChain",
                   "version.skip.isBefore(bound)",
                   "version.skip.isNone()")),
           Set.of(),
@@ -247,6 +247,54 @@ final class RevisionMutants {
           Set.of(),
           Checker.DURABLE_WATCHES);
 
+  private static final Mutant TALLY_MISSES_CHANGES =
+      new Mutant(
+          340,
+          "tally-misses-changes",
+          "A transaction trusts a tally, and ignores the changes since.",
+          "A comparison sees the state just before its transaction (history-format.md).",
+          List.of(new Edit(KERNEL + "mvcc.CompareEvaluator", "bound.set(since);", "")),
+          Set.of(),
+          Checker.REVISIONS);
+
+  private static final Mutant COUNT_OF_A_LATER_REVISION =
+      new Mutant(
+          341,
+          "count-of-a-later-revision",
+          "A read of the past uses a cached key count, although keys were created or deleted"
+              + " since.",
+          "A read sees exactly one revision (history-format.md).",
+          List.of(
+              new Edit(
+                  KERNEL + "mvcc.KeyCountCache", "revision <= bound.lastWholeRevision()", "true")),
+          Set.of(),
+          Checker.PAST_READS);
+
+  private static final Mutant CACHED_COUNT_MISSES_DELETION =
+      new Mutant(
+          342,
+          "cached-count-misses-deletion",
+          "A deletion leaves the cached key count unchanged.",
+          "A count is exact (history-format.md).",
+          List.of(
+              new Edit(KERNEL + "mvcc.KeyCountCache", "isCreated ? 1 : -1", "isCreated ? 1 : 0")),
+          Set.of(),
+          Checker.PAST_READS);
+
+  private static final Mutant WATCH_SEEKS_TOO_FAR =
+      new Mutant(
+          343,
+          "watch-seeks-too-far",
+          "A watch of one key that is far behind starts at the key's newest version.",
+          "A watch gets each change once (history-format.md).",
+          List.of(
+              new Edit(
+                  KERNEL + "mvcc.VersionChain",
+                  "successor.set(version.id);",
+                  "if (successor.isNone()) successor.set(version.id);")),
+          Set.of(),
+          Checker.DURABLE_WATCHES);
+
   static final List<Mutant> ALL =
       List.of(
           FAILED_COMPARISON_COUNTS,
@@ -267,7 +315,11 @@ final class RevisionMutants {
           HEADS_LEAK,
           SWEEP_TAKES_EARLIER_WATCH,
           READ_PASSES_EARLIER_TERMS,
-          SHORT_VALUE_LEAKS_INTO_KEY);
+          SHORT_VALUE_LEAKS_INTO_KEY,
+          TALLY_MISSES_CHANGES,
+          COUNT_OF_A_LATER_REVISION,
+          CACHED_COUNT_MISSES_DELETION,
+          WATCH_SEEKS_TOO_FAR);
 
   private RevisionMutants() {}
 }

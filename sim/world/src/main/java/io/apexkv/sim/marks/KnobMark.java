@@ -43,6 +43,8 @@ public record KnobMark(Knob knob) implements Mark {
   public int withinSeeds() {
     return switch (knob) {
       case BACKUP_BYTES,
+          MVCC_EXPIRED_KEYS,
+          MVCC_COUNT_CACHE_BYTES,
           QUORUM_CONCURRENT_SCANS,
           QUORUM_LIST_QUEUE,
           QUORUM_DISK_READS,
@@ -109,10 +111,13 @@ public record KnobMark(Knob knob) implements Mark {
           MVCC_PAGE_BYTES,
           MVCC_PAGE_VISITS,
           MVCC_CURSOR_BYTES,
+          MVCC_SEGMENT_KEYS,
+          MVCC_COUNT_CACHE_BYTES,
           MVCC_GC_CHANGES,
           MVCC_DROP_ITEMS,
           MVCC_EXPIRED_LEASES ->
           Needs.HISTORY;
+      case MVCC_EXPIRED_KEYS -> Needs.HISTORY.and(Needs.LEVEL_3);
       case QUORUM_DISK_READS -> Needs.TABLES.and(quorum);
       case QUORUM_READ_BYTES,
           QUORUM_CONCURRENT_SCANS,

@@ -155,6 +155,14 @@ final class MvccRequestGenerator {
   }
 
   private KeyComparison comparison(MvccChecker ledger) {
+    if (prng.chance(1, 8)) { // optimistic locking: any concurrent put changes the result
+      return new KeyComparison(
+          KeyInterval.all(),
+          KeyComparison.Field.REVISION,
+          KeyComparison.Relation.LESS,
+          ledger.revision() + 1,
+          new byte[0]);
+    }
     KeyComparison.Field field = oneOf(List.of(KeyComparison.Field.values()));
     long number =
         switch (field) {
