@@ -63,6 +63,8 @@ public enum Knob {
   MEMTABLE_FLUSH_BYTES(1 << 20),
   /** Flushed keys that are evicted from the memtable in one step. */
   MEMTABLE_EVICTIONS(2048),
+  /** The step of a flush or compaction that is not urgent, while the node has little other work. */
+  BACKGROUND_SLICE_BYTES(64 << 10),
   /** Data that a compaction writes in one step. */
   COMPACTION_BYTES(512 << 10),
   /** At this run count, the newest half is compacted regardless of size. */
@@ -71,6 +73,8 @@ public enum Knob {
   TABLE_SECTION_KEYS(4096),
   /** Data blocks that share an index block and a Bloom filter. */
   TABLE_SECTION_BLOCKS(128),
+  /** From this mean entry size on, an expiry index refers to its items instead of copying keys. */
+  INDEX_INLINE_BYTES(256),
   /** Table reads in flight. The log needs the rest of the host's I/O queue. */
   INFLIGHT_BLOCK_READS(128),
   /** Completed table reads that are delivered in one flush. */

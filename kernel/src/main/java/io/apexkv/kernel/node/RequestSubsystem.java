@@ -149,7 +149,7 @@ final class RequestSubsystem {
   boolean serve(Host host) {
     clients.replies.beginFlush(host);
     clients.forwardAnswers.flush();
-    storage.lsm.poll(node.clock().nowNanos(), storage.wal.notes().isDurablyAtLevel2());
+    storage.lsm.poll(node.clock().nowNanos(), storage.wal.notes().durableLevel());
     replicas.appliers.beginFlush();
     held.flush(requests);
     replicaReads.flush(requests);
@@ -160,6 +160,7 @@ final class RequestSubsystem {
       usedBytes += replicas.appliers.run(budgetBytes - usedBytes);
     }
     storage.diskKeeper.applied(usedBytes);
+    storage.lsm.served(usedBytes);
     refreshGroupZero();
     watches.flush();
     boolean hasReads = replicas.services.revisionReads().flush();

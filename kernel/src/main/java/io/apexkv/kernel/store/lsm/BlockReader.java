@@ -79,7 +79,7 @@ final class BlockReader {
     }
   }
 
-  /** Caches and delivers a single item that is assembled from several reads. */
+  /** Caches and delivers an item or row that is assembled from several reads. */
   private final class Assembly implements Waiter {
     final List<Waiter> waiters = new ArrayList<>();
     final long sequence;
@@ -175,6 +175,22 @@ final class BlockReader {
       assemble(table, offset, waiter, all -> TruncatedRead.start(this, table, offset, bytes, all));
     } else {
       block(table, offset, bytes, waiter);
+    }
+  }
+
+  /** The cache address of the result of {@link #secondaryBlock}, or {@link BlockCache#NONE}. */
+  long findSecondaryBlock(SsTable table, int block) {
+    int offset = table.secondaryIndex().blockOffset(block);
+    return cache.find(table.sequence(), table.hasIndirectIndex() ? ~offset : offset);
+  }
+
+  /** Like {@link #block}, for a block of the secondary index. */
+  void secondaryBlock(SsTable table, int block, Waiter waiter) {
+    int offset = table.secondaryIndex().blockOffset(block);
+    if (table.hasIndirectIndex()) {
+      assemble(table, offset, waiter, all -> IndirectIndexRead.start(this, table, block, all));
+    } else {
+      block(table, offset, table.secondaryIndex().blockBytes(block), waiter);
     }
   }
 

@@ -48,6 +48,9 @@ final class Compaction implements TableSource {
   /** An upper bound for the size of the output. */
   private long maxBytes = Long.MAX_VALUE;
 
+  private boolean consultsMemtable;
+  private final ValueRef newer = new ValueRef();
+
   private Compaction(
       LsmEngine engine,
       List<Long> inputs,
@@ -82,6 +85,21 @@ final class Compaction implements TableSource {
     compaction.range = step.range();
     compaction.maxBytes = step.bytes();
     return compaction;
+  }
+
+  /** Also drops the items that the memtable shadows. Every later snapshot has what shadows them. */
+  void consultMemtable() {
+    consultsMemtable = true;
+  }
+
+  boolean consultsMemtable() {
+    return consultsMemtable;
+  }
+
+  private boolean isInMemtable(ValueRef item) {
+    return engine
+        .memtable()
+        .get(engine.hash(item), item.buffer(), item.keyOffset(), item.keyLength(), newer);
   }
 
   boolean isOfRange() {
@@ -127,7 +145,7 @@ final class Compaction implements TableSource {
     for (SortedRun run : inputs()) {
       bytes += run.itemBytes();
     }
-    return Math.min(bytes, maxBytes);
+    return Math.min(bytes, consultsMemtable ? engine.itemBytes() : maxBytes);
   }
 
   @Override
@@ -137,7 +155,9 @@ final class Compaction implements TableSource {
     if (next == Next.ITEM && range.endsBefore(item)) {
       return Next.END;
     }
-    if (next == Next.ITEM && dropsTombstones && item.isTombstone()) {
+    if (next == Next.ITEM
+        && dropsTombstones
+        && (item.isTombstone() || (consultsMemtable && isInMemtable(item)))) {
       items.advance();
       return Next.SKIPPED;
     }
@@ -151,7 +171,7 @@ final class Compaction implements TableSource {
   }
 
   @Override
-  public boolean install(@Nullable SsTable table, BooleanSupplier mayChange) {
+  public boolean install(@Nullable SsTable table, BooleanSupplier mayChange, int budgetBytes) {
 
     LsmVersion runs = versions.current();
     int olderRuns =

@@ -88,14 +88,14 @@ final class CompactionScheduler {
   }
 
   /** Continues with the current table; returns whether that has ended. */
-  boolean poll(long nowNanos) {
+  boolean poll(long nowNanos, int sliceBytes) {
     if (job == null || group == null || compaction == null) {
       return false;
     }
     boolean isUrgent =
         !knobs.allows(Knob.COMPACTION_URGENT_RUNS, group.versions.current().runs().size());
     int stepBytes = (isUrgent ? 4 : 1) * knobs.get(Knob.COMPACTION_BYTES);
-    TableWriteJob.Result end = job.poll(stepBytes);
+    TableWriteJob.Result end = job.poll(isUrgent ? stepBytes : Math.min(stepBytes, sliceBytes));
     if (job.workBytes() >= stepBytes) {
       knobs.reached(Knob.COMPACTION_BYTES);
     }
@@ -116,6 +116,13 @@ final class CompactionScheduler {
     if (end == TableWriteJob.Result.LAST && !compaction.isOfRange()) {
       LsmVersion runs = group.versions.current();
       traces.add(Trace.MERGED, group.versions.group(), runs.runs().size(), runs.fileBytes());
+    }
+    if (compaction.consultsMemtable()) {
+      group.tombstoneSweep =
+          end == TableWriteJob.Result.LAST ? new TombstoneSweep(group.engine) : null;
+    } else if (end == TableWriteJob.Result.NO_SPACE && group.tombstoneCreditBytes() > 0) {
+      group.compactions.clear();
+      group.fullCompaction = GroupSchedule.FullCompaction.COMPACTION_WITHOUT_FLUSH;
     }
     if (compaction.hasOldestRun()) {
       group.versions.scans().resetSeeks();
@@ -166,7 +173,8 @@ final class CompactionScheduler {
     group = best;
     compaction = chosen;
     if (best != null && chosen != null) {
-      job = new TableWriteJob(context, chosen, best.tableBytes(limits), 0);
+      long spareBytes = chosen.consultsMemtable() ? -best.tombstoneCreditBytes() : 0;
+      job = new TableWriteJob(context, chosen, best.tableBytes(limits), spareBytes);
     }
   }
 
@@ -199,11 +207,15 @@ final class CompactionScheduler {
     boolean mayCompactAll = from < to && to == runs.size();
     if (mayCompactAll
         && target.fullCompaction == GroupSchedule.FullCompaction.NONE
+        && target.tombstoneSweep == null
         && hasGarbage(target)) {
       target.fullCompaction = GroupSchedule.FullCompaction.FLUSH;
     }
+    boolean isUnflushed =
+        target.fullCompaction == GroupSchedule.FullCompaction.COMPACTION_WITHOUT_FLUSH;
     boolean isFullCompaction =
-        mayCompactAll && target.fullCompaction == GroupSchedule.FullCompaction.COMPACTION;
+        mayCompactAll
+            && (isUnflushed || target.fullCompaction == GroupSchedule.FullCompaction.COMPACTION);
     boolean slowsScans =
         mayCompactAll
             && from + 1 < to
@@ -212,6 +224,9 @@ final class CompactionScheduler {
     if (end > from) {
       target.compactions.addFirst(
           Compaction.ofRuns(target.engine, from, end, reads, context.chunkBytes()));
+      if (isFullCompaction && isUnflushed) {
+        target.compactions.getFirst().consultMemtable();
+      }
       target.fullCompaction =
           isFullCompaction ? GroupSchedule.FullCompaction.NONE : target.fullCompaction;
     }

@@ -97,12 +97,14 @@ final class FlushScheduler implements MemoryReclaimer {
   }
 
   /** Continues with the current table; returns whether that has ended. */
-  boolean poll(long nowNanos) {
+  boolean poll(long nowNanos, int sliceBytes) {
     if (job == null || group == null || flush == null || awaitsCompaction()) {
       return false;
     }
     int stepBytes = knobs.get(Knob.MEMTABLE_FLUSH_BYTES);
-    TableWriteJob.Result end = job.poll(stepBytes);
+    TableWriteJob.Result end =
+        job.poll(
+            Math.min(stepBytes, isWanted || memoryBytes > maxMemoryBytes ? stepBytes : sliceBytes));
     if (job.workBytes() >= stepBytes) {
       knobs.reached(Knob.MEMTABLE_FLUSH_BYTES);
     }
@@ -167,9 +169,11 @@ final class FlushScheduler implements MemoryReclaimer {
     if (isComplete) {
       target.flushed(ended);
     }
-    if (isFullCompaction
-        && (isComplete || target.versions.current().runs().size() > 1)) { // one run has no garbage
-      target.fullCompaction = GroupSchedule.FullCompaction.COMPACTION;
+    if (isFullCompaction) {
+      target.fullCompaction =
+          isComplete
+              ? GroupSchedule.FullCompaction.COMPACTION
+              : GroupSchedule.FullCompaction.COMPACTION_WITHOUT_FLUSH;
     }
     if (flushBytes > 0) {
       traces.add(
@@ -352,6 +356,10 @@ final class FlushScheduler implements MemoryReclaimer {
     return hasTables
         && spilling.mode() == MemtableFlushPolicy.Mode.MEMORY_ONLY
         && dataBytes >= budget.poolBytes();
+  }
+
+  boolean isFlushing(GroupSchedule target) {
+    return target.equals(group);
   }
 
   /** Whether the groups must be measured in every turn. */

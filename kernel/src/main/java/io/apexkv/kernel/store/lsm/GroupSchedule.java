@@ -13,7 +13,9 @@ final class GroupSchedule {
     NONE,
     /** The memtable is flushed first, because it has the newest overwrites and tombstones. */
     FLUSH,
-    COMPACTION
+    COMPACTION,
+    /** The flush has failed, so the compaction itself drops what the memtable shadows. */
+    COMPACTION_WITHOUT_FLUSH
   }
 
   final LsmEngine engine;
@@ -26,6 +28,8 @@ final class GroupSchedule {
 
   /** The range compaction that is being prepared, if any. */
   @Nullable RangeCompactionPlan rangePlan;
+
+  @Nullable TombstoneSweep tombstoneSweep;
 
   /** When a snapshot must release obsolete tables, unless a flush triggers it sooner. */
   long snapshotAtNanos = Long.MAX_VALUE;
@@ -95,6 +99,14 @@ final class GroupSchedule {
         + versions.current().trimmedBytes()
         + engine.memtableBytes()
         - engine.itemBytes();
+  }
+
+  /**
+   * A lower bound for the space that a compaction without a flush gains, even before its input is
+   * deleted: two snapshots lose their tombstones, and the live items are written once more.
+   */
+  long tombstoneCreditBytes() {
+    return Math.max(0, 2 * (engine.memtableBytes() - engine.itemBytes()) - engine.itemBytes());
   }
 
   /**

@@ -22,9 +22,11 @@ import io.apexkv.kernel.store.snapshot.SnapshotWriter;
 import io.apexkv.kernel.store.wal.Disk;
 import io.apexkv.kernel.store.wal.Halt;
 import io.apexkv.kernel.store.wal.Sectors;
+import io.apexkv.kernel.wire.ClusterLevel;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * The LSM trees of all groups of a node, with the block cache and the flush and compaction
@@ -77,6 +79,8 @@ public final class LsmStore implements SnapshotListener {
 
   private long scheduledNanos = Long.MIN_VALUE;
   private boolean hasWork;
+  private int level;
+  private int foregroundBytes;
   private boolean overflows;
 
   public LsmStore(
@@ -127,6 +131,7 @@ public final class LsmStore implements SnapshotListener {
         () -> writer(writer),
         snapshots::mayChange,
         this::releaseObsolete,
+        () -> level >= ClusterLevel.THREE,
         names,
         config.memory().chunkBytes(),
         config.knobs());
@@ -196,11 +201,13 @@ public final class LsmStore implements SnapshotListener {
   }
 
   /** Completes reads, and advances flushes and compactions. Call it before entries are applied. */
-  public void poll(long nowNanos, boolean isAtLevel2) {
+  public void poll(long nowNanos, int durableLevel) {
+    level = durableLevel;
     scheduler.poll();
-    flushes.setLevel2(isAtLevel2);
-    hasWork |= flushes.poll(nowNanos);
-    hasWork |= compactions.poll(nowNanos);
+    flushes.setLevel2(level >= ClusterLevel.TWO);
+    int sliceBytes = config.knobs().get(Knob.BACKGROUND_SLICE_BYTES) + 2 * foregroundBytes;
+    hasWork |= flushes.poll(nowNanos, sliceBytes);
+    hasWork |= compactions.poll(nowNanos, sliceBytes);
     hasWork |= legacyBackups.poll(nowNanos);
     if (!hasWork && !flushes.isBusy() && nowNanos < scheduledNanos + scheduleNanos()) {
       return;
@@ -216,6 +223,14 @@ public final class LsmStore implements SnapshotListener {
     flushes.schedule(nowNanos);
   }
 
+  /**
+   * Reports the work of this turn's entries and reads. The next steps of flushes and compactions
+   * grow with it, so they keep up with a heavy load, and delay a light load only briefly.
+   */
+  public void served(int bytes) {
+    foregroundBytes = bytes;
+  }
+
   /** The scheduling interval. */
   public long scheduleNanos() {
     return Math.max(SCHEDULE_NANOS, groups.size() * SCHEDULE_NANOS_PER_GROUP);
@@ -225,7 +240,7 @@ public final class LsmStore implements SnapshotListener {
     for (int i = 0; i < groups.size(); i++) {
       GroupSchedule each = groups.get(i);
       hasWork |= each.engine.skipStaleExpiries(nowNanos);
-      hasWork |= evictTombstones(each.engine);
+      hasWork |= evictTombstones(each);
       if (nowNanos >= each.snapshotAtNanos) {
         each.snapshotAtNanos = Long.MAX_VALUE;
         snapshots.wantAgain(each.versions.group());
@@ -238,18 +253,32 @@ public final class LsmStore implements SnapshotListener {
   }
 
   /** Evicts tombstones that shadow nothing; returns whether more work is ready. */
-  private boolean evictTombstones(LsmEngine engine) {
-    long group = engine.versions().group();
-    if (!engine.hasNeedlessTombstones() || snapshots.isChanging(group)) {
+  private boolean evictTombstones(GroupSchedule target) {
+    long group = target.versions.group();
+    if (!mayEvictTombstone(target) || snapshots.isChanging(group)) {
       return false;
     }
-    for (int i = 0; engine.hasNeedlessTombstones() && snapshots.mayChange(group); i++) {
+    for (int i = 0; mayEvictTombstone(target) && snapshots.mayChange(group); i++) {
       if (!config.knobs().allows(Knob.MEMTABLE_EVICTIONS, i)) {
         return true;
       }
-      engine.evictNeedlessTombstone();
+      if (target.engine.hasNeedlessTombstones()) {
+        target.engine.evictNeedlessTombstone();
+      } else if (!Objects.requireNonNull(target.tombstoneSweep).step(scheduler)) {
+        target.tombstoneSweep = null;
+        releaseObsolete();
+      }
     }
     return false;
+  }
+
+  private boolean mayEvictTombstone(GroupSchedule target) {
+    TombstoneSweep sweep = target.tombstoneSweep;
+    return target.engine.hasNeedlessTombstones()
+        || (sweep != null
+            && !sweep.isWaiting()
+            && !flushes.isFlushing(target)
+            && !target.versions.isInvalid());
   }
 
   public long nextDeadlineNanos() {

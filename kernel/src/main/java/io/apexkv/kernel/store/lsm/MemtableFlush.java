@@ -27,6 +27,9 @@ final class MemtableFlush implements TableSource {
     COPIED
   }
 
+  /** Evicting a key takes about as long as flushing this many bytes. */
+  private static final int EVICTION_WORK_BYTES = 256;
+
   private final Knobs knobs;
   private final LsmEngine engine;
   private final MemoryEngine memtable;
@@ -196,7 +199,7 @@ final class MemtableFlush implements TableSource {
   }
 
   @Override
-  public boolean install(@Nullable SsTable table, BooleanSupplier mayChange) {
+  public boolean install(@Nullable SsTable table, BooleanSupplier mayChange, int budgetBytes) {
     if (table != null && !isInstalled) {
       versions.install(versions.current().plus(run, 0, table));
     }
@@ -205,7 +208,8 @@ final class MemtableFlush implements TableSource {
     BooleanSupplier mayEvict =
         () -> isCopied() && !staysRenewable() && !isLeftOut() && mayChange.getAsBoolean();
     boolean hasItem = seekAfter(evicted);
-    for (int left = knobs.get(Knob.MEMTABLE_EVICTIONS);
+    for (int left =
+            Math.min(knobs.get(Knob.MEMTABLE_EVICTIONS), 1 + budgetBytes / EVICTION_WORK_BYTES);
         knobs.hasLeft(Knob.MEMTABLE_EVICTIONS, left) && mayChange.getAsBoolean(); ) {
       if (!hasItem || !isCopied()) {
         isInstalled = false;

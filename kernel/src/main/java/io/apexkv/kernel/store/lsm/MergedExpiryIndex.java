@@ -106,17 +106,13 @@ final class MergedExpiryIndex {
       requeue(iterator, wasQueued);
     } else if (!iterator.isReading) {
       iterator.isReading = true;
-      SecondaryIndex index = iterator.table().secondaryIndex();
-      int block = iterator.block();
-      reads.block(
-          iterator.table(), index.blockOffset(block), index.blockBytes(block), new Wait(iterator));
+      reads.secondaryBlock(iterator.table(), iterator.block(), new Wait(iterator));
     }
     return address != BlockCache.NONE;
   }
 
   private long find(ExpiryIndexIterator iterator) {
-    int offset = iterator.table().secondaryIndex().blockOffset(iterator.block());
-    return reads.cache().find(iterator.table().sequence(), offset);
+    return reads.findSecondaryBlock(iterator.table(), iterator.block());
   }
 
   private void requeue(ExpiryIndexIterator iterator, boolean wasQueued) {

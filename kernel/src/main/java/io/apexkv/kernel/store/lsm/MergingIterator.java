@@ -17,7 +17,7 @@ final class MergingIterator {
   MergingIterator(List<SortedRun> newestFirst, BlockReader reads, int chunkBytes) {
     // The iterators share half of the read buffer.
     int bytes = chunkBytes / Math.clamp(2L * newestFirst.size(), 8, 32) & -Sectors.BLOCK_BYTES;
-    int readBytes = Sectors.payloadCapacity(Math.clamp(bytes, Sectors.BLOCK_BYTES, 512 << 10));
+    int readBytes = Sectors.payloadCapacity(Math.clamp(bytes, Sectors.BLOCK_BYTES, 256 << 10));
     newestFirst.forEach(run -> iterators.add(new RunIterator(run, reads, readBytes)));
   }
 

@@ -97,10 +97,9 @@ final class SecondaryIndexScan {
 
     void ask() {
       probed = (low + high) >>> 1;
-      int offset = table.secondaryIndex().blockOffset(probed);
-      long address = reads.cache().find(table.sequence(), offset);
+      long address = reads.findSecondaryBlock(table, probed);
       if (address == BlockCache.NONE) {
-        reads.block(table, offset, table.secondaryIndex().blockBytes(probed), this);
+        reads.secondaryBlock(table, probed, this);
       } else {
         take(reads.cache().buffer(address), BlockCache.offset(address));
       }

@@ -7,6 +7,8 @@ import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.base.LongMap;
+import io.apexkv.kernel.base.Mix;
+import io.apexkv.kernel.base.Prng;
 import io.apexkv.kernel.store.lsm.sstable.SsTable;
 import io.apexkv.kernel.store.snapshot.SnapshotFiles;
 import io.apexkv.kernel.store.wal.Disk;
@@ -26,6 +28,8 @@ final class TableFiles {
 
   /** The files to delete, one at a time, with their callbacks. */
   private final TreeMap<FileId, List<Runnable>> deleting = new TreeMap<>();
+
+  private long salt;
 
   TableFiles(Disk disk, TableSpaceBudget space, RepairTracker repairs, Halt halt) {
     this.disk = disk;
@@ -47,7 +51,13 @@ final class TableFiles {
   void recovered() {
     for (FileId file : disk.space().files(FileId.Kind.TABLE)) {
       of(SsTable.group(file)).found(file);
+      salt += Mix.mix64(file.id());
     }
+  }
+
+  /** The block cache needs unique sequences, even if a restarted node gets the same seed again. */
+  long newSequence(Prng random) {
+    return SsTable.sequenceOf(random.next() ^ salt);
   }
 
   TableSpaceBudget space() {

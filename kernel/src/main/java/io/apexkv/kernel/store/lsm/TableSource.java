@@ -48,5 +48,5 @@ interface TableSource {
    * @param table null if no item was written
    * @return false if it must be called again in the next step
    */
-  boolean install(@Nullable SsTable table, BooleanSupplier mayChange);
+  boolean install(@Nullable SsTable table, BooleanSupplier mayChange, int budgetBytes);
 }

@@ -1,6 +1,8 @@
 package io.apexkv.kernel.store.lsm;
 
+import io.apexkv.kernel.Config;
 import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.Prng;
@@ -45,6 +47,7 @@ final class TableWriteJob {
       Supplier<SnapshotWriter> writer,
       LongPredicate mayChange,
       Runnable lacksSpace,
+      BooleanSupplier isAtLevel3,
       Prng names,
       int chunkBytes,
       Knobs knobs) {}
@@ -53,7 +56,7 @@ final class TableWriteJob {
   private static final int ITEM_WORK_BYTES = 128;
 
   /** The cost of a secondary index block, in the same unit. */
-  private static final int BLOCK_WORK_BYTES = 64 << 10;
+  private static final int BLOCK_WORK_BYTES = 32 << 10;
 
   private static final int MAX_WAITING_BYTES = 16 << 10;
 
@@ -80,7 +83,7 @@ final class TableWriteJob {
     this.source = source;
     this.maxFileBytes = maxFileBytes;
     this.spareBytes = spareBytes;
-    sequence = SsTable.sequenceOf(context.names().next());
+    sequence = context.files().newSequence(context.names());
     file = SsTable.file(source.versions().group(), sequence);
     writer = context.writer().get();
   }
@@ -100,7 +103,7 @@ final class TableWriteJob {
     switch (phase) {
       case BEGINNING -> begin(budgetBytes);
       case FILLING, ENDING -> fill(Objects.requireNonNull(builder), budgetBytes);
-      case INSTALLING -> install();
+      case INSTALLING -> install(budgetBytes);
       case CREATING, SYNCING, CLOSING -> {}
     }
     if (builder != null && phase != Phase.CLOSING && writer.canWrite()) {
@@ -145,7 +148,9 @@ final class TableWriteJob {
 
   /** The file is sparse, and gets its full size at once. */
   private void createFile() {
-    long wantedBytes = source.remainingBytes() + source.remainingBytes() / 4 + SsTable.PAGE_BYTES;
+    long wantedBytes =
+        TableBuilder.expectedBytes(
+            item, source.remainingBytes(), context.chunkBytes(), source.engine().schema());
     long bytes =
         Math.max(
             Math.min(maxFileBytes, SnapshotWriter.fileBytes(wantedBytes)),
@@ -171,8 +176,17 @@ final class TableWriteJob {
     builder =
         new TableBuilder(
             payloadBytes, context.chunkBytes(), source.engine().schema(), context.knobs());
+    if (mayIndexIndirectly()) {
+      builder.allowIndirectIndex();
+    }
     writer.begin(file, sequence);
     phase = Phase.FILLING;
+  }
+
+  /** Older programs read group 0 at any level. A quorum scan needs the keys in its index. */
+  private boolean mayIndexIndirectly() {
+    long group = source.versions().group();
+    return context.isAtLevel3().getAsBoolean() && group != 0 && group != Config.LOCAL_GROUP;
   }
 
   private void fill(TableBuilder into, int budgetBytes) {
@@ -182,6 +196,9 @@ final class TableWriteJob {
       TableSource.Next next = source.peek(item);
       if (next == TableSource.Next.WAIT || left <= 0) {
         hasMore = next != TableSource.Next.WAIT;
+        if (hasMore) {
+          context.knobs().reached(Knob.BACKGROUND_SLICE_BYTES);
+        }
         return;
       }
       left -= ITEM_WORK_BYTES;
@@ -233,9 +250,9 @@ final class TableWriteJob {
     }
   }
 
-  private void install() {
+  private void install(int budgetBytes) {
     BooleanSupplier mayChange = () -> context.mayChange().test(source.versions().group());
-    if (mayChange.getAsBoolean() && source.install(table, mayChange)) {
+    if (mayChange.getAsBoolean() && source.install(table, mayChange, budgetBytes)) {
       phase = Phase.CLOSING;
     } else {
       hasMore = mayChange.getAsBoolean();

@@ -5,18 +5,23 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.store.Cursor;
 import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.ExpiryCursor;
 import io.apexkv.kernel.store.ItemPage;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.Presence;
 import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.store.lsm.sstable.SsTable;
+import io.apexkv.kernel.wire.ClusterLevel;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Counts the bytes read, the items visited and the disk space used, with a server's limits. */
@@ -104,6 +109,64 @@ final class LsmCostTest {
     lsm.engine()
         .scan(new KeySpan(key(0), key(16_000), isBackwards), 1, 1, NOW_MILLIS, true, _ -> {});
     assertAtMost(Knob.RANGE_PASS_SKIPS.defaultValue(), visited() - before);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"300, false, 1.3", "1000, true, 1.3", "4000, false, 1.3", "4000, true, 1.6"})
+  void longKeysThatExpireAreStoredOnce(int keyBytes, boolean sharePrefix, double maxRatio) {
+    int keys = (4 << 20) / keyBytes;
+    putLongKeys(0, keys, keyBytes, sharePrefix);
+    restart();
+    long flushedKeys = keys - lsm.engine().memtable().size();
+    assertTrue(flushedKeys > keys / 2);
+    assertAtMost(
+        (long) (maxRatio * flushedKeys * (Items.bytes(keyBytes, 0) + Long.BYTES)),
+        lsm.tables().stream().mapToLong(SsTable::fileBytes).sum());
+  }
+
+  @Test
+  void indirectIndexesNeedLevel3AndMixWithOlderTables() {
+    lsm.setLevel(ClusterLevel.TWO);
+    putLongKeys(0, 2000, 1000, false);
+    restart();
+    assertTrue(
+        !lsm.tables().isEmpty() && lsm.tables().stream().noneMatch(SsTable::hasIndirectIndex));
+    lsm.setLevel(ClusterLevel.THREE);
+    putLongKeys(2000, 4000, 1000, false);
+    restart();
+    assertTrue(lsm.tables().stream().anyMatch(SsTable::hasIndirectIndex));
+    ExpiryCursor due = new ExpiryCursor(lsm.engine());
+    for (int version = 1; version <= 4000; version++) {
+      long expected = version;
+      lsm.apply(
+          () -> {
+            due.openDue(NOW_MILLIS);
+            lsm.await(() -> due.peek() == Cursor.State.ITEM);
+            assertEquals(expected, due.item().changed());
+            ByteBuffer key = KeySpan.keyOf(due.item());
+            lsm.engine().delete(hash(key), key, 0, key.capacity());
+          });
+    }
+  }
+
+  @Test
+  void deletingAllKeysFreesADiskThatIsTooFullToFlush() {
+    put(0, 2000, 1000, Items.NEVER);
+    restart();
+    lsm.fillDisk(Integer.MAX_VALUE);
+    delete(0, 2000);
+    lsm.await(() -> lsm.report().bytes() == 0 && lsm.engine().memtable().size() == 0);
+  }
+
+  private void putLongKeys(int from, int to, int keyBytes, boolean sharePrefix) {
+    for (int i = from; i < to; i++) {
+      put(
+          ByteBuffer.allocate(keyBytes)
+              .put(0, (byte) 'k')
+              .putInt(sharePrefix ? keyBytes - Integer.BYTES : 1, i),
+          0,
+          NOW_MILLIS);
+    }
   }
 
   private void put(int from, int to, int valueBytes, long expiresAtMillis) {

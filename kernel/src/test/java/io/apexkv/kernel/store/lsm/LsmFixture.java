@@ -28,6 +28,7 @@ import io.apexkv.kernel.store.snapshot.SnapshotScheduler;
 import io.apexkv.kernel.store.wal.Disk;
 import io.apexkv.kernel.store.wal.ModelDisk;
 import io.apexkv.kernel.store.wal.Sectors;
+import io.apexkv.kernel.wire.ClusterLevel;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -111,6 +112,7 @@ public final class LsmFixture
   private @Nullable Snapshot saving;
   private boolean wantsSnapshot;
   private boolean isInEntry;
+  private int level = ClusterLevel.THREE;
   private long steps;
   private long readBytes;
   private long crashAtStep;
@@ -182,6 +184,10 @@ public final class LsmFixture
     return engine;
   }
 
+  public void setLevel(int newLevel) {
+    level = newLevel;
+  }
+
   public Knobs knobs() {
     return knobs;
   }
@@ -198,6 +204,10 @@ public final class LsmFixture
   /** The bytes that were read from the disk so far. */
   public long readBytes() {
     return readBytes;
+  }
+
+  public List<SsTable> tables() {
+    return store.tables().stream().distinct().toList();
   }
 
   public LsmStats report() {
@@ -238,7 +248,7 @@ public final class LsmFixture
       throw new Crash();
     }
     time.set(steps * 1_000_000, 0);
-    store.poll(time.clock().nowNanos(), true);
+    store.poll(time.clock().nowNanos(), level);
     model.step();
     advanceSnapshot();
     disk.emit(device);

@@ -51,6 +51,7 @@ public record KnobMark(Knob knob) implements Mark {
           ANTI_ENTROPY_FETCH_BYTES,
           REPAIR_ROUND_GROUPS,
           INDEX_SEARCH_TABLES,
+          INDEX_INLINE_BYTES,
           INDEX_SEARCH_BLOCKS,
           MULTI_GET_LOOKUPS,
           READ_TXN_BYTES,
@@ -95,6 +96,7 @@ public record KnobMark(Knob knob) implements Mark {
           RANGE_PAGE_KEYS,
           RANGE_PAGE_BLOCKS,
           RANGE_PAGE_PASSES,
+          BACKGROUND_SLICE_BYTES,
           RANGE_PASS_SKIPS,
           RANGE_COMPACTION_SKIPS,
           TOMBSTONE_EVICTION_QUEUE,
@@ -103,6 +105,7 @@ public record KnobMark(Knob knob) implements Mark {
           Needs.TABLES;
       case INDEX_SEARCH_TABLES, INDEX_SEARCH_BLOCKS ->
           Needs.TABLES.and(Needs.TRANSACTIONS.or(quorum));
+      case INDEX_INLINE_BYTES -> Needs.TABLES.and(Needs.TRANSACTIONS).and(Needs.LEVEL_3);
       case EXPIRY_BATCH_BYTES -> Needs.TRANSACTIONS.and(Needs.LEVEL_3);
       case TXN_PREFETCH_BYTES -> Needs.TABLES.and(Needs.clients(ExtraWorkload.HIDDEN_KEYS));
       case EXPIRY_CHECK_KEYS, MULTI_GET_LOOKUPS, READ_TXN_BYTES, LEASE_BATCH_KEYS ->

@@ -28,7 +28,14 @@ public record SecondaryIndex(
       new SecondaryIndex(0, 0, 0, Items.NEVER, Items.NEVER, 0);
 
   /** The longest index entry fits. */
-  static final int BLOCK_BYTES = 2 * SsTable.PAGE_BYTES;
+  public static final int BLOCK_BYTES = 2 * SsTable.PAGE_BYTES;
+
+  /** The references in a stored block of an indirect index: an item's offset u32 and bytes u32. */
+  public static final int REFERENCES = 16;
+
+  public static final int REFERENCE_BYTES = 2 * Integer.BYTES;
+
+  public static final int INDIRECT_BLOCK_BYTES = REFERENCES * REFERENCE_BYTES;
 
   public int blocks() {
     return Math.ceilDiv(end - offset, BLOCK_BYTES);
@@ -41,6 +48,11 @@ public record SecondaryIndex(
 
   public int blockOffset(int block) {
     return offset + block * BLOCK_BYTES;
+  }
+
+  /** Where an indirect index stores the references of a block. They share a single row. */
+  public int referencesOffset(int block) {
+    return offset + Items.HEADER_BYTES + block * INDIRECT_BLOCK_BYTES;
   }
 
   public int blockBytes(int block) {

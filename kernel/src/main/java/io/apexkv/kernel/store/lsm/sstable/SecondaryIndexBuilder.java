@@ -21,6 +21,17 @@ final class SecondaryIndexBuilder {
 
   private int count;
   private int longestBytes;
+
+  // The sizes of all entries, and of their items.
+  private int entriesBytes;
+  private long itemBytes;
+
+  private int maxInlineBytes = Integer.MAX_VALUE;
+  private boolean isIndirect;
+
+  /** The blocks of an indirect index. They wait until the length of their row is known. */
+  private final GrowingBuffer references = new GrowingBuffer();
+
   private long renewFromMillis = Items.NEVER;
   private long renewToMillis;
 
@@ -32,11 +43,32 @@ final class SecondaryIndexBuilder {
     return entries.length();
   }
 
+  void allowIndirect(int meanEntryBytes) {
+    maxInlineBytes = meanEntryBytes;
+  }
+
+  boolean isIndirect() {
+    return isIndirect;
+  }
+
+  /** References cost a read for each entry, so they must save a fifth of the items' size. */
+  private boolean isIndirectWith(ValueRef item) {
+    long bytes = entriesBytes + entryBytes(item);
+    return bytes >= (count + 1L) * maxInlineBytes && 5 * bytes >= itemBytes + item.itemBytes();
+  }
+
   /** An upper bound for the size of the index, if this item is added. */
   int maxBytes(ValueRef item) {
     int added = schema.isIndexed(item) ? entryBytes(item) : 0;
-    int bytes = entries.length() + added;
+    int bytes = entriesBytes + added;
     int lostBytes = Items.HEADER_BYTES + Math.max(longestBytes, added);
+    if (added > 0 ? isIndirectWith(item) : isIndirect) {
+      int blocks =
+          2
+              + count / SecondaryIndex.REFERENCES
+              + Math.min(count, bytes / (SecondaryIndex.BLOCK_BYTES - lostBytes));
+      return 1 + Items.HEADER_BYTES + blocks * SecondaryIndex.INDIRECT_BLOCK_BYTES;
+    }
     return bytes == 0
         ? 0
         : 1
@@ -49,10 +81,15 @@ final class SecondaryIndexBuilder {
     return item.itemBytes() - item.length();
   }
 
-  void add(ValueRef item) {
+  void add(ValueRef item, int offset) {
     if (!schema.isIndexed(item)) {
       return;
     }
+    isIndirect = isIndirectWith(item);
+    entriesBytes += entryBytes(item);
+    itemBytes += item.itemBytes();
+    entries.addInt(offset); // the reference precedes the entry
+    entries.addInt(item.itemBytes());
     int entry = entries.length();
     entries.addWithoutValue(item);
     if (item.isRenewable()) {
@@ -86,6 +123,10 @@ final class SecondaryIndexBuilder {
 
   /** Moves the first index entries into a block. */
   void writeBlock(GrowingBuffer out) {
+    if (isIndirect) {
+      writeReferences(out);
+      return;
+    }
     int row = out.extend(Items.HEADER_BYTES);
     int end = row + SecondaryIndex.BLOCK_BYTES;
     while (count > 0 && out.length() + Items.bytes(entries.buffer(), heap[0]) <= end) {
@@ -97,6 +138,28 @@ final class SecondaryIndexBuilder {
     Bytes.zero(out.buffer(), at, zeros);
     Items.beginRow(out.buffer(), row, KeySpan.OPEN, out.length() - row - Items.HEADER_BYTES);
     Items.setHistory(out.buffer(), row, 0, 0);
+  }
+
+  private void writeReferences(GrowingBuffer out) {
+    int at = references.extend(SecondaryIndex.INDIRECT_BLOCK_BYTES);
+    Bytes.zero(references.buffer(), at, SecondaryIndex.INDIRECT_BLOCK_BYTES);
+    int left = SecondaryIndex.BLOCK_BYTES - Items.HEADER_BYTES;
+    while (count > 0
+        && at < references.length()
+        && Items.bytes(entries.buffer(), heap[0]) <= left) {
+      left -= Items.bytes(entries.buffer(), heap[0]);
+      references
+          .buffer()
+          .putLong(at, entries.buffer().getLong(heap[0] - SecondaryIndex.REFERENCE_BYTES));
+      at += SecondaryIndex.REFERENCE_BYTES;
+      removeFirst();
+    }
+    if (count == 0) {
+      int row = out.extend(Items.HEADER_BYTES);
+      Items.beginRow(out.buffer(), row, KeySpan.OPEN, references.length());
+      Items.setHistory(out.buffer(), row, 0, 0);
+      out.add(references.buffer(), 0, references.length());
+    }
   }
 
   void removeFirst() {

@@ -71,6 +71,14 @@ public record SsTable(
     return secondaryIndex.end() > 0 ? secondaryIndex.offset() : topOffset;
   }
 
+  /**
+   * Whether the secondary index stores references to items instead of their long keys. Its offsets
+   * then count the blocks as a reader assembles them, so they exceed the stored index.
+   */
+  public boolean hasIndirectIndex() {
+    return secondaryIndex.end() > topOffset;
+  }
+
   /** A copy that is trimmed to start at this item. */
   public SsTable from(ByteBuffer key, int offset, int leftItemBytes) {
     return new SsTable(

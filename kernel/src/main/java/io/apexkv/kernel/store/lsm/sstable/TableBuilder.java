@@ -34,16 +34,20 @@ public final class TableBuilder {
 
   private static final int NO_BLOCK = -1;
 
+  /** A block grows beyond a page rather than end with a separator above this fraction of it. */
+  private static final int SEPARATOR_DIVISOR = 16;
+
   private final Knobs knobs;
   private final int maxPayloadBytes;
   private final int sectionBlocks;
   private final int maxIndexBytes;
+  private final int maxBlockBytes;
   private final GrowingBuffer out = new GrowingBuffer();
   private final IndexBlockBuilder section = new IndexBlockBuilder();
   private final IndexBlockBuilder top = new IndexBlockBuilder();
   private final long[] hashes =
       new long
-          [Knob.TABLE_SECTION_KEYS.defaultValue() + SsTable.PAGE_BYTES / Items.HEADER_BYTES + 1];
+          [Knob.TABLE_SECTION_KEYS.defaultValue() + 2 * SsTable.PAGE_BYTES / Items.HEADER_BYTES];
   private final SecondaryIndexBuilder secondary;
   private final int maxEntriesBytes;
   private final GrowingBuffer lastKey = new GrowingBuffer();
@@ -69,18 +73,37 @@ public final class TableBuilder {
     secondary = new SecondaryIndexBuilder(schema);
     maxEntriesBytes = chunkBytes - SecondaryIndex.BLOCK_BYTES;
     maxIndexBytes = Math.min(64 << 10, chunkBytes / 16);
+    maxBlockBytes = Math.min(SsTable.MAX_SHARED_BLOCK_BYTES, chunkBytes / 4);
     sectionBlocks =
         Math.min(knobs.get(Knob.TABLE_SECTION_BLOCKS), chunkBytes / (4 * Sectors.BLOCK_BYTES));
   }
 
   /** The most payload that a table with only this item has. */
   public static int maxBytesAlone(ValueRef item, KeySchema schema) {
-    return maxBytes(item) + new SecondaryIndexBuilder(schema).maxBytes(item);
+    int indirectBytes = schema.isIndexed(item) ? 2 * SecondaryIndex.INDIRECT_BLOCK_BYTES : 0;
+    return maxBytes(item) + new SecondaryIndexBuilder(schema).maxBytes(item) + indirectBytes;
   }
 
   /** An upper bound for what an item adds, with padding and indexes, except the secondary index. */
   private static int maxBytes(ValueRef item) {
     return MAX_PADDING_BYTES + item.itemBytes() + 2 * item.keyLength() + FRAME_BYTES + 32;
+  }
+
+  /** Estimates the payload of the next table, if its items resemble the first item. */
+  public static long expectedBytes(
+      ValueRef first, long remainingBytes, int chunkBytes, KeySchema schema) {
+    long bytes = remainingBytes;
+    if (schema.isIndexed(first)) { // the table ends when its index entries fill a chunk
+      bytes =
+          Math.min(
+              bytes, (long) chunkBytes * first.itemBytes() / (first.itemBytes() - first.length()));
+    }
+    return bytes + bytes / 4 + SsTable.PAGE_BYTES;
+  }
+
+  /** Permits an {@linkplain SsTable#hasIndirectIndex indirect} index, which needs level 3. */
+  public void allowIndirectIndex() {
+    secondary.allowIndirect(knobs.get(Knob.INDEX_INLINE_BYTES));
   }
 
   public boolean isEmpty() {
@@ -100,18 +123,29 @@ public final class TableBuilder {
     Check.that(
         item.compareKey(lastKey.buffer(), 0, lastKey.length()) > 0, "the keys of a table ascend");
     int bytes = item.itemBytes();
-    if (bytes > pageRest() || offset() - blockOffset >= SsTable.PAGE_BYTES || isAtPage()) {
+    boolean isPageFull =
+        bytes > pageRest() || offset() - blockOffset >= SsTable.PAGE_BYTES || isAtPage();
+    if (isPageFull && !extendsBlock(item)) {
       endBlock();
     }
     if (blockOffset == NO_BLOCK) {
       beginBlock(item);
     }
+    secondary.add(item, offset());
     out.add(item);
-    secondary.add(item);
     hashes[sectionKeys++] = BloomFilter.hash(item.buffer(), item.keyOffset(), item.keyLength());
     lastKey.set(item.buffer(), item.keyOffset(), item.keyLength());
     itemBytes += bytes;
     maxValueBytes = Math.max(maxValueBytes, item.length());
+  }
+
+  /** Keys with a long common prefix get longer blocks, or the index would repeat most keys. */
+  private boolean extendsBlock(ValueRef item) {
+    int blockBytes = offset() - blockOffset;
+    return blockOffset != NO_BLOCK
+        && blockBytes + item.itemBytes() <= maxBlockBytes
+        && pageRest() >= Short.BYTES // else readers expect padding
+        && separatorBytes(item) > Math.max(blockBytes, SsTable.PAGE_BYTES) / SEPARATOR_DIVISOR;
   }
 
   private void beginBlock(ValueRef first) {
@@ -211,8 +245,13 @@ public final class TableBuilder {
       secondaryIndex = secondary.secondaryIndex(offset(), offset(), secondary.firstMillis());
     }
     secondary.writeBlock(out);
+    int end = offset();
+    if (secondary.isIndirect()) {
+      knobs.reached(Knob.INDEX_INLINE_BYTES);
+      end = secondaryIndex.end() + SecondaryIndex.BLOCK_BYTES;
+    }
     secondaryIndex =
-        secondary.secondaryIndex(secondaryIndex.offset(), offset(), secondaryIndex.liveMillis());
+        secondary.secondaryIndex(secondaryIndex.offset(), end, secondaryIndex.liveMillis());
   }
 
   /** Payload that waits for {@link #write}. */
