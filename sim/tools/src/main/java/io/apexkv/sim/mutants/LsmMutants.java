@@ -211,6 +211,51 @@ final class LsmMutants {
           Set.of(),
           Checker.TABLES);
 
+  private static final Mutant FLUSH_IN_FLIGHT_IGNORED =
+      new Mutant(
+              320,
+              "flush-in-flight-ignored",
+              "A tombstone is evicted although a flush in flight has copied its key.",
+              "A tombstone stays if a run or a flush may hold its key (tables.md, Tombstones).",
+              List.of(new Edit(STORE + "MemoryEngine", " & ~Sweep.UNFLUSHED", "")),
+              Set.of(),
+              Checker.SNAPSHOT_IMAGE)
+          .alsoIn("deleted-ranges-are-compacted");
+
+  private static final Mutant RECREATED_KEY_IS_NEW =
+      new Mutant(
+              321,
+              "recreated-key-is-new",
+              "A key that replaces its own tombstone counts as never flushed.",
+              "A tombstone stays if a run or a flush may hold its key (tables.md, Tombstones).",
+              List.of(new Edit(TABLE + "LsmEngine", " && memtable.size() > oldMemtableKeys", "")),
+              Set.of(),
+              Checker.SNAPSHOT_IMAGE)
+          .alsoIn("deleted-ranges-are-compacted");
+
+  private static final Mutant SPLIT_DROPS_TOMBSTONES =
+      new Mutant(
+              322,
+              "split-drops-tombstones",
+              "Splitting a table drops the tombstones below the compacted range.",
+              "A tombstone stays if a run or a flush may hold its key (tables.md, Tombstones).",
+              List.of(
+                  new Edit(TABLE + "RangeCompactionPlan", "lowerBytes, false", "lowerBytes, true")),
+              Set.of(),
+              Checker.SNAPSHOT_IMAGE)
+          .alsoIn("deleted-ranges-are-compacted");
+
+  private static final Mutant TABLE_NOT_SPLIT =
+      new Mutant(
+              323,
+              "table-not-split",
+              "A range compaction leaves out the tables that start below its range.",
+              "It merges all items of its range (tables.md, Tombstones).",
+              List.of(new Edit(TABLE + "RangeCompactionPlan", "lowerBytes > 0", "lowerBytes < 0")),
+              Set.of(),
+              Checker.SNAPSHOT_IMAGE)
+          .alsoIn("deleted-ranges-are-compacted");
+
   static final List<Mutant> ALL =
       List.of(
           CHANGE_KEEPS_MARK,
@@ -227,7 +272,11 @@ final class LsmMutants {
           COPIES_NOT_LISTED,
           COLD_COPY_ABSENT,
           COUNTS_NOT_LOADED,
-          OVERFLOW_FOR_SPILLS);
+          OVERFLOW_FOR_SPILLS,
+          FLUSH_IN_FLIGHT_IGNORED,
+          RECREATED_KEY_IS_NEW,
+          SPLIT_DROPS_TOMBSTONES,
+          TABLE_NOT_SPLIT);
 
   private LsmMutants() {}
 }
