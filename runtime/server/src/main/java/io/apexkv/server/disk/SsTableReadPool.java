@@ -18,10 +18,14 @@ import org.slf4j.event.Level;
 
 /**
  * A thread pool for SSTable reads, because a device is fast only at a high queue depth. Threads
- * start on demand, so a node without SSTables has none.
+ * start on demand, so a node without SSTables has none. Under load, small reads go to {@link
+ * BatchedReads}.
  */
 final class SsTableReadPool {
   static final int THREADS = 16;
+
+  /** With fewer reads in flight, there is nothing to batch. */
+  private static final int MIN_BATCHED_READS = 4;
 
   private static final Logger LOG = LoggerFactory.getLogger("io.apexkv.server.disk.TableReads");
 
@@ -34,6 +38,8 @@ final class SsTableReadPool {
   private final BlockingQueue<DiskOperation> submitted;
   private final BlockingQueue<DiskOperation> completed;
   private final List<Thread> threads = new ArrayList<>();
+  private final BatchedReads batches;
+  private @Nullable Thread batchThread;
   private int inFlight;
 
   /**
@@ -45,11 +51,17 @@ final class SsTableReadPool {
     this.wakeLoop = wakeLoop;
     submitted = new ArrayBlockingQueue<>(operations + THREADS);
     completed = new ArrayBlockingQueue<>(operations);
+    batches = new BatchedReads(tables, operations, completed::add, submitted::add, wakeLoop);
   }
 
   /** Queues a read. Called on the event loop, like everything except {@link #run}. */
   void submit(DiskOperation read) {
-    submitted.add(read);
+    if (inFlight < MIN_BATCHED_READS || !batches.offer(read)) {
+      submitted.add(read);
+    }
+    if (inFlight == THREADS && batchThread == null) {
+      batchThread = Thread.ofPlatform().daemon().name(name + "-aio").start(batches);
+    }
     if (++inFlight > threads.size() && threads.size() < THREADS) {
       threads.add(Thread.ofPlatform().daemon().name(name + "-" + threads.size()).start(this::run));
     }
@@ -72,6 +84,9 @@ final class SsTableReadPool {
 
   /** A read that hangs is left alone, because it changes no file. */
   void close() {
+    if (batchThread != null) {
+      batchThread.interrupt();
+    }
     submitted.clear();
     threads.forEach(_ -> submitted.add(STOP));
     tables.invalidateAll();

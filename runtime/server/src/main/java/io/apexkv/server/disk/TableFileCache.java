@@ -1,6 +1,7 @@
 package io.apexkv.server.disk;
 
 import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -19,8 +20,15 @@ final class TableFileCache {
     private final FileChannel channel;
     private int refCount = 1;
 
+    /** A second descriptor for {@link LinuxAio}, because a channel hides its own; or negative. */
+    private int descriptor = -1;
+
     private Handle(FileChannel channel) {
       this.channel = channel;
+    }
+
+    int descriptor() {
+      return descriptor;
     }
 
     FileChannel channel() {
@@ -37,6 +45,9 @@ final class TableFileCache {
   private final SequencedMap<FileId, Handle> open = new LinkedHashMap<>(16, 0.75f, true);
 
   private long invalidations;
+
+  /** The second descriptors, which count towards the capacity. */
+  private int descriptors;
 
   TableFileCache(Path directory, DiskMode mode, DiskMode.Opener opener, int capacity) {
     this.directory = directory;
@@ -62,10 +73,43 @@ final class TableFileCache {
     return handle;
   }
 
+  boolean isDirect() {
+    return mode == DiskMode.DIRECT;
+  }
+
+  /**
+   * Like {@link #acquire}, for a single thread; null unless the file is cached and a descriptor is
+   * free.
+   */
+  @Nullable
+  Handle acquireWithDescriptor(FileId file) {
+    Handle handle;
+    synchronized (this) {
+      handle = open.get(file);
+      if (handle == null || (handle.descriptor < 0 && open.size() + descriptors >= capacity)) {
+        return null;
+      }
+      handle.refCount++;
+      if (handle.descriptor >= 0) {
+        return handle;
+      }
+    }
+    int descriptor = LinuxAio.openDescriptor(directory.resolve(FileNames.of(file)));
+    if (descriptor < 0) {
+      release(handle);
+      return null;
+    }
+    synchronized (this) {
+      handle.descriptor = descriptor;
+      descriptors++;
+    }
+    return handle;
+  }
+
   /** Caches a handle, unless any file was deleted meanwhile: it may have been this file. */
   private synchronized void keep(FileId file, Handle handle, long invalidationsBefore) {
     if (invalidations == invalidationsBefore && !open.containsKey(file)) {
-      if (open.size() >= capacity) {
+      while (!open.isEmpty() && open.size() + descriptors >= capacity) {
         release(open.pollFirstEntry().getValue());
       }
       handle.refCount++;
@@ -75,6 +119,10 @@ final class TableFileCache {
 
   synchronized void release(Handle handle) {
     if (--handle.refCount == 0) {
+      if (handle.descriptor >= 0) {
+        LinuxAio.closeDescriptor(handle.descriptor);
+        descriptors--;
+      }
       try {
         handle.channel.close();
       } catch (IOException ignored) {
