@@ -14,7 +14,8 @@
  *       {@code BlockReader}. {@code ExpiryScanner} and {@code LeaseCursor} use the secondary
  *       indexes.
  *   <li>Writes: {@code FlushScheduler} and {@code CompactionScheduler} feed a {@code MemtableFlush}
- *       or a {@code Compaction} into a {@code TableWriteJob}.
+ *       or a {@code Compaction} into a {@code TableWriteJob}. {@code ScanStatistics} triggers a
+ *       {@code RangeCompactionPlan}.
  *   <li>Replication and backups: {@code TableTransfers} and {@code LegacyBackups}.
  * </ul>
  */

@@ -249,6 +249,8 @@ final class LsmModelTest {
                 for (int i = action.first(); i < end; i += i % 20 == 0 ? 2 : 1) {
                   lsm.await(lsm::mayChange);
                   write(new Action(Kind.DELETE, i, 1, 0), key(i), lease);
+                  write(new Action(Kind.PUT, i, 1, 0), "new" + i, lease);
+                  write(new Action(Kind.DELETE, i, 1, 0), "new" + i, lease);
                   lsm.engine().unpin();
                 }
               });
