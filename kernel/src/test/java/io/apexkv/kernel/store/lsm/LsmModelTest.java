@@ -356,7 +356,7 @@ final class LsmModelTest {
       while (cursor.peek() == Cursor.State.WAIT) {
         lsm.awaitTicket(cursor.suspend());
       }
-      return cursor.peek() == Cursor.State.ITEM ? Item.of(cursor.item()) : null;
+      return cursor.peek() == Cursor.State.ITEM ? Item.ofMetadata(cursor.item()) : null;
     }
 
     /** Starts a point read, which may end during later actions. */
