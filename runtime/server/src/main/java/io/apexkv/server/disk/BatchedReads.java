@@ -1,5 +1,6 @@
 package io.apexkv.server.disk;
 
+import java.lang.ref.Reference;
 import io.apexkv.kernel.base.ByteViews;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,7 +70,7 @@ final class BatchedReads implements Runnable {
   public void run() {
     try (LinuxAio aio = tables.isDirect() ? LinuxAio.create(tags.length) : null) {
       isReady = aio != null;
-      while (aio != null) {
+      while (aio != null && !Thread.currentThread().isInterrupted()) {
         if (inFlight == 0) {
           batch.add(queue.take());
         }
@@ -81,6 +82,9 @@ final class BatchedReads implements Runnable {
       }
     } catch (InterruptedException closing) {
       Thread.currentThread().interrupt();
+    } finally {
+      isReady = false;
+      Reference.reachabilityFence(byTag); // the device writes to the buffers until AIO is closed
     }
   }
 

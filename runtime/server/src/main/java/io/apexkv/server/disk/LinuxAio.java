@@ -75,9 +75,15 @@ final class LinuxAio implements AutoCloseable {
     }
     try (Arena call = Arena.ofConfined()) {
       MemorySegment context = call.allocate(JAVA_LONG);
-      return syscall(IO_SETUP, depth, context.address(), 0, 0, 0) == 0
-          ? new LinuxAio(context.get(JAVA_LONG, 0), depth)
-          : null;
+      if (syscall(IO_SETUP, depth, context.address(), 0, 0, 0) != 0) {
+        return null;
+      }
+      LinuxAio aio = new LinuxAio(context.get(JAVA_LONG, 0), depth);
+      if (aio.await(0) < 0) { // a seccomp filter may forbid just this call
+        aio.close();
+        return null;
+      }
+      return aio;
     }
   }
 
@@ -125,11 +131,11 @@ final class LinuxAio implements AutoCloseable {
     return (int) Math.max(0, started);
   }
 
-  /** Waits less than a second for a completion; returns the number of events. */
+  /** Waits less than a second for a completion; returns the event count, or -1 on failure. */
   int await(int timeoutNanos) {
     timeout.setAtIndex(JAVA_LONG, 1, timeoutNanos);
     return (int)
-        Math.max(0, syscall(IO_GETEVENTS, context, 1, depth, events.address(), timeout.address()));
+        syscall(IO_GETEVENTS, context, 1, depth, events.address(), timeout.address());
   }
 
   int tag(int event) {
