@@ -90,9 +90,9 @@ tests:
   - name: each disk has its own size
     interval: 1m
     input_series:
-      - {series: 'apexkv_disk_free_bytes{instance="a"}', values: 200 99x10}
+      - {series: 'apexkv_disk_writable_bytes{instance="a"}', values: 200 99x10}
       - {series: 'apexkv_disk_size_bytes{instance="a"}', values: 1000x11}
-      - {series: 'apexkv_disk_free_bytes{instance="b"}', values: 99x11}
+      - {series: 'apexkv_disk_writable_bytes{instance="b"}', values: 99x11}
       - {series: 'apexkv_disk_size_bytes{instance="b"}', values: 500x11}
     alert_rule_test:
       - {alertname: ApexKVDiskNearlyFull, eval_time: 5m}
@@ -100,7 +100,7 @@ tests:
         eval_time: 6m
         exp_alerts:
           - exp_labels: {severity: warning, instance: a}
-            exp_annotations: {summary: "Less than a tenth of the disk of a is free. Delete keys, or free space outside the data directory."}
+            exp_annotations: {summary: "Less than a tenth of the disk of a is left for writes. Delete keys, compact history, or free space outside the data directory."}
 
   - name: a full disk is urgent
     interval: 1m
@@ -113,7 +113,7 @@ tests:
         eval_time: 2m
         exp_alerts:
           - exp_labels: {severity: critical, instance: a}
-            exp_annotations: {summary: "The disk of a is full. Delete keys, or free space outside the data directory."}
+            exp_annotations: {summary: "The disk of a is full. Delete keys, compact history, or free space outside the data directory."}
 
   - name: a disk that hangs is urgent, unless it goes on
     interval: 1m

@@ -49,18 +49,18 @@ groups:
           summary: "{{ $labels.instance }} has not ended a scrub for two days. Run 'apex scrub --wait'."
 
       - alert: ApexKVDiskNearlyFull
-        expr: apexkv_disk_free_bytes < 0.1 * apexkv_disk_size_bytes
+        expr: apexkv_disk_writable_bytes < 0.1 * apexkv_disk_size_bytes
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Less than a tenth of the disk of {{ $labels.instance }} is free. Delete keys, or free space outside the data directory."
+          summary: "Less than a tenth of the disk of {{ $labels.instance }} is left for writes. Delete keys, compact history, or free space outside the data directory."
 
       - alert: ApexKVDiskFull
         expr: apexkv_disk_full == 1
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "The disk of {{ $labels.instance }} is full. Delete keys, or free space outside the data directory."
+          summary: "The disk of {{ $labels.instance }} is full. Delete keys, compact history, or free space outside the data directory."
 
       - alert: ApexKVDiskHangs
         expr: apexkv_disk_hangs == 1

@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
  * @param cacheHits blocks found in the cache
  * @param blockReads blocks read from disk
  * @param overflowBytes memory used beyond the budget: see {@link Memory#takeOverflow}
+ * @param writableBytes the disk space that is left before values are refused, or {@link #UNKNOWN}
  */
 public record LsmStats(
     long tables,
@@ -21,15 +22,19 @@ public record LsmStats(
     long cacheBytes,
     long cacheHits,
     long blockReads,
-    long overflowBytes) {
-  public static final LsmStats NONE = new LsmStats(0, 0, 0, 0, 0, 0, 0, 0, 0);
+    long overflowBytes,
+    long writableBytes) {
+  /** The node runs an older release, or does not know its free space. */
+  public static final long UNKNOWN = -1;
 
-  static final int BYTES = 9 * Long.BYTES;
+  public static final LsmStats NONE = new LsmStats(0, 0, 0, 0, 0, 0, 0, 0, 0, UNKNOWN);
+
+  static final int BYTES = 10 * Long.BYTES;
 
   void encode(ByteBuffer out) {
     out.putLong(tables).putLong(bytes).putLong(maxRuns).putLong(flushedBytes);
     out.putLong(compactedBytes).putLong(cacheBytes).putLong(cacheHits).putLong(blockReads);
-    out.putLong(overflowBytes);
+    out.putLong(overflowBytes).putLong(writableBytes);
   }
 
   static LsmStats decode(ByteBuffer in) {
@@ -42,6 +47,7 @@ public record LsmStats(
         in.getLong(),
         in.getLong(),
         in.getLong(),
-        in.getLong());
+        in.getLong(),
+        in.hasRemaining() ? in.getLong() : UNKNOWN);
   }
 }

@@ -2,7 +2,6 @@ package io.apexkv.kernel;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.ByteBuffer;
@@ -97,7 +96,8 @@ class RepairTrackerTest {
     ByteBuffer longer = ByteBuffer.allocate(bytes.limit() + 9).put(bytes.duplicate()).clear();
     assertEquals(report, RepairReport.decode(longer));
     for (int length = 0; length < bytes.limit(); length++) {
-      assertNull(RepairReport.decode(bytes.slice(0, length)));
+      boolean isOfLevel2 = length == bytes.limit() - Long.BYTES;
+      assertEquals(isOfLevel2 ? report : null, RepairReport.decode(bytes.slice(0, length)));
     }
   }
 

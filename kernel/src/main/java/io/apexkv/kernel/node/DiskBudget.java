@@ -93,6 +93,11 @@ final class DiskBudget {
     return mustShrinkLog && !isFull();
   }
 
+  /** The space that the data and its reserves may still take before the disk {@link #isFull}. */
+  long writableBytes() {
+    return isFull() ? 0 : restBytes - minLogBytes();
+  }
+
   /** Bytes of values that may be added before the disk {@link #isFull}. */
   long valueHeadroomBytes() {
     return (restBytes - minLogBytes()) / BYTES_PER_VALUE_BYTE;

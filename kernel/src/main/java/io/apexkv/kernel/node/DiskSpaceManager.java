@@ -4,6 +4,7 @@ import io.apexkv.kernel.Config;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.Lifecycle;
+import io.apexkv.kernel.LsmStats;
 import io.apexkv.kernel.Memory;
 import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.raft.Groups;
@@ -375,5 +376,10 @@ final class DiskSpaceManager implements SnapshotSpaceBudget, TableSpaceBudget {
   @Override
   public boolean isLow() {
     return plan.isScarce();
+  }
+
+  @Override
+  public long writableBytes() {
+    return space.isKnown() ? plan.writableBytes() : LsmStats.UNKNOWN;
   }
 }

@@ -43,6 +43,7 @@ final class NodeRepairs {
             .put("tableRuns", report.tables().maxRuns())
             .put("cacheBytes", report.tables().cacheBytes())
             .put("overflowBytes", report.tables().overflowBytes())
+            .put("writableBytes", report.tables().writableBytes())
             .putPOJO("laggingPeers", report.laggingPeers());
     ArrayNode damages = json.putArray("damages");
     for (OpenDamage damage : report.damages()) {

@@ -46,6 +46,12 @@ record StorageMetrics(RepairReport report, MetricFamilies metrics) {
         "overflow_bytes",
         "Memory beyond --memory, for data that neither fits nor can be flushed.",
         lsm.overflowBytes());
+    if (lsm.writableBytes() != LsmStats.UNKNOWN) {
+      metrics.gauge(
+          "disk_writable_bytes",
+          "Disk space left for writes, after all reserves. At 0, values are refused.",
+          lsm.writableBytes());
+    }
     metrics.counter("cache_hits", "Blocks found in the block cache.", lsm.cacheHits());
     metrics.counter("cache_misses", "Blocks read from disk instead.", lsm.blockReads());
   }

@@ -149,6 +149,8 @@ class MetricsPageTest {
     assertEquals(0, value("peer_lagging{peer='1'}"));
     assertEquals(0, value("disk_hangs"));
     assertTrue(value("scrub_age_seconds") >= 0);
+    assertTrue(value("disk_writable_bytes") > 0);
+    assertTrue(value("disk_writable_bytes") < value("disk_size_bytes"));
     assertTrue(value("disk_free_bytes") > 0);
     assertTrue(value("disk_free_bytes") < value("disk_size_bytes"));
   }

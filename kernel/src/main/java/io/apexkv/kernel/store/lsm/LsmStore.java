@@ -435,6 +435,7 @@ public final class LsmStore implements SnapshotListener {
         budget.cacheBytes(),
         budget.cache().hits(),
         reads.blockReads(),
-        slabs.overflowBytes());
+        slabs.overflowBytes(),
+        files.space().writableBytes());
   }
 }

@@ -13,4 +13,7 @@ public interface TableSpaceBudget {
 
   /** Whether the disk is nearly full. */
   boolean isLow();
+
+  /** See {@link io.apexkv.kernel.LsmStats#writableBytes}. */
+  long writableBytes();
 }

@@ -424,4 +424,9 @@ public final class LsmFixture
   public boolean isLow() {
     return steps < scarceUntilStep;
   }
+
+  @Override
+  public long writableBytes() {
+    return LsmStats.UNKNOWN;
+  }
 }

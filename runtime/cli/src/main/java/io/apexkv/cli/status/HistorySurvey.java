@@ -4,6 +4,7 @@ import io.apexkv.admin.ClusterClient;
 import io.apexkv.admin.NodeConnector;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.history.HistoryStatus;
+import io.apexkv.console.shell.ShellLine;
 import io.apexkv.console.text.Amounts;
 import io.apexkv.console.text.Facts;
 import io.apexkv.http.HistoryState;
@@ -41,6 +42,26 @@ public record HistorySurvey(List<HistoryState> keyspaces, List<HistoryTraffic> t
     return keyspaces.stream()
         .map(state -> "history keyspace " + state.keyspace().name() + ": " + summary(state))
         .toList();
+  }
+
+  /** How to free a full disk, for each keyspace that has history to discard. */
+  List<String> compactionAdvice(String clusterArgs) {
+    List<String> advice = new ArrayList<>();
+    for (HistoryState state : keyspaces) {
+      state
+          .status()
+          .filter(status -> status.floor() < status.revision())
+          .ifPresent(
+              status ->
+                  advice.add(
+                      "only a compaction frees history: %s cli%s --keyspace %s COMPACT %d"
+                          .formatted(
+                              ShellLine.apex(),
+                              clusterArgs,
+                              state.keyspace().name(),
+                              status.revision())));
+    }
+    return advice;
   }
 
   private String summary(HistoryState state) {

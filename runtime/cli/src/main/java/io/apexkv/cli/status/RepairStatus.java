@@ -201,9 +201,10 @@ public record RepairStatus(SortedMap<Integer, RepairReport> reports) {
         + (file == null || ofOnePart.size() > 1 ? "" : " (" + FileNames.of(file) + ")");
   }
 
-  /** Summarizes the nodes' SSTables, repairs and scrubs; without full stops. */
+  /** Summarizes the nodes' disks, SSTables, repairs and scrubs; without full stops. */
   public List<String> history(String noun) {
     List<String> lines = new ArrayList<>();
+    leastWritable(noun).ifPresent(lines::add);
     reports.forEach(
         (node, report) -> {
           if (report.tables().tables() > 0) {
@@ -231,6 +232,17 @@ public record RepairStatus(SortedMap<Integer, RepairReport> reports) {
               .collect(Collectors.joining("; ", "last scrub: ", "")));
     }
     return lines;
+  }
+
+  private Optional<String> leastWritable(String noun) {
+    return reports.entrySet().stream()
+        .map(node -> Map.entry(node.getKey(), node.getValue().tables().writableBytes()))
+        .filter(node -> node.getValue() != LsmStats.UNKNOWN)
+        .min(Map.Entry.comparingByValue())
+        .map(
+            least ->
+                "disk space left for writes: %s on %s %d"
+                    .formatted(Amounts.bytes(least.getValue()), noun, least.getKey()));
   }
 
   private static String inTables(LsmStats tables) {
@@ -271,6 +283,7 @@ public record RepairStatus(SortedMap<Integer, RepairReport> reports) {
         .add("mergedBytes", report.tables().compactedBytes())
         .add("cacheBytes", report.tables().cacheBytes())
         .add("overflowBytes", report.tables().overflowBytes())
+        .add("writableBytes", report.tables().writableBytes())
         .add("damagesFound", report.found())
         .add("damagesRepaired", report.repaired())
         .add("damages", report.damages().stream().map(RepairStatus::facts).toList())

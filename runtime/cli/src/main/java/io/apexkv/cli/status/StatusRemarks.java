@@ -77,6 +77,7 @@ public record StatusRemarks(ClusterView view, boolean local, String toPaste, Scr
               + (fullDisks.size() == 1 ? " is" : " are")
               + " full: delete keys, or free bytes or inodes outside the data directory; no restart"
               + " is needed");
+      remarks.addAll(report.histories().compactionAdvice(local ? toPaste : " --servers HOST:PORT"));
     }
     for (NodeView node : view.nodes()) {
       String trouble = trouble(node);

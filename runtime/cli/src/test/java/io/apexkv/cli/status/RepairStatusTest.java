@@ -12,6 +12,7 @@ import io.apexkv.console.text.Screen;
 import io.apexkv.kernel.DamageLocation;
 import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.LsmStats;
 import io.apexkv.kernel.RepairReport;
 import io.apexkv.kernel.RepairReport.OpenDamage;
 import io.apexkv.kernel.RepairReport.Scrubs;
@@ -130,6 +131,17 @@ class RepairStatusTest {
             new RepairReport(2, 2, List.of(), scrubs, List.of(3), false),
             INTACT,
             INTACT));
+  }
+
+  @Test
+  void theLeastKnownWritableSpaceIsShown() {
+    assertEquals(
+        List.of("disk space left for writes: 2 GiB on node 3"),
+        survey(writable(4L << 30), INTACT, writable(2L << 30)).history("node"));
+  }
+
+  private static RepairReport writable(long bytes) {
+    return INTACT.with(new LsmStats(0, 0, 0, 0, 0, 0, 0, 0, 0, bytes));
   }
 
   @Test

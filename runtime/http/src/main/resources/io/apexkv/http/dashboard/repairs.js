@@ -30,7 +30,7 @@ export function troubles(state, node) {
   ].filter(Boolean);
 }
 
-/** The last scrub of a node, how much it has repaired, its tables and its overflow: a paragraph each, or none. */
+/** The last scrub of a node, how much it has repaired, its disk, tables and overflow: a paragraph each, or none. */
 export function upkeep(state, node) {
   const repairs = repairsOf(state, node);
   if (!repairs) return [];
@@ -44,5 +44,6 @@ export function upkeep(state, node) {
   const tables = repairs.tables > 0 &&
     `${bytes(repairs.tableBytes)} in ${count(repairs.tables, "table")} · ${count(repairs.tableRuns, "run")} · cache ${bytes(repairs.cacheBytes)}`;
   const overflow = repairs.overflowBytes > 0 && `${bytes(repairs.overflowBytes)} beyond its memory`;
-  return [tables, overflow, parts.filter(Boolean).join(" · ")].filter(Boolean).map((text) => element("p", "", element("small", "", text)));
+  const writable = repairs.writableBytes >= 0 && `${bytes(repairs.writableBytes)} of disk left for writes`;
+  return [writable, tables, overflow, parts.filter(Boolean).join(" · ")].filter(Boolean).map((text) => element("p", "", element("small", "", text)));
 }

@@ -1,7 +1,7 @@
 package io.apexkv.server.disk;
 
-import java.lang.ref.Reference;
 import io.apexkv.kernel.base.ByteViews;
+import java.lang.ref.Reference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -134,8 +134,7 @@ final class LinuxAio implements AutoCloseable {
   /** Waits less than a second for a completion; returns the event count, or -1 on failure. */
   int await(int timeoutNanos) {
     timeout.setAtIndex(JAVA_LONG, 1, timeoutNanos);
-    return (int)
-        syscall(IO_GETEVENTS, context, 1, depth, events.address(), timeout.address());
+    return (int) syscall(IO_GETEVENTS, context, 1, depth, events.address(), timeout.address());
   }
 
   int tag(int event) {

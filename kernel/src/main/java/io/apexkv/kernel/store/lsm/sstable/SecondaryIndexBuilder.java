@@ -53,7 +53,7 @@ final class SecondaryIndexBuilder {
 
   /** References cost a read for each entry, so they must save a fifth of the items' size. */
   private boolean isIndirectWith(ValueRef item) {
-    long bytes = entriesBytes + entryBytes(item);
+    long bytes = (long) entriesBytes + entryBytes(item);
     return bytes >= (count + 1L) * maxInlineBytes && 5 * bytes >= itemBytes + item.itemBytes();
   }
 
