@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
@@ -79,6 +80,16 @@ public abstract class AbstractApexClient implements ApexClient {
     return over;
   }
 
+  /** Runs an application's listener later, where it may block. Here each gets its own thread. */
+  protected void runListener(Runnable listener) {
+    BackgroundTasks.start(listener);
+  }
+
+  /** Runs a short task that does not block, after the core has finished its current input. */
+  void defer(Runnable task) {
+    var unusedStage = after(Duration.ZERO).thenRun(task);
+  }
+
   /** Lets the thread that drives the core give its watches an input, with the time in ns. */
   protected abstract void withWatches(ObjLongConsumer<WatchCore> input);
 
@@ -106,6 +117,11 @@ public abstract class AbstractApexClient implements ApexClient {
   @Override
   public Watch watch(WatchRequest request) {
     return Watch.open(this, request);
+  }
+
+  @Override
+  public CompletableFuture<Watch> watchAsync(WatchRequest request) {
+    return Watch.openAsync(this, request);
   }
 
   @Override
@@ -247,12 +263,48 @@ public abstract class AbstractApexClient implements ApexClient {
 
   @Override
   public Lease lease(String name, Duration timeToLive) {
-    return new Lease(this, name, timeToLive);
+    requireMayWait();
+    return awaitResource(leaseAsync(name, timeToLive), true, Lease::close);
+  }
+
+  @Override
+  public CompletableFuture<Lease> leaseAsync(String name, Duration timeToLive) {
+    return Lease.grant(this, name, timeToLive);
   }
 
   @Override
   public Optional<Lock> tryLock(String name, Duration timeToLive, Duration patience) {
-    return LockWait.acquire(this, name, timeToLive, patience);
+    requireMayWait();
+    return awaitResource(
+        tryLockAsync(name, timeToLive, patience), false, late -> late.ifPresent(Lock::close));
+  }
+
+  @Override
+  public CompletableFuture<Optional<Lock>> tryLockAsync(
+      String name, Duration timeToLive, Duration timeout) {
+    return LockWait.acquire(this, name, timeToLive, timeout);
+  }
+
+  @Override
+  public FencedLock reentrantLock(String name, Duration timeToLive) {
+    return new FencedLock(this, name, timeToLive);
+  }
+
+  @Override
+  public LeaderElection leaderElection(
+      String name, Duration timeToLive, LeaderElection.Listener listener) {
+    return LeaderElection.join(this, name, timeToLive, listener);
+  }
+
+  /** Waits for something that must be closed, and does not leak it after an interrupt. */
+  private <T> T awaitResource(CompletableFuture<T> pending, boolean write, Consumer<T> close) {
+    try {
+      return await(pending, write);
+    } catch (ApexException failed) {
+      pending.cancel(false);
+      var unusedStage = pending.thenAccept(close);
+      throw failed;
+    }
   }
 
   @Override
@@ -449,7 +501,7 @@ public abstract class AbstractApexClient implements ApexClient {
   }
 
   /** The same with the caller's stack, which is what helps to find it. */
-  private static RuntimeException rethrown(@Nullable Throwable cause) {
+  static RuntimeException rethrown(@Nullable Throwable cause) {
     if (cause instanceof FencedException e) {
       return new FencedException(String.valueOf(e.getMessage()), e);
     }

@@ -86,8 +86,7 @@ public interface ApexClient extends AutoCloseable {
    * @throws UnsupportedOperationException if this client is {@linkplain #fenced fenced}
    */
   default HistoryKeyspace history(String name) {
-    throw new UnsupportedOperationException(
-        getClass().getName() + " must pass history(name) on to the client that it wraps");
+    throw notDelegated("history(name)");
   }
 
   /** The value of a key, or empty if it is absent. */
@@ -197,6 +196,17 @@ public interface ApexClient extends AutoCloseable {
     return increment(key.getBytes(UTF_8), delta);
   }
 
+  /** See {@link #increment(byte[], long)}. */
+  default CompletableFuture<Long> incrementAsync(byte[] key, long delta) {
+    return transactAsync(new Transaction().increment(key, delta))
+        .thenApply(result -> result.get(0).number());
+  }
+
+  /** See {@link #increment(byte[], long)}. */
+  default CompletableFuture<Long> incrementAsync(String key, long delta) {
+    return incrementAsync(key.getBytes(UTF_8), delta);
+  }
+
   /** Adds bytes at the end of a value, and returns its length. An absent key counts as empty. */
   default long append(byte[] key, byte[] value) {
     return transact(new Transaction().append(key, value)).get(0).number();
@@ -205,6 +215,17 @@ public interface ApexClient extends AutoCloseable {
   /** See {@link #append(byte[], byte[])}. */
   default long append(String key, String value) {
     return append(key.getBytes(UTF_8), value.getBytes(UTF_8));
+  }
+
+  /** See {@link #append(byte[], byte[])}. */
+  default CompletableFuture<Long> appendAsync(byte[] key, byte[] value) {
+    return transactAsync(new Transaction().append(key, value))
+        .thenApply(result -> result.get(0).number());
+  }
+
+  /** See {@link #append(byte[], byte[])}. */
+  default CompletableFuture<Long> appendAsync(String key, String value) {
+    return appendAsync(key.getBytes(UTF_8), value.getBytes(UTF_8));
   }
 
   /** Sets a key, and returns the value that it had; empty if it was absent. */
@@ -217,6 +238,18 @@ public interface ApexClient extends AutoCloseable {
     return transact(new Transaction().get(key).put(key, value)).get(0).text();
   }
 
+  /** See {@link #getAndSet(byte[], byte[])}. */
+  default CompletableFuture<Optional<byte[]>> getAndSetAsync(byte[] key, byte[] value) {
+    return transactAsync(new Transaction().get(key).put(key, value))
+        .thenApply(result -> Optional.ofNullable(result.get(0).value()));
+  }
+
+  /** See {@link #getAndSet(byte[], byte[])}. */
+  default CompletableFuture<Optional<String>> getAndSetAsync(String key, String value) {
+    return transactAsync(new Transaction().get(key).put(key, value))
+        .thenApply(result -> result.get(0).text());
+  }
+
   /** Removes a key if it holds what is expected; false if it does not. */
   default boolean compareAndDelete(byte[] key, byte[] expected) {
     return transact(new Transaction().ifValue(key, expected).delete(key)).succeeded();
@@ -225,6 +258,17 @@ public interface ApexClient extends AutoCloseable {
   /** See {@link #compareAndDelete(byte[], byte[])}. */
   default boolean compareAndDelete(String key, String expected) {
     return compareAndDelete(key.getBytes(UTF_8), expected.getBytes(UTF_8));
+  }
+
+  /** See {@link #compareAndDelete(byte[], byte[])}. */
+  default CompletableFuture<Boolean> compareAndDeleteAsync(byte[] key, byte[] expected) {
+    return transactAsync(new Transaction().ifValue(key, expected).delete(key))
+        .thenApply(TransactionResult::succeeded);
+  }
+
+  /** See {@link #compareAndDelete(byte[], byte[])}. */
+  default CompletableFuture<Boolean> compareAndDeleteAsync(String key, String expected) {
+    return compareAndDeleteAsync(key.getBytes(UTF_8), expected.getBytes(UTF_8));
   }
 
   /** Removes a key if it has this version, which is 1 or more; false if it has not. */
@@ -237,6 +281,17 @@ public interface ApexClient extends AutoCloseable {
     return compareAndDelete(key.getBytes(UTF_8), version);
   }
 
+  /** See {@link #compareAndDelete(byte[], long)}. */
+  default CompletableFuture<Boolean> compareAndDeleteAsync(byte[] key, long version) {
+    return transactAsync(new Transaction().ifVersion(key, version).delete(key))
+        .thenApply(TransactionResult::succeeded);
+  }
+
+  /** See {@link #compareAndDelete(byte[], long)}. */
+  default CompletableFuture<Boolean> compareAndDeleteAsync(String key, long version) {
+    return compareAndDeleteAsync(key.getBytes(UTF_8), version);
+  }
+
   /** Sets a key that expires after 1 ms to 100 years. */
   default void put(byte[] key, byte[] value, Duration timeToLive) {
     transact(new Transaction().put(key, value, timeToLive));
@@ -245,6 +300,17 @@ public interface ApexClient extends AutoCloseable {
   /** See {@link #put(byte[], byte[], Duration)}. */
   default void put(String key, String value, Duration timeToLive) {
     put(key.getBytes(UTF_8), value.getBytes(UTF_8), timeToLive);
+  }
+
+  /** See {@link #put(byte[], byte[], Duration)}; completes with true. */
+  default CompletableFuture<Boolean> putAsync(byte[] key, byte[] value, Duration timeToLive) {
+    return transactAsync(new Transaction().put(key, value, timeToLive))
+        .thenApply(TransactionResult::succeeded);
+  }
+
+  /** See {@link #put(byte[], byte[], Duration)}; completes with true. */
+  default CompletableFuture<Boolean> putAsync(String key, String value, Duration timeToLive) {
+    return putAsync(key.getBytes(UTF_8), value.getBytes(UTF_8), timeToLive);
   }
 
   /** Lets a key expire after 1 ms to 100 years from now; false if it is absent. */
@@ -257,6 +323,17 @@ public interface ApexClient extends AutoCloseable {
     return expire(key.getBytes(UTF_8), timeToLive);
   }
 
+  /** See {@link #expire(byte[], Duration)}. */
+  default CompletableFuture<Boolean> expireAsync(byte[] key, Duration timeToLive) {
+    return transactAsync(new Transaction().expire(key, timeToLive))
+        .thenApply(result -> result.get(0).found());
+  }
+
+  /** See {@link #expire(byte[], Duration)}. */
+  default CompletableFuture<Boolean> expireAsync(String key, Duration timeToLive) {
+    return expireAsync(key.getBytes(UTF_8), timeToLive);
+  }
+
   /** Lets a key never expire; false if it is absent. */
   default boolean persist(byte[] key) {
     return transact(new Transaction().persist(key)).get(0).found();
@@ -267,9 +344,22 @@ public interface ApexClient extends AutoCloseable {
     return persist(key.getBytes(UTF_8));
   }
 
+  /** See {@link #persist(byte[])}. */
+  default CompletableFuture<Boolean> persistAsync(byte[] key) {
+    return transactAsync(new Transaction().persist(key)).thenApply(result -> result.get(0).found());
+  }
+
+  /** See {@link #persist(byte[])}. */
+  default CompletableFuture<Boolean> persistAsync(String key) {
+    return persistAsync(key.getBytes(UTF_8));
+  }
+
   /** How long a key still lives: {@link #FOREVER} if it does not expire, empty if it is absent. */
   default Optional<Duration> timeToLive(byte[] key) {
-    OperationResult result = transact(new Transaction().timeToLive(key)).get(0);
+    return timeLeft(transact(new Transaction().timeToLive(key)).get(0));
+  }
+
+  private static Optional<Duration> timeLeft(OperationResult result) {
     Duration left = result.number() < 0 ? FOREVER : Duration.ofMillis(result.number());
     return result.found() ? Optional.of(left) : Optional.empty();
   }
@@ -277,6 +367,17 @@ public interface ApexClient extends AutoCloseable {
   /** See {@link #timeToLive(byte[])}. */
   default Optional<Duration> timeToLive(String key) {
     return timeToLive(key.getBytes(UTF_8));
+  }
+
+  /** See {@link #timeToLive(byte[])}. */
+  default CompletableFuture<Optional<Duration>> timeToLiveAsync(byte[] key) {
+    return transactAsync(new Transaction().timeToLive(key))
+        .thenApply(result -> timeLeft(result.get(0)));
+  }
+
+  /** See {@link #timeToLive(byte[])}. */
+  default CompletableFuture<Optional<Duration>> timeToLiveAsync(String key) {
+    return timeToLiveAsync(key.getBytes(UTF_8));
   }
 
   /**
@@ -287,6 +388,11 @@ public interface ApexClient extends AutoCloseable {
    * @throws FailedException also if a key with this name is no lease
    */
   Lease lease(String name, Duration timeToLive);
+
+  /** See {@link #lease}. Cancelling the future revokes the lease. */
+  default CompletableFuture<Lease> leaseAsync(String name, Duration timeToLive) {
+    throw notDelegated("leaseAsync");
+  }
 
   /** Waits for a lock with a time to live of 10 seconds; see {@link #tryLock}. */
   default Lock lock(String name) {
@@ -310,6 +416,43 @@ public interface ApexClient extends AutoCloseable {
    *     already, or if the thread is interrupted. The caller then does not hold the lock.
    */
   Optional<Lock> tryLock(String name, Duration timeToLive, Duration patience);
+
+  /** See {@link #tryLock}. Cancelling the future leaves the lock's queue. */
+  default CompletableFuture<Optional<Lock>> tryLockAsync(
+      String name, Duration timeToLive, Duration timeout) {
+    throw notDelegated("tryLockAsync");
+  }
+
+  /** A {@link #reentrantLock(String, Duration)} with a time to live of 10 seconds. */
+  default FencedLock reentrantLock(String name) {
+    return reentrantLock(name, Lock.USUAL_TIME_TO_LIVE);
+  }
+
+  /**
+   * A lock as a {@link java.util.concurrent.locks.Lock}. This call sends no request. Keep and share
+   * the result: reentrancy is per object.
+   *
+   * @param timeToLive how long the lock outlives the last renewal: 100 ms to a day
+   */
+  default FencedLock reentrantLock(String name, Duration timeToLive) {
+    throw notDelegated("reentrantLock");
+  }
+
+  /** Joins a leader election with a time to live of 10 seconds, and without a listener. */
+  default LeaderElection leaderElection(String name) {
+    return leaderElection(name, Lock.USUAL_TIME_TO_LIVE, leadership -> {});
+  }
+
+  /**
+   * Joins a leader election, without waiting. The candidate campaigns until it is closed.
+   *
+   * @param name the lock that the leader holds
+   * @param timeToLive how long a crashed leader blocks its successor: 100 ms to a day
+   */
+  default LeaderElection leaderElection(
+      String name, Duration timeToLive, LeaderElection.Listener listener) {
+    throw notDelegated("leaderElection");
+  }
 
   /**
    * This client with a fencing token on all its writes and transactions. They fail with {@link
@@ -373,6 +516,11 @@ public interface ApexClient extends AutoCloseable {
     return watch(WatchRequest.key(key));
   }
 
+  /** See {@link #watch(WatchRequest)}. Cancelling the future closes the watch. */
+  default CompletableFuture<Watch> watchAsync(WatchRequest request) {
+    throw notDelegated("watchAsync");
+  }
+
   /** What some node knows of the cluster. */
   ClusterDescription describe();
 
@@ -418,4 +566,9 @@ public interface ApexClient extends AutoCloseable {
    */
   @Override
   void close();
+
+  private UnsupportedOperationException notDelegated(String method) {
+    return new UnsupportedOperationException(
+        getClass().getName() + " must pass " + method + " on to the client that it wraps");
+  }
 }

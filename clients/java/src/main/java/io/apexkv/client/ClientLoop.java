@@ -11,6 +11,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.Placement;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.System.Logger.Level;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
@@ -284,6 +285,7 @@ final class ClientLoop implements SocketTransport.Events {
 
   @Override
   public void disconnected(long connection, String reason) {
+    ClientLog.LOG.log(Level.DEBUG, "connection {0} was closed: {1}", connection, reason);
     core.onDisconnected(nowNanos, connection, reason);
   }
 

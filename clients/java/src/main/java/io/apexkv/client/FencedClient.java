@@ -86,6 +86,16 @@ final class FencedClient extends AbstractApexClient {
   }
 
   @Override
+  protected void runListener(Runnable listener) {
+    client.runListener(listener);
+  }
+
+  @Override
+  void defer(Runnable task) {
+    client.defer(task);
+  }
+
+  @Override
   protected void withWatches(ObjLongConsumer<WatchCore> input) {
     client.withWatches(input);
   }

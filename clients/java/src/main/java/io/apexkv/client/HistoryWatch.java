@@ -8,6 +8,7 @@ import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.ErrorWord;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -33,6 +34,7 @@ public final class HistoryWatch implements AutoCloseable {
 
   private final AbstractApexClient client;
   private final ChangeFeed feed;
+  private final WatchDispatcher dispatcher;
   private final LongPollLimiter turns;
 
   /** The next batch with changes. The watch reads no further ahead. */
@@ -44,6 +46,7 @@ public final class HistoryWatch implements AutoCloseable {
     this.client = client;
     this.feed = feed;
     turns = client.pollTurns();
+    dispatcher = new WatchDispatcher(client.newFuture(), this::close);
     nextBatch = client.newFuture();
   }
 
@@ -76,6 +79,23 @@ public final class HistoryWatch implements AutoCloseable {
     nextBatch = client.newFuture();
     poll();
     return Optional.of(batch);
+  }
+
+  /**
+   * Passes each batch to a listener, like {@link Watch#listen(Consumer)}. It fails like {@link
+   * #next}.
+   */
+  public CompletableFuture<Void> listen(Consumer<? super ChangeBatch> listener) {
+    Objects.requireNonNull(listener);
+    return WatchDispatcher.logFailure(
+        dispatcher.start(
+            client::runListener,
+            () -> {
+              while (isClosed || nextBatch.isDone()) {
+                next(Duration.ZERO).ifPresent(listener);
+              }
+              return nextBatch;
+            }));
   }
 
   /**

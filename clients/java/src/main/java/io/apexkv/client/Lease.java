@@ -28,16 +28,42 @@ public final class Lease implements AutoCloseable {
   private final long id;
   private final Renewals renewals;
 
-  Lease(AbstractApexClient client, String name, Duration timeToLive) {
+  private Lease(AbstractApexClient client, String name, long id, Renewals renewals) {
     this.client = client;
     this.name = name;
-    renewals = new Renewals(client, timeToLive);
-    id = client.transact(new Transaction().grant(name, timeToLive)).get(0).version();
+    this.id = id;
+    this.renewals = renewals;
+  }
+
+  static CompletableFuture<Lease> grant(
+      AbstractApexClient client, String name, Duration timeToLive) {
+    Renewals renewals = new Renewals(client, name, timeToLive);
+    CompletableFuture<Lease> granted = client.newFuture();
+    var unusedStage =
+        client
+            .transactAsync(new Transaction().grant(name, timeToLive))
+            .whenComplete(
+                (result, error) -> {
+                  if (error == null) {
+                    new Lease(client, name, result.get(0).version(), renewals)
+                        .begin(timeToLive, granted);
+                  } else {
+                    renewals.stop();
+                    granted.completeExceptionally(error);
+                  }
+                });
+    return granted;
+  }
+
+  private void begin(Duration timeToLive, CompletableFuture<Lease> granted) {
     renewals.begin(transaction().renew(name, timeToLive), result -> {});
-    if (renewals.lost().isDone()) {
-      throw new FencedException(
-          ErrorCause.LEASE_ENDED.message(
-              "the cluster took longer to answer than the lease lives; try again"));
+    if (!renewals.isActive()) {
+      granted.completeExceptionally(
+          new FencedException(
+              ErrorCause.LEASE_ENDED.message(
+                  "the cluster took longer to answer than the lease lives; try again")));
+    } else if (!granted.complete(this)) {
+      var unusedStage = closeAsync();
     }
   }
 
@@ -83,6 +109,11 @@ public final class Lease implements AutoCloseable {
   /** Removes all its keys at once. If the cluster does not answer, the client goes on trying. */
   @Override
   public void close() {
-    client.awaitEnd(renewals.release(transaction().revoke(name)));
+    client.awaitEnd(closeAsync());
+  }
+
+  /** See {@link #close}. */
+  public CompletableFuture<Void> closeAsync() {
+    return renewals.release(transaction().revoke(name));
   }
 }

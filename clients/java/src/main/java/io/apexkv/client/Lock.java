@@ -19,7 +19,8 @@ import java.util.concurrent.CompletableFuture;
  * refuses these writes when the lock is lost. Give the {@link #token} to other systems, and let
  * them refuse a lower one than they have seen.
  *
- * <p>It belongs to no thread, and is not reentrant. Any number of threads may use it.
+ * <p>It belongs to no thread, and is not reentrant, unlike {@link FencedLock}. Any number of
+ * threads may use it.
  */
 public final class Lock implements AutoCloseable {
 
@@ -30,6 +31,7 @@ public final class Lock implements AutoCloseable {
   private final String name;
   private final long token;
   private final Renewals renewals;
+  private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
   /** A ticket, which may still wait. */
   Lock(AbstractApexClient client, String name, long token, Renewals renewals) {
@@ -68,6 +70,23 @@ public final class Lock implements AutoCloseable {
    */
   @Override
   public void close() {
-    client.awaitEnd(renewals.release(new Transaction().dropTicket(name, token)));
+    client.awaitEnd(closeAsync());
+  }
+
+  /** See {@link #close}. */
+  public CompletableFuture<Void> closeAsync() {
+    CompletableFuture<Void> released = renewals.release(new Transaction().dropTicket(name, token));
+    closed.complete(null);
+    return released;
+  }
+
+  /** Whether the lock is neither closed nor known to be lost. */
+  boolean isHeld() {
+    return renewals.isActive();
+  }
+
+  /** Completes when the lock is closed or lost. */
+  CompletableFuture<?> ended() {
+    return CompletableFuture.anyOf(closed, lost());
   }
 }

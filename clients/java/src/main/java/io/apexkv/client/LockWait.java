@@ -1,13 +1,15 @@
 package io.apexkv.client;
 
+import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Era;
 import io.apexkv.client.core.OperationResult;
 import io.apexkv.client.core.Transaction;
-import io.apexkv.client.core.TransactionResult;
-import io.apexkv.client.core.WatchEvent;
+import io.apexkv.client.core.WatchRequest;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.LockQueue;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -30,106 +32,149 @@ final class LockWait {
   /** That of the ticket. */
   private volatile Era era;
 
-  private LockWait(AbstractApexClient client, String name, Duration timeToLive) {
+  /** Completes when the caller stops waiting. */
+  private final CompletableFuture<Void> timeIsUp;
+
+  private final CompletableFuture<Optional<Lock>> result;
+  private final LockQueue queue = new LockQueue();
+  private long knownEndMillis;
+
+  private LockWait(
+      AbstractApexClient client,
+      String name,
+      Duration timeToLive,
+      CompletableFuture<Void> timeIsUp,
+      CompletableFuture<Optional<Lock>> result) {
     this.client = client;
     this.name = name;
     this.timeToLive = timeToLive;
+    this.timeIsUp = timeIsUp;
+    this.result = result;
     turn = client.newFuture();
     timer = client.newFuture();
     era = client.era();
   }
 
-  /** A ticket that is lost while it waits is replaced by a new one, at the end of the queue. */
-  static Optional<Lock> acquire(
+  /** Validates the arguments of a later {@link #acquire}. */
+  static void checkArguments(String name, Duration timeToLive) {
+    Renewals.checkTimeToLive(timeToLive);
+    var unusedRequest = ClientRequest.transact(new Transaction().takeTicket(name, timeToLive));
+  }
+
+  static CompletableFuture<Optional<Lock>> acquire(
       AbstractApexClient client, String name, Duration timeToLive, Duration patience) {
     boolean waits = patience.compareTo(Duration.ZERO) > 0;
     boolean isEndless = patience.compareTo(Duration.ofDays(365)) > 0;
     CompletableFuture<Void> timeIsUp =
         waits && !isEndless ? client.after(patience) : client.newFuture();
-    try {
-      Optional<Lock> lock;
-      do {
-        LockWait wait = new LockWait(client, name, timeToLive);
-        lock = wait.takeTicket(waits).filter(ticket -> wait.awaitTurn(ticket, timeIsUp));
-      } while (lock.isEmpty() && waits && !timeIsUp.isDone());
-      return lock;
-    } finally {
-      timeIsUp.cancel(false);
+    if (!waits) {
+      timeIsUp.complete(null);
     }
+    CompletableFuture<Optional<Lock>> result = acquire(client, name, timeToLive, timeIsUp);
+    var unusedStage = result.whenComplete((lock, error) -> timeIsUp.complete(null));
+    return result;
+  }
+
+  /** A ticket that is lost while it waits is replaced by a new one, at the end of the queue. */
+  static CompletableFuture<Optional<Lock>> acquire(
+      AbstractApexClient client,
+      String name,
+      Duration timeToLive,
+      CompletableFuture<Void> timeIsUp) {
+    CompletableFuture<Optional<Lock>> result = client.newFuture();
+    new LockWait(client, name, timeToLive, timeIsUp, result).takeTicket();
+    return result;
   }
 
   /** One who does not wait takes a ticket only for a free lock: others would be in the way. */
-  private Optional<Lock> takeTicket(boolean waits) {
-    Transaction request = waits ? new Transaction() : new Transaction().ifAbsent(name);
+  private void takeTicket() {
+    Transaction request = timeIsUp.isDone() ? new Transaction().ifAbsent(name) : new Transaction();
     request.takeTicket(name, timeToLive);
     request
         .otherwise()
         .renewTicket(name, Long.MAX_VALUE); // finds nothing, but fails if it is no lock
-    Renewals renewals = new Renewals(client, timeToLive);
-    CompletableFuture<TransactionResult> asked = client.transactAsync(request);
-    TransactionResult result;
-    try {
-      result = client.await(asked, true);
-    } catch (ApexException failed) { // after an interrupt, the ticket may still come
-      renewals.stop();
-      var unusedStage =
-          asked.thenCompose(
-              late -> renewals.release(new Transaction().dropTicket(name, late.get(0).version())));
-      throw failed;
-    }
-    if (!result.succeeded()) {
-      renewals.stop();
-      return Optional.empty();
-    }
-    long token = result.get(0).version();
+    Renewals renewals = new Renewals(client, name, timeToLive);
+    var unusedStage =
+        client
+            .transactAsync(request)
+            .whenComplete(
+                (answer, error) -> {
+                  if (error == null && answer.succeeded()) {
+                    awaitTurn(answer.get(0), renewals);
+                  } else {
+                    renewals.stop();
+                    retryOrEnd(error);
+                  }
+                });
+  }
+
+  /** Gives the ticket up unless the caller gets the lock. */
+  private void awaitTurn(OperationResult ticket, Renewals renewals) {
+    Lock lock = new Lock(client, name, ticket.version(), renewals);
     era = client.era();
-    renewals.begin(new Transaction().renewTicket(name, token), this::told);
-    told(result.get(0));
-    return Optional.of(new Lock(client, name, token, renewals));
+    renewals.begin(new Transaction().renewTicket(name, lock.token()), this::told);
+    told(ticket);
+    var unusedTimeout =
+        CompletableFuture.anyOf(turn, lock.lost(), timeIsUp).thenRun(() -> turn.complete(false));
+    follow(lock.token());
+    var unusedStage =
+        turn.whenComplete(
+            (holds, error) -> {
+              replaceTimer(client.newFuture());
+              if (error != null
+                  || !holds
+                  || !lock.isHeld()
+                  || !result.complete(Optional.of(lock))) {
+                var unusedRelease = lock.closeAsync().thenRun(() -> retryOrEnd(error));
+              }
+            });
   }
 
-  /** Gives the ticket up unless it gets the lock. */
-  private boolean awaitTurn(Lock lock, CompletableFuture<Void> timeIsUp) {
-    boolean holds = false;
-    try {
-      var unusedStage =
-          CompletableFuture.anyOf(lock.lost(), timeIsUp).thenRun(() -> turn.complete(false));
-      while (!turn.isDone()) {
-        follow(lock.token());
-      }
-      holds = turn.join() && !lock.lost().isDone();
-      return holds;
-    } finally {
-      turn.complete(false);
-      replaceTimer(client.newFuture());
-      if (!holds) {
-        lock.close();
-      }
+  private void retryOrEnd(@Nullable Throwable error) {
+    if (error != null) {
+      result.completeExceptionally(error);
+    } else if (timeIsUp.isDone()) {
+      result.complete(Optional.empty());
+    } else {
+      new LockWait(client, name, timeToLive, timeIsUp, result).takeTicket();
     }
   }
 
-  /** Returns when the turn is decided, or when the watch has ended. */
+  /** Watches the queue until the turn is decided. */
   private void follow(long token) {
-    LockQueue queue = new LockQueue();
-    try (Watch watch = client.watch(name)) {
-      var unusedStage = turn.thenRun(watch::close);
-      ask(token); // the holder may have left before the watch began
-      long knownEndMillis = Long.MAX_VALUE;
-      for (WatchEvent event : watch) {
-        byte[] value = event.value();
-        int place =
-            queue.read(ByteBuffer.wrap(value), 0, value.length, 0) ? queue.placeOf(token) : -1;
-        long othersEndMillis = queue.waitMillis(place); // from log time 0
-        if (place == 0) {
-          turn.complete(true);
-        } else if (othersEndMillis < knownEndMillis) {
-          ask(token); // a ticket with a long life has left, or this one is gone
-        }
-        knownEndMillis = othersEndMillis;
-      }
-    } catch (HistoryGoneException ignored) {
-      // The next watch begins with the present queue.
+    if (turn.isDone()) {
+      return;
     }
+    var unusedStage =
+        client
+            .watchAsync(WatchRequest.key(name))
+            .thenCompose(watch -> follow(token, watch))
+            .whenComplete(
+                (closed, error) -> {
+                  if (error == null || error.getCause() instanceof HistoryGoneException) {
+                    follow(token); // the next watch begins with the present queue
+                  } else {
+                    turn.completeExceptionally(Objects.requireNonNullElse(error.getCause(), error));
+                  }
+                });
+  }
+
+  private CompletableFuture<Void> follow(long token, Watch watch) {
+    var unusedStage = turn.thenRun(watch::close);
+    ask(token); // the holder may have left before the watch began
+    knownEndMillis = Long.MAX_VALUE;
+    return watch.listen(event -> queueChanged(token, event.value()), client::defer);
+  }
+
+  private void queueChanged(long token, byte[] value) {
+    int place = queue.read(ByteBuffer.wrap(value), 0, value.length, 0) ? queue.placeOf(token) : -1;
+    long othersEndMillis = queue.waitMillis(place); // from log time 0
+    if (place == 0) {
+      turn.complete(true);
+    } else if (othersEndMillis < knownEndMillis) {
+      ask(token); // a ticket with a long life has left, or this one is gone
+    }
+    knownEndMillis = othersEndMillis;
   }
 
   /** If this fails, the next renewal tells the same. */

@@ -6,6 +6,7 @@ import io.apexkv.client.core.Transaction;
 import io.apexkv.client.core.TransactionResult;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ErrorCause;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -38,6 +39,7 @@ final class Renewals {
   }
 
   private final AbstractApexClient client;
+  private final String name;
   private final Duration timeToLive;
   private final CompletableFuture<Void> lost;
 
@@ -52,16 +54,26 @@ final class Renewals {
   private final Runnable eraEnded = () -> loseIf(true);
 
   /** Make it just before the first request is sent. */
-  Renewals(AbstractApexClient client, Duration timeToLive) {
-    if (timeToLive.compareTo(LEAST) < 0 || timeToLive.compareTo(MOST) > 0) {
-      throw new IllegalArgumentException(
-          "the time to live of a lease or lock is 100 ms to a day, not " + timeToLive);
-    }
+  Renewals(AbstractApexClient client, String name, Duration timeToLive) {
+    checkTimeToLive(timeToLive);
+    this.name = name;
     this.client = client;
     this.timeToLive = timeToLive;
     lost = client.newFuture();
     last = attempt();
     era = client.era();
+  }
+
+  static void checkTimeToLive(Duration timeToLive) {
+    if (timeToLive.compareTo(LEAST) < 0 || timeToLive.compareTo(MOST) > 0) {
+      throw new IllegalArgumentException(
+          "the time to live of a lease or lock is 100 ms to a day, not " + timeToLive);
+    }
+  }
+
+  /** Whether it is neither stopped nor lost. */
+  boolean isActive() {
+    return !isStopped && !lost.isDone();
   }
 
   Era era() {
@@ -96,11 +108,13 @@ final class Renewals {
    * Stops, and sends the request that ends the thing. While the cluster does not answer, it is sent
    * again, once for each second of the time to live.
    *
-   * @return completes when the first sending has ended
+   * @return completes normally when the first sending has ended
    */
-  CompletableFuture<?> release(Transaction ending) {
+  CompletableFuture<Void> release(Transaction ending) {
     stop();
-    return release(ending.within(era), (int) timeToLive.dividedBy(RELEASE_PAUSE));
+    return release(ending.within(era), (int) timeToLive.dividedBy(RELEASE_PAUSE))
+        .handle((result, error) -> true)
+        .thenRun(() -> {});
   }
 
   private CompletableFuture<?> release(Transaction ending, int retries) {
@@ -135,7 +149,7 @@ final class Renewals {
   }
 
   private void renew(Transaction renewal, Consumer<OperationResult> listener) {
-    if (isStopped || lost.isDone()) {
+    if (!isActive()) {
       return;
     }
     Attempt attempt = attempt();
@@ -163,7 +177,9 @@ final class Renewals {
   private void loseIf(boolean isLost) {
     if (isLost && !isStopped) {
       era.forget(eraEnded);
-      lost.complete(null);
+      if (lost.complete(null)) {
+        ClientLog.LOG.log(Level.WARNING, "the lock or lease {0} was lost", name);
+      }
     }
   }
 }

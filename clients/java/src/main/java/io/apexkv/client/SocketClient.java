@@ -95,6 +95,11 @@ final class SocketClient extends AbstractApexClient {
   }
 
   @Override
+  void defer(Runnable task) {
+    loop.later(task);
+  }
+
+  @Override
   protected void withWatches(ObjLongConsumer<WatchCore> input) {
     loop.withWatches(input);
   }

@@ -9,12 +9,15 @@ import io.apexkv.kernel.wire.ErrorCause;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 
 /**
  * The changes of a key or prefix. Each comes once, and those of one group come in the order of
@@ -28,6 +31,7 @@ public final class Watch implements AutoCloseable, Iterable<WatchEvent> {
 
   private final AbstractApexClient client;
   private final WatchInbox inbox;
+  private final WatchDispatcher dispatcher;
   private volatile CompletableFuture<Boolean> news;
   private volatile boolean isClosed;
 
@@ -35,6 +39,7 @@ public final class Watch implements AutoCloseable, Iterable<WatchEvent> {
     this.client = client;
     news = client.newFuture();
     inbox = new WatchInbox(request, this::wakeReader);
+    dispatcher = new WatchDispatcher(client.newFuture(), this::close);
   }
 
   /** Returns when all groups have taken the watch. */
@@ -52,6 +57,54 @@ public final class Watch implements AutoCloseable, Iterable<WatchEvent> {
       watch.throwIfEnded();
     }
     return watch;
+  }
+
+  /** Completes when all groups have taken the watch. */
+  static CompletableFuture<Watch> openAsync(AbstractApexClient client, WatchRequest request) {
+    Watch watch = new Watch(client, request);
+    CompletableFuture<Watch> opened = client.newFuture();
+    var unusedStage = watch.news.thenRunAsync(() -> watch.completeOpen(opened), client::defer);
+    client.withWatches((watches, nowNanos) -> watches.open(nowNanos, watch.inbox));
+    return opened;
+  }
+
+  private void completeOpen(CompletableFuture<Watch> opened) {
+    try {
+      if (!inbox.hasBegun()) {
+        throwIfEnded();
+      }
+      if (!opened.complete(this)) {
+        close();
+      }
+    } catch (ApexException failed) {
+      opened.completeExceptionally(failed);
+    }
+  }
+
+  /**
+   * Passes each event to a listener, which becomes the watch's only reader. It runs on a background
+   * thread, one event at a time, and may block.
+   *
+   * @return completes when the watch or its client is closed. It fails with {@link
+   *     HistoryGoneException}, or with what the listener throws; the watch is then closed.
+   * @throws IllegalStateException if the watch already has a listener
+   */
+  public CompletableFuture<Void> listen(Consumer<? super WatchEvent> listener) {
+    return WatchDispatcher.logFailure(listen(listener, client::runListener));
+  }
+
+  CompletableFuture<Void> listen(Consumer<? super WatchEvent> listener, Executor executor) {
+    Objects.requireNonNull(listener);
+    return dispatcher.start(
+        executor,
+        () -> {
+          news = client.newFuture();
+          while (hasEvent()) {
+            listener.accept(Objects.requireNonNull(take()));
+          }
+          letGo();
+          return news;
+        });
   }
 
   /**

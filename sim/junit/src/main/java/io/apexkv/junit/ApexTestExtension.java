@@ -79,7 +79,11 @@ final class ApexTestExtension implements TestTemplateInvocationContextProvider {
     OneCluster(long seed, ApexTest test) {
       this.seed = seed;
       this.test = test;
-      this.cluster = SimulatedCluster.start(seed, test.servers(), test.groups(), test.faults());
+      this.cluster =
+          test.latestLevel()
+              ? SimulatedCluster.startAtLatestLevel(
+                  seed, test.servers(), test.groups(), test.faults())
+              : SimulatedCluster.start(seed, test.servers(), test.groups(), test.faults());
     }
 
     @Override
@@ -156,6 +160,7 @@ final class ApexTestExtension implements TestTemplateInvocationContextProvider {
           + (test.faults() == Faults.NONE ? "" : ", faults = Faults." + test.faults())
           + (test.servers() == 3 ? "" : ", servers = " + test.servers())
           + (test.groups() == 1 ? "" : ", groups = " + test.groups())
+          + (test.latestLevel() ? ", latestLevel = true" : "")
           + ")";
     }
 

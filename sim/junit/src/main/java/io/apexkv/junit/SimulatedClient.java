@@ -45,7 +45,8 @@ final class SimulatedClient extends AbstractApexClient {
   public HistoryKeyspace history(String name) {
     if (cluster.level() < ClusterLevel.TWO) {
       throw new IllegalStateException(
-          "a keyspace with history needs SimulatedCluster.startAtLevel2");
+          "a keyspace with history needs SimulatedCluster.startAtLevel2, startAtLatestLevel,"
+              + " or @ApexTest(latestLevel = true)");
     }
     return super.history(name);
   }
@@ -65,6 +66,11 @@ final class SimulatedClient extends AbstractApexClient {
     CompletableFuture<Void> over = newFuture();
     cluster.time().later(TimeUnit.NANOSECONDS.convert(delay), () -> over.complete(null));
     return over;
+  }
+
+  @Override
+  protected void runListener(Runnable listener) {
+    cluster.time().runBetweenEvents(listener);
   }
 
   @Override

@@ -6,6 +6,11 @@ import io.apexkv.client.ApexClient;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.ClientSettings;
 import io.apexkv.client.core.Completion;
+import io.apexkv.kernel.Compatibility;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.Keyspace;
+import io.apexkv.kernel.map.KeyspaceSettings;
+import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.sim.client.CoreDriver;
 import io.apexkv.sim.oracle.Oracles;
@@ -13,6 +18,7 @@ import io.apexkv.sim.oracle.StrictlySerializable;
 import io.apexkv.sim.page.Origin;
 import io.apexkv.sim.page.RunRecorder;
 import io.apexkv.sim.run.KernelSubject;
+import io.apexkv.sim.world.AdministratorLink;
 import io.apexkv.sim.world.ReplicaView;
 import io.apexkv.sim.world.Subject;
 import io.apexkv.sim.world.World;
@@ -20,8 +26,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
@@ -89,11 +97,19 @@ public final class SimulatedCluster implements AutoCloseable {
   }
 
   /**
-   * The same at level 2, like a new real cluster. So it can have keyspaces with history, and leases
-   * and locks get their whole time again after an election.
+   * The same at level 2. So it can have keyspaces with history, and leases and locks get their
+   * whole time again after an election.
    */
   public static SimulatedCluster startAtLevel2(long seed, int servers, int groups, Faults faults) {
     return start(seed, servers, groups, faults, ClusterLevel.TWO);
+  }
+
+  /** Starts a cluster at the latest feature level, like a new real cluster. */
+  public static SimulatedCluster startAtLatestLevel(
+      long seed, int servers, int groups, Faults faults) {
+    SimulatedCluster cluster = start(seed, servers, groups, faults, Compatibility.PROGRAM_LEVEL);
+    cluster.awaitMap(map -> map.level() == Compatibility.PROGRAM_LEVEL);
+    return cluster;
   }
 
   private static SimulatedCluster start(
@@ -124,6 +140,47 @@ public final class SimulatedCluster implements AutoCloseable {
         new SimulatedClient(this, number, new CoreDriver(world, number, settings));
     clients.add(client);
     return client;
+  }
+
+  /**
+   * Creates a keyspace for {@link ApexClient#keyspace}, with strict quorums. Call it before you
+   * inject faults: it waits for every running server.
+   *
+   * @param copies N: the servers that store each key
+   * @param read R: the copies that must answer a read
+   * @param write W: the copies that must store a write
+   * @throws IllegalArgumentException if the cluster rejects these settings
+   */
+  public synchronized void createQuorumKeyspace(String name, int copies, int read, int write) {
+    KeyspaceSettings settings =
+        new KeyspaceSettings(
+            name, copies, read, write, false, KeyspaceSettings.DEFAULT_GRACE_MILLIS);
+    String problem = settings.problem();
+    if (problem.isEmpty()) {
+      CompletableFuture<String> refusal = new CompletableFuture<>();
+      new AdministratorLink(world)
+          .change(new MapChange.CreateKeyspace(settings), refusal::complete);
+      problem = await(refusal);
+    }
+    if (!problem.isEmpty()) {
+      throw new IllegalArgumentException(problem);
+    }
+    awaitMap(
+        map ->
+            Optional.ofNullable(map.keyspaces().named(name))
+                .filter(Keyspace::isPlaced)
+                .isPresent());
+  }
+
+  /** Waits until the cluster map of every running server meets a condition. */
+  private void awaitMap(Predicate<ClusterMap> condition) {
+    time.waitFor(
+        () ->
+            everyServer()
+                .mapToObj(server -> world.node(server).subject())
+                .allMatch(
+                    node -> node == null || (node.bootId() != 0 && condition.test(node.map()))),
+        SimulatedTime.NO_TIMEOUT);
   }
 
   /** The server that leads group 1, or 0 if none does. */

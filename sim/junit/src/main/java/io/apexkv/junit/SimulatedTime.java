@@ -4,6 +4,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.event.Event;
 import io.apexkv.sim.event.EventQueue;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
@@ -26,6 +27,8 @@ final class SimulatedTime {
   private long waitedNanos;
   private int interrupts;
   private boolean isInEvent;
+  private final ArrayDeque<Runnable> listeners = new ArrayDeque<>();
+  private boolean isInListener;
   private @Nullable AssertionError failure;
 
   /** The lock guards the whole simulation. */
@@ -43,6 +46,16 @@ final class SimulatedTime {
   void later(long nanos, Runnable action) {
     synchronized (lock) {
       queue.at(momentAfter(nanos), Event.of(action));
+    }
+  }
+
+  /**
+   * Runs an application's listener outside any event, so that it may wait for the client. Listeners
+   * run one at a time, on the thread that lets time pass.
+   */
+  void runBetweenEvents(Runnable listener) {
+    synchronized (lock) {
+      listeners.add(listener);
     }
   }
 
@@ -126,6 +139,15 @@ final class SimulatedTime {
   private boolean step(long untilNanos) {
     requireMayWait();
     requireNoFailure();
+    if (!isInListener && !listeners.isEmpty()) {
+      isInListener = true;
+      try {
+        listeners.remove().run();
+      } finally {
+        isInListener = false;
+      }
+      return queue.nowNanos() <= untilNanos;
+    }
     interrupts = 0;
     isInEvent = true;
     try {

@@ -185,4 +185,20 @@ class SimulatedClusterTest {
       assertThrows(IllegalArgumentException.class, () -> cluster.kill(2));
     }
   }
+
+  @ApexTest(seeds = 3, latestLevel = true)
+  void aQuorumKeyspaceSurvivesTheLossOfACopy(ApexClient client, SimulatedCluster cluster) {
+    assertThrows(
+        IllegalArgumentException.class, () -> cluster.createQuorumKeyspace("carts", 3, 1, 1));
+    assertThrows(
+        IllegalArgumentException.class, () -> cluster.createQuorumKeyspace("carts", 5, 3, 3));
+    cluster.createQuorumKeyspace("carts", 3, 2, 2);
+    client.keyspace("carts").put("k", "quorum");
+    client.put("k", "default");
+    cluster.losePower();
+    cluster.killLeader();
+    assertEquals(Optional.of("quorum"), client.keyspace("carts").get("k"));
+    assertEquals(List.of("k"), client.keyspace("carts").keys("").toList());
+    assertEquals(Optional.of("default"), client.get("k"));
+  }
 }
