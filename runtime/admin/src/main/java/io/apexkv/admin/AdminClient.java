@@ -3,6 +3,8 @@ package io.apexkv.admin;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.supplyAsync;
 
+import io.apexkv.console.shell.Deadline;
+import io.apexkv.console.text.Amounts;
 import io.apexkv.server.meter.HistoryTraffic;
 import io.apexkv.server.tls.CertificateExpiry;
 import java.io.IOException;
@@ -26,6 +28,8 @@ import java.util.function.Function;
 public record AdminClient(NodeDialer dialer, String address, Duration timeout) {
 
   private static final int MAX_REPLY_BYTES = 4 << 20;
+  private static final Duration CHECKPOINT_TIMEOUT = Duration.ofMinutes(30);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   /** One or more requests on a connection. */
   public interface Request<T> {
@@ -76,10 +80,25 @@ public record AdminClient(NodeDialer dialer, String address, Duration timeout) {
     }
   }
 
-  /** Starts or polls the checkpoint named after this time. Returns its path once it is durable. */
-  public Optional<String> checkpoint(Instant time) throws IOException {
-    return Optional.of(subcommand("CHECKPOINT", Long.toString(time.getEpochSecond())))
-        .filter(path -> !path.isEmpty());
+  /** Creates the checkpoint named after this time, and returns its path once it is durable. */
+  public String checkpoint(Instant time) throws IOException {
+    Deadline deadline = Deadline.after(CHECKPOINT_TIMEOUT);
+    do {
+      String path = subcommand("CHECKPOINT", Long.toString(time.getEpochSecond()));
+      if (!path.isEmpty()) {
+        return path;
+      }
+    } while (deadline.pause(POLL_INTERVAL));
+    throw new IOException("not done after " + Amounts.span(CHECKPOINT_TIMEOUT));
+  }
+
+  /** Tells the node that it need not create checkpoints for the coming {@code refound}. */
+  public void allowRefound() {
+    try {
+      subcommand("ALLOW-REFOUND");
+    } catch (IOException unavailable) {
+      // An older node creates no checkpoints. Any other node creates one too many.
+    }
   }
 
   /** Reports the certificates of an etcd endpoint. */

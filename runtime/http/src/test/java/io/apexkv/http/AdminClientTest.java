@@ -15,7 +15,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,16 +24,10 @@ class AdminClientTest {
 
   @TempDir Path directory;
 
-  private static Path checkpoint(NodeWithHttp node) throws IOException, InterruptedException {
+  private static Path checkpoint(NodeWithHttp node) throws IOException {
     AdminClient admin =
         new AdminClient(NodeDialer.PLAIN, node.served().localAddress(), Duration.ofMinutes(1));
-    while (true) {
-      Optional<String> path = admin.checkpoint(Instant.EPOCH);
-      if (path.isPresent()) {
-        return Path.of(path.get());
-      }
-      Thread.sleep(10);
-    }
+    return Path.of(admin.checkpoint(Instant.EPOCH));
   }
 
   @Test

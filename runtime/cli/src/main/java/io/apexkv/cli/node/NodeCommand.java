@@ -236,6 +236,7 @@ public final class NodeCommand extends ApexCommand {
       LOG.warn(
           "--skip-downtime: keys keep the time to live that they had when the cluster stopped");
     }
+    running.setAsideWith(() -> LegacyRefound.setAside(settings.localAddress()));
     Optional<HttpFront> front = http.open(running);
     Shutdown shutdown = Shutdown.install(running, settings.drainMillis());
     // Else the first collection copies all that the start has made, and stops heartbeats for long.

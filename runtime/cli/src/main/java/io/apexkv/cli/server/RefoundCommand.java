@@ -4,7 +4,6 @@ import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.NodeConnection;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
-import io.apexkv.console.shell.Deadline;
 import io.apexkv.console.shell.Printable;
 import io.apexkv.console.text.Amounts;
 import io.apexkv.console.text.Facts;
@@ -30,7 +29,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -60,9 +58,6 @@ public final class RefoundCommand extends MapCommand {
   private static final int TIMEOUT_SECONDS = 120;
   private static final int MOST_LINES = 8;
   private static final Duration ANSWER_TIME = Duration.ofSeconds(5);
-  private static final Duration CHECKPOINT_POLL_TIMEOUT = Duration.ofSeconds(5);
-  private static final Duration CHECKPOINT_TIMEOUT = Duration.ofMinutes(30);
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
   @Option(
       names = "--lost",
@@ -127,6 +122,7 @@ public final class RefoundCommand extends MapCommand {
     if (!skipsSetAside) {
       setFilesAside(census, stuck);
     }
+    census.voices().forEach(voice -> AdminClient.of(voice.address(), ANSWER_TIME).allowRefound());
     Census now =
         await(
             census,
@@ -172,8 +168,7 @@ public final class RefoundCommand extends MapCommand {
       int server = voice.description().node();
       if (stuck.stream()
           .anyMatch(said -> said.damaged().contains(server) || said.stateless().contains(server))) {
-        String path =
-            awaitCheckpoint(server, AdminClient.of(voice.address(), CHECKPOINT_POLL_TIMEOUT), time);
+        String path = awaitCheckpoint(server, AdminClient.of(voice.address(), ANSWER_TIME), time);
         setAside.put(server, path);
         show(
             List.of("Server " + server + " has set its files aside in", "  " + Printable.of(path)));
@@ -183,15 +178,8 @@ public final class RefoundCommand extends MapCommand {
 
   private String awaitCheckpoint(int server, AdminClient node, Instant time) {
     try (ProgressLine progress = new ProgressLine(screen())) {
-      for (Deadline deadline = Deadline.after(CHECKPOINT_TIMEOUT); !deadline.hasPassed(); ) {
-        Optional<String> path = node.checkpoint(time);
-        if (path.isPresent()) {
-          return path.get();
-        }
-        progress.show("server " + server + " is setting its files aside");
-        LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-      }
-      throw new IOException("not done after " + Amounts.span(CHECKPOINT_TIMEOUT));
+      progress.show("server " + server + " is setting its files aside");
+      return node.checkpoint(time);
     } catch (IOException failed) {
       throw new UserMistake(
           ExitCodes.FAILED,

@@ -6,11 +6,14 @@ import io.apexkv.server.disk.FileDisk;
 import io.apexkv.server.meter.HistoryTraffic;
 import io.apexkv.server.meter.NodeMeters;
 import io.apexkv.server.protocol.NodeAdmin;
+import io.apexkv.server.protocol.RefoundGate;
 import io.apexkv.server.tls.CertificateExpiry;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import org.slf4j.Logger;
@@ -25,10 +28,15 @@ final class AdminService implements NodeAdmin {
   private final FileDisk disk;
   private final NodeMeters meters;
 
-  private @Nullable Future<Path> checkpoint;
-  private Instant checkpointTime = Instant.EPOCH;
+  private final RefoundGate gate;
 
-  AdminService(NodeSettings settings, FileDisk disk, NodeMeters meters) {
+  /** Checkpoints whose result was not polled yet. Concurrent requests share one checkpoint. */
+  private final Map<Instant, Future<Path>> requested = new HashMap<>();
+
+  private @Nullable Future<Path> latest;
+
+  AdminService(NodeSettings settings, FileDisk disk, NodeMeters meters, RefoundGate gate) {
+    this.gate = gate;
     this.settings = settings;
     this.disk = disk;
     this.meters = meters;
@@ -36,20 +44,22 @@ final class AdminService implements NodeAdmin {
 
   @Override
   public Optional<Path> checkpoint(Instant time) throws IOException {
-    Future<Path> last = checkpoint;
-    if (last != null && !last.isDone()) {
+    Future<Path> checkpoint = requested.computeIfAbsent(time, this::startOrJoin);
+    if (!checkpoint.isDone()) {
       return Optional.empty();
     }
-    if (last == null || !time.equals(checkpointTime)) {
-      checkpointTime = time;
-      checkpoint = disk.runExclusively(() -> createCheckpoint(time));
-      return Optional.empty();
+    requested.keySet().remove(time);
+    if (checkpoint.state() == Future.State.FAILED) {
+      throw new IOException(checkpoint.exceptionNow());
     }
-    checkpoint = null;
-    if (last.state() == Future.State.FAILED) {
-      throw new IOException(last.exceptionNow());
+    return Optional.of(checkpoint.resultNow());
+  }
+
+  private Future<Path> startOrJoin(Instant time) {
+    if (latest == null || latest.isDone()) {
+      latest = disk.runExclusively(() -> createCheckpoint(time));
     }
-    return Optional.of(last.resultNow());
+    return latest;
   }
 
   private Path createCheckpoint(Instant time) throws IOException {
@@ -58,6 +68,11 @@ final class AdminService implements NodeAdmin {
         .addKeyValue("directory", path.toString())
         .log("a copy of the data files was set aside; the node never deletes it");
     return path;
+  }
+
+  @Override
+  public void allowRefound() {
+    gate.open();
   }
 
   @Override

@@ -32,6 +32,7 @@ import io.apexkv.server.meter.NodeMeters;
 import io.apexkv.server.net.NetBounds;
 import io.apexkv.server.net.ServerTransport;
 import io.apexkv.server.protocol.Protocols;
+import io.apexkv.server.protocol.RefoundGate;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -42,7 +43,9 @@ import java.net.StandardSocketOptions;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,6 +68,7 @@ public final class Node {
   private final DiskCounters counters;
   private final NodeMeters meters;
   private final AuthState logins;
+  private final RefoundGate refoundGate;
   private final AsyncDisk disk;
   private final EventLoop loop;
   private final @Nullable RecordingFile recordingFile;
@@ -77,6 +81,7 @@ public final class Node {
       DiskCounters counters,
       NodeMeters meters,
       AuthState logins,
+      RefoundGate refoundGate,
       AsyncDisk disk,
       EventLoop loop,
       @Nullable RecordingFile recordingFile,
@@ -88,6 +93,7 @@ public final class Node {
     this.counters = counters;
     this.meters = meters;
     this.logins = logins;
+    this.refoundGate = refoundGate;
     this.disk = disk;
     this.loop = loop;
     this.recordingFile = recordingFile;
@@ -223,7 +229,7 @@ public final class Node {
     protocols.serveRedis(
         settings.redisAtomicity(),
         new RedisInfoSupplier(settings, bounds, core, meters, logins, clock),
-        new AdminService(settings, files, meters));
+        new AdminService(settings, files, meters, protocols.refoundGate()));
     long drainNanos = TimeUnit.MILLISECONDS.toNanos(settings.drainMillis());
     Inputs metered = new MeteredInputs(kernel, meters, setup.memory()::takenBytes);
     transport.startPulse(config.timing(), clock::nowNanos, "pulse-" + config.node());
@@ -231,7 +237,17 @@ public final class Node {
         new EventLoop(metered, host, transport, disk, clock, config.timing(), drainNanos);
     loop.tell(new FreeSpaceMonitor(directory.path(), threadName + "-room"));
     return new Node(
-        gossip, bounds, directory, counters, meters, logins, disk, loop, file, recorder);
+        gossip,
+        bounds,
+        directory,
+        counters,
+        meters,
+        logins,
+        protocols.refoundGate(),
+        disk,
+        loop,
+        file,
+        recorder);
   }
 
   private static Layout layout(Config config) {
@@ -413,6 +429,11 @@ public final class Node {
   /** Before {@link #run}: the time that this node was down shall not count for times to live. */
   public void skipDowntime() {
     loop.skipDowntime();
+  }
+
+  /** Before {@link #run}: see {@link RefoundGate#setAsideWith}. */
+  public void setAsideWith(Supplier<Future<?>> start) {
+    refoundGate.setAsideWith(start);
   }
 
   /** Asks for a clean stop; from any thread. */

@@ -22,7 +22,7 @@ final class AdminCommands {
 
   /** The permission that a subcommand needs. Every etcd endpoint has BACKUP. */
   static Permission permission(RedisWords words) {
-    if (words.is(1, "CHECKPOINT")) {
+    if (words.is(1, "CHECKPOINT") || words.is(1, "ALLOW-REFOUND")) {
       return Permission.ADMIN;
     }
     return words.is(1, "ENDPOINT") ? Permission.BACKUP : Permission.MONITOR;
@@ -43,10 +43,14 @@ final class AdminCommands {
     } else if (LocalCommands.isSubcommand(words, "CHECKPOINT", 3)) {
       byte[] path = checkpoint(words.number(2), admin).getBytes(UTF_8);
       port.out.bulk(ByteBuffer.wrap(path), 0, path.length);
+    } else if (LocalCommands.isSubcommand(words, "ALLOW-REFOUND", 2)) {
+      admin.allowRefound();
+      port.out.ok();
     } else {
       LocalCommands.help(
           words,
           port.out,
+          "ALLOW-REFOUND",
           "CERTIFICATES",
           "CHECKPOINT <unix-seconds>",
           "ENDPOINT <name> <certificates>",

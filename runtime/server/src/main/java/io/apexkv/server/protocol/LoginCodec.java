@@ -20,6 +20,7 @@ final class LoginCodec implements Codec {
 
   private final Codec inner;
   private final int node;
+  private final RefoundGate.Entrance refound;
 
   /** The pending login of the AUTH frame at the head of the input. */
   private AuthContext.@Nullable Attempt attempt;
@@ -27,7 +28,8 @@ final class LoginCodec implements Codec {
   /**
    * @param node the sender of its answers
    */
-  LoginCodec(Codec inner, int node) {
+  LoginCodec(Codec inner, int node, RefoundGate gate) {
+    refound = gate.new Entrance();
     this.inner = inner;
     this.node = node;
   }
@@ -46,7 +48,7 @@ final class LoginCodec implements Codec {
       to.refuse(ErrorWord.REFUSED, AuthContext.NEEDS_LOGIN);
       return false;
     }
-    return inner.next(in, to);
+    return refound.admits(command, in, to) && inner.next(in, to);
   }
 
   private boolean logIn(Received in, RequestSink to) {

@@ -18,6 +18,7 @@ public final class Protocols {
   private RedisAtomicity atomicity = RedisAtomicity.WHOLE;
   private Supplier<RedisNodeInfo> facts = () -> RedisNodeInfo.atLevel(0);
   private @Nullable NodeAdmin admin;
+  private final RefoundGate refoundGate = new RefoundGate(System::nanoTime);
 
   /** Made for the first client that needs it. */
   private @Nullable RedisPort redis;
@@ -44,6 +45,11 @@ public final class Protocols {
     wideSessions = new MultiGroupSessions(placement, nowNanos);
   }
 
+  /** The gate that all binary connections share. */
+  public RefoundGate refoundGate() {
+    return refoundGate;
+  }
+
   /** Tells the Redis port its setting and its node, before the first connection. */
   public void serveRedis(
       RedisAtomicity itsAtomicity, Supplier<RedisNodeInfo> itsFacts, NodeAdmin itsAdmin) {
@@ -62,7 +68,9 @@ public final class Protocols {
     if (firstByte == BinaryCodec.FIRST_BYTE) {
       BinaryCodec binary = new BinaryCodec(node);
       return new LoginCodec(
-          wideSessions == null ? binary : new OldClientCodec(binary, wideSessions), node);
+          wideSessions == null ? binary : new OldClientCodec(binary, wideSessions),
+          node,
+          refoundGate);
     }
     if (!RedisCodec.beginsWith(firstByte)) {
       return null;
