@@ -88,7 +88,7 @@ final class SnapshotFetch {
     download = new Download(link, origin, writer, nowNanos);
     rows = new Manifest(group, offered.sessionBytes());
     if (files.fits(group, offered.payloadBytes())) {
-      writer.begin(files.next(group), sequence);
+      writer.begin(files.next(group), sequence, owner.level());
     } else {
       isMakingFile = true;
       files.make(group, offered.payloadBytes(), this::made);
@@ -119,7 +119,7 @@ final class SnapshotFetch {
   private void made(boolean exists) {
     isMakingFile = false;
     if (exists && header != null) {
-      writer.begin(files.next(header.group()), sequence);
+      writer.begin(files.next(header.group()), sequence, owner.level());
     } else {
       drop();
     }

@@ -182,7 +182,7 @@ final class TransferNode implements TransferOwner {
     ByteBuffer[] chunks = {ByteBuffer.allocate(1 << 16), ByteBuffer.allocate(1 << 16)};
     SnapshotReader reader = new SnapshotReader(disk, sectors(), chunks, this::halted);
     byte[] payload = new byte[(int) header.payloadBytes()];
-    reader.begin(files.newestFile(group), files.newestSequence(group), payload.length);
+    reader.begin(files.newestFile(group), files.newestSequence(group), payload.length, 0);
     settle();
     for (int at = 0; at < payload.length; settle()) {
       int piece = reader.length();

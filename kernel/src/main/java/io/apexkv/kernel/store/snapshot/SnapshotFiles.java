@@ -444,7 +444,7 @@ public final class SnapshotFiles {
   /** Whether that file holds so much payload, and is not far too large. */
   public boolean fits(long group, long payloadBytes) {
     long has = pair(group).bytes[pair(group).next()];
-    long needs = SnapshotWriter.fileBytes(payloadBytes);
+    long needs = SnapshotWriter.fileBytesWithParity(payloadBytes);
     return !spoiled.contains(next(group))
         && has >= needs
         && !(room.isLow() && isOversized(has, payloadBytes))
@@ -534,7 +534,7 @@ public final class SnapshotFiles {
   }
 
   private static long exactFileBytes(long payloadBytes) {
-    return Math.max(LEAST_BYTES, SnapshotWriter.fileBytes(payloadBytes));
+    return Math.max(LEAST_BYTES, SnapshotWriter.fileBytesWithParity(payloadBytes));
   }
 
   /** The size of a new file on a full disk: the payload can hardly grow while it is made. */

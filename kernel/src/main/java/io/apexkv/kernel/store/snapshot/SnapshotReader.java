@@ -16,7 +16,8 @@ import java.nio.ByteBuffer;
 
 /**
  * Reads the payload of a snapshot from its beginning to its end: a window of it is in memory, whose
- * owner takes bytes from its front while more are read to its end.
+ * owner takes bytes from its front while more are read to its end. Corrupt sectors are
+ * reconstructed from the snapshot's parity, if it has any.
  */
 public final class SnapshotReader {
 
@@ -41,6 +42,11 @@ public final class SnapshotReader {
   private FileId file = new FileId(FileId.Kind.SNAPSHOT, 0);
   private long sequence;
   private long fileOffset;
+  private long payloadEnd;
+  private long fileBytes;
+
+  /** Reads below this file offset take one block, to isolate the cause of a failed longer read. */
+  private long singleBlocksUntil;
 
   /** Payload that was not asked for yet. */
   private long leftBytes;
@@ -48,7 +54,7 @@ public final class SnapshotReader {
   private int askedBytes;
   private boolean isReading;
 
-  /** Where in the file the first damage is; -1 if none was found. */
+  /** Where in the file the latest damage is; -1 if none was found. */
   private long damagedAt = -1;
 
   private String damage = "";
@@ -67,7 +73,7 @@ public final class SnapshotReader {
   }
 
   /** Begins to read a snapshot that has a header. */
-  public void begin(FileId newFile, long newSequence, long payloadBytes) {
+  public void begin(FileId newFile, long newSequence, long payloadBytes, long newFileBytes) {
     Check.that(!isReading, "one snapshot is read at a time");
     file = newFile;
     sequence = newSequence;
@@ -75,7 +81,11 @@ public final class SnapshotReader {
     leftBytes = payloadBytes;
     from = 0;
     to = 0;
+    payloadEnd = SnapshotWriter.fileBytes(payloadBytes);
+    fileBytes = newFileBytes;
+    singleBlocksUntil = 0;
     damagedAt = -1;
+    damage = "";
     crc.begin();
     readOn();
   }
@@ -124,12 +134,12 @@ public final class SnapshotReader {
     return isReading;
   }
 
-  /** Whether a part did not verify, or could not be read. Then nothing more is read. */
+  /** Whether a part could be neither read nor reconstructed. Then nothing more is read. */
   public boolean isDamaged() {
-    return damagedAt >= 0;
+    return !damage.isEmpty();
   }
 
-  /** Where in the file that is. */
+  /** The file offset of a corrupt sector, even if it was reconstructed; -1 if there is none. */
   public long damagedAt() {
     return damagedAt;
   }
@@ -149,7 +159,8 @@ public final class SnapshotReader {
     if (isReading || leftBytes == 0 || isDamaged()) {
       return;
     }
-    int wantedBytes = Sectors.payloadCapacity(Math.min(raw.capacity(), MOST_READ_BYTES));
+    int maxBytes = fileOffset < singleBlocksUntil ? Sectors.BLOCK_BYTES : MOST_READ_BYTES;
+    int wantedBytes = Sectors.payloadCapacity(Math.min(raw.capacity(), maxBytes));
     int roomBytes = wholeBlocks(window.capacity() - to);
     if (roomBytes < wantedBytes && (from >= length() || roomBytes == 0)) {
       Bytes.copy(window, from, window, 0, length());
@@ -169,38 +180,85 @@ public final class SnapshotReader {
   }
 
   private void wasRead(DiskStatus status, @Nullable ByteBuffer ignored, int length) {
-    if (status != DiskStatus.OK) {
-      damaged(fileOffset, "cannot be read: " + status);
-      return;
-    }
-    for (int done = 0, at = 0; done < askedBytes; at += Sectors.SECTOR_BYTES) {
-      if (!belongs(at)) {
-        damaged(fileOffset + at, "does not hold what was written");
+    int bytes = Sectors.sectoredBytes(askedBytes);
+    for (int at = 0; at < bytes; at += Sectors.BLOCK_BYTES) {
+      int used = Math.ceilDiv(nextBlockBytes(), Sectors.PAYLOAD_BYTES);
+      int corrupt = corruptSectors(status, fileOffset, at, (1 << used) - 1);
+      if (corrupt == 0) {
+        appendBlock(raw, at);
+      } else if (bytes > Sectors.BLOCK_BYTES) {
+        singleBlocksUntil = fileOffset + bytes - at;
+        break;
+      } else {
+        damagedAt =
+            fileOffset + (long) Integer.numberOfTrailingZeros(corrupt) * Sectors.SECTOR_BYTES;
+        reconstruct(new BlockReconstruction(fileOffset, corrupt, raw, payloadEnd), status);
         return;
       }
-      disk.accept(file, fileOffset + at, raw, at, Sectors.SECTOR_BYTES);
-      int piece = Math.min(askedBytes - done, Sectors.PAYLOAD_BYTES);
-      crc.add(raw, at, piece);
-      Bytes.copy(raw, at, window, to, piece);
-      to += piece;
-      done += piece;
     }
-    fileOffset += length;
-    leftBytes -= askedBytes;
     isReading = false;
   }
 
-  private boolean belongs(int at) {
-    long offset = fileOffset + at;
+  private void reconstruct(BlockReconstruction job, DiskStatus cause) {
+    if (job.nextOffset() + Sectors.BLOCK_BYTES > fileBytes) {
+      damaged(cause);
+      return;
+    }
+    Disk.Handler then =
+        (status, ignored, length) -> {
+          if (corruptSectors(status, job.nextOffset(), 0, job.corruptSectors()) != 0) {
+            damaged(cause);
+          } else if (job.add(raw)) {
+            appendBlock(job.block(), 0);
+            isReading = false;
+          } else {
+            reconstruct(job, cause);
+          }
+        };
+    disk.read(file, job.nextOffset(), raw, 0, Sectors.BLOCK_BYTES, then);
+  }
+
+  /** Verifies the wanted sectors of a block in {@link #raw}. Both sets have one bit per sector. */
+  private int corruptSectors(DiskStatus status, long blockOffset, int blockAt, int wanted) {
+    int corrupt = wanted;
+    for (int left = wanted; left != 0 && status == DiskStatus.OK; left &= left - 1) {
+      int at = Integer.numberOfTrailingZeros(left) * Sectors.SECTOR_BYTES;
+      if (belongs(blockOffset + at, blockAt + at)) {
+        disk.accept(file, blockOffset + at, raw, blockAt + at, Sectors.SECTOR_BYTES);
+        corrupt -= Integer.lowestOneBit(left);
+      }
+    }
+    return corrupt;
+  }
+
+  private int nextBlockBytes() {
+    return (int) Math.min(leftBytes, BLOCK_PAYLOAD_BYTES);
+  }
+
+  private void appendBlock(ByteBuffer source, int offset) {
+    int bytes = nextBlockBytes();
+    for (int done = 0, at = offset; done < bytes; at += Sectors.SECTOR_BYTES) {
+      int piece = Math.min(bytes - done, Sectors.PAYLOAD_BYTES);
+      crc.add(source, at, piece);
+      Bytes.copy(source, at, window, to, piece);
+      to += piece;
+      done += piece;
+    }
+    fileOffset += Sectors.BLOCK_BYTES;
+    leftBytes -= bytes;
+  }
+
+  private boolean belongs(long offset, int at) {
     return sectors.classify(file, offset, raw, at) == Sectors.Kind.VALID
         && Sectors.sequence(raw, at) == sequence
         && Sectors.number(raw, at) == (int) (offset / Sectors.SECTOR_BYTES);
   }
 
-  private void damaged(long offset, String what) {
+  private void damaged(DiskStatus status) {
     isReading = false;
-    damagedAt = offset;
-    damage = name() + ": offset " + offset + " " + what;
+    String what =
+        status == DiskStatus.OK ? "does not hold what was written" : "cannot be read: " + status;
+    damage = name() + ": offset " + damagedAt + " " + what;
   }
 
   private String name() {

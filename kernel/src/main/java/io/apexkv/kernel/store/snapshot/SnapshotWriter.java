@@ -9,6 +9,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.wal.Disk;
 import io.apexkv.kernel.store.wal.Halt;
 import io.apexkv.kernel.store.wal.Sectors;
+import io.apexkv.kernel.wire.ClusterLevel;
 import java.nio.ByteBuffer;
 import java.util.function.IntConsumer;
 
@@ -74,6 +75,9 @@ public final class SnapshotWriter {
 
   private boolean lacksRoom;
 
+  /** Null for a table, and below level 3. */
+  private @Nullable SnapshotParity parity;
+
   /**
    * A writer that is idle.
    *
@@ -107,8 +111,19 @@ public final class SnapshotWriter {
     return PAYLOAD_AT + blocks * Sectors.BLOCK_BYTES;
   }
 
+  /** Bytes of a snapshot file that holds this payload and its parity. */
+  static long fileBytesWithParity(long payloadBytes) {
+    return fileBytes(payloadBytes) + SnapshotParity.bytes(fileBytes(payloadBytes));
+  }
+
+  /** Begins a snapshot in the format of this cluster level. */
+  public void begin(FileId newFile, long newSequence, int level) {
+    begin(newFile, newSequence);
+    parity = level >= ClusterLevel.THREE ? new SnapshotParity() : null;
+  }
+
   /**
-   * Begins a snapshot.
+   * Begins a file without parity.
    *
    * @param newFile large enough, and not the one whose snapshot counts
    * @param newSequence above that of every earlier snapshot of this node
@@ -123,6 +138,7 @@ public final class SnapshotWriter {
     restBytes = 0;
     crc.begin();
     lacksRoom = false;
+    parity = null;
   }
 
   /** Bytes that wait for the disk. */
@@ -217,6 +233,10 @@ public final class SnapshotWriter {
       boolean isRest = restBytes > 0 && writtenSlices == slice - 1;
       return writeSlice(isRest ? restBytes : slicePayloadBytes);
     }
+    if (parity != null && parity.hasNext()) {
+      long fileOffset = parity.nextOffset();
+      return writeBlocks(fileOffset, chunks[0], 0, parity.emit(chunks[0], sliceBytes));
+    }
     disk.sync(file, synced);
     return 0;
   }
@@ -226,13 +246,20 @@ public final class SnapshotWriter {
     long fileOffset = PAYLOAD_AT + writtenSlices * sliceBytes;
     ByteBuffer buffer = chunk(writtenSlices);
     int offset = offset(writtenSlices);
-    int firstNumber = (int) (fileOffset / Sectors.SECTOR_BYTES);
-    sectors.stamp(file, fileOffset, buffer, offset, bytes, sequence, firstNumber);
+    if (parity != null) {
+      parity.add(buffer, offset, bytes);
+    }
     int sector = offset;
     for (int left = payloadBytes; left > 0; left -= Sectors.PAYLOAD_BYTES) {
       crc.add(buffer, sector, Math.min(left, Sectors.PAYLOAD_BYTES));
       sector += Sectors.SECTOR_BYTES;
     }
+    return writeBlocks(fileOffset, buffer, offset, bytes);
+  }
+
+  private int writeBlocks(long fileOffset, ByteBuffer buffer, int offset, int bytes) {
+    int firstNumber = (int) (fileOffset / Sectors.SECTOR_BYTES);
+    sectors.stamp(file, fileOffset, buffer, offset, bytes, sequence, firstNumber);
     disk.write(file, fileOffset, buffer, offset, bytes, false, sliceWritten);
     return bytes;
   }
@@ -240,7 +267,7 @@ public final class SnapshotWriter {
   private void sliceWritten(DiskStatus status, @Nullable ByteBuffer ignored, int length) {
     if (!endsForRoom(status) && succeeded(status, "writing")) {
       isWriting = false;
-      writtenSlices++;
+      writtenSlices = Math.min(slice, writtenSlices + 1); // parity is no slice
     }
   }
 

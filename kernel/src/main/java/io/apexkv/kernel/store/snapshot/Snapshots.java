@@ -487,7 +487,11 @@ public final class Snapshots implements SnapshotScheduler {
           unloadable(state, files.newestBytes(group), "snapshot file " + name + " is cut short");
           return;
         }
-        reader.begin(files.newestFile(group), files.newestSequence(group), header.payloadBytes());
+        reader.begin(
+            files.newestFile(group),
+            files.newestSequence(group),
+            header.payloadBytes(),
+            files.newestBytes(group));
         load = new SnapshotLoad(state, header, reader, tables, knobs);
         return;
       }
@@ -506,6 +510,9 @@ public final class Snapshots implements SnapshotScheduler {
       case LOADED -> {
         traces.add(Trace.SNAPSHOT_LOADED, header.group(), header.index(), header.payloadBytes());
         load = null;
+        if (reader.damagedAt() >= 0) { // parity has covered it; a new snapshot replaces the file
+          files.damaged(files.newestFile(header.group()), reader.damagedAt());
+        }
         loaded(job.state(), header.index());
       }
       case DAMAGED -> {
@@ -605,7 +612,7 @@ public final class Snapshots implements SnapshotScheduler {
     demand.begins(group);
     long sequence = nextSequence++;
     FileId file = files.next(group);
-    writer.begin(file, sequence);
+    writer.begin(file, sequence, wal.notes().level());
 
     SnapshotWriter.Ended whenDurable = header -> saved(header, sequence);
     save = new SnapshotSave(state, writer, longestItemBytes, whenDurable, knobs);

@@ -145,7 +145,7 @@ final class SnapshotCrashTest {
         runs.mark("an older file was written over");
       }
       begun[group] = index;
-      writer.begin(files.next(group), ++sequence);
+      writer.begin(files.next(group), ++sequence, 3);
       int at = 0;
       int left = steps;
       while (at < payload.length || writer.canWrite()) {
@@ -206,7 +206,11 @@ final class SnapshotCrashTest {
       assertNotNull(header);
       byte[] payload = new byte[(int) header.payloadBytes()];
       long group = header.group();
-      reader.begin(files.newestFile(group), files.newestSequence(group), payload.length);
+      reader.begin(
+          files.newestFile(group),
+          files.newestSequence(group),
+          payload.length,
+          files.newestBytes(group));
       int at = 0;
       while (at < payload.length) {
         disk.settle(queue);

@@ -58,7 +58,7 @@ class SnapshotReaderTest {
     ByteBuffer[] chunks = {ByteBuffer.allocate(CHUNK_BYTES), ByteBuffer.allocate(CHUNK_BYTES)};
     SnapshotReader reader =
         new SnapshotReader(queue, sectors, chunks, (reason, message) -> halts.add(reason));
-    reader.begin(FILE, 1, bytes);
+    reader.begin(FILE, 1, bytes, CHUNK_BYTES);
     complete(disk, queue);
     return reader;
   }

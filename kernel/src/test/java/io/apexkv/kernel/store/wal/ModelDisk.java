@@ -68,6 +68,9 @@ public class ModelDisk extends BareHost {
   /** Writes extend a file of the log that was cut short up to this size. */
   int segmentBytes;
 
+  /** Reads that include this offset of any file fail. */
+  public long unreadableOffset = -1;
+
   @Nullable DiskStatus failNext;
   String failKind = "";
 
@@ -78,6 +81,12 @@ public class ModelDisk extends BareHost {
       DiskStatus status = failNext;
       failNext = null;
       disk.done(op.ticket(), status, op.buffer(), 0);
+      return;
+    }
+    if (op.kind().equals("read")
+        && unreadableOffset >= op.offset()
+        && unreadableOffset < op.offset() + op.length()) {
+      disk.done(op.ticket(), DiskStatus.IO_ERROR, op.buffer(), 0);
       return;
     }
     if (full && op.kind().equals("create")) {

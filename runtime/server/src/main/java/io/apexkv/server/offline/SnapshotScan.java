@@ -121,7 +121,7 @@ public final class SnapshotScan {
       ByteBuffer.allocate(Node.CHUNK_BYTES), ByteBuffer.allocate(Node.CHUNK_BYTES)
     };
     SnapshotReader reader = new SnapshotReader(disk, sectors, chunks, host::halt);
-    reader.begin(file, sequence, header.payloadBytes());
+    reader.begin(file, sequence, header.payloadBytes(), files.bytes(file));
     long sessionBytes = header.sessionBytes();
     long itemBytes = header.itemBytes();
     long count = 0;

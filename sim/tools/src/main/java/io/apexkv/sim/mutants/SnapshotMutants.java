@@ -78,8 +78,23 @@ final class SnapshotMutants {
           WHAT_LOADS_SNAPSHOTS,
           Checker.SNAPSHOT_IMAGE);
 
+  private static final Mutant PARITY_SKIPS_A_BLOCK =
+      new Mutant(
+          420,
+          "parity-skips-a-block",
+          "A snapshot's parity leaves out the first block of each write.",
+          "A corrupt block must be reconstructed as it was written.",
+          List.of(
+              new Edit(
+                  "io.apexkv.kernel.store.snapshot.SnapshotParity",
+                  "words[first + i] ^= buffer",
+                  "words[first + i] ^= block == offset ? 0 : buffer")),
+          Set.of(),
+          Checker.SNAPSHOT_IMAGE);
+
   static final List<Mutant> ALL =
-      List.of(CHANGE_BEFORE_COPY, HEADER_FIRST, SESSIONS_NOT_SAVED, LATER_DIGEST);
+      List.of(
+          CHANGE_BEFORE_COPY, HEADER_FIRST, SESSIONS_NOT_SAVED, LATER_DIGEST, PARITY_SKIPS_A_BLOCK);
 
   private SnapshotMutants() {}
 }

@@ -26,6 +26,7 @@ final class SnapshotImage extends Oracle {
 
   private static final int MAGIC = 0x41505850; // "APXP"
   private static final int HEADER_PAYLOAD_BYTES = 496;
+  private static final int BLOCK_PAYLOAD_BYTES = 3968;
   private static final int SESSION_BYTES = 48;
   private static final int IS_RESULTS = 2;
   private static final int LONG_RESULTS = 0xFF;
@@ -175,6 +176,9 @@ final class SnapshotImage extends Oracle {
           snapshot + " must have " + ConfigurationChain.words(right) + ", but has " + saved);
     }
     int bytes = itemBytes + sessionBytes;
+    if (hasWrongParity(node, file, Math.ceilDiv(bytes, BLOCK_PAYLOAD_BYTES))) {
+      throw violation(snapshot + " has parity blocks that do not match its payload");
+    }
     if (!disk.readSnapshot(images[node - 1], file, disk.snapshotSequence(), bytes)) {
       throw violation(snapshot + " has a header, but is not whole");
     }
@@ -204,6 +208,26 @@ final class SnapshotImage extends Oracle {
     if (known != StateDigests.UNKNOWN && !digests.isSame(node, group, state, known)) {
       throw violation(snapshot + " is not the state that replicas had there");
     }
+  }
+
+  /** A snapshot below level 3 has no parity. */
+  private boolean hasWrongParity(int node, FileId file, int blocks) {
+    DiskSectors disk = sectors[node - 1];
+    int end = blocks * BLOCK_PAYLOAD_BYTES;
+    int stride = Math.clamp(Integer.highestOneBit(blocks / 16), 1, 64) * BLOCK_PAYLOAD_BYTES;
+    if (!disk.readSnapshot(images[node - 1], file, disk.snapshotSequence(), end + stride)) {
+      return false;
+    }
+    for (int first = 0; first < stride; first += Long.BYTES) {
+      long sum = disk.payload().getLong(end + first);
+      for (int at = first; at < end; at += stride) {
+        sum ^= disk.payload().getLong(at);
+      }
+      if (sum != 0) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Of the map and the users. */
