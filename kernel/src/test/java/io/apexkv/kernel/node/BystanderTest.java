@@ -13,9 +13,6 @@ import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ClusterLevel;
-import io.apexkv.kernel.wire.HiddenKeys;
-import io.apexkv.kernel.wire.Placement;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -25,7 +22,7 @@ import org.junit.jupiter.api.Test;
 final class BystanderTest {
   private static final int KEYS = 1200;
   private static final String VALUE = "v".repeat(3000);
-  private static final Limits LIMITS =
+  static final Limits LIMITS =
       Configs.SMALL
           .but()
           .maxValueBytes(60_000)
@@ -38,7 +35,6 @@ final class BystanderTest {
   private final MiniCluster cluster =
       new MiniCluster(1, 1, LIMITS, EngineFactory.MEMORY, 1 << 20, 64);
   private final MiniServer server = cluster.server(1);
-  private final HiddenKeys names = new HiddenKeys(Placement.dealt(1), 1);
   private final MiniClient client;
   private final MiniClient bystander;
   private int connections;
@@ -81,27 +77,12 @@ final class BystanderTest {
     bystander.write("hot", "1");
   }
 
-  private static Payload hidden(ByteBuffer key) {
-    return new Payload().u32(HiddenKeys.BYTES).raw(key.duplicate());
-  }
-
-  /** Stores the clauses as one padded part; returns the payload of LONG_TXN. */
   private Payload stage(String text) {
-    ByteBuffer frame = MiniTransaction.append(new Payload(), text).frame(0, 0, 0);
-    int bytes = frame.position(ClientFrame.HEADER_BYTES).remaining();
-    Payload put =
-        hidden(names.name(HiddenKeys.PART, 0))
-            .u32(bytes + 1000)
-            .raw(frame)
-            .raw(ByteBuffer.allocate(1000));
-    assertEquals("OK", client.ask(ClientCommand.PUT, put));
-    return hidden(names.name(HiddenKeys.PART, 0)).u32(1).u32(bytes);
+    return MiniTransaction.stage(client, text);
   }
 
   private void prefetch(Payload transaction) {
-    cluster.await(
-        () -> client.ask(ClientCommand.PREFETCH_TXN, transaction).equals("OK"),
-        "the keys are read");
+    MiniTransaction.prefetch(cluster, client, transaction);
   }
 
   private String runLong(Payload transaction) {

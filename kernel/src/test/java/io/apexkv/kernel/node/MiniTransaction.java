@@ -1,11 +1,15 @@
 package io.apexkv.kernel.node;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.apexkv.kernel.node.MiniClient.Payload;
 import io.apexkv.kernel.wire.ClauseKind;
 import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.HiddenKeys;
+import io.apexkv.kernel.wire.Placement;
 import io.apexkv.kernel.wire.ResultCodes;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -26,6 +30,8 @@ final class MiniTransaction {
           "NOT_A_LOCK",
           "LOCK_FULL",
           "NAME_TAKEN");
+
+  private static final int PART_BYTES = 60_000;
 
   private MiniTransaction() {}
 
@@ -59,6 +65,25 @@ final class MiniTransaction {
   static String run(MiniClient client, String text) {
     send(client, text);
     return answer(client);
+  }
+
+  /** Stores the clauses as one padded part; returns the payload of LONG_TXN. */
+  static Payload stage(MiniClient client, String text) {
+    ByteBuffer frame = append(new Payload(), text).frame(0, 0, 0);
+    int bytes = frame.position(ClientFrame.HEADER_BYTES).remaining();
+    Payload put = firstPart().u32(PART_BYTES).raw(frame).raw(ByteBuffer.allocate(PART_BYTES - bytes));
+    assertEquals("OK", client.ask(ClientCommand.PUT, put));
+    return firstPart().u32(1).u32(bytes);
+  }
+
+  private static Payload firstPart() {
+    ByteBuffer key = new HiddenKeys(Placement.dealt(1), 1).name(HiddenKeys.PART, 0);
+    return new Payload().u32(HiddenKeys.BYTES).raw(key);
+  }
+
+  static void prefetch(MiniCluster cluster, MiniClient client, Payload staged) {
+    cluster.await(
+        () -> client.ask(ClientCommand.PREFETCH_TXN, staged).equals("OK"), "the keys are read");
   }
 
   /** The next answer: its status, and a word for each result. Versions are left out. */
