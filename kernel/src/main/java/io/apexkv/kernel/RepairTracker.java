@@ -182,11 +182,6 @@ public final class RepairTracker {
     traces.add(Trace.SCRUBBED, 0, bytes, millisSince(scrubBeganNanos));
   }
 
-  /** An earlier process ended a scrub at this time. */
-  public void scrubbedBefore(long wallMillis) {
-    lastScrubWallMillis = wallMillis;
-  }
-
   private long millisSince(long nanos) {
     return (clock.nowNanos() - nanos) / 1_000_000;
   }

@@ -2,6 +2,7 @@ package io.apexkv.bench.rivals;
 
 import io.apexkv.cli.local.Ports;
 import io.apexkv.cli.process.Wipe;
+import io.apexkv.console.shell.ShutdownHooks;
 import io.apexkv.kernel.base.Nullable;
 import java.io.File;
 import java.io.IOException;
@@ -179,10 +180,6 @@ public final class Programs implements AutoCloseable {
     processes.forEach(Process::destroyForcibly);
     processes.forEach(process -> process.onExit().join());
     Wipe.delete(List.of(directory));
-    try {
-      Runtime.getRuntime().removeShutdownHook(onExit);
-    } catch (IllegalStateException ending) {
-      // Ctrl-C; the hook runs, and finds nothing left to do.
-    }
+    ShutdownHooks.remove(onExit);
   }
 }

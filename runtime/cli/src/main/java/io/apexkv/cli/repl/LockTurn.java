@@ -6,6 +6,7 @@ import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Outcome;
 import io.apexkv.client.core.Transaction;
 import io.apexkv.client.core.TransactionResult;
+import io.apexkv.console.shell.ShutdownHooks;
 import io.apexkv.console.text.Screen;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -39,9 +40,7 @@ final class LockTurn {
     Thread hook = new Thread(giveUp);
     Runtime.getRuntime().addShutdownHook(hook);
     outcome = renew(new Transaction().renewTicket(name, token), clause.number(), target);
-    try {
-      Runtime.getRuntime().removeShutdownHook(hook);
-    } catch (IllegalStateException ending) {
+    if (!ShutdownHooks.remove(hook)) {
       return new Outcome.Failed(INTERRUPTED); // the hook is running
     }
     if (!(outcome instanceof TransactionResult)) {

@@ -5,6 +5,7 @@ import io.apexkv.admin.NodeDialer;
 import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.process.LocalTls;
 import io.apexkv.cli.process.Wipe;
+import io.apexkv.console.shell.ShutdownHooks;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -59,7 +60,7 @@ public final class ScratchCluster implements AutoCloseable {
       NodeConnector.configure(address -> local.dialer(address).orElse(NodeDialer.PLAIN));
     }
     if (!cluster.heal(START_LIMIT)) {
-      scratch.forgetHook();
+      ShutdownHooks.remove(scratch.onExit);
       try (cluster) {
         throw cluster.failedStart();
       }
@@ -127,18 +128,10 @@ public final class ScratchCluster implements AutoCloseable {
     Wipe.delete(List.of(root)); // also what its user keeps in it: it was made for this cluster
   }
 
-  private void forgetHook() {
-    try {
-      Runtime.getRuntime().removeShutdownHook(onExit);
-    } catch (IllegalStateException ending) {
-      // Ctrl-C; the hook runs, and finds nothing left to do.
-    }
-  }
-
   /** Ends the nodes and deletes what they wrote. */
   @Override
   public void close() throws IOException {
     end();
-    forgetHook();
+    ShutdownHooks.remove(onExit);
   }
 }

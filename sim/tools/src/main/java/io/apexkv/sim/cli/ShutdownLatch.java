@@ -1,5 +1,6 @@
 package io.apexkv.sim.cli;
 
+import io.apexkv.console.shell.ShutdownHooks;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
@@ -32,10 +33,6 @@ final class ShutdownLatch implements AutoCloseable {
   @Override
   public void close() {
     closed.countDown();
-    try {
-      Runtime.getRuntime().removeShutdownHook(hook);
-    } catch (IllegalStateException exiting) {
-      // The hook runs already, and ends now.
-    }
+    ShutdownHooks.remove(hook);
   }
 }

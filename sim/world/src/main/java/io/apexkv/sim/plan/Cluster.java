@@ -107,34 +107,12 @@ public record Cluster(
 
   /** The same cluster with another durability. */
   public Cluster with(DurabilityMode other) {
-    return new Cluster(
-        nodes,
-        groups,
-        timing,
-        limits,
-        chunkBytes,
-        memoryChunks,
-        other,
-        spares,
-        level,
-        spilling,
-        knobs);
+    return with(timing, limits, other, level, spilling, knobs);
   }
 
   /** The same cluster with another rule for when keys leave memory. */
   public Cluster with(MemtableFlushPolicy other) {
-    return new Cluster(
-        nodes,
-        groups,
-        timing,
-        limits,
-        chunkBytes,
-        memoryChunks,
-        durability,
-        spares,
-        level,
-        other,
-        knobs);
+    return with(timing, limits, durability, level, other, knobs);
   }
 
   /** The same cluster with other servers. */
@@ -155,18 +133,7 @@ public record Cluster(
 
   /** The same cluster with other limits. */
   public Cluster with(Limits other) {
-    return new Cluster(
-        nodes,
-        groups,
-        timing,
-        other,
-        chunkBytes,
-        memoryChunks,
-        durability,
-        spares,
-        level,
-        spilling,
-        knobs);
+    return with(timing, other, durability, level, spilling, knobs);
   }
 
   /** The same cluster with a memory that no run fills. */
@@ -193,50 +160,21 @@ public record Cluster(
 
   /** The same cluster with other timeouts and periods. */
   public Cluster with(Timing other) {
-    return new Cluster(
-        nodes,
-        groups,
-        other,
-        limits,
-        chunkBytes,
-        memoryChunks,
-        durability,
-        spares,
-        level,
-        spilling,
-        knobs);
+    return with(other, limits, durability, level, spilling, knobs);
   }
 
   /** The same cluster, which rises to another level. */
   public Cluster withLevel(int other) {
-    return new Cluster(
-        nodes,
-        groups,
-        timing,
-        limits,
-        chunkBytes,
-        memoryChunks,
-        durability,
-        spares,
-        other,
-        spilling,
-        knobs);
+    return with(timing, limits, durability, other, spilling, knobs);
   }
 
   /** The same cluster with other lowered knobs. */
   public Cluster withKnobs(List<KnobOverride> other) {
-    return new Cluster(
-        nodes,
-        groups,
-        timing,
-        limits,
-        chunkBytes,
-        memoryChunks,
-        durability,
-        spares,
-        level,
-        spilling,
-        other);
+    return with(timing, limits, durability, level, spilling, other);
+  }
+
+  private Cluster with(Timing newTiming, Limits newLimits, DurabilityMode newDurability, int newLevel, MemtableFlushPolicy newPolicy, List<KnobOverride> newKnobs) {
+    return new Cluster(nodes, groups, newTiming, newLimits, chunkBytes, memoryChunks, newDurability, spares, newLevel, newPolicy, newKnobs);
   }
 
   /** Whether any node overrides this knob. */
