@@ -50,8 +50,8 @@ public final class ServerLiveness implements Liveness.Seen {
   @Override
   public Liveness of(int server) {
     if (server == node) {
-      boolean hasRoom = !slabs.isShort() && disk.level() == RoomLevel.ENOUGH;
-      return hasRoom ? Liveness.READY : Liveness.FULL;
+      boolean hasCapacity = !slabs.isShort() && disk.level() == RoomLevel.ENOUGH;
+      return hasCapacity ? Liveness.READY : Liveness.FULL;
     }
     Reconfiguration leader = groups.group(ClusterMap.GROUP).reconfiguration();
     if (leader.answers(clock.nowNanos(), server)) {

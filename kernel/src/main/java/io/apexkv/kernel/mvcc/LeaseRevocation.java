@@ -36,7 +36,6 @@ final class LeaseRevocation {
   boolean resume() {
     isRemoved = isRemoved || lease.remove(context);
     for (; isRemoved && context.hasItem(); context.cursor.advance()) {
-
       MvccKey.keyOfMember(context.cursor.item(), key);
       if (!heads.pin(key) || !writer.delete(key)) {
         context.cursor.lookAhead(member -> heads.readAhead(MvccKey.keyOfMember(member, key)));

@@ -40,7 +40,6 @@ final class RangeRead {
       ResponsePage page,
       HeadScan heads) {
     this.metadata = metadata;
-
     this.reader = reader;
     this.page = page;
     this.heads = heads;

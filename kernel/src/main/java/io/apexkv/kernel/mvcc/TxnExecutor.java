@@ -136,7 +136,6 @@ final class TxnExecutor {
       }
       context.pinItem(context.cursor.item());
       if (!writer.delete(MvccKey.keyOfHead(context.cursor.item(), key))) {
-
         break;
       }
     }

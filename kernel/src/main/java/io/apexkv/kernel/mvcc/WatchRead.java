@@ -38,7 +38,6 @@ final class WatchRead {
 
   WatchRead(KeyspaceMetadata metadata, ReadContext context, PointReader reader, ResponsePage page) {
     this.metadata = metadata;
-
     this.reader = reader;
     this.page = page;
     cursor = context.cursor();

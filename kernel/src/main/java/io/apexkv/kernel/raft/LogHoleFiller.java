@@ -24,7 +24,7 @@ final class LogHoleFiller {
   private final RaftLog log;
   private final RaftLogHoles holes;
   private final LogClock clock;
-  private final DiskRoom room;
+  private final DiskRoom diskSpace;
   private final long electionTimeoutNanos;
 
   private @Nullable Fill fill;
@@ -40,7 +40,7 @@ final class LogHoleFiller {
     this.log = log;
     this.clock = clock;
     holes = log.holes();
-    room = node.room();
+    diskSpace = node.room();
     electionTimeoutNanos = node.config().timing().electionTimeoutNanos();
   }
 
@@ -77,7 +77,7 @@ final class LogHoleFiller {
       bytes += EntryCodec.bytes(buffer, entries + bytes);
       count++;
     }
-    if (fill == null && count > 0 && room.takes(bytes)) {
+    if (fill == null && count > 0 && diskSpace.takes(bytes)) {
       ByteBuffer copy = ByteBuffer.allocate(bytes);
       Bytes.copy(buffer, entries, copy, 0, bytes);
       fill = new Fill(firstIndex, count, copy);

@@ -51,8 +51,8 @@ public final class OutageTracker {
   }
 
   /** Starts a term {@code gapMillis} after the last entry. Returns the flags of its first entry. */
-  int begin(long nowNanos, long gapMillis, boolean isHandOver) {
-    lasts = !isHandOver || gapMillis > MAX_TRANSFER_MILLIS;
+  int begin(long nowNanos, long gapMillis, boolean isTransfer) {
+    lasts = !isTransfer || gapMillis > MAX_TRANSFER_MILLIS;
     freshUntilNanos = nowNanos + repeatNanos;
     stallsAtNanos = nowNanos + stallNanos;
     lagsAtNanos = NEVER;

@@ -46,7 +46,6 @@ final class Draft {
   private int entryEnd;
   private long version;
   private long logTimeMillis;
-
   private boolean isOutgrown;
 
   /** The bound of all values of a {@link LongTxnEvaluator}; -1 if an entry has the bounds. */
@@ -68,7 +67,6 @@ final class Draft {
   void beginLong(long entryVersion, long entryMillis, int maxValueBytes) {
     version = entryVersion;
     logTimeMillis = entryMillis;
-
     longValueBytes = maxValueBytes;
     results.begin(Integer.MAX_VALUE);
   }
@@ -91,7 +89,6 @@ final class Draft {
   /** Begins a read-only transaction on a state of this log time. The caller sets the status. */
   void beginRead(long stateMillis, int maxResultBytes) {
     logTimeMillis = stateMillis;
-
     results.begin(maxResultBytes);
   }
 
@@ -118,7 +115,6 @@ final class Draft {
   void make(Engine engine, long entryVersion, long entryMillis) {
     version = entryVersion;
     logTimeMillis = entryMillis;
-
     begin(engine);
     for (int i = 0; i < clauses.count() && clauses.section(i) == Clauses.IF; i++) {
       if (clauses.kind(i).guards() && !guard(i, find(engine, i))) {

@@ -53,7 +53,7 @@ public interface Snapshottable {
 
   /**
    * Removes some keys, mostly less than a thousand; to be called until none is left. A sweep that
-   * is under way is given up.
+   * is in progress is aborted.
    *
    * @return whether the engine is empty; then it holds no memory
    */

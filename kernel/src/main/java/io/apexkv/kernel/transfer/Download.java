@@ -130,8 +130,8 @@ final class Download {
         Math.min(origin.payloadBytes(), receivedBytes + MAX_PIECES_IN_FLIGHT * (long) pieceBytes);
     while (askedBytes < untilBytes) {
       int bytes = (int) Math.min(pieceBytes, origin.payloadBytes() - askedBytes);
-      boolean hasRoom = askedBytes + bytes - receivedBytes <= writer.roomBytes();
-      if (!hasRoom || !send(askedBytes, bytes)) {
+      boolean fitsBuffer = askedBytes + bytes - receivedBytes <= writer.roomBytes();
+      if (!fitsBuffer || !send(askedBytes, bytes)) {
         return;
       }
       askedBytes += bytes;

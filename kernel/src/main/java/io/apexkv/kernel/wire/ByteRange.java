@@ -24,10 +24,10 @@ public final class ByteRange {
 
   /** Points at a string with a u32 length prefix; false if it extends past {@code end}. */
   boolean setString(ByteBuffer source, int at, int end) {
-    int room = end - at - Integer.BYTES;
-    int bytes = room < 0 ? -1 : source.getInt(at);
+    int maxBytes = end - at - Integer.BYTES;
+    int bytes = maxBytes < 0 ? -1 : source.getInt(at);
     set(source, at + Integer.BYTES, bytes);
-    return bytes >= 0 && bytes <= room;
+    return bytes >= 0 && bytes <= maxBytes;
   }
 
   public ByteBuffer buffer() {

@@ -71,7 +71,8 @@ final class MiniTransaction {
   static Payload stage(MiniClient client, String text) {
     ByteBuffer frame = append(new Payload(), text).frame(0, 0, 0);
     int bytes = frame.position(ClientFrame.HEADER_BYTES).remaining();
-    Payload put = firstPart().u32(PART_BYTES).raw(frame).raw(ByteBuffer.allocate(PART_BYTES - bytes));
+    Payload put =
+        firstPart().u32(PART_BYTES).raw(frame).raw(ByteBuffer.allocate(PART_BYTES - bytes));
     assertEquals("OK", client.ask(ClientCommand.PUT, put));
     return firstPart().u32(1).u32(bytes);
   }

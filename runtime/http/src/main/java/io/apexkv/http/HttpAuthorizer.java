@@ -39,22 +39,22 @@ final class HttpAuthorizer {
   /** Logs a request in. A cluster without users ignores the header, which may be a proxy's. */
   static HttpAuthorizer of(HttpCall call) throws HttpRefusal {
     AuthContext authContext = call.connection().requireAdmission();
-    HttpAuthorizer rights = new HttpAuthorizer(call, authContext);
+    HttpAuthorizer authorizer = new HttpAuthorizer(call, authContext);
     String header = call.header("Authorization");
     UserTable table = authContext.known().table();
     if (header == null || (table != null && !table.hasLogins())) {
       authContext.logOut();
     } else {
-      rights.logIn(header);
+      authorizer.logIn(header);
     }
     if (authContext.takeChange()) {
       call.connection().identify(authContext.caller());
     }
     if (authContext.mustAuthenticate()) {
       authContext.auditDenial(AuthContext.NEEDS_LOGIN);
-      throw rights.challenge(AuthContext.NEEDS_LOGIN);
+      throw authorizer.challenge(AuthContext.NEEDS_LOGIN);
     }
-    return rights;
+    return authorizer;
   }
 
   private void logIn(String header) throws HttpRefusal {
@@ -104,30 +104,31 @@ final class HttpAuthorizer {
 
   /** Authorizes a status page about the node or the cluster. */
   void requireMonitor() throws HttpRefusal {
-    require(rights -> rights.has(Permission.MONITOR), Permissions.denial(Permission.MONITOR));
+    require(granted -> granted.has(Permission.MONITOR), Permissions.denial(Permission.MONITOR));
   }
 
   /** Authorizes access to a key in the request's keyspace. */
-  void requireKey(Permission right, byte[] key) throws HttpRefusal {
+  void requireKey(Permission permission, byte[] key) throws HttpRefusal {
     int keyspace = keyspace();
     requireWithCurrentUsers(
-        rights -> rights.hasKey(right, keyspace, ByteBuffer.wrap(key), 0, key.length),
-        Permissions.denial(right, "this key"));
+        granted -> granted.hasKey(permission, keyspace, ByteBuffer.wrap(key), 0, key.length),
+        Permissions.denial(permission, "this key"));
   }
 
   /** Authorizes a range scan in the request's keyspace. */
   void requireRange(byte[] prefix, byte[] from, byte[] to) throws HttpRefusal {
     int keyspace = keyspace();
     requireWithCurrentUsers(
-        rights -> rights.isUnlimited() || rights.hasRange(keyspace, ScanRange.of(prefix, from, to)),
+        granted ->
+            granted.isUnlimited() || granted.hasRange(keyspace, ScanRange.of(prefix, from, to)),
         Permissions.denial(Permission.READ, "all keys of this list; give it one of its prefixes"));
   }
 
   /** Authorizes a watch. Also called before each of its events. */
   void requirePrefix(byte[] prefix) throws HttpRefusal {
     requireWithCurrentUsers(
-        rights ->
-            rights.hasPrefix(
+        granted ->
+            granted.hasPrefix(
                 Permission.READ, Grant.DEFAULT_KEYSPACE, ByteBuffer.wrap(prefix), 0, prefix.length),
         Permissions.denial(Permission.READ, "all keys of this watch"));
   }
@@ -153,11 +154,11 @@ final class HttpAuthorizer {
   }
 
   private void require(Predicate<Permissions> allows, String denial) throws HttpRefusal {
-    Permissions rights = authContext.permissions();
-    if (rights == null) {
+    Permissions granted = authContext.permissions();
+    if (granted == null) {
       throw unavailable(LoginFailure.TOO_EARLY);
     }
-    if (!allows.test(rights)) {
+    if (!allows.test(granted)) {
       String message = ErrorCause.NOT_ALLOWED.detail(denial);
       authContext.auditDenial(message);
       throw authContext.isAnonymous()

@@ -30,8 +30,8 @@ public record BootRecord(long firstBootId, long refusedBootId) {
    * A refused directory, with which a node starts again. Its boot counter jumps, so that the other
    * servers can still tell if they have heard boots that it never had.
    *
-   * <p>A release marks a directory at the word of any stranger. This program needs proof, so its
-   * mark is probably right. Then the node also begins in doubt.
+   * <p>A release marks a directory on the claim of any foreign node. This program needs proof, so
+   * its mark is probably right. Then the node also begins in doubt.
    */
   public static Superblock readmitted(Superblock refused) {
     BootRecord row = of(refused);

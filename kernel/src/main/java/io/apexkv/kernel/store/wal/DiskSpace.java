@@ -53,7 +53,7 @@ public final class DiskSpace {
     }
   }
 
-  /** Whether the capacity is known. A host need not tell the free space. */
+  /** Whether the capacity is known. A host need not report the free space. */
   public boolean isKnown() {
     return capacityBytes != UNKNOWN;
   }
@@ -103,7 +103,9 @@ public final class DiskSpace {
     return lostBallast.isEmpty() ? null : lostBallast.first();
   }
 
-  /** The first list, which comes before any file is made or deleted, tells what is there. */
+  /**
+   * The first list, which comes before any file is created or deleted, shows the existing files.
+   */
   void listed(ByteBuffer rows, int offset, int length) {
     if (isListed) {
       findLostBallast(rows, offset, length);

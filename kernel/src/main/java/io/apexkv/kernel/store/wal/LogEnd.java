@@ -11,8 +11,8 @@ import java.util.List;
  * @param isTorn whether a crash has left a part of a batch there
  * @param loss null if no durable batch can have been there
  * @param lostFiles those that are missing, or have the wrong size and no batch of the log
- * @param blocks those that have to be blank before the log goes on, also behind the end of a short
- *     file; more may be added
+ * @param blocks those that have to be blank before the log continues, also behind the end of a
+ *     short file; more may be added
  */
 record LogEnd(
     long highestBoot,

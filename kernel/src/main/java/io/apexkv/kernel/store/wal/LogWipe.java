@@ -79,7 +79,7 @@ final class LogWipe {
     next();
   }
 
-  /** Tells the time before each flush. */
+  /** Sets the time before each flush. */
   void time(long nanos) {
     nowNanos = nanos;
     if (retryAtNanos != TimerQueue.NONE && nanos >= retryAtNanos) {

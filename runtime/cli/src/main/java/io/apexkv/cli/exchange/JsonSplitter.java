@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 
 /**
  * Cuts text into JSON objects, so that one invalid object does not cost the others. A parser could
- * not go on after an error. The objects may stand one on a line, over several lines, or in an
+ * not continue after an error. The objects may stand one on a line, over several lines, or in an
  * array.
  *
  * <p>An object ends at its closing brace. A broken one ends at the end of a line inside a string,

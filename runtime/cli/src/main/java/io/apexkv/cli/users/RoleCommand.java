@@ -70,16 +70,16 @@ public final class RoleCommand extends ApexCommand {
       for (RoleRow role : cluster.newest().table().roles()) {
         List<Facts> grants = new ArrayList<>();
         for (Grant grant : role.grants()) {
-          String right = UserFormatter.label(grant.permission());
+          String permission = UserFormatter.label(grant.permission());
           boolean isForKeys = grant.permission().isForKeys();
           String keyspace = isForKeys ? keyspaces.name(grant.keyspace()) : "";
           byte[] prefix = grant.prefix().getBytes(StandardCharsets.ISO_8859_1);
           String shown =
               prefix.length > 0 ? ValueText.shown(prefix, true) : isForKeys ? "(all keys)" : "";
-          table.row(role.name(), right, keyspace, shown);
+          table.row(role.name(), permission, keyspace, shown);
           grants.add(
               new Facts()
-                  .add("right", right)
+                  .add("right", permission)
                   .add("keyspace", keyspace)
                   .add("prefix", new String(prefix, StandardCharsets.UTF_8)));
         }

@@ -29,7 +29,7 @@ final class KeyWatches implements Errand {
    * @param version 0 if the key was absent
    * @param millis the key's TTL; below 1 if it had none
    * @param mark holds the marker key as its only argument; null if there is no marker
-   * @param lacksRoom whether the marker could not be stored for lack of space
+   * @param lacksSpace whether the marker could not be stored for lack of space
    */
   record Watched(
       RedisWords key,
@@ -37,7 +37,7 @@ final class KeyWatches implements Errand {
       long millis,
       @Nullable RedisWords mark,
       long markVersion,
-      boolean lacksRoom) {}
+      boolean lacksSpace) {}
 
   private final Conversation conversation;
   private final ClusterLevelWait levelWait;
@@ -120,8 +120,8 @@ final class KeyWatches implements Errand {
     long version = answer.isFound() ? answer.version() : 0;
     long millis = answer.isFound() ? answer.number() : 0;
     return answer.next()
-        ? new Watched(key, version, millis, markOf(key), answer.version(), /* lacksRoom= */ false)
-        : new Watched(key, version, millis, null, 0, /* lacksRoom= */ levelWait.hasHiddenKeys());
+        ? new Watched(key, version, millis, markOf(key), answer.version(), /* lacksSpace= */ false)
+        : new Watched(key, version, millis, null, 0, /* lacksSpace= */ levelWait.hasHiddenKeys());
   }
 
   boolean isDone() {

@@ -131,7 +131,7 @@ final class RedisTransaction implements Errand {
   }
 
   private boolean continuePlanning() {
-    if (parts.isEmpty() && watched.stream().anyMatch(KeyWatches.Watched::lacksRoom)) {
+    if (parts.isEmpty() && watched.stream().anyMatch(KeyWatches.Watched::lacksSpace)) {
       replyWatchConflict();
       return false;
     }
@@ -239,7 +239,7 @@ final class RedisTransaction implements Errand {
   private void watch(KeyWatches watches, AnswerReader answer) {
     watches.answered(answer);
     if (watches.isDone()) {
-      if (watches.watched().stream().anyMatch(KeyWatches.Watched::lacksRoom)) {
+      if (watches.watched().stream().anyMatch(KeyWatches.Watched::lacksSpace)) {
         throw RedisError.failed("BUSY: memory or disk is full; delete some keys, and try again");
       }
       watches.watched().forEach(reads::watched);
@@ -286,11 +286,11 @@ final class RedisTransaction implements Errand {
           "some partitions have run their share, but then: " + failure.sentence());
     }
     boolean isLong = plan.count() > Clauses.MOST;
-    boolean lacksRoom = failure.is(ErrorWord.BUSY) || failure.is(ErrorWord.LOG_FULL);
+    boolean lacksSpace = failure.is(ErrorWord.BUSY) || failure.is(ErrorWord.LOG_FULL);
     boolean doesNotFit =
         failure.is(ErrorWord.TOO_LARGE)
             || failure.line().startsWith(RedisError.CROSSSLOT)
-            || (isLong && (lacksRoom || failure.is(ErrorWord.UNSUPPORTED)));
+            || (isLong && (lacksSpace || failure.is(ErrorWord.UNSUPPORTED)));
     if (keyByKey != null || !maySplit() || !doesNotFit) {
       throw failure;
     }

@@ -158,7 +158,7 @@ public final class CampaignFolder implements Closeable {
     } catch (NumberFormatException damage) {
       throw new CampaignRefused(
           file
-              + " is damaged: it holds no seed. Delete it to go on from the lowest seed that"
+              + " is damaged: it holds no seed. Delete it to resume from the lowest seed that"
               + " ended");
     }
   }

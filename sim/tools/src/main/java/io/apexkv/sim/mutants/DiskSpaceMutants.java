@@ -24,8 +24,8 @@ final class DiskSpaceMutants {
       new Mutant(
               226,
               "no-room-for-snapshots",
-              "The log and new values may take the room that the next snapshots need.",
-              "Snapshots get their room first (healing.md, Disk space).",
+              "The log and new values may take the space that the next snapshots need.",
+              "Snapshots get their space first (healing.md, Disk space).",
               List.of(
                   new Edit(
                       PLAN,
@@ -36,7 +36,7 @@ final class DiskSpaceMutants {
               Checker.ROOM)
           .alsoIn("small-disk-keeps-room")
           .rareSince(
-              "Mostly the node only refuses values too early, and deletions still find room.");
+              "Mostly the node only refuses values too early, and deletions still find space.");
 
   static final List<Mutant> ALL = List.of(FULL_FOR_GOOD, NO_ROOM_FOR_SNAPSHOTS);
 

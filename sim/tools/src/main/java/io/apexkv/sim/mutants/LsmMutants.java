@@ -14,8 +14,8 @@ final class LsmMutants {
       new Mutant(
           240,
           "change-keeps-its-mark",
-          "A key that changes after a spill has copied it leaves memory all the same.",
-          "A change clears the mark of a spill (tables.md, Memtable flushes).",
+          "A key that changes after a memtable flush has copied it leaves memory all the same.",
+          "A change clears the mark of a memtable flush (tables.md, Memtable flushes).",
           List.of(
               new Edit(STORE + "Sweep", "(entry ^ EPOCH) & ~MARK", "entry ^ EPOCH"),
               new Edit(STORE + "Sweep", "(location, entry & ~MARK)", "(location, entry)")),
@@ -199,8 +199,8 @@ final class LsmMutants {
       new Mutant(
           254,
           "overflow-for-spills",
-          "A node takes overflow for all that does not fit, though it could spill.",
-          "Overflow is only for what no spill can free (memory-and-log.md, Overflow).",
+          "A node takes overflow for all that does not fit, though it could flush.",
+          "Overflow is only for what no memtable flush can free (memory-and-log.md, Overflow).",
           List.of(
               new Edit(
                   TABLE + "FlushScheduler", "isAllowed = isAtLevel2 &&", "isAllowed = false &&"),

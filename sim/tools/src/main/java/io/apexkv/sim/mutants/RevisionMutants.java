@@ -120,7 +120,7 @@ final class RevisionMutants {
       new Mutant(
           298,
           "revision-is-split",
-          "A feed gives the changes of a page, though their revision goes on in the next.",
+          "A feed gives the changes of a page, though their revision continues in the next.",
           "All changes of a revision come together (history-format.md).",
           List.of(
               new Edit(CLIENT + "ChangeFeed", ".revision() < revision", ".revision() <= revision")),
@@ -131,7 +131,7 @@ final class RevisionMutants {
       new Mutant(
           299,
           "full-stream-skips-changes",
-          "A watch whose stream is full goes on one revision too late.",
+          "A watch whose stream is full resumes one revision too late.",
           "A watch gets each change once (etcd.md).",
           List.of(
               new Edit(
@@ -212,7 +212,7 @@ final class RevisionMutants {
           305,
           "heads-leak",
           "A compaction leaves the heads of deleted keys.",
-          "A deleted key takes no room after a compaction (history-format.md).",
+          "A deleted key takes no space after a compaction (history-format.md).",
           List.of(new Edit(KERNEL + "mvcc.VersionCollector", "context.delete(item);", "")),
           Set.of(),
           Checker.CONVERGENCE);

@@ -64,7 +64,7 @@ final class UserMutants {
           new Mutant(
               264,
               "scan-judged-by-first-key",
-              "A scan that begins within a grant may go on beyond it.",
+              "A scan that begins within a grant may continue beyond it.",
               "A scan must lie within one grant (users.md, Permissions).",
               List.of(new Edit(PERMISSIONS, "&& beginsWithin && endsWithin", "&& beginsWithin")),
               Set.of(),

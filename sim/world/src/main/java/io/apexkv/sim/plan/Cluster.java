@@ -173,8 +173,25 @@ public record Cluster(
     return with(timing, limits, durability, level, spilling, other);
   }
 
-  private Cluster with(Timing newTiming, Limits newLimits, DurabilityMode newDurability, int newLevel, MemtableFlushPolicy newPolicy, List<KnobOverride> newKnobs) {
-    return new Cluster(nodes, groups, newTiming, newLimits, chunkBytes, memoryChunks, newDurability, spares, newLevel, newPolicy, newKnobs);
+  private Cluster with(
+      Timing newTiming,
+      Limits newLimits,
+      DurabilityMode newDurability,
+      int newLevel,
+      MemtableFlushPolicy newPolicy,
+      List<KnobOverride> newKnobs) {
+    return new Cluster(
+        nodes,
+        groups,
+        newTiming,
+        newLimits,
+        chunkBytes,
+        memoryChunks,
+        newDurability,
+        spares,
+        newLevel,
+        newPolicy,
+        newKnobs);
   }
 
   /** Whether any node overrides this knob. */

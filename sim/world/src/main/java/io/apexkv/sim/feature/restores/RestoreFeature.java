@@ -163,7 +163,7 @@ public final class RestoreFeature implements Feature, WorldObserver {
         client.isHistoryGone(group, old, number),
         "a watch of group "
             + group
-            + " goes on after "
+            + " continues after "
             + old
             + ", a place from before the restore");
   }

@@ -65,7 +65,7 @@ final class MvccRestoreCheck {
                     callback -> calls.changes(KeyInterval.all(), old + 1, true).next(0, callback))
                 .result()
             == null,
-        "a watch goes on after revision " + old);
+        "a watch continues after revision " + old);
     RangeResult all =
         client.get(
             "a read",

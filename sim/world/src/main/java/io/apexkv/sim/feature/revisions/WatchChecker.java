@@ -72,7 +72,7 @@ final class WatchChecker {
     MvccCheck.DURABLE_WATCHES.require(
         context,
         revision - complete <= MvccChecker.MIN_JUMP,
-        () -> this + " goes on across a jump, from " + complete + " to " + revision);
+        () -> this + " continues across a jump, from " + complete + " to " + revision);
     complete = Math.max(complete, revision);
   }
 

@@ -116,12 +116,12 @@ final class AuthorizationChecker {
       String key = value.group(1);
       Predicate<AclModel.UserPermissions> reads = user -> user.mayRead(key);
       int minVersion = minVersionsAtWrite.get(Integer.parseInt(value.group(2)))[login.node];
-      require(NO_LEAK, holdsFrom(0, login, reads), login, "tells the value of " + key);
+      require(NO_LEAK, holdsFrom(0, login, reads), login, "reveals the value of " + key);
       require(
           REVOKED,
           holdsFrom(minVersion, login, reads),
           login,
-          "tells a value of "
+          "reveals a value of "
               + key
               + " that was written after it had confirmed table "
               + minVersion);
