@@ -444,9 +444,10 @@ public final class SnapshotFiles {
   /** Whether that file holds so much payload, and is not far too large. */
   public boolean fits(long group, long payloadBytes) {
     long has = pair(group).bytes[pair(group).next()];
-    long needs = SnapshotWriter.fileBytesWithParity(payloadBytes);
+    long needs = SnapshotWriter.fileBytes(payloadBytes);
+    boolean mayLackParity = room.isLow() || pair(group).isNextUnused; // a full disk must recover
     return !spoiled.contains(next(group))
-        && has >= needs
+        && has >= needs + (mayLackParity ? 0 : SnapshotParity.bytes(needs))
         && !(room.isLow() && isOversized(has, payloadBytes))
         && has <= Math.max(LEAST_BYTES, MOST_TIMES * needs);
   }
@@ -534,7 +535,7 @@ public final class SnapshotFiles {
   }
 
   private static long exactFileBytes(long payloadBytes) {
-    return Math.max(LEAST_BYTES, SnapshotWriter.fileBytesWithParity(payloadBytes));
+    return Math.max(LEAST_BYTES, SnapshotWriter.fileBytes(payloadBytes));
   }
 
   /** The size of a new file on a full disk: the payload can hardly grow while it is made. */

@@ -24,6 +24,12 @@ final class SnapshotParity {
 
   private long payloadBytes;
   private long emittedBytes;
+  private final long fileBytes;
+
+  /** Parity uses only the spare end of a file of this size, which may be short on a full disk. */
+  SnapshotParity(long fileBytes) {
+    this.fileBytes = fileBytes;
+  }
 
   /** Bytes of parity behind a payload that ends at this file offset. */
   static int bytes(long payloadEnd) {
@@ -49,7 +55,7 @@ final class SnapshotParity {
 
   /** Whether {@link #emit} has more blocks. */
   boolean hasNext() {
-    return emittedBytes < totalBytes();
+    return leftBytes() > 0;
   }
 
   /** The file offset of the next parity block. */
@@ -59,7 +65,7 @@ final class SnapshotParity {
 
   /** Fills the buffer's front with the next parity blocks, unstamped. Returns their bytes. */
   int emit(ByteBuffer buffer, int maxBytes) {
-    int length = (int) Math.min(maxBytes, totalBytes() - emittedBytes);
+    int length = (int) Math.min(maxBytes, leftBytes());
     int stride = totalBytes() / Long.BYTES;
     for (int at = 0; at < length; at += Long.BYTES) {
       long word = 0;
@@ -70,6 +76,10 @@ final class SnapshotParity {
     }
     emittedBytes += length;
     return length;
+  }
+
+  private long leftBytes() {
+    return Math.min(totalBytes() - emittedBytes, (fileBytes & -Sectors.BLOCK_BYTES) - nextOffset());
   }
 
   private int totalBytes() {

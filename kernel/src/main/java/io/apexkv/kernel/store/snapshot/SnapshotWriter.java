@@ -111,15 +111,10 @@ public final class SnapshotWriter {
     return PAYLOAD_AT + blocks * Sectors.BLOCK_BYTES;
   }
 
-  /** Bytes of a snapshot file that holds this payload and its parity. */
-  static long fileBytesWithParity(long payloadBytes) {
-    return fileBytes(payloadBytes) + SnapshotParity.bytes(fileBytes(payloadBytes));
-  }
-
   /** Begins a snapshot in the format of this cluster level. */
   public void begin(FileId newFile, long newSequence, int level) {
     begin(newFile, newSequence);
-    parity = level >= ClusterLevel.THREE ? new SnapshotParity() : null;
+    parity = level >= ClusterLevel.THREE ? new SnapshotParity(disk.space().bytes(newFile)) : null;
   }
 
   /**

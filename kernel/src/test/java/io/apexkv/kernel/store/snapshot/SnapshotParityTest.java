@@ -77,8 +77,8 @@ class SnapshotParityTest {
   private byte[] write(int bytes, int level) {
     payload = new byte[bytes];
     new Random(bytes).nextBytes(payload);
-    byte[] file = new byte[(int) SnapshotWriter.fileBytesWithParity(bytes)];
-    disk.files.put(FILE, file);
+    queue.create(FILE, SnapshotFiles.newFileBytes(bytes), (_, _, _) -> {});
+    disk.settle(queue);
     SnapshotWriter writer = new SnapshotWriter(queue, sectors, chunks, (_, why) -> fail(why));
     writer.begin(FILE, 1, level);
     for (int at = 0; at < bytes; ) {
@@ -93,7 +93,7 @@ class SnapshotParityTest {
         disk.settle(queue);
       }
     }
-    return file;
+    return Objects.requireNonNull(disk.files.get(FILE));
   }
 
   private byte[] read() {
