@@ -56,6 +56,16 @@ public enum Knob {
   SCRUB_READ_BLOCKS(64),
   /** Groups with a lost state that request a snapshot in one round. */
   REPAIR_ROUND_GROUPS(16),
+  /** Items in a page that repairs a corrupt table, unless the page has only one item. */
+  REPAIR_PAGE_BYTES(32 << 10),
+  /** Key ranges of corrupt blocks that a group fetches concurrently. */
+  REPAIR_CONCURRENT_GAPS(16),
+  /** Pages that are read concurrently for the repairs of peers. Peers retry the others. */
+  REPAIR_CONCURRENT_PAGES(16),
+  /** Heap for the fetched items of a group. Beyond this, the replica fetches a snapshot. */
+  REPAIR_PATCH_BYTES(16 << 20, 1 << 20, Scope.NODE),
+  /** Evicted tombstones that a group remembers, so that a lagging peer can repair its tables. */
+  REPAIR_EVICTED_TOMBSTONES(4096),
 
   // The LSM tree.
 

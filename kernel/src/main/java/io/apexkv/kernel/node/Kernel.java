@@ -156,6 +156,7 @@ public final class Kernel implements Inputs {
             replicas.keyspaces,
             raft.transfers,
             repair.healing,
+            repair.ranges,
             repair.scrubs.digests(),
             cluster.refusals,
             cluster.keeper,
@@ -347,6 +348,7 @@ public final class Kernel implements Inputs {
       freeLog(nowNanos);
       followMap(nowNanos);
       repair.scrubs.flush(nowNanos);
+      repair.ranges.flush(nowNanos);
       repair.healing.flush(nowNanos);
     }
     if (wal.idle()) {
@@ -418,6 +420,7 @@ public final class Kernel implements Inputs {
             deadline, Math.min(cluster.gossip.nextDeadlineNanos(), clocks.nextDeadlineNanos()));
     if (!cluster.ending.hasBegun()) {
       deadline = Math.min(deadline, repair.scrubs.nextDeadlineNanos());
+      deadline = Math.min(deadline, repair.ranges.nextDeadlineNanos());
       deadline = Math.min(deadline, cluster.membership.nextDeadlineNanos());
       deadline = Math.min(deadline, logEnd.nextDeadlineNanos());
     }
@@ -574,16 +577,6 @@ public final class Kernel implements Inputs {
       if (!repair.healing.discardState(DamagedPart.SNAPSHOT, group, 0)) {
         halt(HaltReason.DAMAGE, damage + ". " + Damage.ADVICE);
       }
-    }
-
-    @Override
-    public void tableDamaged(long group) {
-      repair.healing.tableDamaged(group);
-    }
-
-    @Override
-    public void stateBlocked(long group) {
-      repair.healing.discardState(DamagedPart.TABLE, group, 0);
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.apexkv.kernel.repair.LogLossRecovery;
 import io.apexkv.kernel.repair.LogRepair;
 import io.apexkv.kernel.repair.LostStateRecovery;
 import io.apexkv.kernel.repair.QuorumRebuild;
+import io.apexkv.kernel.repair.RangeRepair;
 import io.apexkv.kernel.repair.ScrubScheduler;
 import io.apexkv.kernel.repair.StateRepair;
 import io.apexkv.kernel.replica.MapService;
@@ -26,6 +27,7 @@ import io.apexkv.kernel.transfer.Transfers;
 final class RepairSubsystem {
 
   final StateRepair healing;
+  final RangeRepair ranges;
   final ScrubScheduler scrubs;
   final LogLossRecovery logDoubt;
 
@@ -53,6 +55,7 @@ final class RepairSubsystem {
     LogHoleMonitor holes =
         new LogHoleMonitor(config.timing(), groups, wal, transfers, lostStates, repairs);
     healing = new StateRepair(clock, groups, wal, snapshots, lostStates, refill, holes, repairs);
+    ranges = new RangeRepair(config, groups, wal, storage.lsm, outbox, healing, transfers, repairs);
     ConsistencyCheckScheduler passes =
         new ConsistencyCheckScheduler(config, clock, replicas.services, maps);
     scrubs =

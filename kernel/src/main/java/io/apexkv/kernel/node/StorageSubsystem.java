@@ -56,7 +56,6 @@ final class StorageSubsystem {
             diskKeeper,
             traces,
             repairs,
-            listener,
             listener);
     snapshots.keepTablesIn(lsm);
     diskWatch =
@@ -73,5 +72,5 @@ final class StorageSubsystem {
   }
 
   /** Receives the storage events that other subsystems act on. */
-  interface Listener extends Halt, WalListener, Snapshots.Losses, LsmStore.CorruptionListener {}
+  interface Listener extends Halt, WalListener, Snapshots.Losses {}
 }

@@ -18,6 +18,7 @@ public final class PeerRouter {
   private final PeerReceiver quorum;
   private final PeerReceiver transfers;
   private final PeerReceiver healing;
+  private final PeerReceiver ranges;
   private final PeerReceiver digests;
   private final PeerReceiver refusals;
   private final PeerReceiver reports;
@@ -31,6 +32,7 @@ public final class PeerRouter {
    * @param quorum takes the frames of quorum keyspaces
    * @param transfers takes pieces of snapshots, and requests for them
    * @param healing takes what servers ask that have lost a state, and the answers
+   * @param ranges takes the key ranges that repair corrupt tables, and requests for them
    * @param digests takes what replicas have hashed
    * @param refusals takes what a peer says that refuses this node
    * @param reports takes what leaders report to the map
@@ -44,6 +46,7 @@ public final class PeerRouter {
       PeerReceiver quorum,
       PeerReceiver transfers,
       PeerReceiver healing,
+      PeerReceiver ranges,
       PeerReceiver digests,
       PeerReceiver refusals,
       PeerReceiver reports,
@@ -56,6 +59,7 @@ public final class PeerRouter {
     this.quorum = quorum;
     this.transfers = transfers;
     this.healing = healing;
+    this.ranges = ranges;
     this.digests = digests;
     this.refusals = refusals;
     this.reports = reports;
@@ -104,6 +108,8 @@ public final class PeerRouter {
           PeerFrame.EPOCH_WANTED,
           PeerFrame.EPOCH_BEGUN ->
           acceptForNode(healing, nowNanos, peer, buffer, offset, length);
+      case PeerFrame.RANGE_WANTED, PeerFrame.RANGE_PAGE ->
+          acceptForNode(ranges, nowNanos, peer, buffer, offset, length);
       case PeerFrame.DIGEST -> acceptForNode(digests, nowNanos, peer, buffer, offset, length);
       case PeerFrame.REFUSED -> acceptForNode(refusals, nowNanos, peer, buffer, offset, length);
       case PeerFrame.REPORT -> acceptForNode(reports, nowNanos, peer, buffer, offset, length);

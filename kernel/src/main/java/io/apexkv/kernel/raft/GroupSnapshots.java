@@ -100,6 +100,9 @@ final class GroupSnapshots {
       // A crash came when the snapshot was durable, but the term of its offer was not yet.
       standing.enterTerm(nowNanos, term);
     }
+    if (standing.isLeader() && index > log.appliedIndex()) {
+      standing.becomeFollower(nowNanos, null); // it cannot answer the writes that it skips
+    }
     boolean endsLoss = loss.isEndedBy(index, term) || (loss.isLost() && lacks(index, term));
     if (lacks(index, term)) {
       listener.trace(Trace.LOG_GIVEN_UP, group, index, log.lastIndex());

@@ -373,7 +373,9 @@ public final class Groups implements PeerReceiver {
     Group found = groups.find(group);
     return found != null
         && !found.replicas().isVacant()
-        && (found.snapshots().needs(index, term) || found.stateLoss().isEndedBy(index, term));
+        && (found.snapshots().needs(index, term)
+            || found.stateLoss().isEndedBy(index, term)
+            || found.stateLoss().isUnblockedBy(index));
   }
 
   /**

@@ -7,6 +7,7 @@ package io.apexkv.kernel.raft;
  * <ul>
  *   <li>its node's memory overflows, so it refuses values;
  *   <li>its state is still being <em>loaded</em>;
+ *   <li>its next entry is <em>blocked</em> by a corrupt table;
  *   <li>the disk is full, so it refuses writes;
  *   <li>the disk hangs, so its log takes nothing more.
  * </ul>
@@ -25,6 +26,7 @@ final class Reluctance {
   private boolean loading;
   private boolean stopping;
   private boolean stateLost;
+  private boolean blocked;
 
   Reluctance(DiskRoom disk, NodeMemory memory) {
     this.memory = memory;
@@ -48,6 +50,14 @@ final class Reluctance {
     stateLost = isLost;
   }
 
+  boolean isBlocked() {
+    return blocked;
+  }
+
+  void setBlocked(boolean isBlocked) {
+    blocked = isBlocked;
+  }
+
   /** The node was told to stop. */
   void setStopping() {
     stopping = true;
@@ -58,7 +68,11 @@ final class Reluctance {
   }
 
   boolean isReluctant() {
-    return memory.overflows || loading || disk.level() != RoomLevel.ENOUGH || disk.hangs();
+    return memory.overflows
+        || loading
+        || blocked
+        || disk.level() != RoomLevel.ENOUGH
+        || disk.hangs();
   }
 
   boolean isStopping() {
@@ -72,14 +86,14 @@ final class Reluctance {
 
   /** Whether a leader may hand over to it. With a full disk it may still be the better one. */
   boolean canTakeOver() {
-    return !memory.overflows && !loading && !stopping && !disk.hangs();
+    return !memory.overflows && !loading && !blocked && !stopping && !disk.hangs();
   }
 
   /**
    * A follower that can take over leads better if the {@link RoomLevel} of its disk is below this.
    */
   int betterBelow() {
-    if (stopping || disk.hangs()) {
+    if (stopping || blocked || disk.hangs()) {
       return RoomLevel.NONE + 1;
     }
     return Math.max(disk.level(), memory.overflows ? RoomLevel.SHORT : RoomLevel.ENOUGH);

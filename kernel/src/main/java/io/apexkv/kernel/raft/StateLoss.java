@@ -52,8 +52,30 @@ public final class StateLoss {
     if (standing.role() != Role.FOLLOWER) {
       standing.becomeFollower(nowNanos, null);
     }
+    reportToLeader();
+  }
+
+  /**
+   * Sets whether the next entry needs a corrupt block that no peer can supply. The replica keeps
+   * its state, but leaves leading to others, and takes any later snapshot.
+   */
+  public void setBlocked(boolean isBlocked) {
+    if (isBlocked != standing.reluctance().isBlocked()) {
+      standing.reluctance().setBlocked(isBlocked);
+      reportToLeader();
+    }
+  }
+
+  /** Whether a snapshot with this index gets a blocked replica past its next entry. */
+  public boolean isUnblockedBy(long index) {
+    return standing.reluctance().isBlocked()
+        && !standing.reluctance().isLoading()
+        && index > log.appliedIndex();
+  }
+
+  private void reportToLeader() {
     Replica leader = standing.leader();
-    if (leader != null) {
+    if (leader != null && !standing.isLeader()) {
       leader.heartbeatOwed = true; // it must not transfer leadership here
     }
     activity.happened();

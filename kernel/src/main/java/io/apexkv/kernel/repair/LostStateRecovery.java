@@ -235,7 +235,7 @@ public final class LostStateRecovery implements PeerReceiver {
     long group = view.group();
     int bytes = transfers.offerBytes(group);
     int body =
-        snapshots.files().isDamaged(group)
+        snapshots.files().isDamaged(group) || transfers.hasCorruptTables(group)
             ? Outbox.NO_ROOM
             : begin(peer, PeerFrame.STATE_OFFER, view, bytes);
     if (body >= 0) {

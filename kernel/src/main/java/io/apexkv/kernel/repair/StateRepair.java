@@ -116,14 +116,11 @@ public final class StateRepair implements PeerReceiver {
     return true;
   }
 
-  /** A replica needs a corrupt SSTable. A group's only replica keeps serving all other keys. */
-  public void tableDamaged(long group) {
-    if (group != Config.LOCAL_GROUP
-        && groups.group(group).view().configuration().rows().size() == 1) {
-      repairs.stuck(DamagedPart.TABLE, group);
-    } else {
-      discardState(DamagedPart.TABLE, group, 0);
-    }
+  /** Asks the peers for a snapshot that covers a replica's next entry, which is committed. */
+  void requestSnapshotPastNextEntry(GroupView view) {
+    long index = view.appliedIndex() + 1;
+    boolean isCommitted = index <= Math.min(view.commitIndex(), view.durableIndex());
+    states.ask(view, new StateWanted(view.group(), index, view.termAt(index), isCommitted));
   }
 
   /** Asks the peers for a snapshot that supersedes a replica's whole log. */

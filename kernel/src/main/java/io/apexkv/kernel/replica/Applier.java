@@ -95,6 +95,7 @@ final class Applier implements WriteBackpressure {
   /** Resumes applying after {@code index}, which the state already includes. */
   void beginBehind(long index) {
     machine.forgetBegun();
+    machine.engine().applied(index);
     applied = index;
     touched = index;
     awaitedTicket = Engine.READY;
@@ -185,6 +186,7 @@ final class Applier implements WriteBackpressure {
       return false;
     }
     machine.engine().unpin();
+    machine.engine().applied(index);
     applied = index;
     group.applied(index, EntryCodec.bytes(entry.buffer(), entry.offset()));
     writes.applied(index, outcome, entry.buffer(), entry.offset());
@@ -221,6 +223,9 @@ final class Applier implements WriteBackpressure {
 
   /** Asks for another flush if work is left. */
   void endFlush(@Nullable Reads reads) {
+    if (awaitedTicket != Engine.READY && machine.engine().isBlocked()) {
+      entryRun.release(); // other groups need the log reader
+    }
     boolean hasWork =
         applied < group.view().commitIndex() || (reads != null && reads.firstIndex() <= applied);
     if (hasWork && awaitedTicket == Engine.READY && !entryRun.asked()) {

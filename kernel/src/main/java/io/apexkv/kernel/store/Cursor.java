@@ -27,7 +27,7 @@ public interface Cursor {
 
   /**
    * Suspends the log entry that has just got WAIT or FAILED. After a failure, the entry stays
-   * blocked until the replica is repaired.
+   * blocked until the table is repaired.
    *
    * @return the ticket to wait for, or {@link Engine#READY} to retry in the next flush
    */

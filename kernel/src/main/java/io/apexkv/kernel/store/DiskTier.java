@@ -1,5 +1,6 @@
 package io.apexkv.kernel.store;
 
+import java.util.List;
 import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
 import java.util.function.BooleanSupplier;
@@ -74,8 +75,18 @@ public interface DiskTier {
 
   LazyTicket newTicket();
 
-  /** Reports that the next entry needs a corrupt block. */
-  void block();
+  /** Blocks the next entry, which needs a corrupt block. It retries after each table repair. */
+  void awaitRepair(Runnable retry);
+
+  boolean isBlocked();
+
+  boolean isDamaged(ByteBuffer key, int keyOffset, int keyLength);
+
+  boolean isRepairing();
+
+List<DamagedRange> damagedRanges();
+
+void giveUp(KeySpan span);
 
   // Snapshots.
 

@@ -1,5 +1,6 @@
 package io.apexkv.kernel.store;
 
+import java.util.List;
 import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
@@ -164,4 +165,30 @@ public interface Engine extends Keys, Snapshottable {
     DiskTier tables = diskTier();
     return tables == null ? null : tables.tableSnapshot();
   }
+
+  /** Reports that the keys are those after a log entry, which was applied or loaded. */
+  default void applied(long index) {}
+
+  /** Whether the next entry waits for the repair of a corrupt table. */
+  default boolean isBlocked() {
+    DiskTier tables = diskTier();
+    return tables != null && tables.isBlocked();
+  }
+
+  /** Whether a key may be in a block that is known to be corrupt. It needs no disk read. */
+  default boolean isDamaged(ByteBuffer key, int keyOffset, int keyLength) {
+    DiskTier tables = diskTier();
+    return tables != null && tables.isDamaged(key, keyOffset, keyLength);
+  }
+
+  /** Whether a read that has failed on a corrupt block is worth retrying: no repair is stuck. */
+  default boolean isRepairing() {
+    DiskTier tables = diskTier();
+    return tables != null && tables.isRepairing();
+  }
+
+default List<DamagedRange> damagedRanges() { DiskTier tables = diskTier(); return tables == null ? List.of() : tables.damagedRanges(); }
+
+/** Deletes the unreadable keys of the damaged ranges that begin in a span, on this replica alone. It is asynchronous and idempotent, and does not change {@link #size} or {@link #bytes}. */
+default void giveUp(KeySpan span) { DiskTier tables = diskTier(); if (tables != null) { tables.giveUp(span); } }
 }

@@ -142,4 +142,9 @@ public abstract class ForwardingEngine implements Engine {
   public boolean needsOldValues() {
     return engine.needsOldValues();
   }
+
+  @Override
+  public void applied(long index) {
+    engine.applied(index);
+  }
 }

@@ -70,4 +70,16 @@ public record KeySpan(ByteBuffer lower, ByteBuffer upper, boolean isBackwards) {
   public KeySpan from(ByteBuffer bound) {
     return isBackwards ? new KeySpan(lower, bound, true) : new KeySpan(bound, upper, false);
   }
+
+  /** Whether a key is in the range. */
+  public boolean contains(ByteBuffer key, int offset, int length) {
+    return Bytes.compare(key, offset, length, lower, 0, lower.capacity()) >= 0
+        && (upper.capacity() == 0
+            || Bytes.compare(key, offset, length, upper, 0, upper.capacity()) < 0);
+  }
+
+  /** Like {@link #until}, but never extends the range. */
+  public KeySpan clip(ByteBuffer bound) {
+    return bound.capacity() > 0 && continuesAfter(bound) ? until(bound) : this;
+  }
 }

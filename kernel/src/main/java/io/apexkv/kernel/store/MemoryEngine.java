@@ -393,8 +393,18 @@ public final class MemoryEngine implements Engine {
     table.setAddressAt(location, table.addressAt(location) | Sweep.UNFLUSHED);
   }
 
-  /** Removes the item with this hash, if it is a tombstone that shadows nothing. */
-  public void evictTombstone(long keyHash) {
+  /** Undoes {@link #setUnflushed} for all keys of a range. */
+  public void clearUnflushed(KeySpan span) {
+    ValueRef item = new ValueRef();
+    boolean hasItem = firstFrom(span.lower(), 0, span.lower().capacity(), item);
+    for (; hasItem && !span.endsBefore(item); hasItem = step(false, item)) {
+      long location = locate(item);
+      table.setAddressAt(location, table.addressAt(location) & ~Sweep.UNFLUSHED);
+    }
+  }
+
+  /** Removes the item with this hash, if it is a tombstone that shadows nothing; else false. */
+  public boolean evictTombstone(long keyHash) {
     long location = table.find(keyHash);
     if (location >= 0
         && isUnflushed(location)
@@ -402,7 +412,9 @@ public final class MemoryEngine implements Engine {
             slabs.buffer(addressAt(location)), Blocks.offset(addressAt(location)))) {
       sweep.beforeChange(location);
       remove(location);
+      return true;
     }
+    return false;
   }
 
   /**

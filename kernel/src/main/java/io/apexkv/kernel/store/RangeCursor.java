@@ -164,13 +164,20 @@ public class RangeCursor implements Cursor {
   @Override
   public long suspend() {
     DiskTier tables = engine.diskTier();
+    if (tables != null && hasFailed) {
+      LazyTicket ticket = tables.newTicket();
+      reading = ticket;
+      tables.awaitRepair(
+          () -> {
+            reading = ticket.equals(reading) ? null : reading;
+            ticket.complete();
+          });
+    }
+    hasFailed = false;
     if (reading != null) {
       return reading.take();
     }
-    if (tables != null && hasFailed) {
-      tables.block();
-    }
-    return tables == null || hasFailed || isPaused ? Engine.READY : tables.admitScan();
+    return tables == null || isPaused ? Engine.READY : tables.admitScan();
   }
 
   /** Visits some upcoming items, each once, so that the caller can prefetch what they need. */

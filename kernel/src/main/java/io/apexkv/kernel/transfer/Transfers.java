@@ -139,6 +139,11 @@ public final class Transfers implements PeerReceiver, SnapshotTransfer {
     return fetch.isBusy(nowNanos);
   }
 
+  /** Whether the newest snapshot of a group has a corrupt table, so that a fetch would fail. */
+  public boolean hasCorruptTables(long group) {
+    return owner.tables().isCorrupt(group);
+  }
+
   /** Whether the disk writes a part of a fetched snapshot. */
   public boolean isWriting() {
     return fetch.isWriting();

@@ -45,6 +45,8 @@ public final class PeerFrame {
   public static final int STATE_WANTED = 52;
   public static final int STATE_OFFER = 53;
   public static final int DIGEST = 54;
+  public static final int RANGE_WANTED = 55;
+  public static final int RANGE_PAGE = 56;
   public static final int REPORT = 60;
   public static final int HOLDINGS = 70;
   public static final int ASK = 71;

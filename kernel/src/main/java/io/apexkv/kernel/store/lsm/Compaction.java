@@ -27,6 +27,9 @@ final class Compaction implements TableSource {
   private final int chunkBytes;
   private final long generation;
 
+  /** Corruption cancels the compaction, because a repair needs its table and all tombstones. */
+  private final long corruptions;
+
   /** The numbers of the input runs, newest first. */
   private final List<Long> inputs;
 
@@ -63,6 +66,7 @@ final class Compaction implements TableSource {
     this.reads = reads;
     this.chunkBytes = chunkBytes;
     generation = versions.generation();
+    corruptions = versions.corruptions();
     this.inputs = inputs;
     this.output = output;
     this.dropsTombstones = dropsTombstones;
@@ -136,7 +140,9 @@ final class Compaction implements TableSource {
 
   @Override
   public boolean isInvalid() {
-    return (items != null && items.hasFailed()) || generation != versions.generation();
+    return (items != null && items.hasFailed())
+        || generation != versions.generation()
+        || corruptions != versions.corruptions();
   }
 
   @Override
@@ -194,6 +200,7 @@ final class Compaction implements TableSource {
                   .put(0, lastKey.buffer(), 0, lastKey.length()));
     }
     versions.install(runs);
+    engine.history().compacted(inputs, output, dropsTombstones && isOfRange(), runs);
     return true;
   }
 }

@@ -321,6 +321,10 @@ final class CompactionScheduler {
         || (target.versions.transfers().isFetched(run) && !context.files().space().isLow());
   }
 
+  boolean isWriting() {
+    return job != null;
+  }
+
   boolean hasMore() {
     return job != null && job.hasMore();
   }

@@ -133,7 +133,12 @@ final class ExpiryScanner implements Engine.ReadCallback {
 
   private long awaitBlock(ExpiryIndexIterator iterator, long dueMillis) {
     if (iterator.hasFailed) {
-      diskTier.block();
+      iterator.hasFailed = false;
+      diskTier.awaitRepair(
+          () -> {
+            iterator.isReading = false;
+            hasRead();
+          });
     }
     index.readAhead(dueMillis, prefetch);
     return ticket.take();

@@ -184,12 +184,17 @@ final class LeaseCursor implements Cursor, Engine.IndexVisitor {
     }
   }
 
-  /** If a table is corrupt, the entry waits until the state is replaced. */
+  /** If a table is corrupt, the batch is collected again after its repair. */
   @Override
   public void end(boolean isComplete) {
     isReading = !isComplete;
     if (!isComplete) {
-      diskTier.block();
+      diskTier.awaitRepair(
+          () -> {
+            entries.clear();
+            hasMoreBatches = true;
+            end(true);
+          });
     } else {
       ticket.complete();
     }

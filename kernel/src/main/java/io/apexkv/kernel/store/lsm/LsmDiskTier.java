@@ -1,5 +1,8 @@
 package io.apexkv.kernel.store.lsm;
 
+import java.util.List;
+import io.apexkv.kernel.store.DamagedRange;
+
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.CopiedPage;
 import io.apexkv.kernel.store.Cursor;
@@ -23,7 +26,7 @@ final class LsmDiskTier implements DiskTier, Engine.ReadCallback {
   private final VersionSet versions;
   private final ReadScheduler scheduler;
   private final Tickets tickets;
-  private final Runnable blocked;
+  private final RepairScheduler repairs;
   private final PinnedItems pins;
   private final ExpiryScanner expiry;
   private final ValueRef item = new ValueRef();
@@ -33,14 +36,14 @@ final class LsmDiskTier implements DiskTier, Engine.ReadCallback {
 
   private Presence presence = Presence.UNKNOWN;
 
-  LsmDiskTier(LsmEngine engine, ReadScheduler scheduler, Tickets tickets, Runnable blocked) {
+  LsmDiskTier(LsmEngine engine, ReadScheduler scheduler, Tickets tickets, RepairScheduler repairs) {
     this.engine = engine;
     versions = engine.versions();
     this.scheduler = scheduler;
     this.tickets = tickets;
-    this.blocked = blocked;
+    this.repairs = repairs;
     memtable = engine.memtable();
-    pins = new PinnedItems(versions, scheduler, tickets, blocked);
+    pins = new PinnedItems(versions, scheduler, tickets, this::awaitRepair);
     expiry = new ExpiryScanner(engine, this, scheduler.reads(), tickets);
   }
 
@@ -202,6 +205,14 @@ final class LsmDiskTier implements DiskTier, Engine.ReadCallback {
       Consumer<@Nullable CopiedPage> reader) {
     PageBuilder newest =
         new PageBuilder(span, maxKeys, maxBytes, dueMillis, withValues, scheduler.reads().knobs());
+    scan(versions.current(), newest, reader);
+  }
+
+  /**
+   * Merges the memtable and these runs into a page with the range and limits of an empty builder.
+   */
+  void scan(LsmVersion runs, PageBuilder newest, Consumer<@Nullable CopiedPage> reader) {
+    KeySpan span = newest.span();
     boolean hasItem =
         span.isBackwards()
             ? memtable.lastBefore(span.upper(), 0, span.upper().capacity(), item)
@@ -209,7 +220,7 @@ final class LsmDiskTier implements DiskTier, Engine.ReadCallback {
     while (hasItem && (item.isHidden() ? !span.endsBefore(item) : newest.offer(item))) {
       hasItem = item.isHidden() ? passHidden(span) : memtable.step(span.isBackwards(), item);
     }
-    scheduler.read(versions, span, newest, reader);
+    scheduler.read(runs, versions.scans(), span, newest, reader);
   }
 
   @Override
@@ -255,8 +266,29 @@ final class LsmDiskTier implements DiskTier, Engine.ReadCallback {
   }
 
   @Override
-  public void block() {
-    blocked.run();
+  public void awaitRepair(Runnable retry) {
+    engine.repair().await(retry);
+    repairs.activate(engine.repair());
+  }
+
+  @Override public List<DamagedRange> damagedRanges() { return engine.repair().isActive() ? engine.repair().damagedRanges() : List.of(); }
+
+@Override public void giveUp(KeySpan span) { engine.repair().giveUp(span); }
+
+@Override
+  public boolean isBlocked() {
+    return engine.repair().isBlocked();
+  }
+
+  @Override
+  public boolean isDamaged(ByteBuffer key, int keyOffset, int keyLength) {
+    return engine.repair().isInGap(key, keyOffset, keyLength)
+        && isCold(memtable.hash(key, keyOffset, keyLength), key, keyOffset, keyLength);
+  }
+
+  @Override
+  public boolean isRepairing() {
+    return !engine.repair().isStuck() && !versions.isInvalid();
   }
 
   @Override

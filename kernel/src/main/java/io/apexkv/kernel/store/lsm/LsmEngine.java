@@ -58,21 +58,28 @@ final class LsmEngine extends ForwardingEngine {
 
   private String problem = "";
 
-  /**
-   * @param blocked runs if an entry needs a corrupt block
-   */
+  private final RunHistory history;
+  private final GroupRepair repair;
+
+  // See ApplyPosition. The index is unknown while a snapshot loads.
+  private long appliedIndex;
+  private long changes;
+  private boolean isLoading;
+
   LsmEngine(
       MemoryEngine memtable,
       KeySchema schema,
       VersionSet versions,
       ReadScheduler scheduler,
-      Runnable blocked) {
+      RepairScheduler repairs) {
     super(memtable);
     this.memtable = memtable;
     this.versions = versions;
     this.schema = schema;
     knobs = scheduler.reads().knobs();
-    diskTier = new LsmDiskTier(this, scheduler, tickets, blocked);
+    diskTier = new LsmDiskTier(this, scheduler, tickets, repairs);
+    history = new RunHistory(knobs);
+    repair = new GroupRepair(this, diskTier, scheduler.reads(), repairs.chunkBytes());
   }
 
   @Override
@@ -117,6 +124,7 @@ final class LsmEngine extends ForwardingEngine {
       int valueOffset,
       int valueLength,
       long index) {
+    changes++;
     if (!isTiered) {
       memtable.put(hash, key, keyOffset, keyLength, value, valueOffset, valueLength, index);
       return;
@@ -135,6 +143,7 @@ final class LsmEngine extends ForwardingEngine {
 
   @Override
   public void store(long hash, ByteBuffer buffer, int at) {
+    changes++;
     if (!isTiered) {
       memtable.store(hash, buffer, at);
       return;
@@ -158,6 +167,7 @@ final class LsmEngine extends ForwardingEngine {
 
   @Override
   public void overwrite(long hash, ByteBuffer buffer, int at) {
+    changes++;
     if (isTiered
         && diskTier.isCold(hash, buffer, at + Items.HEADER_BYTES, Items.keyLength(buffer, at))) {
       memtable.store(hash, buffer, at);
@@ -169,6 +179,7 @@ final class LsmEngine extends ForwardingEngine {
   @Override
   public void replaceExpiry(
       long hash, ByteBuffer key, int keyOffset, int keyLength, long expiresAtMillis) {
+    changes++;
     if (isTiered && diskTier.isCold(hash, key, keyOffset, keyLength)) {
       diskTier.pins().get(key, keyOffset, keyLength, item);
       Check.that(!item.isTruncated(), "an item that is rewritten is pinned with its value");
@@ -179,6 +190,7 @@ final class LsmEngine extends ForwardingEngine {
 
   @Override
   public boolean delete(long hash, ByteBuffer key, int keyOffset, int keyLength) {
+    changes++;
     if (!isTiered) {
       return memtable.delete(hash, key, keyOffset, keyLength);
     }
@@ -256,6 +268,7 @@ final class LsmEngine extends ForwardingEngine {
   /** A manifest has the totals of all items. Without one they are counted, as a flush may start. */
   @Override
   public void load(ByteBuffer buffer, int offset, int length) {
+    isLoading = true;
     if (Items.isRow(buffer, offset)) {
       loadRow(buffer, offset, length);
       return;
@@ -307,6 +320,7 @@ final class LsmEngine extends ForwardingEngine {
   private void forgetTables() {
     diskTier.unpin();
     versions.clear();
+    isLoading = true;
     isTiered = false;
     isFlushing = false;
     pendingManifest = KeySpan.OPEN;
@@ -341,7 +355,10 @@ final class LsmEngine extends ForwardingEngine {
 
   /** Call it between entries: an entry may read a key that it has deleted, without a new pin. */
   void evictNeedlessTombstone() {
-    memtable.evictTombstone(needlessTombstones.removeFirst());
+    long hash = needlessTombstones.removeFirst();
+    if (memtable.evictTombstone(hash)) {
+      history.evicted(hash, position());
+    }
   }
 
   VersionSet versions() {
@@ -390,5 +407,38 @@ final class LsmEngine extends ForwardingEngine {
       diskTier.unpin();
       isTiered = false;
     }
+  }
+
+  // For repairs.
+
+  @Override
+  public void applied(long index) {
+    if (isLoading) {
+      isLoading = false;
+      history.loaded(index);
+    }
+    appliedIndex = index;
+    changes = 0;
+  }
+
+  ApplyPosition position() {
+    return new ApplyPosition(appliedIndex, changes);
+  }
+
+  RunHistory history() {
+    return history;
+  }
+
+  GroupRepair repair() {
+    return repair;
+  }
+
+  boolean isDropped() {
+    return isDropped;
+  }
+
+  /** Whether a run has all its tables, and its history is known. */
+  boolean isSettled(SortedRun run) {
+    return !isLoading && !(isFlushing && run.number() == history.lastFlushedRun());
   }
 }

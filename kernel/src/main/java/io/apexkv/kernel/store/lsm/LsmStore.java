@@ -1,5 +1,7 @@
 package io.apexkv.kernel.store.lsm;
 
+import io.apexkv.kernel.store.DamagedRange;
+
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.FileId;
@@ -13,6 +15,7 @@ import io.apexkv.kernel.base.Prng;
 import io.apexkv.kernel.base.Streams;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.KeySchema;
+import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.MemoryEngine;
 import io.apexkv.kernel.store.Slabs;
 import io.apexkv.kernel.store.lsm.sstable.SsTable;
@@ -33,14 +36,6 @@ import java.util.Objects;
  * schedulers that they share.
  */
 public final class LsmStore implements SnapshotListener {
-  /** Is told of corrupt tables. */
-  public interface CorruptionListener {
-    /** The state of a group needs a table that is corrupt. Its other keys can still be read. */
-    void tableDamaged(long group);
-
-    /** The group's next entry needs a corrupt block. */
-    void stateBlocked(long group);
-  }
 
   /** The scheduling interval. Scheduling also runs after each table. */
   private static final long SCHEDULE_NANOS = 2_000_000;
@@ -60,7 +55,7 @@ public final class LsmStore implements SnapshotListener {
   private final SnapshotScheduler snapshots;
   private final RepairTracker repairs;
   private final Halt halt;
-  private final CorruptionListener corruption;
+
   private final Sectors sectors;
 
   private final List<GroupSchedule> groups = new ArrayList<>();
@@ -71,6 +66,7 @@ public final class LsmStore implements SnapshotListener {
   private final ReadScheduler scheduler;
   private final CompactionScheduler compactions;
   private final FlushScheduler flushes;
+  private final RepairScheduler tableRepairs;
   private final TableTransfers transfers;
   private final LegacyBackups legacyBackups;
 
@@ -93,7 +89,6 @@ public final class LsmStore implements SnapshotListener {
       TableSpaceBudget space,
       TraceQueue traces,
       RepairTracker repairs,
-      CorruptionListener corruption,
       Halt halt) {
     this.config = config;
     this.clock = clock;
@@ -102,7 +97,7 @@ public final class LsmStore implements SnapshotListener {
     this.snapshots = snapshots;
     this.repairs = repairs;
     this.halt = halt;
-    this.corruption = corruption;
+
     sectors = Sectors.ofLog(config.cluster(), config.node());
     files = new TableFiles(disk, space, repairs, halt);
     boolean borrows = config.spilling().memtableBytes() == Long.MAX_VALUE;
@@ -121,6 +116,7 @@ public final class LsmStore implements SnapshotListener {
     transfers =
         new TableTransfers(
             config.timing(), clock, files, reads, this::memtableBytes, () -> writer(2));
+    tableRepairs = new RepairScheduler(context(1, names), snapshots);
     legacyBackups = new LegacyBackups(config, clock, this::find, reads, names);
     slabs.getReliefFrom(flushes);
   }
@@ -161,8 +157,7 @@ public final class LsmStore implements SnapshotListener {
   /** Creates a group's engine over an empty memtable, and retires its previous engine. */
   public Engine engine(long group, MemoryEngine memtable, KeySchema schema) {
     VersionSet tables = files.of(group);
-    LsmEngine engine =
-        new LsmEngine(memtable, schema, tables, scheduler, () -> corruption.stateBlocked(group));
+    LsmEngine engine = new LsmEngine(memtable, schema, tables, scheduler, tableRepairs);
     GroupSchedule earlier = find(group);
     if (earlier == null) {
       groups.add(new GroupSchedule(engine));
@@ -208,6 +203,7 @@ public final class LsmStore implements SnapshotListener {
     int sliceBytes = config.knobs().get(Knob.BACKGROUND_SLICE_BYTES) + 2 * foregroundBytes;
     hasWork |= flushes.poll(nowNanos, sliceBytes);
     hasWork |= compactions.poll(nowNanos, sliceBytes);
+    tableRepairs.poll(nowNanos, !compactions.isWriting());
     hasWork |= legacyBackups.poll(nowNanos);
     if (!hasWork && !flushes.isBusy() && nowNanos < scheduledNanos + scheduleNanos()) {
       return;
@@ -218,7 +214,9 @@ public final class LsmStore implements SnapshotListener {
       hasWork = false;
       scheduledNanos = nowNanos;
       collect(nowNanos);
-      compactions.schedule(nowNanos);
+      if (!tableRepairs.isWriting()) {
+        compactions.schedule(nowNanos);
+      }
     }
     flushes.schedule(nowNanos);
   }
@@ -255,7 +253,7 @@ public final class LsmStore implements SnapshotListener {
   /** Evicts tombstones that shadow nothing; returns whether more work is ready. */
   private boolean evictTombstones(GroupSchedule target) {
     long group = target.versions.group();
-    if (!mayEvictTombstone(target) || snapshots.isChanging(group)) {
+    if (!mayEvictTombstone(target) || snapshots.isChanging(group) || keepsTombstones(target)) {
       return false;
     }
     for (int i = 0; mayEvictTombstone(target) && snapshots.mayChange(group); i++) {
@@ -272,6 +270,13 @@ public final class LsmStore implements SnapshotListener {
     return false;
   }
 
+  /** A patch relies on the tombstones that shadow its table. See also {@link RunHistory}. */
+  private boolean keepsTombstones(GroupSchedule target) {
+    GroupRepair repair = target.engine.repair();
+    return repair.isActive()
+        || (target.tombstoneSweep == null && repair.isPeerRepairing(clock.nowNanos()));
+  }
+
   private boolean mayEvictTombstone(GroupSchedule target) {
     TombstoneSweep sweep = target.tombstoneSweep;
     return target.engine.hasNeedlessTombstones()
@@ -282,7 +287,11 @@ public final class LsmStore implements SnapshotListener {
   }
 
   public long nextDeadlineNanos() {
-    if (hasWork || scheduler.hasMore() || flushes.hasMore() || compactions.hasMore()) {
+    if (hasWork
+        || scheduler.hasMore()
+        || flushes.hasMore()
+        || compactions.hasMore()
+        || tableRepairs.hasMore()) {
       return clock.nowNanos();
     }
     boolean hasFiles = disk.space().bytes(FileId.Kind.TABLE) > 0;
@@ -360,12 +369,33 @@ public final class LsmStore implements SnapshotListener {
       return;
     }
     repairs.found(DamagedPart.TABLE, group, table.file(), fileOffset);
-    if (tables.current().find(table.sequence()) != null) {
-      corruption.tableDamaged(group);
+    GroupRepair repair = repairOf(group);
+    if (repair != null && tables.current().find(table.sequence()) != null) {
+      repair.corruptionFound();
+      tableRepairs.activate(repair);
     } else {
-      snapshots.wantAgain(group);
+      snapshots.wantSmaller(group);
     }
   }
+
+  /** Null if the group has no engine. */
+  public @Nullable GroupRepair repairOf(long group) {
+    GroupSchedule found = find(group);
+    return found == null ? null : found.engine.repair();
+  }
+
+  /** The groups that have corrupt tables; to be read only. */
+  public List<GroupRepair> activeRepairs() {
+    return tableRepairs.active();
+  }
+
+  public List<DamagedRange> damagedRanges() {
+    List<DamagedRange> ranges = new ArrayList<>();
+    activeRepairs().forEach(repair -> ranges.addAll(repair.damagedRanges()));
+    return ranges;
+  }
+
+  
 
   // The disk.
 

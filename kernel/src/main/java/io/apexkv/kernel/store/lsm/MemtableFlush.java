@@ -202,6 +202,7 @@ final class MemtableFlush implements TableSource {
   public boolean install(@Nullable SsTable table, BooleanSupplier mayChange, int budgetBytes) {
     if (table != null && !isInstalled) {
       versions.install(versions.current().plus(run, 0, table));
+      engine.history().flushed(run, engine.position());
     }
     isInstalled = true;
     // An earlier flush that failed may have marked any item.

@@ -9,6 +9,7 @@ import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.LazyTicket;
 import io.apexkv.kernel.store.ValueRef;
 import java.nio.ByteBuffer;
+import java.util.function.Consumer;
 
 /**
  * Copies of the on-disk items that a group's next log entry needs. So the entry is applied in one
@@ -21,7 +22,7 @@ final class PinnedItems implements Engine.ReadCallback {
   private final VersionSet versions;
   private final ReadScheduler scheduler;
   private final Tickets tickets;
-  private final Runnable blocked;
+  private final Consumer<Runnable> awaitRepair;
 
   /** For each key: its length u32, the key, and where its item is u32. */
   private final GrowingBuffer keys = new GrowingBuffer();
@@ -42,14 +43,18 @@ final class PinnedItems implements Engine.ReadCallback {
   private long bytes;
 
   /**
-   * @param blocked runs if an entry needs a corrupt block
+   * @param awaitRepair see {@link LsmDiskTier#awaitRepair}
    */
-  PinnedItems(VersionSet versions, ReadScheduler scheduler, Tickets tickets, Runnable blocked) {
+  PinnedItems(
+      VersionSet versions,
+      ReadScheduler scheduler,
+      Tickets tickets,
+      Consumer<Runnable> awaitRepair) {
     this.versions = versions;
     this.scheduler = scheduler;
     this.tickets = tickets;
     ticket = tickets.lazy();
-    this.blocked = blocked;
+    this.awaitRepair = awaitRepair;
   }
 
   /** As {@link Engine#pin}, for a key that the memtable lacks. */
@@ -105,11 +110,18 @@ final class PinnedItems implements Engine.ReadCallback {
     return item != ABSENT && pinned.isTruncated();
   }
 
-  /** The entry waits until the state is replaced. */
+  /** The entry pins the key again after the repair. Other groups must not wait for that. */
   @Override
   public void failed(int cookie) {
     if (cookie == lookupId) {
-      blocked.run();
+      hold(0);
+      scheduler.releaseUnlimited(this);
+      awaitRepair.accept(
+          () -> {
+            if (cookie == lookupId) {
+              endLookup();
+            }
+          });
     }
   }
 

@@ -65,15 +65,16 @@ final class RangeScan {
    */
   RangeScan(
       BlockReader reads,
-      VersionSet versions,
+      LsmVersion runs,
+      ScanStatistics statistics,
       KeySpan whole,
       PageBuilder memtablePage,
       Consumer<@Nullable CopiedPage> reader,
       Consumer<Runnable> later) {
     knobs = reads.knobs();
     this.reads = reads;
-    statistics = versions.scans();
-    runs = versions.current();
+    this.statistics = statistics;
+    this.runs = runs;
     this.whole = whole;
     page = memtablePage.newBuilder();
     memtable = memtablePage.page(KeySpan.OPEN);

@@ -86,7 +86,8 @@ final class ReadScheduler {
   }
 
   void read(
-      VersionSet versions,
+      LsmVersion runs,
+      ScanStatistics statistics,
       KeySpan span,
       PageBuilder newest,
       Consumer<@Nullable CopiedPage> reader) {
@@ -98,7 +99,7 @@ final class ReadScheduler {
           hasFreedCapacity = true;
           reader.accept(page);
         };
-    new RangeScan(reads, versions, span, newest, counted, this::later).start();
+    new RangeScan(reads, runs, statistics, span, newest, counted, this::later).start();
   }
 
   /** Runs a task in the next {@link #poll}. */

@@ -7,6 +7,7 @@ import io.apexkv.kernel.store.lsm.sstable.SsTable;
 import io.apexkv.kernel.store.snapshot.SnapshotFiles;
 import io.apexkv.kernel.store.snapshot.SnapshotWriter;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 
@@ -57,6 +58,16 @@ public final class TableTransfers {
   public boolean hasManifest(long group) {
     LsmVersion saved = saved(group);
     return saved != null && saved.hasManifest();
+  }
+
+  /** Whether that snapshot has a table that is known to be corrupt. */
+  public boolean isCorrupt(long group) {
+    for (SortedRun run : Objects.requireNonNullElse(saved(group), LsmVersion.none()).runs()) {
+      if (files.of(group).isDamaged(run)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Retains the tables of that snapshot for a transfer. */

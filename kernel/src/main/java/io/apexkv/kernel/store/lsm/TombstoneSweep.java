@@ -11,6 +11,7 @@ import io.apexkv.kernel.store.ValueRef;
  * was too full to flush them, and shrinks the snapshot that releases the compacted tables.
  */
 final class TombstoneSweep implements Engine.ReadCallback {
+  private final LsmEngine engine;
   private final MemoryEngine memtable;
   private final VersionSet versions;
   private final ValueRef item = new ValueRef();
@@ -25,6 +26,7 @@ final class TombstoneSweep implements Engine.ReadCallback {
   private boolean isAbsent;
 
   TombstoneSweep(LsmEngine engine) {
+    this.engine = engine;
     memtable = engine.memtable();
     versions = engine.versions();
   }
@@ -39,6 +41,7 @@ final class TombstoneSweep implements Engine.ReadCallback {
       long hash = memtable.hash(key.buffer(), 0, key.length());
       if (memtable.get(hash, key.buffer(), 0, key.length(), item) && item.isTombstone()) {
         memtable.delete(hash, key.buffer(), 0, key.length());
+        engine.history().evicted(hash, engine.position());
       }
     }
     searched = null;

@@ -51,6 +51,7 @@ final class VersionSet {
   private long generation;
 
   private long lastRun;
+  private long corruptions;
   private boolean isInvalid;
   private boolean mayHaveObsoleteFiles;
 
@@ -77,6 +78,14 @@ final class VersionSet {
     }
     current = next;
     mayHaveObsoleteFiles = true;
+  }
+
+  /** Keeps a table that is not installed yet, until the result is released. */
+  LsmVersion retain(SsTable table) {
+    LsmVersion version = new LsmVersion(List.of(SortedRun.of(0, List.of(table))));
+    version.retain();
+    retained.add(version);
+    return version;
   }
 
   ScanStatistics scans() {
@@ -266,7 +275,14 @@ final class VersionSet {
 
   /** Returns false if the corruption is already known, or the file is gone. */
   boolean markCorrupt(FileId file) {
-    return files.contains(file) && damaged.add(file);
+    boolean isNew = files.contains(file) && damaged.add(file);
+    corruptions += isNew ? 1 : 0;
+    return isNew;
+  }
+
+  /** The number of corrupt tables that were found so far. */
+  long corruptions() {
+    return corruptions;
   }
 
   boolean isDamaged(FileId file) {

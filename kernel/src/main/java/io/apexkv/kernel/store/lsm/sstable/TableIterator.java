@@ -72,6 +72,19 @@ public final class TableIterator {
     skip(bytes);
   }
 
+  /** The payload offset of the first record that was not consumed. */
+  public int offset() {
+    return offset;
+  }
+
+  /** Continues at the start of a later record, after items of this total size. */
+  public void skipTo(int newOffset, int itemBytes) {
+    window.clear();
+    from = 0;
+    offset = newOffset;
+    leftItemBytes -= itemBytes;
+  }
+
   private void skip(int bytes) {
     from += bytes;
     offset += bytes;

@@ -1,0 +1,231 @@
+package io.apexkv.kernel.repair;
+
+import io.apexkv.kernel.store.KeySpan;
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.DamagedPart;
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.RepairTracker;
+import io.apexkv.kernel.StallDetector;
+import io.apexkv.kernel.Timing;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.base.TimerQueue;
+import io.apexkv.kernel.peer.Outbox;
+import io.apexkv.kernel.peer.PeerReceiver;
+import io.apexkv.kernel.raft.Group;
+import io.apexkv.kernel.raft.GroupView;
+import io.apexkv.kernel.raft.Groups;
+import io.apexkv.kernel.store.lsm.ApplyPosition;
+import io.apexkv.kernel.store.lsm.GapPatch;
+import io.apexkv.kernel.store.lsm.GroupRepair;
+import io.apexkv.kernel.store.lsm.LsmStore;
+import io.apexkv.kernel.store.lsm.RangePage;
+import io.apexkv.kernel.store.wal.Wal;
+import io.apexkv.kernel.transfer.Transfers;
+import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.FrameError;
+import io.apexkv.kernel.wire.PeerFrame;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.TreeMap;
+
+/**
+ * Fetches the key ranges of corrupt table blocks from other replicas, and serves their requests. It
+ * needs no leader. {@link GapPatch} decides which pages are valid.
+ *
+ * <p>If an entry needs a corrupt block and all peers have applied that entry, the old items are
+ * gone. The replica then fetches a snapshot. It keeps its state meanwhile, because the source of
+ * the snapshot may need a range from it.
+ */
+public final class RangeRepair implements PeerReceiver {
+  private static final int ROUNDS_IN_TIMEOUT = 4;
+
+  /** The progress of a group with corrupt tables. */
+  private static final class Watched {
+    final GroupRepair repair;
+    final Group group;
+    final StallDetector stallDetector;
+    long progress = -1;
+    long progressNanos;
+    long term;
+
+    Watched(GroupRepair repair, Group group, Timing timing) {
+      this.repair = repair;
+      this.group = group;
+      stallDetector = new StallDetector(timing);
+    }
+  }
+
+  private final Config config;
+  private final Groups groups;
+  private final Wal wal;
+  private final LsmStore lsm;
+  private final Outbox outbox;
+  private final StateRepair stateRepair;
+  private final Transfers transfers;
+  private final RepairTracker repairs;
+  private final long timeoutNanos;
+  private final TreeMap<Long, Watched> watched = new TreeMap<>();
+
+  private long roundAtNanos = Long.MIN_VALUE;
+  private int pagesInFlight;
+
+  public RangeRepair(
+      Config config,
+      Groups groups,
+      Wal wal,
+      LsmStore lsm,
+      Outbox outbox,
+      StateRepair stateRepair,
+      Transfers transfers,
+      RepairTracker repairs) {
+    this.config = config;
+    this.groups = groups;
+    this.wal = wal;
+    this.lsm = lsm;
+    this.outbox = outbox;
+    this.stateRepair = stateRepair;
+    this.transfers = transfers;
+    this.repairs = repairs;
+    timeoutNanos = config.timing().electionTimeoutNanos();
+  }
+
+  /** Runs after entries are applied and before the log is staged, except during shutdown. */
+  public void flush(long nowNanos) {
+    if (watched.isEmpty() && lsm.activeRepairs().isEmpty()) {
+      return;
+    }
+    watched.values().removeIf(this::endIfOver);
+    boolean isRound = nowNanos >= roundAtNanos;
+    roundAtNanos = isRound ? nowNanos + timeoutNanos / ROUNDS_IN_TIMEOUT : roundAtNanos;
+    for (GroupRepair repair : List.copyOf(lsm.activeRepairs())) {
+      Watched each =
+          watched.computeIfAbsent(
+              repair.group(), id -> new Watched(repair, groups.group(id), config.timing()));
+      if (!groups.isDropped(each.group) && !each.group.view().isLoading()) {
+        request(nowNanos, each);
+        monitor(nowNanos, each, isRound);
+      }
+    }
+  }
+
+  private boolean endIfOver(Watched each) {
+    boolean isDropped = groups.isDropped(each.group);
+    if (!isDropped && !each.repair.isBlocked()) {
+      each.group.stateLoss().setBlocked(false);
+    }
+    return isDropped || !each.repair.isActive();
+  }
+
+  private void request(long nowNanos, Watched each) {
+    GroupView view = each.group.view();
+    List<GapPatch> patches = each.repair.openPatches();
+    boolean canFetch =
+        view.group() != Config.LOCAL_GROUP && wal.notes().level() >= ClusterLevel.THREE;
+    if (!patches.isEmpty() && !isAlone(view) && (!canFetch || each.repair.isTooLarge())) {
+      stateRepair.discardState(DamagedPart.TABLE, view.group(), 0);
+      return;
+    }
+    for (GapPatch patch : patches) {
+      if (each.term != view.term()) {
+        patch.dropHeldPage(); // disaster recovery may have replaced the entries that it reflects
+      }
+      RangePage local = patch.nextRequest(nowNanos, timeoutNanos / ROUNDS_IN_TIMEOUT);
+      if (local != null && canFetch) {
+        RangeFrame request =
+            RangeFrame.withoutItems(
+                view.group(), new ApplyPosition(patch.minPeerIndex(), 0), local);
+        for (int peer : outbox.peers()) {
+          request.send(outbox, PeerFrame.RANGE_WANTED, config.node(), peer);
+        }
+      }
+    }
+    each.term = view.term();
+  }
+
+  private static boolean isAlone(GroupView view) {
+    return view.group() != Config.LOCAL_GROUP && view.configuration().rows().size() == 1;
+  }
+
+  private void monitor(long nowNanos, Watched each, boolean isRound) {
+    GroupRepair repair = each.repair;
+    GroupView view = each.group.view();
+    boolean advances = repair.progress() != each.progress || repair.hasLocalWork();
+    each.progress = repair.progress();
+    each.progressNanos = advances ? nowNanos : each.progressNanos;
+    boolean isStarved = nowNanos - each.progressNanos >= timeoutNanos;
+    if (isRound && repair.isBlocked()) {
+      each.group.visitAgain(); // its applier releases the log reader
+      if (isStarved && view.configuration().rows().size() > 1) {
+        each.group.stateLoss().setBlocked(true);
+        stateRepair.requestSnapshotPastNextEntry(view);
+      }
+    }
+    boolean isFetching = repair.isBlocked() && transfers.isFetching(nowNanos);
+    boolean isStuck =
+        each.stallDetector.isStuck(nowNanos, advances || isFetching)
+            || (isStarved && isAlone(view) && !repair.openPatches().isEmpty());
+    repair.setStuck(isStuck);
+    if (isStuck) {
+      repairs.stuck(DamagedPart.TABLE, view.group());
+    }
+  }
+
+  public long nextDeadlineNanos() {
+    return watched.isEmpty() ? TimerQueue.NONE : roundAtNanos;
+  }
+
+  /** Takes RANGE_WANTED and RANGE_PAGE. */
+  @Override
+  public @Nullable FrameError accept(
+      long nowNanos, int peer, ByteBuffer buffer, int offset, int length) {
+    RangeFrame frame =
+        RangeFrame.decode(
+            buffer.slice(offset + PeerFrame.HEADER_BYTES, length - PeerFrame.HEADER_BYTES));
+    if (frame == null) {
+      return FrameError.BODY;
+    }
+    GroupRepair repair = lsm.repairOf(frame.group());
+    if (repair == null || groups.isDrained() || !hasState(frame.group())) {
+      return null;
+    }
+    RangePage page = frame.page();
+    if (PeerFrame.kind(buffer, offset) == PeerFrame.RANGE_WANTED) {
+      repair.peerRepairsUntil(nowNanos + timeoutNanos);
+      serve(peer, repair, frame);
+    } else if (page.position().equals(RangeFrame.CORRUPT)) { repair.splitPatchesAt(page.span().upper()); } else if (frame.digest() == page.digest()) {
+      repair.openPatches().forEach(patch -> patch.offer(page));
+    } else {
+      repair
+          .openPatches()
+          .forEach(patch -> patch.offerDigest(page.position(), page.span(), frame.digest()));
+    }
+    return null;
+  }
+
+  private boolean hasState(long id) {
+    Group group = id == Config.LOCAL_GROUP ? null : groups.find(id);
+    return group != null && group.view().replica() != 0 && !group.view().isLoading();
+  }
+
+  private void serve(int peer, GroupRepair repair, RangeFrame request) {
+    if (repair.position().index() < request.page().position().index()
+        || !config.knobs().allows(Knob.REPAIR_CONCURRENT_PAGES, pagesInFlight)) {
+      return;
+    }
+    pagesInFlight++;
+    KeySpan span = request.page().span(); repair.read(span,
+        page -> {
+          pagesInFlight--;
+          RangeFrame response = page == null ? RangeFrame.corrupt(request.group(), span.until(repair.endOfGaps(span.lower()))) : response(peer, request, page);
+response.send(outbox, PeerFrame.RANGE_PAGE, config.node(), peer);
+        });
+  }
+
+  private RangeFrame response(int peer, RangeFrame request, RangePage page) {
+    if (page.span().equals(request.page().span()) && page.digest() == request.digest()) {
+      return RangeFrame.withoutItems(request.group(), page.position(), page);
+    }
+    RangePage prefix = page.prefix(outbox.room(peer) / 2 - RangeFrame.MAX_HEAD_BYTES);
+    return new RangeFrame(request.group(), prefix.digest(), prefix);
+  }
+}

@@ -1,0 +1,185 @@
+package io.apexkv.kernel.store.lsm;
+
+import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.GrowingBuffer;
+import io.apexkv.kernel.store.KeySpan;
+import io.apexkv.kernel.store.ValueRef;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Reconstructs the items of one gap in a corrupt table, page by page. It compares each page of a
+ * peer with the <em>local page</em>: what this replica would hold without the table. A differing
+ * item goes into the patch, and a key that only the local page has gets a tombstone.
+ */
+public final class GapPatch {
+  private final LsmEngine engine;
+  private final long run;
+  private final SalvageIterator.Gap gap;
+
+  /** In key order. */
+  private final GrowingBuffer items = new GrowingBuffer();
+
+  /** The keys that are left; null when the patch is complete. */
+  private @Nullable KeySpan rest;
+
+  private @Nullable RangePage local;
+  private boolean isReading;
+
+  /** The page of a peer that is ahead. It becomes valid when this replica has caught up. */
+  private @Nullable RangePage held;
+
+  /** When to request the local page's range from the peers, or to retry a failed local read. */
+  private long dueNanos = Long.MIN_VALUE;
+
+  GapPatch(LsmEngine engine, long run, SalvageIterator.Gap gap) {
+    this.engine = engine;
+    this.run = run;
+    this.gap = gap;
+    rest = gap.span();
+  }
+
+  SalvageIterator.Gap gap() {
+    return gap;
+  }
+
+  @Nullable
+  KeySpan rest() {
+    return rest;
+  }
+
+  /** From 0 to the position. */
+  ByteBuffer items() {
+    return items.buffer();
+  }
+
+  /** The lowest applied index at which a peer's page is valid. */
+  public long minPeerIndex() {
+    return engine.history().minPeerIndex(engine.versions().current(), run);
+  }
+
+  /** The local page, if its range must be requested now; else null. */
+  public @Nullable RangePage nextRequest(long nowNanos, long retryNanos) {
+    if (nowNanos < dueNanos) {
+      return null;
+    }
+    if (local == null) {
+      readLocal();
+    }
+    dueNanos = nowNanos + retryNanos;
+    return local;
+  }
+
+  private void readLocal() {
+    if (rest != null && !isReading) {
+      isReading = true;
+      engine
+          .repair()
+          .read(
+              rest,
+              otherRuns(),
+              page -> {
+                isReading = false;
+                local = page;
+                dueNanos = page == null ? dueNanos : Long.MIN_VALUE;
+              });
+    }
+  }
+
+  /** Newer runs only keep the patch small, so they can be left out if they are corrupt too. */
+  private LsmVersion otherRuns() {
+    LsmVersion current = engine.versions().current();
+    List<SortedRun> runs = new ArrayList<>(current.runs());
+    runs.subList(0, current.positionOf(run) + 1).removeIf(engine.versions()::isDamaged);
+    return new LsmVersion(runs);
+  }
+
+  /** Takes a peer's response that its items in a range have this digest. */
+  public void offerDigest(ApplyPosition position, KeySpan span, long digest) {
+    if (local != null && local.span().equals(span) && local.digest() == digest) {
+      offer(new RangePage(position, span, local.items()));
+    }
+  }
+
+  /** Takes a peer's page, if it begins at the next key and is recent enough. */
+  public void offer(RangePage page) {
+    if (local != null
+        && local.span().lower().equals(page.span().lower())
+        && page.position().index() >= minPeerIndex()
+        && (held == null || held.position().isAfter(page.position()))) {
+      held = page;
+    }
+  }
+
+  /** Leaves the keys from a bound on to a new patch; null if the bound is not inside the rest. */
+@Nullable GapPatch split(ByteBuffer bound) {
+ if (rest == null || KeySpan.compare(bound, rest.lower()) <= 0 || !rest.continuesAfter(bound)) { return null; }
+ GapPatch upper = new GapPatch(engine, run, gap);
+ upper.rest = rest.from(bound);
+ rest = rest.until(bound);
+ return upper; }
+
+public void dropHeldPage() {
+    held = null;
+  }
+
+  /** Whether only the application of further entries is needed for the next page. */
+  boolean hasHeldPage() {
+    return held != null;
+  }
+
+  /** Treats the next page as empty, as far as it is in a range. */
+  void giveUp(KeySpan range) {
+    if (local != null && rest != null && range.contains(rest.lower(), 0, rest.lower().capacity())) {
+      held = new RangePage(engine.position(), range.from(rest.lower()), KeySpan.OPEN);
+    }
+  }
+
+  /** Adds the held page to the patch if it is valid by now; returns whether it was. */
+  boolean advance() {
+    if (rest == null || held == null || local == null || held.position().isAfter(engine.position())) {
+      return false;
+    }
+    KeySpan span = rest.clip(local.span().upper()).clip(held.span().upper());
+    addDifferences(span, local, held);
+    // The patch may hold any item for a shadowed key, so its tombstone must never be evicted.
+    engine.memtable().clearUnflushed(span);
+    rest = span.equals(rest) ? null : rest.from(span.upper());
+    local = null;
+    held = null;
+    dueNanos = Long.MIN_VALUE;
+    return true;
+  }
+
+  private void addDifferences(KeySpan span, RangePage ours, RangePage theirs) {
+    TreeMap<ByteBuffer, ValueRef> stale = new TreeMap<>(KeySpan::compare);
+    ours.list().forEach(item -> stale.put(KeySpan.keyOf(item), item));
+    TreeMap<ByteBuffer, ValueRef> changes = new TreeMap<>(KeySpan::compare);
+    Set<Long> deleted = engine.history().evictedAfter(theirs.position().index());
+    for (ValueRef item : theirs.list()) {
+      ByteBuffer key = KeySpan.keyOf(item);
+      if (!deleted.contains(engine.hash(item)) && !isRedundant(item, stale.remove(key))) {
+        changes.put(key, item);
+      }
+    }
+    stale.forEach((key, item) -> changes.put(key, new TombstoneEncoder().of(item)));
+    for (ValueRef item : changes.values()) {
+      if (!span.endsBefore(item)
+          && gap.mayContain(item.buffer(), item.keyOffset(), item.keyLength())) {
+        items.add(item);
+      }
+    }
+  }
+
+  /** Renewals can restore an older item exactly, whose expiry index entry was skipped as stale. */
+  private static boolean isRedundant(ValueRef item, @Nullable ValueRef other) {
+    return other != null
+        && !item.isRenewable()
+        && item.itemBytes() == other.itemBytes()
+        && Bytes.equal(item.buffer(), item.item(), other.buffer(), other.item(), item.itemBytes());
+  }
+}

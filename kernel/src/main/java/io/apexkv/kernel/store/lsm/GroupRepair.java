@@ -1,0 +1,310 @@
+package io.apexkv.kernel.store.lsm;
+
+import io.apexkv.kernel.store.DamagedRange;
+
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.CopiedPage;
+import io.apexkv.kernel.store.GrowingBuffer;
+import io.apexkv.kernel.store.KeySpan;
+import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.store.lsm.sstable.SsTable;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+
+/**
+ * The repairs of one group's corrupt tables, and the log entry that waits for them. It also reads
+ * the pages that other replicas need for their repairs.
+ */
+public final class GroupRepair {
+  private final LsmEngine engine;
+  private final LsmDiskTier diskTier;
+  private final VersionSet versions;
+  private final BlockReader reads;
+  private final Knobs knobs;
+  private final int chunkBytes;
+
+  /** Oldest run first, because a patch depends on the older runs. */
+  private final List<TableRepair> tables = new ArrayList<>();
+
+  private final List<Runnable> blocked = new ArrayList<>();
+  private final List<KeySpan> givenUp = new ArrayList<>();
+  private boolean hasCorruptTables;
+  private boolean isStuck;
+  private long progress;
+  private long peerRepairsUntilNanos = Long.MIN_VALUE;
+
+  GroupRepair(LsmEngine engine, LsmDiskTier diskTier, BlockReader reads, int chunkBytes) {
+    this.engine = engine;
+    this.diskTier = diskTier;
+    this.reads = reads;
+    this.chunkBytes = chunkBytes;
+    versions = engine.versions();
+    knobs = reads.knobs();
+  }
+
+  public long group() {
+    return versions.group();
+  }
+
+  public ApplyPosition position() {
+    return engine.position();
+  }
+
+  /** Starts, advances and ends repairs; returns whether more work is ready. */
+  boolean poll() {
+    long before = progress;
+    boolean hasEnded = tables.removeIf(TableRepair::hasEnded);
+    startRepairs();
+    for (TableRepair table : tables) {
+      if (!table.isSurveyed()) {
+        table.survey();
+        break;
+      }
+    }
+    for (GapPatch patch : openPatches()) {
+      givenUp.forEach(patch::giveUp);
+      progress += patch.advance() ? 1 : 0;
+    }
+    if (hasEnded || !hasCorruptTables) {
+      progress++;
+      List<Runnable> retries = List.copyOf(blocked);
+      blocked.clear();
+      retries.forEach(Runnable::run);
+    }
+    if (!hasCorruptTables) {
+      givenUp.clear();
+      isStuck = false;
+    }
+    return progress > before;
+  }
+
+  private void startRepairs() {
+    hasCorruptTables = false;
+    LsmVersion current =
+        versions.isInvalid() || engine.isDropped() ? LsmVersion.none() : versions.current();
+    for (SortedRun run : current.runs()) {
+      for (int i = 0; i < run.tables().size(); i++) {
+        if (versions.isDamaged(run.tables().get(i).file())) {
+          hasCorruptTables = true;
+          if (!hasRepair(run.tables().get(i)) && engine.isSettled(run)) {
+            tables.add(new TableRepair(engine, run, i, reads, chunkBytes));
+          }
+        }
+      }
+    }
+    tables.sort(Comparator.comparingInt(table -> -current.positionOf(table.run)));
+  }
+
+  private boolean hasRepair(SsTable table) {
+    for (TableRepair each : tables) {
+      if (each.table.sequence() == table.sequence()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Called when a table of the current version is found to be corrupt. */
+  void corruptionFound() {
+    hasCorruptTables = true;
+    progress++;
+  }
+
+  /** Whether it needs to be polled. */
+  public boolean isActive() {
+    return hasCorruptTables || isBlocked();
+  }
+
+  /** The patches that are being fetched. */
+  public List<GapPatch> openPatches() {
+    List<GapPatch> open = new ArrayList<>();
+    for (TableRepair table : tables) {
+      for (GapPatch patch : table.hasEnded() ? List.<GapPatch>of() : table.patches) {
+        if (patch.rest() != null && knobs.allows(Knob.REPAIR_CONCURRENT_GAPS, open.size())) {
+          open.add(patch);
+        }
+      }
+    }
+    return open;
+  }
+
+  /** A repair that only needs its table to be rewritten; null if there is none. */
+  @Nullable
+  TableRepair patched() {
+    for (TableRepair table : tables) {
+      if (table.isPatched()) {
+        return table;
+      }
+    }
+    return null;
+  }
+
+  /** Restarts the repairs of newer runs, whose local pages may have cached blocks of this table. */
+  void rewritten(TableRepair done) {
+    for (TableRepair newer : tables.subList(tables.indexOf(done), tables.size())) {
+      if (newer.run != done.run && !done.patches.isEmpty()) {
+        newer.restartPatches();
+      }
+    }
+    done.cancel();
+  }
+
+  /** Whether the patches take so much heap that the replica should fetch a snapshot instead. */
+  public boolean isTooLarge() {
+    long bytes = 0;
+    for (TableRepair table : tables) {
+      bytes += table.patchBytes();
+    }
+    return givenUp.isEmpty() && !knobs.allows(Knob.REPAIR_PATCH_BYTES, bytes);
+  }
+
+  // Progress.
+
+  /** A counter that grows with each step of a repair. */
+  public long progress() {
+    return progress;
+  }
+
+  void progressed() {
+    progress++;
+  }
+
+  /** Whether some repair advances without a further page from a peer. */
+  public boolean hasLocalWork() {
+    boolean hasWork = tables.isEmpty();
+    for (TableRepair table : tables) {
+      hasWork |= !table.isSurveyed();
+    }
+    for (GapPatch patch : openPatches()) {
+      hasWork |= patch.hasHeldPage() && !isBlocked();
+    }
+    return hasWork;
+  }
+
+  public void setStuck(boolean stuck) {
+    isStuck = stuck;
+  }
+
+  boolean isStuck() {
+    return isStuck;
+  }
+
+  /** See {@link DiskTier#awaitRepair}. */
+  void await(Runnable retry) {
+    blocked.add(retry);
+  }
+
+  /** Whether the group's next entry waits for a repair. */
+  public boolean isBlocked() {
+    return !blocked.isEmpty();
+  }
+
+  // Damaged ranges.
+
+  boolean isInGap(ByteBuffer key, int offset, int length) {
+    for (int i = 0; i < tables.size(); i++) {
+      for (GapPatch patch : tables.get(i).patches) {
+        if (patch.gap().mayContain(key, offset, length)) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  List<DamagedRange> damagedRanges() {
+    List<DamagedRange> ranges = new ArrayList<>();
+    for (TableRepair table : tables) {
+      for (GapPatch patch : table.patches) {
+        KeySpan rest = patch.rest();
+        if (rest != null) {
+          ranges.add(new DamagedRange(group(), rest, isStuck));
+        }
+      }
+    }
+    return ranges;
+  }
+
+  /** Where the gaps end that contain a key; empty if there is no such bound. */
+public ByteBuffer endOfGaps(ByteBuffer key) {
+ ByteBuffer end = KeySpan.OPEN;
+ for (TableRepair table : tables) { for (SalvageIterator.Gap gap : table.survey.gaps()) {
+   end = gap.span().contains(key, 0, key.capacity()) ? KeySpan.max(end, gap.span().upper()) : end; } }
+ return end; }
+
+/** A peer's gap ends at this key, so the keys from there on are fetched independently. */
+public void splitPatchesAt(ByteBuffer key) {
+ for (TableRepair table : tables) { for (int i = 0; i < table.patches.size(); i++) {
+   GapPatch upper = table.patches.get(i).split(key);
+   if (upper != null) { table.patches.add(i + 1, upper); } } } }
+
+void giveUp(KeySpan span) {
+    if (hasCorruptTables && !givenUp.contains(span)) { givenUp.add(span);
+    }
+  }
+
+  // Pages.
+
+  /** Records that a peer is repairing. If it is blocked, it may be this replica's only source. */
+  public void peerRepairsUntil(long nanos) {
+    peerRepairsUntilNanos = nanos;
+  }
+
+  boolean isPeerRepairing(long nowNanos) {
+    return nowNanos < peerRepairsUntilNanos;
+  }
+
+  /** Reads the first page of a range. The callback gets null if it needs a corrupt block. */
+  public void read(KeySpan span, Consumer<@Nullable RangePage> then) {
+    read(span, versions.current(), then);
+  }
+
+  void read(KeySpan whole, LsmVersion runs, Consumer<@Nullable RangePage> then) {
+    KeySpan span = clipAtCorruption(whole);
+    ApplyPosition position = engine.position();
+    int maxBytes = Math.min(knobs.get(Knob.REPAIR_PAGE_BYTES), chunkBytes / 8);
+    LsmVersion files = versions.current();
+    files.retain();
+    diskTier.scan(
+        runs,
+        new PageBuilder(span, maxBytes, maxBytes, Long.MIN_VALUE, true, knobs),
+        page -> {
+          files.release();
+          if (page != null && page.items().position() >= maxBytes) {
+            knobs.reached(Knob.REPAIR_PAGE_BYTES);
+          }
+          then.accept(
+              page == null
+                  ? null
+                  : new RangePage(position, span.clip(page.rest()), flushable(page)));
+        });
+  }
+
+  /** A scan fails as a whole, and the rest of the range may be intact on another replica. */
+  private KeySpan clipAtCorruption(KeySpan whole) {
+    KeySpan span = whole;
+    for (TableRepair table : tables) {
+      span =
+          span.clip(
+              Objects.requireNonNullElse(table.survey.boundaryAfter(span.lower()), KeySpan.OPEN));
+    }
+    return span;
+  }
+
+  private ByteBuffer flushable(CopiedPage page) {
+    GrowingBuffer items = new GrowingBuffer();
+    ValueRef item = new ValueRef();
+    for (boolean hasItem = page.first(item); hasItem; hasItem = page.step(item)) {
+      if (!engine.schema().staysInMemory(item.buffer(), item.keyOffset(), item.keyLength())) {
+        items.add(item);
+      }
+    }
+    return items.buffer().slice(0, items.length());
+  }
+}
