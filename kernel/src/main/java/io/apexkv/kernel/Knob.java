@@ -63,7 +63,7 @@ public enum Knob {
   /** Pages that are read concurrently for the repairs of peers. Peers retry the others. */
   REPAIR_CONCURRENT_PAGES(16),
   /** Heap for the fetched items of a group. Beyond this, the replica fetches a snapshot. */
-  REPAIR_PATCH_BYTES(16 << 20, 1 << 20, Scope.NODE),
+  REPAIR_PATCH_BYTES(16 << 20, 8 << 10, Scope.NODE),
   /** Evicted tombstones that a group remembers, so that a lagging peer can repair its tables. */
   REPAIR_EVICTED_TOMBSTONES(4096),
 

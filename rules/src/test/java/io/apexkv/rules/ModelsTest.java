@@ -32,6 +32,7 @@ class ModelsTest {
 
   private static final Model DOUBT = new Model("Doubt", "auto", 4);
   private static final Model MEMBERSHIP = new Model("Membership", "1", 1);
+  private static final Model RANGE_REPAIR = new Model("RangeRepair", "1", 1);
 
   @TempDir private Path folder;
 
@@ -79,6 +80,26 @@ class ModelsTest {
   })
   void eachBugOfMembershipIsFound(String name, String invariant) throws Exception {
     check(MEMBERSHIP, VIOLATED, invariant + " is violated", bug(name));
+  }
+
+  @Test
+  void aRepairedBlockYieldsTheItemsOfTheAppliedIndex() throws Exception {
+    check(RANGE_REPAIR, 0, "No error has been found", bug("none"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "PeerBehindRun",
+        "PeerAhead",
+        "CompactionKeepsOldIndex",
+        "NoTombstone",
+        "PeerOmitsDueKeys",
+        "EvictionIsForgotten",
+        "StaysEvictable"
+      })
+  void eachBugOfRangeRepairIsFound(String name) throws Exception {
+    check(RANGE_REPAIR, VIOLATED, "ReadsAreRightOrFail is violated", bug(name));
   }
 
   private static String bug(String name) {

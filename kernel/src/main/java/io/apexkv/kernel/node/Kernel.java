@@ -35,6 +35,7 @@ import io.apexkv.kernel.replica.GroupServices;
 import io.apexkv.kernel.replica.KeyspaceService;
 import io.apexkv.kernel.replica.UserService;
 import io.apexkv.kernel.store.EngineFactory;
+import io.apexkv.kernel.store.lsm.GroupRepair;
 import io.apexkv.kernel.store.snapshot.Snapshots;
 import io.apexkv.kernel.store.wal.Damage;
 import io.apexkv.kernel.store.wal.LogLoss;
@@ -507,6 +508,11 @@ public final class Kernel implements Inputs {
     List<FileId> files = new ArrayList<>();
     storage.lsm.tables().forEach(table -> files.add(table.file()));
     return files;
+  }
+
+  /** The groups that have corrupt tables. */
+  public List<GroupRepair> tableRepairs() {
+    return List.copyOf(storage.lsm.activeRepairs());
   }
 
   /** Whether any replica still needs entries that were lost to corruption. */

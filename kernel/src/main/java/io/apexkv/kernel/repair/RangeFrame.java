@@ -28,11 +28,13 @@ record RangeFrame(long group, long digest, RangePage page) {
   static final int MAX_HEAD_BYTES = FIXED_BYTES + 2 * MAX_BOUND_BYTES;
 
   /** The position of a response that names a range that is corrupt on the responder too. */
-static final ApplyPosition CORRUPT = new ApplyPosition(-1, 0);
+  static final ApplyPosition CORRUPT = new ApplyPosition(-1, 0);
 
-static RangeFrame corrupt(long group, KeySpan span) { return new RangeFrame(group, 0, new RangePage(CORRUPT, span, KeySpan.OPEN)); }
+  static RangeFrame corrupt(long group, KeySpan span) {
+    return new RangeFrame(group, 0, new RangePage(CORRUPT, span, KeySpan.OPEN));
+  }
 
-static RangeFrame withoutItems(long group, ApplyPosition position, RangePage page) {
+  static RangeFrame withoutItems(long group, ApplyPosition position, RangePage page) {
     return new RangeFrame(group, page.digest(), new RangePage(position, page.span(), KeySpan.OPEN));
   }
 

@@ -1,6 +1,5 @@
 package io.apexkv.kernel.repair;
 
-import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.Knob;
@@ -14,6 +13,7 @@ import io.apexkv.kernel.peer.PeerReceiver;
 import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.raft.Groups;
+import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.lsm.ApplyPosition;
 import io.apexkv.kernel.store.lsm.GapPatch;
 import io.apexkv.kernel.store.lsm.GroupRepair;
@@ -192,7 +192,9 @@ public final class RangeRepair implements PeerReceiver {
     if (PeerFrame.kind(buffer, offset) == PeerFrame.RANGE_WANTED) {
       repair.peerRepairsUntil(nowNanos + timeoutNanos);
       serve(peer, repair, frame);
-    } else if (page.position().equals(RangeFrame.CORRUPT)) { repair.splitPatchesAt(page.span().upper()); } else if (frame.digest() == page.digest()) {
+    } else if (page.position().equals(RangeFrame.CORRUPT)) {
+      repair.splitPatchesAt(page.span().upper());
+    } else if (frame.digest() == page.digest()) {
       repair.openPatches().forEach(patch -> patch.offer(page));
     } else {
       repair
@@ -213,11 +215,16 @@ public final class RangeRepair implements PeerReceiver {
       return;
     }
     pagesInFlight++;
-    KeySpan span = request.page().span(); repair.read(span,
+    KeySpan span = request.page().span();
+    repair.read(
+        span,
         page -> {
           pagesInFlight--;
-          RangeFrame response = page == null ? RangeFrame.corrupt(request.group(), span.until(repair.endOfGaps(span.lower()))) : response(peer, request, page);
-response.send(outbox, PeerFrame.RANGE_PAGE, config.node(), peer);
+          RangeFrame response =
+              page == null
+                  ? RangeFrame.corrupt(request.group(), span.until(repair.endOfGaps(span.lower())))
+                  : response(peer, request, page);
+          response.send(outbox, PeerFrame.RANGE_PAGE, config.node(), peer);
         });
   }
 

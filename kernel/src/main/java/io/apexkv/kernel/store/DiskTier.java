@@ -1,8 +1,8 @@
 package io.apexkv.kernel.store;
 
-import java.util.List;
 import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -84,9 +84,9 @@ public interface DiskTier {
 
   boolean isRepairing();
 
-List<DamagedRange> damagedRanges();
+  List<DamagedRange> damagedRanges();
 
-void giveUp(KeySpan span);
+  void giveUp(KeySpan span);
 
   // Snapshots.
 

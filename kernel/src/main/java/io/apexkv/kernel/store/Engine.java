@@ -1,8 +1,8 @@
 package io.apexkv.kernel.store;
 
-import java.util.List;
 import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -187,8 +187,19 @@ public interface Engine extends Keys, Snapshottable {
     return tables != null && tables.isRepairing();
   }
 
-default List<DamagedRange> damagedRanges() { DiskTier tables = diskTier(); return tables == null ? List.of() : tables.damagedRanges(); }
+  default List<DamagedRange> damagedRanges() {
+    DiskTier tables = diskTier();
+    return tables == null ? List.of() : tables.damagedRanges();
+  }
 
-/** Deletes the unreadable keys of the damaged ranges that begin in a span, on this replica alone. It is asynchronous and idempotent, and does not change {@link #size} or {@link #bytes}. */
-default void giveUp(KeySpan span) { DiskTier tables = diskTier(); if (tables != null) { tables.giveUp(span); } }
+  /**
+   * Deletes the unreadable keys of the damaged ranges that begin in a span, on this replica alone.
+   * It is asynchronous and idempotent, and does not change {@link #size} or {@link #bytes}.
+   */
+  default void giveUp(KeySpan span) {
+    DiskTier tables = diskTier();
+    if (tables != null) {
+      tables.giveUp(span);
+    }
+  }
 }

@@ -29,6 +29,7 @@ class PeerRouterTest {
           receiver("quorum"),
           receiver("transfers"),
           receiver("healing"),
+          receiver("ranges"),
           receiver("digests"),
           receiver("refusals"),
           receiver("reports"),

@@ -47,8 +47,7 @@ public final class GapPatch {
     return gap;
   }
 
-  @Nullable
-  KeySpan rest() {
+  public @Nullable KeySpan rest() {
     return rest;
   }
 
@@ -116,14 +115,18 @@ public final class GapPatch {
   }
 
   /** Leaves the keys from a bound on to a new patch; null if the bound is not inside the rest. */
-@Nullable GapPatch split(ByteBuffer bound) {
- if (rest == null || KeySpan.compare(bound, rest.lower()) <= 0 || !rest.continuesAfter(bound)) { return null; }
- GapPatch upper = new GapPatch(engine, run, gap);
- upper.rest = rest.from(bound);
- rest = rest.until(bound);
- return upper; }
+  @Nullable
+  GapPatch split(ByteBuffer bound) {
+    if (rest == null || KeySpan.compare(bound, rest.lower()) <= 0 || !rest.continuesAfter(bound)) {
+      return null;
+    }
+    GapPatch upper = new GapPatch(engine, run, gap);
+    upper.rest = rest.from(bound);
+    rest = rest.until(bound);
+    return upper;
+  }
 
-public void dropHeldPage() {
+  public void dropHeldPage() {
     held = null;
   }
 
@@ -141,7 +144,10 @@ public void dropHeldPage() {
 
   /** Adds the held page to the patch if it is valid by now; returns whether it was. */
   boolean advance() {
-    if (rest == null || held == null || local == null || held.position().isAfter(engine.position())) {
+    if (rest == null
+        || held == null
+        || local == null
+        || held.position().isAfter(engine.position())) {
       return false;
     }
     KeySpan span = rest.clip(local.span().upper()).clip(held.span().upper());

@@ -1,11 +1,10 @@
 package io.apexkv.kernel.store.lsm;
 
-import io.apexkv.kernel.store.DamagedRange;
-
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.CopiedPage;
+import io.apexkv.kernel.store.DamagedRange;
 import io.apexkv.kernel.store.GrowingBuffer;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.ValueRef;
@@ -50,6 +49,10 @@ public final class GroupRepair {
 
   public long group() {
     return versions.group();
+  }
+
+  public LsmVersion version() {
+    return versions.current();
   }
 
   public ApplyPosition position() {
@@ -232,20 +235,34 @@ public final class GroupRepair {
   }
 
   /** Where the gaps end that contain a key; empty if there is no such bound. */
-public ByteBuffer endOfGaps(ByteBuffer key) {
- ByteBuffer end = KeySpan.OPEN;
- for (TableRepair table : tables) { for (SalvageIterator.Gap gap : table.survey.gaps()) {
-   end = gap.span().contains(key, 0, key.capacity()) ? KeySpan.max(end, gap.span().upper()) : end; } }
- return end; }
+  public ByteBuffer endOfGaps(ByteBuffer key) {
+    ByteBuffer end = KeySpan.OPEN;
+    for (TableRepair table : tables) {
+      for (SalvageIterator.Gap gap : table.survey.gaps()) {
+        end =
+            gap.span().contains(key, 0, key.capacity())
+                ? KeySpan.max(end, gap.span().upper())
+                : end;
+      }
+    }
+    return end;
+  }
 
-/** A peer's gap ends at this key, so the keys from there on are fetched independently. */
-public void splitPatchesAt(ByteBuffer key) {
- for (TableRepair table : tables) { for (int i = 0; i < table.patches.size(); i++) {
-   GapPatch upper = table.patches.get(i).split(key);
-   if (upper != null) { table.patches.add(i + 1, upper); } } } }
+  /** A peer's gap ends at this key, so the keys from there on are fetched independently. */
+  public void splitPatchesAt(ByteBuffer key) {
+    for (TableRepair table : tables) {
+      for (int i = 0; i < table.patches.size(); i++) {
+        GapPatch upper = table.patches.get(i).split(key);
+        if (upper != null) {
+          table.patches.add(i + 1, upper);
+        }
+      }
+    }
+  }
 
-void giveUp(KeySpan span) {
-    if (hasCorruptTables && !givenUp.contains(span)) { givenUp.add(span);
+  void giveUp(KeySpan span) {
+    if (hasCorruptTables && !givenUp.contains(span)) {
+      givenUp.add(span);
     }
   }
 

@@ -18,6 +18,9 @@ final class GroupSchedule {
     COMPACTION_WITHOUT_FLUSH
   }
 
+  /** The repair of a corrupt block rewrites its table. */
+  private static final int MAX_TABLE_BYTES = 15 << 20;
+
   final LsmEngine engine;
   final VersionSet versions;
 
@@ -113,7 +116,7 @@ final class GroupSchedule {
    * The target table size. It balances the file count against the space that a compaction needs.
    */
   long tableBytes(Limits limits) {
-    long max = Math.min(limits.walSegmentBytes(), 64 << 20);
+    long max = Math.min(limits.walSegmentBytes(), MAX_TABLE_BYTES);
     return Math.clamp(
             versions.current().fileBytes() / 32, Math.min(max, minTableBytes(limits)), max)
         & -Sectors.BLOCK_BYTES;

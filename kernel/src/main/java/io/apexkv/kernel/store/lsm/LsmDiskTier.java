@@ -1,11 +1,9 @@
 package io.apexkv.kernel.store.lsm;
 
-import java.util.List;
-import io.apexkv.kernel.store.DamagedRange;
-
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.CopiedPage;
 import io.apexkv.kernel.store.Cursor;
+import io.apexkv.kernel.store.DamagedRange;
 import io.apexkv.kernel.store.DiskTier;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.KeySpan;
@@ -16,6 +14,7 @@ import io.apexkv.kernel.store.TableSnapshot;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.HiddenKeys;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -271,11 +270,17 @@ final class LsmDiskTier implements DiskTier, Engine.ReadCallback {
     repairs.activate(engine.repair());
   }
 
-  @Override public List<DamagedRange> damagedRanges() { return engine.repair().isActive() ? engine.repair().damagedRanges() : List.of(); }
+  @Override
+  public List<DamagedRange> damagedRanges() {
+    return engine.repair().isActive() ? engine.repair().damagedRanges() : List.of();
+  }
 
-@Override public void giveUp(KeySpan span) { engine.repair().giveUp(span); }
+  @Override
+  public void giveUp(KeySpan span) {
+    engine.repair().giveUp(span);
+  }
 
-@Override
+  @Override
   public boolean isBlocked() {
     return engine.repair().isBlocked();
   }
@@ -293,24 +298,33 @@ final class LsmDiskTier implements DiskTier, Engine.ReadCallback {
 
   @Override
   public ByteBuffer manifest() {
-    ByteBuffer manifest =
-        ByteBuffer.allocate(versions.current().manifestBytes() + engine.schema().ownRowsBytes());
+    ByteBuffer manifest = ByteBuffer.allocate(rowsBytes());
     Manifest.encode(
         manifest, versions.current(), engine.size(), engine.bytes(), expiry.index()::rest);
+    engine.history().putRow(manifest, versions.current());
     engine.schema().putOwnRows(manifest);
     return manifest.clear();
   }
 
+  private int rowsBytes() {
+    return versions.current().manifestBytes()
+        + engine.history().rowBytes(versions.current())
+        + engine.schema().ownRowsBytes();
+  }
+
   @Override
   public long savedItems() {
-    return 1 + versions.current().tables().size() + engine.schema().ownRows() + memtable.size();
+    int historyRows = Integer.signum(engine.history().rowBytes(versions.current()));
+    return 1
+        + versions.current().tables().size()
+        + historyRows
+        + engine.schema().ownRows()
+        + memtable.size();
   }
 
   @Override
   public long savedBytes() {
-    return versions.current().manifestBytes()
-        + engine.schema().ownRowsBytes()
-        + engine.memtableBytes();
+    return rowsBytes() + engine.memtableBytes();
   }
 
   @Override

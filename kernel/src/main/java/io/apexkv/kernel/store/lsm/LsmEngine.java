@@ -284,7 +284,11 @@ final class LsmEngine extends ForwardingEngine {
 
   private void loadRow(ByteBuffer buffer, int offset, int length) {
     if (loadedManifest != null && loadedManifest.isComplete()) {
-      schema.loadOwnRow(buffer, offset);
+      if (Items.keyLength(buffer, offset) > 0) {
+        history.loadRow(buffer, offset);
+      } else {
+        schema.loadOwnRow(buffer, offset);
+      }
       return;
     }
     if (loadedManifest == null) {
@@ -320,6 +324,8 @@ final class LsmEngine extends ForwardingEngine {
   private void forgetTables() {
     diskTier.unpin();
     versions.clear();
+    history.clear();
+    appliedIndex = 0;
     isLoading = true;
     isTiered = false;
     isFlushing = false;

@@ -1,7 +1,5 @@
 package io.apexkv.kernel.store.lsm;
 
-import io.apexkv.kernel.store.DamagedRange;
-
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.FileId;
@@ -13,9 +11,9 @@ import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.Prng;
 import io.apexkv.kernel.base.Streams;
+import io.apexkv.kernel.store.DamagedRange;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.KeySchema;
-import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.MemoryEngine;
 import io.apexkv.kernel.store.Slabs;
 import io.apexkv.kernel.store.lsm.sstable.SsTable;
@@ -394,8 +392,6 @@ public final class LsmStore implements SnapshotListener {
     activeRepairs().forEach(repair -> ranges.addAll(repair.damagedRanges()));
     return ranges;
   }
-
-  
 
   // The disk.
 

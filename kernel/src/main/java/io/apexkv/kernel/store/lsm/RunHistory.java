@@ -3,6 +3,8 @@ package io.apexkv.kernel.store.lsm;
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.LongQueue;
+import io.apexkv.kernel.store.Items;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
@@ -28,21 +30,66 @@ final class RunHistory {
   private long forgottenIndex;
 
   private long lastFlushedRun = -1;
+  private boolean isSaved;
+  private boolean isLoaded;
+
+  /** A flush or compaction during a load invalidates the loaded row. */
+  private boolean hasChanged;
 
   RunHistory(Knobs knobs) {
     this.knobs = knobs;
   }
 
-  /** A snapshot with this index has replaced the state. */
-  void loaded(long index) {
+  void clear() {
     indexes.clear();
     evicted.clear();
-    forgottenIndex = index;
+    isSaved = false;
+    isLoaded = false;
+    hasChanged = false;
+  }
+
+  /** A snapshot with this index has replaced the state. */
+  void loaded(long index) {
+    forgottenIndex = isLoaded && !hasChanged ? forgottenIndex : index;
+  }
+
+  /** Includes the history in snapshots. That needs level 3. */
+  void startSaving() {
+    isSaved = true;
+  }
+
+  /** The size of its row in a snapshot; 0 if there is none. */
+  int rowBytes(LsmVersion version) {
+    return isSaved ? Items.bytes(1, (1 + version.runs().size()) * Long.BYTES) : 0;
+  }
+
+  /** Writes that row at the buffer's position. */
+  void putRow(ByteBuffer rows, LsmVersion version) {
+    if (isSaved) {
+      int row = rows.position();
+      Items.beginRow(rows, row, ByteBuffer.allocate(1), rowBytes(version) - Items.bytes(1, 0));
+      rows.position(Items.valueOffset(rows, row));
+      rows.putLong(
+          Math.max(forgottenIndex, evicted.isEmpty() ? 0 : evicted.get(evicted.size() - 2)));
+      version.runs().forEach(run -> rows.putLong(indexes.getOrDefault(run.number(), 0L)));
+    }
+  }
+
+  /** The runs of a loaded manifest are numbered from 0. */
+  void loadRow(ByteBuffer buffer, int row) {
+    ByteBuffer value = buffer.slice(Items.valueOffset(buffer, row), Items.valueLength(buffer, row));
+    forgottenIndex = value.getLong();
+    for (long run = 0; value.hasRemaining(); run++) {
+      indexes.put(run, value.getLong());
+    }
+    isSaved = true;
+    isLoaded = true;
   }
 
   void flushed(long run, ApplyPosition position) {
     indexes.put(run, position.ceiling());
     lastFlushedRun = run;
+    hasChanged = true;
   }
 
   long lastFlushedRun() {
@@ -60,6 +107,7 @@ final class RunHistory {
       index = Math.max(index, indexes.getOrDefault(input, 0L));
     }
     indexes.put(output, index);
+    hasChanged |= !isLoaded;
     if (forgetsTombstones || result.positionOf(output) < 0) {
       forgottenIndex = Math.max(forgottenIndex, index);
     }

@@ -80,7 +80,11 @@ final class TableRewrite implements TableSource {
   /** Whether the corruption has changed since the survey. */
   private boolean hasNewGap() {
     for (; checkedGaps < intact.gaps().size(); checkedGaps++) {
-      if (checkedGaps == repair.survey.gaps().size() || !repair.survey.gaps().get(checkedGaps)
+      if (checkedGaps == repair.survey.gaps().size()
+          || !repair
+              .survey
+              .gaps()
+              .get(checkedGaps)
               .span()
               .equals(intact.gaps().get(checkedGaps).span())) {
         return true;

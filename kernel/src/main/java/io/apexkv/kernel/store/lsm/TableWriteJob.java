@@ -176,7 +176,7 @@ final class TableWriteJob {
     builder =
         new TableBuilder(
             payloadBytes, context.chunkBytes(), source.engine().schema(), context.knobs());
-    if (mayIndexIndirectly()) {
+    if (usesLevel3Formats()) {
       builder.allowIndirectIndex();
     }
     writer.begin(file, sequence);
@@ -184,7 +184,7 @@ final class TableWriteJob {
   }
 
   /** Older programs read group 0 at any level. A quorum scan needs the keys in its index. */
-  private boolean mayIndexIndirectly() {
+  private boolean usesLevel3Formats() {
     long group = source.versions().group();
     return context.isAtLevel3().getAsBoolean() && group != 0 && group != Config.LOCAL_GROUP;
   }
@@ -252,6 +252,9 @@ final class TableWriteJob {
 
   private void install(int budgetBytes) {
     BooleanSupplier mayChange = () -> context.mayChange().test(source.versions().group());
+    if (mayChange.getAsBoolean() && usesLevel3Formats()) {
+      source.engine().history().startSaving();
+    }
     if (mayChange.getAsBoolean() && source.install(table, mayChange, budgetBytes)) {
       phase = Phase.CLOSING;
     } else {

@@ -49,8 +49,7 @@ import net.jqwik.api.statistics.Statistics;
  * One group's LSM tree on a fake disk, without Raft or a write-ahead log. Disk operations complete
  * late and out of order. A crash returns the tree and the test's model to the last snapshot.
  */
-public final class LsmFixture
-    implements SnapshotScheduler, TableSpaceBudget, LsmStore.CorruptionListener {
+public final class LsmFixture implements SnapshotScheduler, TableSpaceBudget {
 
   public static final int MAX_VALUE_BYTES = 16 << 10;
 
@@ -85,6 +84,13 @@ public final class LsmFixture
 
     /** Advances the reads that run beside the writes. */
     default void step() {}
+
+    /**
+     * The pages that peers send for a key range. Without peers, a blocked entry causes a restart.
+     */
+    default List<RangePage> peerPages(KeySpan span, ApplyPosition now) {
+      return List.of();
+    }
   }
 
   /** Unwinds the action during which the node crashes. */
@@ -92,7 +98,7 @@ public final class LsmFixture
     private static final long serialVersionUID = 1;
   }
 
-  private record Snapshot(List<ByteBuffer> items, Runnable restoreModel) {}
+  private record Snapshot(long index, List<ByteBuffer> items, Runnable restoreModel) {}
 
   private final Setup setup;
   private final Model model;
@@ -114,6 +120,8 @@ public final class LsmFixture
   private boolean isInEntry;
   private int level = ClusterLevel.THREE;
   private long steps;
+  private long appliedIndex;
+  private int repairedPages;
   private long readBytes;
   private long crashAtStep;
   private long fullUntilStep;
@@ -130,7 +138,7 @@ public final class LsmFixture
                 knob, Math.max(knob.minValue(), knob.defaultValue() >> random.nextInt(6, 12)));
       }
     }
-    durable = new Snapshot(List.of(), model.checkpoint());
+    durable = new Snapshot(0, List.of(), model.checkpoint());
     boot();
   }
 
@@ -158,7 +166,6 @@ public final class LsmFixture
             this,
             new TraceQueue(),
             RepairTracker.detached(),
-            this,
             (reason, message) -> {
               throw new AssertionError(reason + ": " + message);
             });
@@ -177,6 +184,8 @@ public final class LsmFixture
     DiskTier tables = engine.diskTier();
     assertEquals("", tables == null ? "" : tables.problem());
     store.loaded(GROUP);
+    appliedIndex = durable.index();
+    engine.applied(appliedIndex);
   }
 
   /** A restart replaces the engine. */
@@ -229,6 +238,7 @@ public final class LsmFixture
     await(this::mayChange);
     entry.run();
     engine.unpin();
+    engine.applied(++appliedIndex);
     isInEntry = false;
     if (random.nextInt(8) == 0) {
       step();
@@ -250,6 +260,7 @@ public final class LsmFixture
     time.set(steps * 1_000_000, 0);
     store.poll(time.clock().nowNanos(), level);
     model.step();
+    store.activeRepairs().forEach(this::answerRequests);
     advanceSnapshot();
     disk.emit(device);
     for (int i = device.pending.size() - 1; i >= 0; i--) {
@@ -296,7 +307,7 @@ public final class LsmFixture
     } else if (wantsSnapshot && !isInEntry) {
       wantsSnapshot = false;
       List<ByteBuffer> items = new ArrayList<>();
-      saving = new Snapshot(items, model.checkpoint());
+      saving = new Snapshot(appliedIndex, items, model.checkpoint());
       engine.beginSweep((buffer, at, length) -> items.add(KeySpan.copyOf(buffer, at, length)));
     }
   }
@@ -388,15 +399,35 @@ public final class LsmFixture
     return !undoCorruption.isEmpty();
   }
 
-  @Override
-  public void tableDamaged(long group) {
-    assertTrue(isCorrupt(), "only a corrupt table is reported");
+  private void answerRequests(GroupRepair repair) {
+    assertTrue(isCorrupt(), "only corruption starts a repair");
+    for (GapPatch patch : repair.openPatches()) {
+      RangePage local = patch.nextRequest(steps, 20);
+      if (local != null) {
+        List<RangePage> pages = model.peerPages(local.span(), repair.position());
+        pages.forEach(page -> patch.offer(page.prefix(1 << random.nextInt(10, 17))));
+        repairedPages += Integer.signum(pages.size());
+        if (pages.isEmpty() && repair.isBlocked()) {
+          crashIn(0);
+        }
+      }
+    }
   }
 
-  @Override
-  public void stateBlocked(long group) {
-    assertTrue(isCorrupt(), "only corruption blocks an entry");
-    crashIn(0);
+  public long appliedIndex() {
+    return appliedIndex;
+  }
+
+  public int repairedPages() {
+    return repairedPages;
+  }
+
+  /** Reports all tables to be corrupt, as a scrub might, and waits for their repair. */
+  public void repairAll() {
+    if (isCorrupt()) {
+      tables().forEach(table -> store.damaged(table, 0));
+      await(() -> store.activeRepairs().isEmpty());
+    }
   }
 
   /** The disk is full for some steps, and nearly full for as many more. */

@@ -11,6 +11,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.Cursor;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.ExpiryCursor;
+import io.apexkv.kernel.store.GrowingBuffer;
 import io.apexkv.kernel.store.ItemPage;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.KeySpan;
@@ -40,7 +41,7 @@ import net.jqwik.api.statistics.StatisticsReport;
 /**
  * The LSM tree behaves like a {@link TreeMap}, through flushes, compactions, crashes and a full
  * disk. A read returns the state at its start, however late it ends. With corrupt tables a read may
- * fail, but is never wrong.
+ * fail, but is never wrong. Peers at any earlier index repair them.
  */
 @Tag("full")
 final class LsmModelTest {
@@ -61,6 +62,8 @@ final class LsmModelTest {
     SNAPSHOT,
     CRASH,
     CORRUPT,
+    /** Corrupts some sectors, and repairs them from the oldest peer that qualifies. */
+    REPAIR,
     FILL_DISK
   }
 
@@ -143,6 +146,31 @@ final class LsmModelTest {
     driver.finish();
   }
 
+  /**
+   * The peer has keys that were created after the last flush, and are deleted before or after the
+   * repair.
+   */
+  @Example
+  void aLaggingPeerResurrectsNoKey() {
+    Driver driver = new Driver(new Setup(1, 64 << 10, 4 << 10, false, 2));
+    driver.run(new Action(Kind.PUT, 0, 1, 6000));
+    driver.lsm.idle(200);
+    driver.peers.clear();
+    driver.run(new Action(Kind.PUT, 1, 4, 0));
+    driver.run(new Action(Kind.DELETE, 1, 2, 0));
+    driver.lsm.idle(200);
+    for (int i = 0; i < 200; i++) {
+      driver.lsm.corrupt(); // the Bloom filter too
+    }
+    driver.lsm.repairAll();
+    assertTrue(driver.lsm.repairedPages() > 0);
+    driver.verifyAll();
+    driver.run(new Action(Kind.DELETE, 3, 2, 0));
+    driver.lsm.idle(200);
+    driver.verifyAll();
+    assertEquals(0, driver.failedReads);
+  }
+
   private record Item(
       String key, String value, long created, long changed, long expiresAtMillis, long lease) {
 
@@ -193,6 +221,10 @@ final class LsmModelTest {
     private final long[] leaseEnds = new long[3];
     private final LsmFixture lsm;
     private TreeMap<String, Item> model = new TreeMap<>();
+
+    /** By applied index: the states of lagging peers. */
+    private TreeMap<Long, NavigableMap<String, Item>> peers = new TreeMap<>();
+
     private long index;
     private long nowMillis;
     private int reads;
@@ -207,8 +239,10 @@ final class LsmModelTest {
     public Runnable checkpoint() {
       TreeMap<String, Item> items = new TreeMap<>(model);
       long[] ends = leaseEnds.clone();
+      TreeMap<Long, NavigableMap<String, Item>> states = new TreeMap<>(peers);
       long millis = nowMillis;
       return () -> {
+        peers = new TreeMap<>(states);
         model = new TreeMap<>(items);
         System.arraycopy(ends, 0, leaseEnds, 0, ends.length);
         nowMillis = millis;
@@ -219,6 +253,26 @@ final class LsmModelTest {
     void run(Action action) {
       lsm.run(() -> perform(action));
       assertEquals(model.size(), lsm.engine().size());
+      peers.put(lsm.appliedIndex(), new TreeMap<>(model));
+    }
+
+    @Override
+    public List<RangePage> peerPages(KeySpan span, ApplyPosition now) {
+      List<RangePage> pages = new ArrayList<>(List.of(page(now, span, model)));
+      peers.descendingMap().entrySet().stream()
+          .limit(8)
+          .forEach(
+              peer -> pages.add(page(new ApplyPosition(peer.getKey(), 0), span, peer.getValue())));
+      return pages;
+    }
+
+    private static RangePage page(
+        ApplyPosition position, KeySpan span, NavigableMap<String, Item> state) {
+      GrowingBuffer items = new GrowingBuffer();
+      slice(state, span).values().stream()
+          .map(Item::encode)
+          .forEach(item -> items.add(item, 0, Items.bytes(item, 0)));
+      return new RangePage(position, span, items.buffer().slice(0, items.length()));
     }
 
     private void perform(Action action) {
@@ -264,9 +318,13 @@ final class LsmModelTest {
         case IDLE -> lsm.idle(action.count());
         case SNAPSHOT -> lsm.snapshot();
         case CRASH -> lsm.crashIn(action.count());
-        case CORRUPT -> {
+        case CORRUPT, REPAIR -> {
           for (int i = 0; i < Math.min(action.count(), 5); i++) {
             lsm.corrupt();
+          }
+          if (action.kind() == Kind.REPAIR) {
+            lsm.repairAll();
+            verifyAll();
           }
         }
         case FILL_DISK -> lsm.fillDisk(action.count());

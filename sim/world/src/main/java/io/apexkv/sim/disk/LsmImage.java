@@ -35,7 +35,7 @@ public final class LsmImage {
       int value = at + HEADER_BYTES + keyLength(items, at);
       if (!isRow(items, at)) {
         keep(items, at);
-      } else if (keyLength(items, at) > 0) {
+      } else if (keyLength(items, at) > 0 && items.getLong(at + 6) != 0) {
         long sequence = items.getLong(at + 6);
         long id = group << GROUP_SHIFT | (sequence & ((1L << GROUP_SHIFT) - 1));
         tables.add(

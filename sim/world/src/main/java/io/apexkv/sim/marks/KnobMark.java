@@ -51,6 +51,9 @@ public record KnobMark(Knob knob) implements Mark {
           ANTI_ENTROPY_FETCH_BYTES,
           REPAIR_ROUND_GROUPS,
           INDEX_SEARCH_TABLES,
+          REPAIR_PATCH_BYTES,
+          REPAIR_CONCURRENT_GAPS,
+          REPAIR_CONCURRENT_PAGES,
           INDEX_INLINE_BYTES,
           INDEX_SEARCH_BLOCKS,
           MULTI_GET_LOOKUPS,
@@ -100,11 +103,14 @@ public record KnobMark(Knob knob) implements Mark {
           RANGE_PASS_SKIPS,
           RANGE_COMPACTION_SKIPS,
           TOMBSTONE_EVICTION_QUEUE,
+          REPAIR_EVICTED_TOMBSTONES,
           RANGE_TOMBSTONE_BYTES,
           BACKUP_BYTES ->
           Needs.TABLES;
       case INDEX_SEARCH_TABLES, INDEX_SEARCH_BLOCKS ->
           Needs.TABLES.and(Needs.TRANSACTIONS.or(quorum));
+      case REPAIR_PAGE_BYTES, REPAIR_PATCH_BYTES, REPAIR_CONCURRENT_GAPS, REPAIR_CONCURRENT_PAGES ->
+          Needs.RANGE_REPAIRS;
       case INDEX_INLINE_BYTES -> Needs.TABLES.and(Needs.TRANSACTIONS).and(Needs.LEVEL_3);
       case EXPIRY_BATCH_BYTES -> Needs.TRANSACTIONS.and(Needs.LEVEL_3);
       case TXN_PREFETCH_BYTES -> Needs.TABLES.and(Needs.clients(ExtraWorkload.HIDDEN_KEYS));

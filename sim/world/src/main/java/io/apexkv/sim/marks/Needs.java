@@ -45,6 +45,10 @@ public final class Needs {
   public static final Predicate<Plan> TABLES =
       LEVEL_2.and(plan -> plan.cluster().spilling().mode() != MemtableFlushPolicy.Mode.NEVER);
 
+  /** Corrupt tables that are repaired by key range. */
+  public static final Predicate<Plan> RANGE_REPAIRS =
+      TABLES.and(LEVEL_3).and(PEERS).and(any(FaultKind.DAMAGE));
+
   /** Keyspaces with history. */
   public static final Predicate<Plan> HISTORY = LEVEL_2.and(clients(ExtraWorkload.HISTORY));
 

@@ -32,6 +32,8 @@ public enum FrameKind {
   LIST_ANSWER(PeerFrame.LIST_ANSWER),
   WANT_ENTRIES(PeerFrame.WANT_ENTRIES),
   WANTED_ENTRIES(PeerFrame.WANTED_ENTRIES),
+  RANGE_WANTED(PeerFrame.RANGE_WANTED),
+  RANGE_PAGE(PeerFrame.RANGE_PAGE),
 
   /** A message of a guest. No kernel sends it. Its body begins with its number on its link. */
   MESSAGE(100);

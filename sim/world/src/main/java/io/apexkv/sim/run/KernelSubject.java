@@ -16,6 +16,7 @@ import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.ResidentKeys;
 import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.store.lsm.GroupRepair;
 import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.kernel.swim.Opinion;
 import io.apexkv.kernel.wire.Configuration;
@@ -202,6 +203,11 @@ public final class KernelSubject implements Subject {
   @Override
   public void onSectorsAccepted(SectorListener listener) {
     kernel.onSectorsAccepted(listener);
+  }
+
+  @Override
+  public List<GroupRepair> tableRepairs() {
+    return kernel.tableRepairs();
   }
 
   @Override

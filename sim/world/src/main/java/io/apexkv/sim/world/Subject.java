@@ -6,6 +6,7 @@ import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.SectorListener;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.store.lsm.GroupRepair;
 import io.apexkv.kernel.swim.Opinion;
 import io.apexkv.sim.disk.LsmImage;
 import java.util.List;
@@ -64,6 +65,11 @@ public interface Subject {
 
   /** The damage that it has found and not repaired. */
   default List<RepairTracker.Open> openDamage() {
+    return List.of();
+  }
+
+  /** The groups in which it has found corrupt tables. */
+  default List<GroupRepair> tableRepairs() {
     return List.of();
   }
 

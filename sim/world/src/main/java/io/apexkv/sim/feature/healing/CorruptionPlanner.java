@@ -120,6 +120,9 @@ final class CorruptionPlanner {
     if (Needs.TABLES.test(plan) && canLoseLog()) {
       corruptTables();
     }
+    if (Needs.TABLES.and(Needs.LEVEL_3).test(plan) && canLoseLog() && prng.chance(2, 3)) {
+      corruptTablesOfAllNodes();
+    }
     faults.removeIf(fault -> fault.atNanos() >= plan.safetyNanos());
     return base.plus(faults);
   }
@@ -141,6 +144,21 @@ final class CorruptionPlanner {
           FaultTrigger.NONE,
           CorruptionSite.TABLE,
           prng.chance(1, 2) ? CorruptionKind.FLIPPED : corruptionKind());
+    }
+  }
+
+  /** One sector on each node at a time, which usually leaves every key an intact copy. */
+  private void corruptTablesOfAllNodes() {
+    List<CorruptionKind> kinds =
+        List.of(CorruptionKind.FLIPPED, CorruptionKind.ZEROED, CorruptionKind.UNREADABLE);
+    for (long left = 1 + prng.below(3); left > 0; left--) {
+      long atNanos = plan.safetyNanos() / 2 + prng.below(plan.safetyNanos() / 2);
+      for (int node = 0; node < plan.cluster().founders(); node++) {
+        int magnitude = new PlannedDamage(oneOf(kinds), CorruptionSite.TABLE).magnitude();
+        faults.add(
+            new Fault(
+                FaultKind.DAMAGE, atNanos, atNanos, 1 << node, 0, 0, magnitude, FaultTrigger.NONE));
+      }
     }
   }
 

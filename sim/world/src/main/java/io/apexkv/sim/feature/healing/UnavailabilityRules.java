@@ -3,6 +3,7 @@ package io.apexkv.sim.feature.healing;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.RepairTracker;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.Configuration.Row;
@@ -12,6 +13,8 @@ import io.apexkv.sim.world.ReplicaView;
 import io.apexkv.sim.world.SimNode;
 import io.apexkv.sim.world.Subject;
 import io.apexkv.sim.world.World;
+import java.nio.ByteBuffer;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
@@ -24,6 +27,7 @@ import java.util.stream.IntStream;
  *   <li>Both superblock files of a node are corrupt.
  *   <li>A group has no leader, and its healthy voters are not a quorum. If some have only lost
  *       entries or state, no other replica can supply them.
+ *   <li>A key has no intact copy; see {@link LostKeys}. Corrupt table blocks excuse nothing else.
  *   <li>A server has lost its copies of a quorum keyspace, and the others can't vouch for them: R
  *       or W is 1, or another server is dead or has lost its copies too.
  * </ul>
@@ -59,6 +63,13 @@ final class UnavailabilityRules {
     for (int group = 0; group <= world.plan().cluster().groups(); group++) {
       if (lacksMajority(group)) {
         return "group " + group + " has no healthy majority";
+      }
+      ByteBuffer key = lostKey(group);
+      if (key != null) {
+        return "group "
+            + group
+            + " has no intact copy of key 0x"
+            + HexFormat.of().formatHex(key.array());
       }
     }
     return "";
@@ -116,6 +127,16 @@ final class UnavailabilityRules {
     return holders.stream().noneMatch(node -> isElectable(node, group));
   }
 
+  private @Nullable ByteBuffer lostKey(int group) {
+    List<SimNode> holders =
+        servers().stream()
+            .filter(node -> has(node, group) && !view(node, group).isStateLost())
+            .toList();
+    return servers().stream().anyMatch(node -> node.bootId() == 0)
+        ? null
+        : new LostKeys(holders, group).find();
+  }
+
   private boolean mustElectLeader(int group) {
     List<SimNode> holders = servers().stream().filter(node -> has(node, group)).toList();
     return holders.stream().noneMatch(node -> view(node, group).leads())
@@ -165,6 +186,7 @@ final class UnavailabilityRules {
     return (view.isInDoubt() && hasDamagedLog(node))
         || (tracker.hasHit(node, group)
             && open(node).stream()
+                .filter(open -> open.place().part() != DamagedPart.TABLE || view.isStateLost())
                 .anyMatch(open -> open.group() == group && open.place().isOfGroup(group)));
   }
 

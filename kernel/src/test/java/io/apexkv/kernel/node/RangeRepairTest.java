@@ -1,0 +1,160 @@
+package io.apexkv.kernel.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.MemtableFlushPolicy;
+import io.apexkv.kernel.store.Items;
+import io.apexkv.kernel.store.wal.Sectors;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.PeerFrame;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** A corrupt table block costs its key range, and not the replica. */
+final class RangeRepairTest {
+  private static final int KEYS = 120;
+
+  private final Map<String, String> model = new TreeMap<>();
+  private MiniCluster cluster = new MiniCluster(1, 1);
+  private int connections;
+
+  /** The tables are written at level 2, as by the last release. */
+  private void start(int servers) {
+    cluster = new MiniCluster(servers, 1);
+    cluster.spill(new MemtableFlushPolicy(MemtableFlushPolicy.Mode.ALWAYS, 64 << 10));
+    MiniClient client = connect(cluster.elect(1));
+    for (int i = 0; i < KEYS; i++) {
+      model.put(key(i), value(i));
+      client.write(key(i), value(i));
+    }
+    cluster.run(100);
+    cluster.raiseLevel(3);
+    cluster.elect(1);
+  }
+
+  private static String key(int number) {
+    return "k" + (1000 + number);
+  }
+
+  private static String value(int number) {
+    return "-".repeat(1000) + ("<" + number + ">").repeat(2) + "-".repeat(2900);
+  }
+
+  private MiniClient connect(MiniServer server) {
+    return MiniClient.ordered(cluster, server, ++connections);
+  }
+
+  private static void corrupt(MiniServer server, int number) {
+    server.files.forEach(
+        (file, bytes) -> {
+          int at = new String(bytes, StandardCharsets.ISO_8859_1).indexOf("<" + number + ">");
+          if (file.kind() == FileId.Kind.TABLE && at >= 0) {
+            bytes[at] ^= 1;
+          }
+        });
+  }
+
+  private void scrubAll() {
+    List.of(cluster.servers).forEach(server -> connect(server).send(ClientCommand.SCRUB));
+  }
+
+  private long traced(String event) {
+    return Arrays.stream(cluster.servers).mapToLong(server -> server.traced(event)).sum();
+  }
+
+  private void assertAllRepair() {
+    for (MiniServer server : cluster.servers) {
+      cluster.await(
+          () -> server.traced("DAMAGE_REPAIRED") > 0 && server.kernel.repairs().isHealthy(),
+          "the repair of node " + server.node);
+    }
+    MiniClient client = connect(cluster.elect(1));
+    model.forEach((key, value) -> assertEquals(value, client.read(key), key));
+    cluster.assertEqualReplicas(1);
+    cluster.assertNobodyHalted();
+    assertEquals(0, traced("REPAIR_STUCK"));
+  }
+
+  @Test
+  void allNodesRepairAtOnceWithoutASnapshotOrAnElection() {
+    start(3);
+    long term = cluster.elect(1).kernel.view(1).term();
+    long[] pageBytes = {0};
+    cluster.fate =
+        (from, to, frame) -> {
+          pageBytes[0] +=
+              PeerFrame.kind(frame, 0) == PeerFrame.RANGE_PAGE
+                  ? PeerFrame.lengthOf(frame, 0, 4)
+                  : 0;
+          return 1;
+        };
+    List.of(cluster.servers).forEach(server -> corrupt(server, 20 + server.node));
+    scrubAll();
+    assertAllRepair();
+    assertEquals(0, traced("SNAPSHOT_FETCHED"));
+    assertEquals(term, cluster.elect(1).kernel.view(1).term());
+    assertTrue(pageBytes[0] < 20 * 4000, pageBytes[0] + " bytes");
+  }
+
+  /** The last replica gets its key from those behind it, and they get its snapshot. */
+  @Test
+  void replicasThatAreBlockedAtDifferentEntriesRepairEachOther() {
+    start(3);
+    cluster.lose(PeerFrame.RANGE_PAGE);
+    MiniClient client = connect(cluster.elect(1));
+    for (MiniServer server : cluster.servers) {
+      corrupt(server, 20 * server.node + 1);
+      model.put(key(20 * server.node + 1), "new");
+      client.put(key(20 * server.node + 1), "new");
+    }
+    cluster.run(50);
+    assertEquals(
+        3,
+        Arrays.stream(cluster.servers)
+            .mapToLong(server -> server.kernel.view(1).appliedIndex())
+            .distinct()
+            .count());
+    cluster.healAll();
+    assertAllRepair();
+  }
+
+  @Test
+  void aSingleNodeRebuildsACorruptIndex() {
+    start(1);
+    MiniServer server = cluster.server(1);
+    MiniClient client = connect(server);
+    long flushes = server.traced("SPILLED");
+    for (int i = 0; server.traced("SPILLED") == flushes; i++) {
+      String key = "z" + (1000 + i) + "-".repeat(2000); // the top index repeats a table's first key
+      model.put(key, "v");
+      client.write(key, "v");
+    }
+    server.files.forEach(
+        (file, bytes) -> {
+          if (file.kind() == FileId.Kind.TABLE
+              && bytes[Sectors.BLOCK_BYTES + Items.HEADER_BYTES] == 'z') {
+            bytes[new String(bytes, StandardCharsets.ISO_8859_1).lastIndexOf("----")] ^= 1;
+          }
+        });
+    scrubAll();
+    assertAllRepair();
+  }
+
+  @Test
+  void aKeyWithoutAnIntactCopyCostsNoOtherKey() {
+    start(3);
+    List.of(cluster.servers).forEach(server -> corrupt(server, 21));
+    scrubAll();
+    cluster.await(() -> traced("REPAIR_STUCK") == 3, "all report the loss");
+    MiniClient client = connect(cluster.elect(1));
+    assertTrue(client.read(key(21)).matches("(BUSY|REFUSED): .*"));
+    assertEquals(value(22), client.read(key(22)));
+    client.write(key(20), "new");
+  }
+}
