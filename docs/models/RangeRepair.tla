@@ -88,7 +88,10 @@ Fetch(r, peer) ==
 
 Rewrite(r) ==
   /\ patch # "unknown"
-  /\ runs' = [runs EXCEPT ![r].item = patch]
+  /\ runs' = [o \in DOMAIN runs |->
+               IF o = r THEN [runs[o] EXCEPT !.item = patch]
+               ELSE IF o > r /\ Bug # "RewriteKeepsOldIndexes"
+               THEN [runs[o] EXCEPT !.index = runs[r].index] ELSE runs[o]]
   /\ patch' = "unknown"
   /\ UNCHANGED <<history, applied, memtable, unflushed, evictedAt>>
 

@@ -62,8 +62,8 @@ public enum Knob {
   REPAIR_CONCURRENT_GAPS(16),
   /** Pages that are read concurrently for the repairs of peers. Peers retry the others. */
   REPAIR_CONCURRENT_PAGES(16),
-  /** Heap for the fetched items of a group. Beyond this, the replica fetches a snapshot. */
-  REPAIR_PATCH_BYTES(16 << 20, 8 << 10, Scope.NODE),
+  /** Corrupt tables of a group whose patches are on the heap together, unless there is only one. */
+  REPAIR_PATCH_BYTES(16 << 20),
   /** Evicted tombstones that a group remembers, so that a lagging peer can repair its tables. */
   REPAIR_EVICTED_TOMBSTONES(4096),
 

@@ -93,7 +93,7 @@ class ModelsTest {
         "PeerBehindRun",
         "PeerAhead",
         "CompactionKeepsOldIndex",
-        "NoTombstone",
+        "RewriteKeepsOldIndexes", "NoTombstone",
         "PeerOmitsDueKeys",
         "EvictionIsForgotten",
         "StaysEvictable"

@@ -16,7 +16,7 @@ import java.nio.ByteBuffer;
  *   lower · upper · items
  * </pre>
  *
- * A request has the lowest useful index, the digest of the requester's own page, and no items. A
+ * A request has the lowest and highest useful index in place of a position, the digest of the requester's own page, and no items. A
  * response has the responder's position and digest. It omits its items if the digests are equal.
  */
 record RangeFrame(long group, long digest, RangePage page) {
@@ -38,7 +38,11 @@ record RangeFrame(long group, long digest, RangePage page) {
     return new RangeFrame(group, page.digest(), new RangePage(position, page.span(), KeySpan.OPEN));
   }
 
-  /** Sends the frame if there is space. Requests are repeated until they are answered. */
+  long minIndex() { return page.position().index(); }
+
+long maxIndex() { return page.position().changes(); }
+
+/** Sends the frame if there is space. Requests are repeated until they are answered. */
   void send(Outbox outbox, int kind, int node, int peer) {
     ByteBuffer lower = page.span().lower();
     ByteBuffer upper = page.span().upper();

@@ -39,6 +39,9 @@ import java.util.TreeMap;
 public final class RangeRepair implements PeerReceiver {
   private static final int ROUNDS_IN_TIMEOUT = 4;
 
+/** How long a request or a page counts as evidence of the state of a peer. */
+private static final int HOLD_TIMEOUTS = 32;
+
   /** The progress of a group with corrupt tables. */
   private static final class Watched {
     final GroupRepair repair;
@@ -46,7 +49,7 @@ public final class RangeRepair implements PeerReceiver {
     final StallDetector stallDetector;
     long progress = -1;
     long progressNanos;
-    long term;
+    long term; long holdsUntilNanos = Long.MIN_VALUE; long blockedIndex = -1;
 
     Watched(GroupRepair repair, Group group, Timing timing) {
       this.repair = repair;
@@ -110,7 +113,8 @@ public final class RangeRepair implements PeerReceiver {
 
   private boolean endIfOver(Watched each) {
     boolean isDropped = groups.isDropped(each.group);
-    if (!isDropped && !each.repair.isBlocked()) {
+    boolean hasResumed = !each.repair.isActive() || each.group.view().appliedIndex() != each.blockedIndex;
+if (!isDropped && each.blockedIndex >= 0 && hasResumed) { each.blockedIndex = -1;
       each.group.stateLoss().setBlocked(false);
     }
     return isDropped || !each.repair.isActive();
@@ -121,19 +125,18 @@ public final class RangeRepair implements PeerReceiver {
     List<GapPatch> patches = each.repair.openPatches();
     boolean canFetch =
         view.group() != Config.LOCAL_GROUP && wal.notes().level() >= ClusterLevel.THREE;
-    if (!patches.isEmpty() && !isAlone(view) && (!canFetch || each.repair.isTooLarge())) {
+    if (!patches.isEmpty() && !isAlone(view) && !canFetch) {
       stateRepair.discardState(DamagedPart.TABLE, view.group(), 0);
       return;
     }
-    for (GapPatch patch : patches) {
-      if (each.term != view.term()) {
-        patch.dropHeldPage(); // disaster recovery may have replaced the entries that it reflects
-      }
+    // In a new term, disaster recovery may have replaced the entries that a held page reflects.
+if (each.term != view.term() || (each.repair.isBlocked() && nowNanos >= each.holdsUntilNanos)) { each.repair.dropHeldPages(); each.holdsUntilNanos = nowNanos + HOLD_TIMEOUTS * timeoutNanos; }
+for (GapPatch patch : patches) {
       RangePage local = patch.nextRequest(nowNanos, timeoutNanos / ROUNDS_IN_TIMEOUT);
       if (local != null && canFetch) {
         RangeFrame request =
             RangeFrame.withoutItems(
-                view.group(), new ApplyPosition(patch.minPeerIndex(), 0), local);
+                view.group(), new ApplyPosition(patch.minPeerIndex(), patch.maxPeerIndex()), local);
         for (int peer : outbox.peers()) {
           request.send(outbox, PeerFrame.RANGE_WANTED, config.node(), peer);
         }
@@ -156,13 +159,13 @@ public final class RangeRepair implements PeerReceiver {
     if (isRound && repair.isBlocked()) {
       each.group.visitAgain(); // its applier releases the log reader
       if (isStarved && view.configuration().rows().size() > 1) {
-        each.group.stateLoss().setBlocked(true);
+        each.blockedIndex = view.appliedIndex(); each.group.stateLoss().setBlocked(true);
         stateRepair.requestSnapshotPastNextEntry(view);
       }
     }
     boolean isFetching = repair.isBlocked() && transfers.isFetching(nowNanos);
     boolean isStuck =
-        each.stallDetector.isStuck(nowNanos, advances || isFetching)
+        each.stallDetector.isStuck(nowNanos, advances || isFetching || repair.hasHeldPage())
             || (isStarved && isAlone(view) && !repair.openPatches().isEmpty());
     repair.setStuck(isStuck);
     if (isStuck) {
@@ -190,8 +193,7 @@ public final class RangeRepair implements PeerReceiver {
     }
     RangePage page = frame.page();
     if (PeerFrame.kind(buffer, offset) == PeerFrame.RANGE_WANTED) {
-      repair.peerRepairsUntil(nowNanos + timeoutNanos);
-      serve(peer, repair, frame);
+      repair.peerRepairsUntil(nowNanos + HOLD_TIMEOUTS * timeoutNanos); serve(peer, repair, frame);
     } else if (page.position().equals(RangeFrame.CORRUPT)) {
       repair.splitPatchesAt(page.span().upper());
     } else if (frame.digest() == page.digest()) {
@@ -210,7 +212,7 @@ public final class RangeRepair implements PeerReceiver {
   }
 
   private void serve(int peer, GroupRepair repair, RangeFrame request) {
-    if (repair.position().index() < request.page().position().index()
+    if (repair.position().index() < request.minIndex() || repair.position().index() > request.maxIndex()
         || !config.knobs().allows(Knob.REPAIR_CONCURRENT_PAGES, pagesInFlight)) {
       return;
     }

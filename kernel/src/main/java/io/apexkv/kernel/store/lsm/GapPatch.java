@@ -1,5 +1,6 @@
 package io.apexkv.kernel.store.lsm;
 
+import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.GrowingBuffer;
@@ -17,12 +18,19 @@ import java.util.TreeMap;
  * item goes into the patch, and a key that only the local page has gets a tombstone.
  */
 public final class GapPatch {
-  private final LsmEngine engine;
+  private static final int MAX_DOUBLINGS = 3;
+
+/** See {@link #isRedundant}. */
+private static final int MAX_UNFILTERED_BYTES = 1 << 20;
+
+private final LsmEngine engine;
   private final long run;
   private final SalvageIterator.Gap gap;
 
-  /** In key order. */
-  private final GrowingBuffer items = new GrowingBuffer();
+  /** The items in key order. Each buffer is full. */
+private final List<ByteBuffer> pages = new ArrayList<>();
+
+private long bytes;
 
   /** The keys that are left; null when the patch is complete. */
   private @Nullable KeySpan rest;
@@ -35,6 +43,8 @@ public final class GapPatch {
 
   /** When to request the local page's range from the peers, or to retry a failed local read. */
   private long dueNanos = Long.MIN_VALUE;
+
+private int retries;
 
   GapPatch(LsmEngine engine, long run, SalvageIterator.Gap gap) {
     this.engine = engine;
@@ -51,10 +61,15 @@ public final class GapPatch {
     return rest;
   }
 
-  /** From 0 to the position. */
-  ByteBuffer items() {
-    return items.buffer();
-  }
+  List<ByteBuffer> pages() { return pages; }
+
+long bytes() { return bytes; }
+
+/** Whether its requests have gone unanswered for so long that other gaps should go first. */
+boolean isBackedOff() { return retries == MAX_DOUBLINGS; }
+
+/** While a page is held, only a peer that is not ahead can do better. */
+public long maxPeerIndex() { return held == null ? Long.MAX_VALUE : Math.min(engine.position().index(), held.position().index()); }
 
   /** The lowest applied index at which a peer's page is valid. */
   public long minPeerIndex() {
@@ -69,7 +84,7 @@ public final class GapPatch {
     if (local == null) {
       readLocal();
     }
-    dueNanos = nowNanos + retryNanos;
+    dueNanos = nowNanos + (retryNanos << retries); retries = Math.min(retries + 1, MAX_DOUBLINGS);
     return local;
   }
 
@@ -126,7 +141,7 @@ public final class GapPatch {
     return upper;
   }
 
-  public void dropHeldPage() {
+  void dropHeldPage() {
     held = null;
   }
 
@@ -157,7 +172,7 @@ public final class GapPatch {
     rest = span.equals(rest) ? null : rest.from(span.upper());
     local = null;
     held = null;
-    dueNanos = Long.MIN_VALUE;
+    dueNanos = Long.MIN_VALUE; retries = 0;
     return true;
   }
 
@@ -173,18 +188,16 @@ public final class GapPatch {
       }
     }
     stale.forEach((key, item) -> changes.put(key, new TombstoneEncoder().of(item)));
-    for (ValueRef item : changes.values()) {
+    GrowingBuffer items = new GrowingBuffer(); for (ValueRef item : changes.values()) {
       if (!span.endsBefore(item)
           && gap.mayContain(item.buffer(), item.keyOffset(), item.keyLength())) {
         items.add(item);
       }
-    }
+    } if (items.length() > 0) { pages.add(KeySpan.copyOf(items.buffer(), 0, items.length())); bytes += items.length(); }
   }
 
-  /** Renewals can restore an older item exactly, whose expiry index entry was skipped as stale. */
-  private static boolean isRedundant(ValueRef item, @Nullable ValueRef other) {
-    return other != null
-        && !item.isRenewable()
+  /** Whether another run has the item. An expiring item is copied anyway: if its expiry time was changed and changed back, the other run's index entry was skipped as stale. Without a Bloom filter, that could copy the whole range. */
+private boolean isRedundant(ValueRef item, @Nullable ValueRef other) { return other != null && (item.expiresAtMillis() == Items.NEVER || (gap.section() == null && bytes > MAX_UNFILTERED_BYTES))
         && item.itemBytes() == other.itemBytes()
         && Bytes.equal(item.buffer(), item.item(), other.buffer(), other.item(), item.itemBytes());
   }

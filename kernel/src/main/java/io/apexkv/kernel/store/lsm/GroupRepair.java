@@ -35,6 +35,11 @@ public final class GroupRepair {
   private final List<KeySpan> givenUp = new ArrayList<>();
   private boolean hasCorruptTables;
   private boolean isStuck;
+
+/** Whether a table was replaced since an entry last failed. Its next failure may be a late read of that table. */
+private boolean hasRewritten;
+
+private boolean mayBeStale;
   private long progress;
   private long peerRepairsUntilNanos = Long.MIN_VALUE;
 
@@ -63,7 +68,7 @@ public final class GroupRepair {
   boolean poll() {
     long before = progress;
     boolean hasEnded = tables.removeIf(TableRepair::hasEnded);
-    startRepairs();
+    hasRewritten |= hasEnded; startRepairs();
     for (TableRepair table : tables) {
       if (!table.isSurveyed()) {
         table.survey();
@@ -74,8 +79,7 @@ public final class GroupRepair {
       givenUp.forEach(patch::giveUp);
       progress += patch.advance() ? 1 : 0;
     }
-    if (hasEnded || !hasCorruptTables) {
-      progress++;
+    if (hasEnded || !hasCorruptTables || mayBeStale) { mayBeStale = false; progress++;
       List<Runnable> retries = List.copyOf(blocked);
       blocked.clear();
       retries.forEach(Runnable::run);
@@ -126,16 +130,15 @@ public final class GroupRepair {
 
   /** The patches that are being fetched. */
   public List<GapPatch> openPatches() {
-    List<GapPatch> open = new ArrayList<>();
-    for (TableRepair table : tables) {
-      for (GapPatch patch : table.hasEnded() ? List.<GapPatch>of() : table.patches) {
-        if (patch.rest() != null && knobs.allows(Knob.REPAIR_CONCURRENT_GAPS, open.size())) {
-          open.add(patch);
-        }
-      }
-    }
-    return open;
-  }
+    List<GapPatch> open = new ArrayList<>(); int busy = 0;
+for (TableRepair table : admitted()) { for (GapPatch patch : table.patches) {
+ if (patch.rest() != null && knobs.allows(Knob.REPAIR_CONCURRENT_GAPS, busy)) { open.add(patch); busy += patch.isBackedOff() ? 0 : 1; } } }
+return open; }
+
+/** The first repairs, until those that still advance could take too much heap. */
+private List<TableRepair> admitted() { List<TableRepair> admitted = new ArrayList<>(); long bytes = 0;
+ for (TableRepair table : tables) { if (!table.hasEnded() && knobs.allows(Knob.REPAIR_PATCH_BYTES, bytes)) { admitted.add(table); bytes += table.isBackedOff() ? 0 : table.table.itemBytes(); } }
+ return admitted; }
 
   /** A repair that only needs its table to be rewritten; null if there is none. */
   @Nullable
@@ -158,14 +161,7 @@ public final class GroupRepair {
     done.cancel();
   }
 
-  /** Whether the patches take so much heap that the replica should fetch a snapshot instead. */
-  public boolean isTooLarge() {
-    long bytes = 0;
-    for (TableRepair table : tables) {
-      bytes += table.patchBytes();
-    }
-    return givenUp.isEmpty() && !knobs.allows(Knob.REPAIR_PATCH_BYTES, bytes);
-  }
+  
 
   // Progress.
 
@@ -184,13 +180,14 @@ public final class GroupRepair {
     for (TableRepair table : tables) {
       hasWork |= !table.isSurveyed();
     }
-    for (GapPatch patch : openPatches()) {
-      hasWork |= patch.hasHeldPage() && !isBlocked();
-    }
-    return hasWork;
-  }
+    return hasWork || (hasHeldPage() && !isBlocked()); }
 
-  public void setStuck(boolean stuck) {
+/** Whether a peer that is ahead has an intact copy of some gap. */
+public boolean hasHeldPage() { for (GapPatch patch : openPatches()) { if (patch.hasHeldPage()) { return true; } } return false; }
+
+  public void dropHeldPages() { tables.forEach(table -> table.patches.forEach(GapPatch::dropHeldPage)); }
+
+public void setStuck(boolean stuck) {
     isStuck = stuck;
   }
 
@@ -200,7 +197,7 @@ public final class GroupRepair {
 
   /** See {@link DiskTier#awaitRepair}. */
   void await(Runnable retry) {
-    blocked.add(retry);
+    blocked.add(retry); mayBeStale |= hasRewritten; hasRewritten = false;
   }
 
   /** Whether the group's next entry waits for a repair. */
@@ -273,9 +270,9 @@ public final class GroupRepair {
     peerRepairsUntilNanos = nanos;
   }
 
-  boolean isPeerRepairing(long nowNanos) {
-    return nowNanos < peerRepairsUntilNanos;
-  }
+  void expirePeerRepairs(long nowNanos) { peerRepairsUntilNanos = nowNanos < peerRepairsUntilNanos ? peerRepairsUntilNanos : Long.MIN_VALUE; }
+
+boolean isPeerRepairing() { return peerRepairsUntilNanos != Long.MIN_VALUE; }
 
   /** Reads the first page of a range. The callback gets null if it needs a corrupt block. */
   public void read(KeySpan span, Consumer<@Nullable RangePage> then) {

@@ -83,7 +83,7 @@ final class TableRepair {
   long patchBytes() {
     long bytes = 0;
     for (GapPatch patch : patches) {
-      bytes += patch.items().position();
+      bytes += patch.bytes();
     }
     return bytes;
   }
@@ -98,4 +98,7 @@ final class TableRepair {
     VersionSet versions = engine.versions();
     return isCancelled || generation != versions.generation() || !versions.isDamaged(table.file());
   }
+
+/** Whether it only waits for ranges that no peer supplies. */
+boolean isBackedOff() { for (GapPatch patch : patches) { if (patch.rest() != null && !patch.isBackedOff()) { return false; } } return isSurveyed && !isPatched(); }
 }

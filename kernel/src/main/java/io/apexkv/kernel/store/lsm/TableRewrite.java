@@ -1,5 +1,6 @@
 package io.apexkv.kernel.store.lsm;
 
+import java.util.ArrayDeque;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.store.lsm.sstable.SsTable;
@@ -18,8 +19,8 @@ final class TableRewrite implements TableSource {
   /** Protects the outputs from deletion until all of them are installed together. */
   private final List<LsmVersion> retained = new ArrayList<>();
 
-  // The position in the patches.
-  private int patch;
+  // The remaining items of the patches.
+private final ArrayDeque<ByteBuffer> pages = new ArrayDeque<>();
   private int offset;
 
   /** Negative if the next item is intact, positive if it is patched, and 0 if it is both. */
@@ -31,7 +32,7 @@ final class TableRewrite implements TableSource {
 
   TableRewrite(TableRepair repair) {
     this.repair = repair;
-    intact = repair.newIterator();
+    intact = repair.newIterator(); repair.patches.forEach(patch -> pages.addAll(patch.pages()));
     remainingBytes = repair.table.itemBytes() + repair.patchBytes();
   }
 
@@ -94,10 +95,7 @@ final class TableRewrite implements TableSource {
   }
 
   private boolean peekPatched() {
-    for (; patch < repair.patches.size(); patch++, offset = 0) {
-      ByteBuffer items = repair.patches.get(patch).items();
-      if (offset < items.position()) {
-        patched.set(items, offset);
+    for (; !pages.isEmpty(); pages.removeFirst(), offset = 0) { if (offset < pages.getFirst().capacity()) { patched.set(pages.getFirst(), offset);
         return true;
       }
     }
@@ -130,7 +128,8 @@ final class TableRewrite implements TableSource {
       tables.addAll(position, outputs);
       engine().repair().rewritten(repair);
       versions().install(current.with(List.of(SortedRun.of(repair.run, tables))));
-      engine().history().compacted(List.of(), repair.run, false, versions().current());
+      // A patch omits what older runs yield anyway, so those must not look unchanged for longer.
+engine().history().compacted(List.of(), repair.run, !repair.patches.isEmpty(), versions().current());
     }
     return true;
   }
