@@ -93,7 +93,8 @@ class ModelsTest {
         "PeerBehindRun",
         "PeerAhead",
         "CompactionKeepsOldIndex",
-        "RewriteKeepsOldIndexes", "NoTombstone",
+        "RewriteKeepsOldIndexes",
+        "NoTombstone",
         "PeerOmitsDueKeys",
         "EvictionIsForgotten",
         "StaysEvictable"

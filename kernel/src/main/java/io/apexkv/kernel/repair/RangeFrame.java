@@ -16,8 +16,9 @@ import java.nio.ByteBuffer;
  *   lower · upper · items
  * </pre>
  *
- * A request has the lowest and highest useful index in place of a position, the digest of the requester's own page, and no items. A
- * response has the responder's position and digest. It omits its items if the digests are equal.
+ * A request has the lowest and highest useful index in place of a position, the digest of the
+ * requester's own page, and no items. A response has the responder's position and digest. It omits
+ * its items if the digests are equal.
  */
 record RangeFrame(long group, long digest, RangePage page) {
   private static final int FIXED_BYTES = 4 * Long.BYTES + 2 * Character.BYTES;
@@ -38,11 +39,15 @@ record RangeFrame(long group, long digest, RangePage page) {
     return new RangeFrame(group, page.digest(), new RangePage(position, page.span(), KeySpan.OPEN));
   }
 
-  long minIndex() { return page.position().index(); }
+  long minIndex() {
+    return page.position().index();
+  }
 
-long maxIndex() { return page.position().changes(); }
+  long maxIndex() {
+    return page.position().changes();
+  }
 
-/** Sends the frame if there is space. Requests are repeated until they are answered. */
+  /** Sends the frame if there is space. Requests are repeated until they are answered. */
   void send(Outbox outbox, int kind, int node, int peer) {
     ByteBuffer lower = page.span().lower();
     ByteBuffer upper = page.span().upper();

@@ -39,8 +39,8 @@ import java.util.TreeMap;
 public final class RangeRepair implements PeerReceiver {
   private static final int ROUNDS_IN_TIMEOUT = 4;
 
-/** How long a request or a page counts as evidence of the state of a peer. */
-private static final int HOLD_TIMEOUTS = 32;
+  /** How long a request or a page counts as evidence of the state of a peer. */
+  private static final int HOLD_TIMEOUTS = 32;
 
   /** The progress of a group with corrupt tables. */
   private static final class Watched {
@@ -49,7 +49,9 @@ private static final int HOLD_TIMEOUTS = 32;
     final StallDetector stallDetector;
     long progress = -1;
     long progressNanos;
-    long term; long holdsUntilNanos = Long.MIN_VALUE; long blockedIndex = -1;
+    long term;
+    long holdsUntilNanos = Long.MIN_VALUE;
+    long blockedIndex = -1;
 
     Watched(GroupRepair repair, Group group, Timing timing) {
       this.repair = repair;
@@ -113,8 +115,10 @@ private static final int HOLD_TIMEOUTS = 32;
 
   private boolean endIfOver(Watched each) {
     boolean isDropped = groups.isDropped(each.group);
-    boolean hasResumed = !each.repair.isActive() || each.group.view().appliedIndex() != each.blockedIndex;
-if (!isDropped && each.blockedIndex >= 0 && hasResumed) { each.blockedIndex = -1;
+    boolean hasResumed =
+        !each.repair.isActive() || each.group.view().appliedIndex() != each.blockedIndex;
+    if (!isDropped && each.blockedIndex >= 0 && hasResumed) {
+      each.blockedIndex = -1;
       each.group.stateLoss().setBlocked(false);
     }
     return isDropped || !each.repair.isActive();
@@ -130,8 +134,11 @@ if (!isDropped && each.blockedIndex >= 0 && hasResumed) { each.blockedIndex = -1
       return;
     }
     // In a new term, disaster recovery may have replaced the entries that a held page reflects.
-if (each.term != view.term() || (each.repair.isBlocked() && nowNanos >= each.holdsUntilNanos)) { each.repair.dropHeldPages(); each.holdsUntilNanos = nowNanos + HOLD_TIMEOUTS * timeoutNanos; }
-for (GapPatch patch : patches) {
+    if (each.term != view.term() || (each.repair.isBlocked() && nowNanos >= each.holdsUntilNanos)) {
+      each.repair.dropHeldPages();
+      each.holdsUntilNanos = nowNanos + HOLD_TIMEOUTS * timeoutNanos;
+    }
+    for (GapPatch patch : patches) {
       RangePage local = patch.nextRequest(nowNanos, timeoutNanos / ROUNDS_IN_TIMEOUT);
       if (local != null && canFetch) {
         RangeFrame request =
@@ -159,7 +166,8 @@ for (GapPatch patch : patches) {
     if (isRound && repair.isBlocked()) {
       each.group.visitAgain(); // its applier releases the log reader
       if (isStarved && view.configuration().rows().size() > 1) {
-        each.blockedIndex = view.appliedIndex(); each.group.stateLoss().setBlocked(true);
+        each.blockedIndex = view.appliedIndex();
+        each.group.stateLoss().setBlocked(true);
         stateRepair.requestSnapshotPastNextEntry(view);
       }
     }
@@ -193,7 +201,8 @@ for (GapPatch patch : patches) {
     }
     RangePage page = frame.page();
     if (PeerFrame.kind(buffer, offset) == PeerFrame.RANGE_WANTED) {
-      repair.peerRepairsUntil(nowNanos + HOLD_TIMEOUTS * timeoutNanos); serve(peer, repair, frame);
+      repair.peerRepairsUntil(nowNanos + HOLD_TIMEOUTS * timeoutNanos);
+      serve(peer, repair, frame);
     } else if (page.position().equals(RangeFrame.CORRUPT)) {
       repair.splitPatchesAt(page.span().upper());
     } else if (frame.digest() == page.digest()) {
@@ -212,7 +221,8 @@ for (GapPatch patch : patches) {
   }
 
   private void serve(int peer, GroupRepair repair, RangeFrame request) {
-    if (repair.position().index() < request.minIndex() || repair.position().index() > request.maxIndex()
+    if (repair.position().index() < request.minIndex()
+        || repair.position().index() > request.maxIndex()
         || !config.knobs().allows(Knob.REPAIR_CONCURRENT_PAGES, pagesInFlight)) {
       return;
     }

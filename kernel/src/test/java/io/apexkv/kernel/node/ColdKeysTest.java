@@ -185,7 +185,7 @@ final class ColdKeysTest {
   }
 
   @Test
-  void aFollowerFetchesAnotherStateIfATableIsDamaged() {
+  void belowLevel3AFollowerFetchesAnotherStateIfATableIsDamaged() {
     start(3, Configs.SMALL, EARLY);
     write("a", "1");
     cool();

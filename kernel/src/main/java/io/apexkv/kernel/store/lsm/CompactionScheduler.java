@@ -230,7 +230,9 @@ final class CompactionScheduler {
       target.fullCompaction =
           isFullCompaction ? GroupSchedule.FullCompaction.NONE : target.fullCompaction;
     }
-    if (to == runs.size() && target.compactions.isEmpty() && !target.engine.repair().isPeerRepairing()) {
+    if (to == runs.size()
+        && target.compactions.isEmpty()
+        && !target.engine.repair().isPeerRepairing()) {
       startRangeCompaction(target, from);
     }
     Compaction first = target.compactions.peekFirst();

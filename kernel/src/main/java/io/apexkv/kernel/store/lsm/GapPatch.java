@@ -1,9 +1,9 @@
 package io.apexkv.kernel.store.lsm;
 
-import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.GrowingBuffer;
+import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.ValueRef;
 import java.nio.ByteBuffer;
@@ -20,17 +20,17 @@ import java.util.TreeMap;
 public final class GapPatch {
   private static final int MAX_DOUBLINGS = 3;
 
-/** See {@link #isRedundant}. */
-private static final int MAX_UNFILTERED_BYTES = 1 << 20;
+  /** See {@link #isRedundant}. */
+  private static final int MAX_UNFILTERED_BYTES = 1 << 20;
 
-private final LsmEngine engine;
+  private final LsmEngine engine;
   private final long run;
   private final SalvageIterator.Gap gap;
 
   /** The items in key order. Each buffer is full. */
-private final List<ByteBuffer> pages = new ArrayList<>();
+  private final List<ByteBuffer> pages = new ArrayList<>();
 
-private long bytes;
+  private long bytes;
 
   /** The keys that are left; null when the patch is complete. */
   private @Nullable KeySpan rest;
@@ -44,7 +44,7 @@ private long bytes;
   /** When to request the local page's range from the peers, or to retry a failed local read. */
   private long dueNanos = Long.MIN_VALUE;
 
-private int retries;
+  private int retries;
 
   GapPatch(LsmEngine engine, long run, SalvageIterator.Gap gap) {
     this.engine = engine;
@@ -61,15 +61,25 @@ private int retries;
     return rest;
   }
 
-  List<ByteBuffer> pages() { return pages; }
+  List<ByteBuffer> pages() {
+    return pages;
+  }
 
-long bytes() { return bytes; }
+  long bytes() {
+    return bytes;
+  }
 
-/** Whether its requests have gone unanswered for so long that other gaps should go first. */
-boolean isBackedOff() { return retries == MAX_DOUBLINGS; }
+  /** Whether its requests have gone unanswered for so long that other gaps should go first. */
+  boolean isBackedOff() {
+    return retries == MAX_DOUBLINGS;
+  }
 
-/** While a page is held, only a peer that is not ahead can do better. */
-public long maxPeerIndex() { return held == null ? Long.MAX_VALUE : Math.min(engine.position().index(), held.position().index()); }
+  /** While a page is held, only a peer that is not ahead can do better. */
+  public long maxPeerIndex() {
+    return held == null
+        ? Long.MAX_VALUE
+        : Math.min(engine.position().index(), held.position().index());
+  }
 
   /** The lowest applied index at which a peer's page is valid. */
   public long minPeerIndex() {
@@ -84,7 +94,8 @@ public long maxPeerIndex() { return held == null ? Long.MAX_VALUE : Math.min(eng
     if (local == null) {
       readLocal();
     }
-    dueNanos = nowNanos + (retryNanos << retries); retries = Math.min(retries + 1, MAX_DOUBLINGS);
+    dueNanos = nowNanos + (retryNanos << retries);
+    retries = Math.min(retries + 1, MAX_DOUBLINGS);
     return local;
   }
 
@@ -172,7 +183,8 @@ public long maxPeerIndex() { return held == null ? Long.MAX_VALUE : Math.min(eng
     rest = span.equals(rest) ? null : rest.from(span.upper());
     local = null;
     held = null;
-    dueNanos = Long.MIN_VALUE; retries = 0;
+    dueNanos = Long.MIN_VALUE;
+    retries = 0;
     return true;
   }
 
@@ -188,16 +200,28 @@ public long maxPeerIndex() { return held == null ? Long.MAX_VALUE : Math.min(eng
       }
     }
     stale.forEach((key, item) -> changes.put(key, new TombstoneEncoder().of(item)));
-    GrowingBuffer items = new GrowingBuffer(); for (ValueRef item : changes.values()) {
+    GrowingBuffer items = new GrowingBuffer();
+    for (ValueRef item : changes.values()) {
       if (!span.endsBefore(item)
           && gap.mayContain(item.buffer(), item.keyOffset(), item.keyLength())) {
         items.add(item);
       }
-    } if (items.length() > 0) { pages.add(KeySpan.copyOf(items.buffer(), 0, items.length())); bytes += items.length(); }
+    }
+    if (items.length() > 0) {
+      pages.add(KeySpan.copyOf(items.buffer(), 0, items.length()));
+      bytes += items.length();
+    }
   }
 
-  /** Whether another run has the item. An expiring item is copied anyway: if its expiry time was changed and changed back, the other run's index entry was skipped as stale. Without a Bloom filter, that could copy the whole range. */
-private boolean isRedundant(ValueRef item, @Nullable ValueRef other) { return other != null && (item.expiresAtMillis() == Items.NEVER || (gap.section() == null && bytes > MAX_UNFILTERED_BYTES))
+  /**
+   * Whether another run has the item. An expiring item is copied anyway: if its expiry time was
+   * changed and changed back, the other run's index entry was skipped as stale. Without a Bloom
+   * filter, that could copy the whole range.
+   */
+  private boolean isRedundant(ValueRef item, @Nullable ValueRef other) {
+    return other != null
+        && (item.expiresAtMillis() == Items.NEVER
+            || (gap.section() == null && bytes > MAX_UNFILTERED_BYTES))
         && item.itemBytes() == other.itemBytes()
         && Bytes.equal(item.buffer(), item.item(), other.buffer(), other.item(), item.itemBytes());
   }

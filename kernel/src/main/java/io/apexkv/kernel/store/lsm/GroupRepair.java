@@ -36,10 +36,13 @@ public final class GroupRepair {
   private boolean hasCorruptTables;
   private boolean isStuck;
 
-/** Whether a table was replaced since an entry last failed. Its next failure may be a late read of that table. */
-private boolean hasRewritten;
+  /**
+   * Whether a table was replaced since an entry last failed. Its next failure may be a late read of
+   * that table.
+   */
+  private boolean hasRewritten;
 
-private boolean mayBeStale;
+  private boolean mayBeStale;
   private long progress;
   private long peerRepairsUntilNanos = Long.MIN_VALUE;
 
@@ -68,7 +71,8 @@ private boolean mayBeStale;
   boolean poll() {
     long before = progress;
     boolean hasEnded = tables.removeIf(TableRepair::hasEnded);
-    hasRewritten |= hasEnded; startRepairs();
+    hasRewritten |= hasEnded;
+    startRepairs();
     for (TableRepair table : tables) {
       if (!table.isSurveyed()) {
         table.survey();
@@ -79,7 +83,9 @@ private boolean mayBeStale;
       givenUp.forEach(patch::giveUp);
       progress += patch.advance() ? 1 : 0;
     }
-    if (hasEnded || !hasCorruptTables || mayBeStale) { mayBeStale = false; progress++;
+    if (hasEnded || !hasCorruptTables || mayBeStale) {
+      mayBeStale = false;
+      progress++;
       List<Runnable> retries = List.copyOf(blocked);
       blocked.clear();
       retries.forEach(Runnable::run);
@@ -130,15 +136,31 @@ private boolean mayBeStale;
 
   /** The patches that are being fetched. */
   public List<GapPatch> openPatches() {
-    List<GapPatch> open = new ArrayList<>(); int busy = 0;
-for (TableRepair table : admitted()) { for (GapPatch patch : table.patches) {
- if (patch.rest() != null && knobs.allows(Knob.REPAIR_CONCURRENT_GAPS, busy)) { open.add(patch); busy += patch.isBackedOff() ? 0 : 1; } } }
-return open; }
+    List<GapPatch> open = new ArrayList<>();
+    int busy = 0;
+    for (TableRepair table : admitted()) {
+      for (GapPatch patch : table.patches) {
+        if (patch.rest() != null && knobs.allows(Knob.REPAIR_CONCURRENT_GAPS, busy)) {
+          open.add(patch);
+          busy += patch.isBackedOff() ? 0 : 1;
+        }
+      }
+    }
+    return open;
+  }
 
-/** The first repairs, until those that still advance could take too much heap. */
-private List<TableRepair> admitted() { List<TableRepair> admitted = new ArrayList<>(); long bytes = 0;
- for (TableRepair table : tables) { if (!table.hasEnded() && knobs.allows(Knob.REPAIR_PATCH_BYTES, bytes)) { admitted.add(table); bytes += table.isBackedOff() ? 0 : table.table.itemBytes(); } }
- return admitted; }
+  /** The first repairs, until those that still advance could take too much heap. */
+  private List<TableRepair> admitted() {
+    List<TableRepair> admitted = new ArrayList<>();
+    long bytes = 0;
+    for (TableRepair table : tables) {
+      if (!table.hasEnded() && knobs.allows(Knob.REPAIR_PATCH_BYTES, bytes)) {
+        admitted.add(table);
+        bytes += table.isBackedOff() ? 0 : table.table.itemBytes();
+      }
+    }
+    return admitted;
+  }
 
   /** A repair that only needs its table to be rewritten; null if there is none. */
   @Nullable
@@ -161,8 +183,6 @@ private List<TableRepair> admitted() { List<TableRepair> admitted = new ArrayLis
     done.cancel();
   }
 
-  
-
   // Progress.
 
   /** A counter that grows with each step of a repair. */
@@ -180,14 +200,24 @@ private List<TableRepair> admitted() { List<TableRepair> admitted = new ArrayLis
     for (TableRepair table : tables) {
       hasWork |= !table.isSurveyed();
     }
-    return hasWork || (hasHeldPage() && !isBlocked()); }
+    return hasWork || (hasHeldPage() && !isBlocked());
+  }
 
-/** Whether a peer that is ahead has an intact copy of some gap. */
-public boolean hasHeldPage() { for (GapPatch patch : openPatches()) { if (patch.hasHeldPage()) { return true; } } return false; }
+  /** Whether a peer that is ahead has an intact copy of some gap. */
+  public boolean hasHeldPage() {
+    for (GapPatch patch : openPatches()) {
+      if (patch.hasHeldPage()) {
+        return true;
+      }
+    }
+    return false;
+  }
 
-  public void dropHeldPages() { tables.forEach(table -> table.patches.forEach(GapPatch::dropHeldPage)); }
+  public void dropHeldPages() {
+    tables.forEach(table -> table.patches.forEach(GapPatch::dropHeldPage));
+  }
 
-public void setStuck(boolean stuck) {
+  public void setStuck(boolean stuck) {
     isStuck = stuck;
   }
 
@@ -197,7 +227,9 @@ public void setStuck(boolean stuck) {
 
   /** See {@link DiskTier#awaitRepair}. */
   void await(Runnable retry) {
-    blocked.add(retry); mayBeStale |= hasRewritten; hasRewritten = false;
+    blocked.add(retry);
+    mayBeStale |= hasRewritten;
+    hasRewritten = false;
   }
 
   /** Whether the group's next entry waits for a repair. */
@@ -270,9 +302,14 @@ public void setStuck(boolean stuck) {
     peerRepairsUntilNanos = nanos;
   }
 
-  void expirePeerRepairs(long nowNanos) { peerRepairsUntilNanos = nowNanos < peerRepairsUntilNanos ? peerRepairsUntilNanos : Long.MIN_VALUE; }
+  void expirePeerRepairs(long nowNanos) {
+    peerRepairsUntilNanos =
+        nowNanos < peerRepairsUntilNanos ? peerRepairsUntilNanos : Long.MIN_VALUE;
+  }
 
-boolean isPeerRepairing() { return peerRepairsUntilNanos != Long.MIN_VALUE; }
+  boolean isPeerRepairing() {
+    return peerRepairsUntilNanos != Long.MIN_VALUE;
+  }
 
   /** Reads the first page of a range. The callback gets null if it needs a corrupt block. */
   public void read(KeySpan span, Consumer<@Nullable RangePage> then) {

@@ -236,7 +236,8 @@ public final class LsmStore implements SnapshotListener {
     for (int i = 0; i < groups.size(); i++) {
       GroupSchedule each = groups.get(i);
       hasWork |= each.engine.skipStaleExpiries(nowNanos);
-      each.engine.repair().expirePeerRepairs(nowNanos); hasWork |= evictTombstones(each);
+      each.engine.repair().expirePeerRepairs(nowNanos);
+      hasWork |= evictTombstones(each);
       if (nowNanos >= each.snapshotAtNanos) {
         each.snapshotAtNanos = Long.MAX_VALUE;
         snapshots.wantAgain(each.versions.group());
@@ -271,8 +272,7 @@ public final class LsmStore implements SnapshotListener {
   /** A patch relies on the tombstones that shadow its table. See also {@link RunHistory}. */
   private boolean keepsTombstones(GroupSchedule target) {
     GroupRepair repair = target.engine.repair();
-    return repair.isActive()
-        || (target.tombstoneSweep == null && repair.isPeerRepairing());
+    return repair.isActive() || (target.tombstoneSweep == null && repair.isPeerRepairing());
   }
 
   private boolean mayEvictTombstone(GroupSchedule target) {

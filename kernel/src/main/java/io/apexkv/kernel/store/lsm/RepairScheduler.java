@@ -50,8 +50,9 @@ final class RepairScheduler {
       TableRepair patched = group.patched();
       if (patched != null && job == null && isWriterFree && nowNanos >= retryAtNanos) {
         beginTable(new TableRewrite(patched));
-      } else if (patched != null && !isWriterFree) { group.progressed(); // it is next
-}
+      } else if (patched != null && !isWriterFree) {
+        group.progressed(); // it is next
+      }
       if (!group.isActive()) {
         active.remove(i);
       }

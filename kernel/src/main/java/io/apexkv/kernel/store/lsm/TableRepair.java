@@ -99,6 +99,13 @@ final class TableRepair {
     return isCancelled || generation != versions.generation() || !versions.isDamaged(table.file());
   }
 
-/** Whether it only waits for ranges that no peer supplies. */
-boolean isBackedOff() { for (GapPatch patch : patches) { if (patch.rest() != null && !patch.isBackedOff()) { return false; } } return isSurveyed && !isPatched(); }
+  /** Whether it only waits for ranges that no peer supplies. */
+  boolean isBackedOff() {
+    for (GapPatch patch : patches) {
+      if (patch.rest() != null && !patch.isBackedOff()) {
+        return false;
+      }
+    }
+    return isSurveyed && !isPatched();
+  }
 }

@@ -1,10 +1,10 @@
 package io.apexkv.kernel.store.lsm;
 
-import java.util.ArrayDeque;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.store.lsm.sstable.SsTable;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -20,7 +20,7 @@ final class TableRewrite implements TableSource {
   private final List<LsmVersion> retained = new ArrayList<>();
 
   // The remaining items of the patches.
-private final ArrayDeque<ByteBuffer> pages = new ArrayDeque<>();
+  private final ArrayDeque<ByteBuffer> pages = new ArrayDeque<>();
   private int offset;
 
   /** Negative if the next item is intact, positive if it is patched, and 0 if it is both. */
@@ -32,7 +32,8 @@ private final ArrayDeque<ByteBuffer> pages = new ArrayDeque<>();
 
   TableRewrite(TableRepair repair) {
     this.repair = repair;
-    intact = repair.newIterator(); repair.patches.forEach(patch -> pages.addAll(patch.pages()));
+    intact = repair.newIterator();
+    repair.patches.forEach(patch -> pages.addAll(patch.pages()));
     remainingBytes = repair.table.itemBytes() + repair.patchBytes();
   }
 
@@ -95,7 +96,9 @@ private final ArrayDeque<ByteBuffer> pages = new ArrayDeque<>();
   }
 
   private boolean peekPatched() {
-    for (; !pages.isEmpty(); pages.removeFirst(), offset = 0) { if (offset < pages.getFirst().capacity()) { patched.set(pages.getFirst(), offset);
+    for (; !pages.isEmpty(); pages.removeFirst(), offset = 0) {
+      if (offset < pages.getFirst().capacity()) {
+        patched.set(pages.getFirst(), offset);
         return true;
       }
     }
@@ -129,7 +132,9 @@ private final ArrayDeque<ByteBuffer> pages = new ArrayDeque<>();
       engine().repair().rewritten(repair);
       versions().install(current.with(List.of(SortedRun.of(repair.run, tables))));
       // A patch omits what older runs yield anyway, so those must not look unchanged for longer.
-engine().history().compacted(List.of(), repair.run, !repair.patches.isEmpty(), versions().current());
+      engine()
+          .history()
+          .compacted(List.of(), repair.run, !repair.patches.isEmpty(), versions().current());
     }
     return true;
   }

@@ -16,6 +16,8 @@
  *   <li>Writes: {@code FlushScheduler} and {@code CompactionScheduler} feed a {@code MemtableFlush}
  *       or a {@code Compaction} into a {@code TableWriteJob}. {@code ScanStatistics} triggers a
  *       {@code RangeCompactionPlan}.
+ *   <li>Corruption: {@code GroupRepair} has a {@code TableRepair} for each corrupt table, and
+ *       {@code RunHistory} decides which peers can supply its keys.
  *   <li>Replication and backups: {@code TableTransfers} and {@code LegacyBackups}.
  * </ul>
  */

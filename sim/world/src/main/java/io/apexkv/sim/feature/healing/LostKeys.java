@@ -71,8 +71,7 @@ final class LostKeys {
   /** Descends through the table as it was written: top index, section index, data block. */
   private boolean isUnreadable(SimNode node, SsTable table, ByteBuffer key) {
     DiskSectors sectors = new DiskSectors(World.CLUSTER, node.id());
-    if (!sectors.readSnapshot(
-        node.disk(), table.file(), table.sequence(), table.payloadBytes())) {
+    if (!sectors.readSnapshot(node.disk(), table.file(), table.sequence(), table.payloadBytes())) {
       return true; // a transfer has begun to replace the file
     }
     int offset = table.topOffset();
