@@ -54,7 +54,7 @@ final class RepairSubsystem {
             config, clock, node.life(), wal, transfers, maps, replicas.keyspaces, epochs, repairs);
     LogHoleMonitor holes =
         new LogHoleMonitor(config.timing(), groups, wal, transfers, lostStates, repairs);
-    healing = new StateRepair(clock, groups, wal, snapshots, lostStates, refill, holes, repairs);
+    healing = new StateRepair(clock, groups, wal, snapshots, lostStates, refill, holes);
     ranges = new RangeRepair(config, groups, wal, storage.lsm, outbox, healing, transfers, repairs);
     ConsistencyCheckScheduler passes =
         new ConsistencyCheckScheduler(config, clock, replicas.services, maps);

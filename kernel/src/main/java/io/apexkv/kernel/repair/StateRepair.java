@@ -44,7 +44,7 @@ public final class StateRepair implements PeerReceiver {
   private final LostStateRecovery states;
   private final QuorumRebuild refill;
   private final LogHoleMonitor holes;
-  private final RepairTracker repairs;
+  
 
   public StateRepair(
       KernelClock clock,
@@ -53,9 +53,7 @@ public final class StateRepair implements PeerReceiver {
       Snapshots snapshots,
       LostStateRecovery states,
       QuorumRebuild refill,
-      LogHoleMonitor holes,
-      RepairTracker repairs) {
-    this.repairs = repairs;
+      LogHoleMonitor holes) {
     this.clock = clock;
     this.groups = groups;
     this.wal = wal;

@@ -78,8 +78,8 @@ final class MachineMutants {
           List.of(
               new Edit(
                   "io.apexkv.kernel.raft.Reluctance",
-                  "if (stopping || disk.hangs()) {",
-                  "if (stopping) {")),
+                  "if (stopping || blocked || disk.hangs()) {",
+                  "if (stopping || blocked) {")),
           Set.of(FaultFamily.DISK),
           Checker.CONVERGENCE);
 

@@ -65,11 +65,11 @@ final class UnavailabilityRules {
         return "group " + group + " has no healthy majority";
       }
       ByteBuffer key = lostKey(group);
-      if (key != null) {
+      if (key != null) { byte[] bytes = new byte[key.capacity()]; key.get(0, bytes);
         return "group "
             + group
             + " has no intact copy of key 0x"
-            + HexFormat.of().formatHex(key.array());
+            + HexFormat.of().formatHex(bytes);
       }
     }
     return "";
