@@ -3,7 +3,6 @@ package io.apexkv.kernel.repair;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.KernelClock;
-import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.peer.PeerReceiver;
 import io.apexkv.kernel.raft.Group;
@@ -44,7 +43,6 @@ public final class StateRepair implements PeerReceiver {
   private final LostStateRecovery states;
   private final QuorumRebuild refill;
   private final LogHoleMonitor holes;
-  
 
   public StateRepair(
       KernelClock clock,

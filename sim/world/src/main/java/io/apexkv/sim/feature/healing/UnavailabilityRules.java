@@ -65,11 +65,10 @@ final class UnavailabilityRules {
         return "group " + group + " has no healthy majority";
       }
       ByteBuffer key = lostKey(group);
-      if (key != null) { byte[] bytes = new byte[key.capacity()]; key.get(0, bytes);
-        return "group "
-            + group
-            + " has no intact copy of key 0x"
-            + HexFormat.of().formatHex(bytes);
+      if (key != null) {
+        byte[] bytes = new byte[key.capacity()];
+        key.get(0, bytes);
+        return "group " + group + " has no intact copy of key 0x" + HexFormat.of().formatHex(bytes);
       }
     }
     return "";
