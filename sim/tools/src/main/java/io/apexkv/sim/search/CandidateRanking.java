@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /**
  * Picks one of several candidates without running any. Planning takes far less time than a run, and
  * a plan shows which {@linkplain Mark marks} it enables. The best candidate enables marks that few
- * earlier plans enabled, at a low expected cost.
+ * earlier plans enabled, and has many faults for its expected cost.
  */
 final class CandidateRanking {
   /** By position in {@link Features#MARKS}: how many picked plans enabled the mark. */
@@ -39,7 +39,9 @@ final class CandidateRanking {
         IntStream.of(marks).mapToDouble(mark -> 1 / StrictMath.pow(2 + enabled[mark], 2)).sum();
     // After a permitted loss of committed writes, the checks of clients' results are off.
     boolean mayLoseWrites = plan.cluster().isUnsafe() || config.has(SwarmOption.LOST_MAJORITY);
-    return new Candidate(config, marks, novelty / expectedCost(plan) / (mayLoseWrites ? 2 : 1));
+    long disruptions = plan.faults().stream().filter(fault -> !fault.kind().isWeather()).count();
+double value = novelty * Math.sqrt(1.0 + disruptions) / (mayLoseWrites ? 2 : 1);
+return new Candidate(config, marks, value / expectedCost(plan));
   }
 
   /** The relative CPU time of a plan. The factors are rough, and come from measured runs. */
@@ -56,6 +58,9 @@ final class CandidateRanking {
             + (Needs.HISTORY.test(plan) ? 0.5 : 0);
     // With tables, a client writes ten times the size of a small memory.
     double storage = !Needs.TABLES.test(plan) ? 1 : cluster.hasFewChunks() ? 6 : 1.6;
-    return load * storage * (2 + Math.max(3, cluster.founders())) * (4 + plan.safetyNanos() / 1e9);
+    // The liveness phase ends early only after some dozen plain operations.
+double livenessSeconds = plan.enoughServiceNanos() == 0 ? plan.livenessNanos() / 1e9 : 50 / plainRate;
+double seconds = 2 + plan.safetyNanos() / 1e9 + livenessSeconds;
+return load * storage * (2 + Math.max(3, cluster.founders())) * seconds;
   }
 }
