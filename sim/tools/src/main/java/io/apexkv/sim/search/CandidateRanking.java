@@ -40,8 +40,8 @@ final class CandidateRanking {
     // After a permitted loss of committed writes, the checks of clients' results are off.
     boolean mayLoseWrites = plan.cluster().isUnsafe() || config.has(SwarmOption.LOST_MAJORITY);
     long disruptions = plan.faults().stream().filter(fault -> !fault.kind().isWeather()).count();
-double value = novelty * Math.sqrt(1.0 + disruptions) / (mayLoseWrites ? 2 : 1);
-return new Candidate(config, marks, value / expectedCost(plan));
+    double value = novelty * Math.sqrt(1.0 + disruptions) / (mayLoseWrites ? 2 : 1);
+    return new Candidate(config, marks, value / expectedCost(plan));
   }
 
   /** The relative CPU time of a plan. The factors are rough, and come from measured runs. */
@@ -59,8 +59,9 @@ return new Candidate(config, marks, value / expectedCost(plan));
     // With tables, a client writes ten times the size of a small memory.
     double storage = !Needs.TABLES.test(plan) ? 1 : cluster.hasFewChunks() ? 6 : 1.6;
     // The liveness phase ends early only after some dozen plain operations.
-double livenessSeconds = plan.enoughServiceNanos() == 0 ? plan.livenessNanos() / 1e9 : 50 / plainRate;
-double seconds = 2 + plan.safetyNanos() / 1e9 + livenessSeconds;
-return load * storage * (2 + Math.max(3, cluster.founders())) * seconds;
+    double livenessSeconds =
+        plan.enoughServiceNanos() == 0 ? plan.livenessNanos() / 1e9 : 50 / plainRate;
+    double seconds = 2 + plan.safetyNanos() / 1e9 + livenessSeconds;
+    return load * storage * (2 + Math.max(3, cluster.founders())) * seconds;
   }
 }

@@ -5,6 +5,7 @@ import static io.apexkv.sim.disk.SimFile.SECTOR_BYTES;
 
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.Prng;
+import io.apexkv.kernel.store.wal.FileImage;
 import io.apexkv.sim.plan.CorruptionKind;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -110,6 +111,11 @@ public final class DiskDamage {
   /** The part of the disk's image that is certain to have survived the corruption. */
   public DurableImage survivingImage(DurableImage written) {
     return new SurvivingImage(written, this);
+  }
+
+  /** What an offline tool would read now. */
+  public FileImage offlineImage() {
+    return new OfflineImage(files);
   }
 
   /** The files that have any damage, ascending. */

@@ -171,7 +171,9 @@ public final class KernelSubject implements Subject {
     boolean hasMore =
         ResidentKeys.seek(engine, RevisionKeys.prefix(), RevisionKeys.PREFIX_BYTES, item);
     for (; hasMore; hasMore = ResidentKeys.step(engine, false, item)) {
-      count += RevisionKeys.isReserved(item.buffer(), item.keyOffset(), item.keyLength()) ? 1 : 0;
+      boolean isReserved =
+          RevisionKeys.isReserved(item.buffer(), item.keyOffset(), item.keyLength());
+      count += isReserved && !item.isTombstone() ? 1 : 0;
     }
     return count;
   }

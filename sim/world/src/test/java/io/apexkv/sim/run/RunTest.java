@@ -104,6 +104,7 @@ class RunTest {
         "scrub-outruns-a-follower",
         "state-lost-inside-an-entry",
         "lease-gone-before-its-keys",
+        "tombstones-are-no-leak",
         "refused-watch-keeps-its-feed"
       })
   void tablesKeepEveryPromise(String name) {

@@ -85,6 +85,9 @@ public final class DiskCorruptionFeature implements Feature, WorldObserver {
     scrubs = new ScrubRequests(world);
     timeoutNanos = context.plan().cluster().timing().electionTimeoutNanos();
     world.observe(this);
+    if (context.isOn(RepairOracle.NAME)) {
+      world.observe(new OfflineVerification());
+    }
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.apexkv.sim.feature.keyspaces;
 import io.apexkv.kernel.DamageLocation;
 import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.Keyspace;
@@ -144,7 +145,10 @@ public final class QuorumKeyspaceFeature implements Feature, WorldObserver {
     for (int client = 0; client < world.plan().workload().keyspaceClients(); client++) {
       context.add(new StampedClient(world, keyspaces, client));
     }
-    context.add(new QuorumScanClient(world, keyspaces));
+    int scanClients = world.plan().cluster().lowers(Knob.QUORUM_CONCURRENT_SCANS) ? 2 : 1;
+    for (int client = 0; client < scanClients; client++) {
+      context.add(new QuorumScanClient(world, keyspaces, client));
+    }
     world.observe(new KeyspaceDetector(world));
     world.observe(this);
   }

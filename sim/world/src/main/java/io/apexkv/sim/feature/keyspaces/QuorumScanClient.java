@@ -55,10 +55,10 @@ final class QuorumScanClient extends SimClient implements ClientPort {
   private long waitsSinceNanos;
 
   /** This client is partitioned together with client 0. */
-  QuorumScanClient(World world, List<UsedKeyspace> keyspaces) {
+  QuorumScanClient(World world, List<UsedKeyspace> keyspaces, int number) {
     super(world);
     this.keyspaces = keyspaces;
-    prng = new Prng(world.luck().draw(Purpose.KEYSPACES, 0, 1, 0));
+    prng = new Prng(world.luck().draw(Purpose.KEYSPACES, number, 1, 0));
     query = newScan();
   }
 
