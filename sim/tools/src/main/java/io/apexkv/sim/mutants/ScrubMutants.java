@@ -17,7 +17,21 @@ final class ScrubMutants {
           Set.of(FaultFamily.DAMAGE),
           Checker.HEALED);
 
-  static final List<Mutant> ALL = List.of(OUTVOTED_REPLICA_STAYS);
+  static final List<Mutant> ALL =
+      List.of(
+          new Mutant(
+              359,
+              "verify-misses-damage",
+              "Offline verification reports no corrupt sector of the WAL.",
+              "'apex verify' reads every byte, and reports each corruption.",
+              List.of(
+                  new Edit(
+                      "io.apexkv.kernel.store.wal.LogCheck",
+                      "if (scan.isDamaged(superblock)) {",
+                      "if (false) {")),
+              Set.of(FaultFamily.DAMAGE),
+              Checker.HEALED),
+          OUTVOTED_REPLICA_STAYS);
 
   private ScrubMutants() {}
 }
