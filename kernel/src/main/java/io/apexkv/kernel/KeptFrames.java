@@ -87,6 +87,11 @@ public final class KeptFrames {
     return used + Math.ceilDiv(length, BLOCK_BYTES) <= chunks.length * blocksOfChunk / 4 * 3;
   }
 
+  /** The blocks of all frames. */
+  public long usedBlocks() {
+    return used;
+  }
+
   /** Bytes of a frame. */
   public int length(int frame) {
     return lengths[frame];

@@ -8,6 +8,7 @@ import io.apexkv.kernel.Principal;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -266,5 +267,14 @@ public final class Admission {
       connection.paused = true;
       replies.pause(connection.id);
     }
+  }
+
+  /** Reports what is held for requests. */
+  public void forEachHeldResource(BiConsumer<String, Long> visitor) {
+    visitor.accept("pending requests", pendingRequests);
+    visitor.accept("pending bytes", pendingBytes);
+    visitor.accept("forwarded bytes", forwardedBytes);
+    visitor.accept("buffered bytes", keptBytes);
+    visitor.accept("held bytes", heldBytes);
   }
 }

@@ -88,4 +88,9 @@ public final class PendingReads {
     }
     free.addLast(number);
   }
+
+  /** The number of slots in use. */
+  public long size() {
+    return (long) slots.size() - free.size();
+  }
 }

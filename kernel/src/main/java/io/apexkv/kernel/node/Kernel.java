@@ -45,6 +45,7 @@ import io.apexkv.kernel.wire.FrameError;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 
 /**
  * A whole server as one state machine: Raft groups over one log, their contents, and their clients.
@@ -528,6 +529,20 @@ public final class Kernel implements Inputs {
   /** Bytes of the log that count against its budget. */
   public long logBytes() {
     return wal.usedBytes();
+  }
+
+  /** The total size of the node's files, by its own accounting. */
+  public long diskBytes() {
+    return storage.disk.space().bytes();
+  }
+
+  /** Reports the resources that requests hold, by name. On an idle node, all are zero. */
+  public void forEachHeldResource(BiConsumer<String, Long> visitor) {
+    clients.admission.forEachHeldResource(visitor);
+    storage.lsm.forEachHeldResource(visitor);
+    visitor.accept("buffered blocks", clients.kept.usedBlocks());
+    visitor.accept("pending reads", replicas.services.reads().size());
+    visitor.accept("bytes of accepted entries", storage.slabs.acceptedBytes());
   }
 
   /** What the node is doing. */

@@ -175,6 +175,11 @@ public final class Slabs {
     acceptedBytes -= withOverhead(bytes);
   }
 
+  /** The memory set aside for accepted entries. */
+  public long acceptedBytes() {
+    return acceptedBytes;
+  }
+
   private static long withOverhead(int bytes) {
     return bytes == 0 ? 0 : bytes + bytes / 16L + ENTRY_BYTES;
   }

@@ -28,6 +28,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 
 /**
  * The LSM trees of all groups of a node, with the block cache and the flush and compaction
@@ -463,5 +464,10 @@ public final class LsmStore implements SnapshotListener {
         reads.blockReads(),
         slabs.overflowBytes(),
         files.space().writableBytes());
+  }
+
+  /** Reports what is held for requests. */
+  public void forEachHeldResource(BiConsumer<String, Long> visitor) {
+    scheduler.forEachHeldResource(visitor);
   }
 }

@@ -10,6 +10,7 @@ import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.KeySpan;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** Orders and admits the lookups, scans and pins of all groups. Its limits bound the heap. */
@@ -155,5 +156,11 @@ final class ReadScheduler {
         || !due.isEmpty()
         || !unfinished.isEmpty()
         || (hasFreedCapacity && !waiting.isEmpty());
+  }
+
+  void forEachHeldResource(BiConsumer<String, Long> visitor) {
+    visitor.accept("pinned bytes", pinnedBytes);
+    visitor.accept("range reads", (long) pages);
+    visitor.accept("point lookups", (long) lastOfKey.size());
   }
 }

@@ -12,8 +12,8 @@ import io.apexkv.sim.mutants.random.Mutation;
 import io.apexkv.sim.mutants.random.Mutations;
 import io.apexkv.sim.mutants.random.SampleRun;
 import io.apexkv.sim.mutants.random.TestPlan;
-import io.apexkv.sim.run.Features;
-import io.apexkv.sim.scenario.ScenarioWriter;
+import io.apexkv.sim.plan.SwarmConfig;
+import io.apexkv.sim.search.Corpus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -184,19 +185,30 @@ final class SampleOptions {
   }
 
   private List<TestPlan> plans(CommandLine line) {
-    Map<String, String> known = new LinkedHashMap<>();
-    ScenarioFiles.names()
-        .forEach(name -> known.put(name, ScenarioFiles.golden(name).orElseThrow()));
-    for (long planSeed = 1; planSeed <= 50; planSeed++) {
-      known.put("seed-" + planSeed, ScenarioWriter.write("A plain seed.", Features.plan(planSeed)));
+    Map<String, TestPlan> known = new LinkedHashMap<>();
+    for (SwarmConfig config : Corpus.packaged()) {
+      String name = "corpus-" + (known.size() + 1);
+      known.put(name, new TestPlan(name, config));
     }
-    List<TestPlan> plans = new ArrayList<>();
-    for (String name : planNames.isEmpty() ? known.keySet() : planNames) {
-      String text = known.get(name);
-      plans.add(
-          new TestPlan(name, text != null ? text : ScenarioFile.read(line, Path.of(name)).text()));
+    for (String name : ScenarioFiles.names()) {
+      known.put(name, new TestPlan(name, ScenarioFiles.golden(name).orElseThrow()));
     }
-    return plans;
+    return planNames.isEmpty()
+        ? List.copyOf(known.values())
+        : planNames.stream().map(name -> plan(line, name, known)).toList();
+  }
+
+  private static TestPlan plan(CommandLine line, String name, Map<String, TestPlan> known) {
+    Matcher variant = TestPlan.VARIANT.matcher(name);
+    if (variant.matches()) {
+      TestPlan parent = plan(line, variant.group(1), known);
+      if (parent.isScript()) {
+        throw WrongUse.found(line, PLAN + " " + name, parent.name() + "; scripts have no variants");
+      }
+      return parent.variant(Integer.parseInt(variant.group(2)));
+    }
+    TestPlan plan = known.get(name);
+    return plan != null ? plan : new TestPlan(name, ScenarioFile.read(line, Path.of(name)).text());
   }
 
   private Labels labels(CommandLine line) throws IOException {

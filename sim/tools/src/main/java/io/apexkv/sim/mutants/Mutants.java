@@ -41,6 +41,7 @@ public final class Mutants {
               WatchMutants.ALL,
               ExpiryMutants.ALL,
               RestoreMutants.ALL,
+              SurvivorMutants.ALL,
               RevisionMutants.ALL,
               QuorumMutants.ALL)
           .flatMap(List::stream)

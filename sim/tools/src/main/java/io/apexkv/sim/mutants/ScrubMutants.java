@@ -20,7 +20,7 @@ final class ScrubMutants {
   static final List<Mutant> ALL =
       List.of(
           new Mutant(
-              359,
+              353,
               "verify-misses-damage",
               "Offline verification reports no corrupt sector of the WAL.",
               "'apex verify' reads every byte, and reports each corruption.",

@@ -14,11 +14,13 @@ import io.apexkv.sim.oracle.Oracles;
 import io.apexkv.sim.oracle.StrictlySerializable;
 import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.world.ReplicaView;
+import io.apexkv.sim.world.SimNode;
 import io.apexkv.sim.world.Subject;
 import io.apexkv.sim.world.Violation;
 import io.apexkv.sim.world.World;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
@@ -228,18 +230,26 @@ public final class RunContext {
   /** A group's running replicas on the core: the nodes that are healed for the liveness phase. */
   public List<ReplicaView> core(int group) {
     List<ReplicaView> replicas = new ArrayList<>();
-    for (int id = 1; id <= world.size(); id++) {
-      Subject subject = world.node(id).subject();
-      boolean inCore = (plan().core() & 1 << (id - 1)) != 0;
-      if (inCore
-          && subject != null
-          && subject.bootId() != 0
-          && !world.newestMap().isGone(id)
-          && group >= subject.firstGroup()) {
+    for (SimNode node : coreNodes()) {
+      Subject subject = Objects.requireNonNull(node.subject());
+      if (group >= subject.firstGroup()) {
         replicas.add(subject.replica(group));
       }
     }
     return replicas;
+  }
+
+  /** The nodes of the core that have recovered, and are members of the cluster. */
+  public List<SimNode> coreNodes() {
+    List<SimNode> nodes = new ArrayList<>();
+    for (int id = 1; id <= world.size(); id++) {
+      Subject subject = world.node(id).subject();
+      boolean inCore = (plan().core() & 1 << (id - 1)) != 0;
+      if (inCore && subject != null && subject.bootId() != 0 && !world.newestMap().isGone(id)) {
+        nodes.add(world.node(id));
+      }
+    }
+    return nodes;
   }
 
   /**

@@ -470,6 +470,12 @@ public final class Oracles implements WorldObserver {
     if (file.kind() == FileId.Kind.SNAPSHOT && file.id() >>> 8 == Config.LOCAL_GROUP) {
       return;
     }
+    if (file.kind() == FileId.Kind.SNAPSHOT
+        && snapshots.isOn
+        && !node.wasDamaged()
+        && !world.plan().changesCluster()) { // either can remove a log during a snapshot
+      snapshots.followsLog(node.id(), file);
+    }
     durability.becameDurable(node.id(), file, offset);
     if (file.kind() == FileId.Kind.SUPERBLOCK && durability.hasForgotten(node.id())) {
       readDisk(node); // it could crash now

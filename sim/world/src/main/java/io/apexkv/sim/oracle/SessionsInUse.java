@@ -65,6 +65,11 @@ public final class SessionsInUse extends Oracle {
     }
   }
 
+  /** A session was opened, by a request that was sent at this time. */
+  public void opened(int group, long session, long sentNanos) {
+    use(group, session).usedNanos = sentNanos;
+  }
+
   /** A client sends a command, perhaps again. */
   public void sent(int group, long session, long number, long nowNanos) {
     Use use = use(group, session);

@@ -2,7 +2,6 @@ package io.apexkv.sim.oracle;
 
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.FileId;
-import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Streams;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.store.Items;
@@ -97,6 +96,25 @@ final class SnapshotImage extends Oracle {
   void givesUp(int group, long index) {
     for (int node = 1; node <= images.length; node++) {
       areGivenUp[place(node, group)] |= indexes[place(node, group)] >= index;
+    }
+  }
+
+  /** A header has become durable. Unless it is marked as fetched, the log must reach its index. */
+  void followsLog(int node, FileId file) {
+    DiskSectors disk = sectors[node - 1];
+    if (disk.readSnapshotHeader(images[node - 1], file) && disk.payload().getShort(6) == 0) {
+      int group = (int) disk.payload().getLong(8);
+      long index = disk.payload().getLong(16);
+      if (logs.of(node, group).last() < index) {
+        throw violation(
+            "node "
+                + node
+                + " completed a snapshot of group "
+                + group
+                + " before entry "
+                + index
+                + " was durable");
+      }
     }
   }
 
@@ -255,7 +273,7 @@ final class SnapshotImage extends Oracle {
       bytes += (payload.getShort(at) & ITEM_EXPIRES) == 0 ? 0 : Long.BYTES;
       bytes += (payload.getShort(at) & ITEM_LEASED) == 0 ? 0 : Long.BYTES;
       Objects.checkFromIndexSize(at, bytes, to);
-      digest += Bytes.hash64(payload, at, bytes, ITEM_SEED);
+      digest += ReferenceHash.of(payload, at, bytes, ITEM_SEED);
       at += bytes;
     }
     return digest;
@@ -279,7 +297,7 @@ final class SnapshotImage extends Oracle {
             && payload.get(next + 40) == IS_RESULTS
             && payload.getLong(next + 24) == lowest + i) {
           int length = payload.getInt(next + 36);
-          long results = Bytes.hash64(payload, next + SESSION_BYTES, length, RESULTS_SEED);
+          long results = ReferenceHash.of(payload, next + SESSION_BYTES, length, RESULTS_SEED);
           digest = Streams.draw(digest, SESSION_PURPOSE, i, LONG_RESULTS, results);
           next += SESSION_BYTES + length;
         }

@@ -8,6 +8,7 @@ import io.apexkv.sim.feature.healing.DiskCorruptionFeature;
 import io.apexkv.sim.feature.healing.MemoryCorruptionFeature;
 import io.apexkv.sim.feature.inspections.InspectionFeature;
 import io.apexkv.sim.feature.keyspaces.QuorumKeyspaceFeature;
+import io.apexkv.sim.feature.leaks.LeakFeature;
 import io.apexkv.sim.feature.locks.LockFeature;
 import io.apexkv.sim.feature.membership.MembershipFeature;
 import io.apexkv.sim.feature.parking.ParkingFeature;
@@ -20,6 +21,7 @@ import io.apexkv.sim.feature.scans.ScanFeature;
 import io.apexkv.sim.feature.tables.LsmFeature;
 import io.apexkv.sim.feature.transactions.TransactionFeature;
 import io.apexkv.sim.feature.users.UserFeature;
+import io.apexkv.sim.feature.validation.ValidationFeature;
 import io.apexkv.sim.feature.watches.WatchFeature;
 import io.apexkv.sim.marks.KnobMark;
 import io.apexkv.sim.marks.Mark;
@@ -39,7 +41,7 @@ public final class Features {
   /**
    * In call order. Features that write while settling precede {@link RaftFeature}, which waits
    * until everything is applied. The restore and membership checks advance the simulation. Memory
-   * corruption waits until everything else has settled.
+   * corruption waits until everything else has settled. Leaks are checked after the last request.
    */
   private static final List<FeatureKind> ALL =
       List.of(
@@ -60,7 +62,9 @@ public final class Features {
           WatchFeature.KIND,
           RestoreFeature.KIND,
           MembershipFeature.KIND,
-          MemoryCorruptionFeature.KIND);
+          MemoryCorruptionFeature.KIND,
+          ValidationFeature.KIND,
+          LeakFeature.KIND);
 
   /** The names of all checks that can be turned off, sorted. A campaign adds one of its own. */
   public static final List<String> CHECKS =

@@ -35,6 +35,12 @@ record BothObservers(WorldObserver first, WorldObserver second) implements World
   }
 
   @Override
+  public void answered(SimNode node, ByteBuffer request, ByteBuffer answer) {
+    first.answered(node, request, answer);
+    second.answered(node, request, answer);
+  }
+
+  @Override
   public void traced(SimNode node, Trace event, long group, long one, long two) {
     first.traced(node, event, group, one, two);
     second.traced(node, event, group, one, two);

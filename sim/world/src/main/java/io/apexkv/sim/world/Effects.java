@@ -158,6 +158,11 @@ final class Effects implements Host {
       byte[] bytes = new byte[length];
       frame.get(offset, bytes);
       world.observer().replied(node, frame, offset);
+      ByteBuffer answer = ByteBuffer.wrap(bytes);
+      ByteBuffer request = open.takeRequestOf(answer);
+      if (request != null) {
+        world.observerOf(node).answered(node, request, answer);
+      }
       world.clients().reply(open.connection, bytes, startNanos);
     }
   }

@@ -1,6 +1,7 @@
 package io.apexkv.sim.world;
 
 import io.apexkv.kernel.AdminOrder;
+import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HandshakeClaim;
@@ -82,8 +83,17 @@ final class Process implements DiskListener, Lateness {
     this.memory = node.hasLeastMemory ? world.leastMemory() : world.newMemory(node);
     this.effects = new Effects(world, node, this);
     long seed = world.luck().draw(Purpose.KERNEL_SEED, node.id(), life, 0);
-    this.subject = world.factory().boot(world.config(node, memory), seed, effects, this);
-    this.kernel = subject.inputs();
+    Config config = world.config(node, memory);
+    if (node.recordings == null) {
+      subject = world.factory().boot(config, seed, effects, this);
+      kernel = subject.inputs();
+    } else {
+      ProcessRecording recording =
+          new ProcessRecording(world.factory(), config, seed, effects, this);
+      node.recordings.accept(recording);
+      subject = recording.subject;
+      kernel = recording.inputs;
+    }
     isFullHost = world.plan().level() >= ClusterLevel.TWO;
   }
 
@@ -433,6 +443,7 @@ final class Process implements DiskListener, Lateness {
     byte[] bytes = connection.requests.removeFirst();
     ByteBuffer frame = ByteBuffer.wrap(bytes);
     hash.fold(Input.REQUEST, node.id(), id, frame, 0, bytes.length);
+    connection.delivered(frame);
     kernel.request(now, id, frame, 0, bytes.length);
   }
 }

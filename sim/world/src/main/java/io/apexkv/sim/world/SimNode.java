@@ -16,6 +16,7 @@ import io.apexkv.sim.network.ServerPort;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 
 /** A machine: a disk and a clock that outlive the processes that run on it, one at a time. */
 public final class SimNode implements PeerPort, ServerPort, DatagramNetwork.Receiver {
@@ -31,6 +32,7 @@ public final class SimNode implements PeerPort, ServerPort, DatagramNetwork.Rece
   private final SimClock clock;
 
   private @Nullable Process process;
+  @Nullable Consumer<ProcessRecording> recordings;
   private long lives;
 
   /** The servers that its directory was formatted with; none while it is a spare. */
@@ -431,5 +433,10 @@ public final class SimNode implements PeerPort, ServerPort, DatagramNetwork.Rece
   /** What its monotonic clock shows now. */
   public long clockNanos() {
     return clock().monotonicNanos(world.nowNanos());
+  }
+
+  /** Records each process that boots from now on. */
+  public void recordProcesses(Consumer<ProcessRecording> listener) {
+    recordings = listener;
   }
 }

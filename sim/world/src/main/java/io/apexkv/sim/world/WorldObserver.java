@@ -25,6 +25,9 @@ public interface WorldObserver {
   /** A node gives a whole answer to a client's connection. */
   default void replied(SimNode node, ByteBuffer frame, int offset) {}
 
+  /** A node gives the first answer to a request. Both buffers hold one frame, and may be kept. */
+  default void answered(SimNode node, ByteBuffer request, ByteBuffer answer) {}
+
   /** A kernel reports something. */
   default void traced(SimNode node, Trace event, long group, long first, long second) {}
 

@@ -111,7 +111,8 @@ class EverythingIsSentTest {
                     method.getName().equals("inputs") ? inputs : call(subject, method, words));
           }
         };
-    RunResult result = new Run(plan, spies, Set.of()).run();
+    // Invalid requests do not exercise a command, so they must not count.
+    RunResult result = new Run(plan, spies, Set.of("validation")).run();
     assertNull(result.failure());
     result.marks().keySet().forEach(label -> unused.remove("mark " + label));
   }

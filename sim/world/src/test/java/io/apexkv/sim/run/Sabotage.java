@@ -66,7 +66,7 @@ public final class Sabotage {
   }
 
   /** The host gets one kind of effect with changed arguments. */
-  private static SubjectFactory altering(String name, Consumer<Object[]> change) {
+  static SubjectFactory altering(String name, Consumer<Object[]> change) {
     return around(config -> config, host -> altered(host, name, change));
   }
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.wire.Append;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientFrame;
@@ -109,5 +110,46 @@ class SabotagedRunTest {
         && RawFrames.errorWord(RawFrames.text(answer)) == ErrorWord.SESSION_EXPIRED) {
       answer.put(COMMAND_AT, (byte) ClientAnswer.NOT_FOUND);
     }
+  }
+
+  @Test
+  void aMalformedRequestIsAccepted() {
+    SubjectFactory accepts =
+        Sabotage.alteringFrames(
+            "reply",
+            answer -> {
+              if (ClientFrame.command(answer, 0) == ClientAnswer.ERROR
+                  && ErrorWord.MALFORMED.matches(RawFrames.text(answer))) {
+                answer.put(COMMAND_AT, (byte) ClientAnswer.OK);
+              }
+            });
+    assertFails(calm(), accepts, "validation", "a trailing byte");
+  }
+
+  @Test
+  void aNodeCountsNoReads() {
+    SubjectFactory forgets =
+        Sabotage.alteringFrames(
+            "reply",
+            answer -> {
+              if (ClientFrame.command(answer, 0) == ClientAnswer.METRICS_RESPONSE) {
+                answer.putLong(ClientFrame.HEADER_BYTES, 0);
+              }
+            });
+    assertFails(calm(), forgets, "reports", "has served more");
+  }
+
+  @Test
+  void anEffectDependsOnStateOutsideTheKernel() {
+    long[] boots = {0};
+    SubjectFactory differs =
+        Sabotage.altering(
+            "trace",
+            arguments -> {
+              if (arguments[0] == Trace.RECOVERED) {
+                arguments[3] = ++boots[0];
+              }
+            });
+    assertFails(calm(), differs, "replay", "has effects of hash");
   }
 }

@@ -26,8 +26,8 @@ final class RandomHunt {
 
   private static final long TIMEOUT_ITERATIONS = 10_000_000;
 
-  /** If this many plans execute a mutation without any effect, other seeds are not tried. */
-  private static final int ENOUGH_UNCHANGED_PLANS = 10;
+  /** If this many plans execute a mutation without any effect, no variants are tried. */
+  private static final int ENOUGH_UNCHANGED_PLANS = 30;
 
   private final KernelProbes probes = KernelProbes.get();
   private final Consumer<String> warnings;
@@ -56,7 +56,7 @@ final class RandomHunt {
   }
 
   /**
-   * Runs the plans that cover the mutated line, and then the promising ones with other seeds.
+   * Runs the plans that cover the mutated line, and then variants of the promising ones.
    *
    * @param classes the mutated class file, by name
    * @param baselines all must have passed
@@ -74,10 +74,9 @@ final class RandomHunt {
           .ifPresent(_ -> changed.add(baseline));
     }
     List<Baseline> promising = attempts.isOver() ? List.of() : promising(covering, changed);
-    for (long seed = 1; !promising.isEmpty() && !attempts.isOver(); seed++) {
-      for (Baseline baseline : promising) {
-        attempts.run(baseline.plan().withSeed(seed), baseline);
-      }
+    for (int i = 0; !promising.isEmpty() && !attempts.isOver(); i++) {
+      Baseline parent = promising.get(i % promising.size());
+      attempts.run(parent.plan().variant(1 + i / promising.size()), parent);
     }
     long cpuMillis = (BoundedRun.cpuNanos() - startNanos) / 1_000_000;
     return new MutantResult(

@@ -52,7 +52,9 @@ public final class SampleRun {
         cache.computeAll(plans.stream().map(this::baselineTask).toList(), _ -> listener.measured());
     all.stream().filter(each -> !each.passed()).forEach(each -> listener.warn(each.warning()));
     List<Baseline> passed = all.stream().filter(Baseline::passed).toList();
-    String inputs = Mutations.hash(build + limit + plans);
+    String inputs =
+        Mutations.hash(
+            build + limit + plans.stream().map(plan -> plan.name() + plan.text()).toList());
     List<ResultCache.Task<MutantResult>> tasks = new ArrayList<>();
     for (Mutation mutation : sample) {
       tasks.add(

@@ -88,7 +88,7 @@ class RandomHuntTest {
   @Test
   void reseededPlanKeepsItsFaults() {
     Plan plan = Features.plan(3);
-    TestPlan reseeded = new TestPlan("plan", ScenarioWriter.write("A plan.", plan)).withSeed(9);
+    TestPlan reseeded = new TestPlan("plan", ScenarioWriter.write("A plan.", plan)).variant(9);
 
     Plan read = ScenarioReader.read(reseeded.name(), reseeded.text()).plan();
 

@@ -1,5 +1,6 @@
 package io.apexkv.sim.feature.inspections;
 
+import io.apexkv.kernel.BootId;
 import io.apexkv.kernel.HandshakeClaim;
 import io.apexkv.kernel.RepairReport;
 import io.apexkv.kernel.base.Nullable;
@@ -15,12 +16,15 @@ import io.apexkv.kernel.wire.GroupReport;
 import io.apexkv.sim.client.RawFrames;
 import io.apexkv.sim.client.SimClient;
 import io.apexkv.sim.event.Purpose;
+import io.apexkv.sim.feature.inspections.ObservedCounters.Counter;
 import io.apexkv.sim.world.AdministratorLink;
 import io.apexkv.sim.world.ReplicaView;
 import io.apexkv.sim.world.Subject;
 import io.apexkv.sim.world.Violation;
 import io.apexkv.sim.world.World;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.TreeMap;
 
 /**
@@ -34,9 +38,13 @@ final class StatusClient extends SimClient {
   private static final long MEAN_THINK_NANOS = 100_000_000;
   private static final int PAYLOAD = ClientFrame.HEADER_BYTES;
 
+  /** The role of a leader in a DESCRIPTION. */
+  private static final int LEADER = 3;
+
   private enum StatusQuery {
     PING(ClientCommand.PING, ClientAnswer.PONG),
     METRICS(ClientCommand.METRICS, ClientAnswer.METRICS_RESPONSE),
+    DESCRIBE(ClientCommand.DESCRIBE, ClientAnswer.DESCRIPTION),
     GET_MAP(ClientCommand.GET_MAP, ClientAnswer.MAP),
     GET_CLAIM(ClientCommand.GET_CLAIM, ClientAnswer.CLAIM),
     GET_GROUP(ClientCommand.GET_GROUP, ClientAnswer.GROUP),
@@ -54,7 +62,19 @@ final class StatusClient extends SimClient {
   }
 
   /** A node's actual state at one moment, for one group and the cluster map. */
-  private record ActualState(long bootId, long replica, long term, long commit, long mapVersion) {}
+  private record ActualState(
+      long bootId,
+      long replica,
+      long term,
+      long commit,
+      long mapVersion,
+      int group,
+      boolean leads,
+      List<Long> counters) {
+    long count(Counter counter) {
+      return counters.get(counter.ordinal());
+    }
+  }
 
   /** The last METRICS of a process. */
   private record Counts(long bootId, long gets, long puts) {}
@@ -63,6 +83,7 @@ final class StatusClient extends SimClient {
   private final Prng prng;
   private final AdministratorLink link;
   private final TreeMap<Integer, Counts> counts = new TreeMap<>();
+  private final ObservedCounters observed;
   private boolean isAsking;
 
   StatusClient(World world, boolean isCheckEnabled) {
@@ -70,6 +91,8 @@ final class StatusClient extends SimClient {
     this.isCheckEnabled = isCheckEnabled;
     prng = new Prng(world.luck().draw(Purpose.INSPECTIONS, 0, 0, 0));
     link = new AdministratorLink(world);
+    observed = new ObservedCounters(world);
+    world.observe(observed);
   }
 
   @Override
@@ -122,7 +145,14 @@ final class StatusClient extends SimClient {
     }
     ReplicaView view = subject.replica(group);
     return new ActualState(
-        subject.bootId(), view.replica(), view.term(), view.commitIndex(), subject.mapVersion());
+        subject.bootId(),
+        view.replica(),
+        view.term(),
+        view.commitIndex(),
+        subject.mapVersion(),
+        group,
+        view.leads(),
+        observed.of(node));
   }
 
   private static String codeMismatch(StatusQuery question, ByteBuffer answer) {
@@ -142,18 +172,74 @@ final class StatusClient extends SimClient {
     int bytes = answer.capacity() - PAYLOAD;
     return switch (question) {
       case PING -> bytes == 0 ? "" : "a payload";
-      case METRICS ->
-          mismatch(
-              node, new Counts(after.bootId, answer.getLong(PAYLOAD), answer.getLong(PAYLOAD + 8)));
+      case METRICS -> metricsMismatch(node, answer.slice(PAYLOAD, bytes), before);
+      case DESCRIBE -> descriptionMismatch(node, answer.slice(PAYLOAD, bytes), before, after);
       case GET_MAP -> mismatch(MapCodec.decodeReport(answer, PAYLOAD, bytes), before, after);
       case GET_CLAIM -> mismatch(node, HandshakeClaim.decode(answer, PAYLOAD, bytes), after);
       case GET_GROUP -> mismatch(GroupReport.decode(answer, PAYLOAD, bytes), before, after);
       case GET_KEYSPACES -> mismatch(KeyspaceCodec.decodeReport(answer, PAYLOAD, bytes));
-      case GET_REPAIRS, SCRUB -> mismatch(RepairReport.decode(answer.slice(PAYLOAD, bytes)));
+      case GET_REPAIRS, SCRUB ->
+          mismatch(RepairReport.decode(answer.slice(PAYLOAD, bytes)), before, after);
     };
   }
 
-  private String mismatch(int node, Counts now) {
+  private String descriptionMismatch(
+      int node, ByteBuffer in, ActualState before, ActualState after) {
+    ByteBuffer nodeRow = nextRow(in.position(Integer.BYTES));
+    if (nodeRow.getInt(16) != node
+        || nodeRow.get(21) != world.plan().cluster().durability().ordinal()
+        || nodeRow.getLong(24) != BootId.counter(after.bootId)) {
+      return "a wrong id, durability or boot counter";
+    }
+    nextTable(in); // partitions
+    nextTable(in); // members
+    ByteBuffer row = nextTable(in).get(after.group - 1);
+    boolean leads = row.get(12) == LEADER;
+    long term = row.getLong(16);
+    long commit = row.getLong(24);
+    boolean ledThroughout = before.leads && after.leads && before.term == after.term;
+    boolean fits =
+        isBetween(before.term, term, after.term)
+            && isBetween(before.commit, commit, after.commit)
+            && commit <= row.getLong(40)
+            && (!ledThroughout || (leads && row.getInt(8) == node));
+    return fits || before.replica != after.replica || after.replica == 0
+        ? metricsMismatch(node, nodeRow.position(56), before)
+        : "role "
+            + row.get(12)
+            + ", term "
+            + term
+            + " and commit index "
+            + commit
+            + ", between "
+            + before
+            + " and "
+            + after;
+  }
+
+  private static List<ByteBuffer> nextTable(ByteBuffer in) {
+    List<ByteBuffer> rows = new ArrayList<>();
+    for (int left = in.getInt(); left > 0; left--) {
+      rows.add(nextRow(in));
+    }
+    return rows;
+  }
+
+  private static ByteBuffer nextRow(ByteBuffer in) {
+    byte[] row = new byte[in.getInt()];
+    in.get(row);
+    return ByteBuffer.wrap(row);
+  }
+
+  private String metricsMismatch(int node, ByteBuffer in, ActualState before) {
+    Counts now = new Counts(before.bootId, in.getLong(), in.getLong());
+    if (now.gets < before.count(Counter.READS) || now.puts < before.count(Counter.WRITES)) {
+      return now + ", but has served more: " + before;
+    }
+    long p99Micros = Math.max(in.getLong(), in.getLong());
+    if (!isBetween(0, p99Micros, 2 * world.nowNanos() / 1000)) {
+      return "a latency of " + p99Micros + " microseconds, which is longer than the run";
+    }
     Counts last = counts.put(node, now);
     boolean fell =
         last != null && last.bootId == now.bootId && (now.gets < last.gets || now.puts < last.puts);
@@ -197,14 +283,23 @@ final class StatusClient extends SimClient {
     return fits ? "" : report.holdings() + ", but there is no keyspace";
   }
 
-  private static String mismatch(@Nullable RepairReport report) {
+  private static String mismatch(
+      @Nullable RepairReport report, ActualState before, ActualState after) {
     if (report == null) {
       return "no report";
     }
     boolean fits =
         report.damages().size() == Math.min(report.open(), RepairReport.MAX_DAMAGES)
-            && report.scrubs().readBytes() <= report.scrubs().totalBytes();
-    return fits ? "" : report.toString();
+            && report.scrubs().readBytes() <= report.scrubs().totalBytes()
+            && isBetween(Counter.DAMAGES_FOUND, before, report.found(), after)
+            && isBetween(Counter.DAMAGES_REPAIRED, before, report.repaired(), after)
+            && isBetween(Counter.SCRUBS, before, report.scrubs().ended(), after);
+    return fits ? "" : report + ", between " + before + " and " + after;
+  }
+
+  private static boolean isBetween(
+      Counter counter, ActualState before, long count, ActualState after) {
+    return isBetween(before.count(counter), count, after.count(counter));
   }
 
   private static boolean isBetween(long min, long number, long max) {

@@ -50,6 +50,7 @@ final class TenantClient extends SimClient implements ClientPort {
   // The request in flight.
   private @Nullable TenantRequest pendingRequest;
   private int minVersion;
+  private long sentNanos;
 
   TenantClient(RunContext context, AuthorizationChecker checker, int user) {
     super(context.world());
@@ -129,6 +130,7 @@ final class TenantClient extends SimClient implements ClientPort {
     minVersion =
         hasRead || request.category() != Category.ABOUT_NODE ? checker.minVersion(login.node()) : 0;
     pendingRequest = request;
+    sentNanos = world.calendar().latestNanos();
     armTimeout();
     world
         .clients()
@@ -189,6 +191,9 @@ final class TenantClient extends SimClient implements ClientPort {
     } else if (ErrorCause.USERS_LOADING.matches(error)) {
       world.mark(UserFeature.AWAITED);
     } else if (ErrorWord.SESSION_EXPIRED.matches(error)) {
+      if (request.category() == Category.OWN_SESSION) {
+        context.oracles().sessions().gone(group(), newSession, world.calendar().latestNanos());
+      }
       newSession = 0;
       if (request.category() == Category.FOREIGN_SESSION) {
         world.mark(UserFeature.FOREIGN_SESSION);
@@ -216,7 +221,12 @@ final class TenantClient extends SimClient implements ClientPort {
       newSession = 0;
     } else if (code == ClientAnswer.SESSION) {
       newSession = answer.getLong(PAYLOAD);
+      context.oracles().sessions().opened(group(), newSession, sentNanos);
     }
+  }
+
+  private int group() {
+    return (int) groupOfKeys(world.plan());
   }
 
   @Override

@@ -1,6 +1,8 @@
 package io.apexkv.sim.replay;
 
 import io.apexkv.kernel.Config;
+import io.apexkv.kernel.Host;
+import io.apexkv.kernel.Inputs;
 import io.apexkv.kernel.base.Streams;
 import io.apexkv.kernel.node.Kernel;
 import io.apexkv.kernel.record.EffectHash;
@@ -13,6 +15,7 @@ import java.io.EOFException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.function.BiFunction;
 
 /**
  * Feeds a recording to a fresh kernel, and compares the hash of each flush's effects with the
@@ -86,10 +89,19 @@ public final class Replay {
    * @throws IllegalArgumentException if the stream holds no recording, saying what was found
    */
   public static Result run(InputStream in, Progress progress) {
-    return new Replay(in, progress).run();
+    return run(
+        in,
+        progress,
+        (head, host) -> new Kernel(head.config(), head.seed(), host, EngineFactory.MEMORY));
   }
 
-  private Result run() {
+  /** Replays a recording on the kernel that {@code boot} creates. */
+  public static Result run(
+      InputStream in, Progress progress, BiFunction<Recording.Head, Host, Inputs> boot) {
+    return new Replay(in, progress).run(boot);
+  }
+
+  private Result run(BiFunction<Recording.Head, Host, Inputs> boot) {
     Recording.Head head;
     try {
       head = Recording.readHead(source, ReplayMemory::new);
@@ -99,7 +111,7 @@ public final class Replay {
     }
     ReplayHost host = new ReplayHost();
     EffectHash effects = new EffectHash(host);
-    Kernel kernel = new Kernel(head.config(), head.seed(), effects, EngineFactory.MEMORY);
+    Inputs kernel = boot.apply(head, effects);
     LastHash lastHash = new LastHash();
     InputEncoder encoder = new InputEncoder(kernel, effects, lastHash);
     host.target(encoder);

@@ -1,0 +1,47 @@
+package io.apexkv.sim.mutants;
+
+import java.util.List;
+import java.util.Set;
+
+/** Random mutants that survived, until a check was added for their class of bugs. */
+final class SurvivorMutants {
+  static final List<Mutant> ALL =
+      List.of(
+          new Mutant(
+              350,
+              "write-never-answered",
+              "A deposed leader drops its pending writes without an answer.",
+              "Each admitted request is answered, and releases its share of the node's limits.",
+              List.of(
+                  new Edit(
+                      "io.apexkv.kernel.replica.GroupWrites",
+                      "fail(\"UNKNOWN: leadership was lost before",
+                      "String.valueOf(\"UNKNOWN: leadership was lost before")),
+              Set.of(),
+              Checker.LEAKS),
+          new Mutant(
+                  351,
+                  "snapshot-before-log",
+                  "A snapshot's header does not wait until the log is durable up to its index.",
+                  "Only a snapshot that is marked as fetched may be ahead of the log"
+                      + " (disk-format.md).",
+                  List.of(
+                      new Edit(
+                          "io.apexkv.kernel.store.snapshot.SnapshotSave",
+                          "return state.durableIndex() >= begun.index();",
+                          "return true;")),
+                  Set.of(),
+                  Checker.SNAPSHOT_IMAGE)
+              .alsoIn("entries-overtake-a-snapshot"),
+          new Mutant(
+              352,
+              "owner-locked-out",
+              "A node treats a user's own session as another user's.",
+              "A recently opened session accepts its owner's commands.",
+              List.of(
+                  new Edit("io.apexkv.kernel.Principal", "quotaKeyOf(session) == user;", "false;")),
+              Set.of(),
+              Checker.SESSIONS_IN_USE));
+
+  private SurvivorMutants() {}
+}
