@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -16,6 +17,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
 
@@ -28,17 +30,15 @@ final class SearchComparison {
       Pattern.compile("((?:search|seeds)(?:,[0-9]+){3}),([0-9]{1,15}),([0-9]{1,15}),(true|false)");
   private static final String COLUMNS = "%-42s %16s %16s%n";
 
-  /** Each hunt has its own seeds, so that one lucky plan does not decide several hunts. */
-  private static final long SEEDS_PER_MUTANT = 1_000_000_000;
-
   private static final long SEEDS_PER_RANGE = 1_000_000;
 
   @Option(
       names = OPTION,
       paramLabel = "FILE",
       description =
-          "Measures the CPU time that a guided search and plain seeds need to kill each mutant."
-              + " Appends each hunt to this CSV file, and skips the hunts that it has.")
+          "Measures the CPU time that a guided search and plain seeds need to kill the named"
+              + " mutants, which are planted together. Appends each hunt to this CSV file, and"
+              + " skips the hunts that it has.")
   private Optional<Path> file = Optional.empty();
 
   @Option(
@@ -65,6 +65,10 @@ final class SearchComparison {
 
   void run(CommandLine line, List<Mutant> mutants, int ranges) throws IOException {
     WrongUse.atLeastOne(line, "--ranges", ranges);
+    if (mutants.size() > 1 && !TimedHunt.canCombine(mutants)) {
+      throw WrongUse.found(
+          line, "mutants that edit the same code", "names of mutants that can be planted together");
+    }
     load(line, file.orElseThrow());
     hunt(line, true, mutants, ranges);
     hunt(line, false, mutants, ranges);
@@ -112,20 +116,29 @@ final class SearchComparison {
   private void hunt(CommandLine line, boolean isGuided, List<Mutant> mutants, int ranges)
       throws IOException {
     TimedHunt hunt = null;
-    for (int range = 1; range <= ranges; range++) {
-      for (Mutant mutant : mutants) {
-        String key = key(isGuided, mutant, range);
-        if (!results.containsKey(key)) {
-          line.getErr().println("hunting " + mutant + (isGuided ? " by search" : " by seeds"));
-          line.getErr().flush();
-          hunt = hunt == null ? new TimedHunt(isGuided, seconds * 1000L) : hunt;
-          TimedHunt.Result result =
-              hunt.hunt(mutant, mutant.number() * SEEDS_PER_MUTANT + range * SEEDS_PER_RANGE);
-          results.put(key, result);
-          String row = key + "," + result.cpuMillis() + "," + result.runs() + "," + result.isKill();
-          Files.writeString(file.orElseThrow(), row + "\n", StandardOpenOption.APPEND);
-        }
+    for (int range : IntStream.rangeClosed(1, ranges).toArray()) {
+      if (mutants.stream().allMatch(each -> results.containsKey(key(isGuided, each, range)))) {
+        continue;
       }
+      PrintWriter err = line.getErr();
+      err.println("hunting by " + (isGuided ? "search" : "seeds") + ", range " + range);
+      err.flush();
+      hunt = hunt == null ? new TimedHunt(isGuided, seconds * 1000L) : hunt;
+      List<String> rows = new ArrayList<>();
+      hunt.hunt(
+          mutants,
+          range * SEEDS_PER_RANGE,
+          (mutant, result) -> {
+            String key = key(isGuided, mutant, range);
+            results.put(key, result);
+            rows.add(key + "," + result.cpuMillis() + "," + result.runs() + "," + result.isKill());
+            err.println(
+                mutant
+                    + (result.isKill() ? " killed by plan " : " survived plan ")
+                    + result.runs());
+            err.flush();
+          });
+      Files.write(file.orElseThrow(), rows, StandardOpenOption.APPEND);
     }
   }
 

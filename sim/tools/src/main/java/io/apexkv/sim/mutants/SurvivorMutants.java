@@ -3,7 +3,7 @@ package io.apexkv.sim.mutants;
 import java.util.List;
 import java.util.Set;
 
-/** Random mutants that survived, until a check was added for their class of bugs. */
+/** Classes of bugs that survived, until random mutants or uncovered branches showed the gap. */
 final class SurvivorMutants {
   static final List<Mutant> ALL =
       List.of(
@@ -41,7 +41,15 @@ final class SurvivorMutants {
               List.of(
                   new Edit("io.apexkv.kernel.Principal", "quotaKeyOf(session) == user;", "false;")),
               Set.of(),
-              Checker.SESSIONS_IN_USE));
+              Checker.SESSIONS_IN_USE),
+          new Mutant(
+              354,
+              "short-append-parsed",
+              "A node reads the fields of an APPEND frame without checking its length.",
+              "A malformed frame is dropped (peer-protocol.md).",
+              List.of(new Edit("io.apexkv.kernel.wire.Append", "length >= FIXED_BYTES", "true")),
+              Set.of(),
+              Checker.DECODERS));
 
   private SurvivorMutants() {}
 }

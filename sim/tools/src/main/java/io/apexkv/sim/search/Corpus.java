@@ -104,7 +104,9 @@ public final class Corpus implements Serializable {
     double bestGain = 0;
     for (Entry entry : entries) {
       BitSet gained = claim(entry, (BitSet) reached.clone());
-      double gain = (double) gained.stream().map(Corpus::weight).sum() / entry.cost;
+      // A regression corpus is judged by its branches, so abstract states only break ties.
+      int probes = gained.get(AbstractStates.BITS, Integer.MAX_VALUE).cardinality();
+      double gain = (probes + (double) gained.cardinality() / AbstractStates.BITS) / entry.cost;
       if (entry.cost <= budget && gain > bestGain) {
         best = entry;
         bestGain = gain;

@@ -25,6 +25,9 @@ public final class GuidedSearch {
 
   private static final int CANDIDATES = 4;
 
+  /** The ranking alone would never pick the costliest kinds of plans. */
+  private static final int UNRANKED_ONE_IN = 8;
+
   private static final int FRESH_ONE_IN = 4;
   private static final int INJECTS_ONE_IN = 8;
   private static final int KEPT_SIGHTINGS = 3;
@@ -58,15 +61,16 @@ public final class GuidedSearch {
     }
     SplittableRandom random = new SplittableRandom(seed);
     PlanMutator mutator = new PlanMutator(random.nextLong());
+    int candidates = random.nextInt(UNRANKED_ONE_IN) == 0 ? 1 : CANDIDATES;
     if (random.nextLong(runs + INITIAL_PLANS) >= runs || random.nextInt(FRESH_ONE_IN) == 0) {
-      return ranking.pick(Stream.generate(mutator::fresh).limit(CANDIDATES));
+      return ranking.pick(Stream.generate(mutator::fresh).limit(candidates));
     }
     Corpus.Entry parent = parent(random);
     mutations.merge(parent.recipe(), 1, Integer::sum);
     SwarmConfig config = Variants.parseRecipe(parent.recipe());
     return !parent.sightings().isEmpty() && random.nextInt(INJECTS_ONE_IN) == 0
         ? mutator.interrupt(config, parent.sightings())
-        : ranking.pick(Stream.generate(() -> mutator.mutate(config)).limit(CANDIDATES));
+        : ranking.pick(Stream.generate(() -> mutator.mutate(config)).limit(candidates));
   }
 
   /** Learns from a run that passed. Returns its entry, whether or not the corpus keeps it. */

@@ -1,8 +1,8 @@
 package io.apexkv.sim.search;
 
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.sim.mutants.Checker;
 import io.apexkv.sim.mutants.CoveredKernel;
+import io.apexkv.sim.mutants.Edit;
 import io.apexkv.sim.mutants.KernelProbes;
 import io.apexkv.sim.mutants.LoaderTask;
 import io.apexkv.sim.mutants.Mutant;
@@ -18,20 +18,28 @@ import io.apexkv.sim.run.Run;
 import io.apexkv.sim.run.RunResult;
 import java.io.Serializable;
 import java.lang.management.ManagementFactory;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
- * Measures the CPU time that plain seeds or a guided search need to kill a planted bug. Neither
- * method knows the bug: no option is forced, and no plan is skipped. As in any hunt, only the
- * mutant's own check kills, and the plan must pass without the bug.
+ * Measures the CPU time that plain seeds or a guided search need to kill planted bugs. Neither
+ * method knows the bugs: no option is forced, and no plan is skipped.
+ *
+ * <p>All bugs are planted in one kernel, so the hunt takes as long as its hardest bug. A bug is
+ * killed, and removed, if its own check fails, and that failure disappears without the bug. Only
+ * the bugs' checks are on, and the kernel's assertions are off.
  *
  * <p>The time is that of the hunting thread, after a warm-up. It includes the search's
- * instrumentation and bookkeeping. Plain seeds run without instrumentation.
+ * instrumentation and bookkeeping, but not the attribution of failures. Plain seeds run without
+ * instrumentation.
  */
 public final class TimedHunt {
   private static final long MAX_EVENTS = 2_000_000;
@@ -60,6 +68,7 @@ public final class TimedHunt {
   private final long limitMillis;
   private final MutantInjector injector;
   private final Map<MutantLoader, CoveredKernel> kernels = new HashMap<>();
+  private final Map<List<Edit>, Supplier<MutantLoader>> compiled = new HashMap<>();
 
   /** Loads a kernel, and warms it up. */
   public TimedHunt(boolean isGuided, long limitMillis) {
@@ -77,32 +86,77 @@ public final class TimedHunt {
     }
   }
 
-  /** Hunts with consecutive seeds. A search begins with an empty corpus. */
-  public Result hunt(Mutant mutant, long firstSeed) {
-    Checker checker = mutant.checker();
-    Supplier<MutantLoader> mutated = injector.prepare(mutant.allEdits(), checker.clientVisible());
-    Supplier<MutantLoader> healthy = injector.prepare(mutant.ground(), checker.clientVisible());
-    MutantLoader loader = mutated.get();
-    Supplier<BitSet> coverage = coverageOf(loader);
-    var _ = coverage.get(); // discards the probes of earlier runs
+  /**
+   * Hunts with consecutive seeds. A search begins with an empty corpus.
+   *
+   * @param results receives each mutant once: when it is killed, or at the time limit
+   */
+  public void hunt(List<Mutant> mutants, long firstSeed, BiConsumer<Mutant, Result> results) {
+    Set<String> off = new TreeSet<>(Features.CHECKS);
+    mutants.forEach(mutant -> off.retainAll(mutant.checker().offWhileHunting()));
+    List<Mutant> alive = new ArrayList<>(mutants);
     GuidedSearch search = new GuidedSearch(List.of(), List.of());
-    long start = cpuMillis();
-    for (long seed = firstSeed; ; seed++) {
+    long millis = 0;
+    long runs = 0;
+    while (!alive.isEmpty() && millis < limitMillis) {
+      MutantLoader loader = plant(mutants, alive);
+      Supplier<BitSet> coverage = coverageOf(loader);
+      var _ = coverage.get(); // discards the probes of earlier runs
+      long start = cpuMillis();
+      long seed = firstSeed + runs++;
       SwarmConfig config = isGuided ? search.next(seed) : SwarmConfig.drawn(seed);
-      Task task = new Task(Variants.recipe(config), checker.offWhileHunting(), isGuided);
-      Outcome outcome = task.runIn(mutated.get());
-      long millis = cpuMillis() - start;
-      if (millis >= limitMillis) {
-        return new Result(limitMillis, seed - firstSeed + 1, false);
-      }
-      if (outcome.failedCheck.equals(checker.check())
-          && task.runIn(healthy.get()).failedCheck.isEmpty()) {
-        return new Result(millis, seed - firstSeed + 1, true);
-      }
-      BitSet probes = coverage.get();
+      Task task = new Task(Variants.recipe(config), off, isGuided);
+      Outcome outcome = task.runIn(loader);
       if (outcome.feedback != null) {
-        search.passed(config, outcome.feedback, probes);
+        search.passed(config, outcome.feedback, coverage.get());
       }
+      millis += cpuMillis() - start;
+      if (millis < limitMillis) {
+        for (Mutant killed : culprits(mutants, alive, task, outcome)) {
+          alive.remove(killed);
+          results.accept(killed, new Result(millis, runs, true));
+        }
+      }
+    }
+    for (Mutant survivor : alive) {
+      results.accept(survivor, new Result(limitMillis, runs, false));
+    }
+  }
+
+  /** The mutant that causes a failure, and those whose failures it hides in the same plan. */
+  private List<Mutant> culprits(List<Mutant> all, List<Mutant> alive, Task task, Outcome outcome) {
+    for (Mutant suspect : alive) {
+      if (suspect.checker().check().equals(outcome.failedCheck)) {
+        List<Mutant> others = alive.stream().filter(each -> !each.equals(suspect)).toList();
+        Outcome without = task.runIn(plant(all, others));
+        if (!without.failedCheck.equals(outcome.failedCheck)) {
+          return Stream.concat(Stream.of(suspect), culprits(all, others, task, without).stream())
+              .toList();
+        }
+      }
+    }
+    return List.of();
+  }
+
+  private MutantLoader plant(List<Mutant> all, List<Mutant> alive) {
+    return compiled
+        .computeIfAbsent(edits(all, alive), edits -> injector.prepare(edits, true))
+        .get();
+  }
+
+  private static List<Edit> edits(List<Mutant> all, List<Mutant> alive) {
+    return all.stream()
+        .flatMap(each -> (alive.contains(each) ? each.allEdits() : each.ground()).stream())
+        .distinct()
+        .toList();
+  }
+
+  /** Whether the mutants fit into one kernel, because their edits do not overlap. */
+  public static boolean canCombine(List<Mutant> mutants) {
+    try {
+      return !new MutantCompiler(Sources.packaged()).compile(edits(mutants, mutants)).isEmpty();
+    } catch (IllegalStateException conflict) {
+      return false;
     }
   }
 

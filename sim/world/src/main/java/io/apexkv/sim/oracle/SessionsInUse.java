@@ -25,10 +25,14 @@ public final class SessionsInUse extends Oracle {
    */
   private static final int SAFE_PARTS = 12;
 
+  /** Before its first command, a session is safe for only this part of that time. */
+  private static final int UNUSED_PARTS = 12;
+
   /** What a client knows of one session. */
   private static final class Use {
     final LongLongMap sentNanos = new LongLongMap(0);
     long usedNanos = Long.MIN_VALUE / 2;
+    boolean isUnused;
   }
 
   private final boolean isOff;
@@ -68,6 +72,7 @@ public final class SessionsInUse extends Oracle {
   /** A session was opened, by a request that was sent at this time. */
   public void opened(int group, long session, long sentNanos) {
     use(group, session).usedNanos = sentNanos;
+    use(group, session).isUnused = true;
   }
 
   /** A client sends a command, perhaps again. */
@@ -82,6 +87,7 @@ public final class SessionsInUse extends Oracle {
   public void applied(int group, long session, long number) {
     Use use = use(group, session);
     use.usedNanos = Math.max(use.usedNanos, use.sentNanos.get(number));
+    use.isUnused = false;
   }
 
   /** Committed entries may be gone, and with them sessions and their last uses. */
@@ -98,7 +104,8 @@ public final class SessionsInUse extends Oracle {
   public void gone(int group, long session, long nowNanos) {
     long usedNanos = use(group, session).usedNanos;
     long idleNanos = nowNanos - usedNanos;
-    if (idleNanos < safeNanos && usedNanos > endedNanos.get(group) && !isOff && !writesWereLost) {
+    long limitNanos = use(group, session).isUnused ? safeNanos / UNUSED_PARTS : safeNanos;
+    if (idleNanos < limitNanos && usedNanos > endedNanos.get(group) && !isOff && !writesWereLost) {
       throw violation(
           "session "
               + session

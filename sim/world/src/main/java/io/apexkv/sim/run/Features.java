@@ -21,6 +21,7 @@ import io.apexkv.sim.feature.scans.ScanFeature;
 import io.apexkv.sim.feature.tables.LsmFeature;
 import io.apexkv.sim.feature.transactions.TransactionFeature;
 import io.apexkv.sim.feature.users.UserFeature;
+import io.apexkv.sim.feature.validation.DecoderFeature;
 import io.apexkv.sim.feature.validation.ValidationFeature;
 import io.apexkv.sim.feature.watches.WatchFeature;
 import io.apexkv.sim.marks.KnobMark;
@@ -64,7 +65,8 @@ public final class Features {
           MembershipFeature.KIND,
           MemoryCorruptionFeature.KIND,
           ValidationFeature.KIND,
-          LeakFeature.KIND);
+          LeakFeature.KIND,
+          DecoderFeature.KIND);
 
   /** The names of all checks that can be turned off, sorted. A campaign adds one of its own. */
   public static final List<String> CHECKS =

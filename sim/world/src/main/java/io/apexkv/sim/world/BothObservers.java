@@ -29,6 +29,12 @@ record BothObservers(WorldObserver first, WorldObserver second) implements World
   }
 
   @Override
+  public void sentDatagram(SimNode node, int peer, ByteBuffer payload, int offset, int length) {
+    first.sentDatagram(node, peer, payload, offset, length);
+    second.sentDatagram(node, peer, payload, offset, length);
+  }
+
+  @Override
   public void replied(SimNode node, ByteBuffer frame, int offset) {
     first.replied(node, frame, offset);
     second.replied(node, frame, offset);

@@ -147,6 +147,7 @@ final class Effects implements Host {
     owes(length <= 1400, "a datagram is at most 1,400 bytes");
     owes(peer >= 1 && peer <= world.size() && peer != node.id(), "datagrams go to peers");
     if (happens(2, peer, payload, offset, length)) {
+      world.observerOf(node).sentDatagram(node, peer, payload, offset, length);
       world.datagrams().send(startNanos, node.id(), peer, payload, offset, length);
     }
   }

@@ -22,6 +22,9 @@ public interface WorldObserver {
   /** A kernel sends whole frames to a peer. */
   default void sent(SimNode node, int peer, ByteBuffer frames, int offset, int length) {}
 
+  /** A node sent a gossip datagram. */
+  default void sentDatagram(SimNode node, int peer, ByteBuffer payload, int offset, int length) {}
+
   /** A node gives a whole answer to a client's connection. */
   default void replied(SimNode node, ByteBuffer frame, int offset) {}
 

@@ -43,6 +43,11 @@ public final class LsmFeature implements Feature, WorldObserver {
           .drawing(SwarmOption.TABLES, LsmFeature::draw);
 
   private static final Mark FLUSHED = KIND.mark("spilled", "keys left the memory of a node");
+  private static final Mark FLUSHED_UNDER_PRESSURE =
+      KIND.mark(
+          "flushed under pressure",
+          "a node flushed because its memory was full, as real nodes do",
+          LsmFeature::flushesUnderPressure);
   private static final Mark COMPACTED = KIND.mark("merged", "a node made one run of several");
   private static final Mark COPIES_FLUSHED =
       KIND.mark(
@@ -84,6 +89,10 @@ public final class LsmFeature implements Feature, WorldObserver {
     return plan.with(cluster.with(cluster.hasFewChunks() ? ofSmall : ofLarge), plan.workload());
   }
 
+  private static boolean flushesUnderPressure(Plan plan) {
+    return plan.cluster().spilling().equals(MemtableFlushPolicy.ALWAYS);
+  }
+
   /** A flush after every write is too slow for the workloads that write most. */
   private static long minMemtableBytes(Plan plan) {
     if (ChosenKeys.isIn(plan.workload())) {
@@ -97,6 +106,9 @@ public final class LsmFeature implements Feature, WorldObserver {
     if (event == Trace.SPILLED || event == Trace.MERGED) {
       Mark flushMark = group == Config.LOCAL_GROUP ? COPIES_FLUSHED : FLUSHED;
       world.mark(event == Trace.SPILLED ? flushMark : COMPACTED);
+      if (event == Trace.SPILLED && flushesUnderPressure(context.plan())) {
+        world.mark(FLUSHED_UNDER_PRESSURE);
+      }
     } else if (event == Trace.SNAPSHOT_FETCHED && !tablesOnDisk(node).isEmpty()) {
       world.mark(FETCHED);
     }

@@ -31,6 +31,7 @@ final class TenantRequests {
           ClientCommand.TRANSFER_LEADER,
           ClientCommand.REFOUND,
           ClientCommand.SET_USERS,
+          ClientCommand.PREFETCH_TXN,
           ClientCommand.LONG_TXN);
 
   private static final List<Integer> BACKUP_COMMANDS =
@@ -99,10 +100,10 @@ final class TenantRequests {
       return new TenantMvccRequests(prng, checker).next();
     }
     return switch ((int) prng.below(12)) {
-      case 0, 1 -> read();
+      case 0, 1 -> prng.chance(1, 4) ? readTransaction() : read();
       case 2, 3 -> write();
       case 4, 5 -> transaction();
-      case 6, 7 -> scan();
+      case 6, 7 -> prng.chance(1, 6) ? count() : scan();
       case 8 -> watch();
       case 9 -> inKeyspace();
       case 10 -> changeLease();
@@ -120,6 +121,26 @@ final class TenantRequests {
         flags,
         bytes(strings(payload(), key)),
         user -> user.mayRead(key));
+  }
+
+  private TenantRequest readTransaction() {
+    String first = anyKey(prng);
+    String second = anyKey(prng);
+    return new TenantRequest(
+        "GET " + first + " GET " + second,
+        ClientCommand.READ_TXN,
+        0,
+        RawFrames.clauses(new Transaction().get(first).get(second).clauses()).array(),
+        user -> user.mayRead(first) && user.mayRead(second));
+  }
+
+  private TenantRequest count() {
+    return new TenantRequest(
+        "a count of all keys",
+        ClientCommand.COUNT_KEYS,
+        0,
+        bytes(payload().putLong(group)),
+        user -> user.mayRead(""));
   }
 
   private TenantRequest write() {

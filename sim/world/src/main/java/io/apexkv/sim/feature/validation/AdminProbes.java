@@ -1,9 +1,11 @@
 package io.apexkv.sim.feature.validation;
 
 import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.map.MapCodec;
+import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.users.Grant;
 import io.apexkv.kernel.users.Permission;
 import io.apexkv.kernel.users.RoleRow;
@@ -27,13 +29,14 @@ import java.util.function.Predicate;
 final class AdminProbes {
   private static final long TOKEN = 0x5EED;
   private static final int UNKNOWN_SERVER = 999;
+  private static final int UNKNOWN_KEYSPACE = 999;
 
   private AdminProbes() {}
 
   /**
    * @param server a member of the cluster
    */
-  static List<Probe> ofMap(int server) {
+  static List<Probe> ofMap(ClusterMap map, int server) {
     List<MapChange> changes =
         new ArrayList<>(
             List.of(
@@ -41,6 +44,22 @@ final class AdminProbes {
                 new MapChange.Join("host:1", "a zone", 1, TOKEN),
                 new MapChange.Relabel(server, "", 0),
                 new MapChange.Move(server, "host"),
+                new MapChange.Relabel(server, "", ServerRow.MAX_VIRTUAL_NODES + 1),
+                new MapChange.Relabel(server, "z".repeat(ServerRow.MAX_ZONE_LENGTH + 1), 1),
+                new MapChange.Leave(0),
+                new MapChange.GiveUp(List.of(0), List.of(), List.of()),
+                new MapChange.GiveUp(
+                    List.of(UNKNOWN_SERVER), List.of(), List.of(new MapChange.Stateless(1, 1))),
+                new MapChange.DropKeyspace(0),
+                new MapChange.DropKeyspace(UNKNOWN_KEYSPACE),
+                new MapChange.SetPolicy(
+                    new ClusterMap.Policy(ClusterMap.Policy.MAX_COPIES + 1, 1000)),
+                new MapChange.SetPolicy(
+                    new ClusterMap.Policy(1, ClusterMap.Policy.MAX_DEAD_AFTER_MILLIS + 1)),
+                keyspace("", 1, 1, 100),
+                keyspace("n".repeat(33), 1, 1, 100),
+                keyspace("probe", 99, 99, 100),
+                keyspace("probe", 1, 0, 100),
                 new MapChange.Move(UNKNOWN_SERVER, "host:1"),
                 new MapChange.Relabel(UNKNOWN_SERVER, "", 1),
                 new MapChange.Leave(UNKNOWN_SERVER),
@@ -54,8 +73,29 @@ final class AdminProbes {
                 keyspace("probe", 1, 2, 100),
                 keyspace("probe", 2, 1, 100),
                 keyspace("probe", 1, 1, 99)));
-    for (String address : List.of(":1", "host:", "host:65536", "a host:1", "[::1:1", "[::]:1")) {
+    for (String address :
+        List.of(
+            ":1",
+            "host:",
+            "host:65536",
+            "a host:1",
+            "[::1:1",
+            "[::]:1",
+            "0.0.0.0:1",
+            "host:0",
+            "host:x",
+            "host:-1",
+            "[:1")) {
       changes.add(new MapChange.Join(address, "", 1, TOKEN));
+    }
+    for (Keyspace existing : map.keyspaces().rows()) {
+      changes.add(keyspace(existing.name(), 1, 1, existing.settings().graceMillis() + 1));
+    }
+    boolean hasNoSpare = map.servers().size() <= map.policy().copies();
+    if (hasNoSpare
+        && map.servers().stream().allMatch(ServerRow::isMember)
+        && map.hasPartitionOn(server)) {
+      changes.add(new MapChange.Leave(server));
     }
     return changes.stream()
         .map(
@@ -82,6 +122,7 @@ final class AdminProbes {
         table.users().stream().map(each -> each.withRoles(List.of())).toList();
     Map<String, UserTable> invalid = new TreeMap<>();
     invalid.put("an invalid user name", table.with(table.newUser("a name")));
+    invalid.put("a brace in a user name", table.with(table.newUser("a{")));
     invalid.put("a duplicate user name", table.with(table.newUser(anonymous.name())));
     invalid.put(
         "a renamed user",

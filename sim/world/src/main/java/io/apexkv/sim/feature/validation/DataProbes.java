@@ -108,6 +108,15 @@ final class DataProbes {
         MALFORMED,
         ClientCommand.COMMAND,
         encode(group, Probe.UNKNOWN_SESSION, 1L, 2L, del, KEY));
+    add(what, WRONG_GROUP, ClientCommand.COUNT_KEYS, encode(unknown));
+    add("session 0", MALFORMED, ClientCommand.COMMAND, encode(group, 0L, 1L, 1L, del, KEY));
+    for (long number = 0; number <= 1; number++) {
+      add(
+          "number 0",
+          MALFORMED,
+          ClientCommand.COMMAND,
+          encode(group, Probe.UNKNOWN_SESSION, number, 0L, del, KEY));
+    }
     add("nonzero padding", MALFORMED, ClientCommand.OPEN_SESSION, encode(group, 0, 1));
     add("index 0", MALFORMED, ClientCommand.SAVE_SNAPSHOT, encode(group, 0L));
     add("an unaligned offset", MALFORMED, ClientCommand.FETCH_SNAPSHOT, encode(group, 1L, 1L, 1L));
@@ -135,6 +144,7 @@ final class DataProbes {
     transaction(
         "an unknown clause", UNSUPPORTED, encode(KEY, (byte) Clauses.THEN, (byte) 0x7F, 0L, ""));
     transaction("an operation as comparison", MALFORMED, clause(Clauses.IF, ClauseKind.DEL, 0, ""));
+    add("a write", MALFORMED, ClientCommand.READ_TXN, delete);
     transaction("sections out of order", MALFORMED, delete, lease);
     transaction("an unused value", MALFORMED, clause(Clauses.THEN, ClauseKind.DEL, 0, "v"));
     transaction("two leases", MALFORMED, lease, lease);
@@ -177,6 +187,13 @@ final class DataProbes {
     history("revision 0", MALFORMED, step(RevisionClause.OPEN, ""));
     history("a lease of 0 ms", MALFORMED, step(RevisionClause.GRANT, ""));
     history("a truncated row", MALFORMED, step(RevisionClause.LOAD, "", encode(0)));
+    byte[] open = step(RevisionClause.IF, "");
+    byte[] otherwise = step(RevisionClause.ELSE, "");
+    byte[] close = concat(otherwise, step(RevisionClause.END, ""));
+    steps("two ELSEs", MALFORMED, concat(open, otherwise, close));
+    steps("a long bound", TOO_LARGE, step(RevisionClause.DELETE, key(3074)));
+    steps("a clause as step", UNSUPPORTED, step(RevisionClause.GRANT, KEY));
+    steps("deep nesting", TOO_LARGE, concat(Collections.nCopies(64, open).toArray(byte[][]::new)));
     steps("an empty key", MALFORMED, step(RevisionClause.PUT, ""));
     steps("the longest key", SESSION_EXPIRED, step(RevisionClause.PUT, key(3072)));
     steps("a long key", TOO_LARGE, step(RevisionClause.PUT, key(3073)));

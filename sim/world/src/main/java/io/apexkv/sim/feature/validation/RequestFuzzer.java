@@ -5,27 +5,28 @@ import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ErrorWord;
+import io.apexkv.kernel.wire.RevisionRequest;
 import io.apexkv.sim.world.SimNode;
 import io.apexkv.sim.world.WorldObserver;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
 
 /** Samples the requests that a run's clients were served, and derives invalid ones from them. */
 final class RequestFuzzer implements WorldObserver {
   private static final int PAYLOAD = ClientFrame.HEADER_BYTES;
   private static final int OPERATION_AT = 32;
-  private static final int CORRUPTIONS_PER_SAMPLE = 4;
+  private static final int CORRUPTIONS_PER_SAMPLE = 8;
 
-  private static final Set<Integer> READS =
-      Set.of(
+  private static final List<Integer> READS =
+      List.of(
           ClientCommand.GET,
           ClientCommand.GET_ITEM,
           ClientCommand.SCAN,
+          ClientCommand.READ_TXN,
+          ClientCommand.PREFETCH_TXN,
+          ClientCommand.COUNT_KEYS,
           ClientCommand.WATCH,
           ClientCommand.READ_INDEX,
           ClientCommand.GET_GROUP,
@@ -34,29 +35,35 @@ final class RequestFuzzer implements WorldObserver {
 
   private final Prng prng;
 
-  /** A reservoir of one request for each command, and for each operation of COMMAND. */
-  private final Map<Integer, ByteBuffer> samples = new TreeMap<>();
-
-  private final Map<Integer, Long> seen = new TreeMap<>();
+  private final Reservoir<ByteBuffer> requests;
 
   RequestFuzzer(Prng prng) {
     this.prng = prng;
+    requests = new Reservoir<>(prng);
   }
 
   @Override
   public void answered(SimNode node, ByteBuffer request, ByteBuffer answer) {
     if (ClientFrame.command(answer, 0) != ClientAnswer.ERROR) {
-      int command = ClientFrame.command(request, 0);
-      int kind = command == ClientCommand.COMMAND ? -request.get(PAYLOAD + OPERATION_AT) : command;
-      if (prng.below(seen.merge(kind, 1L, Long::sum)) == 0) {
-        samples.put(kind, request);
-      }
+      requests.offer(kind(request), () -> request);
     }
+  }
+
+  /** Distinguishes commands, the operations of COMMAND, and the clauses of MVCC requests. */
+  private static int kind(ByteBuffer request) {
+    int command = ClientFrame.command(request, 0);
+    boolean isInSession = command == ClientCommand.COMMAND;
+    int body = isInSession ? PAYLOAD + OPERATION_AT + 1 : PAYLOAD;
+    int operation = isInSession ? request.get(body - 1) : command;
+    boolean isMvcc =
+        operation == ClientCommand.HISTORY_READ || operation == ClientCommand.HISTORY_WRITE;
+    int clause = isMvcc ? request.get(body + RevisionRequest.CLAUSE_AT) : 0;
+    return command << 16 | operation << 8 | clause;
   }
 
   List<Probe> probes() {
     List<Probe> probes = new ArrayList<>();
-    for (ByteBuffer sample : samples.values()) {
+    for (ByteBuffer sample : requests.samples()) {
       int command = ClientFrame.command(sample, 0);
       byte[] payload = Probe.remaining(sample.duplicate().position(PAYLOAD));
       probes.add(resized("a trailing byte", command, payload, payload.length + 1));
@@ -71,10 +78,11 @@ final class RequestFuzzer implements WorldObserver {
               new Probe(
                   "a corrupt operation",
                   command,
-                  corrupt(payload, OPERATION_AT),
+                  Corruptions.any(payload, OPERATION_AT, prng),
                   Probe.error(ErrorWord.values())));
         } else if (READS.contains(command)) {
-          probes.add(new Probe("a corrupt read", command, corrupt(payload, 0), _ -> true));
+          probes.add(
+              new Probe("a corrupt read", command, Corruptions.any(payload, 0, prng), _ -> true));
         }
       }
     }
@@ -87,13 +95,5 @@ final class RequestFuzzer implements WorldObserver {
         command,
         Arrays.copyOf(payload, length),
         Probe.error(ErrorWord.MALFORMED, ErrorWord.TOO_LARGE));
-  }
-
-  /** Changes one byte near the start, where lengths and options are. The result may be valid. */
-  private byte[] corrupt(byte[] payload, int from) {
-    byte[] copy = payload.clone();
-    int at = from + (int) prng.below(Math.min(copy.length - from, 96));
-    copy[at] = (byte) (prng.chance(1, 3) ? 0xFF : copy[at] ^ 1 << prng.below(Byte.SIZE));
-    return copy;
   }
 }

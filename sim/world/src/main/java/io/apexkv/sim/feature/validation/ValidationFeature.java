@@ -1,6 +1,7 @@
 package io.apexkv.sim.feature.validation;
 
 import io.apexkv.kernel.base.Prng;
+import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.users.UserCodec;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
@@ -71,8 +72,9 @@ public final class ValidationFeature implements Feature {
     BlockingClient client = new BlockingClient(context.world(), node.id(), TIMEOUT_NANOS);
     List<Probe> probes = new ArrayList<>(fuzzer.probes());
     probes.addAll(DataProbes.of(context.plan().cluster()));
-    if (Objects.requireNonNull(node.subject()).map().level() >= ClusterLevel.TWO) {
-      probes.addAll(AdminProbes.ofMap(node.id()));
+    ClusterMap map = Objects.requireNonNull(node.subject()).map();
+    if (map.level() >= ClusterLevel.TWO) {
+      probes.addAll(AdminProbes.ofMap(map, node.id()));
       client
           .call(ClientCommand.GET_USERS, new byte[0])
           .filter(answer -> ClientFrame.command(answer, 0) == ClientAnswer.USERS)

@@ -1,2 +1,2 @@
-/** Sends invalid requests, and checks the errors that nodes return. */
+/** Gives nodes invalid requests, peer frames and files, and checks how they react. */
 package io.apexkv.sim.feature.validation;
