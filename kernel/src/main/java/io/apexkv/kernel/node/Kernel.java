@@ -504,6 +504,11 @@ public final class Kernel implements Inputs {
     storage.disk.onAccepted(listener);
   }
 
+  /** See {@link io.apexkv.kernel.LsmStats#writableBytes}. */
+  public long writableBytes() {
+    return storage.diskKeeper.writableBytes();
+  }
+
   /** The SSTable files referenced by the current states or the newest snapshots. */
   public List<FileId> neededTables() {
     List<FileId> files = new ArrayList<>();

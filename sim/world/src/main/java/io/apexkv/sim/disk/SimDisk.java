@@ -105,6 +105,11 @@ public final class SimDisk implements DurableImage {
     capacityBytes = bytes;
   }
 
+  /** Changes its size; negative if another program takes space. */
+  public void grow(long bytes) {
+    capacityBytes += bytes;
+  }
+
   /** Whether it has a size, so that its host can tell the {@link #freeBytes}. */
   public boolean hasSize() {
     return capacityBytes > 0;

@@ -218,6 +218,11 @@ public final class KernelSubject implements Subject {
   }
 
   @Override
+  public long writableBytes() {
+    return kernel.writableBytes();
+  }
+
+  @Override
   public long logBytes() {
     return kernel.logBytes();
   }

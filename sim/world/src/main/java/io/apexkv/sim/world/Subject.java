@@ -93,6 +93,11 @@ public interface Subject {
     return List.of();
   }
 
+  /** The disk space that it reports as left for writes; negative if unknown. */
+  default long writableBytes() {
+    return -1;
+  }
+
   /** Bytes of the log that count against its budget. */
   default long logBytes() {
     return 0;

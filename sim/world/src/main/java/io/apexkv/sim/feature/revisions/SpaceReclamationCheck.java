@@ -1,5 +1,7 @@
 package io.apexkv.sim.feature.revisions;
 
+import java.util.function.IntFunction;
+import io.apexkv.sim.feature.ForeignFiles;
 import io.apexkv.client.history.ChangeBatch;
 import io.apexkv.client.history.ChangeFeed;
 import io.apexkv.client.history.HistoryCalls;
@@ -124,17 +126,28 @@ final class SpaceReclamationCheck {
     }
     HistoryCalls calls = client.of(names.getFirst().id());
     byte[] value = new byte[cluster.limits().maxValueBytes()];
-    fill(calls, value);
+    ForeignFiles foreign = new ForeignFiles(context.world());
+    if (hasSmallDisks && ForeignFiles.areIn(context.plan())) {
+      HistoryStep last = new HistoryStep.Put(new byte[1], new byte[1]);
+      client.run("a value", calls, last);
+      fill(calls, new byte[value.length / 16], ForeignFiles::longKey);
+      foreign.create();
+      // A compaction keeps the changes of its own revision, so the large deletion comes earlier.
+      client.run("a deletion", calls, new HistoryStep.Delete(KeyInterval.prefix(ModelVersion.bytes("filler"))));
+    } else {
+      fill(calls, value, count -> "filler" + count % 50);
+    }
     empty(calls);
     if (hasSmallDisks || cluster.groups() == 1) { // as for ordinary keys
       client.run(
           "a value, though all versions are freed", calls, new HistoryStep.Put(new byte[1], value));
     }
+    foreign.delete();
   }
 
-  private void fill(HistoryCalls calls, byte[] value) {
+  private void fill(HistoryCalls calls, byte[] value, IntFunction<String> keys) {
     for (int count = 0; count < MAX_FILLED_BYTES / value.length; count++) {
-      HistoryStep put = new HistoryStep.Put(ModelVersion.bytes("filler" + count % 50), value);
+      HistoryStep put = new HistoryStep.Put(ModelVersion.bytes(keys.apply(count)), value);
       if (client.<StepResult>once(callback -> calls.run(put, callback)).result() == null) {
         context.world().mark(MvccFeature.FILLED);
         return;

@@ -1,5 +1,6 @@
 package io.apexkv.sim.feature.room;
 
+import io.apexkv.sim.feature.ForeignFiles;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Outcome;
 import io.apexkv.kernel.base.Nullable;
@@ -9,13 +10,15 @@ import io.apexkv.sim.world.World;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Supplier;
 
-/** Fills the disks with large values until a write fails, deletes them, and writes one more. */
+/** Fills the disks with values until a write fails, deletes them, and writes one more. */
 final class DiskFillClient extends SimClient {
   private static final int CONCURRENCY = 4;
   private static final long PAUSE_NANOS = 50_000_000;
 
   private final CoreDriver core;
   private final byte[] value;
+  private final @Nullable String keyspace;
+  private final boolean hasLongKeys;
   private int keys;
   private int deleted;
   private boolean isRefused;
@@ -25,10 +28,16 @@ final class DiskFillClient extends SimClient {
 
   private String lastFailure = "none";
 
-  DiskFillClient(World world) {
+  /**
+   * @param keyspace a quorum keyspace, or null for the default keyspace
+   * @param hasLongKeys whether it writes many long keys with small values, not a few large values
+   */
+  DiskFillClient(World world, @Nullable String keyspace, boolean hasLongKeys) {
     super(world);
+    this.keyspace = keyspace;
+    this.hasLongKeys = hasLongKeys;
     core = CoreDriver.withoutSessions(world, world.plan().workload().clients());
-    value = new byte[world.plan().cluster().limits().maxValueBytes()];
+    value = new byte[world.plan().cluster().limits().maxValueBytes() / (hasLongKeys ? 16 : 1)];
   }
 
   @Override
@@ -45,7 +54,7 @@ final class DiskFillClient extends SimClient {
     if (!isRefused && (long) keys * value.length < maxBytes) {
       submit(
           core,
-          ClientRequest.put(key(keys++), value),
+          put(key(keys++)),
           outcome -> {
             isRefused |= !isServed(outcome);
             storeNext(maxBytes);
@@ -63,13 +72,13 @@ final class DiskFillClient extends SimClient {
   private void deleteNext() {
     if (deleted < keys) {
       int number = deleted++;
-      retry(() -> ClientRequest.delete(key(number)), this::deleteNext);
+      retry(() -> delete(key(number)), this::deleteNext);
     }
   }
 
   /** Begins to store one value. */
   void storeOne() {
-    retry(() -> ClientRequest.put(key(0), value), () -> {});
+    retry(() -> put(key(0)), () -> {});
   }
 
   /** The last failure, if a request is still outstanding; else null. */
@@ -103,7 +112,20 @@ final class DiskFillClient extends SimClient {
     return !(outcome instanceof Outcome.Failed || outcome instanceof Outcome.Unknown);
   }
 
-  private static byte[] key(int number) {
-    return ("filler" + number).getBytes(StandardCharsets.US_ASCII);
+  private ClientRequest put(byte[] key) {
+    return keyspace == null ? ClientRequest.put(key, value) : ClientRequest.putIn(keyspace, key, value);
+  }
+
+  private ClientRequest delete(byte[] key) {
+    return keyspace == null ? ClientRequest.delete(key) : ClientRequest.deleteIn(keyspace, key);
+  }
+
+  /** The keys that are not deleted yet. */
+  int remainingKeys() {
+    return keys - deleted;
+  }
+
+  private byte[] key(int number) {
+    return (hasLongKeys ? ForeignFiles.longKey(number) : "filler" + number).getBytes(StandardCharsets.US_ASCII);
   }
 }

@@ -1,5 +1,13 @@
 package io.apexkv.sim.feature.room;
 
+import io.apexkv.sim.world.AdministratorLink;
+import io.apexkv.kernel.map.MapChange;
+import io.apexkv.kernel.map.KeyspaceSettings;
+import io.apexkv.kernel.map.Keyspace;
+import io.apexkv.sim.client.SimClient;
+import java.util.ArrayList;
+import java.util.List;
+import io.apexkv.sim.feature.ForeignFiles;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Nullable;
@@ -16,13 +24,15 @@ import java.util.stream.IntStream;
 
 /**
  * Checks that the WAL stays within its size limit on every disk. If disks are small, a client
- * finally fills them, and deleting its keys must free the space.
+ * finally fills them, and deleting its keys must free the space, even beside {@link ForeignFiles}.
  */
 public final class DiskSpaceFeature implements Feature, WorldObserver {
   private static final String NAME = "room";
   private static final long FILL_NANOS = 60_000_000_000L;
   private static final long FREE_NANOS = 30_000_000_000L;
   private static final long STEP_NANOS = 20_000_000;
+  private static final long MAP_STEP_NANOS = 1_000_000_000L;
+  private static final String KEYSPACE = "filler";
 
   public static final FeatureKind KIND =
       new FeatureKind(Needs.NOTHING, DiskSpaceFeature::new, NAME)
@@ -63,14 +73,55 @@ public final class DiskSpaceFeature implements Feature, WorldObserver {
     if (largestKib == 0) {
       return;
     }
-    DiskFillClient filler = context.add(new DiskFillClient(context.world()));
-    filler.fill(largestKib << 10);
-    context.drain(FILL_NANOS);
+    fillAndFree(null, largestKib << 10, false);
+    boolean hasForeignFiles = ForeignFiles.areIn(context.plan());
+    if (!context.plan().keyspaces().isEmpty()) {
+      fillQuorumKeyspace(largestKib << 10, hasForeignFiles);
+    } else if (hasForeignFiles) {
+      fillAndFree(null, largestKib << 10, true);
+    }
+  }
+
+  /** The keyspace is its own, because the checks of the others know every write. */
+  private void fillQuorumKeyspace(long maxBytes, boolean hasForeignFiles) {
+    KeyspaceSettings usual = context.plan().keyspaces().getFirst().settings();
+    change(
+        new MapChange.CreateKeyspace(
+            new KeyspaceSettings(KEYSPACE, usual.copies(), usual.read(), usual.write(), usual.isSloppy(), usual.graceMillis())));
+    Keyspace created = context.world().newestMap().keyspaces().named(KEYSPACE);
+    if (created != null) { // else too few servers are left
+      fillAndFree(KEYSPACE, maxBytes, hasForeignFiles);
+      change(new MapChange.DropKeyspace(created.id()));
+    }
+  }
+
+  private void change(MapChange change) {
+    List<String> answers = new ArrayList<>();
+    new AdministratorLink(context.world()).change(change, answers::add);
+    context.await(
+        FREE_NANOS,
+        MAP_STEP_NANOS,
+        () -> answers.isEmpty() ? new Violation(NAME, "no answer to " + change) : null);
+  }
+
+  private void fillAndFree(@Nullable String keyspace, long maxBytes, boolean hasForeignFiles) {
+    DiskFillClient filler = context.add(new DiskFillClient(context.world(), keyspace, hasForeignFiles));
+    ForeignFiles foreign = new ForeignFiles(context.world());
+    filler.fill(maxBytes);
+    context.await(
+        FILL_NANOS,
+        STEP_NANOS,
+        () -> context.convergence().unanswered(context.sum(SimClient::pending)),
+        () -> -filler.remainingKeys());
+    if (hasForeignFiles) {
+      foreign.create();
+    }
     filler.empty();
     await(filler, "a key of a full disk can't be deleted");
     filler.storeOne();
     await(filler, "the keys that filled the disk are deleted, but no value is taken");
     context.await(FREE_NANOS, STEP_NANOS, this::fullNode);
+    foreign.delete();
   }
 
   /**
@@ -92,6 +143,7 @@ public final class DiskSpaceFeature implements Feature, WorldObserver {
         FREE_NANOS,
         STEP_NANOS,
         () ->
-            filler.refusal() == null ? null : new Violation(NAME, what + ": " + filler.refusal()));
+            filler.refusal() == null ? null : new Violation(NAME, what + ": " + filler.refusal()),
+        filler::remainingKeys);
   }
 }
