@@ -43,6 +43,9 @@ final class DiskSpaceManager implements SnapshotSpaceBudget, TableSpaceBudget {
   /** A node that has written less than this has too little data to need ballast. */
   private static final long FIRST_BALLAST_AT_BYTES = 1 << 20;
 
+  /** Without SSTables, ballast exceeds the need by at most this much, or by a 64th. */
+  private static final long BALLAST_STEP_BYTES = 16 << 20;
+
   /** How many election timeouts to wait after a boot to learn what is committed. */
   private static final int REPLAY_TIMEOUTS = 16;
 
@@ -179,7 +182,10 @@ final class DiskSpaceManager implements SnapshotSpaceBudget, TableSpaceBudget {
 
   /** The space to reserve for snapshots, memtable flushes and compactions. */
   private long usualBytes() {
-    return snapshots.usualBytes() + workBytes;
+    long minBytes = snapshots.minBytes();
+    return workBytes > 0
+        ? snapshots.usualBytes() + workBytes
+        : Math.min(snapshots.usualBytes(), minBytes + Math.max(minBytes / 64, BALLAST_STEP_BYTES));
   }
 
   private void divide() {

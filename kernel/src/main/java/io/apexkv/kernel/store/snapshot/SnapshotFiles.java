@@ -37,6 +37,9 @@ public final class SnapshotFiles {
   /** More spare room than usual is given only while both files are within so many payloads. */
   private static final int PAIR_TIMES = 3;
 
+  /** A smaller payload always keeps its headroom. */
+  private static final long MIN_TRIMMED_BYTES = 1 << 20;
+
   /** There is no file. */
   private static final long ABSENT = 0;
 
@@ -449,7 +452,23 @@ public final class SnapshotFiles {
     return !spoiled.contains(next(group))
         && has >= needs + (mayLackParity ? 0 : SnapshotParity.bytes(needs))
         && !(room.isLow() && isOversized(has, payloadBytes))
+        && !shouldTrim(group, has, payloadBytes)
         && has <= Math.max(LEAST_BYTES, MOST_TIMES * needs);
+  }
+
+  /** A file that was sized for growth is replaced once the data has stopped growing. */
+  private boolean shouldTrim(long group, long fileBytes, long payloadBytes) {
+    return !pair(group).isNextUnused
+        && isSteady(group, payloadBytes)
+        && fileBytes > exactFileBytes(payloadBytes + payloadBytes / 12);
+  }
+
+  /** Whether a large payload has nearly the size of the newest snapshot. */
+  private boolean isSteady(long group, long payloadBytes) {
+    SnapshotHeader newest = newest(group);
+    return newest != null
+        && payloadBytes >= MIN_TRIMMED_BYTES
+        && Math.abs(payloadBytes - newest.payloadBytes()) <= payloadBytes / 64;
   }
 
   /**
@@ -473,7 +492,10 @@ public final class SnapshotFiles {
     }
     // With little room, fits() would refuse a larger file than the usual one, again and again.
     long largerBytes = room.isLow() ? 0 : PAIR_TIMES * exactBytes - newestBytes(group);
-    long pairBytes = Math.max(newFileBytes(payloadBytes), largerBytes);
+    long pairBytes =
+        isSteady(group, payloadBytes) && !pair.isNextUnused
+            ? exactFileBytes(payloadBytes + payloadBytes / 24)
+            : Math.max(newFileBytes(payloadBytes), largerBytes);
     long bytes = Math.min(fileBytes(pair.spare, payloadBytes), Math.min(pairBytes, mostBytes));
     Runnable create = () -> room.reclaim(bytes, () -> create(file, bytes, then));
     if (pair.bytes[place(file)] == ABSENT && !spoiled.contains(file)) {
