@@ -91,6 +91,7 @@ tests:
     interval: 1m
     input_series:
       - {series: 'apexkv_disk_writable_bytes{instance="a"}', values: 200 99x10}
+      - {series: 'apexkv_disk_free_bytes{instance="a"}', values: 500x11}
       - {series: 'apexkv_disk_size_bytes{instance="a"}', values: 1000x11}
       - {series: 'apexkv_disk_writable_bytes{instance="b"}', values: 99x11}
       - {series: 'apexkv_disk_size_bytes{instance="b"}', values: 500x11}

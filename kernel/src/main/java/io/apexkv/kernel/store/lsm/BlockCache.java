@@ -14,7 +14,8 @@ import java.util.function.Supplier;
  * immutable, so it needs no invalidation.
  *
  * <p>When the ring is full, the oldest chunk is reused. Its blocks survive if they were referenced
- * since the last round (the CLOCK algorithm). So indexes and filters outlive cold data.
+ * since the last round (the CLOCK algorithm). So indexes and filters outlive cold data. Hits in the
+ * newest chunk do not count, because every prefetched block gets one.
  *
  * <pre>
  *   sequence of the table u64 · offset u32 · bytes u32 · referenced u8 · the block
@@ -75,7 +76,9 @@ final class BlockCache {
     if (buffer.getLong((int) address) != sequence) {
       return NONE;
     }
-    buffer.put((int) address + REFERENCED, (byte) 1);
+    if (ring.size() == 1 || address >>> Integer.SIZE != ring.getLast().number) {
+      buffer.put((int) address + REFERENCED, (byte) 1);
+    }
     hits++;
     return address;
   }

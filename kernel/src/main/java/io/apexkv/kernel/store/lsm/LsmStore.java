@@ -426,7 +426,9 @@ public final class LsmStore implements SnapshotListener {
     long bytes = 0;
     for (int i = 0; i < groups.size(); i++) {
       GroupSchedule each = groups.get(i);
-      bytes = Math.max(bytes, each.versions.current().fileBytes());
+      if (each.versions.group() != Config.LOCAL_GROUP) { // quorum copies are never fetched
+        bytes = Math.max(bytes, each.versions.current().fileBytes());
+      }
     }
     return bytes;
   }

@@ -47,6 +47,27 @@ final class SnapshotCrashTest {
         "snapshot without a completion survived");
   }
 
+  @Test
+  void filesLoseTheirHeadroomWhenTheDataStopsGrowing() {
+    Node node = new Node(new ModelDisk(), 1);
+    node.boot();
+    int payloadBytes = 2 << 20;
+    int created = 0;
+    for (int index = 1; index <= 6; index++) {
+      if (!node.files.fits(1, payloadBytes)) {
+        node.files.make(1, payloadBytes, exists -> assertTrue(exists));
+        node.disk.settle(node.queue);
+        created++;
+      }
+      node.files.written(
+          new SnapshotHeader(
+              1, index, 1, 1, 0, 0, payloadBytes, 0, 0, 0, false, Configuration.FIRST, 0),
+          index);
+    }
+    assertEquals(3, created);
+    assertTrue(node.files.bytes(1) < 2.25 * payloadBytes);
+  }
+
   private void lives(Random random) {
     ModelDisk disk = new ModelDisk();
     for (int group = 1; group <= GROUPS; group++) {

@@ -36,9 +36,9 @@ public final class ForeignFiles {
     return Planner.section(plan, SECTION).chance(1, 2);
   }
 
-  /** A key whose tombstone is large, so that a few thousand deletions need much space. */
+  /** A key whose tombstone is large, so that a few hundred deletions need much space. */
   public static String longKey(int number) {
-    return "filler" + number + "-".repeat(100);
+    return "filler" + number + "-".repeat(400);
   }
 
   /** Spares nodes without ballast or tables, which may have reserved nothing yet. */
@@ -46,7 +46,9 @@ public final class ForeignFiles {
     world.runUntil(world.nowNanos() + SETTLE_NANOS);
     for (int id = 1; id <= world.size(); id++) {
       SimDisk disk = world.node(id).disk();
-      if (disk.files().stream().map(FileId::kind).anyMatch(kind -> kind == FileId.Kind.BALLAST || kind == FileId.Kind.TABLE)) {
+      if (disk.files().stream()
+          .map(FileId::kind)
+          .anyMatch(kind -> kind == FileId.Kind.BALLAST || kind == FileId.Kind.TABLE)) {
         takenBytes[id] = Math.min(maxBytes[id], disk.freeBytes());
         disk.grow(-takenBytes[id]);
       }

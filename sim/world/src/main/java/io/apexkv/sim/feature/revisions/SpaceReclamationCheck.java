@@ -1,7 +1,5 @@
 package io.apexkv.sim.feature.revisions;
 
-import java.util.function.IntFunction;
-import io.apexkv.sim.feature.ForeignFiles;
 import io.apexkv.client.history.ChangeBatch;
 import io.apexkv.client.history.ChangeFeed;
 import io.apexkv.client.history.HistoryCalls;
@@ -16,12 +14,14 @@ import io.apexkv.client.history.StepResult;
 import io.apexkv.kernel.MemtableFlushPolicy;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.RevisionKeys;
+import io.apexkv.sim.feature.ForeignFiles;
 import io.apexkv.sim.feature.RunContext;
 import io.apexkv.sim.oracle.Convergence;
 import io.apexkv.sim.plan.Cluster;
 import io.apexkv.sim.world.Subject;
 import io.apexkv.sim.world.Violation;
 import java.util.List;
+import java.util.function.IntFunction;
 
 /** Checks that deletion and MVCC compaction reclaim all space in a healed cluster, even if full. */
 final class SpaceReclamationCheck {
@@ -130,10 +130,13 @@ final class SpaceReclamationCheck {
     if (hasSmallDisks && ForeignFiles.areIn(context.plan())) {
       HistoryStep last = new HistoryStep.Put(new byte[1], new byte[1]);
       client.run("a value", calls, last);
-      fill(calls, new byte[value.length / 16], ForeignFiles::longKey);
+      fill(calls, new byte[value.length / 4], ForeignFiles::longKey);
       foreign.create();
       // A compaction keeps the changes of its own revision, so the large deletion comes earlier.
-      client.run("a deletion", calls, new HistoryStep.Delete(KeyInterval.prefix(ModelVersion.bytes("filler"))));
+      client.run(
+          "a deletion",
+          calls,
+          new HistoryStep.Delete(KeyInterval.prefix(ModelVersion.bytes("filler"))));
     } else {
       fill(calls, value, count -> "filler" + count % 50);
     }

@@ -1,4 +1,4 @@
-package io.apexkv.sim.feature.room;
+package io.apexkv.sim.feature.diskspace;
 
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Prng;

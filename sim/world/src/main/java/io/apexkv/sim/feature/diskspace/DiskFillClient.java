@@ -1,11 +1,11 @@
-package io.apexkv.sim.feature.room;
+package io.apexkv.sim.feature.diskspace;
 
-import io.apexkv.sim.feature.ForeignFiles;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Outcome;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.client.CoreDriver;
 import io.apexkv.sim.client.SimClient;
+import io.apexkv.sim.feature.ForeignFiles;
 import io.apexkv.sim.world.World;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Supplier;
@@ -37,7 +37,7 @@ final class DiskFillClient extends SimClient {
     this.keyspace = keyspace;
     this.hasLongKeys = hasLongKeys;
     core = CoreDriver.withoutSessions(world, world.plan().workload().clients());
-    value = new byte[world.plan().cluster().limits().maxValueBytes() / (hasLongKeys ? 16 : 1)];
+    value = new byte[world.plan().cluster().limits().maxValueBytes() / (hasLongKeys ? 4 : 1)];
   }
 
   @Override
@@ -113,7 +113,9 @@ final class DiskFillClient extends SimClient {
   }
 
   private ClientRequest put(byte[] key) {
-    return keyspace == null ? ClientRequest.put(key, value) : ClientRequest.putIn(keyspace, key, value);
+    return keyspace == null
+        ? ClientRequest.put(key, value)
+        : ClientRequest.putIn(keyspace, key, value);
   }
 
   private ClientRequest delete(byte[] key) {
@@ -126,6 +128,7 @@ final class DiskFillClient extends SimClient {
   }
 
   private byte[] key(int number) {
-    return (hasLongKeys ? ForeignFiles.longKey(number) : "filler" + number).getBytes(StandardCharsets.US_ASCII);
+    return (hasLongKeys ? ForeignFiles.longKey(number) : "filler" + number)
+        .getBytes(StandardCharsets.US_ASCII);
   }
 }

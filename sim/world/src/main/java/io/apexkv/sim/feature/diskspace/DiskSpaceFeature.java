@@ -1,25 +1,25 @@
-package io.apexkv.sim.feature.room;
+package io.apexkv.sim.feature.diskspace;
 
-import io.apexkv.sim.world.AdministratorLink;
-import io.apexkv.kernel.map.MapChange;
-import io.apexkv.kernel.map.KeyspaceSettings;
-import io.apexkv.kernel.map.Keyspace;
-import io.apexkv.sim.client.SimClient;
-import java.util.ArrayList;
-import java.util.List;
-import io.apexkv.sim.feature.ForeignFiles;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.Keyspace;
+import io.apexkv.kernel.map.KeyspaceSettings;
+import io.apexkv.kernel.map.MapChange;
+import io.apexkv.sim.client.SimClient;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
+import io.apexkv.sim.feature.ForeignFiles;
 import io.apexkv.sim.feature.RunContext;
 import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.SwarmOption;
+import io.apexkv.sim.world.AdministratorLink;
 import io.apexkv.sim.world.SimNode;
 import io.apexkv.sim.world.Violation;
 import io.apexkv.sim.world.WorldObserver;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.IntStream;
 
 /**
@@ -87,7 +87,13 @@ public final class DiskSpaceFeature implements Feature, WorldObserver {
     KeyspaceSettings usual = context.plan().keyspaces().getFirst().settings();
     change(
         new MapChange.CreateKeyspace(
-            new KeyspaceSettings(KEYSPACE, usual.copies(), usual.read(), usual.write(), usual.isSloppy(), usual.graceMillis())));
+            new KeyspaceSettings(
+                KEYSPACE,
+                usual.copies(),
+                usual.read(),
+                usual.write(),
+                usual.isSloppy(),
+                usual.graceMillis())));
     Keyspace created = context.world().newestMap().keyspaces().named(KEYSPACE);
     if (created != null) { // else too few servers are left
       fillAndFree(KEYSPACE, maxBytes, hasForeignFiles);
@@ -105,7 +111,8 @@ public final class DiskSpaceFeature implements Feature, WorldObserver {
   }
 
   private void fillAndFree(@Nullable String keyspace, long maxBytes, boolean hasForeignFiles) {
-    DiskFillClient filler = context.add(new DiskFillClient(context.world(), keyspace, hasForeignFiles));
+    DiskFillClient filler =
+        context.add(new DiskFillClient(context.world(), keyspace, hasForeignFiles));
     ForeignFiles foreign = new ForeignFiles(context.world());
     filler.fill(maxBytes);
     context.await(
@@ -142,8 +149,7 @@ public final class DiskSpaceFeature implements Feature, WorldObserver {
     context.await(
         FREE_NANOS,
         STEP_NANOS,
-        () ->
-            filler.refusal() == null ? null : new Violation(NAME, what + ": " + filler.refusal()),
+        () -> filler.refusal() == null ? null : new Violation(NAME, what + ": " + filler.refusal()),
         filler::remainingKeys);
   }
 }
