@@ -118,6 +118,8 @@ final class BlockReader {
 
   private final LongMap<Assembly> assemblies = new LongMap<>();
 
+  private final PrefetchedItems prefetched = new PrefetchedItems();
+
   private ByteBuffer buffer = KeySpan.OPEN;
   private boolean[] isPageUsed = new boolean[0];
   private int inFlight;
@@ -144,6 +146,10 @@ final class BlockReader {
 
   Knobs knobs() {
     return knobs;
+  }
+
+  PrefetchedItems prefetched() {
+    return prefetched;
   }
 
   BlockCache cache() {

@@ -14,6 +14,9 @@ import java.util.List;
  * Version. Each flush or compaction installs a new version.
  */
 public final class LsmVersion {
+  /** Identifies this version without keeping its table lists on the heap. */
+  final Object identity = new Object();
+
   private final List<SortedRun> runs;
   private final List<SsTable> tables = new ArrayList<>();
   private long itemBytes;

@@ -7,6 +7,7 @@ import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.store.lsm.sstable.BloomFilter;
 import io.apexkv.kernel.store.lsm.sstable.IndexBlock;
+import io.apexkv.kernel.store.lsm.sstable.SsTable;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
@@ -96,8 +97,13 @@ final class PointLookup extends TableSearch {
   /** Returns the size of the item if it is found without waiting, else 0. */
   int search() {
     foundBytes = 0;
-    enterNextRun();
-    proceed();
+    if (reads.prefetched().find(hash, Objects.requireNonNull(runs), reads.cache(), item)
+        && item.compareKey(key.buffer(), 0, key.length()) == 0) {
+      foundNewestItem();
+    } else {
+      enterNextRun();
+      proceed();
+    }
     return foundBytes;
   }
 
@@ -129,7 +135,13 @@ final class PointLookup extends TableSearch {
       item.set(buffer, at);
       int order = item.compareKey(key.buffer(), 0, key.length());
       if (order == 0) {
-        found(item.isTombstone() || item.expiresAtMillis() <= dueMillis ? null : item);
+        if (mode == Mode.PREFETCH && item.fullItemBytes() <= SsTable.MAX_SHARED_BLOCK_BYTES) {
+          reads
+              .prefetched()
+              .add(
+                  hash, Objects.requireNonNull(runs), table().sequence(), blockOffset(), at - from);
+        }
+        foundNewestItem();
         return;
       }
       if (order > 0) {
@@ -148,6 +160,10 @@ final class PointLookup extends TableSearch {
       scheduler.waits(this);
     }
     return waits;
+  }
+
+  private void foundNewestItem() {
+    found(item.isTombstone() || item.expiresAtMillis() <= dueMillis ? null : item);
   }
 
   private void found(@Nullable ValueRef result) {

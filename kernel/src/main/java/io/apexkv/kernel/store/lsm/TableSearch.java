@@ -69,6 +69,10 @@ abstract class TableSearch implements BlockReader.Waiter {
     return Objects.requireNonNull(table);
   }
 
+  final int blockOffset() {
+    return offset;
+  }
+
   final void enter(SsTable next) {
     table = next;
     kind = BlockKind.TOP;
