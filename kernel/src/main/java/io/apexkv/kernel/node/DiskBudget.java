@@ -33,6 +33,7 @@ final class DiskBudget {
   private long missingBytes;
   private boolean mustShrinkLog;
   private boolean isScarce;
+  private boolean awaitsCompaction;
 
   /** The budget for a disk of unknown size. */
   DiskBudget(Limits limits) {
@@ -91,6 +92,15 @@ final class DiskBudget {
   /** Whether the data fits, but must not grow until the log has released files. */
   boolean mustShrinkLog() {
     return mustShrinkLog && !isFull();
+  }
+
+  /** Whether the {@link DeletionThrottle} holds writes back. */
+  boolean awaitsCompaction() {
+    return awaitsCompaction && isFull();
+  }
+
+  void setAwaitsCompaction(boolean awaits) {
+    awaitsCompaction = awaits;
   }
 
   /** The space that the data and its reserves may still take before the disk {@link #isFull}. */

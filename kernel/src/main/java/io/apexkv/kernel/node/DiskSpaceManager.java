@@ -65,6 +65,7 @@ final class DiskSpaceManager implements SnapshotSpaceBudget, TableSpaceBudget {
   private final long segmentBytes;
   private final long electionTimeoutNanos;
   private final ArrayDeque<SpaceRequest> spaceRequests = new ArrayDeque<>();
+  private final DeletionThrottle throttle = new DeletionThrottle();
   private final Runnable done = this::done;
   private final Runnable refused = this::refused;
 
@@ -144,6 +145,12 @@ final class DiskSpaceManager implements SnapshotSpaceBudget, TableSpaceBudget {
       measure();
     }
     divide();
+    plan.setAwaitsCompaction(
+        workBytes > 0
+            && plan.isFull()
+            && !canSpare(workBytes)
+            && throttle.isAhead(
+                nowNanos, lsm.get().writtenBytes(), lsm.get().memoryBytes(), workBytes));
     isReplaying = isReplaying && (!life.isRecovered() || mayReplay());
     limitLog();
     if (logBytes() == 0 && plan.isFull()) {
@@ -318,8 +325,13 @@ final class DiskSpaceManager implements SnapshotSpaceBudget, TableSpaceBudget {
     long clearedBytes = freeBytes() + ballast.bytes() + snapshots.idleBytes(group);
     // Excludes space for a peer's SSTables: without this snapshot, deletions would soon fail.
     long mergeBytes = Math.max(0, ownTableBytes - space.bytes(FileId.Kind.TABLE));
-    long replaceableBytes =
-        snapshots.replaceableBytes(group, plan.capacityBytes() - plan.minLogBytes() - mergeBytes);
+    // A compaction cannot continue without the snapshot that releases its input tables.
+    long releasedBytes = lsm.get().obsoleteBytes(group);
+    long spaceBytes =
+        plan.capacityBytes()
+            - plan.minLogBytes()
+            + (releasedBytes > 0 ? releasedBytes : -mergeBytes);
+    long replaceableBytes = snapshots.replaceableBytes(group, spaceBytes);
     return Math.min(plannedBytes, Math.min(clearedBytes, replaceableBytes));
   }
 

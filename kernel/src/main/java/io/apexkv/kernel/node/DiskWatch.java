@@ -111,7 +111,9 @@ final class DiskWatch implements DiskRoom {
 
   /** See {@link io.apexkv.kernel.replica.LogView#graceBytes}. */
   long graceBytes(long nowNanos) {
-    return snapshots.willFreeLog(nowNanos) && !plan.mustShrinkLog() ? plan.graceBytes() : 0;
+    return snapshots.willFreeLog(nowNanos) && !plan.mustShrinkLog() && !plan.awaitsCompaction()
+        ? plan.graceBytes()
+        : 0;
   }
 
   DiskBudget plan() {
@@ -207,6 +209,7 @@ final class DiskWatch implements DiskRoom {
     boolean isStuck = isUsedUp && !snapshots.willFreeLog(nowNanos);
     isOverBudget =
         isStuck
+            || plan.awaitsCompaction()
             || wal.usedBytes() - plan.graceBytes() >= plan.fullLogBytes()
             || (plan.mustShrinkLog() && snapshots.isSaving());
   }

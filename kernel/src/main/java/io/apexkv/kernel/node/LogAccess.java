@@ -153,6 +153,9 @@ final class LogAccess implements LogSink, LogReads, LogView {
   @Override
   public long fullBytes(boolean hasValue) {
     DiskBudget plan = diskWatch.plan();
+    if (!hasValue && plan.awaitsCompaction()) {
+      return 0;
+    }
     if (!hasValue || plan.isFull()) {
       return plan.fullLogBytes(); // a full disk refuses values at once, and says so
     }
@@ -166,7 +169,7 @@ final class LogAccess implements LogSink, LogReads, LogView {
 
   @Override
   public boolean awaitsFile() {
-    return diskWatch.awaitsFile(clock.nowNanos());
+    return diskWatch.awaitsFile(clock.nowNanos()) || diskWatch.plan().awaitsCompaction();
   }
 
   @Override

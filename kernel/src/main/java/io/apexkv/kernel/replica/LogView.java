@@ -34,7 +34,10 @@ public interface LogView {
    */
   long graceBytes();
 
-  /** Whether the last log file is full, and a snapshot in progress will free another. */
+  /**
+   * Whether the last log file is full, and a snapshot in progress will free another; or whether a
+   * full disk waits for a compaction's next table.
+   */
   boolean awaitsFile();
 
   /** How many more value bytes fit on disk, in snapshots. */

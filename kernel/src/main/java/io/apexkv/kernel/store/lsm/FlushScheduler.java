@@ -376,6 +376,10 @@ final class FlushScheduler implements MemoryReclaimer {
     return isWanted && (budget.hasLent() || (largest != null && mayBegin(largest)));
   }
 
+  long memoryBytes() {
+    return memoryBytes;
+  }
+
   long writtenBytes() {
     return writtenBytes;
   }

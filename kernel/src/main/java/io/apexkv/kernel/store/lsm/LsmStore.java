@@ -406,6 +406,21 @@ public final class LsmStore implements SnapshotListener {
     return bytes;
   }
 
+  /** The size of the tables that a group's next snapshot releases. */
+  public long obsoleteBytes(long group) {
+    return files.of(group).isInvalid() ? 0 : files.of(group).obsoleteBytes();
+  }
+
+  /** The total size of the tables that flushes and compactions have finished. */
+  public long writtenBytes() {
+    return flushes.writtenBytes() + compactions.writtenBytes();
+  }
+
+  /** The recent size of all memtables. */
+  public long memoryBytes() {
+    return flushes.memoryBytes();
+  }
+
   /** The unwritten tails of their sparse files, beyond the size of a small table. */
   public long holeBytes() {
     long bytes = 0;
