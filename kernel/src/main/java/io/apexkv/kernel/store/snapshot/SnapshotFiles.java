@@ -37,8 +37,8 @@ public final class SnapshotFiles {
   /** More spare room than usual is given only while both files are within so many payloads. */
   private static final int PAIR_TIMES = 3;
 
-  /** A smaller payload always keeps its headroom. */
-  private static final long MIN_TRIMMED_BYTES = 1 << 20;
+  /** A smaller payload keeps its headroom, much of which its parity may need. */
+  private static final long MIN_TRIMMED_BYTES = 16 << 20;
 
   /** There is no file. */
   private static final long ABSENT = 0;

@@ -51,7 +51,7 @@ final class SnapshotCrashTest {
   void filesLoseTheirHeadroomWhenTheDataStopsGrowing() {
     Node node = new Node(new ModelDisk(), 1);
     node.boot();
-    int payloadBytes = 2 << 20;
+    int payloadBytes = 16 << 20;
     int created = 0;
     for (int index = 1; index <= 6; index++) {
       if (!node.files.fits(1, payloadBytes)) {
