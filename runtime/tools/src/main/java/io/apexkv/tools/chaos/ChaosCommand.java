@@ -38,7 +38,8 @@ import picocli.CommandLine.Option;
       "",
       "With --disks it corrupts sectors, and truncates and deletes files, on running"
           + " and killed nodes. Each corruption must be repaired automatically before the"
-          + " next.",
+          + " next. After --seconds it loads 512 MiB, four times a node's memory, and corrupts"
+          + " the SSTables of all nodes at once, 50 times. That takes a few more minutes.",
       "",
       "With --servers it writes to an existing cluster, and you inject the faults:"
           + " kill, pause and restart nodes as you like. At the end it verifies every"
@@ -207,6 +208,7 @@ public final class ChaosCommand extends ApexCommand {
           "Leave out one of the two.");
     }
     long bytes = ChaosPlan.diskBytes(nodes + (membership ? MembershipNemesis.JOINS : 0));
+    bytes += disks ? 2 * nodes * TableFaults.DATA_BYTES : 0;
     ChaosRun run = new ChaosRun(plan, RunDirectory.make("chaos", dir, history, bytes), screen);
     if (disks) {
       return test(run, DiskNemesis.GROUPS, cluster -> new DiskNemesis(run, cluster));
@@ -220,7 +222,8 @@ public final class ChaosCommand extends ApexCommand {
   private ChaosReport test(ChaosRun run, int groups, ManagedCluster.NemesisFactory nemesis)
       throws IOException, InterruptedException {
     run.progress.show("starting " + Amounts.count(nodes, "node"));
-    return ManagedCluster.test(run, groups, keep, run.progress::close, nemesis);
+    var options = disks ? DiskNemesis.NODE_OPTIONS : ChaosPlan.NODE_OPTIONS;
+    return ManagedCluster.test(run, groups, options, keep, run.progress::close, nemesis);
   }
 
   /** Writes to a cluster that others break. */

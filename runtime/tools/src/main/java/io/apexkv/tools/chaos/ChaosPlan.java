@@ -4,6 +4,7 @@ import io.apexkv.checker.history.ByteString;
 import io.apexkv.kernel.base.Nullable;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
@@ -32,6 +33,13 @@ record ChaosPlan(
 
   /** The log, with the segments that it may exceed its budget by, and snapshots. */
   private static final long DISK_BYTES_OF_A_NODE = 64 << 20;
+
+  /** {@link #NODE_OPTIONS} with a memory limit. */
+  static Map<String, String> withMemory(long bytes) {
+    Map<String, String> options = new TreeMap<>(NODE_OPTIONS);
+    options.put("memory", (bytes >> 20) + "m");
+    return Map.copyOf(options);
+  }
 
   /** The keys that the clients share. */
   List<ByteString> keyNames() {

@@ -94,7 +94,8 @@ final class ChaosRun implements AutoCloseable {
     if (progress.moves() || seconds >= nextLogSeconds) {
       nextLogSeconds = seconds + LOG_INTERVAL_SECONDS;
       String operations = ChaosReport.number(recorder.acknowledged()) + " operations acknowledged";
-      progress.showTimed(seconds + " of " + plan.seconds() + " s: " + operations + ", " + detail);
+      String planned = seconds > plan.seconds() ? "" : " of " + plan.seconds();
+      progress.showTimed(seconds + planned + " s: " + operations + ", " + detail);
     }
   }
 

@@ -48,6 +48,11 @@ final class ClientPool implements AutoCloseable {
     return add(NodeConnector.client(seeds).build());
   }
 
+  /** The default client, with another timeout. */
+  ApexClient withTimeout(Duration operation) {
+    return add(NodeConnector.client(seeds).timeout(operation).build());
+  }
+
   /** Writes without sessions: sent once, and UNKNOWN if the answer is lost. */
   ApexClient withoutSessions() {
     return add(builder(OPERATION).withoutSessions().build());

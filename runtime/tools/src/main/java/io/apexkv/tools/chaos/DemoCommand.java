@@ -67,7 +67,12 @@ public final class DemoCommand extends ApexCommand {
       Consumer<Picture.Scene> display =
           scene -> canvas.draw(new Picture(canvas.width(), screen.colour(), fine).lines(scene));
       return ManagedCluster.test(
-          run, 1, false, canvas::showCursor, cluster -> new DemoNemesis(run, cluster, display));
+          run,
+          1,
+          ChaosPlan.NODE_OPTIONS,
+          false,
+          canvas::showCursor,
+          cluster -> new DemoNemesis(run, cluster, display));
     }
   }
 
@@ -82,7 +87,12 @@ public final class DemoCommand extends ApexCommand {
           }
         };
     return ManagedCluster.test(
-        run, 1, false, () -> {}, cluster -> new DemoNemesis(run, cluster, display));
+        run,
+        1,
+        ChaosPlan.NODE_OPTIONS,
+        false,
+        () -> {},
+        cluster -> new DemoNemesis(run, cluster, display));
   }
 
   private static void summary(ChaosReport report, RunDirectory directory, Screen screen) {

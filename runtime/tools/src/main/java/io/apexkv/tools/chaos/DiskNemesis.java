@@ -17,7 +17,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
@@ -25,12 +27,13 @@ import java.util.random.RandomGeneratorFactory;
 
 /**
  * The nemesis of {@code --disks}: damages one file of one node, waits for the repair, and repeats.
- * An intact majority always has all data, so every damage must heal. At the end all nodes are
- * killed, so that the final reads come from the repaired files.
+ * An intact majority always has all data, so every damage must heal. {@link TableFaults} follow. At
+ * the end all nodes are killed, so that the final reads come from the repaired files.
  */
 final class DiskNemesis implements Nemesis {
 
   static final int GROUPS = 4;
+  static final Map<String, String> NODE_OPTIONS = ChaosPlan.withMemory(TableFaults.MEMORY_BYTES);
 
   /** The file kinds to corrupt, weighted by repetition. */
   private static final List<FileId.Kind> KINDS =
@@ -51,6 +54,7 @@ final class DiskNemesis implements Nemesis {
   private final ClientPool pool;
   private final RepairWaiter healing;
   private final ColdKeys cold;
+  private final TableFaults tables;
   private final RandomGenerator random;
   private final List<Damage> healed = new CopyOnWriteArrayList<>();
   private final List<String> problems = new ArrayList<>();
@@ -69,6 +73,7 @@ final class DiskNemesis implements Nemesis {
         new ColdKeys(
             new MapClient(cluster.addresses(), ChaosRun.LONG_TIMEOUT), pool.withDefaults());
     cold.write(FIRST_COLD_KEYS);
+    tables = new TableFaults(run, cluster, pool.withTimeout(ManagedCluster.HEALTH_TIMEOUT), random);
   }
 
   /** The clients continue until the last damage has healed. */
@@ -83,6 +88,13 @@ final class DiskNemesis implements Nemesis {
       cold.write(COLD_KEYS_PER_DAMAGE);
       damageAndHeal(1 + random.nextInt(cluster.nodes()), random.nextBoolean());
       TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+    }
+    try {
+      if (problems.isEmpty()) {
+        tables.inject();
+      }
+    } catch (RepairWaiter.NotHealed | CompletionException failed) {
+      problems.add("after " + tables.progress() + ", " + failed.getMessage());
     }
   }
 
@@ -136,7 +148,8 @@ final class DiskNemesis implements Nemesis {
 
   @Override
   public void showProgress() {
-    run.showProgress(Amounts.count(healed.size(), "damage") + " healed");
+    run.showProgress(
+        run.isTimeUp() ? tables.progress() : Amounts.count(healed.size(), "damage") + " healed");
   }
 
   @Override
@@ -177,10 +190,11 @@ final class DiskNemesis implements Nemesis {
   private void checkColdKeys() {
     try {
       List<String> lost = cold.lost();
+      lost.addAll(tables.lost());
       if (!lost.isEmpty()) {
         problems.add("it lost " + Amounts.count(lost.size(), "key") + ", first " + lost.getFirst());
       }
-    } catch (ApexException unreadable) {
+    } catch (ApexException | CompletionException unreadable) {
       problems.add("a key that was written once can't be read: " + unreadable.getMessage());
     }
   }
@@ -194,6 +208,7 @@ final class DiskNemesis implements Nemesis {
     // A run that damages only unused bytes proves nothing.
     report.require("  found and repaired", repaired, floor / 3, "damages were repaired");
     report.count("  not needed, or overwritten", healed.size() - repaired);
+    tables.report(report);
     report.requireWorkload();
     report.count("further keys, written once", cold.count());
     report.table(Damage.table(healed));

@@ -53,6 +53,13 @@ enum FileCorruption {
     return (byte) (old ^ (1 << (bit % Byte.SIZE)));
   }
 
+  /** The sector at an offset. */
+  static ByteBuffer read(Path file, long offset) throws IOException {
+    try (FileChannel channel = FileChannel.open(file)) {
+      return read(channel, offset);
+    }
+  }
+
   private static ByteBuffer read(FileChannel channel, long offset) throws IOException {
     ByteBuffer sector = ByteBuffer.allocate(SECTOR_BYTES);
     if (channel.read(sector, offset) < SECTOR_BYTES) {

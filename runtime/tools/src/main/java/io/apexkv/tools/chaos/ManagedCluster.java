@@ -4,6 +4,7 @@ import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.tools.trial.TrialCluster;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Map;
 
 /** Starts and stops the cluster of a chaos run. No node outlives the run, even after Ctrl-C. */
 final class ManagedCluster {
@@ -25,11 +26,16 @@ final class ManagedCluster {
    * @param onInterrupt restores the terminal after Ctrl-C
    */
   static ChaosReport test(
-      ChaosRun run, int groups, boolean keep, Runnable onInterrupt, NemesisFactory nemesis)
+      ChaosRun run,
+      int groups,
+      Map<String, String> nodeOptions,
+      boolean keep,
+      Runnable onInterrupt,
+      NemesisFactory nemesis)
       throws IOException, InterruptedException {
     RunDirectory directory = run.directory;
     TrialCluster cluster =
-        TrialCluster.make(directory.cluster(), run.plan.nodes(), groups, ChaosPlan.NODE_OPTIONS);
+        TrialCluster.make(directory.cluster(), run.plan.nodes(), groups, nodeOptions);
     Thread hook = new Thread(() -> interrupted(cluster, directory, onInterrupt), "on-interrupt");
     Runtime.getRuntime().addShutdownHook(hook);
     ChaosReport report;

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /** Waits until a test node has repaired itself. It only starts nodes and requests scrubs. */
@@ -42,38 +43,45 @@ record RepairWaiter(TrialCluster cluster) {
    */
   long await(int node) throws IOException, InterruptedException, NotHealed {
     long endNanos = System.nanoTime() + ManagedCluster.HEALTH_TIMEOUT.toNanos();
-    if (!cluster.heal(ManagedCluster.HEALTH_TIMEOUT)) {
-      throw notHealed(node, "the nodes did not all follow their leaders");
-    }
+    awaitLeaders();
     while (true) {
       try (NodeScrub scrub = NodeScrub.begin(address(node))) {
         while (!scrub.hasEnded() || scrub.report().open() > 0) {
-          sleepOrFail(node, endNanos, "its scrub and repairs did not end");
+          sleepOrFail(endNanos, "its scrub and repairs did not end");
           scrub.refresh();
         }
         if (scrub.found() == 0) {
           return scrub.report().found();
         }
-        sleepOrFail(node, endNanos, "each scrub found damage again");
+        sleepOrFail(endNanos, "each scrub found damage again");
       } catch (IOException silent) {
-        sleepOrFail(node, endNanos, "it did not answer: " + silent.getMessage());
+        sleepOrFail(endNanos, "it did not answer: " + silent.getMessage());
       }
     }
   }
 
-  private void sleepOrFail(int node, long endNanos, String otherwise)
+  /** Starts or resumes all nodes, and waits until they follow their leaders. */
+  void awaitLeaders() throws IOException, NotHealed {
+    if (!cluster.heal(ManagedCluster.HEALTH_TIMEOUT)) {
+      throw notHealed("the nodes did not all follow their leaders");
+    }
+  }
+
+  private void sleepOrFail(long endNanos, String otherwise)
       throws IOException, InterruptedException, NotHealed {
     if (System.nanoTime() - endNanos >= 0 || cluster.fallen() != null) {
-      throw notHealed(node, otherwise);
+      throw notHealed(otherwise);
     }
     TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
   }
 
-  private NotHealed notHealed(int node, String how) throws IOException {
+  private NotHealed notHealed(String how) throws IOException {
     if (cluster.fallen() != null) {
       return new NotHealed("a node needs an operator");
     }
-    List<String> troubles = RepairStatus.take(Map.of(node, address(node))).problems("node");
+    Map<Integer, String> addresses = new TreeMap<>();
+    cluster.addresses().forEach(address -> addresses.put(addresses.size() + 1, address));
+    List<String> troubles = RepairStatus.take(addresses).problems("node");
     return new NotHealed(
         "the node did not heal within "
             + ManagedCluster.HEALTH_TIMEOUT.toSeconds()

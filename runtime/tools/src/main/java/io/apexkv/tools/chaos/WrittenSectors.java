@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
@@ -28,9 +29,13 @@ record WrittenSectors(List<Stamped> all) {
   record Stamped(FileId file, long offset, long sequence) {}
 
   static WrittenSectors read(Path directory, FileId.Kind kind) throws IOException {
+    return read(directory, file -> file.kind() == kind);
+  }
+
+  static WrittenSectors read(Path directory, Predicate<FileId> files) throws IOException {
     List<Stamped> all = new ArrayList<>();
     for (FileId file : FileNames.sizes(directory).keySet()) {
-      ByteBuffer bytes = file.kind() == kind ? bytes(directory, file) : ByteBuffer.allocate(0);
+      ByteBuffer bytes = files.test(file) ? bytes(directory, file) : ByteBuffer.allocate(0);
       for (int at = 0; at + SECTOR_BYTES <= bytes.limit(); at += SECTOR_BYTES) {
         if (Sectors.sequence(bytes, at) != 0) {
           all.add(new Stamped(file, at, Sectors.sequence(bytes, at)));
