@@ -59,6 +59,18 @@ tests:
           - exp_labels: {severity: critical, instance: a, part: log}
             exp_annotations: {summary: "a needs help to repair its log. See 'apex explain'."}
 
+  - name: a lost key range is named, and one under repair is no alert
+    interval: 1m
+    input_series:
+      - {series: 'apexkv_damaged_ranges{instance="a", state="lost", keys="k"}', values: 1x3}
+      - {series: 'apexkv_damaged_ranges{instance="a", state="repairing", keys="r"}', values: 1x3}
+    alert_rule_test:
+      - alertname: ApexKVKeysLost
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a, state: lost, keys: k}
+            exp_annotations: {summary: "a finds no intact copy of k. Start stopped servers, then see 'apex status'."}
+
   - name: damage counts once for each occasion, also across a restart
     interval: 1m
     input_series:

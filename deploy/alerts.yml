@@ -30,6 +30,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} needs help to repair its {{ $labels.part }}. See 'apex explain'."
 
+      - alert: ApexKVKeysLost
+        expr: apexkv_damaged_ranges{state="lost"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} finds no intact copy of {{ $labels.keys }}. Start stopped servers, then see 'apex status'."
+
       # One fault can count several times, so this counts the 10-minute windows of a day that end
       # with a new count. A restart begins at 0; last_over_time bridges the time that a node is down.
       - alert: ApexKVDiskFailing

@@ -13,6 +13,7 @@ import java.util.List;
  * @param damages unrepaired corruption, oldest first; at most {@link #MAX_DAMAGES}
  * @param laggingPeers followers that fall behind although this node throttles writes for them
  * @param diskHangs whether a log write has been in flight for a second or more
+ * @param ranges the key ranges of corrupt SSTable blocks, the lost ones first
  */
 public record RepairReport(
     long found,
@@ -21,9 +22,12 @@ public record RepairReport(
     Scrubs scrubs,
     List<Integer> laggingPeers,
     boolean diskHangs,
-    LsmStats tables) {
+    LsmStats tables,
+    List<CorruptRange> ranges) {
 
   public static final int MAX_DAMAGES = 1024;
+
+  private static final int MAX_RANGES_BYTES = 16 << 10;
 
   private static final int FIXED_BYTES = 6 * Long.BYTES + 2 + 2 * Integer.BYTES + LsmStats.BYTES;
   private static final int DAMAGE_BYTES = 4 * Long.BYTES + 1;
@@ -61,6 +65,7 @@ public record RepairReport(
   public RepairReport {
     damages = List.copyOf(damages);
     laggingPeers = List.copyOf(laggingPeers);
+    ranges = List.copyOf(ranges);
   }
 
   /** The report of a node without SSTables. */
@@ -71,12 +76,23 @@ public record RepairReport(
       Scrubs scrubs,
       List<Integer> laggingPeers,
       boolean diskHangs) {
-    this(found, repaired, damages, scrubs, laggingPeers, diskHangs, LsmStats.NONE);
+    this(found, repaired, damages, scrubs, laggingPeers, diskHangs, LsmStats.NONE, List.of());
   }
 
   /** Returns a copy with these LSM statistics. */
   public RepairReport with(LsmStats others) {
-    return new RepairReport(found, repaired, damages, scrubs, laggingPeers, diskHangs, others);
+    return new RepairReport(
+        found, repaired, damages, scrubs, laggingPeers, diskHangs, others, ranges);
+  }
+
+  /** Returns a copy with as many of these ranges as fit. */
+  public RepairReport withRanges(List<CorruptRange> all) {
+    int count = 0;
+    for (int bytes = 0; count < all.size() && bytes < MAX_RANGES_BYTES; count++) {
+      bytes += all.get(count).bytes();
+    }
+    return new RepairReport(
+        found, repaired, damages, scrubs, laggingPeers, diskHangs, tables, all.subList(0, count));
   }
 
   /** The number of unrepaired corruptions, including unlisted ones. */
@@ -85,9 +101,16 @@ public record RepairReport(
   }
 
   public ByteBuffer encode() {
+    int rangesBytes = Integer.BYTES;
+    for (CorruptRange range : ranges) {
+      rangesBytes += range.bytes();
+    }
     ByteBuffer out =
         ByteBuffer.allocate(
-            FIXED_BYTES + laggingPeers.size() * Integer.BYTES + damages.size() * DAMAGE_BYTES);
+            FIXED_BYTES
+                + laggingPeers.size() * Integer.BYTES
+                + damages.size() * DAMAGE_BYTES
+                + rangesBytes);
     out.putLong(found).putLong(repaired).putLong(scrubs.ended()).put(flag(scrubs.isRunning()));
     out.putLong(scrubs.readBytes()).putLong(scrubs.totalBytes()).putLong(scrubs.ageMillis());
     out.putInt(laggingPeers.size());
@@ -98,6 +121,8 @@ public record RepairReport(
       out.putLong(damage.ageMillis()).put(flag(damage.isStuck()));
     }
     tables.encode(out.put(flag(diskHangs)));
+    out.putInt(ranges.size());
+    ranges.forEach(range -> range.encode(out));
     return out.flip();
   }
 
@@ -123,10 +148,25 @@ public record RepairReport(
         laggingPeers.add(in.getInt());
       }
       return new RepairReport(
-          found, repaired, damages(in), scrubs, laggingPeers, in.get() != 0, LsmStats.decode(in));
+          found,
+          repaired,
+          damages(in),
+          scrubs,
+          laggingPeers,
+          in.get() != 0,
+          LsmStats.decode(in),
+          ranges(in));
     } catch (BufferUnderflowException tooShort) {
       return null;
     }
+  }
+
+  private static List<CorruptRange> ranges(ByteBuffer in) {
+    List<CorruptRange> ranges = new ArrayList<>();
+    for (int left = in.hasRemaining() ? in.getInt() : 0; left != 0; left--) {
+      ranges.add(CorruptRange.decode(in));
+    }
+    return ranges;
   }
 
   private static List<OpenDamage> damages(ByteBuffer in) {

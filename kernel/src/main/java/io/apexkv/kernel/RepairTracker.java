@@ -161,6 +161,16 @@ public final class RepairTracker {
     }
   }
 
+  /** Reverts {@link #stuck(long)}, because the repair makes progress again. */
+  public void resumed(long group) {
+    for (Row row : open) {
+      Open was = row.damage;
+      if (was.group() == group) {
+        row.damage = new Open(was.place(), group, was.offset(), was.sinceNanos(), false);
+      }
+    }
+  }
+
   /** Records a scrub's progress. A lower byte count than before starts a new scrub. */
   public void scrubbing(long readBytes, long totalBytes) {
     if (!isScrubbing || readBytes < scrubReadBytes) {

@@ -96,9 +96,19 @@ class RepairTrackerTest {
     ByteBuffer longer = ByteBuffer.allocate(bytes.limit() + 9).put(bytes.duplicate()).clear();
     assertEquals(report, RepairReport.decode(longer));
     for (int length = 0; length < bytes.limit(); length++) {
-      boolean isOfLevel2 = length == bytes.limit() - Long.BYTES;
-      assertEquals(isOfLevel2 ? report : null, RepairReport.decode(bytes.slice(0, length)));
+      int rangesAt = bytes.limit() - Integer.BYTES;
+      boolean isOlder = length == rangesAt || length == rangesAt - Long.BYTES;
+      assertEquals(isOlder ? report : null, RepairReport.decode(bytes.slice(0, length)));
     }
+  }
+
+  @Test
+  void aRepairThatResumesIsNotStuck() {
+    repairs.stuck(DamagedPart.TABLE, 1);
+    repairs.stuck(DamagedPart.TABLE, 2);
+    repairs.resumed(1);
+    assertEquals(
+        List.of(false, true), repairs.open().stream().map(RepairTracker.Open::isStuck).toList());
   }
 
   @Test

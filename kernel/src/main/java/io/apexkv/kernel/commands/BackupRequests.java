@@ -7,6 +7,7 @@ import io.apexkv.kernel.clients.Admission;
 import io.apexkv.kernel.clients.Answers;
 import io.apexkv.kernel.clients.Request;
 import io.apexkv.kernel.replica.GroupService;
+import io.apexkv.kernel.replica.LostKeys;
 import io.apexkv.kernel.route.Routes;
 import io.apexkv.kernel.store.lsm.LegacyBackup;
 import io.apexkv.kernel.store.lsm.TableTransfers;
@@ -104,7 +105,8 @@ public final class BackupRequests implements CommandHandler {
 
   /** Offers the newest snapshot if it includes an entry; otherwise asks for a newer one. */
   private void save(Request request, GroupService service, long version, boolean takesTables) {
-    if (!serves(request)) {
+    if (!serves(request)
+        || answers.refuses(request, LostKeys.errorOfAny(service.state().engine()))) {
       return;
     }
     long group = service.number();

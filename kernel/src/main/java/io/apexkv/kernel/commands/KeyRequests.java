@@ -10,6 +10,7 @@ import io.apexkv.kernel.clients.Request;
 import io.apexkv.kernel.raft.Proposal;
 import io.apexkv.kernel.replica.GroupService;
 import io.apexkv.kernel.replica.GroupServices;
+import io.apexkv.kernel.replica.LostKeys;
 import io.apexkv.kernel.replica.MapService;
 import io.apexkv.kernel.route.ReplicaReads;
 import io.apexkv.kernel.route.Routes;
@@ -18,6 +19,7 @@ import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.state.LogEntry;
 import io.apexkv.kernel.state.LongTransaction;
 import io.apexkv.kernel.state.TransactionEntry;
+import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.MemoryDemand;
 import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientAnswer;
@@ -128,7 +130,7 @@ public final class KeyRequests implements CommandHandler {
     }
     long number = groupOf(request, code, frame);
     GroupService group = routes.lead(request, number, false, frame, offset, length);
-    if (group == null) {
+    if (group == null || needsLostKey(request, group, code, frame)) {
       return;
     }
     LogEntry.putSessionless(head, 0, code);
@@ -189,7 +191,9 @@ public final class KeyRequests implements CommandHandler {
     }
     GroupService group = routes.lead(request, groupNumber, false, frame, offset, length);
     int entry = payload + Long.BYTES; // the frame has the entry's payload behind the group
-    if (group == null || isAnswered(request, group, frame, entry)) {
+    if (group == null
+        || isAnswered(request, group, frame, entry)
+        || needsLostKey(request, group, code, frame)) {
       return;
     }
     long session = LogEntry.session(frame, entry);
@@ -208,6 +212,16 @@ public final class KeyRequests implements CommandHandler {
       propose(frame, entry, ClientFrame.flags(frame, offset));
       group.writes().add(request, proposal, transaction.growth(growth).andSession(sessionBytes));
     }
+  }
+
+  /** Refuses the parsed write if one of its keys has no intact copy. */
+  private boolean needsLostKey(Request request, GroupService group, int code, ByteBuffer frame) {
+    Engine engine = group.state().engine();
+    return answers.refuses(
+        request,
+        code == ClientCommand.TXN
+            ? LostKeys.errorOf(engine, transaction.clauses())
+            : LostKeys.errorOf(engine, frame, operation.keyOffset(), operation.keyLength()));
   }
 
   private void propose(ByteBuffer commandHead, int offset, int frameFlags) {

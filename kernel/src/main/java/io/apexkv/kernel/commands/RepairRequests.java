@@ -1,5 +1,6 @@
 package io.apexkv.kernel.commands;
 
+import io.apexkv.kernel.CorruptRange;
 import io.apexkv.kernel.Lifecycle;
 import io.apexkv.kernel.LsmStats;
 import io.apexkv.kernel.RepairTracker;
@@ -11,6 +12,7 @@ import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.function.Supplier;
 
 /**
@@ -24,6 +26,7 @@ public final class RepairRequests implements CommandHandler {
   private final LaggingPeers lags;
   private final DiskRoom disk;
   private final Supplier<LsmStats> tables;
+  private final Supplier<List<CorruptRange>> ranges;
   private final Runnable beginScrub;
 
   public RepairRequests(
@@ -33,7 +36,9 @@ public final class RepairRequests implements CommandHandler {
       DiskRoom disk,
       RepairTracker repairs,
       Supplier<LsmStats> tables,
+      Supplier<List<CorruptRange>> ranges,
       Runnable beginScrub) {
+    this.ranges = ranges;
     this.tables = tables;
     this.disk = disk;
     this.life = life;
@@ -54,7 +59,12 @@ public final class RepairRequests implements CommandHandler {
     } else if (isScrub && !life.isServing()) {
       answers.error(request, life.refusal());
     } else {
-      ByteBuffer report = repairs.report(lags.tooSlow(), disk.hangs()).with(tables.get()).encode();
+      ByteBuffer report =
+          repairs
+              .report(lags.tooSlow(), disk.hangs())
+              .with(tables.get())
+              .withRanges(ranges.get())
+              .encode();
       answers.whole(request, ClientAnswer.REPAIRS, report);
       if (isScrub) {
         beginScrub.run();

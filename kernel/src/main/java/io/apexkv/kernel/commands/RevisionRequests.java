@@ -8,6 +8,7 @@ import io.apexkv.kernel.clients.Request;
 import io.apexkv.kernel.mvcc.MvccStore;
 import io.apexkv.kernel.raft.Proposal;
 import io.apexkv.kernel.replica.GroupService;
+import io.apexkv.kernel.replica.LostKeys;
 import io.apexkv.kernel.replica.MapService;
 import io.apexkv.kernel.route.Routes;
 import io.apexkv.kernel.state.LogEntry;
@@ -118,6 +119,7 @@ public final class RevisionRequests implements CommandHandler {
     if (group == null
         || keys.isAnswered(request, group, head, 0)
         || answers.refuses(request, levelProblem(frame, offset + partsAt))
+        || answers.refuses(request, LostKeys.errorOf(group.state().engine(), parsed))
         || answers.refuses(request, rejectionReason(group))) {
       return;
     }

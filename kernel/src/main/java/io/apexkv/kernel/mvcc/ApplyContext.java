@@ -84,8 +84,8 @@ final class ApplyContext implements ItemSource {
   }
 
   @Override
-  public void failMissing() {
-    throw new IllegalStateException("a live version has lost its value");
+  public boolean failMissing() {
+    return false;
   }
 
   long ticket() {

@@ -52,8 +52,9 @@ final class ComparePredicate {
       }
       ValueRef stored = source.item();
       if (stored == null) {
-        source.failMissing();
-        return false;
+        reset();
+        matches = false;
+        return !source.failMissing();
       }
       int done = part * metadata.partBytes;
       int bytes = Math.min(version.partIn(stored, piece).length(), commonBytes - done);

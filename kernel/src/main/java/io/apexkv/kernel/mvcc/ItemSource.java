@@ -18,8 +18,11 @@ interface ItemSource {
   @Nullable
   ValueRef item();
 
-  /** Reports that the fetched item is absent, although it must exist. */
-  void failMissing();
+  /**
+   * Reports that the value of a live version is absent. That happens only before a {@link
+   * KeyspaceSalvage}. Returns whether the caller fails; a log entry can't.
+   */
+  boolean failMissing();
 
   /** Prefetches an item for a later step. */
   void readAhead(MvccKey key);

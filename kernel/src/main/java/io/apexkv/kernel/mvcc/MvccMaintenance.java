@@ -1,6 +1,8 @@
 package io.apexkv.kernel.mvcc;
 
 import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.store.KeySpan;
+import java.util.List;
 
 /**
  * The background work that a tick or a JUMP entry does in each keyspace: lease expiry, garbage
@@ -11,6 +13,7 @@ final class MvccMaintenance {
   private enum Stage {
     NEXT_KEYSPACE,
     JUMP,
+    SALVAGE,
     LEASES,
     REVOCATION,
     GC,
@@ -22,6 +25,7 @@ final class MvccMaintenance {
   private final KeyspaceMetadata metadata;
   private final LeaseRecord lease;
   private final RevisionBump bump;
+  private final KeyspaceSalvage salvage;
   private final LeaseRevocation revocation;
   private final VersionCollector collector;
   private final KeyspacePurge purge;
@@ -32,6 +36,7 @@ final class MvccMaintenance {
   private boolean isBounded;
   private long jumpVersion;
   private long committedVersion;
+  private List<KeySpan> lostSpans = List.of();
 
   private Stage stage = Stage.DONE;
   private int lastKeyspace;
@@ -46,6 +51,7 @@ final class MvccMaintenance {
     this.metadata = metadata;
     this.lease = lease;
     bump = new RevisionBump(context, metadata, writer);
+    salvage = new KeyspaceSalvage(context, metadata);
     revocation = new LeaseRevocation(context, metadata, writer, lease);
     collector = new VersionCollector(context, metadata);
     purge = new KeyspacePurge(context, metadata);
@@ -56,6 +62,7 @@ final class MvccMaintenance {
     nowMillis = logTimeMillis;
     endsOutage = extendsLeases;
     jumpVersion = 0;
+    lostSpans = List.of();
     lastKeyspace = 0;
     stage = Stage.NEXT_KEYSPACE;
   }
@@ -66,6 +73,11 @@ final class MvccMaintenance {
     committedVersion = newCommittedVersion;
   }
 
+  /** The entry that has just begun has given up the unreadable items in these ranges. */
+  void salvages(List<KeySpan> spans) {
+    lostSpans = spans;
+  }
+
   /** Returns true when done. */
   boolean resume() {
     for (Stage before = null; stage != before; ) {
@@ -74,6 +86,7 @@ final class MvccMaintenance {
           switch (stage) {
             case NEXT_KEYSPACE -> beginKeyspace();
             case JUMP -> bump.resume() ? endKeyspace() : stage;
+            case SALVAGE -> salvage.resume() ? endKeyspace() : stage;
             case LEASES -> findDueLease();
             case REVOCATION -> revocation.resume() ? Stage.LEASES : stage;
             case GC -> collector.resume() ? endKeyspace() : stage;
@@ -95,6 +108,14 @@ final class MvccMaintenance {
     keysBefore = metadata.keys;
     if (endsOutage) {
       metadata.outageEndMillis = nowMillis;
+    }
+    boolean hasLosses = !lostSpans.isEmpty() && salvage.isAffected(lostSpans);
+    if (hasLosses && metadata.state == KeyspaceMetadata.OPEN) {
+      salvage.begin(nowMillis);
+      return Stage.SALVAGE;
+    }
+    if (hasLosses) {
+      metadata.state = KeyspaceMetadata.DROPPED; // an import must fail rather than lack keys
     }
     if (metadata.state == KeyspaceMetadata.DROPPED) {
       purge.begin();

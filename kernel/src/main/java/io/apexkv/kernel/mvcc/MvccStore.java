@@ -6,11 +6,13 @@ import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.store.Ahead;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
+import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.WriteBackpressure;
 import io.apexkv.kernel.wire.RevisionAnswer;
 import io.apexkv.kernel.wire.RevisionClause;
 import io.apexkv.kernel.wire.RevisionRequest;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /**
  * The multi-version store behind keyspaces with history. It applies their log entries, each of
@@ -169,6 +171,16 @@ public final class MvccStore {
       maintenance.jumps(version, sureVersion);
     }
     return !hasWork || maintenance.resume();
+  }
+
+  /** Like {@link #write}, for a SALVAGE: see {@link KeyspaceSalvage}. */
+  public boolean salvage(long version, long logTimeMillis, List<KeySpan> lost) {
+    if (begins(version)) {
+      maintenance.begin(logTimeMillis, /* extendsLeases= */ true, /* limitsKeys= */ true);
+      maintenance.salvages(lost);
+    }
+    counts.clear();
+    return maintenance.resume();
   }
 
   private boolean begins(long version) {

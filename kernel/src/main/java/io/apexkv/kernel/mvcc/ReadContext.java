@@ -58,8 +58,9 @@ final class ReadContext implements ItemSource {
   }
 
   @Override
-  public void failMissing() {
+  public boolean failMissing() {
     reader.fail();
+    return true;
   }
 
   @Override

@@ -97,6 +97,9 @@ final class VersionWriter {
     if (bytes == null) {
       return false;
     }
+    if (bytes.length() < old.valueBytes && value == null) {
+      return endStep(); // the value was given up, so a KeyspaceSalvage removes the key
+    }
     long created = old.isLive() ? old.created : metadata.revision + 1;
     next.set(created, old.writes + 1, keepsLease ? old.lease : lease, bytes.length());
     return change(key, bytes);
@@ -115,12 +118,15 @@ final class VersionWriter {
     return find(row.key()) && (old.isLive() ? endStep() : write(row.key(), row.value()));
   }
 
-  /** Null if it has to wait. Few requests need an old value, so they may allocate. */
+  /** Null if it has to wait; empty if it is lost. Few requests need it, so they may allocate. */
   private @Nullable ByteRange copyOfValue(VersionHeader version) {
     int parts = version.isInline ? 1 : metadata.parts(version);
     for (int part = 0; part < parts; part++) {
       if (!context.pinForRead(item.part(metadata.id, version, part))) {
         return null;
+      }
+      if (context.get(item) == null) {
+        return noValue;
       }
     }
     ByteBuffer value = ByteBuffer.allocate(version.valueBytes);

@@ -351,6 +351,7 @@ public final class Kernel implements Inputs {
       followMap(nowNanos);
       repair.scrubs.flush(nowNanos);
       repair.ranges.flush(nowNanos);
+      repair.salvages.flush(nowNanos);
       repair.healing.flush(nowNanos);
     }
     if (wal.idle()) {
@@ -423,6 +424,7 @@ public final class Kernel implements Inputs {
     if (!cluster.ending.hasBegun()) {
       deadline = Math.min(deadline, repair.scrubs.nextDeadlineNanos());
       deadline = Math.min(deadline, repair.ranges.nextDeadlineNanos());
+      deadline = Math.min(deadline, repair.salvages.nextDeadlineNanos());
       deadline = Math.min(deadline, cluster.membership.nextDeadlineNanos());
       deadline = Math.min(deadline, logEnd.nextDeadlineNanos());
     }

@@ -14,6 +14,7 @@ import io.apexkv.kernel.repair.LogRepair;
 import io.apexkv.kernel.repair.LostStateRecovery;
 import io.apexkv.kernel.repair.QuorumRebuild;
 import io.apexkv.kernel.repair.RangeRepair;
+import io.apexkv.kernel.repair.Salvages;
 import io.apexkv.kernel.repair.ScrubScheduler;
 import io.apexkv.kernel.repair.StateRepair;
 import io.apexkv.kernel.replica.MapService;
@@ -28,6 +29,7 @@ final class RepairSubsystem {
 
   final StateRepair healing;
   final RangeRepair ranges;
+  final Salvages salvages;
   final ScrubScheduler scrubs;
   final LogLossRecovery logDoubt;
 
@@ -66,6 +68,17 @@ final class RepairSubsystem {
             passes,
             new ConsistencyChecker(config, groups, outbox, healing, repairs, passes));
     replicas.services.onCheck(scrubs.digests());
+    salvages =
+        new Salvages(
+            config.timing(),
+            clock,
+            groups,
+            storage.lsm,
+            snapshots,
+            replicas.services,
+            transfers,
+            healing);
+    replicas.services.onSalvage(salvages);
     logDoubt = new LogLossRecovery(config, groups, wal, repairs, healing::refill);
   }
 }

@@ -23,6 +23,7 @@ import io.apexkv.kernel.commands.RepairRequests;
 import io.apexkv.kernel.commands.Requests;
 import io.apexkv.kernel.commands.RescueRequests;
 import io.apexkv.kernel.commands.RevisionRequests;
+import io.apexkv.kernel.commands.SalvageRequests;
 import io.apexkv.kernel.commands.SessionRequests;
 import io.apexkv.kernel.commands.UserRequests;
 import io.apexkv.kernel.commands.WatchService;
@@ -114,7 +115,9 @@ final class RequestSubsystem {
                 storage.diskWatch,
                 node.repairs(),
                 lsm::report,
+                repair.salvages::ranges,
                 repair.scrubs::demand),
+            new SalvageRequests(limits, answers, routes, maps, repair.salvages),
             new Descriptions(
                 config, clock, life, answers, metrics, services, maps, raft.log, storage.snapshots),
             new BackupRequests(
@@ -151,6 +154,7 @@ final class RequestSubsystem {
     clients.forwardAnswers.flush();
     storage.lsm.poll(node.clock().nowNanos(), storage.wal.notes().durableLevel());
     replicas.appliers.beginFlush();
+    replicas.services.flushDamagedReads();
     held.flush(requests);
     replicaReads.flush(requests);
     clients.forwards.flush(requests);
@@ -199,7 +203,7 @@ final class RequestSubsystem {
     deadline = Math.min(deadline, clients.forwardAnswers.nextDeadlineNanos(nowNanos));
     deadline = Math.min(deadline, replicas.pace.nextDeadlineNanos(nowNanos));
     deadline = Math.min(deadline, replicas.appliers.nextDeadlineNanos());
-    deadline = Math.min(deadline, replicas.services.revisionReads().nextDeadlineNanos());
+    deadline = Math.min(deadline, replicas.services.nextDeadlineNanos());
     return Math.min(
         deadline, Math.min(watches.nextDeadlineNanos(), replicas.keyspaces.nextDeadlineNanos()));
   }

@@ -22,6 +22,8 @@ public final class StateLoss {
   private long damagedIndex;
 
   private boolean isStuck;
+  private boolean needsCorruptBlock;
+  private boolean awaitsSalvage;
 
   StateLoss(
       HardState hardState,
@@ -60,6 +62,18 @@ public final class StateLoss {
    * its state, but leaves leading to others, and takes any later snapshot.
    */
   public void setBlocked(boolean isBlocked) {
+    needsCorruptBlock = isBlocked;
+    updateBlocked();
+  }
+
+  /** Like {@link #setBlocked}, if the next entry is a SALVAGE that another replica applies. */
+  public void setAwaitsSalvage(boolean awaits) {
+    awaitsSalvage = awaits;
+    updateBlocked();
+  }
+
+  private void updateBlocked() {
+    boolean isBlocked = needsCorruptBlock || awaitsSalvage;
     if (isBlocked != standing.reluctance().isBlocked()) {
       standing.reluctance().setBlocked(isBlocked);
       reportToLeader();

@@ -9,6 +9,7 @@ import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.raft.Proposal;
 import io.apexkv.kernel.replica.GroupService;
 import io.apexkv.kernel.replica.GroupServices;
+import io.apexkv.kernel.replica.LostKeys;
 import io.apexkv.kernel.replica.MapService;
 import io.apexkv.kernel.state.PageDigest;
 import io.apexkv.kernel.wire.ClusterLevel;
@@ -85,14 +86,16 @@ public final class ConsistencyCheckScheduler {
     }
   }
 
-  /** Whether an on-demand pass is running. */
+  /** Whether an on-demand pass is running. A pass can't get past keys without an intact copy. */
   boolean isDemanded() {
     if (isAnyDemanded) {
       isAnyDemanded = false;
       for (int group = 1; group < passes.length; group++) {
         Pass pass = passes[group];
         isAnyDemanded |=
-            (pass.isRestartPending || pass.isDemanded) && services.get(group).raft().isLeader();
+            (pass.isRestartPending || pass.isDemanded)
+                && services.get(group).raft().isLeader()
+                && LostKeys.errorOfAny(services.get(group).state().engine()) == null;
       }
     }
     return isAnyDemanded;

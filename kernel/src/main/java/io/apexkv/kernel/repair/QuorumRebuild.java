@@ -73,6 +73,8 @@ public final class QuorumRebuild implements PeerReceiver {
   /** Whether corruption is reported as open although no rebuild is running. */
   private boolean awaitsOperator;
 
+  private boolean wasStuck;
+
   public QuorumRebuild(
       Config config,
       KernelClock clock,
@@ -132,9 +134,14 @@ public final class QuorumRebuild implements PeerReceiver {
             && !maps.isReplaying()
             && !(step == Step.WAITS && node().isRefillInVain())
             && node().canRefill(lastKeyspace);
-    if (stallDetector.isStuck(nowNanos, isPossible && !node().isAnyBeyondRefill(lastKeyspace))) {
+    boolean isStuck =
+        stallDetector.isStuck(nowNanos, isPossible && !node().isAnyBeyondRefill(lastKeyspace));
+    if (isStuck) {
       repairs.stuck(Config.LOCAL_GROUP);
+    } else if (wasStuck) {
+      repairs.resumed(Config.LOCAL_GROUP);
     }
+    wasStuck = isStuck;
     if (step == Step.WAITS && isPossible && epochs.await(nowNanos, life.bootId())) {
       lastKeyspace = maps.map().keyspaces().highest();
       node().willBeEmptied(lastKeyspace);

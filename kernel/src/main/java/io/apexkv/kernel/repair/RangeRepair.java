@@ -175,6 +175,9 @@ public final class RangeRepair implements PeerReceiver {
     boolean isStuck =
         each.stallDetector.isStuck(nowNanos, advances || isFetching || repair.hasHeldPage())
             || (isStarved && isAlone(view) && !repair.openPatches().isEmpty());
+    if (repair.isStuck() && !isStuck) {
+      repairs.resumed(view.group());
+    }
     repair.setStuck(isStuck);
     if (isStuck) {
       repairs.stuck(DamagedPart.TABLE, view.group());

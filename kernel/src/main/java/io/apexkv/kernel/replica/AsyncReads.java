@@ -15,19 +15,20 @@ import io.apexkv.kernel.wire.ClientAnswer;
  * its turn, and gets the state of that moment. So neither entries nor other reads wait for it.
  */
 final class AsyncReads implements Engine.ReadCallback {
-  static final String FAILED =
-      "BUSY: a table of this node is damaged, and the key may be in it; read again";
 
   private final PendingReads reads;
   private final Admission admission;
   private final Answers answers;
   private final Scans scans;
+  private final DamagedReads damaged;
   private final Request answering = new Request();
 
   /** The work of the answers that were given since the last read began. */
   private int answeredBytes;
 
-  AsyncReads(PendingReads reads, Admission admission, Answers answers, Scans scans) {
+  AsyncReads(
+      PendingReads reads, Admission admission, Answers answers, Scans scans, DamagedReads damaged) {
+    this.damaged = damaged;
     this.reads = reads;
     this.admission = admission;
     this.answers = answers;
@@ -43,6 +44,9 @@ final class AsyncReads implements Engine.ReadCallback {
 
   @Override
   public void found(int slot, @Nullable ValueRef item) {
+    if (damaged.rejects(slot, item)) {
+      return;
+    }
     finish(slot);
     admission.metrics().got(answering);
     if (item == null) {
@@ -56,9 +60,7 @@ final class AsyncReads implements Engine.ReadCallback {
 
   @Override
   public void failed(int slot) {
-    finish(slot);
-    answers.error(answering, FAILED);
-    reads.remove(slot);
+    damaged.failed(slot);
   }
 
   /** Begins a SCAN of the state at a version; returns its work so far, in bytes. */

@@ -92,7 +92,7 @@ public final class GroupReads implements Applier.Reads {
       Check.that(confirmed.confirmed(), "only confirmed reads are served", confirmed.cookie());
       int slot = (int) confirmed.cookie();
       if (mayPassEntries(slot)) {
-        readAnswers.revisionReads.add(slot, applier);
+        readAnswers.answer(slot, applier);
       } else {
         waiting.add(confirmed.index(), slot);
         ahead.add(reads.hash(slot));

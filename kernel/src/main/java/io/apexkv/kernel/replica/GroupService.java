@@ -110,8 +110,8 @@ public final class GroupService implements ApplyScheduler.Hosted {
     history.jumpTo(version());
   }
 
-  /** The engine has fetched a key. */
-  void ready(long ticket) {
+  /** What a ticket stands for has happened. */
+  public void ready(long ticket) {
     if (!dropped) {
       applier.ready(ticket);
       reads.turns().ready(ticket);

@@ -16,6 +16,7 @@ import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.session.CachedResultUsage;
 import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.state.PageDigest;
+import io.apexkv.kernel.state.Salvage;
 import io.apexkv.kernel.state.StateMachine;
 import io.apexkv.kernel.state.TransactionWorkspace;
 import io.apexkv.kernel.state.TxnPrefetcher;
@@ -47,6 +48,7 @@ public final class GroupServices {
   private final TransactionWorkspace drafts;
 
   private PageDigest.Listener checks = (group, page) -> {};
+  private Salvage.Arbiter salvages = (_, _, _) -> false;
   private final LongMap<GroupService> services = new LongMap<>();
 
   public GroupServices(
@@ -79,6 +81,11 @@ public final class GroupServices {
     checks = listener;
   }
 
+  /** Sets who decides on the SALVAGE entries of all groups. */
+  public void onSalvage(Salvage.Arbiter arbiter) {
+    salvages = arbiter;
+  }
+
   /** Creates the service of a partition or group 0, on an empty engine. */
   public void create(Group raft, Engine contents) {
     long number = raft.view().group();
@@ -92,6 +99,7 @@ public final class GroupServices {
                 traces.add(Trace.SESSION_EXPIRED, number, session, evicted ? 1 : 0));
     StateMachine machine = new StateMachine(number, engine, sessions, drafts, config.knobs());
     machine.onCheck(page -> checks.hashed(number, page), raft::hasCheckBehind);
+    machine.onSalvage((group, index, salvage) -> salvages.applies(group, index, salvage));
     if (number == RevisionKeys.GROUP) {
       machine.keep(new MvccStore(contents, config.knobs()));
     }
@@ -139,6 +147,16 @@ public final class GroupServices {
   public boolean flushTransactionReads() {
     boolean hasPrefetches = drafts.prefetcher.flush(clock.nowNanos());
     return readAnswers.transactionReads.flush() || hasPrefetches;
+  }
+
+  /** Repeats the reads that have waited for a repair. Call it before entries are applied. */
+  public void flushDamagedReads() {
+    readAnswers.damaged.flush(readAnswers);
+  }
+
+  /** When a waiting read needs the next flush. */
+  public long nextDeadlineNanos() {
+    return Math.min(readAnswers.damaged.nextDeadlineNanos(), revisionReads().nextDeadlineNanos());
   }
 
   /** The confirmed reads of MVCC keyspaces. */

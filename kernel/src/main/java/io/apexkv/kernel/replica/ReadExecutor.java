@@ -26,6 +26,7 @@ final class ReadExecutor {
   private final AsyncReads asyncReads;
   final RevisionReads revisionReads;
   final TransactionReads transactionReads;
+  final DamagedReads damaged;
   final Knobs knobs;
   private final Request answering = new Request();
   private final ValueRef value = new ValueRef();
@@ -43,10 +44,11 @@ final class ReadExecutor {
     this.admission = admission;
     this.answers = answers;
     this.histories = histories;
-    transactionReads = new TransactionReads(config, clock, reads, admission, answers);
+    damaged = new DamagedReads(config.timing(), clock, reads, admission, answers);
+    transactionReads = new TransactionReads(config, clock, reads, admission, answers, damaged);
     Scans scans = new Scans(answers, reads, limits, knobs);
-    asyncReads = new AsyncReads(reads, admission, answers, scans);
-    revisionReads = new RevisionReads(limits, clock, reads, admission, answers, knobs);
+    asyncReads = new AsyncReads(reads, admission, answers, scans, damaged);
+    revisionReads = new RevisionReads(limits, clock, reads, admission, answers, damaged, knobs);
   }
 
   /** {@link Engine#READY} if a read can be answered or begun; else a ticket. */
@@ -72,6 +74,12 @@ final class ReadExecutor {
 
   /** Answers a read whose key is resident, and frees its slot; returns the answer's bytes. */
   int answer(int slot, Applier applier) {
+    damaged.begin(slot, applier);
+    return execute(slot, applier);
+  }
+
+  /** Like {@link #answer}, also for a read that is repeated. */
+  int execute(int slot, Applier applier) {
     EntryMachine state = applier.machine();
     int command = reads.request(slot).command;
     if (reads.request(slot).isMvcc()) {
@@ -88,7 +96,8 @@ final class ReadExecutor {
     if (command == ClientCommand.COUNT_KEYS) {
       return countKeys(slot, state);
     }
-    if (command != ClientCommand.READ_INDEX && mayWait(slot, state.engine())) {
+    if (command != ClientCommand.READ_INDEX
+        && (mayWait(slot, state.engine()) || damaged.isRepeated(slot))) {
       return asyncReads.get(slot, state.engine(), state.sessions().logTimeMillis());
     }
     reads.request(slot).copyTo(answering);

@@ -45,6 +45,7 @@ public final class RevisionReads {
   private final PendingReads reads;
   private final Admission admission;
   private final Answers answers;
+  private final DamagedReads damaged;
   private final int pageBytes;
   private final ArrayDeque<Active> active = new ArrayDeque<>();
   private final ArrayDeque<Active> unused = new ArrayDeque<>();
@@ -72,7 +73,9 @@ public final class RevisionReads {
       PendingReads reads,
       Admission admission,
       Answers answers,
+      DamagedReads damaged,
       Knobs knobs) {
+    this.damaged = damaged;
     this.knobs = knobs;
     this.clock = clock;
     this.reads = reads;
@@ -182,7 +185,7 @@ public final class RevisionReads {
     if (state == State.WAIT) {
       park(read.slot, Long.MAX_VALUE);
     } else if (state == State.FAILED) {
-      fail(read.slot, AsyncReads.FAILED);
+      damaged.failed(read.slot);
     } else {
       answerOrPark(read.slot, read.reader);
     }

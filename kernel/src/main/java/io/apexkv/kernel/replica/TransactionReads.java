@@ -38,6 +38,7 @@ final class TransactionReads {
   private final PendingReads reads;
   private final Admission admission;
   private final Answers answers;
+  private final DamagedReads damaged;
   private final MultiGet.Pool pool;
   private final int maxResultBytes;
 
@@ -55,7 +56,13 @@ final class TransactionReads {
   private final ArrayDeque<Read> finishing = new ArrayDeque<>();
 
   TransactionReads(
-      Config config, KernelClock clock, PendingReads reads, Admission admission, Answers answers) {
+      Config config,
+      KernelClock clock,
+      PendingReads reads,
+      Admission admission,
+      Answers answers,
+      DamagedReads damaged) {
+    this.damaged = damaged;
     this.clock = clock;
     this.reads = reads;
     this.admission = admission;
@@ -143,7 +150,10 @@ final class TransactionReads {
           case TOO_LARGE -> answer(read.slot, null);
           case OUT_OF_MEMORY ->
               fail(read.slot, "BUSY: too many transactions wait for the disk; read again");
-          default -> fail(read.slot, AsyncReads.FAILED);
+          default -> {
+            damaged.failed(read.slot);
+            yield 0;
+          }
         };
     read.snapshot.close();
     return bytes;

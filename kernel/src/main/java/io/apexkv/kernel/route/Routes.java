@@ -12,6 +12,7 @@ import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.replica.GroupService;
 import io.apexkv.kernel.replica.GroupServices;
+import io.apexkv.kernel.replica.LostKeys;
 import io.apexkv.kernel.replica.MapService;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
@@ -91,8 +92,11 @@ public final class Routes {
     group.settleDeposed();
     boolean needsRoom = !read && request.command != ClientCommand.TRANSFER_LEADER;
     admission.noteArrival(request, needsRoom && group.raft().isLeader());
+    String lost = group.raft().isLeader() ? LostKeys.errorIfBlocked(group.state().engine()) : null;
     if (life.state() == NodeState.STOPPING) {
       answers.error(request, life.refusal());
+    } else if (lost != null && request.command != ClientCommand.TRANSFER_LEADER) {
+      answers.error(request, lost);
     } else if (held.hasEarlier(request, number) && !request.isQuestion()) {
       // A replica's READ_INDEX is exempt: it is not ordered after any client's write.
       held.add(request, number, !needsRoom, frame, offset, length);

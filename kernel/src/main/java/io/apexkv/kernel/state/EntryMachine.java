@@ -22,7 +22,7 @@ public interface EntryMachine {
     WAITS,
     /** No result: a NOOP or a configuration. */
     NONE,
-    /** Versions have jumped. No client waits for this entry. */
+    /** Versions have jumped, or keys were given up. No client waits for this entry. */
     JUMPED,
     OK,
     NOT_FOUND,

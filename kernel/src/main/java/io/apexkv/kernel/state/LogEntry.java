@@ -96,7 +96,7 @@ public final class LogEntry {
   }
 
   private static int levelOf(ByteBuffer entries, int at) {
-    if (DueKeys.hasHorizon(entries, at)) {
+    if (DueKeys.hasHorizon(entries, at) || EntryCodec.kind(entries, at) == EntryCodec.SALVAGE) {
       return ClusterLevel.THREE;
     }
     int kind = EntryCodec.kind(entries, at);

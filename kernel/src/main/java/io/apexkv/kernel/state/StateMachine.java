@@ -54,6 +54,11 @@ public final class StateMachine implements EntryMachine {
 
   private @Nullable VersionInvalidator invalidator;
 
+  /** The next entry, if it is a SALVAGE. */
+  private @Nullable SalvageEntry salvage;
+
+  private Salvage.Arbiter arbiter = (_, _, _) -> false;
+
   /** What is left of the next entry, which is applied but for some keys; and its results. */
   private @Nullable IncrementalKeyTask rest;
 
@@ -145,6 +150,10 @@ public final class StateMachine implements EntryMachine {
   public void onCheck(Consumer<PageDigest> listener, LongPredicate hasCheckBehind) {
     checks = listener;
     isOvertaken = hasCheckBehind;
+  }
+
+  public void onSalvage(Salvage.Arbiter newArbiter) {
+    arbiter = newArbiter;
   }
 
   public DueKeys dueKeys() {
@@ -243,8 +252,21 @@ public final class StateMachine implements EntryMachine {
     return switch (askedKind) {
       case EntryCodec.CHECK -> prepareCheck(index, buffer, entry);
       case EntryCodec.JUMP -> prepareJump(index, buffer, payload, budgetBytes, snapshot);
+      case EntryCodec.SALVAGE -> prepareSalvage(index, buffer, entry, budgetBytes, snapshot);
       default -> Outcome.READY;
     };
+  }
+
+  private Outcome prepareSalvage(
+      long index, ByteBuffer buffer, int entry, int budgetBytes, WriteBackpressure snapshot) {
+    salvage = salvage == null ? new SalvageEntry(this, buffer, entry, knobs) : salvage;
+    if (!salvage.hasBegun() && !arbiter.applies(target.group(), index, salvage.salvage)) {
+      ticket = Salvage.TICKET;
+      return Outcome.WAITS;
+    }
+    boolean isDone = salvage.resume(versions.at(index), budgetBytes, snapshot);
+    ticket = salvage.ticket();
+    return isDone ? Outcome.READY : Outcome.WAITS;
   }
 
   /**
@@ -329,13 +351,14 @@ public final class StateMachine implements EntryMachine {
 
   @Override
   public @Nullable ByteBuffer begun() {
-    return running == null ? null : running.entry();
+    return running != null ? running.entry() : salvage != null ? salvage.entry : null;
   }
 
   @Override
   public boolean isChanging() {
     return (running != null && running.isChanging())
         || invalidator != null
+        || (salvage != null && salvage.hasBegun())
         || (history != null && history.revisions.isApplying())
         || rest != null;
   }
@@ -348,6 +371,7 @@ public final class StateMachine implements EntryMachine {
     transactions.end();
     rest = null;
     hasher = null;
+    salvage = null;
     invalidator = null;
     if (running != null) {
       running.end();
@@ -394,6 +418,10 @@ public final class StateMachine implements EntryMachine {
       case EntryCodec.NOOP, EntryCodec.CONFIGURATION -> Outcome.NONE;
       case EntryCodec.JUMP -> jump(index, buffer, payload);
       case EntryCodec.CHECK -> check();
+      case EntryCodec.SALVAGE -> {
+        salvage = null;
+        yield Outcome.JUMPED; // watches get no events for the lost keys, so they must end
+      }
       case EntryCodec.COMMAND ->
           isTransaction
               ? applyTransaction(buffer, payload)

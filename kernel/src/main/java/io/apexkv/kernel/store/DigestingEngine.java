@@ -111,6 +111,12 @@ public final class DigestingEngine extends ForwardingEngine {
   }
 
   @Override
+  public void setTotals(long keys, long newItemBytes, long newDigest) {
+    digest = newDigest;
+    engine.setTotals(keys, newItemBytes, newDigest);
+  }
+
+  @Override
   public boolean needsOldValues() {
     return true;
   }

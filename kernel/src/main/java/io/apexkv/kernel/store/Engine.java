@@ -181,7 +181,7 @@ public interface Engine extends Keys, Snapshottable {
     return tables != null && tables.isDamaged(key, keyOffset, keyLength);
   }
 
-  /** Whether a read that has failed on a corrupt block is worth retrying: no repair is stuck. */
+  /** Whether the repair of a corrupt table is in progress, and not stuck. */
   default boolean isRepairing() {
     DiskTier tables = diskTier();
     return tables != null && tables.isRepairing();

@@ -35,6 +35,11 @@ public abstract class ForwardingEngine implements Engine {
   }
 
   @Override
+  public void setTotals(long keys, long newItemBytes, long newDigest) {
+    engine.setTotals(keys, newItemBytes, newDigest);
+  }
+
+  @Override
   public boolean isFrozen() {
     return engine.isFrozen();
   }

@@ -168,6 +168,9 @@ public interface Keys {
   /** The length of all keys, values and expiry times together, in bytes. */
   long bytes();
 
+  /** Internal to the store: the result of a {@link Recount}. A memtable counts for itself. */
+  default void setTotals(long keys, long itemBytes, long digest) {}
+
   /** Internal to the store: the keys in memory, with their tombstones. */
   MemoryEngine memtable();
 

@@ -103,5 +103,8 @@ public final class ClientCommand {
   /** A linearizable read of a group's key count. */
   public static final int COUNT_KEYS = 0x52;
 
+  /** Asks a partition's leader to give up key ranges that have no intact copy. */
+  public static final int SALVAGE = 0x53;
+
   private ClientCommand() {}
 }

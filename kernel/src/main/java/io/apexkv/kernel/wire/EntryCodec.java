@@ -52,6 +52,9 @@ public final class EntryCodec {
   /** Each replica hashes a page of its keys. The payload is {@code isDemanded u8}, and a key. */
   public static final int CHECK = 8;
 
+  /** Gives up key ranges that have no intact copy. It needs level 3. */
+  public static final int SALVAGE = 10;
+
   /** A flag: the group could serve nobody until now, so its leases and locks get fresh time. */
   public static final int ENDS_OUTAGE = 1;
 
@@ -116,6 +119,15 @@ public final class EntryCodec {
         index, buffer, offset + HEADER_BYTES, payloadBytes(buffer, offset));
   }
 
+  private static boolean isKnown(int kind, int payloadBytes) {
+    return switch (kind) {
+      case JUMP -> payloadBytes == JUMP_BYTES;
+      case CHECK -> payloadBytes > 0;
+      case SALVAGE -> payloadBytes > Long.BYTES;
+      default -> kind <= CONFIGURATION;
+    };
+  }
+
   private static int allowedFlags(int kind) {
     return kind == COMMAND
         ? KEEPS_LEASE_TIME | NAMES_LEASES
@@ -142,9 +154,7 @@ public final class EntryCodec {
           || (kindAndZeros & 0xFFFF) != 0
           || (flags(buffer, at) & ~allowedFlags(kind(buffer, at))) != 0
           || kindAndZeros < 0
-          || (kind(buffer, at) == JUMP
-              ? payloadBytes != JUMP_BYTES
-              : kind(buffer, at) == CHECK ? payloadBytes == 0 : kindAndZeros >> 24 > CONFIGURATION)
+          || !isKnown(kind(buffer, at), payloadBytes)
           || (kind(buffer, at) == CONFIGURATION && configuration(0, buffer, at) == null)
           || term(buffer, at) < term) {
         return false;

@@ -14,6 +14,10 @@ public enum ErrorCause {
   TLS_REQUIRED("REFUSED: this node requires TLS"),
   CERTIFICATE_REQUIRED("REFUSED: this node requires a client certificate"),
   QUORUM_KEYSPACE_EXISTS("REFUSED: a quorum keyspace has this name", "; choose another"),
+  /** The detail is a group. Its word makes the clients of all releases fail without a retry. */
+  DATA_LOST(
+      "REFUSED: data is corrupt, and no reachable replica has an intact copy, in partition ",
+      "; see 'apex status'"),
   USERS_LOADING("RECOVERING: this node still reads the cluster's users"),
   LEADERSHIP_LOST("NO_LEADER: leadership was lost", "; read again"),
   TOO_MANY_STEPS(

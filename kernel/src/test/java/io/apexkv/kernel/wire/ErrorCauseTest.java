@@ -37,6 +37,9 @@ class ErrorCauseTest {
           case TLS_REQUIRED -> "REFUSED: this node requires TLS";
           case CERTIFICATE_REQUIRED -> "REFUSED: this node requires a client certificate";
           case QUORUM_KEYSPACE_EXISTS -> "REFUSED: a quorum keyspace has this name; choose another";
+          case DATA_LOST -> // since version 0.2.0
+              "REFUSED: data is corrupt, and no reachable replica has an intact copy, in partition"
+                  + " *; see 'apex status'";
           case USERS_LOADING -> "RECOVERING: this node still reads the cluster's users";
           case LEADERSHIP_LOST -> "NO_LEADER: leadership was lost; read again";
           case TOO_MANY_STEPS ->

@@ -23,7 +23,8 @@ final class CommandGroups {
           new Group("Operate a cluster", "status explain server ring transfer"),
           new Group("Control access", "certs user role"),
           new Group(
-              "Back up and recover", "backup restore scrub verify inspect readmit refound migrate"),
+              "Back up and recover",
+              "backup restore scrub verify inspect readmit salvage refound migrate"),
           new Group("Test and measure", "sim scenario mutants chaos check replay bench"));
 
   private CommandGroups() {}

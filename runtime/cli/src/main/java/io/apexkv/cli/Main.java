@@ -25,6 +25,7 @@ import io.apexkv.cli.server.ExplainCommand;
 import io.apexkv.cli.server.KeyspaceCommand;
 import io.apexkv.cli.server.RefoundCommand;
 import io.apexkv.cli.server.RingCommand;
+import io.apexkv.cli.server.SalvageCommand;
 import io.apexkv.cli.server.ServerCommand;
 import io.apexkv.cli.status.StatusCommand;
 import io.apexkv.cli.tls.CertsCommand;
@@ -147,6 +148,7 @@ public final class Main {
           ServerCommand.class,
           RingCommand.class,
           ExplainCommand.class,
+          SalvageCommand.class,
           RefoundCommand.class,
           TransferCommand.class,
           BackupCommand.class,

@@ -4,6 +4,7 @@ import io.apexkv.client.ApexException;
 import io.apexkv.client.HistoryGoneException;
 import io.apexkv.client.core.Outcome;
 import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.ErrorWord;
 import java.io.IOException;
 import tools.jackson.databind.JsonNode;
@@ -29,6 +30,8 @@ final class HttpRefusal extends Exception {
   static HttpRefusal of(Outcome outcome) {
     return switch (outcome) {
       case Outcome.NotFound absent -> new HttpRefusal(404, "NOT_FOUND", "The key does not exist.");
+      case Outcome.Failed(String message) when ErrorCause.DATA_LOST.matches(message) ->
+          new HttpRefusal(503, "DATA_LOST", ErrorWord.sentence(message) + ". Nothing was changed.");
       case Outcome.Failed(String message) ->
           told(503, message, "Nothing was changed. Try again later.");
       case Outcome.Unknown(String message) ->

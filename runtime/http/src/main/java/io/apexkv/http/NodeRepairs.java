@@ -2,6 +2,8 @@ package io.apexkv.http;
 
 import io.apexkv.admin.ClusterStatus;
 import io.apexkv.admin.NodeConnection;
+import io.apexkv.admin.RangeText;
+import io.apexkv.kernel.CorruptRange;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.RepairReport;
 import io.apexkv.kernel.RepairReport.OpenDamage;
@@ -52,6 +54,10 @@ final class NodeRepairs {
           .put("part", damage.place().part().label())
           .put("group", damage.place().isOfGroup(damage.group()) ? damage.group() : null)
           .put("stuck", damage.isStuck());
+    }
+    ArrayNode ranges = json.putArray("ranges");
+    for (CorruptRange range : report.ranges()) {
+      ranges.addObject().put("keys", RangeText.of(range)).put("lost", range.isLost());
     }
     return json;
   }

@@ -1,15 +1,22 @@
 package io.apexkv.http;
 
+import io.apexkv.admin.RangeText;
 import io.apexkv.client.core.ClusterDescription;
+import io.apexkv.kernel.CorruptRange;
 import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.LsmStats;
 import io.apexkv.kernel.RepairReport;
 import io.apexkv.kernel.RepairReport.OpenDamage;
 import io.apexkv.kernel.RepairReport.Scrubs;
+import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** A node's Prometheus metrics for the LSM tree, corruption, scrubs and lagging peers. */
 record StorageMetrics(RepairReport report, MetricFamilies metrics) {
+  /** Bounds the number of time series. */
+  private static final int MAX_NAMED_RANGES = 8;
 
   void collect(ClusterDescription description) {
     Scrubs scrubs = report.scrubs();
@@ -31,6 +38,7 @@ record StorageMetrics(RepairReport report, MetricFamilies metrics) {
         "disk_hangs",
         "1 if a write of the log has been in flight for a second.",
         report.diskHangs() ? 1 : 0);
+    ranges();
     lagging(description);
     tables(report.tables());
   }
@@ -54,6 +62,28 @@ record StorageMetrics(RepairReport report, MetricFamilies metrics) {
     }
     metrics.counter("cache_hits", "Blocks found in the block cache.", lsm.cacheHits());
     metrics.counter("cache_misses", "Blocks read from disk instead.", lsm.blockReads());
+  }
+
+  private void ranges() {
+    var gauge =
+        metrics.gauge(
+            "damaged_ranges", "Corrupt key ranges: under repair, or without an intact copy.");
+    Map<Boolean, List<CorruptRange>> byLoss =
+        report.ranges().stream().collect(Collectors.partitioningBy(CorruptRange::isLost));
+    byLoss.forEach(
+        (isLost, ranges) -> {
+          String state = isLost ? "lost" : "repairing";
+          List<String> names = ranges.stream().map(RangeText::of).distinct().toList();
+          names.stream()
+              .limit(MAX_NAMED_RANGES)
+              .forEach(keys -> gauge.add(1, "state", state, "keys", keys));
+          gauge.add(
+              Math.max(0, names.size() - MAX_NAMED_RANGES),
+              "state",
+              state,
+              "keys",
+              "further ranges");
+        });
   }
 
   private void byPart(String name, String help, Predicate<OpenDamage> counts) {

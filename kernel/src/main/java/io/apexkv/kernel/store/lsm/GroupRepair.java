@@ -221,7 +221,7 @@ public final class GroupRepair {
     isStuck = stuck;
   }
 
-  boolean isStuck() {
+  public boolean isStuck() {
     return isStuck;
   }
 

@@ -293,7 +293,7 @@ final class LsmDiskTier implements DiskTier, Engine.ReadCallback {
 
   @Override
   public boolean isRepairing() {
-    return !engine.repair().isStuck() && !versions.isInvalid();
+    return engine.repair().isActive() && !engine.repair().isStuck() && !versions.isInvalid();
   }
 
   @Override

@@ -335,6 +335,12 @@ final class LsmEngine extends ForwardingEngine {
   }
 
   @Override
+  public void setTotals(long keys, long newItemBytes, long newDigest) {
+    size = keys;
+    itemBytes = newItemBytes;
+  }
+
+  @Override
   public long size() {
     return isTiered ? size : memtable.size();
   }

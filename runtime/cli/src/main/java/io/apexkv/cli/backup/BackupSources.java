@@ -52,8 +52,8 @@ final class BackupSources implements AutoCloseable {
         cluster.retries(
             timeout,
             "can't " + what + ", so no backup was written.",
-            "A backup needs a majority of the nodes. Check them with 'apex status', then try"
-                + " again.");
+            "A backup needs a majority of the nodes, and an intact copy of every key. Check with"
+                + " 'apex status', then try again.");
     while (true) {
       try {
         return step.run();

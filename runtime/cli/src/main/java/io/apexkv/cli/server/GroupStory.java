@@ -42,10 +42,11 @@ record GroupStory(
                     voice -> voice.description().node(),
                     voice -> voice.report().connected(),
                     (one, same) -> one)),
-        repairs.nodesWith(damage -> damage.concerns(said.group())),
-        !repairs
+        repairs.nodesStoppedIn(said.group()),
+        repairs
             .nodesWith(damage -> damage.concerns(said.group()) && RepairStatus.losesReplica(damage))
-            .isEmpty());
+            .stream()
+            .anyMatch(repairs.nodesStoppedIn(said.group())::contains));
   }
 
   List<String> sentences() {

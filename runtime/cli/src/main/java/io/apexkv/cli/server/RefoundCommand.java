@@ -2,12 +2,10 @@ package io.apexkv.cli.server;
 
 import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.NodeConnection;
-import io.apexkv.console.command.ExitCodes;
+import io.apexkv.admin.RangeText;
 import io.apexkv.console.command.UserMistake;
-import io.apexkv.console.shell.Printable;
 import io.apexkv.console.text.Amounts;
 import io.apexkv.console.text.Facts;
-import io.apexkv.console.text.ProgressLine;
 import io.apexkv.kernel.map.Assignment;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.LostMajority;
@@ -19,16 +17,12 @@ import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.Configuration.Row;
 import io.apexkv.kernel.wire.GroupReport;
 import java.io.IOException;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -53,11 +47,10 @@ import picocli.CommandLine.Option;
       "64:--accept-loss is missing, an option is invalid, or the cluster refuses."
     },
     footer = {"  ./apex refound", "  ./apex refound --lost 2,3 --accept-loss"})
-public final class RefoundCommand extends MapCommand {
+public final class RefoundCommand extends RecoveryCommand {
 
   private static final int TIMEOUT_SECONDS = 120;
   private static final int MOST_LINES = 8;
-  private static final Duration ANSWER_TIME = Duration.ofSeconds(5);
 
   @Option(
       names = "--lost",
@@ -73,21 +66,12 @@ public final class RefoundCommand extends MapCommand {
               + " unreachable.")
   private boolean acceptsLoss;
 
-  @Option(
-      names = "--no-set-aside",
-      description =
-          "Discards corrupt replicas and logs without a checkpoint. Copy them yourself first.")
-  private boolean skipsSetAside;
-
   private List<Integer> lost = List.of();
 
   /** The groups that this run has refounded. */
   private final Set<Long> done = new HashSet<>();
 
   private String lastRefusal = "";
-
-  /** By server: where it has set its files aside. */
-  private final Map<Integer, String> setAside = new TreeMap<>();
 
   @Override
   void run(Census census) {
@@ -103,12 +87,14 @@ public final class RefoundCommand extends MapCommand {
           facts(stuck, map),
           List.of(
               "No group has lost its majority. For a server that is lost, use 'apex server"
-                  + " replace'."));
+                  + " replace'. For keys without an intact copy, use 'apex salvage'."));
       return;
     }
     refuseLostMap(stuck.getFirst());
     if (!acceptsLoss || !isNamed(map)) {
-      say(facts(stuck, map), warning(stuck, map, canJump(census)));
+      List<String> warning = warning(stuck, map, canJump(census));
+      warning.addAll(lostRanges(census));
+      say(facts(stuck, map), warning);
       String option =
           lost.isEmpty()
               ? ""
@@ -119,9 +105,12 @@ public final class RefoundCommand extends MapCommand {
               : "nothing was changed.",
           "If you are sure: " + pasted("refound" + option + " --accept-loss"));
     }
-    if (!skipsSetAside) {
-      setFilesAside(census, stuck);
-    }
+    setFilesAside(
+        census,
+        server ->
+            stuck.stream()
+                .anyMatch(
+                    said -> said.damaged().contains(server) || said.stateless().contains(server)));
     census.voices().forEach(voice -> AdminClient.of(voice.address(), ANSWER_TIME).allowRefound());
     Census now =
         await(
@@ -159,39 +148,6 @@ public final class RefoundCommand extends MapCommand {
       result.add("Now EMPTY: " + Amounts.numbered("partition", emptied) + ".");
     }
     say(facts(stuck, map), result);
-  }
-
-  /** One server at a time: its disk pauses meanwhile, and other groups may still be serving. */
-  private void setFilesAside(Census census, List<Testimony> stuck) {
-    Instant time = Instant.now();
-    for (Census.Voice voice : census.voices()) {
-      int server = voice.description().node();
-      if (stuck.stream()
-          .anyMatch(said -> said.damaged().contains(server) || said.stateless().contains(server))) {
-        String path = awaitCheckpoint(server, AdminClient.of(voice.address(), ANSWER_TIME), time);
-        setAside.put(server, path);
-        show(
-            List.of("Server " + server + " has set its files aside in", "  " + Printable.of(path)));
-      }
-    }
-  }
-
-  private String awaitCheckpoint(int server, AdminClient node, Instant time) {
-    try (ProgressLine progress = new ProgressLine(screen())) {
-      progress.show("server " + server + " is setting its files aside");
-      return node.checkpoint(time);
-    } catch (IOException failed) {
-      throw new UserMistake(
-          ExitCodes.FAILED,
-          "server "
-              + server
-              + " could not set its files aside ("
-              + failed.getMessage()
-              + "), so nothing was refounded.",
-          "It needs version 0.2.0 or later, and free space for a copy of its log and snapshots. Or"
-              + " copy the data directories while the servers are stopped, and add"
-              + " --no-set-aside.");
-    }
   }
 
   /** A survivor that was down for long has an old map. A later server may have better logs. */
@@ -277,11 +233,7 @@ public final class RefoundCommand extends MapCommand {
               + " the files can be read whole again, restart with them instead: it loses nothing.");
     }
     if (!damaged.isEmpty() || !stateless.isEmpty()) {
-      sentences.add(
-          skipsSetAside
-              ? "With --no-set-aside, the damaged servers delete that data permanently."
-              : "The damaged servers first set a copy of their files aside, in the subdirectory"
-                  + " set-aside of their data directories.");
+      sentences.add(setAsideNotice());
     }
     if (partitions.stream().anyMatch(said -> !said.damaged().containsAll(said.inDoubt()))) {
       sentences.add(
@@ -321,15 +273,20 @@ public final class RefoundCommand extends MapCommand {
     return sentences;
   }
 
+  private static List<String> lostRanges(Census census) {
+    return census.repairs().lostRanges().stream()
+        .map(RangeText::of)
+        .distinct()
+        .limit(MOST_LINES)
+        .map(keys -> "Corrupt, and unreadable afterwards too: " + keys + ". See 'apex salvage'.")
+        .toList();
+  }
+
   private Facts facts(List<Testimony> stuck, ClusterMap map) {
     return new Facts()
         .add("lost", lost)
         .add("refounded", !done.isEmpty())
-        .add(
-            "setAside",
-            setAside.entrySet().stream()
-                .map(each -> new Facts().add("server", each.getKey()).add("path", each.getValue()))
-                .toList())
+        .add("setAside", setAsideFacts())
         .add("groups", stuck.stream().map(said -> facts(said, map)).toList());
   }
 

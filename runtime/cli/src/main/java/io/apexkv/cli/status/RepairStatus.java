@@ -1,12 +1,14 @@
 package io.apexkv.cli.status;
 
 import io.apexkv.admin.ClusterStatus;
+import io.apexkv.admin.RangeText;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.console.shell.ShellLine;
 import io.apexkv.console.text.Amounts;
 import io.apexkv.console.text.Facts;
 import io.apexkv.console.text.Style;
 import io.apexkv.kernel.Config;
+import io.apexkv.kernel.CorruptRange;
 import io.apexkv.kernel.DamageLocation;
 import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.FileId;
@@ -22,8 +24,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -37,7 +41,9 @@ public record RepairStatus(SortedMap<Integer, RepairReport> reports) {
   /** The status without any reports. */
   public static final RepairStatus NONE = new RepairStatus(new TreeMap<>());
 
-  /** The advice if a group has no replica whose snapshot and tables are all intact. */
+  private static final int MAX_RANGE_LINES = 8;
+
+  /** The advice if all replicas of a group have lost their state. */
   public static final String KEEP_FILES =
       "keep all data directories, which still hold the undamaged keys, and restore a backup into a"
           + " new cluster";
@@ -51,13 +57,28 @@ public record RepairStatus(SortedMap<Integer, RepairReport> reports) {
   public boolean isHealthy() {
     return reports.values().stream()
         .allMatch(
-            report -> report.open() == 0 && report.laggingPeers().isEmpty() && !report.diskHangs());
+            report ->
+                report.open() == 0
+                    && report.ranges().isEmpty()
+                    && report.laggingPeers().isEmpty()
+                    && !report.diskHangs());
   }
 
   /** The nodes with an unrepaired corruption that matches a predicate. */
   public List<Integer> nodesWith(Predicate<OpenDamage> test) {
     return reports.entrySet().stream()
         .filter(node -> node.getValue().damages().stream().anyMatch(test))
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  /** The nodes whose corruption keeps them from leading a group. A corrupt key range does not. */
+  public List<Integer> nodesStoppedIn(long group) {
+    return reports.entrySet().stream()
+        .filter(
+            node ->
+                node.getValue().damages().stream()
+                    .anyMatch(each -> each.concerns(group) && !hasRange(node.getValue(), each)))
         .map(Map.Entry::getKey)
         .toList();
   }
@@ -85,7 +106,10 @@ public record RepairStatus(SortedMap<Integer, RepairReport> reports) {
     reports.forEach(
         (node, report) -> {
           String subject = noun + " " + node;
-          List<OpenDamage> stuck = report.damages().stream().filter(OpenDamage::isStuck).toList();
+          List<OpenDamage> stuck =
+              report.damages().stream()
+                  .filter(damage -> damage.isStuck() && !hasRange(report, damage))
+                  .toList();
           List<OpenDamage> others =
               report.damages().stream().filter(damage -> !damage.isStuck()).toList();
           if (!others.isEmpty()) {
@@ -104,7 +128,56 @@ public record RepairStatus(SortedMap<Integer, RepairReport> reports) {
                     .formatted(noun, peer, subject));
           }
         });
+    problems.addAll(rangeProblems(noun));
     return problems;
+  }
+
+  /** Whether a key range describes this corruption better than its file does. */
+  private static boolean hasRange(RepairReport report, OpenDamage damage) {
+    return damage.place().part() == DamagedPart.TABLE
+        && Config.isPartition(damage.group())
+        && report.ranges().stream().anyMatch(range -> range.group() == damage.group());
+  }
+
+  /** The ranges of partitions for which some node finds no intact copy. */
+  public List<CorruptRange> lostRanges() {
+    return reports.values().stream()
+        .flatMap(report -> report.ranges().stream())
+        .filter(range -> range.isLost() && Config.isPartition(range.group()))
+        .toList();
+  }
+
+  private List<String> rangeProblems(String noun) {
+    Map<String, Set<Integer>> nodesByRange = new TreeMap<>(); // the lost ones sort first
+    reports.forEach(
+        (node, report) -> {
+          for (CorruptRange range : report.ranges()) {
+            String state = range.isLost() ? "no intact copy: " : "under repair: ";
+            nodesByRange
+                .computeIfAbsent(state + RangeText.of(range), _ -> new TreeSet<>())
+                .add(node);
+          }
+        });
+    List<String> lines = new ArrayList<>();
+    nodesByRange.forEach(
+        (range, nodes) -> lines.add(range + ", on " + Amounts.numbered(noun, List.copyOf(nodes))));
+    if (lines.size() > MAX_RANGE_LINES) {
+      lines.subList(MAX_RANGE_LINES, lines.size()).clear();
+      lines.add("and " + (nodesByRange.size() - MAX_RANGE_LINES) + " more: 'apex status --json'");
+    }
+    lostRanges().stream()
+        .filter(CorruptRange::isBlocked)
+        .map(range -> "partition " + range.group() + " is blocked: a log entry needs a lost key")
+        .distinct()
+        .forEach(lines::add);
+    if (!lostRanges().isEmpty()) {
+      lines.add(
+          "if "
+              + noun
+              + "s are down, start them: one intact copy is enough. Otherwise 'apex salvage' gives"
+              + " up only the unreadable keys; see docs/guides/repair.md");
+    }
+    return lines;
   }
 
   /**
@@ -126,7 +199,7 @@ public record RepairStatus(SortedMap<Integer, RepairReport> reports) {
   }
 
   private boolean stops(ClusterView view, long group) {
-    List<Integer> damaged = nodesWith(damage -> damage.concerns(group));
+    List<Integer> damaged = nodesStoppedIn(group);
     List<Integer> intact =
         view.serving().stream()
             .map(ClusterDescription::node)
@@ -217,7 +290,7 @@ public record RepairStatus(SortedMap<Integer, RepairReport> reports) {
           }
           if (report.repaired() > 0) {
             lines.add(
-                "%s %d has repaired %s since its start; if that continues, replace its disk"
+                "%s %d has repaired %s since its start; if that continues, check its disk"
                     .formatted(noun, node, Amounts.count(report.repaired(), "damage")));
           }
         });
@@ -287,6 +360,7 @@ public record RepairStatus(SortedMap<Integer, RepairReport> reports) {
         .add("damagesFound", report.found())
         .add("damagesRepaired", report.repaired())
         .add("damages", report.damages().stream().map(RepairStatus::facts).toList())
+        .add("damagedRanges", report.ranges().stream().map(RangeText::facts).toList())
         .add("laggingPeers", report.laggingPeers())
         .add("diskHangs", report.diskHangs())
         .add("scrubs", scrubs.ended())

@@ -297,7 +297,10 @@ public record StatusRemarks(ClusterView view, boolean local, String toPaste, Scr
     if (report.certificates().locksOutClients()) {
       return "an expired certificate locks TLS clients out";
     }
-    // The only replica of a group stays its leader, and serves the keys that are intact.
+    if (!report.repairs().lostRanges().isEmpty()) {
+      return "some keys have no intact copy";
+    }
+    // An older release reports no key ranges.
     List<Integer> withBadTable =
         report
             .repairs()

@@ -2,6 +2,7 @@ package io.apexkv.cli.local;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.cli.ApexRun;
 import io.apexkv.client.ApexClient;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -60,7 +62,7 @@ class RefoundEndToEndTest extends LocalClusterFixture {
   }
 
   @Test
-  void theFilesOfADroppedReplicaAreSetAsideWithAllKeys() throws IOException {
+  void refoundAndSalvageKeepEveryReadableKeyAndSetTheFilesAside() throws IOException {
     apex(
             "up --segment-bytes 8m --log-budget 32m --memory 128m",
             "--ports",
@@ -79,26 +81,33 @@ class RefoundEndToEndTest extends LocalClusterFixture {
     apex("up", "--timeout", "5");
     awaitSays("2 of 2 nodes serving", "status");
     apex("scrub");
-    awaitSays("node 1 can't repair its table", "status");
-    awaitSays("node 2 can't repair its table", "status");
+    awaitSays("no intact copy: the keys from 'k", "status");
+    awaitSays("If you are sure", "salvage");
     assertFalse(apex("status").says("refound"));
     assertFalse(apex("explain").says("refound"));
+    apex("kill", "2");
+    awaitSays("Partition 1 keeps the log of server 1", "refound");
+
+    apex("refound", "--lost", "2", "--accept-loss").said("Every group has a leader again");
+    awaitSays("If you are sure", "salvage");
 
     Path blocker = Files.createFile(files().data(1).resolve("set-aside"));
-    apex("refound", "--accept-loss").ended(1).said("nothing was refounded");
+    apex("salvage", "--accept-loss").ended(1).said("nothing was changed");
     Files.delete(blocker);
-    ApexRun run = apex("refound", "--accept-loss").ended(0).said("Now EMPTY: partition 1");
-    List<String> paths = run.out().lines().filter(line -> line.contains("set-aside")).toList();
-    apex("cli", "PUT", "k0", "new").said("OK");
+    ApexRun run = apex("salvage", "--accept-loss").ended(0).said("Given up");
+    try (ApexClient client = connect("apex")) {
+      long absent = IntStream.range(0, keys).filter(i -> client.get("k" + i).isEmpty()).count();
+      assertTrue(absent > 0 && absent <= tables.size(), absent + " keys are absent");
+    }
     apex("down").ended(0);
 
-    for (int node = 1; node <= 2; node++) {
-      Path aside = Files.move(Path.of(paths.get(node - 1).strip()), directory.resolve("aside"));
-      Files.move(files().data(node), directory.resolve("refounded-" + node));
-      Files.move(aside, files().data(node));
-    }
+    String path =
+        run.out().lines().filter(line -> line.contains("set-aside")).findAny().orElseThrow();
+    Path aside = Files.move(Path.of(path.strip()), directory.resolve("aside"));
+    Files.move(files().data(1), directory.resolve("salvaged"));
+    Files.move(aside, files().data(1));
     flipOneBitEach(tables); // undoes the damage
-    apex("up").ended(0);
+    apex("restart", "1");
     try (ApexClient client = connect("apex")) {
       for (int i = 0; i < keys; i++) {
         assertEquals(i + value, client.get("k" + i).orElseThrow());

@@ -9,6 +9,7 @@ import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
 import io.apexkv.client.core.ClusterDescription.Role;
 import io.apexkv.console.text.Screen;
+import io.apexkv.kernel.CorruptRange;
 import io.apexkv.kernel.DamageLocation;
 import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.FileId;
@@ -18,6 +19,7 @@ import io.apexkv.kernel.RepairReport.OpenDamage;
 import io.apexkv.kernel.RepairReport.Scrubs;
 import java.io.PrintWriter;
 import java.io.Writer;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -75,6 +77,29 @@ class RepairStatusTest {
   }
 
   @Test
+  void keyRangesAreNamedAndOnlyLostOnesGetAdvice() {
+    ByteBuffer from = ByteBuffer.wrap(new byte[] {'a', 0x1B});
+    ByteBuffer open = ByteBuffer.allocate(0);
+    RepairReport repairing =
+        INTACT.withRanges(List.of(new CorruptRange(1, open, from, false, true)));
+    assertEquals(
+        List.of(
+            "under repair: the keys from the start to before \"a\\x1b\" of partition 1, on node 1"),
+        survey(repairing).problems("node"));
+
+    RepairReport lost = INTACT.withRanges(List.of(new CorruptRange(1, from, open, true, true)));
+    assertEquals(lost, RepairReport.decode(lost.encode()));
+    assertEquals(
+        List.of(
+            "degraded: 3 of 3 nodes serving; some keys have no intact copy",
+            "no intact copy: the keys from \"a\\x1b\" to the end of partition 1, on nodes 1 and 2",
+            "partition 1 is blocked: a log entry needs a lost key",
+            "if nodes are down, start them: one intact copy is enough. Otherwise 'apex salvage'"
+                + " gives up only the unreadable keys; see docs/guides/repair.md"),
+        remarks(cluster(1), lost, lost));
+  }
+
+  @Test
   void aDiskThatHangsDegradesTheCluster() {
     assertEquals(
         List.of(
@@ -124,7 +149,7 @@ class RepairStatusTest {
             "degraded: 3 of 3 nodes serving; every key can still be read and written",
             "node 3 can't keep up, although node 1 slows writes down for it: check its disk and"
                 + " link",
-            "node 1 has repaired 2 damages since its start; if that continues, replace its disk",
+            "node 1 has repaired 2 damages since its start; if that continues, check its disk",
             "last scrub: 2h0m ago (the next is at 40%) on node 1; none yet on nodes 2 and 3"),
         remarks(
             cluster(1),

@@ -76,6 +76,9 @@ final class EtcdErrors {
       return ErrorCause.TOO_MANY_STEPS.matches(message) ? TOO_MANY_OPERATIONS : TOO_LARGE;
     }
     String last = ErrorCause.unwrap(message);
+    if (ErrorCause.DATA_LOST.matches(last)) {
+      return Status.DATA_LOSS.withDescription("apexkv: " + ErrorWord.sentence(last));
+    }
     if (ErrorWord.LOG_FULL.matches(last)
         || ErrorCause.LEADER_MEMORY_FULL.matches(last)
         || ErrorCause.MAJORITY_MEMORY_FULL.matches(last)) {

@@ -2,6 +2,7 @@
 import { bytes, count, duration, element, whole } from "./text.js";
 
 const MOST_GROUPS = 6;
+const MAX_RANGES = 3;
 
 const repairsOf = (state, node) => state.repairs.find((repairs) => repairs.node === node.node);
 
@@ -14,6 +15,15 @@ function places(damages) {
   }).join(" and ");
 }
 
+/** @param {{keys: string, lost: boolean}[]} ranges The corrupt key ranges of a node, the lost ones first. */
+function keyRanges(ranges) {
+  return [
+    ...ranges.slice(0, MAX_RANGES).map(({ keys, lost }) =>
+      element("p", lost ? "bad" : "warning", `${lost ? "No intact copy" : "Under repair"}: ${keys}.`)),
+    ranges.length > MAX_RANGES && element("p", "warning", `And ${ranges.length - MAX_RANGES} more. See "apex status".`),
+  ];
+}
+
 /** What is wrong with a node: a paragraph each. */
 export function troubles(state, node) {
   const damages = repairsOf(state, node)?.damages ?? [];
@@ -24,6 +34,7 @@ export function troubles(state, node) {
     others.length > 0 && element("p", "warning", `It is repairing damage in ${places(others)}.`),
     stuck.length > 0 &&
       element("p", "bad", `It can't repair ${places(stuck)}. If nodes are down, start them. See "apex explain".`),
+    ...keyRanges(repairsOf(state, node)?.ranges ?? []),
     repairsOf(state, node)?.diskHangs && element("p", "bad", "Its disk hangs, so it stores no writes. Check the device."),
     node.lagging && element("p", "warning", `It has not caught up with its leader. Entries behind: ${whole(node.behind)}.`),
     lags && element("p", "warning", "It can't keep up with its leader. Check its disk and link."),

@@ -46,6 +46,7 @@ final class CommandAudit {
       case ClientCommand.CHANGE_MAP,
           ClientCommand.TRANSFER_LEADER,
           ClientCommand.REFOUND,
+          ClientCommand.SALVAGE,
           ClientCommand.SCRUB,
           ClientCommand.SET_USERS,
           ClientCommand.GET_USERS,
@@ -99,6 +100,8 @@ final class CommandAudit {
           case ClientCommand.TRANSFER_LEADER ->
               "TRANSFER_LEADER" + numbers(frame, payload, bytes, "group", "node");
           case ClientCommand.REFOUND -> "REFOUND" + numbers(frame, payload, bytes, "group", "term");
+          case ClientCommand.SALVAGE ->
+              "SALVAGE" + numbers(frame, payload, bytes, "group", "replica");
           case ClientCommand.SCRUB -> "SCRUB";
           case ClientCommand.SET_USERS -> "SET_USERS" + summary(frame, payload, bytes);
           case ClientCommand.HISTORY_WRITE, ClientCommand.COMMAND ->

@@ -52,6 +52,10 @@ final class DamageLog {
     if (part == DamagedPart.SUPERBLOCK) {
       return "room on its disk to repair its superblock. Free bytes or inodes there";
     }
+    if (part == DamagedPart.TABLE) {
+      return "an intact copy of some keys. If servers are down, start them. 'apex status' names"
+          + " the key ranges";
+    }
     return "intact servers to repair its "
         + part.label()
         + ". If servers are down, start them. See 'apex status'"

@@ -14,6 +14,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The Raft groups whose state a stopped node can't recover from its own files, and what a start
@@ -25,6 +26,7 @@ public final class LostGroups {
 
   private final Map<Long, Unloadable> unloadable = new TreeMap<>();
   private final SortedSet<Long> lost = new TreeSet<>();
+  private final SortedSet<Long> withCorruptTables = new TreeSet<>();
 
   /** Whether the node has never known another server. */
   private boolean isAlone;
@@ -40,7 +42,7 @@ public final class LostGroups {
   }
 
   void lacksTable(long group) {
-    lost.add(group);
+    (Config.isPartition(group) ? withCorruptTables : lost).add(group);
   }
 
   /** Determines the lost groups from a kernel that has just read its WAL. */
@@ -74,9 +76,9 @@ public final class LostGroups {
     return refusal;
   }
 
-  /** The ids of the lost groups, ascending. */
+  /** The ids of the groups that have lost some or all keys, ascending. */
   public List<Long> groups() {
-    return List.copyOf(lost);
+    return Stream.concat(lost.stream(), withCorruptTables.stream()).distinct().sorted().toList();
   }
 
   /** Explains what the node would do about the lost groups; empty if there are none. */
@@ -102,6 +104,11 @@ public final class LostGroups {
             "If a keyspace has R or W of 1, this directory may have the only copy of"
                 + " some writes: keep it, and replace this server.");
       }
+    }
+    if (!lost.containsAll(withCorruptTables)) {
+      sentences.add(
+          "It has corrupt SSTables, and would fetch their keys from intact replicas. If there is"
+              + " none, 'apex status' says what is lost, and what to do.");
     }
     return String.join(" ", sentences);
   }

@@ -50,7 +50,9 @@ final class StatusClient extends SimClient {
     GET_GROUP(ClientCommand.GET_GROUP, ClientAnswer.GROUP),
     GET_KEYSPACES(ClientCommand.GET_KEYSPACES, ClientAnswer.KEYSPACES),
     GET_REPAIRS(ClientCommand.GET_REPAIRS, ClientAnswer.REPAIRS),
-    SCRUB(ClientCommand.SCRUB, ClientAnswer.REPAIRS);
+    SCRUB(ClientCommand.SCRUB, ClientAnswer.REPAIRS),
+    /** Of a range that is not lost, so it must fail. */
+    SALVAGE(ClientCommand.SALVAGE, ClientAnswer.ERROR);
 
     final int command;
     final int answer;
@@ -110,11 +112,13 @@ final class StatusClient extends SimClient {
     int node = 1 + (int) prng.below(world.size());
     int group = 1 + (int) prng.below(world.plan().cluster().groups());
     StatusQuery question = StatusQuery.values()[(int) prng.below(StatusQuery.values().length)];
-    ByteBuffer payload =
-        question == StatusQuery.GET_GROUP
-            ? ByteBuffer.allocate(Long.BYTES).putLong(0, group)
-            : ByteBuffer.allocate(0);
     ActualState before = stateOf(node, group);
+    ByteBuffer payload =
+        switch (question) {
+          case GET_GROUP -> ByteBuffer.allocate(Long.BYTES).putLong(0, group);
+          case SALVAGE -> salvageOfAllKeys(group, before == null ? 0 : before.replica);
+          default -> ByteBuffer.allocate(0);
+        };
     link.askOnce(
         node,
         question.command,
@@ -135,6 +139,14 @@ final class StatusClient extends SimClient {
           isAsking = false;
           start();
         });
+  }
+
+  /** No corrupt range is open at both ends. */
+  private static ByteBuffer salvageOfAllKeys(int group, long replica) {
+    return ByteBuffer.allocate(2 * Long.BYTES + 2 * Integer.BYTES)
+        .putLong(group)
+        .putLong(replica)
+        .clear();
   }
 
   /** Null unless the node serves. */
@@ -163,6 +175,7 @@ final class StatusClient extends SimClient {
     String message = RawFrames.text(answer);
     return switch (RawFrames.errorWord(message)) {
       case RECOVERING, STOPPING, BUSY -> "";
+      case REFUSED, NO_LEADER -> question == StatusQuery.SALVAGE ? "" : message;
       default -> message;
     };
   }
@@ -178,6 +191,7 @@ final class StatusClient extends SimClient {
       case GET_CLAIM -> mismatch(node, HandshakeClaim.decode(answer, PAYLOAD, bytes), after);
       case GET_GROUP -> mismatch(GroupReport.decode(answer, PAYLOAD, bytes), before, after);
       case GET_KEYSPACES -> mismatch(KeyspaceCodec.decodeReport(answer, PAYLOAD, bytes));
+      case SALVAGE -> "";
       case GET_REPAIRS, SCRUB ->
           mismatch(RepairReport.decode(answer.slice(PAYLOAD, bytes)), before, after);
     };

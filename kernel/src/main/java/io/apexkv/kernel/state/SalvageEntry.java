@@ -1,0 +1,59 @@
+package io.apexkv.kernel.state;
+
+import io.apexkv.kernel.Knobs;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.mvcc.MvccStore;
+import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.KeySpan;
+import io.apexkv.kernel.store.Recount;
+import io.apexkv.kernel.store.WriteBackpressure;
+import io.apexkv.kernel.wire.EntryCodec;
+import java.nio.ByteBuffer;
+import java.util.Objects;
+
+/** Applies a {@link Salvage}: repairs the affected MVCC keyspaces, and recounts all keys. */
+final class SalvageEntry {
+  /** A copy, so that a long wait does not hold the log reader. */
+  final ByteBuffer entry;
+
+  final Salvage salvage;
+  private final EntryMachine machine;
+  private final Knobs knobs;
+  private boolean hasBegun;
+  private @Nullable Recount recount;
+  private long ticket = Engine.READY;
+
+  SalvageEntry(EntryMachine machine, ByteBuffer buffer, int offset, Knobs knobs) {
+    this.machine = machine;
+    this.knobs = knobs;
+    entry = KeySpan.copyOf(buffer, offset, EntryCodec.bytes(buffer, offset));
+    salvage =
+        Objects.requireNonNull(Salvage.decode(entry.duplicate().position(EntryCodec.HEADER_BYTES)));
+  }
+
+  /** Returns true when done. */
+  boolean resume(long version, int budgetBytes, WriteBackpressure snapshot) {
+    hasBegun = true;
+    MvccStore revisions = machine.revisions();
+    if (recount == null && revisions != null) {
+      revisions.resume(budgetBytes, snapshot);
+      if (!revisions.salvage(version, EntryCodec.logTimeMillis(entry, 0), salvage.spans())) {
+        ticket = revisions.ticket();
+        return false;
+      }
+    }
+    recount = recount == null ? new Recount(machine.engine(), knobs) : recount;
+    boolean isDone = recount.resume(budgetBytes);
+    ticket = isDone ? Engine.READY : recount.suspend();
+    return isDone;
+  }
+
+  boolean hasBegun() {
+    return hasBegun;
+  }
+
+  /** What the last {@link #resume} waits for, or {@link Engine#READY}. */
+  long ticket() {
+    return ticket;
+  }
+}
