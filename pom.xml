@@ -39,6 +39,7 @@
     <module>sim/tools</module>
     <module>runtime/server</module>
     <module>runtime/admin</module>
+    <module>runtime/embedded</module>
     <module>runtime/http</module>
     <module>runtime/etcd</module>
     <module>runtime/cli</module>
@@ -158,6 +159,11 @@
       <dependency>
         <groupId>io.apexkv</groupId>
         <artifactId>apexkv-admin</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.apexkv</groupId>
+        <artifactId>apexkv-embedded</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -679,6 +685,32 @@
       </activation>
       <modules>
         <module>bench/ycsb</module>
+      </modules>
+    </profile>
+
+    <!-- -Dspring: also the Spring Boot starter. -->
+    <profile>
+      <id>spring</id>
+      <activation>
+        <property>
+          <name>spring</name>
+        </property>
+      </activation>
+      <modules>
+        <module>runtime/spring</module>
+      </modules>
+    </profile>
+
+    <!-- -Dzookeeper: also the comparison with embedded ZooKeeper. -->
+    <profile>
+      <id>zookeeper</id>
+      <activation>
+        <property>
+          <name>zookeeper</name>
+        </property>
+      </activation>
+      <modules>
+        <module>bench/zookeeper</module>
       </modules>
     </profile>
 

@@ -53,6 +53,11 @@
     </dependency>
     <dependency>
       <groupId>io.apexkv</groupId>
+      <artifactId>apexkv-embedded</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.apexkv</groupId>
       <artifactId>apexkv-cli</artifactId>
       <scope>test</scope>
     </dependency>

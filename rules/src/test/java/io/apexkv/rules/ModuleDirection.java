@@ -17,6 +17,7 @@ import java.util.Map;
  *   cli        ./apex                            knows etcd, http, and what they know
  *   etcd       etcd's protocol, with gRPC        knows admin, and what it knows
  *   http       keys, metrics, the dashboard      knows kernel, client, server and admin
+ *   embedded   a node in an application          knows admin, and what it knows
  *   admin      the admin client, credentials     knows kernel, client, console and server
  *   server     a node: sockets, files, a clock   knows the kernel
  *   sim, junit the simulator                     know kernel, client, checker; sim also console
@@ -43,6 +44,7 @@ final class ModuleDirection {
     KNOWN.put("server", new String[] {"kernel"});
     KNOWN.put("maelstrom", new String[] {"kernel", "server"});
     KNOWN.put("admin", new String[] {"kernel", "client", "console", "server"});
+    KNOWN.put("embedded", new String[] {"kernel", "client", "console", "server", "admin"});
     KNOWN.put("http", new String[] {"kernel", "client", "server", "admin"});
     KNOWN.put("etcd", new String[] {"kernel", "client", "console", "server", "admin"});
     KNOWN.put(

@@ -23,7 +23,12 @@ class VersionTest {
   @CsvSource({
     "bench/rivals/pom.xml, " + MAVEN,
     "bench/ycsb/pom.xml, " + MAVEN,
+    "runtime/spring/pom.xml, " + MAVEN,
+    "bench/zookeeper/pom.xml, " + MAVEN,
     "sim/spark/pom.xml, " + MAVEN,
+    "docs/examples/job/pom.xml, " + MAVEN,
+    "docs/guides/embedded.md, " + MAVEN,
+    "docs/guides/spring.md, " + MAVEN,
     "docs/guides/client-java.md, (?:apexkv-client-|" + MAVEN + ")",
     "docs/guides/own-simulation.md, " + MAVEN,
     "docs/guides/testing.md, " + MAVEN,

@@ -54,7 +54,8 @@ import picocli.CommandLine.Parameters;
       QuorumBenchCommand.class,
       PartsCommand.class,
       WatchBenchCommand.class,
-      YcsbCommand.class
+      YcsbCommand.class,
+      ZooKeeperBenchCommand.class
     },
     synopsisSubcommandLabel = "[COMMAND]",
     commandListHeading = "%nCommands:%n",

@@ -72,11 +72,16 @@ public abstract class AbstractApexClient implements ApexClient {
   protected CompletableFuture<Void> after(Duration delay) {
     CompletableFuture<Void> over = new CompletableFuture<>();
     CompletableFuture<Boolean> timer = new CompletableFuture<>();
-    var unusedCancel = over.whenComplete((done, cancelled) -> timer.cancel(false));
+    var unusedCancel = over.handle((done, cancelled) -> timer.complete(false));
     var unusedTimer =
         timer
             .completeOnTimeout(true, TimeUnit.NANOSECONDS.convert(delay), TimeUnit.NANOSECONDS)
-            .thenRun(() -> BackgroundTasks.start(() -> over.complete(null)));
+            .thenAccept(
+                isDue -> {
+                  if (isDue) {
+                    BackgroundTasks.start(() -> over.complete(null));
+                  }
+                });
     return over;
   }
 

@@ -8,7 +8,9 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ErrorCause;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 
 /**
@@ -25,6 +27,11 @@ final class Renewals {
   private static final Duration MOST = Duration.ofDays(1);
   private static final Duration RELEASE_PAUSE = Duration.ofSeconds(1);
 
+  /** Cancels a timer without filling in a stack trace for each stage, on every unlock. */
+  @SuppressWarnings("StaticAssignmentOfThrowable")
+  private static final CompletionException CANCELLED =
+      new CompletionException(new CancellationException());
+
   /**
    * A request that gives the thing its time to live.
    *
@@ -33,8 +40,8 @@ final class Renewals {
    */
   private record Attempt(CompletableFuture<Void> nextIsDue, CompletableFuture<Void> mayHaveEnded) {
     void cancel() {
-      nextIsDue.cancel(false);
-      mayHaveEnded.cancel(false);
+      nextIsDue.completeExceptionally(CANCELLED);
+      mayHaveEnded.completeExceptionally(CANCELLED);
     }
   }
 

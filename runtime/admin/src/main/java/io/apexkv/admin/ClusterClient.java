@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -30,6 +31,7 @@ public final class ClusterClient implements AutoCloseable {
   /** A node answers within this time, or never. */
   public static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(5);
 
+  private final Function<String, NodeDialer> dialers;
   private final List<String> seeds;
   private final Duration timeout;
 
@@ -49,6 +51,15 @@ public final class ClusterClient implements AutoCloseable {
       List<String> seeds,
       Duration timeout,
       @Nullable BiPredicate<ToldIdentity, ToldIdentity> accepts) {
+    this(NodeConnector::dialer, seeds, timeout, accepts);
+  }
+
+  ClusterClient(
+      Function<String, NodeDialer> dialers,
+      List<String> seeds,
+      Duration timeout,
+      @Nullable BiPredicate<ToldIdentity, ToldIdentity> accepts) {
+    this.dialers = dialers;
     this.seeds = seeds.stream().distinct().toList();
     this.timeout = timeout;
     this.accepts = accepts;
@@ -91,7 +102,7 @@ public final class ClusterClient implements AutoCloseable {
   /** Fetches the current node's description, and checks its identity again. */
   public ClusterDescription describe() throws IOException {
     if (connection == null) {
-      connection = AdminClient.of(address, timeout).connect();
+      connection = dialers.apply(address).connection(address, timeout);
     }
     try {
       return verify(address, connection);
@@ -104,7 +115,7 @@ public final class ClusterClient implements AutoCloseable {
   /** Sends a request to a given node, on a new connection. */
   public <T> T callAt(String target, Duration limit, AdminClient.Request<T> request)
       throws IOException {
-    try (NodeConnection node = AdminClient.of(target, limit).connect()) {
+    try (NodeConnection node = dialers.apply(target).connection(target, limit)) {
       verify(target, node);
       return request.send(node);
     }

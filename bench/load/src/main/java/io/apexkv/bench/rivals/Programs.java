@@ -75,15 +75,25 @@ public final class Programs implements AutoCloseable {
   }
 
   /** Starts one; what it says goes to {@link #log}. */
-  synchronized Process start(List<String> command) throws IOException {
+  Process start(List<String> command) throws IOException {
+    return start(command, ProcessBuilder.Redirect.appendTo(log().toFile()));
+  }
+
+  /** Like {@link #start(List)}, but the caller reads the standard output. */
+  Process startPiped(List<String> command) throws IOException {
+    return start(command, ProcessBuilder.Redirect.PIPE);
+  }
+
+  private synchronized Process start(List<String> command, ProcessBuilder.Redirect output)
+      throws IOException {
     if (ended) {
       throw new IOException("this process is being ended");
     }
     Process process =
         new ProcessBuilder(command)
             .directory(directory.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()))
+            .redirectOutput(output)
+            .redirectError(ProcessBuilder.Redirect.appendTo(log().toFile()))
             .start();
     processes.add(process);
     return process;

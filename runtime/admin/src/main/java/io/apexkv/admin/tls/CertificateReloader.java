@@ -39,13 +39,13 @@ public final class CertificateReloader {
     this.tls = tls;
   }
 
-  void start() {
-    Thread.ofPlatform()
+  Thread start() {
+    return Thread.ofPlatform()
         .daemon()
         .name("certificates")
         .start(
             () -> {
-              while (true) {
+              while (!Thread.currentThread().isInterrupted()) {
                 poll(Instant.now());
                 LockSupport.parkNanos(POLL_INTERVAL.toNanos());
               }

@@ -7,6 +7,7 @@ import io.apexkv.server.tls.ServerTls;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /** A node's PEM files. */
 public record NodeFiles(Path certificate, Path key, @Nullable Path clientAuthorities) {
@@ -21,11 +22,12 @@ public record NodeFiles(Path certificate, Path key, @Nullable Path clientAuthori
     return new NodeFiles(certificate, key, clientAuthorities);
   }
 
-  public void watch(ServerTls tls) {
+  /** Reloads changed files until the returned thread is interrupted. */
+  public Optional<Thread> watch(ServerTls tls) {
     // A pipe can be read only once.
-    if (all().stream().allMatch(Files::isRegularFile)) {
-      new CertificateReloader(this, tls).start();
-    }
+    return all().stream().allMatch(Files::isRegularFile)
+        ? Optional.of(new CertificateReloader(this, tls).start())
+        : Optional.empty();
   }
 
   List<Path> all() {

@@ -1,2 +1,2 @@
-/** Reads certificates and keys from PEM files, and reloads them when they change. */
+/** Issues certificates, reads the cluster key and PEM files, and reloads changed files. */
 package io.apexkv.admin.tls;

@@ -1,21 +1,12 @@
 package io.apexkv.cli.config;
 
+import io.apexkv.admin.bootstrap.Labels;
 import io.apexkv.console.command.OptionRange;
 import io.apexkv.kernel.map.ServerRow;
 import picocli.CommandLine.Option;
 
 /** The options that say where a new server is, and how much it takes. */
 public final class LabelOptions {
-
-  /**
-   * What the options say.
-   *
-   * @param zone empty if none was named
-   */
-  public record Labels(String zone, int virtualNodes) {
-    /** Without options. */
-    public static final Labels DEFAULT = new Labels("", ServerRow.DEFAULT_VIRTUAL_NODES);
-  }
 
   @Option(
       names = "--zone",

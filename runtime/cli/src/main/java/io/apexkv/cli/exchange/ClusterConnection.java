@@ -1,11 +1,11 @@
 package io.apexkv.cli.exchange;
 
+import io.apexkv.admin.MapClient;
 import io.apexkv.admin.NodeConnector;
 import io.apexkv.admin.NodeProbe;
 import io.apexkv.cli.backup.HintedHandoffBarrier;
 import io.apexkv.cli.status.ClusterView;
 import io.apexkv.cli.status.HistoryCatalog;
-import io.apexkv.cli.status.MapClient;
 import io.apexkv.cli.status.Reachable;
 import io.apexkv.client.ApexClient;
 import io.apexkv.console.command.UserMistake;

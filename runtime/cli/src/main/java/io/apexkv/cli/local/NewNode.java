@@ -1,7 +1,7 @@
 package io.apexkv.cli.local;
 
-import io.apexkv.cli.bootstrap.Joining;
-import io.apexkv.cli.config.LabelOptions.Labels;
+import io.apexkv.admin.bootstrap.Joining;
+import io.apexkv.admin.bootstrap.Labels;
 import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.process.LocalCluster;
 import io.apexkv.cli.process.LocalHttp;

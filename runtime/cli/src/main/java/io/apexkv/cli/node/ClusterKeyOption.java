@@ -1,6 +1,6 @@
 package io.apexkv.cli.node;
 
-import io.apexkv.cli.tls.ClusterKeyFile;
+import io.apexkv.admin.tls.ClusterKeyFile;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.net.ClusterKeys;

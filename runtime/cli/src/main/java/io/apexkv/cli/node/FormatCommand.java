@@ -1,6 +1,6 @@
 package io.apexkv.cli.node;
 
-import io.apexkv.cli.bootstrap.Joining;
+import io.apexkv.admin.bootstrap.Joining;
 import io.apexkv.cli.config.LabelOptions;
 import io.apexkv.cli.config.PartitionsOption;
 import io.apexkv.cli.status.Reachable;

@@ -2,7 +2,8 @@ package io.apexkv.cli.node;
 
 import io.apexkv.admin.NodeConnector;
 import io.apexkv.admin.NodeDialer;
-import io.apexkv.cli.bootstrap.Bootstrap;
+import io.apexkv.admin.bootstrap.AddressAnnouncer;
+import io.apexkv.admin.bootstrap.Bootstrap;
 import io.apexkv.cli.config.DowntimeOption;
 import io.apexkv.cli.config.MachineMemory;
 import io.apexkv.cli.config.NodeConfig;

@@ -1,7 +1,7 @@
 package io.apexkv.cli.server;
 
+import io.apexkv.admin.MapClient;
 import io.apexkv.cli.status.ClusterCommand;
-import io.apexkv.cli.status.MapClient;
 import io.apexkv.cli.status.Reachable;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.OptionRange;

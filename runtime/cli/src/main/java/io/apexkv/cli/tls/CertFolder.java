@@ -3,6 +3,7 @@ package io.apexkv.cli.tls;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.apexkv.admin.NodeDialer;
+import io.apexkv.admin.tls.Certificates;
 import io.apexkv.admin.tls.PemFiles;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.server.net.ClusterKeys;

@@ -1,5 +1,6 @@
 package io.apexkv.cli.tls;
 
+import io.apexkv.admin.tls.Certificates;
 import io.apexkv.console.command.ApexCommand;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.OptionRange;

@@ -2,6 +2,7 @@ package io.apexkv.cli.tls;
 
 import io.apexkv.admin.NodeDialer;
 import io.apexkv.admin.tls.ClientTlsFiles;
+import io.apexkv.admin.tls.ClusterKeyFile;
 import io.apexkv.client.credentials.Reloading;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.shell.FileName;

@@ -1,5 +1,6 @@
 package io.apexkv.cli.tls;
 
+import io.apexkv.admin.tls.ClusterKeyFile;
 import io.apexkv.admin.tls.NodeFiles;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.kernel.base.Nullable;

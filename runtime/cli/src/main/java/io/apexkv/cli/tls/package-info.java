@@ -2,8 +2,6 @@
  * Keys and certificates as users have them: files and options ({@code docs/guides/tls.md}).
  *
  * <pre>
- *   ClusterKeyFile             reads the cluster key
- *   Certificates               makes certificates, with Bouncy Castle
  *   CertsCommand, CertFolder   apex certs
  *   NodeTlsOptions             a node's options
  *   ClientTlsOptions           how a command connects to nodes

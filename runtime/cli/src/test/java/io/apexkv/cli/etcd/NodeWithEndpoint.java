@@ -2,7 +2,7 @@ package io.apexkv.cli.etcd;
 
 import io.apexkv.admin.NodeConnector;
 import io.apexkv.admin.NodeDialer;
-import io.apexkv.cli.tls.ClusterKeyFile;
+import io.apexkv.admin.tls.ClusterKeyFile;
 import io.apexkv.etcd.EtcdEndpoint;
 import io.apexkv.etcd.link.ClusterLink;
 import io.apexkv.server.net.ClusterKeys;

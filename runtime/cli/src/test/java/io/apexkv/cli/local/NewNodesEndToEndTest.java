@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.admin.MapClient;
 import io.apexkv.cli.ApexRun;
 import io.apexkv.cli.process.LocalCluster;
-import io.apexkv.cli.status.MapClient;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.FailedException;
 import io.apexkv.client.QuorumKeyspace;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.admin.NodeConnection;
 import io.apexkv.admin.NodeDialer;
+import io.apexkv.admin.bootstrap.AddressAnnouncer;
 import io.apexkv.cli.status.ClusterView;
 import io.apexkv.cli.status.Reachable;
 import io.apexkv.client.ApexClient;

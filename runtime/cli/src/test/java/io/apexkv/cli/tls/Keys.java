@@ -1,5 +1,6 @@
 package io.apexkv.cli.tls;
 
+import io.apexkv.admin.tls.Certificates;
 import io.apexkv.admin.tls.PemFiles;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.net.ClusterKeys;

@@ -9,6 +9,7 @@ import static picocli.CommandLine.populateCommand;
 
 import io.apexkv.admin.NodeConnector;
 import io.apexkv.admin.NodeDialer;
+import io.apexkv.admin.tls.ClusterKeyFile;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.ApexClientBuilder;
 import io.apexkv.client.ClientTls;

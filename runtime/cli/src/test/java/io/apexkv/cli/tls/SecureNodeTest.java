@@ -10,6 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.NodeConnector;
 import io.apexkv.admin.NodeDialer;
+import io.apexkv.admin.tls.Certificates;
+import io.apexkv.admin.tls.ClusterKeyFile;
 import io.apexkv.client.core.Address;
 import io.apexkv.http.HttpFront;
 import io.apexkv.http.HttpPort;

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.admin.tls.CertificateReloader;
+import io.apexkv.admin.tls.Certificates;
 import io.apexkv.admin.tls.NodeFiles;
 import io.apexkv.client.ClientTls;
 import io.apexkv.console.command.UserMistake;

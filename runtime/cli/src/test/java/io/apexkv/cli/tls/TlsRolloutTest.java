@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.admin.NodeConnector;
 import io.apexkv.admin.NodeDialer;
+import io.apexkv.admin.tls.ClusterKeyFile;
 import io.apexkv.cli.ApexRun;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.core.ClusterDescription;

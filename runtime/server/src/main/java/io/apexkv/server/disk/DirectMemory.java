@@ -3,6 +3,7 @@ package io.apexkv.server.disk;
 import io.apexkv.kernel.Memory;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
+import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -39,6 +40,9 @@ public final class DirectMemory implements Memory {
   private final Overflow overflow;
 
   private @Nullable CompletableFuture<ByteBuffer> nextRegion;
+
+  /** Null if the garbage collector frees the regions. */
+  private @Nullable Arena arena;
 
   /** Memory whose overflow has no files. */
   public DirectMemory(int chunkBytes, long budgetBytes) {
@@ -89,9 +93,12 @@ public final class DirectMemory implements Memory {
   }
 
   private CompletableFuture<ByteBuffer> beginRegion() {
-    int bytes = Math.min(unallocated, Math.max(1, REGION_BYTES / chunkBytes)) * chunkBytes;
+    int chunks = arena == null ? Math.max(1, REGION_BYTES / chunkBytes) : 1;
+    int bytes = Math.min(unallocated, chunks) * chunkBytes;
     return CompletableFuture.supplyAsync(
-        () -> allocate(bytes), task -> Thread.ofPlatform().daemon().name("memory").start(task));
+        () ->
+            arena == null ? allocate(bytes) : arena.allocate(bytes, ALIGNMENT_BYTES).asByteBuffer(),
+        task -> Thread.ofPlatform().daemon().name("memory").start(task));
   }
 
   /** Cuts the next region into chunks, waiting for it if need be. */
@@ -127,6 +134,26 @@ public final class DirectMemory implements Memory {
   @Override
   public void giveOverflow(ByteBuffer chunk) {
     overflow.release(chunk);
+  }
+
+  /**
+   * Before the first {@link #take}, for a node that shares its process. Memory then grows by single
+   * chunks, does not count against {@code -XX:MaxDirectMemorySize}, and must be {@linkplain
+   * #release released}.
+   */
+  public void useArena() {
+    arena = Arena.ofShared();
+  }
+
+  /** Frees all chunks after {@link #useArena}; otherwise does nothing. No I/O may use them. */
+  public void release() {
+    if (arena != null) {
+      if (nextRegion != null) {
+        addRegion(); // waits for the allocating thread
+      }
+      overflow.close();
+      arena.close();
+    }
   }
 
   /** Bytes of the chunks that were taken and not given back. */

@@ -11,6 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
@@ -25,9 +27,17 @@ public final class DirectoryLock implements Closeable {
   /** Locks that nobody holds any more; the garbage collector would close, and so give up, them. */
   private static final Queue<DirectoryLock> LEFT = new ConcurrentLinkedQueue<>();
 
+  /**
+   * The directories that this process has locked. It must not open their lock files again: closing
+   * any descriptor of a file releases the process's POSIX lock on it.
+   */
+  private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
+
+  private final Path directory;
   private final FileChannel channel;
 
-  private DirectoryLock(FileChannel channel) {
+  private DirectoryLock(Path directory, FileChannel channel) {
+    this.directory = directory;
     this.channel = channel;
   }
 
@@ -45,19 +55,7 @@ public final class DirectoryLock implements Closeable {
    * @throws IOException if the lock file can't be opened
    */
   public static DirectoryLock take(Path directory) throws IOException {
-    Path file = directory.resolve(FILE_NAME);
-    FileChannel channel =
-        FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-    try {
-      if (!lock(channel, false)) {
-        throw new HeldException(holder(file));
-      }
-      sign(channel);
-    } catch (IOException | RuntimeException failed) {
-      channel.close();
-      throw failed;
-    }
-    return new DirectoryLock(channel);
+    return acquire(directory.toRealPath(), false);
   }
 
   /**
@@ -67,16 +65,36 @@ public final class DirectoryLock implements Closeable {
    * @throws HeldException if a node uses the directory
    */
   public static @Nullable DirectoryLock share(Path directory) throws IOException {
-    Path file = directory.resolve(FILE_NAME);
-    if (!Files.exists(file)) {
-      return null;
+    return Files.exists(directory.resolve(FILE_NAME))
+        ? acquire(directory.toRealPath(), true)
+        : null;
+  }
+
+  private static DirectoryLock acquire(Path directory, boolean shared) throws IOException {
+    if (!HELD.add(directory)) {
+      throw new HeldException(Long.toString(ProcessHandle.current().pid()));
     }
-    FileChannel channel = FileChannel.open(file, StandardOpenOption.READ);
     try {
-      if (!lock(channel, true)) {
+      return new DirectoryLock(directory, openLocked(directory.resolve(FILE_NAME), shared));
+    } catch (IOException | RuntimeException failed) {
+      HELD.remove(directory);
+      throw failed;
+    }
+  }
+
+  private static FileChannel openLocked(Path file, boolean shared) throws IOException {
+    FileChannel channel =
+        shared
+            ? FileChannel.open(file, StandardOpenOption.READ)
+            : FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    try {
+      if (!lock(channel, shared)) {
         throw new HeldException(holder(file));
       }
-      return new DirectoryLock(channel);
+      if (!shared) {
+        sign(channel);
+      }
+      return channel;
     } catch (IOException | RuntimeException failed) {
       channel.close();
       throw failed;
@@ -117,6 +135,12 @@ public final class DirectoryLock implements Closeable {
 
   @Override
   public void close() throws IOException {
-    channel.close();
+    if (channel.isOpen()) {
+      try {
+        channel.close();
+      } finally {
+        HELD.remove(directory);
+      }
+    }
   }
 }

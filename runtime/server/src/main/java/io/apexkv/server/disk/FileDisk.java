@@ -285,6 +285,16 @@ public final class FileDisk implements AsyncDisk {
     hangs |= !secondSuperblock.close(patience.minusNanos(System.nanoTime() - beganNanos));
   }
 
+  /** After {@link #close}: waits until no operation uses a buffer. False if the disk hangs. */
+  public boolean awaitTermination() {
+    try {
+      return !hangs && tableReads.awaitTermination(patience);
+    } catch (InterruptedException hurried) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
   @Override
   public boolean mayStillWrite() {
     return hangs;

@@ -33,6 +33,7 @@ final class Overflow {
   private final @Nullable Path folder;
   private final IdentityHashMap<ByteBuffer, Arena> mapped = new IdentityHashMap<>();
   private final ArrayDeque<ByteBuffer> free = new ArrayDeque<>();
+  private final Arena anonymous = Arena.ofShared();
   private int inMemory;
   private boolean hasWarned;
 
@@ -58,7 +59,7 @@ final class Overflow {
     }
     if (chunk == null) {
       inMemory++;
-      return Arena.global().allocate(chunkBytes, Long.BYTES).asByteBuffer();
+      return anonymous.allocate(chunkBytes, Long.BYTES).asByteBuffer();
     }
     return chunk;
   }
@@ -112,5 +113,12 @@ final class Overflow {
   /** How many overflow files occupy disk space. */
   int files() {
     return mapped.size();
+  }
+
+  /** Frees all chunks, including those in use. */
+  void close() {
+    mapped.values().forEach(Arena::close);
+    mapped.clear();
+    anonymous.close();
   }
 }

@@ -7,6 +7,7 @@ import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -90,6 +91,16 @@ final class SsTableReadPool {
     submitted.clear();
     threads.forEach(_ -> submitted.add(STOP));
     tables.invalidateAll();
+  }
+
+  /** After {@link #close}: waits for the threads. False if a read may still fill its buffer. */
+  boolean awaitTermination(Duration timeout) throws InterruptedException {
+    for (Thread thread : threads) {
+      if (!thread.join(timeout)) {
+        return false;
+      }
+    }
+    return batchThread == null || batchThread.join(timeout);
   }
 
   private void run() {

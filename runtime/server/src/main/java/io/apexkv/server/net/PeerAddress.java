@@ -5,7 +5,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -17,7 +16,7 @@ final class PeerAddress {
 
   /** Not virtual threads: a silent name server would block their carriers, and so HTTP. */
   private static final Executor RESOLVERS =
-      Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("resolver").factory());
+      task -> Thread.ofPlatform().daemon().name("resolver").start(task);
 
   /** Looks a name up, and may block. */
   interface NameService {

@@ -73,6 +73,7 @@ public final class Node {
   private final EventLoop loop;
   private final @Nullable RecordingFile recordingFile;
   private final @Nullable Recorder recorder;
+  private @Nullable DirectMemory memoryToRelease;
 
   private Node(
       GossipStart gossip,
@@ -118,6 +119,11 @@ public final class Node {
     return open(settings, UnaryOperator.identity(), otherFiles);
   }
 
+  /** The same in an application's process: {@link #run} frees the node's memory at its end. */
+  public static Node openEmbedded(NodeSettings settings, int otherFiles) throws StartRefused {
+    return open(settings, UnaryOperator.identity(), otherFiles, true);
+  }
+
   /**
    * The same with something between kernel and disk.
    *
@@ -125,11 +131,23 @@ public final class Node {
    */
   static Node open(NodeSettings settings, UnaryOperator<AsyncDisk> between, int otherFiles)
       throws StartRefused {
+    return open(settings, between, otherFiles, false);
+  }
+
+  private static Node open(
+      NodeSettings settings, UnaryOperator<AsyncDisk> between, int otherFiles, boolean isEmbedded)
+      throws StartRefused {
     DataDirectory directory =
         DataDirectory.open(settings.dataDirectory(), settings.node(), settings.cluster());
     GossipStart gossip = GossipStart.open(settings, directory.superblock());
     try {
-      return open(settings, directory, gossip, between, otherFiles);
+      Setup setup = setup(gossip.settings(), directory);
+      if (isEmbedded) {
+        setup.memory().useArena();
+      }
+      Node node = open(settings, directory, setup, gossip, between, otherFiles);
+      node.memoryToRelease = isEmbedded ? setup.memory() : null;
+      return node;
     } catch (StartRefused | RuntimeException refused) {
       closeQuietly(gossip);
       closeQuietly(directory);
@@ -140,11 +158,11 @@ public final class Node {
   private static Node open(
       NodeSettings settings,
       DataDirectory directory,
+      Setup setup,
       GossipStart gossip,
       UnaryOperator<AsyncDisk> between,
       int otherFiles)
       throws StartRefused {
-    Setup setup = setup(gossip.settings(), directory);
     ServerSocketChannel listener = listen(settings.bind(), settings.port());
     try {
       return assemble(settings, directory, setup, listener, gossip, between, otherFiles);
@@ -422,6 +440,9 @@ public final class Node {
     endRecording(!(ending instanceof Ending.Broken));
     noteIfLeft(ending);
     giveUpDirectory();
+    if (memoryToRelease != null && disk instanceof FileDisk files && files.awaitTermination()) {
+      memoryToRelease.release();
+    }
     logEnding(ending);
     return ending;
   }

@@ -34,6 +34,11 @@ public final class PeerTlsIdentity {
     return dialling;
   }
 
+  /** A client-facing certificate for a node whose clients all hold the cluster key. */
+  public NodeCertificate asNodeCertificate() {
+    return new NodeCertificate(presented, accepted);
+  }
+
   TlsIdentity presented() {
     return presented;
   }

@@ -1,6 +1,6 @@
 package io.apexkv.tools.chaos;
 
-import io.apexkv.cli.status.MapClient;
+import io.apexkv.admin.MapClient;
 import io.apexkv.client.ApexException;
 import io.apexkv.console.text.Amounts;
 import io.apexkv.kernel.FileId;

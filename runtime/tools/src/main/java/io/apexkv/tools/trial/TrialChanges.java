@@ -1,9 +1,9 @@
 package io.apexkv.tools.trial;
 
+import io.apexkv.admin.MapClient;
 import io.apexkv.cli.status.CatchUp;
 import io.apexkv.cli.status.ClusterView;
 import io.apexkv.cli.status.KeyspaceSurvey;
-import io.apexkv.cli.status.MapClient;
 import io.apexkv.cli.status.NodeView;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;

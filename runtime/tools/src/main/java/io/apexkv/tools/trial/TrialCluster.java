@@ -1,7 +1,7 @@
 package io.apexkv.tools.trial;
 
 import io.apexkv.admin.ClusterDiscovery;
-import io.apexkv.cli.config.LabelOptions.Labels;
+import io.apexkv.admin.bootstrap.Labels;
 import io.apexkv.cli.local.NewNode;
 import io.apexkv.cli.local.Ports;
 import io.apexkv.cli.process.ClusterFiles;

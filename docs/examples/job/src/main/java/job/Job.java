@@ -1,0 +1,40 @@
+package job;
+
+import io.apexkv.client.ApexClient;
+import io.apexkv.client.ApexException;
+import io.apexkv.client.FencedException;
+import io.apexkv.client.LeaderElection;
+import io.apexkv.client.Lock;
+
+/** A scheduled job that only the leader runs. */
+final class Job implements Runnable, AutoCloseable {
+  private final LeaderElection election;
+  private final Runnable work;
+
+  Job(ApexClient client, Runnable work) {
+    election = client.leaderElection("{job}:leader");
+    this.work = work;
+  }
+
+  @Override
+  public void run() {
+    election.leadership().ifPresent(this::runAsLeader);
+  }
+
+  private void runAsLeader(Lock leadership) {
+    work.run(); // a pause here can cost the leadership
+    try {
+      long run = leadership.fenced().increment("{job}:runs", 1);
+      IO.println("run " + run + " with token " + leadership.token());
+    } catch (FencedException deposed) {
+      IO.println("fenced with token " + leadership.token());
+    } catch (ApexException unavailable) {
+      IO.println("not confirmed: " + unavailable.getMessage());
+    }
+  }
+
+  @Override
+  public void close() {
+    election.close();
+  }
+}

@@ -1,0 +1,3 @@
+module job {
+  requires io.apexkv.embedded;
+}

@@ -1,0 +1,268 @@
+package io.apexkv.admin.bootstrap;
+
+import io.apexkv.admin.NodeConnection;
+import io.apexkv.admin.NodeDialer;
+import io.apexkv.client.core.Address;
+import io.apexkv.client.core.ClusterDescription;
+import io.apexkv.client.core.ToldIdentity;
+import io.apexkv.kernel.HandshakeClaim;
+import io.apexkv.kernel.Member;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.MapChange;
+import io.apexkv.kernel.map.MapCodec;
+import io.apexkv.kernel.map.MapReport;
+import io.apexkv.kernel.map.ServerRow;
+import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.server.disk.ChecksummedTextFile;
+import io.apexkv.server.node.MetadataFiles;
+import io.apexkv.server.node.NodeSettings;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Updates the cluster map when this server's advertised address changes. It acts as a client,
+ * because peers that dial this server can't reach it until they know the new address.
+ *
+ * <p>The map may legitimately differ from the advertised address, as with a proxy or an alias. So
+ * the file {@code address} stores the address that was last reconciled with the map, and only a
+ * change from that address counts as a move. The file holds no address during a move.
+ */
+public final class AddressAnnouncer {
+
+  private static final Logger LOG = LoggerFactory.getLogger("io.apexkv.cli.OwnAddress");
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration INITIAL_BACKOFF = Duration.ofMillis(50);
+  private static final Duration MAX_BACKOFF = Duration.ofSeconds(2);
+
+  /** Who answers as this server at the map's address. */
+  private enum Occupant {
+    NOBODY,
+    THIS_PROCESS,
+    A_COPY
+  }
+
+  private final NodeSettings settings;
+  private final NodeDialer dialer;
+  private final Path file;
+
+  /** Where this process reaches its node. */
+  private final String local;
+
+  private final String advertised;
+
+  /** Whether {@link #advertised} is only the bind address, to which a forwarded port may lead. */
+  private final boolean isInferred;
+
+  /** The file's address at startup; null if the file was missing or corrupt. */
+  private final @Nullable String savedAddress;
+
+  private String lastWarning = "";
+
+  /**
+   * @param hasJoined whether the settings still list the address that this server joined with
+   */
+  public AddressAnnouncer(NodeSettings settings, boolean hasJoined) {
+    this.settings = settings;
+    dialer = NodeDialer.of(settings.tls());
+    file = settings.dataDirectory().resolve(MetadataFiles.ADDRESS);
+    String bind = settings.bind();
+    boolean bindsAll = bind.equals("0.0.0.0") || bind.equals("::");
+    local = settings.localAddress();
+    isInferred = hasJoined && !bindsAll && !local.equals(listed(settings));
+    advertised = isInferred ? local : listed(settings);
+    savedAddress = ChecksummedTextFile.read(file).map(String::strip).orElse(null);
+  }
+
+  /** The address that a node's settings list for it. */
+  static String listed(NodeSettings settings) {
+    return settings.members().stream()
+        .filter(member -> member.node() == settings.node())
+        .map(Member::address)
+        .findAny()
+        .orElseThrow();
+  }
+
+  /**
+   * If the address has changed, retries in the background until the map is correct, or the returned
+   * thread is interrupted.
+   */
+  public Thread announce() {
+    if (ChecksummedTextFile.isDamaged(file)) {
+      LOG.warn("'{}' is damaged, and is written again when the cluster has this address", file);
+    }
+    return Thread.ofPlatform().daemon().name("address").start(this::announceWithRetries);
+  }
+
+  private void announceWithRetries() {
+    long pauseNanos = INITIAL_BACKOFF.toNanos();
+    while (!advertised.equals(savedAddress)
+        && !Thread.currentThread().isInterrupted()
+        && !tryAnnounce()) {
+      LockSupport.parkNanos(pauseNanos);
+      pauseNanos = Math.min(pauseNanos * 5 / 4, MAX_BACKOFF.toNanos());
+    }
+  }
+
+  /** Makes one attempt. Returns true once the address is reconciled with the map. */
+  public boolean tryAnnounce() {
+    try (NodeConnection node = dialer.connection(local, RESPONSE_TIMEOUT)) {
+      HandshakeClaim claim =
+          node.claim(); // it fails until the node has recovered, and knows its boot
+      ClusterDescription self = node.describe();
+      ClusterMap map = levelTwoMap(self, claim, node.map());
+      ServerRow row = map.server(settings.node());
+      if (row == null) {
+        return false;
+      }
+      if (!row.address().equals(advertised) && mayHaveMoved(self, map, row)) {
+        Occupant occupant = occupantOf(row.address(), self, map, node);
+        if (occupant == Occupant.A_COPY) {
+          warn("another process answers as this server at " + row.address() + "; stop one of them");
+          return false;
+        }
+        if ((occupant == Occupant.NOBODY || (savedAddress != null && !isInferred))
+            && !move(self, claim, map)) {
+          return false;
+        }
+      }
+      write(advertised);
+      return true;
+    } catch (IOException notYet) {
+      return false;
+    }
+  }
+
+  /**
+   * The cluster map, or an unknown map below level 2. A node that missed the level upgrade can't
+   * learn of it from peers that dial its old address, so this method queries those peers.
+   */
+  private ClusterMap levelTwoMap(ClusterDescription self, HandshakeClaim claim, MapReport report) {
+    if (report.map().level() >= ClusterLevel.TWO) {
+      boolean isCurrent = self.incarnation() != ClusterDescription.NOT_KNOWN_YET;
+      return isCurrent ? report.map() : ClusterMap.UNKNOWN;
+    }
+    for (Member other : settings.members()) {
+      if (other.node() != settings.node() && !report.connected().contains(other.node())) {
+        try (NodeConnection node = dialer.connection(other.address(), RESPONSE_TIMEOUT)) {
+          ClusterMap map = node.map().map();
+          if (map.incarnation() != 0 && wouldConnect(self, claim, node)) {
+            return map;
+          }
+        } catch (IOException ignored) {
+          // The next server may answer.
+        }
+      }
+    }
+    return ClusterMap.UNKNOWN;
+  }
+
+  /** Whether a node is in this server's cluster, and not in another cluster or a clone. */
+  private static boolean wouldConnect(
+      ClusterDescription self, HandshakeClaim claim, NodeConnection node) throws IOException {
+    return hasSameId(self, node.describe()) && claim.rejectionReason(node.claim()).isEmpty();
+  }
+
+  private static boolean hasSameId(ClusterDescription one, ClusterDescription other) {
+    return one.clusterHigh() == other.clusterHigh() && one.clusterLow() == other.clusterLow();
+  }
+
+  private boolean mayHaveMoved(ClusterDescription self, ClusterMap map, ServerRow row) {
+    if (isLoopback(advertised)
+        && map.servers().stream()
+            .anyMatch(one -> one.id() != row.id() && !isLoopback(one.address()))) {
+      return false; // the others would connect to themselves
+    }
+    if (savedAddress != null) {
+      return true;
+    }
+    boolean isFoundersFirstStart = row.token() == 0 && self.bootCounter() <= 1;
+    return isInferred ? hostOf(advertised).equals(hostOf(row.address())) : !isFoundersFirstStart;
+  }
+
+  private static boolean isLoopback(String address) {
+    String host = hostOf(address);
+    return host.startsWith("127.") || host.equals("localhost") || host.matches("\\[?::1]?");
+  }
+
+  private static String hostOf(String address) {
+    return Address.parse(address).host();
+  }
+
+  /**
+   * Identifies the process by uptime, since a cloned data directory may have the same boot counter.
+   */
+  private Occupant occupantOf(
+      String address, ClusterDescription self, ClusterMap map, NodeConnection node)
+      throws IOException {
+    ClusterDescription description;
+    try (NodeConnection other = dialer.connection(address, RESPONSE_TIMEOUT)) {
+      description = other.describe();
+    } catch (IOException silent) {
+      return Occupant.NOBODY;
+    }
+    ToldIdentity ours =
+        new ToldIdentity(self.clusterHigh(), self.clusterLow(), map.incarnation(), true);
+    ToldIdentity theirs = ToldIdentity.of(description);
+    if (description.node() != self.node()
+        || !(theirs.admits(ours) || theirs.equals(ToldIdentity.of(self)))) {
+      return Occupant.NOBODY;
+    }
+    boolean isSelf =
+        self.upNanos() <= description.upNanos()
+            && description.upNanos() <= node.describe().upNanos();
+    return isSelf ? Occupant.THIS_PROCESS : Occupant.A_COPY;
+  }
+
+  /** Asks each server of this cluster that it can reach, until one has committed the change. */
+  private boolean move(ClusterDescription self, HandshakeClaim claim, ClusterMap map) {
+    write("");
+    Set<String> addresses = new LinkedHashSet<>(Set.of(local));
+    self.members().forEach(member -> addresses.add(member.address()));
+    settings.members().forEach(member -> addresses.add(member.address()));
+    MapChange change = new MapChange.Move(settings.node(), advertised);
+    String error = "no server with a leader answers";
+    for (String address : addresses) {
+      try (NodeConnection node = dialer.connection(address, RESPONSE_TIMEOUT)) {
+        if (node.map().map().identity().lineage() == map.identity().lineage()
+            && wouldConnect(self, claim, node)) {
+          NodeConnection.AnswerFrame answer =
+              node.ask(ClientCommand.CHANGE_MAP, MapCodec.encode(change));
+          if (answer.code() == ClientAnswer.OK) {
+            LOG.info("the cluster knows this server's new address, {}", advertised);
+            return true;
+          }
+          error = answer.message();
+        }
+      } catch (IOException ignored) {
+        // The next server may answer.
+      }
+    }
+    warn("the cluster does not know this server's new address " + advertised + " yet: " + error);
+    return false;
+  }
+
+  private void warn(String warning) {
+    if (!warning.equals(lastWarning)) {
+      LOG.warn(warning);
+    }
+    lastWarning = warning;
+  }
+
+  /** Saves the address. If that fails, as on a full disk, the next start just checks again. */
+  private void write(String address) {
+    try {
+      ChecksummedTextFile.write(file, address + "\n");
+    } catch (IOException failed) {
+      LOG.debug("'{}' can't be written: {}", file, failed.toString());
+    }
+  }
+}

@@ -1,0 +1,164 @@
+package io.apexkv.admin.bootstrap;
+
+import io.apexkv.admin.AdminClient;
+import io.apexkv.admin.MapClient;
+import io.apexkv.admin.NodeDialer;
+import io.apexkv.kernel.ClusterId;
+import io.apexkv.kernel.Member;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.ServerRow;
+import io.apexkv.kernel.store.wal.Superblock;
+import io.apexkv.server.node.FoundingFile;
+import io.apexkv.server.node.JoinFiles;
+import io.apexkv.server.node.Node;
+import io.apexkv.server.node.NodeSettings;
+import io.apexkv.server.node.StartRefused;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Takes the {@linkplain BootstrapStep steps} until a node's empty directory is formatted. */
+public final class Bootstrap {
+
+  private static final Logger LOG = LoggerFactory.getLogger("io.apexkv.cli.bootstrap.Bootstrap");
+  private static final Duration PAUSE = Duration.ofMillis(250);
+  private static final Duration MAP_TIMEOUT = Duration.ofSeconds(30);
+
+  private final NodeSettings settings;
+  private final NodeDialer dialer;
+  private final int groups;
+  private final String address;
+  private final List<Member> others;
+  private boolean skipsListening;
+
+  /**
+   * @param settings of a founder
+   * @param groups of the cluster, if it is new
+   */
+  public Bootstrap(NodeSettings settings, int groups) {
+    this.settings = settings;
+    dialer = NodeDialer.of(settings.tls());
+    this.groups = groups;
+    List<Member> all = settings.members();
+    others = all.stream().filter(member -> member.node() != settings.node()).toList();
+    address = all.stream().filter(one -> !others.contains(one)).toList().getFirst().address();
+  }
+
+  /** Whether a directory is missing or empty, or a bootstrap in it was interrupted. */
+  public static boolean isNeeded(Path directory) throws IOException {
+    return FoundingFile.isUnused(directory) || JoinFiles.isInterrupted(directory);
+  }
+
+  /** For a node that never has peers: does not listen for servers of an older cluster. */
+  public void skipListening() {
+    skipsListening = true;
+  }
+
+  /**
+   * Waits without a limit. The process may end at any moment; the next one goes on from there.
+   *
+   * @throws StartRefused if directory, port or settings have to be changed first
+   */
+  public void run() throws StartRefused, IOException, InterruptedException {
+    run(reason -> LOG.warn("node {} waits with an empty directory: {}", settings.node(), reason));
+  }
+
+  /**
+   * Like {@link #run()}, with the caller's own reporting.
+   *
+   * @param onWait gets the reason before each pause. It may throw to give up.
+   */
+  public void run(Consumer<String> onWait) throws StartRefused, IOException, InterruptedException {
+    Node.rehearse(settings, new ClusterId(0, 1), groups);
+    if (JoinFiles.isInterrupted(settings.dataDirectory())) {
+      join(others.stream().map(Member::address).toList());
+    } else if (others.isEmpty() && settings.node() != 1) {
+      throw new StartRefused(
+          "--id is "
+              + settings.node()
+              + ", --peers has no other server, and the directory is empty."
+              + " Only node 1 founds a cluster alone.",
+          "To join a cluster, or to return after the loss of a directory, list its founders in"
+              + " --peers. For a new cluster, give --id 1.");
+    } else if (found(onWait) instanceof BootstrapStep.Join(String through)) {
+      join(List.of(through));
+    }
+  }
+
+  /** Answers the last step: the directory is formatted, or empty again for a join. */
+  private BootstrapStep found(Consumer<String> onWait)
+      throws StartRefused, IOException, InterruptedException {
+    try (FoundingFile file = FoundingFile.open(settings.dataDirectory())) {
+      Founder self = resume(file);
+      try (FounderPort port =
+          new FounderPort(settings.bind(), settings.port(), settings.tls(), self)) {
+        while (true) {
+          boolean hasListened = skipsListening || port.hasListened();
+          if (port.wasGreeted() && self.agreed() == null && !self.isMissed()) {
+            self = self.missed();
+            file.save(self.line()); // the servers may be down at the next start
+            port.tell(self);
+          }
+          BootstrapStep step =
+              BootstrapStep.next(
+                  self, address, AdminClient.fanOut(others, peer -> PeerState.of(dialer, peer)));
+          switch (step) {
+            case BootstrapStep.Agree _ when !hasListened -> Thread.sleep(PAUSE);
+            case BootstrapStep.Agree(ClusterId cluster) -> {
+              self = self.agreeing(cluster);
+              file.save(self.line());
+              port.tell(self);
+            }
+            case BootstrapStep.Wait(String reason) -> {
+              onWait.accept(reason);
+              Thread.sleep(PAUSE);
+            }
+            case BootstrapStep.Format(ClusterId cluster) -> {
+              file.finish(Superblock.formatted(cluster, self.node(), groups));
+              LOG.info("formatted the directory for founder {} of {}", self.node(), cluster);
+              return step;
+            }
+            case BootstrapStep.Join _ -> {
+              file.discard();
+              return step;
+            }
+          }
+        }
+      }
+    }
+  }
+
+  /** What an earlier process has saved, if it had the same id and plan; else a new token. */
+  private Founder resume(FoundingFile file) throws IOException {
+    Founder fresh = Founder.fresh(settings.node(), settings.members(), groups);
+    Founder self =
+        Founder.parse(file.saved())
+            .filter(saved -> saved.node() == fresh.node() && saved.plan().equals(fresh.plan()))
+            .orElse(fresh);
+    file.save(self.line());
+    return self;
+  }
+
+  private void join(List<String> servers) throws StartRefused, IOException {
+    if (servers.isEmpty()) {
+      JoinFiles.refuseIfInterrupted(settings.dataDirectory());
+    }
+    ClusterMap map = new MapClient(dialer, servers, MAP_TIMEOUT).await("read the map", _ -> true);
+    Superblock made = Joining.run(dialer, settings.dataDirectory(), servers, address, labels(map));
+    LOG.info("joined cluster {} as server {}", made.cluster(), made.node());
+  }
+
+  /** Those of the last server at this address: the lost one, or that of an interrupted join. */
+  private Labels labels(ClusterMap map) {
+    return map.servers().stream()
+        .filter(row -> row.address().equals(address))
+        .max(Comparator.comparingInt(ServerRow::id))
+        .map(row -> new Labels(row.zone(), row.virtualNodes()))
+        .orElse(Labels.DEFAULT);
+  }
+}

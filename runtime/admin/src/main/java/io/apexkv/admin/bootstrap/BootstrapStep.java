@@ -1,0 +1,160 @@
+package io.apexkv.admin.bootstrap;
+
+import io.apexkv.kernel.ClusterId;
+import io.apexkv.kernel.Member;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.MapReport;
+import io.apexkv.kernel.map.ServerRow;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What a node with an empty directory does next. The first row that fits counts:
+ *
+ * <pre>
+ *   a server runs with the id that this node agreed to         Format
+ *   a server runs, and its map has this node's address         Wait for 'server replace'
+ *   a server runs, and its map has a founder with this id      Wait
+ *   a server runs, and its map contradicts --peers             Wait
+ *   a server runs                                              Join
+ *   a founder is absent, or has another plan                   Wait
+ *   a server of an older cluster has connected                 Wait
+ *   the tokens give an id that this node has not agreed to     Agree
+ *   a founder has not agreed to it                             Wait
+ *   else                                                       Format
+ * </pre>
+ */
+sealed interface BootstrapStep {
+
+  /** Saves the id, tells it, and asks again. */
+  record Agree(ClusterId cluster) implements BootstrapStep {}
+
+  /** Formats the directory for a founder. */
+  record Format(ClusterId cluster) implements BootstrapStep {}
+
+  /** Joins as a new server, through the server at this address. */
+  record Join(String through) implements BootstrapStep {}
+
+  /** Asks again later. */
+  record Wait(String reason) implements BootstrapStep {}
+
+  /**
+   * Decides.
+   *
+   * @param address this node's
+   * @param others one for each other founder
+   */
+  static BootstrapStep next(Founder self, String address, List<PeerState> others) {
+    List<PeerState.Serving> servers = new ArrayList<>();
+    for (PeerState other : others) {
+      if (other instanceof PeerState.Serving server) {
+        if (server.cluster().equals(self.agreed())) {
+          return new Format(server.cluster());
+        }
+        servers.add(server);
+      }
+    }
+    return servers.isEmpty() ? found(self, others) : enter(self, address, others, servers);
+  }
+
+  private static BootstrapStep found(Founder self, List<PeerState> others) {
+    List<Founder> all = new ArrayList<>(List.of(self));
+    List<String> absent = new ArrayList<>();
+    for (PeerState other : others) {
+      if (!(other instanceof PeerState.Empty(var peer, Founder founder))) {
+        absent.add(other.peer().address());
+      } else if (founder.node() == peer.node() && founder.plan().equals(self.plan())) {
+        all.add(founder);
+      } else {
+        return new Wait(
+            "%s is node %d with %s, expected node %d with %s."
+                    .formatted(
+                        peer.address(), founder.node(), founder.plan(), peer.node(), self.plan())
+                + " Give all founders the same --peers and --groups.");
+      }
+    }
+    if (!absent.isEmpty()) {
+      return new Wait(
+          "there is no answer from "
+              + String.join(" and ", absent)
+              + ". The first start of a cluster needs all founders.");
+    }
+    if (self.isMissed()) {
+      return new Wait(
+          "a server of an existing cluster has connected to this address, so the node founds no"
+              + " new one. If you have its directory, start the node with that. To join that"
+              + " cluster, add one of its servers to --peers. For a new cluster, stop the old"
+              + " servers, and delete this directory.");
+    }
+    ClusterId cluster = Founder.clusterOf(all);
+    if (!cluster.equals(self.agreed())) {
+      return new Agree(cluster);
+    }
+    return all.stream().allMatch(founder -> cluster.equals(founder.agreed()))
+        ? new Format(cluster)
+        : new Wait("not all founders have reached each other yet.");
+  }
+
+  private static BootstrapStep enter(
+      Founder self, String address, List<PeerState> others, List<PeerState.Serving> servers) {
+    MapReport newest = null;
+    String through = servers.getFirst().peer().address();
+    for (PeerState.Serving server : servers) {
+      MapReport map = server.map();
+      if (map != null && (newest == null || map.version() > newest.version())) {
+        newest = map;
+        through = server.peer().address();
+      }
+    }
+    if (newest == null || newest.map().servers().isEmpty()) {
+      return new Wait(
+          "a cluster exists at "
+              + through
+              + ", but that server is still starting, or has another address in its --peers.");
+    }
+    return joinIfFree(self, address, others, newest.map(), through);
+  }
+
+  private static BootstrapStep joinIfFree(
+      Founder self, String address, List<PeerState> others, ClusterMap map, String through) {
+    for (ServerRow row : map.servers()) {
+      if (row.address().equals(address) && row.state() != ServerRow.State.LOST) {
+        return new Wait(
+            ("the cluster already has server %1$d, which must not return without its data."
+                    + " If you have its directory, start the node with that. If it is lost, run"
+                    + " 'apex server replace %1$d --servers %2$s'; then this node joins under a"
+                    + " new id.")
+                .formatted(row.id(), through));
+      }
+    }
+    // Only a founder's id is its --id. The cluster chose the others, in the order of the joins.
+    ServerRow namesake = map.server(self.node());
+    if (namesake != null && isFounder(namesake) && namesake.state() != ServerRow.State.LOST) {
+      return new Wait(
+          ("--id %1$d is the founder at %2$s, but this node is at %3$s. For a new server, choose"
+                  + " another --id. If the server at %2$s is lost, replace it first.")
+              .formatted(self.node(), namesake.address(), address));
+    }
+    for (PeerState other : others) {
+      if (contradicts(map, other.peer())) {
+        return new Wait(
+            "--peers has "
+                + other.peer()
+                + ", but the cluster has no such server. List only the founders and this node.");
+      }
+    }
+    return new Join(through);
+  }
+
+  /** A founder may have moved or left. Any other peer must be as in the map. */
+  private static boolean contradicts(ClusterMap map, Member peer) {
+    ServerRow row = map.server(peer.node());
+    return row == null
+        ? peer.node() > map.highestServer()
+        : !isFounder(row) && !row.address().equals(peer.address());
+  }
+
+  private static boolean isFounder(ServerRow row) {
+    return row.token() == 0;
+  }
+}

@@ -1,0 +1,81 @@
+package io.apexkv.admin.bootstrap;
+
+import io.apexkv.kernel.ClusterId;
+import io.apexkv.kernel.Member;
+import io.apexkv.kernel.base.Nullable;
+import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * A node that waits to found a cluster. It saves and tells this as one line.
+ *
+ * @param plan the ids of all founders and the number of groups; all must have the same
+ * @param token random, and different for each empty directory
+ * @param agreed the cluster's id; null until the node has had the tokens of all founders
+ * @param isMissed whether a server connected to this node before it had agreed. That server is of
+ *     an older cluster, which knows this address
+ */
+record Founder(int node, String plan, UUID token, @Nullable ClusterId agreed, boolean isMissed) {
+
+  private static final Pattern LINE =
+      Pattern.compile(
+          "ApexKV node (\\d{1,5}) waits for its cluster: (founders=[\\d,]+ groups=\\d+)"
+              + " token=(\\S+) cluster=(\\w+)( missed)?");
+
+  /** With a new token. */
+  static Founder fresh(int node, List<Member> founders, int groups) {
+    String ids = founders.stream().map(one -> "" + one.node()).collect(Collectors.joining(","));
+    return new Founder(
+        node, "founders=" + ids + " groups=" + groups, UUID.randomUUID(), null, false);
+  }
+
+  /** Empty if the text has no such line. */
+  static Optional<Founder> parse(String text) {
+    Matcher line = LINE.matcher(text);
+    if (!line.find()) {
+      return Optional.empty();
+    }
+    try {
+      ClusterId agreed = line.group(4).equals("none") ? null : ClusterId.parse(line.group(4));
+      return Optional.of(
+          new Founder(
+              Integer.parseInt(line.group(1)),
+              line.group(2),
+              UUID.fromString(line.group(3)),
+              agreed,
+              line.group(5) != null));
+    } catch (IllegalArgumentException invalid) {
+      return Optional.empty();
+    }
+  }
+
+  /** The id of the cluster that exactly these directories found, in any order. */
+  static ClusterId clusterOf(List<Founder> founders) {
+    String all =
+        founders.stream()
+            .sorted(Comparator.comparingInt(Founder::node))
+            .map(one -> one.node() + " " + one.plan() + " " + one.token())
+            .collect(Collectors.joining("\n"));
+    UUID hash = UUID.nameUUIDFromBytes(all.getBytes(StandardCharsets.US_ASCII));
+    return new ClusterId(hash.getMostSignificantBits(), hash.getLeastSignificantBits());
+  }
+
+  Founder agreeing(ClusterId cluster) {
+    return new Founder(node, plan, token, cluster, isMissed);
+  }
+
+  Founder missed() {
+    return new Founder(node, plan, token, agreed, true);
+  }
+
+  String line() {
+    return "ApexKV node %d waits for its cluster: %s token=%s cluster=%s%s"
+        .formatted(node, plan, token, agreed == null ? "none" : agreed, isMissed ? " missed" : "");
+  }
+}

@@ -1,0 +1,147 @@
+package io.apexkv.admin.bootstrap;
+
+import io.apexkv.admin.NodeDialer;
+import io.apexkv.kernel.base.Crc;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.Hello;
+import io.apexkv.server.net.NetBounds;
+import io.apexkv.server.node.Node;
+import io.apexkv.server.node.StartRefused;
+import io.apexkv.server.tls.ServerTls;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Optional;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.SSLSocket;
+
+/**
+ * The port of a node that waits. Each connection gets the {@link Founder}'s line, and is closed.
+ * The line has the form of a Redis error, so redis-cli and netcat show why nothing is served.
+ *
+ * <p>It also notices servers that connect: they expect a node that has run here before.
+ */
+final class FounderPort implements AutoCloseable {
+
+  private static final int MOST_BYTES = 1024;
+
+  /** How long a connection may stay silent before it gets the line. */
+  private static final int SILENCE_MILLIS = 500;
+
+  private static final int HANDSHAKE_MILLIS = 5_000;
+
+  /** A server dials a peer that refused it again within a second; a silent one takes longer. */
+  private static final long LISTEN_NANOS = 3 * NetBounds.DEFAULT.dialMostNanos();
+
+  private final ServerSocketChannel listener;
+  private final ServerTls tls;
+  private final Thread thread;
+  private final long openedNanos;
+  private volatile Founder told;
+  private volatile boolean wasGreeted;
+
+  FounderPort(String bind, int port, ServerTls tls, Founder first) throws StartRefused {
+    this.tls = tls;
+    listener = Node.listen(bind, port);
+    openedNanos = System.nanoTime();
+    told = first;
+    thread = Thread.ofPlatform().daemon().name("founder").start(this::serve);
+  }
+
+  /** Tells this from now on. It must be durable. */
+  void tell(Founder founder) {
+    told = founder;
+  }
+
+  /** Whether the port has been open so long that a running server would have connected. */
+  boolean hasListened() {
+    return System.nanoTime() - openedNanos >= LISTEN_NANOS;
+  }
+
+  /** Whether a server of any cluster has connected. */
+  boolean wasGreeted() {
+    return wasGreeted;
+  }
+
+  private void serve() {
+    while (listener.isOpen()) {
+      try {
+        Socket asker = listener.accept().socket();
+        Thread.startVirtualThread(() -> answer(asker));
+      } catch (IOException gone) {
+        // The other side asks again, or the port was closed.
+      }
+    }
+  }
+
+  private void answer(Socket asker) {
+    try (asker) {
+      int first = firstByte(asker);
+      if (first != ServerTls.FIRST_BYTE || !tls.isOn()) {
+        answer(asker, first, null);
+        return;
+      }
+      try (SSLSocket secured = tls.accepting(asker)) {
+        secured.setSoTimeout(HANDSHAKE_MILLIS);
+        secured.startHandshake();
+        answer(secured, firstByte(secured), secured.getSession());
+      }
+    } catch (IOException gone) {
+      // The other side asks again.
+    }
+  }
+
+  private void answer(Socket asker, int first, @Nullable SSLSession session) throws IOException {
+    if (first >= 0 && greets(asker, first) && tls.peerRejection(session).isEmpty()) {
+      wasGreeted = true;
+    }
+    String line = "-LOADING " + told.line() + "\r\n";
+    asker.getOutputStream().write(line.getBytes(StandardCharsets.US_ASCII));
+  }
+
+  /** Negative if the other side is silent. */
+  private static int firstByte(Socket asker) throws IOException {
+    asker.setSoTimeout(SILENCE_MILLIS);
+    try {
+      return asker.getInputStream().read();
+    } catch (SocketTimeoutException silent) {
+      return -1;
+    }
+  }
+
+  /** Whether the first bytes are a server's HELLO, which is written at once. */
+  private static boolean greets(Socket asker, int first) throws IOException {
+    InputStream in = asker.getInputStream();
+    byte[] rest = in.readNBytes(Math.min(in.available(), MOST_BYTES));
+    ByteBuffer bytes = ByteBuffer.allocate(1 + rest.length).put((byte) first).put(rest);
+    return Hello.isHello(bytes, 0, bytes.capacity(), new Crc());
+  }
+
+  /** Empty if no founder waits at the address. */
+  static Optional<Founder> ask(NodeDialer dialer, String address, Duration patience) {
+    try (Socket socket = dialer.socket(address, patience)) {
+      socket.shutdownOutput();
+      byte[] bytes = socket.getInputStream().readNBytes(MOST_BYTES);
+      String line = new String(bytes, StandardCharsets.US_ASCII);
+      return line.endsWith("\r\n") ? Founder.parse(line) : Optional.empty();
+    } catch (IOException absent) {
+      return Optional.empty();
+    }
+  }
+
+  /** The port is free when this returns. */
+  @Override
+  public void close() throws IOException {
+    listener.close();
+    try {
+      thread.join();
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,126 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.apexkv</groupId>
+    <artifactId>apexkv</artifactId>
+    <version>0.2.0</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>apexkv-embedded</artifactId>
+  <name>ApexKV embedded</name>
+  <description>An ApexKV node inside a Java application</description>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.apexkv</groupId>
+      <artifactId>apexkv-client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.apexkv</groupId>
+      <artifactId>apexkv-admin</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
+    </dependency>
+    <!-- Derives the TLS certificate from the cluster key. -->
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-nop</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+
+  <profiles>
+    <!-- -Dlibrary: one modular jar with the server, which exports only io.apexkv.embedded. The kernel is relocated,
+         because apexkv-junit brings its own copy, and the module path refuses a package in two jars. -->
+    <profile>
+      <id>library</id>
+      <activation>
+        <property>
+          <name>library</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-source-plugin</artifactId>
+          </plugin>
+          <plugin>
+            <artifactId>maven-javadoc-plugin</artifactId>
+          </plugin>
+          <plugin>
+            <artifactId>maven-shade-plugin</artifactId>
+            <configuration>
+              <createSourcesJar>false</createSourcesJar>
+              <artifactSet combine.self="override">
+                <includes>io.apexkv:*</includes>
+                <excludes>io.apexkv:apexkv-client</excludes>
+              </artifactSet>
+              <filters>
+                <filter>
+                  <artifact>*:*</artifact>
+                  <excludes>
+                    <exclude>io/apexkv/kernel/base/**</exclude>
+                    <exclude>io/apexkv/kernel/wire/**</exclude>
+                    <exclude>META-INF/**</exclude>
+                  </excludes>
+                </filter>
+              </filters>
+              <relocations>
+                <relocation>
+                  <pattern>io.apexkv.kernel</pattern>
+                  <shadedPattern>io.apexkv.embedded.kernel</shadedPattern>
+                  <excludes>
+                    <exclude>io.apexkv.kernel.base.*</exclude>
+                    <exclude>io.apexkv.kernel.wire.*</exclude>
+                  </excludes>
+                </relocation>
+              </relocations>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>org.moditect</groupId>
+            <artifactId>moditect-maven-plugin</artifactId>
+            <version>1.3.0.Final</version>
+            <executions>
+              <execution>
+                <phase>package</phase>
+                <goals>
+                  <goal>add-module-info</goal>
+                </goals>
+              </execution>
+            </executions>
+            <configuration>
+              <buildDirectory>${project.build.directory}/library</buildDirectory>
+              <overwriteExistingFiles>true</overwriteExistingFiles>
+              <module>
+                <moduleInfoSource>
+                  module io.apexkv.embedded {
+                    requires transitive io.apexkv.client;
+                    requires jdk.management;
+                    requires jdk.net;
+                    requires jdk.unsupported;
+                    requires org.bouncycastle.pkix;
+                    requires org.bouncycastle.provider;
+                    requires org.slf4j;
+                    exports io.apexkv.embedded;
+                  }
+                </moduleInfoSource>
+              </module>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
+</project>

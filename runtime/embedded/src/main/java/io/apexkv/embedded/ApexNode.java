@@ -1,0 +1,125 @@
+package io.apexkv.embedded;
+
+import io.apexkv.client.ApexClient;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.server.loop.Ending;
+import io.apexkv.server.node.Node;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A durable ApexKV server in this JVM, with a client of its cluster. Thread-safe.
+ *
+ * <pre>{@code
+ * try (ApexNode node = ApexNode.start(Path.of("data"))) {
+ *   node.client().put("greeting", "hello");
+ * }
+ * }</pre>
+ *
+ * <p>It runs on daemon threads, logs through SLF4J, installs no shutdown hook, and never exits the
+ * JVM.
+ */
+public final class ApexNode implements AutoCloseable {
+  private final String address;
+  private final ApexClient client;
+
+  /** The threads that reload certificates and announce the address. They stop on an interrupt. */
+  private final List<Thread> background;
+
+  /** Completes before {@link #terminated}, whose callbacks may call {@link #close}. */
+  private final CompletableFuture<Void> released = new CompletableFuture<>();
+
+  private final CompletableFuture<Void> terminated = new CompletableFuture<>();
+
+  /** Null once it has stopped, so that this handle does not retain its buffers. */
+  private volatile @Nullable Node server;
+
+  ApexNode(Node server, String address, ApexClient client, List<Thread> background) {
+    this.server = server;
+    this.address = address;
+    this.client = client;
+    this.background = background;
+    Thread.ofPlatform().daemon().name("apexkv-node").start(() -> run(server));
+  }
+
+  /**
+   * Starts a single node on a free loopback port.
+   *
+   * @param directory for the node's data alone; created if it is missing
+   * @throws ApexNodeException if the node can't start
+   */
+  public static ApexNode start(Path directory) {
+    return builder(directory).start();
+  }
+
+  /** Configures a node, such as a member of a cluster; see {@link #start}. */
+  public static ApexNodeBuilder builder(Path directory) {
+    return new ApexNodeBuilder(directory);
+  }
+
+  /** The shared client, which {@link #close} closes. It fails over to the other members. */
+  public ApexClient client() {
+    return client;
+  }
+
+  /** This node's "host:port", for other clients and for {@code apex status --servers}. */
+  public String address() {
+    return address;
+  }
+
+  /**
+   * Completes when the node has stopped. It fails with {@link ApexNodeException} if the node has
+   * halted, as after a disk failure or its removal from the cluster.
+   */
+  public CompletableFuture<Void> terminated() {
+    return terminated.copy();
+  }
+
+  /**
+   * Closes the client, transfers Raft leadership, and waits until the node has released its
+   * directory, ports and memory. Close locks and elections first, or they stay until their TTL
+   * expires. Idempotent.
+   */
+  @Override
+  public void close() {
+    client.close();
+    stopBackground();
+    Node running = server;
+    if (running != null) {
+      running.stop();
+    }
+    released.join();
+  }
+
+  private void run(Node node) {
+    Ending ending;
+    try {
+      ending = node.run();
+    } catch (RuntimeException | Error failed) {
+      ending = new Ending.Broken(failed);
+    }
+    stopBackground();
+    server = null;
+    released.complete(null);
+    switch (ending) {
+      case Ending.Stopped _ -> terminated.complete(null);
+      case Ending.Halted halted ->
+          terminated.completeExceptionally(new ApexNodeException(halted.message()));
+      case Ending.Broken(Throwable cause) ->
+          terminated.completeExceptionally(
+              new ApexNodeException("the node has failed: " + cause, cause));
+    }
+  }
+
+  private void stopBackground() {
+    background.forEach(Thread::interrupt);
+    try {
+      for (Thread thread : background) {
+        thread.join();
+      }
+    } catch (InterruptedException hurried) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

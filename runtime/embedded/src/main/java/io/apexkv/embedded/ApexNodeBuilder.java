@@ -1,0 +1,154 @@
+package io.apexkv.embedded;
+
+import io.apexkv.admin.tls.NodeFiles;
+import io.apexkv.client.ApexClientBuilder;
+import io.apexkv.client.core.Address;
+import io.apexkv.kernel.Compatibility;
+import io.apexkv.kernel.base.Nullable;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** The settings of an {@link ApexNode}. Invalid values throw {@link IllegalArgumentException}. */
+public final class ApexNodeBuilder {
+  final Path directory;
+  @Nullable String address;
+  @Nullable String bind;
+  List<String> members = List.of();
+  @Nullable Path clusterKey;
+  @Nullable NodeFiles certificates;
+  long memoryBytes = 128L << 20;
+  @Nullable Duration electionTimeout;
+  Duration startTimeout = Duration.ofMinutes(2);
+  Compatibility compatibility = Compatibility.DEFAULT;
+  Consumer<ApexClientBuilder> clientSettings = _ -> {};
+
+  ApexNodeBuilder(Path directory) {
+    this.directory = Objects.requireNonNull(directory);
+  }
+
+  /** The "host:port" at which peers and clients reach this node. Default: a free loopback port. */
+  public ApexNodeBuilder address(String hostAndPort) {
+    address = checked(hostAndPort);
+    return this;
+  }
+
+  /**
+   * The initial members, "host:port,host:port", including this node's {@link #address}. Their
+   * positions are their ids, so all instances need the same order. Default: this node alone.
+   */
+  public ApexNodeBuilder members(String addresses) {
+    List<String> parsed =
+        Arrays.stream(addresses.split(",", -1)).map(ApexNodeBuilder::checked).toList();
+    if (Set.copyOf(parsed).size() < parsed.size()) {
+      throw new IllegalArgumentException("members has an address twice: " + addresses);
+    }
+    members = parsed;
+    return this;
+  }
+
+  /** The interface to listen on, such as "0.0.0.0". Default: the host of the {@link #address}. */
+  public ApexNodeBuilder bind(String host) {
+    bind = Objects.requireNonNull(host);
+    return this;
+  }
+
+  /**
+   * Requires mutual TLS, and admits only peers and clients that hold the cluster key. Default:
+   * plaintext without authentication.
+   *
+   * @param clusterKeyFile the secret that all members share, from {@code openssl rand -hex 32}
+   */
+  public ApexNodeBuilder tls(Path clusterKeyFile) {
+    clusterKey = Objects.requireNonNull(clusterKeyFile);
+    certificates = null;
+    return this;
+  }
+
+  /**
+   * Like {@link #tls(Path)}, but also admits clients whose certificate is signed by {@code
+   * clientCa}. The three PEM files are reloaded when they change.
+   */
+  public ApexNodeBuilder tls(Path clusterKeyFile, Path certificate, Path key, Path clientCa) {
+    clusterKey = Objects.requireNonNull(clusterKeyFile);
+    certificates =
+        new NodeFiles(
+            Objects.requireNonNull(certificate),
+            Objects.requireNonNull(key),
+            Objects.requireNonNull(clientCa));
+    return this;
+  }
+
+  /** The off-heap memory budget, allocated on demand. More data goes to disk. Default: 128 MiB. */
+  public ApexNodeBuilder memoryBytes(long bytes) {
+    if (bytes <= 0) {
+      throw new IllegalArgumentException("memoryBytes must be positive, but is " + bytes);
+    }
+    memoryBytes = bytes;
+    return this;
+  }
+
+  /**
+   * Raft's election timeout. Keep it above the application's GC pauses. Default: 1 s, or 150 ms
+   * without {@link #members}: a single node has no rival, and waits this long at its start.
+   */
+  public ApexNodeBuilder electionTimeout(Duration timeout) {
+    electionTimeout = checked("electionTimeout", timeout);
+    return this;
+  }
+
+  /** How long {@link #start} waits for the other members and for a leader. Default: 2 minutes. */
+  public ApexNodeBuilder startTimeout(Duration timeout) {
+    startTimeout = checked("startTimeout", timeout);
+    return this;
+  }
+
+  /** Caps the cluster's feature level, so that an upgrade can be rolled back. Default: no cap. */
+  public ApexNodeBuilder holdLevel(int level) {
+    compatibility = new Compatibility(level, false);
+    return this;
+  }
+
+  /** Customizes {@link ApexNode#client}, for example its login. Its timeout defaults to 10 s. */
+  public ApexNodeBuilder client(Consumer<ApexClientBuilder> customizer) {
+    clientSettings = Objects.requireNonNull(customizer);
+    return this;
+  }
+
+  /**
+   * Starts the node, and returns when the cluster has a leader. The first start of a cluster needs
+   * all members, and later starts need a majority.
+   *
+   * @throws ApexNodeException if the node can't start, the timeout passes, or the thread is
+   *     interrupted. Nothing is left running.
+   */
+  public ApexNode start() {
+    if (address == null && (!members.isEmpty() || bind != null)) {
+      throw new IllegalArgumentException("members and bind also need this node's address");
+    }
+    if (!members.isEmpty() && !members.contains(address)) {
+      throw new IllegalArgumentException(
+          "the address " + address + " must be one of the members " + members);
+    }
+    return new NodeStartup(this).start();
+  }
+
+  private static String checked(String hostAndPort) {
+    String problem = Address.problem(hostAndPort.strip());
+    if (problem != null) {
+      throw new IllegalArgumentException(problem);
+    }
+    return hostAndPort.strip();
+  }
+
+  private static Duration checked(String setting, Duration timeout) {
+    if (timeout.compareTo(Duration.ofMillis(1)) < 0 || timeout.compareTo(Duration.ofDays(1)) > 0) {
+      throw new IllegalArgumentException(setting + " must be 1 ms to a day, but is " + timeout);
+    }
+    return timeout;
+  }
+}

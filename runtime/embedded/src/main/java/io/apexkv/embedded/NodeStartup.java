@@ -1,0 +1,225 @@
+package io.apexkv.embedded;
+
+import io.apexkv.admin.NodeDialer;
+import io.apexkv.admin.bootstrap.AddressAnnouncer;
+import io.apexkv.admin.bootstrap.Bootstrap;
+import io.apexkv.admin.tls.ClusterKeyFile;
+import io.apexkv.client.ApexClientBuilder;
+import io.apexkv.client.core.Address;
+import io.apexkv.client.core.ClusterDescription;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.shell.Deadline;
+import io.apexkv.kernel.GossipTiming;
+import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.Member;
+import io.apexkv.kernel.ReadLeaseMode;
+import io.apexkv.kernel.Timing;
+import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.server.disk.ChecksummedTextFile;
+import io.apexkv.server.net.ClusterKeys;
+import io.apexkv.server.node.JoinFiles;
+import io.apexkv.server.node.MetadataFiles;
+import io.apexkv.server.node.Node;
+import io.apexkv.server.node.NodeSettings;
+import io.apexkv.server.node.StartRefused;
+import io.apexkv.server.tls.PeerTlsIdentity;
+import io.apexkv.server.tls.ServerTls;
+import io.apexkv.server.tls.TlsMode;
+import java.io.IOException;
+import java.nio.channels.ServerSocketChannel;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One start of an embedded node: bootstraps its directory, opens it, and waits for a leader. */
+final class NodeStartup {
+  private static final Logger LOG = LoggerFactory.getLogger(ApexNode.class);
+  private static final String LOOPBACK = "127.0.0.1";
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
+
+  /** Outlasts a few elections. */
+  private static final Duration CLIENT_TIMEOUT = Duration.ofSeconds(10);
+
+  private static final int SEGMENT_BYTES = 4 << 20;
+  private static final long KEPT_LOG_BYTES = 8 << 20;
+  private static final int HEARTBEATS_PER_TIMEOUT = 5;
+  private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration SINGLE_ELECTION_TIMEOUT = Duration.ofMillis(150);
+
+  private final ApexNodeBuilder options;
+  private final Deadline deadline;
+  private String loggedReason = "";
+
+  NodeStartup(ApexNodeBuilder options) {
+    this.options = options;
+    deadline = Deadline.after(options.startTimeout);
+  }
+
+  ApexNode start() {
+    try {
+      return startAt(options.address == null ? loopbackAddress() : options.address);
+    } catch (StartRefused | UserMistake refused) {
+      throw new ApexNodeException(String.valueOf(refused.getMessage()), refused);
+    } catch (IOException failed) {
+      throw new ApexNodeException("can't start in '" + options.directory + "': " + failed, failed);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw new ApexNodeException("the node's start was interrupted", interrupted);
+    }
+  }
+
+  private ApexNode startAt(String address) throws StartRefused, IOException, InterruptedException {
+    List<String> addresses = options.members.isEmpty() ? List.of(address) : options.members;
+    List<Member> founders =
+        IntStream.range(0, addresses.size())
+            .mapToObj(i -> new Member(i + 1, addresses.get(i)))
+            .toList();
+    NodeSettings settings = settings(founders.get(addresses.indexOf(address)), founders);
+    boolean isNew = Bootstrap.isNeeded(options.directory);
+    if (isNew) {
+      Bootstrap bootstrap = new Bootstrap(settings, 1);
+      if (options.members.isEmpty()) {
+        bootstrap.skipListening();
+      }
+      bootstrap.run(this::waitForMembers);
+    }
+    List<Member> joined = new ArrayList<>(JoinFiles.servers(options.directory));
+    if (!joined.isEmpty()) { // the cluster has chosen the id
+      joined.add(new Member(joined.removeLast().node(), address));
+      settings = settings(joined.getLast(), joined);
+    }
+    ApexNode node = open(settings, address, addresses);
+    try {
+      awaitLeader(node, settings.localAddress(), isNew && joined.isEmpty());
+      return node;
+    } catch (RuntimeException | InterruptedException failed) {
+      node.close();
+      throw failed;
+    }
+  }
+
+  /** The port of the last start if it is still free, and otherwise any. */
+  private String loopbackAddress() throws StartRefused, IOException {
+    String last =
+        ChecksummedTextFile.read(options.directory.resolve(MetadataFiles.ADDRESS))
+            .orElse("")
+            .strip();
+    try {
+      return freeAddress(last.isEmpty() ? 0 : Address.parse(last).port());
+    } catch (StartRefused taken) {
+      return freeAddress(0);
+    }
+  }
+
+  private static String freeAddress(int port) throws StartRefused, IOException {
+    try (ServerSocketChannel probe = Node.listen(LOOPBACK, port)) {
+      return LOOPBACK + ":" + probe.socket().getLocalPort();
+    }
+  }
+
+  private NodeSettings settings(Member self, List<Member> members) {
+    Address address = Address.parse(self.address());
+    Limits limits =
+        Limits.forMemory(options.memoryBytes)
+            .but()
+            .walSegmentBytes(SEGMENT_BYTES)
+            .keptLogBytes(KEPT_LOG_BYTES)
+            .build();
+    long timeoutNanos =
+        Objects.requireNonNullElse(
+                options.electionTimeout,
+                options.members.isEmpty() ? SINGLE_ELECTION_TIMEOUT : ELECTION_TIMEOUT)
+            .toNanos();
+    Timing timing =
+        new Timing(timeoutNanos, timeoutNanos / HEARTBEATS_PER_TIMEOUT)
+            .with(options.members.isEmpty() ? GossipTiming.OFF : GossipTiming.DEFAULT)
+            .withScrubs(TimeUnit.DAYS.toNanos(1))
+            .with(ReadLeaseMode.HONOURED);
+    String bind = Objects.requireNonNullElse(options.bind, address.host());
+    return withTls(
+        NodeSettings.of(self.node(), bind, address.port(), members, options.directory)
+            .withLimits(limits, timing, options.memoryBytes)
+            .withCompatibility(options.compatibility));
+  }
+
+  private NodeSettings withTls(NodeSettings settings) {
+    if (options.clusterKey == null) {
+      return settings;
+    }
+    ClusterKeys keys = ClusterKeyFile.read(options.clusterKey);
+    PeerTlsIdentity identity = ClusterKeyFile.identity(keys);
+    var certificate =
+        options.certificates == null ? identity.asNodeCertificate() : options.certificates.read();
+    return settings
+        .withKeys(keys)
+        .withTls(new ServerTls(TlsMode.REQUIRE, identity, TlsMode.REQUIRE, certificate));
+  }
+
+  private ApexNode open(NodeSettings settings, String address, List<String> seeds)
+      throws StartRefused {
+    ApexClientBuilder client =
+        NodeDialer.of(settings.tls()).client(String.join(",", seeds)).timeout(CLIENT_TIMEOUT);
+    options.clientSettings.accept(client);
+    int applicationFiles = Math.clamp(Node.mostFiles() / 2, 0, Integer.MAX_VALUE);
+    Node server = Node.openEmbedded(settings, applicationFiles);
+    List<Thread> background = new ArrayList<>();
+    background.add(new AddressAnnouncer(settings, false).announce());
+    if (options.certificates != null) {
+      options.certificates.watch(settings.tls()).ifPresent(background::add);
+    }
+    return new ApexNode(server, address, client.build(), background);
+  }
+
+  private void waitForMembers(String reason) {
+    failIfLate(reason);
+    if (!reason.equals(loggedReason)) {
+      loggedReason = reason;
+      LOG.warn("the node waits with an empty directory: {}", reason);
+    }
+  }
+
+  /** A new cluster also has to leave level 0, which it shows by getting an incarnation. */
+  private void awaitLeader(ApexNode node, String localAddress, boolean isNewCluster)
+      throws InterruptedException {
+    boolean awaitsLevel = isNewCluster && options.compatibility.heldLevel() >= ClusterLevel.TWO;
+    CompletableFuture<Void> terminated = node.terminated();
+    while (true) {
+      try {
+        if (CompletableFuture.anyOf(terminated, node.client().describeAsync(localAddress)).get()
+                instanceof ClusterDescription state
+            && isReady(state, awaitsLevel)) {
+          return;
+        }
+        failIfLate("it knows no leader. Start a majority of the members.");
+      } catch (ExecutionException failed) {
+        if (failed.getCause() instanceof ApexNodeException halted) {
+          throw halted;
+        }
+        failIfLate(String.valueOf(failed.getCause()));
+      }
+      Thread.sleep(POLL_INTERVAL);
+    }
+  }
+
+  private static boolean isReady(ClusterDescription state, boolean awaitsLevel) {
+    boolean hasIncarnation =
+        state.incarnation() != 0 && state.incarnation() != ClusterDescription.NOT_KNOWN_YET;
+    return state.state() == ClusterDescription.State.SERVING
+        && state.groups().stream().allMatch(group -> group.leader() != 0)
+        && (hasIncarnation || !awaitsLevel);
+  }
+
+  private void failIfLate(String reason) {
+    if (deadline.hasPassed()) {
+      throw new ApexNodeException(
+          "the node did not start within " + options.startTimeout.toMillis() + " ms: " + reason);
+    }
+  }
+}

@@ -1,0 +1,109 @@
+package io.apexkv.embedded;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.client.ApexException;
+import io.apexkv.client.core.Address;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+class ApexNodeTest {
+  @TempDir private Path directory;
+
+  @Test
+  void dataSurvivesARestartEvenIfThePortIsTaken() throws IOException {
+    ApexNode first = ApexNode.start(directory);
+    try (first) {
+      first.client().put("k", "v");
+      assertTrue(first.client().history("h").create());
+    }
+    first.terminated().join();
+    first.close();
+    int port = Address.parse(first.address()).port();
+    try (var _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
+        ApexNode second = ApexNode.start(directory)) {
+      assertEquals(Optional.of("v"), second.client().get("k"));
+    }
+  }
+
+  @Test
+  void aRejectedSecondStartKeepsTheDirectoryLocked() throws IOException {
+    try (var _ = ApexNode.start(directory)) {
+      assertRefused("is in use by process", ApexNode.builder(directory));
+      Path locks = Path.of("/proc/locks");
+      if (Files.exists(locks)) {
+        Object inode = Files.getAttribute(directory.resolve("lock"), "unix:ino");
+        assertTrue(Files.readString(locks).contains(":" + inode + " "));
+      }
+    }
+  }
+
+  @Test
+  void invalidSettingsSayWhatIsWrong() throws IOException {
+    ApexNodeBuilder builder = ApexNode.builder(directory);
+    assertThrows(IllegalArgumentException.class, () -> builder.address("127.0.0.1"));
+    assertThrows(IllegalArgumentException.class, () -> builder.members("127.0.0.1:1,127.0.0.1:1"));
+    assertThrows(IllegalArgumentException.class, () -> builder.electionTimeout(Duration.ZERO));
+    assertRefused("needs at least", ApexNode.builder(directory).memoryBytes(1));
+    assertRefused("can't be read", ApexNode.builder(directory).tls(directory.resolve("missing")));
+    Files.writeString(directory.resolve("notes.txt"), "");
+    assertRefused("notes.txt", builder);
+  }
+
+  @Test
+  @Tag("full")
+  void dataMayExceedTheMemoryBudget() {
+    byte[] value = new byte[1 << 20];
+    try (ApexNode node = ApexNode.start(directory)) {
+      for (byte key = 0; key < 120; key++) {
+        Arrays.fill(value, key);
+        node.client().put(new byte[] {key}, value);
+      }
+    }
+    try (ApexNode node = ApexNode.start(directory)) {
+      for (byte key = 0; key < 120; key++) {
+        assertEquals(key, node.client().get(new byte[] {key}).orElseThrow()[value.length - 1]);
+      }
+    }
+  }
+
+  @Test
+  @Tag("full")
+  @Timeout(60)
+  void aHaltReachesACallbackThatMayCloseTheNode() throws IOException {
+    Path data = directory.resolve("data");
+    try (ApexNode node = ApexNode.start(data)) {
+      var halt = node.terminated().whenComplete((_, _) -> node.close());
+      Files.move(data, directory.resolve("unmounted"));
+      Files.createFile(data);
+      assertThrows(
+          ApexException.class,
+          () ->
+              IntStream.range(0, 100)
+                  .forEach(_ -> node.client().put(new byte[1], new byte[1 << 20])));
+      assertInstanceOf(
+          ApexNodeException.class, assertThrows(CompletionException.class, halt::join).getCause());
+    }
+  }
+
+  static void assertRefused(String expected, ApexNodeBuilder builder) {
+    String message =
+        String.valueOf(assertThrows(ApexNodeException.class, builder::start).getMessage());
+    assertTrue(message.contains(expected), message);
+  }
+}

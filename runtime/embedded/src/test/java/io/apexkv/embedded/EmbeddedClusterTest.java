@@ -1,0 +1,147 @@
+package io.apexkv.embedded;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.apexkv.admin.AdminClient;
+import io.apexkv.admin.MapClient;
+import io.apexkv.admin.NodeDialer;
+import io.apexkv.admin.tls.ClusterKeyFile;
+import io.apexkv.client.ApexClient;
+import io.apexkv.client.ApexClientBuilder;
+import io.apexkv.client.ClientTls;
+import io.apexkv.client.FailedException;
+import io.apexkv.client.FencedLock;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.kernel.map.MapChange;
+import io.apexkv.server.net.ClusterKeys;
+import io.apexkv.server.tls.PeerTlsIdentity;
+import io.apexkv.server.tls.TlsContexts;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Three members with TLS in one JVM. */
+@Tag("full")
+@Timeout(180)
+class EmbeddedClusterTest {
+  @TempDir private Path directory;
+  private final List<String> addresses = new ArrayList<>();
+  private final List<ApexNode> started = Collections.synchronizedList(new ArrayList<>());
+
+  @BeforeEach
+  void prepare() throws IOException {
+    Files.writeString(directory.resolve("key"), ClusterKeys.generate());
+    InetAddress loopback = InetAddress.getLoopbackAddress();
+    try (var a = new ServerSocket(0, 1, loopback);
+        var b = new ServerSocket(0, 1, loopback);
+        var c = new ServerSocket(0, 1, loopback)) {
+      Stream.of(a, b, c).forEach(free -> addresses.add("127.0.0.1:" + free.getLocalPort()));
+    }
+  }
+
+  @AfterEach
+  void close() {
+    started.forEach(ApexNode::close);
+  }
+
+  private ApexNodeBuilder member(int index, String folder) {
+    return ApexNode.builder(directory.resolve(folder + index))
+        .address(addresses.get(index))
+        .members(String.join(",", addresses))
+        .tls(directory.resolve("key"));
+  }
+
+  private ApexNode start(int index, String folder) {
+    ApexNode node = member(index, folder).start();
+    started.add(node);
+    return node;
+  }
+
+  @Test
+  void aMemberAloneDoesNotFoundTheCluster() {
+    assertThrows(
+        IllegalArgumentException.class, member(0, "data").members(addresses.get(1))::start);
+    ApexNodeTest.assertRefused(
+        "no answer from " + addresses.get(1), member(0, "data").startTimeout(Duration.ofMillis(1)));
+  }
+
+  @Test
+  void membersLockRestartAndAreReplaced() throws InterruptedException {
+    List<ApexNode> nodes =
+        new ArrayList<>(AdminClient.fanOut(List.of(0, 1, 2), i -> start(i, "data")));
+    AdminClient.fanOut(nodes, node -> countUnderLock(node.client()));
+    assertEquals(Optional.of("60"), nodes.getFirst().client().get("count"));
+    var identity = ClusterKeyFile.identity(ClusterKeyFile.read(directory.resolve("key")));
+    var withoutKey = TlsContexts.ofClient(identity.asNodeCertificate().clientCas(), null);
+    assertRejected(ApexClient.builder(addresses.getFirst()));
+    assertRejected(
+        ApexClient.builder(addresses.getFirst())
+            .tls(ClientTls.of(withoutKey).withServerName(PeerTlsIdentity.NAME)));
+
+    int leader = leaderSeenBy(nodes.getFirst());
+    nodes.get(leader - 1).close();
+    assertNotEquals(leader, leaderSeenBy(nodes.get(leader % 3)));
+    nodes.set(leader - 1, start(leader - 1, "data"));
+
+    nodes.get(2).close();
+    ApexNodeTest.assertRefused(
+        "apex server replace 3", member(2, "empty").startTimeout(Duration.ofSeconds(1)));
+    MapClient admin = new MapClient(NodeDialer.of(identity), addresses, Duration.ofMinutes(1));
+    replaceOnceSilent(admin, 3);
+    ApexNode replacement = start(2, "empty");
+    assertEquals(4, replacement.client().describe(replacement.address()).node());
+    assertEquals(Optional.of("60"), replacement.client().get("count"));
+  }
+
+  private static void replaceOnceSilent(MapClient admin, int server) throws InterruptedException {
+    while (true) {
+      try {
+        admin.change(new MapChange.Replace(server));
+        return;
+      } catch (UserMistake stillConsideredAlive) {
+        Thread.sleep(200);
+      }
+    }
+  }
+
+  private static void assertRejected(ApexClientBuilder builder) {
+    try (ApexClient client = builder.timeout(Duration.ofSeconds(1)).build()) {
+      assertThrows(FailedException.class, () -> client.get("count"));
+    }
+  }
+
+  private static int leaderSeenBy(ApexNode node) {
+    return node.client().describe(node.address()).groups().getFirst().leader();
+  }
+
+  private static int countUnderLock(ApexClient client) {
+    FencedLock lock = client.reentrantLock("lock");
+    int count = 0;
+    for (int i = 0; i < 20; i++) {
+      lock.lock();
+      try {
+        count = Integer.parseInt(client.get("count").orElse("0")) + 1;
+        client.put("count", Integer.toString(count));
+      } finally {
+        lock.unlock();
+      }
+    }
+    return count;
+  }
+}

@@ -1,0 +1,112 @@
+package io.apexkv.spring;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.client.ApexClient;
+import io.apexkv.embedded.ApexNode;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import net.javacrumbs.shedlock.core.LockProvider;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.health.contributor.Status;
+import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.integration.support.locks.LockRegistry;
+
+class ApexAutoConfigurationTest {
+  @Configuration(proxyBeanMethods = false)
+  @EnableAutoConfiguration
+  static class Application {}
+
+  @TempDir private Path directory;
+  private final ApplicationContextRunner runner =
+      new ApplicationContextRunner().withUserConfiguration(Application.class);
+
+  private ApplicationContextRunner embedded() {
+    return runner.withPropertyValues(
+        "apexkv.embedded.directory=" + directory, "apexkv.embedded.memory=96MB");
+  }
+
+  @Test
+  void anEmbeddedNodeHasHealthAndMetrics() {
+    embedded()
+        .run(
+            context -> {
+              context.getBean(ApexClient.class).put("k", "v");
+              assertInstanceOf(ApexLockProvider.class, context.getBean(LockProvider.class));
+              MeterRegistry meters = new SimpleMeterRegistry();
+              context.getBean(ApexMetrics.class).bindTo(meters);
+              assertEquals(1, meters.get("apexkv.node.leaderships").gauge().value());
+              assertTrue(meters.get("apexkv.node.writes").functionCounter().count() >= 1);
+              ApexHealthIndicator health = context.getBean(ApexHealthIndicator.class);
+              assertEquals(Status.UP, health.health().getStatus());
+              context.getBean(ApexNode.class).close();
+              assertEquals(Status.DOWN, health.health().getStatus());
+            });
+  }
+
+  @Test
+  void theRegistryIsReentrantAndForgetsUnusedLocks() {
+    embedded()
+        .run(
+            context -> {
+              ApexLockRegistry registry = context.getBean(ApexLockRegistry.class);
+              ApexLockRegistry other =
+                  new ApexLockRegistry(
+                      context.getBean(ApexClient.class), "lock:", Duration.ofSeconds(10));
+              registry.executeLocked(
+                  "order",
+                  () -> {
+                    assertTrue(registry.obtain("order").tryLock());
+                    registry.obtain("order").unlock();
+                    assertFalse(other.obtain("order").tryLock(10, TimeUnit.MILLISECONDS));
+                  });
+              assertThrows(IllegalMonitorStateException.class, registry.obtain("order")::unlock);
+              assertEquals(0, registry.size() + other.size());
+              assertTrue(other.obtain("order").tryLock());
+            });
+    ApexNode.start(directory).close(); // the context has released the directory
+  }
+
+  @Test
+  void aRemoteClusterNeedsNoOptionalLibrary() {
+    try (ApexNode node = ApexNode.start(directory)) {
+      runner
+          .withPropertyValues("apexkv.servers=" + node.address(), "apexkv.timeout=20s")
+          .withClassLoader(
+              new FilteredClassLoader(
+                  ApexNode.class, LockProvider.class, LockRegistry.class, MeterBinder.class))
+          .run(
+              context -> {
+                context.getBean(ApexClient.class).put("k", "v");
+                assertFalse(context.containsBean("apexLockProvider"));
+              });
+      assertEquals(Optional.of("v"), node.client().get("k"));
+    }
+  }
+
+  @Test
+  void exactlyOneClusterMustBeChosen() {
+    runner.run(
+        context ->
+            assertTrue(String.valueOf(context.getStartupFailure()).contains("Set apexkv.servers")));
+    embedded()
+        .withPropertyValues("apexkv.ssl-bundle=x")
+        .run(
+            context ->
+                assertTrue(
+                    String.valueOf(context.getStartupFailure()).contains("for a remote cluster")));
+  }
+}
