@@ -27,6 +27,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ObjLongConsumer;
@@ -88,6 +90,11 @@ public abstract class AbstractApexClient implements ApexClient {
   /** Runs an application's listener later, where it may block. Here each gets its own thread. */
   protected void runListener(Runnable listener) {
     BackgroundTasks.start(listener);
+  }
+
+  /** A monotonic clock. It stands still by default, so that only {@link #after} measures time. */
+  long nanoTime() {
+    return 0;
   }
 
   /** Runs a short task that does not block, after the core has finished its current input. */
@@ -269,7 +276,7 @@ public abstract class AbstractApexClient implements ApexClient {
   @Override
   public Lease lease(String name, Duration timeToLive) {
     requireMayWait();
-    return awaitResource(leaseAsync(name, timeToLive), true, Lease::close);
+    return awaitResource(leaseAsync(name, timeToLive), () -> true, Lease::close);
   }
 
   @Override
@@ -280,14 +287,17 @@ public abstract class AbstractApexClient implements ApexClient {
   @Override
   public Optional<Lock> tryLock(String name, Duration timeToLive, Duration patience) {
     requireMayWait();
+    AtomicBoolean isUnconfirmed = new AtomicBoolean(true);
     return awaitResource(
-        tryLockAsync(name, timeToLive, patience), false, late -> late.ifPresent(Lock::close));
+        LockWait.acquire(this, name, timeToLive, patience, () -> isUnconfirmed.set(false)),
+        isUnconfirmed::get,
+        late -> late.ifPresent(Lock::close));
   }
 
   @Override
   public CompletableFuture<Optional<Lock>> tryLockAsync(
       String name, Duration timeToLive, Duration timeout) {
-    return LockWait.acquire(this, name, timeToLive, timeout);
+    return LockWait.acquire(this, name, timeToLive, timeout, () -> {});
   }
 
   @Override
@@ -302,9 +312,10 @@ public abstract class AbstractApexClient implements ApexClient {
   }
 
   /** Waits for something that must be closed, and does not leak it after an interrupt. */
-  private <T> T awaitResource(CompletableFuture<T> pending, boolean write, Consumer<T> close) {
+  private <T> T awaitResource(
+      CompletableFuture<T> pending, BooleanSupplier isWriting, Consumer<T> close) {
     try {
-      return await(pending, write);
+      return await(pending, isWriting);
     } catch (ApexException failed) {
       pending.cancel(false);
       var unusedStage = pending.thenAccept(close);
@@ -493,6 +504,10 @@ public abstract class AbstractApexClient implements ApexClient {
   }
 
   final <T> T await(CompletableFuture<T> future, boolean write) {
+    return await(future, () -> write);
+  }
+
+  private <T> T await(CompletableFuture<T> future, BooleanSupplier isWriting) {
     requireMayWait();
     try {
       return future.get();
@@ -501,7 +516,9 @@ public abstract class AbstractApexClient implements ApexClient {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       String message = "INTERRUPTED: the thread was interrupted while it waited";
-      throw write ? new UnknownOutcomeException(message, e) : new FailedException(message, e);
+      throw isWriting.getAsBoolean()
+          ? new UnknownOutcomeException(message, e)
+          : new FailedException(message, e);
     }
   }
 

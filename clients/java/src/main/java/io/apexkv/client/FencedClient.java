@@ -91,6 +91,11 @@ final class FencedClient extends AbstractApexClient {
   }
 
   @Override
+  long nanoTime() {
+    return client.nanoTime();
+  }
+
+  @Override
   void defer(Runnable task) {
     client.defer(task);
   }

@@ -129,7 +129,7 @@ public final class FencedLock implements java.util.concurrent.locks.Lock {
   private boolean enterInterruptibly(Duration timeout) throws InterruptedException {
     try {
       return enter(() -> client.tryLock(name, timeToLive, timeout));
-    } catch (FailedException failed) {
+    } catch (ApexException failed) {
       if (failed.getCause() instanceof InterruptedException interrupted && Thread.interrupted()) {
         throw interrupted;
       }

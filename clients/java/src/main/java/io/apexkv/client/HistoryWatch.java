@@ -92,7 +92,7 @@ public final class HistoryWatch implements AutoCloseable {
             client::runListener,
             () -> {
               while (isClosed || nextBatch.isDone()) {
-                next(Duration.ZERO).ifPresent(listener);
+                next(Duration.ZERO).ifPresent(batch -> dispatcher.deliver(listener, batch));
               }
               return nextBatch;
             }));

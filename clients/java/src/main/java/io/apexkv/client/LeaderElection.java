@@ -95,7 +95,7 @@ public final class LeaderElection implements AutoCloseable {
       return;
     }
     var unusedStage =
-        LockWait.acquire(client, name, timeToLive, closing)
+        LockWait.acquire(client, name, timeToLive, closing, () -> {})
             .whenComplete(
                 (won, error) -> {
                   if (error == null) {

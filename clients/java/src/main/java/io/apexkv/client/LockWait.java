@@ -36,6 +36,10 @@ final class LockWait {
   private final CompletableFuture<Void> timeIsUp;
 
   private final CompletableFuture<Optional<Lock>> result;
+
+  /** Runs when the cluster has confirmed a ticket. */
+  private final Runnable onQueued;
+
   private final LockQueue queue = new LockQueue();
   private long knownEndMillis;
 
@@ -44,7 +48,9 @@ final class LockWait {
       String name,
       Duration timeToLive,
       CompletableFuture<Void> timeIsUp,
-      CompletableFuture<Optional<Lock>> result) {
+      CompletableFuture<Optional<Lock>> result,
+      Runnable onQueued) {
+    this.onQueued = onQueued;
     this.client = client;
     this.name = name;
     this.timeToLive = timeToLive;
@@ -62,7 +68,11 @@ final class LockWait {
   }
 
   static CompletableFuture<Optional<Lock>> acquire(
-      AbstractApexClient client, String name, Duration timeToLive, Duration patience) {
+      AbstractApexClient client,
+      String name,
+      Duration timeToLive,
+      Duration patience,
+      Runnable onQueued) {
     boolean waits = patience.compareTo(Duration.ZERO) > 0;
     boolean isEndless = patience.compareTo(Duration.ofDays(365)) > 0;
     CompletableFuture<Void> timeIsUp =
@@ -70,7 +80,8 @@ final class LockWait {
     if (!waits) {
       timeIsUp.complete(null);
     }
-    CompletableFuture<Optional<Lock>> result = acquire(client, name, timeToLive, timeIsUp);
+    CompletableFuture<Optional<Lock>> result =
+        acquire(client, name, timeToLive, timeIsUp, onQueued);
     var unusedStage = result.whenComplete((lock, error) -> timeIsUp.complete(null));
     return result;
   }
@@ -80,9 +91,10 @@ final class LockWait {
       AbstractApexClient client,
       String name,
       Duration timeToLive,
-      CompletableFuture<Void> timeIsUp) {
+      CompletableFuture<Void> timeIsUp,
+      Runnable onQueued) {
     CompletableFuture<Optional<Lock>> result = client.newFuture();
-    new LockWait(client, name, timeToLive, timeIsUp, result).takeTicket();
+    new LockWait(client, name, timeToLive, timeIsUp, result, onQueued).takeTicket();
     return result;
   }
 
@@ -110,6 +122,7 @@ final class LockWait {
 
   /** Gives the ticket up unless the caller gets the lock. */
   private void awaitTurn(OperationResult ticket, Renewals renewals) {
+    onQueued.run();
     Lock lock = new Lock(client, name, ticket.version(), renewals);
     era = client.era();
     renewals.begin(new Transaction().renewTicket(name, lock.token()), this::told);
@@ -136,7 +149,7 @@ final class LockWait {
     } else if (timeIsUp.isDone()) {
       result.complete(Optional.empty());
     } else {
-      new LockWait(client, name, timeToLive, timeIsUp, result).takeTicket();
+      new LockWait(client, name, timeToLive, timeIsUp, result, onQueued).takeTicket();
     }
   }
 

@@ -37,8 +37,10 @@ final class Renewals {
    *
    * @param nextIsDue completes when it is time for the next one
    * @param mayHaveEnded completes when that time may be over
+   * @param endNanos when {@code mayHaveEnded} is due
    */
-  private record Attempt(CompletableFuture<Void> nextIsDue, CompletableFuture<Void> mayHaveEnded) {
+  private record Attempt(
+      CompletableFuture<Void> nextIsDue, CompletableFuture<Void> mayHaveEnded, long endNanos) {
     void cancel() {
       nextIsDue.completeExceptionally(CANCELLED);
       mayHaveEnded.completeExceptionally(CANCELLED);
@@ -78,9 +80,9 @@ final class Renewals {
     }
   }
 
-  /** Whether it is neither stopped nor lost. */
+  /** Whether it is neither stopped nor lost. Right after a pause, the timers have not fired yet. */
   boolean isActive() {
-    return !isStopped && !lost.isDone();
+    return !isStopped && !lost.isDone() && client.nanoTime() - last.endNanos() < 0;
   }
 
   Era era() {
@@ -142,9 +144,11 @@ final class Renewals {
   }
 
   private Attempt attempt() {
+    Duration safe = timeToLive.multipliedBy(9).dividedBy(10);
     return new Attempt(
         client.after(timeToLive.dividedBy(3)),
-        client.after(timeToLive.multipliedBy(9).dividedBy(10)));
+        client.after(safe),
+        client.nanoTime() + safe.toNanos());
   }
 
   private void startTimers(Transaction renewal, Consumer<OperationResult> listener) {

@@ -95,6 +95,11 @@ final class SocketClient extends AbstractApexClient {
   }
 
   @Override
+  long nanoTime() {
+    return System.nanoTime();
+  }
+
+  @Override
   void defer(Runnable task) {
     loop.later(task);
   }

@@ -100,7 +100,7 @@ public final class Watch implements AutoCloseable, Iterable<WatchEvent> {
         () -> {
           news = client.newFuture();
           while (hasEvent()) {
-            listener.accept(Objects.requireNonNull(take()));
+            dispatcher.deliver(listener, Objects.requireNonNull(take()));
           }
           letGo();
           return news;

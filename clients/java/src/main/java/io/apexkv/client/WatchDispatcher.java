@@ -3,8 +3,10 @@ package io.apexkv.client;
 import io.apexkv.kernel.wire.ErrorCause;
 import java.lang.System.Logger.Level;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Calls a watch's listener whenever there are events, and holds no thread in between. */
@@ -28,6 +30,15 @@ final class WatchDispatcher {
     }
     executor.execute(() -> dispatch(executor, drain));
     return ended;
+  }
+
+  /** Calls the listener. Its failure ends the watch, even if it says CLOSED of another client. */
+  <T> void deliver(Consumer<? super T> listener, T event) {
+    try {
+      listener.accept(event);
+    } catch (FailedException failed) {
+      throw new CompletionException(failed);
+    }
   }
 
   private void dispatch(Executor executor, Supplier<CompletableFuture<?>> drain) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.client.ApexClient;
+import io.apexkv.client.FailedException;
 import io.apexkv.client.HistoryKeyspace;
 import io.apexkv.client.HistoryWatch;
 import io.apexkv.client.Lease;
@@ -71,8 +72,9 @@ class AsyncFormsTest {
   }
 
   @ApexTest(latestLevel = true)
-  void aListenerThatThrowsClosesItsWatch(ApexClient client) {
-    RuntimeException planted = new IllegalStateException("planted");
+  void aListenerThatThrowsClosesItsWatch(ApexClient client, ApexClient closed) {
+    closed.close();
+    RuntimeException planted = assertThrows(FailedException.class, () -> closed.get("k"));
     Watch watch = client.watch("k");
     var ended =
         watch.listen(

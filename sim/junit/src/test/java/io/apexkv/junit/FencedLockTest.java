@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.FencedException;
 import io.apexkv.client.FencedLock;
+import io.apexkv.client.UnknownOutcomeException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -53,6 +54,7 @@ class FencedLockTest {
   void anInterruptEndsOnlyAnInterruptibleWait(ApexClient client, SimulatedCluster cluster) {
     FencedLock lock = client.reentrantLock("l");
     Thread.currentThread().interrupt();
+    assertThrows(UnknownOutcomeException.class, () -> client.lock("other"));
     lock.lock();
     assertTrue(Thread.interrupted());
     cluster.time().later(1_000_000_000, Thread.currentThread()::interrupt);
