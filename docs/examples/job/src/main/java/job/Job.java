@@ -1,7 +1,6 @@
 package job;
 
 import io.apexkv.client.ApexClient;
-import io.apexkv.client.ApexException;
 import io.apexkv.client.FencedException;
 import io.apexkv.client.LeaderElection;
 import io.apexkv.client.Lock;
@@ -22,14 +21,15 @@ final class Job implements Runnable, AutoCloseable {
   }
 
   private void runAsLeader(Lock leadership) {
-    work.run(); // a pause here can cost the leadership
     try {
+      work.run(); // a pause here can cost the leadership
+
       long run = leadership.fenced().increment("{job}:runs", 1);
       IO.println("run " + run + " with token " + leadership.token());
     } catch (FencedException deposed) {
       IO.println("fenced with token " + leadership.token());
-    } catch (ApexException unavailable) {
-      IO.println("not confirmed: " + unavailable.getMessage());
+    } catch (RuntimeException failed) { // it would cancel the schedule
+      IO.println("failed: " + failed);
     }
   }
 

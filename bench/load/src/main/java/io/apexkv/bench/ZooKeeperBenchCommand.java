@@ -23,7 +23,7 @@ final class ZooKeeperBenchCommand extends FigureCommand {
   private static final double TARGET_SPEEDUP = 3;
   private static final int THREADS = 16;
   private static final int FOOTPRINT_CYCLES = 10_000;
-  private static final long WARM_UP_MILLIS = 12_000;
+  private static final long WARM_UP_MILLIS = 9_000;
   private static final long TURN_MILLIS = 1_000;
 
   private record Reading(String name, String unit, double value) {}

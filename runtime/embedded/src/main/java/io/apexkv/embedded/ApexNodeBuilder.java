@@ -31,7 +31,10 @@ public final class ApexNodeBuilder {
     this.directory = Objects.requireNonNull(directory);
   }
 
-  /** The "host:port" at which peers and clients reach this node. Default: a free loopback port. */
+  /**
+   * The "host:port" at which peers and clients reach this node. It must be one of the {@link
+   * #members}. Default: a free loopback port.
+   */
   public ApexNodeBuilder address(String hostAndPort) {
     address = checked(hostAndPort);
     return this;
@@ -129,6 +132,10 @@ public final class ApexNodeBuilder {
   public ApexNode start() {
     if (address == null && (!members.isEmpty() || bind != null)) {
       throw new IllegalArgumentException("members and bind also need this node's address");
+    }
+    if (address != null && members.isEmpty()) { // or each instance would hold every lock
+      throw new IllegalArgumentException(
+          "an address also needs the members. For a single node, list only its address.");
     }
     if (!members.isEmpty() && !members.contains(address)) {
       throw new IllegalArgumentException(

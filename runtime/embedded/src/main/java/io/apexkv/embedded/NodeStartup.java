@@ -4,6 +4,7 @@ import io.apexkv.admin.NodeDialer;
 import io.apexkv.admin.bootstrap.AddressAnnouncer;
 import io.apexkv.admin.bootstrap.Bootstrap;
 import io.apexkv.admin.tls.ClusterKeyFile;
+import io.apexkv.client.ApexClient;
 import io.apexkv.client.ApexClientBuilder;
 import io.apexkv.client.core.Address;
 import io.apexkv.client.core.ClusterDescription;
@@ -168,13 +169,20 @@ final class NodeStartup {
         NodeDialer.of(settings.tls()).client(String.join(",", seeds)).timeout(CLIENT_TIMEOUT);
     options.clientSettings.accept(client);
     int applicationFiles = Math.clamp(Node.mostFiles() / 2, 0, Integer.MAX_VALUE);
-    Node server = Node.openEmbedded(settings, applicationFiles);
+    ApexClient built = client.build();
+    Node server;
+    try {
+      server = Node.openEmbedded(settings, applicationFiles);
+    } catch (StartRefused | RuntimeException failed) {
+      built.close();
+      throw failed;
+    }
     List<Thread> background = new ArrayList<>();
     background.add(new AddressAnnouncer(settings, false).announce());
     if (options.certificates != null) {
       options.certificates.watch(settings.tls()).ifPresent(background::add);
     }
-    return new ApexNode(server, address, client.build(), background);
+    return new ApexNode(server, address, built, background);
   }
 
   private void waitForMembers(String reason) {
