@@ -217,7 +217,7 @@ final class LsmMutants {
               "flush-in-flight-ignored",
               "A tombstone is evicted although a flush in flight has copied its key.",
               "A tombstone stays if a run or a flush may hold its key (tables.md, Tombstones).",
-              List.of(new Edit(STORE + "MemoryEngine", " & ~Sweep.UNFLUSHED", "")),
+              List.of(new Edit(STORE + "MemoryEngine", " & ~Sweep.UNFLUSHED) |", ") |")),
               Set.of(),
               Checker.SNAPSHOT_IMAGE)
           .alsoIn("deleted-ranges-are-compacted");
