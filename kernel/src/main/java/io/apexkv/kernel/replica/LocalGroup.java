@@ -49,7 +49,8 @@ final class LocalGroup implements LocalLog, ApplyScheduler.Hosted, Applier.Write
     node.engine().onReady(this::ready);
   }
 
-  private void ready(long ticket) {
+  @Override
+  public void ready(long ticket) {
     applier.ready(ticket);
     raft.visitAgain();
   }
@@ -60,7 +61,7 @@ final class LocalGroup implements LocalLog, ApplyScheduler.Hosted, Applier.Write
 
   @Override
   public boolean isReady() {
-    return raft.leadsUpToDate();
+    return raft.leadsUpToDate() && !node.patching().isActive();
   }
 
   @Override

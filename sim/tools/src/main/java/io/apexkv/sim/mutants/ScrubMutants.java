@@ -60,17 +60,14 @@ final class ScrubMutants {
 
   private static final Mutant BLOCKED_REPLICA_STAYS =
       new Mutant(
-              383,
-              "blocked-replica-stays",
-              "A blocked replica takes no snapshot.",
-              "A replica fetches a snapshot if the old item is gone (healing.md, Corrupt table"
-                  + " blocks).",
-              List.of(
-                  new Edit(RANGE_REPAIR, "stateRepair.requestSnapshotPastNextEntry(view);", "")),
-              Set.of(FaultFamily.DAMAGE),
-              Checker.HEALED);
-
-  
+          383,
+          "blocked-replica-stays",
+          "A blocked replica takes no snapshot.",
+          "A replica fetches a snapshot if the old item is gone (healing.md, Corrupt table"
+              + " blocks).",
+          List.of(new Edit(RANGE_REPAIR, "stateRepair.requestSnapshotPastNextEntry(view);", "")),
+          Set.of(FaultFamily.DAMAGE),
+          Checker.HEALED);
 
   static final List<Mutant> ALL =
       List.of(
@@ -86,7 +83,11 @@ final class ScrubMutants {
                       "if (false) {")),
               Set.of(FaultFamily.DAMAGE),
               Checker.HEALED),
-          OUTVOTED_REPLICA_STAYS, PAGE_FROM_THE_FUTURE, PAGE_OLDER_THAN_ITS_RUN, PATCH_WITHOUT_TOMBSTONES, BLOCKED_REPLICA_STAYS);
+          OUTVOTED_REPLICA_STAYS,
+          PAGE_FROM_THE_FUTURE,
+          PAGE_OLDER_THAN_ITS_RUN,
+          PATCH_WITHOUT_TOMBSTONES,
+          BLOCKED_REPLICA_STAYS);
 
   private ScrubMutants() {}
 }
