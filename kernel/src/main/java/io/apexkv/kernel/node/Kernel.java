@@ -423,7 +423,7 @@ public final class Kernel implements Inputs {
             deadline, Math.min(cluster.gossip.nextDeadlineNanos(), clocks.nextDeadlineNanos()));
     if (!cluster.ending.hasBegun()) {
       deadline = Math.min(deadline, repair.scrubs.nextDeadlineNanos());
-      deadline = Math.min(deadline, repair.ranges.nextDeadlineNanos(clock.nowNanos()));
+      deadline = Math.min(deadline, repair.ranges.nextDeadlineNanos());
       deadline = Math.min(deadline, repair.salvages.nextDeadlineNanos());
       deadline = Math.min(deadline, cluster.membership.nextDeadlineNanos());
       deadline = Math.min(deadline, logEnd.nextDeadlineNanos());

@@ -12,7 +12,6 @@ import io.apexkv.kernel.repair.LogHoleMonitor;
 import io.apexkv.kernel.repair.LogLossRecovery;
 import io.apexkv.kernel.repair.LogRepair;
 import io.apexkv.kernel.repair.LostStateRecovery;
-import io.apexkv.kernel.repair.QuorumRangeRepair;
 import io.apexkv.kernel.repair.QuorumRebuild;
 import io.apexkv.kernel.repair.RangeRepair;
 import io.apexkv.kernel.repair.Salvages;
@@ -58,12 +57,7 @@ final class RepairSubsystem {
     LogHoleMonitor holes =
         new LogHoleMonitor(config.timing(), groups, wal, transfers, lostStates, repairs);
     healing = new StateRepair(clock, groups, wal, snapshots, lostStates, refill, holes);
-    QuorumRangeRepair copies =
-        new QuorumRangeRepair(
-            config, node.life(), groups, maps, replicas.keyspaces, epochs, outbox);
-    ranges =
-        new RangeRepair(
-            config, groups, wal, storage.lsm, outbox, healing, copies, transfers, repairs);
+    ranges = new RangeRepair(config, groups, wal, storage.lsm, outbox, healing, transfers, repairs);
     ConsistencyCheckScheduler passes =
         new ConsistencyCheckScheduler(config, clock, replicas.services, maps);
     scrubs =

@@ -25,7 +25,4 @@ public interface LocalLog {
 
   /** Whether a write of so many bytes should wait for memory that is being freed. */
   boolean awaitsMemory(int bytes);
-
-  /** Resumes the entry that waits for a ticket. */
-  void ready(long ticket);
 }

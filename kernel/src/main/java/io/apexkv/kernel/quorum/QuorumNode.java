@@ -52,7 +52,6 @@ public final class QuorumNode {
   private final AntiEntropy antiEntropy;
   private final Cleaner cleaner;
   private final Inventory inventory;
-  private final CopyPatching patching;
   private final CopyMoves moves = new CopyMoves();
 
   private final DroppedKeyspaceNames droppedNames = new DroppedKeyspaceNames();
@@ -107,7 +106,6 @@ public final class QuorumNode {
     Pull pull = new Pull(config, clock, stamps, log, registers, out, scratch);
     antiEntropy = new AntiEntropy(config, clock, traces, copyMap, log, registers, pull);
     cleaner = new Cleaner(config, clock, traces, copyMap, log, registers, scratch);
-    patching = new CopyPatching(config.knobs(), copyMap, registers, coordinator.local(), log);
     inventory = new Inventory(config, clock, stamps, copyMap, log, registers, scratch, antiEntropy);
   }
 
@@ -161,10 +159,6 @@ public final class QuorumNode {
   }
 
   // After a loss of writes.
-
-  public CopyPatching patching() {
-    return patching;
-  }
 
   /**
    * The log has lost writes. Until {@link #endRefill}, this server only takes from other copies.

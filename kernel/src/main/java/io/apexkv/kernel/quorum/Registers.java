@@ -1,6 +1,5 @@
 package io.apexkv.kernel.quorum;
 
-import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.Ahead;
 import io.apexkv.kernel.store.Engine;
@@ -8,7 +7,6 @@ import io.apexkv.kernel.store.ForwardingEngine;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.KeySchema;
 import io.apexkv.kernel.store.Presence;
-import io.apexkv.kernel.store.Recount;
 import io.apexkv.kernel.store.ValueRef;
 import java.nio.ByteBuffer;
 import java.util.function.BooleanSupplier;
@@ -44,7 +42,6 @@ final class Registers {
   private KeyListener newKeys = (buffer, key, keyLength) -> {};
   private long hintBytes;
   private boolean isRefilling;
-  private boolean isPatching;
 
   /** Whether the snapshot that is loaded has rows, which have counted all copies. */
   private boolean areCopiesCounted;
@@ -62,11 +59,6 @@ final class Registers {
             if (!isCounted(item)) {
               countIn(item);
             }
-          }
-
-          @Override
-          public boolean isBlocked() {
-            return isPatching || super.isBlocked();
           }
 
           @Override
@@ -109,37 +101,6 @@ final class Registers {
 
   void setRefilling(boolean refills) {
     isRefilling = refills;
-  }
-
-  /** See {@link CopyPatching}. */
-  boolean isPatching() {
-    return isPatching;
-  }
-
-  void setPatching(boolean patches) {
-    isPatching = patches;
-    for (long keyspace : keyspaces()) {
-      shelves.removeIfEmpty((int) keyspace);
-    }
-  }
-
-  /** A patch may add this key. */
-  void mayAdd(ValueRef patched) {
-    newKeys.added(patched.buffer(), patched.keyOffset(), patched.keyLength());
-  }
-
-  Recount recount(Knobs knobs) {
-    for (long keyspace : keyspaces()) {
-      shelves.of((int) keyspace).clearCopies();
-    }
-    return new Recount(
-        engine,
-        knobs,
-        each -> {
-          if (StoredKey.area(each.buffer(), each.keyOffset()) == StoredKey.COPY) {
-            countIn(each);
-          }
-        });
   }
 
   /** Whether others may rely on a keyspace here. If not, this server is away for them. */

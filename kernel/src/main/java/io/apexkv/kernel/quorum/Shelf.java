@@ -6,7 +6,6 @@ import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.KeySpan;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 
 /**
  * A summary of what a server stores of one keyspace. It follows from the items alone. Only a
@@ -83,17 +82,6 @@ final class Shelf {
     } else if (tombstones == 0) {
       oldestTombstone = Long.MAX_VALUE;
     }
-  }
-
-  /** Counts all keys and tombstones out. */
-  void clearCopies() {
-    Arrays.fill(leafDigests, 0);
-    Arrays.fill(digests, 0);
-    Arrays.fill(copied, 0);
-    usedLeaves = 0;
-    keys = 0;
-    tombstones = 0;
-    oldestTombstone = Long.MAX_VALUE;
   }
 
   private void addToLeaf(int leaf, long digest) {

@@ -66,7 +66,6 @@ public final class RangeRepair implements PeerReceiver {
   private final LsmStore lsm;
   private final Outbox outbox;
   private final StateRepair stateRepair;
-  private final QuorumRangeRepair copies;
   private final Transfers transfers;
   private final RepairTracker repairs;
   private final long timeoutNanos;
@@ -82,7 +81,6 @@ public final class RangeRepair implements PeerReceiver {
       LsmStore lsm,
       Outbox outbox,
       StateRepair stateRepair,
-      QuorumRangeRepair copies,
       Transfers transfers,
       RepairTracker repairs) {
     this.config = config;
@@ -91,7 +89,6 @@ public final class RangeRepair implements PeerReceiver {
     this.lsm = lsm;
     this.outbox = outbox;
     this.stateRepair = stateRepair;
-    this.copies = copies;
     this.transfers = transfers;
     this.repairs = repairs;
     timeoutNanos = config.timing().electionTimeoutNanos();
@@ -99,7 +96,6 @@ public final class RangeRepair implements PeerReceiver {
 
   /** Runs after entries are applied and before the log is staged, except during shutdown. */
   public void flush(long nowNanos) {
-    copies.flush();
     if (watched.isEmpty() && lsm.activeRepairs().isEmpty()) {
       return;
     }
@@ -131,16 +127,10 @@ public final class RangeRepair implements PeerReceiver {
   private void request(long nowNanos, Watched each) {
     GroupView view = each.group.view();
     List<GapPatch> patches = each.repair.openPatches();
-    boolean isLocal = view.group() == Config.LOCAL_GROUP;
     boolean canFetch =
-        wal.notes().level() >= ClusterLevel.THREE
-            && !(isLocal && copies.needsRebuild(nowNanos, each.repair.isStuck()));
+        view.group() != Config.LOCAL_GROUP && wal.notes().level() >= ClusterLevel.THREE;
     if (!patches.isEmpty() && !isAlone(view) && !canFetch) {
       stateRepair.discardState(DamagedPart.TABLE, view.group(), 0);
-      return;
-    }
-    if (isLocal && !patches.isEmpty()) {
-      copies.fetch(nowNanos, timeoutNanos / ROUNDS_IN_TIMEOUT, each.repair);
       return;
     }
     // In a new term, disaster recovery may have replaced the entries that a held page reflects.
@@ -194,8 +184,8 @@ public final class RangeRepair implements PeerReceiver {
     }
   }
 
-  public long nextDeadlineNanos(long nowNanos) {
-    return copies.hasMore() ? nowNanos : watched.isEmpty() ? TimerQueue.NONE : roundAtNanos;
+  public long nextDeadlineNanos() {
+    return watched.isEmpty() ? TimerQueue.NONE : roundAtNanos;
   }
 
   /** Takes RANGE_WANTED and RANGE_PAGE. */
@@ -216,8 +206,6 @@ public final class RangeRepair implements PeerReceiver {
     if (PeerFrame.kind(buffer, offset) == PeerFrame.RANGE_WANTED) {
       repair.peerRepairsUntil(nowNanos + HOLD_TIMEOUTS * timeoutNanos);
       serve(peer, repair, frame);
-    } else if (frame.group() == Config.LOCAL_GROUP) {
-      copies.accept(peer, frame);
     } else if (page.position().equals(RangeFrame.CORRUPT)) {
       repair.splitPatchesAt(page.span().upper());
     } else if (frame.digest() == page.digest()) {
@@ -231,17 +219,14 @@ public final class RangeRepair implements PeerReceiver {
   }
 
   private boolean hasState(long id) {
-    Group group = groups.find(id);
+    Group group = id == Config.LOCAL_GROUP ? null : groups.find(id);
     return group != null && group.view().replica() != 0 && !group.view().isLoading();
   }
 
   private void serve(int peer, GroupRepair repair, RangeFrame request) {
-    long index = repair.position().index();
-    boolean isUseful =
-        request.group() == Config.LOCAL_GROUP
-            ? copies.serves(request)
-            : index >= request.minIndex() && index <= request.maxIndex();
-    if (!isUseful || !config.knobs().allows(Knob.REPAIR_CONCURRENT_PAGES, pagesInFlight)) {
+    if (repair.position().index() < request.minIndex()
+        || repair.position().index() > request.maxIndex()
+        || !config.knobs().allows(Knob.REPAIR_CONCURRENT_PAGES, pagesInFlight)) {
       return;
     }
     pagesInFlight++;
@@ -258,11 +243,7 @@ public final class RangeRepair implements PeerReceiver {
         });
   }
 
-  private RangeFrame response(int peer, RangeFrame request, RangePage read) {
-    RangePage page =
-        request.group() == Config.LOCAL_GROUP
-            ? new RangePage(request.page().position(), read.span(), read.items())
-            : read;
+  private RangeFrame response(int peer, RangeFrame request, RangePage page) {
     if (page.span().equals(request.page().span()) && page.digest() == request.digest()) {
       return RangeFrame.withoutItems(request.group(), page.position(), page);
     }

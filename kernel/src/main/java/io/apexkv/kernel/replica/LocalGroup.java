@@ -49,8 +49,7 @@ final class LocalGroup implements LocalLog, ApplyScheduler.Hosted, Applier.Write
     node.engine().onReady(this::ready);
   }
 
-  @Override
-  public void ready(long ticket) {
+  private void ready(long ticket) {
     applier.ready(ticket);
     raft.visitAgain();
   }
@@ -61,7 +60,7 @@ final class LocalGroup implements LocalLog, ApplyScheduler.Hosted, Applier.Write
 
   @Override
   public boolean isReady() {
-    return raft.leadsUpToDate() && !node.patching().isActive();
+    return raft.leadsUpToDate();
   }
 
   @Override

@@ -1,6 +1,5 @@
 package io.apexkv.kernel.state;
 
-import io.apexkv.kernel.quorum.CopyPatching;
 import io.apexkv.kernel.quorum.QuorumNode;
 import io.apexkv.kernel.quorum.RegisterOp;
 import io.apexkv.kernel.session.SessionTable;
@@ -55,16 +54,10 @@ public final class QuorumStateMachine implements EntryMachine {
     workBytes = 0;
     ticket = Engine.READY;
     if (isOperation(buffer, entry)) {
-      ticket = isChanging() ? CopyPatching.TICKET : node.prefetch(buffer, op);
+      ticket = node.prefetch(buffer, op);
     }
     workBytes = ticket == Engine.READY ? EntryCodec.bytes(buffer, entry) : 0;
     return ticket == Engine.READY ? Outcome.READY : Outcome.WAITS;
-  }
-
-  /** A snapshot must not combine a patched table with the old summaries. */
-  @Override
-  public boolean isChanging() {
-    return node.patching().isActive();
   }
 
   @Override

@@ -2,25 +2,17 @@ package io.apexkv.kernel.store;
 
 import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.wire.HiddenKeys;
-import java.util.function.Consumer;
 
 /** Recomputes an engine's totals with a full scan, after it has lost an unknown set of keys. */
 public final class Recount {
   private final Engine engine;
   private final RangeCursor cursor;
-  private final Consumer<ValueRef> visitor;
   private long keys;
   private long itemBytes;
   private long digest;
 
   /** The engine must not change until {@link #resume} has returned true. */
   public Recount(Engine engine, Knobs knobs) {
-    this(engine, knobs, _ -> {});
-  }
-
-  /** Also shows each item to a visitor. */
-  public Recount(Engine engine, Knobs knobs, Consumer<ValueRef> visitor) {
-    this.visitor = visitor;
     this.engine = engine;
     cursor = new RangeCursor(engine, knobs);
     cursor.open();
@@ -48,7 +40,6 @@ public final class Recount {
   }
 
   private void add(ValueRef item) {
-    visitor.accept(item);
     keys++;
     itemBytes += item.itemBytes();
     digest += Items.digest(item.buffer(), item.item());

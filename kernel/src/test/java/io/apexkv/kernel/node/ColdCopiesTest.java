@@ -11,9 +11,7 @@ import io.apexkv.kernel.map.Holding;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.store.wal.Sectors;
 import io.apexkv.kernel.wire.ClientCommand;
-import io.apexkv.kernel.wire.PeerFrame;
 import io.apexkv.kernel.wire.ScanRange;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -116,36 +114,6 @@ final class ColdCopiesTest {
     operator.client(2).send(ClientCommand.SCRUB);
     cluster.await(() -> !damaged.kernel.repairs().isHealthy(), "the damage is found");
     cluster.await(() -> damaged.kernel.repairs().isHealthy(), "the end of the refill");
-    assertAllHave();
-  }
-
-  /**
-   * Node 3 has missed writes, so one peer would not be enough, and its patch changes its digests.
-   */
-  @Test
-  void allServersPatchTheirCorruptBlocksAtOnce() {
-    cluster.raiseLevel(3);
-    carts.awaitServed();
-    cluster.isolate(cluster.server(3));
-    write(1, 0, 600, "second");
-    write(2, 600, 1_000, null);
-    cluster.lose(PeerFrame.COMPARE);
-    cluster.run(300);
-    for (MiniServer server : cluster.servers) {
-      byte[] table =
-          server.kernel.neededTables().stream()
-              .map(server.files::get)
-              .max(Comparator.comparingInt(bytes -> bytes.length))
-              .orElseThrow();
-      table[(3 * server.node - 2) * Sectors.BLOCK_BYTES + 30] ^= 1;
-      new MiniClient(cluster, server, 1000).send(ClientCommand.SCRUB);
-    }
-    for (MiniServer server : cluster.servers) {
-      cluster.await(() -> server.traced("DAMAGE_REPAIRED") > 0, "the table is replaced");
-      assertEquals(1, server.traced("DAMAGE_FOUND"), "no refill");
-    }
-    cluster.healAll();
-    carts.awaitServed();
     assertAllHave();
   }
 

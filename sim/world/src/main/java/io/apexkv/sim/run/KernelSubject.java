@@ -213,12 +213,6 @@ public final class KernelSubject implements Subject {
   }
 
   @Override
-  public boolean hasReplayedCopies() {
-    GroupView local = kernel.view(Config.LOCAL_GROUP);
-    return local.termAt(local.appliedIndex()) == local.term();
-  }
-
-  @Override
   public List<FileId> neededTables() {
     return kernel.neededTables();
   }

@@ -73,11 +73,6 @@ public interface Subject {
     return List.of();
   }
 
-  /** Whether its local group, which must exist, has applied the entries of earlier boots. */
-  default boolean hasReplayedCopies() {
-    return true;
-  }
-
   /** What its gossip says of the servers. */
   default List<Opinion> opinions() {
     return List.of();

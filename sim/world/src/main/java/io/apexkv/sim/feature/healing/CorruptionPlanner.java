@@ -153,9 +153,8 @@ final class CorruptionPlanner {
         List.of(CorruptionKind.FLIPPED, CorruptionKind.ZEROED, CorruptionKind.UNREADABLE);
     for (long left = 1 + prng.below(3); left > 0; left--) {
       long atNanos = plan.safetyNanos() / 2 + prng.below(plan.safetyNanos() / 2);
-      int group = groupFor(CorruptionSite.TABLE);
       for (int node = 0; node < plan.cluster().founders(); node++) {
-        int magnitude = new PlannedDamage(oneOf(kinds), CorruptionSite.TABLE, group, 0).magnitude();
+        int magnitude = new PlannedDamage(oneOf(kinds), CorruptionSite.TABLE).magnitude();
         faults.add(
             new Fault(
                 FaultKind.DAMAGE, atNanos, atNanos, 1 << node, 0, 0, magnitude, FaultTrigger.NONE));

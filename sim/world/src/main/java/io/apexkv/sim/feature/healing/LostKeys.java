@@ -53,13 +53,6 @@ final class LostKeys {
     return null;
   }
 
-  /** Whether a key in a node's gaps is unreadable on another node too. Quorum copies need all. */
-  boolean isSharedWith(SimNode node, SimNode other) {
-    return repair(node)
-        .flatMap(each -> each.openPatches().stream())
-        .anyMatch(patch -> isUnreadable(other, Objects.requireNonNull(patch.rest()).lower()));
-  }
-
   private Stream<GroupRepair> repair(SimNode node) {
     return subject(node).tableRepairs().stream().filter(repair -> repair.group() == group);
   }

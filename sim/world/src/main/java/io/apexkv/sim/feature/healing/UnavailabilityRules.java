@@ -107,25 +107,10 @@ final class UnavailabilityRules {
         world.newestMap().servers().stream()
             .map(row -> world.node(row.id()))
             .anyMatch(
-                other ->
-                    other.id() != node.id()
-                        && (!other.isInService()
-                            || (isRefilling(other) && !servesPages(other, node))));
+                other -> other.id() != node.id() && (!other.isInService() || isRefilling(other)));
     return !isAnyLost
         && servers().size() > 1
         && world.plan().keyspaces().stream().noneMatch(PlannedKeyspace::hasQuorumOfOne);
-  }
-
-  /**
-   * A server with corrupt table blocks still supplies its other keys, once it has replayed its log.
-   */
-  private boolean servesPages(SimNode source, SimNode node) {
-    return open(source).stream()
-            .noneMatch(
-                open ->
-                    open.group() == Config.LOCAL_GROUP && open.place().part() != DamagedPart.TABLE)
-        && Objects.requireNonNull(source.subject()).hasReplayedCopies()
-        && !new LostKeys(servers(), (int) Config.LOCAL_GROUP).isSharedWith(node, source);
   }
 
   /** Whether a group lacks a healthy majority. False while any node is still recovering. */
