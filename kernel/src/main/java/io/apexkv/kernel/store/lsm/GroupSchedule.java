@@ -19,7 +19,7 @@ final class GroupSchedule {
   }
 
   /** A repair rewrites a whole table, so tables are larger only to limit the file count. */
-private static final int USUAL_TABLE_BYTES = 15 << 20;
+  private static final int USUAL_TABLE_BYTES = 15 << 20;
 
   final LsmEngine engine;
   final VersionSet versions;
@@ -116,7 +116,10 @@ private static final int USUAL_TABLE_BYTES = 15 << 20;
    * The target table size. It balances the file count against the space that a compaction needs.
    */
   long tableBytes(Limits limits) {
-    long max = Math.min(limits.walSegmentBytes(), Math.clamp(versions.current().fileBytes() / 1024, USUAL_TABLE_BYTES, 64 << 20));
+    long max =
+        Math.min(
+            limits.walSegmentBytes(),
+            Math.clamp(versions.current().fileBytes() / 1024, USUAL_TABLE_BYTES, 64 << 20));
     return Math.clamp(
             versions.current().fileBytes() / 32, Math.min(max, minTableBytes(limits)), max)
         & -Sectors.BLOCK_BYTES;
