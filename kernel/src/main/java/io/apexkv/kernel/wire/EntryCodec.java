@@ -119,13 +119,26 @@ public final class EntryCodec {
         index, buffer, offset + HEADER_BYTES, payloadBytes(buffer, offset));
   }
 
-  private static boolean isKnown(int kind, int payloadBytes) {
+  private static boolean isKnown(ByteBuffer buffer, int entry) {
+    int kind = kind(buffer, entry);
+    int payloadBytes = payloadBytes(buffer, entry);
     return switch (kind) {
       case JUMP -> payloadBytes == JUMP_BYTES;
       case CHECK -> payloadBytes > 0;
-      case SALVAGE -> payloadBytes > Long.BYTES;
+      case SALVAGE ->
+          hasRanges(buffer, entry + HEADER_BYTES + Long.BYTES, payloadBytes - Long.BYTES);
       default -> kind <= CONFIGURATION;
     };
+  }
+
+  /** Whether these bytes are one or more pairs of length-prefixed bounds. */
+  private static boolean hasRanges(ByteBuffer buffer, int offset, int length) {
+    int bounds = 0;
+    long done = 0;
+    for (; done + Integer.BYTES <= length; bounds++) {
+      done += Integer.BYTES + Integer.toUnsignedLong(buffer.getInt(offset + (int) done));
+    }
+    return done == length && bounds > 0 && bounds % 2 == 0;
   }
 
   private static int allowedFlags(int kind) {
@@ -154,7 +167,7 @@ public final class EntryCodec {
           || (kindAndZeros & 0xFFFF) != 0
           || (flags(buffer, at) & ~allowedFlags(kind(buffer, at))) != 0
           || kindAndZeros < 0
-          || !isKnown(kind(buffer, at), payloadBytes)
+          || !isKnown(buffer, at)
           || (kind(buffer, at) == CONFIGURATION && configuration(0, buffer, at) == null)
           || term(buffer, at) < term) {
         return false;

@@ -15,6 +15,7 @@ import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.EntryCodec;
 import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.kernel.wire.PeerFrame;
@@ -142,6 +143,25 @@ final class SalvageTest {
 
   private long size() {
     return leader().kernel.services().get(1).state().engine().size();
+  }
+
+  @Test
+  void aFollowerAcceptsExactlyTheEntriesThatItCanDecode() {
+    KeySpan span = new KeySpan(ByteBuffer.allocate(3), KeySpan.OPEN, false);
+    ByteBuffer payload = new Salvage(1, List.of(span, span)).encode();
+    for (int bytes = 0; bytes <= payload.limit(); bytes++) {
+      ByteBuffer entry = ByteBuffer.allocate(EntryCodec.HEADER_BYTES + bytes);
+      EntryCodec.putHeader(
+          entry.put(EntryCodec.HEADER_BYTES, payload, 0, bytes),
+          0,
+          bytes,
+          EntryCodec.SALVAGE,
+          1,
+          0);
+      assertEquals(
+          Salvage.decode(payload.slice(0, bytes)) != null,
+          EntryCodec.valid(entry, 0, entry.limit(), 1, 1, 1));
+    }
   }
 
   @Test

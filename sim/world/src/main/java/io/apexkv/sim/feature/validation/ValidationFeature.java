@@ -7,6 +7,7 @@ import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.sim.client.RawFrames;
 import io.apexkv.sim.event.Purpose;
@@ -37,12 +38,15 @@ public final class ValidationFeature implements Feature {
 
   private static final Predicate<ByteBuffer> IS_TRANSIENT =
       Probe.error(
-          ErrorWord.NO_LEADER,
-          ErrorWord.BUSY,
-          ErrorWord.LOG_FULL,
-          ErrorWord.RECOVERING,
-          ErrorWord.STOPPING,
-          ErrorWord.UNKNOWN);
+              ErrorWord.NO_LEADER,
+              ErrorWord.BUSY,
+              ErrorWord.LOG_FULL,
+              ErrorWord.RECOVERING,
+              ErrorWord.STOPPING,
+              ErrorWord.UNKNOWN)
+          .or(
+              Probe.error(ErrorWord.REFUSED)
+                  .and(answer -> ErrorCause.DATA_LOST.matches(RawFrames.text(answer))));
 
   public static final FeatureKind KIND =
       new FeatureKind(Needs.clients(ExtraWorkload.INSPECTIONS), ValidationFeature::new, NAME);
