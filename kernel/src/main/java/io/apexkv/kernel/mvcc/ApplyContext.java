@@ -98,16 +98,30 @@ final class ApplyContext implements ItemSource {
 
   /** Pins an item for {@link #get}; false if the step has to wait. */
   boolean pinForRead(MvccKey key) {
+    return pin(key, true);
+  }
+
+  private boolean pin(MvccKey key, boolean needsValue) {
     if (workBytes >= budgetBytes) {
       return false;
     }
-    ticket = engine.pin(key.buffer(), 0, key.length());
+    ticket = engine.pin(key.buffer(), 0, key.length(), needsValue);
     return ticket == Engine.READY;
   }
 
   /** Pins an item that the step creates, changes or deletes; false if the step has to wait. */
   boolean pinForWrite(MvccKey key) {
-    if (!pinForRead(key) || !backpressure.mayChange()) {
+    return pinForRead(key) && mayChange(key);
+  }
+
+  /** Like {@link #pinForWrite}, but does not read a large value. */
+  boolean pinForDelete(MvccKey key) {
+    return pin(key, engine.needsOldValues()) && mayChange(key);
+  }
+
+  /** Prepares the change of an item that was just pinned; false if the step has to wait. */
+  boolean mayChange(MvccKey key) {
+    if (!backpressure.mayChange()) {
       return false;
     }
     if (engine.isSweeping()) {
@@ -124,7 +138,9 @@ final class ApplyContext implements ItemSource {
 
   /** Pins the item of a cursor without a lookup. It must not have changed since the scan. */
   void pinItem(ValueRef known) {
-    engine.pinAs(known.buffer(), known.keyOffset(), known.keyLength(), known);
+    if (!known.isTruncated() || !engine.needsOldValues()) {
+      engine.pinAs(known.buffer(), known.keyOffset(), known.keyLength(), known);
+    }
   }
 
   /** Like {@link #pinForWrite}, without a lookup, for an item that has no value if it exists. */
@@ -133,12 +149,16 @@ final class ApplyContext implements ItemSource {
     Items.setValueLength(item, 0, 0);
     found.set(item, 0);
     engine.pinAs(key.buffer(), 0, key.length(), exists ? found : null);
-    return pinForWrite(key);
+    return mayChange(key);
   }
 
   @Override
   public void readAhead(MvccKey key) {
     ahead.add(key.buffer(), 0, key.length());
+  }
+
+  void readAheadForDelete(MvccKey key) {
+    ahead.add(key.buffer(), 0, key.length(), engine.needsOldValues());
   }
 
   /** Whether the {@link #cursor} has an item for the next step. If not, ask {@link #isAtEnd}. */

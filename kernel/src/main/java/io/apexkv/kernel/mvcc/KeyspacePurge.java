@@ -24,7 +24,8 @@ final class KeyspacePurge {
   /** Returns whether this tick's batch is done. */
   boolean resume() {
     for (; left > 0 && context.hasItem(); context.cursor.advance(), left--) {
-      if (!context.pinForWrite(metadata.purgeProgress.set(context.cursor.item()))) {
+      context.pinItem(context.cursor.item());
+      if (!context.pinForDelete(metadata.purgeProgress.set(context.cursor.item()))) {
         return false;
       }
       context.delete(metadata.purgeProgress);

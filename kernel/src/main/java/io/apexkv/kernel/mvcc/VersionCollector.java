@@ -66,7 +66,7 @@ final class VersionCollector {
     }
     other.read(context.get(item));
     for (int part = 0; part < metadata.parts(other); part++) {
-      if (!context.pinForWrite(item.value(metadata.id, other.id, part))) {
+      if (!context.pinForDelete(item.value(metadata.id, other.id, part))) {
         return false;
       }
     }
@@ -107,7 +107,7 @@ final class VersionCollector {
     other.read(later);
     if (!other.previous.isNone()) {
       context.readAhead(item.change(metadata.id, other.previous));
-      context.readAhead(item.value(metadata.id, other.previous, 0));
+      context.readAheadForDelete(item.value(metadata.id, other.previous, 0));
     }
     if (!other.isLive()) {
       context.readAhead(item.head(metadata.id, VersionHeader.keyOfChange(later, key)));

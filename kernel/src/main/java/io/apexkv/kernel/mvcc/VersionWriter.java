@@ -187,7 +187,7 @@ final class VersionWriter {
         return false;
       }
     }
-    return context.pinForWrite(item.head(metadata.id, key))
+    return context.mayChange(item.head(metadata.id, key))
         && context.pinNew(item.change(metadata.id, next.id))
         && (!leavesLease() || context.pinEmpty(item.member(metadata.id, old.lease, key), true))
         && (!joinsLease() || context.pinEmpty(item.member(metadata.id, next.lease, key), false));

@@ -9,15 +9,21 @@ import io.apexkv.kernel.node.MiniHistory;
 import io.apexkv.kernel.node.MiniHistory.Reply;
 import io.apexkv.kernel.node.MiniHistory.Row;
 import io.apexkv.kernel.store.Cursor.State;
+import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.ForwardingEngine;
+import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.store.lsm.LsmFixture;
 import io.apexkv.kernel.store.lsm.LsmFixture.Setup;
 import io.apexkv.kernel.wire.RevisionClause;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The cost of MVCC requests over SSTables: work charged, blocks read, and time in the log. */
 final class MvccCostTest {
@@ -182,6 +188,37 @@ final class MvccCostTest {
     apply(() -> store.tick(index, 5, false, isBounded));
 
     assertEquals((8L - expired) * BATCH, count("0"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {RevisionClause.COMPACT, RevisionClause.DROP})
+  void garbageIsDeletedWithoutReadingItsValues(int kind) {
+    fill(0, BATCH, LsmFixture.MAX_VALUE_BYTES, 0);
+    write(clause(kind, write(MiniHistory.transact(MiniHistory.delete("0", "9"))).revision(), 0));
+    emptyCaches();
+    // Bytes read would include the compactions that the deletions trigger.
+    List<Boolean> truncated = new ArrayList<>();
+    Engine observed =
+        new ForwardingEngine(lsm.engine()) {
+          @Override
+          public boolean delete(long hash, ByteBuffer key, int keyOffset, int keyLength) {
+            ValueRef old = new ValueRef();
+            if (get(hash, key, keyOffset, keyLength, old)
+                && old.fullLength() == LsmFixture.MAX_VALUE_BYTES
+                && mayWait(hash, key, keyOffset, keyLength)) {
+              truncated.add(old.isTruncated());
+            }
+            return super.delete(hash, key, keyOffset, keyLength);
+          }
+        };
+    store = new MvccStore(observed, lsm.knobs());
+
+    while (store.dueMillis() == 0) {
+      apply(() -> store.tick(index, 0, false, true));
+    }
+
+    assertAtMost(2 * BATCH + 1, lsm.engine().size());
+    assertEquals(Set.of(true), Set.copyOf(truncated));
   }
 
   private static void assertAtMost(long limit, long cost) {
