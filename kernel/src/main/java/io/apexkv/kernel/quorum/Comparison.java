@@ -206,17 +206,18 @@ final class Comparison {
   /** An answer needs the first item. It ends before any other one that waits for the disk. */
   private void beginFetch(int peer, ByteBuffer asked) {
     int end = asked.capacity();
-    if (end == QUESTION_AT || registers.find(asked, QUESTION_AT, item) != Presence.UNKNOWN) {
+    if (end == QUESTION_AT || registers.find(asked, QUESTION_AT, true, item) != Presence.UNKNOWN) {
       answer(peer, asked, 0, () -> fetch(asked, QUESTION_AT));
       return;
     }
     registers.read(
         asked,
         QUESTION_AT,
+        true,
         found -> answer(peer, asked, 0, () -> fetchBehind(asked, found)),
         () -> answer(peer, asked, 0, () -> -1));
     for (int op = QUESTION_AT; op < end; op += RegisterOp.bytes(asked, op)) {
-      registers.find(asked, op, item);
+      registers.find(asked, op, true, item);
     }
   }
 
@@ -230,7 +231,7 @@ final class Comparison {
   private long fetch(ByteBuffer asked, int from) {
     int op = from;
     for (; op < asked.capacity(); op += RegisterOp.bytes(asked, op)) {
-      Presence presence = registers.find(asked, op, item);
+      Presence presence = registers.find(asked, op, true, item);
       if (presence == Presence.PRESENT ? !add(true) : presence == Presence.UNKNOWN) {
         break;
       }

@@ -122,6 +122,7 @@ final class Coordinator implements Copies.AnswerSink {
     call.headBytes = RegisterOp.headBytes(op, 0);
     call.time = RegisterOp.time(op, 0);
     call.origin = RegisterOp.origin(op, 0);
+    call.isStampOnly = call.isRead() && !RegisterOp.needsValue(op, 0);
     call.isSent = false;
     call.unrefused = 0;
     call.isNumbered = out.isNumbering;
@@ -136,8 +137,9 @@ final class Coordinator implements Copies.AnswerSink {
   }
 
   /** As {@link #begin}, for a read of a client's key that needs no lane. */
-  boolean beginRead(CallListener listener, int cookie, int keyspace, byte[] key) {
-    RegisterOp.putRead(scratch, keyspace, key);
+  boolean beginRead(
+      CallListener listener, int cookie, int keyspace, byte[] key, boolean needsValue) {
+    RegisterOp.putRead(scratch, keyspace, key, needsValue);
     boolean hasBegun = begin(listener, cookie, 0);
     if (hasBegun) {
       local.expect(scratch, 0);
@@ -211,7 +213,7 @@ final class Coordinator implements Copies.AnswerSink {
     if (answer != CopyAnswer.HAS || order < 0) {
       return answer;
     }
-    if (order > 0) {
+    if (order > 0 && !call.isStampOnly) {
       boolean hasKey = from == lists.self || hasKeyOf(call, buffer, op);
       int frame = hasKey ? kept.add(buffer, op, RegisterOp.bytes(buffer, op)) : KeptFrames.NONE;
       if (frame == KeptFrames.NONE) {
@@ -219,10 +221,12 @@ final class Coordinator implements Copies.AnswerSink {
       }
       kept.remove(call.frame);
       call.frame = frame;
+      readBytes += kept.length(frame);
+    }
+    if (order > 0) {
       call.time = time;
       call.origin = origin;
       call.holders = 0;
-      readBytes += kept.length(frame);
       call.sawHint = !isCopy;
       stamps.see(time);
     }
@@ -384,6 +388,10 @@ final class Coordinator implements Copies.AnswerSink {
       succeed(call, true);
     } else if (lists.isMet(call.partition, call.holders, 0, needed)) {
       succeed(call, false);
+    } else if (call.isStampOnly) {
+      call.isStampOnly = false; // read repair needs the value
+      call.restart(lists);
+      rename(call);
     } else {
       repairs++;
       call.beginRepair();

@@ -183,7 +183,7 @@ final class Copies {
       return refusal;
     }
     long forgotten = note.horizons().forgotten();
-    return switch (registers.find(buffer, op, item)) {
+    return switch (registers.find(buffer, op, RegisterOp.needsValue(buffer, op), item)) {
       case PRESENT -> tell(server, id, forgotten, buffer, op, item);
       case ABSENT -> tell(server, id, forgotten, buffer, op, null);
       case UNKNOWN ->
@@ -201,6 +201,7 @@ final class Copies {
     registers.read(
         op,
         0,
+        RegisterOp.needsValue(op, 0),
         found -> {
           if (server != config.node()) {
             out.begin(server, PeerFrame.ASK_ANSWER);

@@ -130,12 +130,12 @@ final class KeyListResponder {
         end = range.endBefore(key);
         break;
       }
-      RegisterOp.putRead(scratch, question.keyspace(), key);
-      Presence presence = registers.find(scratch, 0, item);
+      RegisterOp.putRead(scratch, question.keyspace(), key, false);
+      Presence presence = registers.find(scratch, 0, false, item);
       if (presence != Presence.ABSENT) {
         keys.add(key);
         roomBytes -= KeyListFrames.bytes(key);
-        valueBytes += presence == Presence.PRESENT ? item.length() : guessedBytes();
+        valueBytes += presence == Presence.PRESENT ? item.fullLength() : guessedBytes();
       }
     }
     return new KeyListFrames.Answer(question.id(), true, end, keys);

@@ -165,7 +165,7 @@ final class Pull {
     wantedFrom = 0;
     wantedEnd = 0;
     for (int op = heads; op < end; op += RegisterOp.bytes(buffer, op)) {
-      Presence presence = registers.find(buffer, op, item);
+      Presence presence = registers.find(buffer, op, false, item);
       if (presence == Presence.UNKNOWN) {
         chooseLater(lists, shelf, KeySpan.copyOf(buffer, op, RegisterOp.bytes(buffer, op)));
       } else if (presence == Presence.ABSENT || RegisterOp.compare(buffer, op, item) > 0) {
@@ -187,6 +187,7 @@ final class Pull {
     registers.read(
         head,
         0,
+        false,
         found -> {
           lookups -= id == answered ? 1 : 0;
           if (id == answered && (found == null || RegisterOp.compare(head, 0, found) > 0)) {

@@ -49,6 +49,9 @@ final class QuorumCall {
   /** Of a read: whether its result may be a hint. */
   boolean sawHint;
 
+  /** Of a read: whether it asks only for stamps, like Cassandra's digest read. */
+  boolean isStampOnly;
+
   /** Whether any server was asked. */
   boolean isSent;
 
@@ -132,6 +135,9 @@ final class QuorumCall {
   /** Writes the operation that a copy or a stand-in gets. */
   void putOp(KeptFrames kept, ByteBuffer buffer, int op, int epoch, boolean isForStandIn) {
     copy(kept, buffer, op, opBytes(kept));
+    if (isStampOnly) {
+      RegisterOp.putStamp(buffer, op, RegisterOp.STAMP_ONLY, Stamp.ABSENT);
+    }
     RegisterOp.Kind ofStandIn = isRead() ? RegisterOp.Kind.READ_HINT : RegisterOp.Kind.HINT;
     RegisterOp.putKind(buffer, op, isForStandIn ? ofStandIn : kind, epoch);
     StoredKey.putArea(buffer, RegisterOp.key(op), isForStandIn ? StoredKey.HINT : StoredKey.COPY);

@@ -126,7 +126,12 @@ public final class QuorumNode {
 
   /** Brings an entry's key within reach. Has the result of {@link Engine#prefetch}. */
   public long prefetch(ByteBuffer buffer, int op) {
-    return engine().prefetch(buffer, RegisterOp.key(op), RegisterOp.keyLength(buffer, op));
+    return engine()
+        .prefetch(
+            buffer,
+            RegisterOp.key(op),
+            RegisterOp.keyLength(buffer, op),
+            engine().needsOldValues());
   }
 
   /**
@@ -266,7 +271,9 @@ public final class QuorumNode {
       Bytes.copy(
           frame, request.valueOffset(), op, RegisterOp.headBytes(op, 0), request.valueLength());
     }
-    if (!isRead) {
+    if (isRead) {
+      RegisterOp.putStamp(op, 0, 0, Stamp.ABSENT);
+    } else {
       long time = stamps.next();
       RegisterOp.putStamp(op, 0, time, stamps.origin(request.code() == ClientCommand.DEL));
     }

@@ -20,7 +20,7 @@ import java.util.function.Function;
  */
 final class QuorumScanCoordinator {
 
-  /** A keys-only page still reads the values: at most this multiple of the page size. */
+  /** A keys-only page may need values for read repair: at most this multiple of the page size. */
   private static final int UNWANTED_VALUES_TIMES = 16;
 
   private static final String TOO_EARLY =

@@ -56,6 +56,9 @@ public final class RegisterOp {
   /** What a stored value has before the client's. */
   public static final int ORIGIN_BYTES = Integer.BYTES;
 
+  /** The time of a READ that wants only the stamp: no value is newer, so no copy sends one. */
+  static final long STAMP_ONLY = Long.MAX_VALUE;
+
   /** Bytes before the key. */
   static final int FIXED_BYTES = 19;
 
@@ -167,12 +170,18 @@ public final class RegisterOp {
   }
 
   /** Writes the READ of a client's key, at the beginning of a buffer. */
-  static void putRead(ByteBuffer buffer, int keyspace, byte[] clientKey) {
+  static void putRead(ByteBuffer buffer, int keyspace, byte[] clientKey, boolean needsValue) {
     int at = key(0) + StoredKey.PREFIX_BYTES;
     int leaf = Keyspace.leafOf(buffer.put(at, clientKey), at, clientKey.length);
     putKind(buffer, 0, Kind.READ, 0);
     putLengths(buffer, 0, StoredKey.PREFIX_BYTES + clientKey.length, 0);
     StoredKey.putPrefix(buffer, key(0), keyspace, StoredKey.COPY, leaf);
+    putStamp(buffer, 0, needsValue ? 0 : STAMP_ONLY, Stamp.ABSENT);
+  }
+
+  /** Whether a READ may be answered with a value. */
+  static boolean needsValue(ByteBuffer buffer, int op) {
+    return time(buffer, op) != STAMP_ONLY;
   }
 
   /** Writes an operation with the key and the stamp of an item; returns its bytes. */

@@ -153,12 +153,15 @@ final class Registers {
 
   /**
    * Points {@code found} at the item with an operation's key, if there is one. If only the disk can
-   * tell, it begins to fetch it.
+   * tell, it begins to fetch it. Unless the value is needed, a large item may be truncated.
    */
-  Presence find(ByteBuffer buffer, int op, ValueRef found) {
+  Presence find(ByteBuffer buffer, int op, boolean needsValue, ValueRef found) {
     int key = RegisterOp.key(op);
     int keyLength = RegisterOp.keyLength(buffer, op);
-    return engine.peek(hash(buffer, op), buffer, key, keyLength, found);
+    long hash = hash(buffer, op);
+    return needsValue
+        ? engine.peek(hash, buffer, key, keyLength, found)
+        : engine.peekMetadata(hash, buffer, key, keyLength, found);
   }
 
   /**
@@ -167,7 +170,12 @@ final class Registers {
    * @param found gets the item, or null if there is none
    * @param failed hears that a table is damaged
    */
-  void read(ByteBuffer buffer, int op, Consumer<@Nullable ValueRef> found, Runnable failed) {
+  void read(
+      ByteBuffer buffer,
+      int op,
+      boolean needsValue,
+      Consumer<@Nullable ValueRef> found,
+      Runnable failed) {
     Engine.ReadCallback reader =
         new Engine.ReadCallback() {
           @Override
@@ -181,12 +189,16 @@ final class Registers {
           }
         };
     int keyLength = RegisterOp.keyLength(buffer, op);
-    engine.read(buffer, RegisterOp.key(op), keyLength, Long.MIN_VALUE, reader, 0);
+    if (needsValue) {
+      engine.read(buffer, RegisterOp.key(op), keyLength, Long.MIN_VALUE, reader, 0);
+    } else {
+      engine.readMetadata(buffer, RegisterOp.key(op), keyLength, Long.MIN_VALUE, reader, 0);
+    }
   }
 
   /** Whether an operation's key has a value here, or may have one on disk. */
   boolean mayHaveValue(ByteBuffer buffer, int op) {
-    Presence presence = find(buffer, op, item);
+    Presence presence = find(buffer, op, false, item);
     return presence == Presence.UNKNOWN
         || (presence == Presence.PRESENT && !Stamp.isTombstone(RegisterOp.origin(item)));
   }
@@ -199,7 +211,7 @@ final class Registers {
                 RegisterOp.epoch(buffer, op),
                 RegisterOp.time(buffer, op))
             == null
-        && find(buffer, op, item) == Presence.PRESENT
+        && find(buffer, op, false, item) == Presence.PRESENT
         && RegisterOp.compare(buffer, op, item) <= 0;
   }
 

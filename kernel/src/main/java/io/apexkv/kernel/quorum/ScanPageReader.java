@@ -61,7 +61,7 @@ final class ScanPageReader implements CallListener {
     hasProgress = false;
     int max = chunkBytes / KeptFrames.BLOCK_BYTES / CHUNK_DIVISOR;
     while (begun < end && inFlight < max && error == null) {
-      if (!coordinator.beginRead(this, begun, keyspace, keys.get(begun))) {
+      if (!coordinator.beginRead(this, begun, keyspace, keys.get(begun), hasValues())) {
         return;
       }
       begun++;
@@ -97,7 +97,7 @@ final class ScanPageReader implements CallListener {
 
   /** Encodes a row. The stamp's time and origin replace the version and the creation version. */
   private byte[] row(byte[] key, ByteBuffer op) {
-    if ((options & ScanRange.VALUES) == 0) {
+    if (!hasValues()) {
       return ByteBuffer.allocate(Integer.BYTES + key.length).putInt(key.length).put(key).array();
     }
     int value = RegisterOp.headBytes(op, 0);
@@ -110,6 +110,10 @@ final class ScanPageReader implements CallListener {
         .putInt(valueLength)
         .put(op.slice(value, valueLength))
         .array();
+  }
+
+  private boolean hasValues() {
+    return (options & ScanRange.VALUES) != 0;
   }
 
   private void dropLast() {

@@ -43,7 +43,8 @@ public final class QuorumStateMachine implements EntryMachine {
   public void addKey(Ahead ahead, ByteBuffer buffer, int entry) {
     if (isOperation(buffer, entry)) {
       int op = entry + EntryCodec.HEADER_BYTES;
-      ahead.add(buffer, RegisterOp.key(op), RegisterOp.keyLength(buffer, op));
+      ahead.add(
+          buffer, RegisterOp.key(op), RegisterOp.keyLength(buffer, op), engine().needsOldValues());
     }
   }
 

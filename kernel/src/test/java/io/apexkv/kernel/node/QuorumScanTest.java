@@ -125,6 +125,8 @@ class QuorumScanTest {
             from == 2 || to == 2 || PeerFrame.kind(frame, 0) == PeerFrame.COMPARE ? 0 : 1;
     cluster.run(400);
     assertEquals(1, carts.holding(1).keys());
+    // A key-only scan compares stamps, but its read repair must write whole values.
+    assertEquals(List.copyOf(model.keySet()), scan(1, 0, 0, "", "", ""));
     assertEquals(modelled("", "", ""), scan(1));
   }
 

@@ -29,7 +29,12 @@ final class QuorumScanClient extends SimClient implements ClientPort {
 
   /** The request for a page. */
   private record Query(
-      UsedKeyspace keyspace, String from, String to, boolean isBackwards, int limit) {
+      UsedKeyspace keyspace,
+      String from,
+      String to,
+      boolean isBackwards,
+      int limit,
+      boolean hasValues) {
 
     Query after(String resumeKey) {
       return new Query(
@@ -37,7 +42,8 @@ final class QuorumScanClient extends SimClient implements ClientPort {
           isBackwards ? from : resumeKey,
           isBackwards ? resumeKey : to,
           isBackwards,
-          limit);
+          limit,
+          hasValues);
     }
   }
 
@@ -65,7 +71,7 @@ final class QuorumScanClient extends SimClient implements ClientPort {
   private Query newScan() {
     UsedKeyspace keyspace = keyspaces.get((int) prng.below(keyspaces.size()));
     int limit = 1 + (int) prng.below(prng.chance(1, 2) ? 8 : ScanRange.MOST_KEYS);
-    return new Query(keyspace, bound(), bound(), prng.chance(1, 3), limit);
+    return new Query(keyspace, bound(), bound(), prng.chance(1, 3), limit, limit % 4 != 0);
   }
 
   private String bound() {
@@ -104,7 +110,8 @@ final class QuorumScanClient extends SimClient implements ClientPort {
     int bytes = 17 + ScanRange.FIXED_BYTES + (name + query.from + query.to).length();
     ByteBuffer payload = ByteBuffer.allocate(bytes);
     RawFrames.string(payload, name.getBytes(ISO_8859_1));
-    int options = ScanRange.VALUES | (query.isBackwards ? ScanRange.BACKWARDS : 0);
+    int options =
+        (query.hasValues ? ScanRange.VALUES : 0) | (query.isBackwards ? ScanRange.BACKWARDS : 0);
     payload.put((byte) ClientCommand.SCAN).putLong(0).put((byte) options).putInt(query.limit);
     for (String bound : List.of("", query.from, query.to)) {
       RawFrames.string(payload, bound.getBytes(ISO_8859_1));
@@ -148,8 +155,12 @@ final class QuorumScanClient extends SimClient implements ClientPort {
     List<QuorumScanPage.Item> items = new ArrayList<>();
     for (int left = page.getInt(); left > 0; left--) {
       String key = string(page);
-      WriteStamp stamp = new WriteStamp(page.getLong(), (int) page.getLong());
-      items.add(new QuorumScanPage.Item(key, stamp, string(page)));
+      if (query.hasValues) {
+        WriteStamp stamp = new WriteStamp(page.getLong(), (int) page.getLong());
+        items.add(new QuorumScanPage.Item(key, stamp, string(page)));
+      } else {
+        items.add(query.keyspace.history().listed(key));
+      }
     }
     String resumeKey = string(page);
     if (!query.keyspace.steward().isDropping()) {

@@ -40,6 +40,7 @@ final class QuorumScanOracle extends QuorumOracle {
   private void checkKey(StampedHistory history, StampedCall scanned) {
     String key = scanned.wish.key();
     WriteStamp stamp = scanned.stamp;
+    boolean isKeyOnly = QuorumScanPage.UNREAD.equals(scanned.found);
     String page =
         "a page of node "
             + scanned.node
@@ -50,7 +51,9 @@ final class QuorumScanOracle extends QuorumOracle {
     if (!stamp.isEmpty()
         && history.everStored(key).stream()
             .noneMatch(
-                write -> write.stamp().equals(stamp) && write.value().equals(scanned.found))) {
+                write ->
+                    write.stamp().equals(stamp)
+                        && (isKeyOnly || write.value().equals(scanned.found)))) {
       fail(history, page + ", but no server has stored that");
     }
     boolean readsAgree = 2 * history.settings().read() > history.settings().copies();
@@ -60,6 +63,7 @@ final class QuorumScanOracle extends QuorumOracle {
         fail(history, page + ", and so it misses " + call);
       }
       if (mustBeVisible
+          && !isKeyOnly
           && call.isRead()
           && scanned.endedBefore(call)
           && !stamp.isEmpty()

@@ -16,6 +16,9 @@ record QuorumScanPage(
   /** A key that was found. */
   record Item(String key, WriteStamp stamp, String value) {}
 
+  /** The value of an item in a key-only page. No client writes it, as it is not in ISO 8859-1. */
+  static final String UNREAD = "…";
+
   /** Whether a key is in the requested range, and not left to a later page. */
   boolean covers(String key) {
     return isInRange(key)

@@ -102,6 +102,19 @@ final class StampedHistory {
     }
   }
 
+  /**
+   * An item of a key-only page. It has no stamp, so it counts as the newest value stored so far.
+   */
+  QuorumScanPage.Item listed(String key) {
+    WriteStamp newest =
+        everStored(key).stream()
+            .map(StoredWrite::stamp)
+            .filter(stamp -> !stamp.isEmpty())
+            .max(WriteStamp::compareTo)
+            .orElse(new WriteStamp(0, 0));
+    return new QuorumScanPage.Item(key, newest, QuorumScanPage.UNREAD);
+  }
+
   private WriteStamp newestTombstone(String key) {
     return everStored(key).stream()
         .map(StoredWrite::stamp)
