@@ -174,11 +174,11 @@ final class RequestSubsystem {
       replicas.maker.group(Config.LOCAL_GROUP);
     }
     replicas.keyspaces.flush();
-    boolean isClearing = replicas.appliers.endFlush();
+    boolean hasApplyWork = replicas.appliers.endFlush();
     boolean madeRoom = usedBytes > 0 && !held.isEmpty();
     return !node.config().knobs().allows(Knob.APPLY_BYTES, usedBytes)
         || madeRoom
-        || isClearing
+        || hasApplyWork
         || hasReads;
   }
 

@@ -64,6 +64,9 @@ final class Applier implements WriteBackpressure {
 
   private long awaitedTicket = Engine.READY;
 
+  /** Whether the last run ended early, though nothing blocks the next step. */
+  private boolean hasYielded;
+
   Applier(Group group, EntryMachine machine, LogView log, Snapshots snapshots, Slabs slabs) {
     this.slabs = slabs;
     this.group = group;
@@ -133,6 +136,7 @@ final class Applier implements WriteBackpressure {
         usedBytes +=
             machine.workBytes() + (machine.engine().mayWait() ? Engine.LOOKUP_WORK_BYTES : 0);
         if (!isApplied || wasChanging) { // a snapshot can begin only between such entries
+          hasYielded = isApplied || canResume();
           break;
         }
       } else {
@@ -145,6 +149,21 @@ final class Applier implements WriteBackpressure {
       }
     }
     return usedBytes;
+  }
+
+  /** A disk read, a snapshot, a memtable flush and a long transaction each cause a flush later. */
+  private boolean canResume() {
+    return awaitedTicket == Engine.READY
+        && machine.begun() == null
+        && !machine.engine().isSweeping()
+        && mayChange();
+  }
+
+  /** Whether the next flush must follow at once, or entries would wait for the next heartbeat. */
+  boolean takeYielded() {
+    boolean yielded = hasYielded;
+    hasYielded = false;
+    return yielded;
   }
 
   /** Points {@link #entry} at the next one, if it may be applied and is in memory. */

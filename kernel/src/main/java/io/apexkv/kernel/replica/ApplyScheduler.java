@@ -51,6 +51,8 @@ public final class ApplyScheduler {
   /** The group that comes first in the next flush. */
   private int flushFrom;
 
+  private boolean hasYielded;
+
   public ApplyScheduler(
       KernelClock clock, Groups groups, LogView log, Snapshots snapshots, Slabs slabs) {
     this.slabs = slabs;
@@ -95,6 +97,7 @@ public final class ApplyScheduler {
 
   /** Wakes the groups whose time has come, and settles what deposed leaders had pending. */
   public void beginFlush() {
+    hasYielded = false;
     while (timers.nextDeadlineNanos() <= clock.nowNanos()) {
       groups.at(timers.pollDue(clock.nowNanos())).visitAgain();
     }
@@ -118,18 +121,19 @@ public final class ApplyScheduler {
         next.group.loading();
       } else {
         usedBytes += next.group.flush(budgetBytes - usedBytes);
+        hasYielded |= next.applier.takeYielded();
       }
     }
     return usedBytes;
   }
 
-  /** Clears part of a dropped engine; returns whether more is left. */
+  /** Clears part of a dropped engine; returns whether the next flush must follow at once. */
   public boolean endFlush() {
     flushFrom = groups.all().firstFrom(flushFrom + 1);
     if (!droppedEngines.isEmpty() && droppedEngines.getFirst().clear()) {
       droppedEngines.removeFirst();
     }
-    return !droppedEngines.isEmpty();
+    return hasYielded || !droppedEngines.isEmpty();
   }
 
   public long nextDeadlineNanos() {
