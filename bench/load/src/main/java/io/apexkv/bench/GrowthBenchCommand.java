@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -274,6 +275,16 @@ final class GrowthBenchCommand extends FigureCommand {
   private void add(RequestKind<?> kind, String mode, Figure figure) {
     chart.add(kind.name(), mode, figure);
     String name = kind.name() + (mode.equals(ETCD) ? "" : " " + mode) + ", " + figure.name();
+    progress.accept(
+        String.format(
+            Locale.ROOT,
+            "%s %s: %.2f %s (%s %.2f)",
+            kind.name(),
+            figure.name(),
+            figure.ours(),
+            figure.unit(),
+            figure.against(),
+            figure.other()));
     figures.add(
         new Figure.Pair(figure.ours(), figure.other())
             .atMost(figure.target(), name, figure.against(), figure.unit()));

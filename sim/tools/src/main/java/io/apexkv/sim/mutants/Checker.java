@@ -46,6 +46,7 @@ public enum Checker {
   TABLES("tables", false, Set.of(), Set.of()),
   LEAKS("leaks", false, Set.of(), Set.of()),
   DECODERS("decoders", false, Set.of(), Set.of()),
+  COST("cost", false, Set.of(), Set.of()),
   LOG_MOVES("log-moves", false, Set.of(), Set.of()),
   NEW_NUMBERS("new-numbers", true, Set.of(), Set.of()),
   AUTHORIZED("authorized", true, Set.of(), Set.of()),

@@ -43,6 +43,7 @@ public final class Mutants {
               RestoreMutants.ALL,
               SurvivorMutants.ALL,
               RevisionMutants.ALL,
+              CostMutants.ALL,
               QuorumMutants.ALL)
           .flatMap(List::stream)
           .sorted(Comparator.comparingInt(Mutant::number))

@@ -42,6 +42,8 @@ public final class SimDisk implements DurableImage {
   private final DiskErrors errors = new DiskErrors();
   private final DiskDamage damage = new DiskDamage(files);
   private final CorruptReads corruptReads = new CorruptReads();
+  private long tableReads;
+  private long tableReadBytes;
 
   private @Nullable DiskListener listener;
   private long crashes;
@@ -139,6 +141,15 @@ public final class SimDisk implements DurableImage {
     return damage;
   }
 
+  /** How many reads of SSTables were submitted. */
+  public long tableReads() {
+    return tableReads;
+  }
+
+  public long tableReadBytes() {
+    return tableReadBytes;
+  }
+
   /** The corrupt sectors that the current process has read. */
   public CorruptReads corruptReads() {
     return corruptReads;
@@ -204,6 +215,10 @@ public final class SimDisk implements DurableImage {
       int offset,
       int length) {
     checkAligned(fileOffset, offset, length);
+    if (file.kind() == FileId.Kind.TABLE) {
+      tableReads++;
+      tableReadBytes += length;
+    }
     submit(startNanos, Kind.READ, ticket, file, fileOffset, buffer, offset, length, NO_BYTES);
   }
 

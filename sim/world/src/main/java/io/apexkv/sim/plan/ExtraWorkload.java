@@ -24,7 +24,9 @@ public enum ExtraWorkload {
   /** Some clients have limited permissions, which an admin changes. Requires level 2. */
   USERS,
   /** Clients use MVCC keyspaces, at level 2. A separate {@link SwarmOption} enables this. */
-  HISTORY;
+  HISTORY,
+  /** Probes check the cost of requests, at level 3. A separate {@link SwarmOption} enables this. */
+  COST;
 
   /** The default for a scenario that names no workloads. */
   public static final List<ExtraWorkload> USUAL = List.of(LOCKS, SCANS, WATCHES, HIDDEN_KEYS);

@@ -47,7 +47,9 @@ public enum SwarmOption {
   /** The cluster also reaches level 3. Otherwise it is held at level 2. */
   LEVEL_3(88),
   /** The cluster starts at level 2, and reaches level 3 under load, after a rolling restart. */
-  UPGRADE_TO_3(18);
+  UPGRADE_TO_3(18),
+  /** Probes check the cost of requests. */
+  COST(15);
 
   private final int percent;
 

@@ -3,6 +3,7 @@ package io.apexkv.sim.run;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
 import io.apexkv.sim.feature.RunContext;
+import io.apexkv.sim.feature.cost.CostFeature;
 import io.apexkv.sim.feature.diskspace.DiskSpaceFeature;
 import io.apexkv.sim.feature.downtimes.DowntimeFeature;
 import io.apexkv.sim.feature.healing.DiskCorruptionFeature;
@@ -64,6 +65,7 @@ public final class Features {
           RestoreFeature.KIND,
           MembershipFeature.KIND,
           MemoryCorruptionFeature.KIND,
+          CostFeature.KIND,
           ValidationFeature.KIND,
           LeakFeature.KIND,
           DecoderFeature.KIND);

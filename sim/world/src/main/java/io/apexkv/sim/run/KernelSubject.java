@@ -161,6 +161,11 @@ public final class KernelSubject implements Subject {
   }
 
   @Override
+  public long visitedKeys() {
+    return observed.visitedKeys();
+  }
+
+  @Override
   public long historyItems() {
     if (kernel.view(RevisionKeys.GROUP).isLoading()) {
       return 0;

@@ -3,6 +3,7 @@ package io.apexkv.sim.run;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.DiskTier;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.EngineFactory;
 import io.apexkv.kernel.store.ForwardingEngine;
@@ -16,6 +17,7 @@ import io.apexkv.sim.disk.LsmImage;
 import io.apexkv.sim.world.AppliedChange;
 import io.apexkv.sim.world.StoredWrite;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -32,6 +34,8 @@ final class ObservedEngines implements EngineFactory {
   private LongUnaryOperator appliedOfGroup = group -> 0;
   private Consumer<StoredWrite> writeListener = write -> {};
   private @Nullable LocalEngine local;
+  private final List<Observed> partitions = new ArrayList<>();
+  private long keyOperations;
 
   ObservedEngines(EngineFactory factory) {
     this.factory = factory;
@@ -46,6 +50,10 @@ final class ObservedEngines implements EngineFactory {
   /** The same for the local group. */
   void observeWrites(Consumer<StoredWrite> newListener) {
     writeListener = newListener;
+  }
+
+  long visitedKeys() {
+    return keyOperations + partitions.stream().mapToLong(Observed::scannedEntries).sum();
   }
 
   /** What the local group has. */
@@ -94,10 +102,24 @@ final class ObservedEngines implements EngineFactory {
   private final class Observed extends ForwardingEngine {
     private final long group;
     private final ValueRef item = new ValueRef();
+    private long scannedEntries;
 
     Observed(long group, Engine engine) {
       super(engine);
       this.group = group;
+      partitions.add(this);
+    }
+
+    long scannedEntries() {
+      DiskTier tables = diskTier(); // null again when the last table is gone
+      scannedEntries = tables == null ? scannedEntries : tables.visitedEntries();
+      return scannedEntries;
+    }
+
+    @Override
+    public boolean get(long hash, ByteBuffer key, int keyOffset, int keyLength, ValueRef value) {
+      keyOperations++;
+      return engine.get(hash, key, keyOffset, keyLength, value);
     }
 
     @Override
@@ -110,6 +132,7 @@ final class ObservedEngines implements EngineFactory {
         int valueOffset,
         int valueLength,
         long index) {
+      keyOperations++;
       engine.put(hash, key, keyOffset, keyLength, value, valueOffset, valueLength, index);
       if (listener != null && engine.get(hash, key, keyOffset, keyLength, item)) {
         tell(true);
@@ -121,6 +144,7 @@ final class ObservedEngines implements EngineFactory {
       if (listener != null && engine.get(hash, key, keyOffset, keyLength, item)) {
         tell(false);
       }
+      keyOperations++;
       return engine.delete(hash, key, keyOffset, keyLength);
     }
 
@@ -133,6 +157,7 @@ final class ObservedEngines implements EngineFactory {
       if (wasPresent && item.created() != Items.created(buffer, offset)) {
         tell(false);
       }
+      keyOperations++;
       engine.store(hash, buffer, offset);
       item.set(buffer, offset);
       if (item.changed() != oldVersion) {
@@ -142,6 +167,7 @@ final class ObservedEngines implements EngineFactory {
 
     @Override
     public void overwrite(long hash, ByteBuffer buffer, int offset) {
+      keyOperations++;
       engine.overwrite(hash, buffer, offset);
       item.set(buffer, offset);
       tell(true);

@@ -58,6 +58,11 @@ public interface Subject {
     return false;
   }
 
+  /** How many keys its partitions have looked up, written, or passed in scans of SSTables. */
+  default long visitedKeys() {
+    return 0;
+  }
+
   /** How many items of keyspaces with history it has in memory. */
   default long historyItems() {
     return 0;
