@@ -63,7 +63,7 @@ final class DiskNemesis implements Nemesis {
     this.run = run;
     this.cluster = cluster;
     pool = run.connect(cluster.addresses());
-    healing = new RepairWaiter(cluster);
+    healing = new RepairWaiter(cluster, ManagedCluster.HEALTH_TIMEOUT);
     random = RandomGeneratorFactory.of("L64X128MixRandom").create(run.plan.seed());
     for (String address : cluster.addresses()) {
       new MapClient(List.of(address), ManagedCluster.HEALTH_TIMEOUT)

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /** Waits until a test node has repaired itself. It only starts nodes and requests scrubs. */
-record RepairWaiter(TrialCluster cluster) {
+record RepairWaiter(TrialCluster cluster, Duration timeout) {
 
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
   private static final long POLL_MILLIS = 50;
@@ -42,7 +42,7 @@ record RepairWaiter(TrialCluster cluster) {
    * @return how many corruptions the node has detected since its start
    */
   long await(int node) throws IOException, InterruptedException, NotHealed {
-    long endNanos = System.nanoTime() + ManagedCluster.HEALTH_TIMEOUT.toNanos();
+    long endNanos = System.nanoTime() + timeout.toNanos();
     awaitLeaders();
     while (true) {
       try (NodeScrub scrub = NodeScrub.begin(address(node))) {
@@ -62,7 +62,7 @@ record RepairWaiter(TrialCluster cluster) {
 
   /** Starts or resumes all nodes, and waits until they follow their leaders. */
   void awaitLeaders() throws IOException, NotHealed {
-    if (!cluster.heal(ManagedCluster.HEALTH_TIMEOUT)) {
+    if (!cluster.heal(timeout)) {
       throw notHealed("the nodes did not all follow their leaders");
     }
   }
@@ -84,7 +84,7 @@ record RepairWaiter(TrialCluster cluster) {
     List<String> troubles = RepairStatus.take(addresses).problems("node");
     return new NotHealed(
         "the node did not heal within "
-            + ManagedCluster.HEALTH_TIMEOUT.toSeconds()
+            + timeout.toSeconds()
             + " s: "
             + (troubles.isEmpty() ? how : String.join("; ", troubles)));
   }

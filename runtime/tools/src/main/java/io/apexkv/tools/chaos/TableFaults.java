@@ -9,6 +9,7 @@ import io.apexkv.server.disk.FileNames;
 import io.apexkv.tools.trial.TrialCluster;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -26,7 +27,7 @@ final class TableFaults {
   static final long MEMORY_BYTES = 128 << 20;
   static final long DATA_BYTES = 4 * MEMORY_BYTES;
   private static final int FAULTS = 50;
-  private static final int FAULTS_PER_SCRUB = 5;
+  private static final Duration SCRUB_TIMEOUT = Duration.ofMinutes(5);
   private static final int FAULTS_PER_KILL = 12;
   private static final List<FileCorruption> CORRUPTIONS =
       List.of(FileCorruption.FLIP, FileCorruption.ZERO, FileCorruption.SWAP);
@@ -45,7 +46,7 @@ final class TableFaults {
     this.run = run;
     this.cluster = cluster;
     this.random = random;
-    healing = new RepairWaiter(cluster);
+    healing = new RepairWaiter(cluster, SCRUB_TIMEOUT);
     keys = new BulkKeys(client, DATA_BYTES);
   }
 
@@ -60,12 +61,10 @@ final class TableFaults {
       for (int key : affected) {
         use(key);
       }
-      if (fault % FAULTS_PER_SCRUB == 0) {
-        for (int node = 1; node <= cluster.nodes(); node++) {
-          healing.await(node);
-        }
-      }
       faults.incrementAndGet();
+    }
+    for (int node = 1; node <= cluster.nodes(); node++) {
+      healing.await(node);
     }
     found += foundSinceStart();
   }
@@ -111,7 +110,7 @@ final class TableFaults {
     throw new IOException("node " + node + " has no SSTable of group " + group);
   }
 
-  /** Lets a read, a log entry, or only the next scrub meet the corruption. */
+  /** Lets a read, a log entry, or only a compaction or the final scrub meet the corruption. */
   private void use(int key) throws RepairWaiter.NotHealed {
     int choice = random.nextInt(3);
     if (choice == 0) {
