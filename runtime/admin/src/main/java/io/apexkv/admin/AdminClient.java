@@ -14,10 +14,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Sends administrative requests to one node, each call on a new connection. Nodes before version
@@ -104,6 +108,25 @@ public record AdminClient(NodeDialer dialer, String address, Duration timeout) {
   /** Reports the certificates of an etcd endpoint. */
   public void reportEndpoint(String name, List<CertificateExpiry> certificates) throws IOException {
     subcommand("ENDPOINT", name, CertificateExpiry.encode(certificates));
+  }
+
+  /**
+   * Adds an etcd endpoint to the node's registry, or removes it. Returns how long each URL of its
+   * scope has been silent; empty if the node does not answer, or has no registry.
+   */
+  public Map<String, Duration> updateMember(String scope, String url, boolean isMember) {
+    Map<String, Duration> silence = new HashMap<>();
+    try {
+      Matcher line =
+          Pattern.compile("(\\S+) (\\d{1,18})")
+              .matcher(subcommand("MEMBER", isMember ? "ADD" : "REMOVE", scope, url));
+      while (line.find()) {
+        silence.put(line.group(1), Duration.ofMillis(Long.parseLong(line.group(2))));
+      }
+      return silence;
+    } catch (IOException unavailable) {
+      return Map.of();
+    }
   }
 
   /** The certificates on which the node's clients depend; empty if it does not report them. */

@@ -2,11 +2,13 @@ package io.apexkv.etcd;
 
 import io.apexkv.admin.tls.EndpointTls;
 import io.apexkv.console.command.UserMistake;
-import io.apexkv.etcd.gateway.GatewayServer;
+import io.apexkv.etcd.copy.EtcdCopier;
+import io.apexkv.etcd.gateway.Gateway;
 import io.apexkv.etcd.link.ClusterLink;
+import io.apexkv.etcd.link.MemberDirectory;
+import io.apexkv.etcd.port.ClientPort;
 import io.apexkv.etcd.service.EtcdServices;
 import io.apexkv.kernel.base.Nullable;
-import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
@@ -14,11 +16,13 @@ import io.netty.util.NetUtil;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/** A running etcd-compatible server: its event loops, services, gRPC port and JSON gateway. */
+/** A running etcd-compatible server: its event loops, services, and ports. */
 public final class EtcdEndpoint implements AutoCloseable {
 
   /**
@@ -29,7 +33,14 @@ public final class EtcdEndpoint implements AutoCloseable {
       InetSocketAddress address,
       @Nullable EndpointTls tls,
       EtcdServices.Settings services,
-      GatewayServer.@Nullable Settings gateway) {}
+      @Nullable GatewayPort gateway) {}
+
+  /**
+   * A second port for JSON clients.
+   *
+   * @param urls the advertised URLs of all such ports; if empty, each client gets the URL it used
+   */
+  public record GatewayPort(InetSocketAddress address, List<String> urls) {}
 
   /** On a small machine one thread runs all sockets and services, which saves two thread hops. */
   private static final int CORES_PER_THREAD = 3;
@@ -37,10 +48,11 @@ public final class EtcdEndpoint implements AutoCloseable {
   private static final int MAX_THREADS = 8;
 
   private final EventLoopGroup threads;
+  private final MemberDirectory members;
   private final EtcdServices services;
-  private final GrpcServer port;
+  private final ClientPort port;
   private final CertificateReporter reporter;
-  private final @Nullable GatewayServer gateway;
+  private final @Nullable ClientPort gateway;
 
   /**
    * Starts serving. The caller remains responsible for closing the link.
@@ -53,26 +65,36 @@ public final class EtcdEndpoint implements AutoCloseable {
     threads =
         new MultiThreadIoEventLoopGroup(
             count, new DefaultThreadFactory("etcd", true), NioIoHandler.newFactory());
-    EventLoop thread = threads.next();
-    services = new EtcdServices(link, thread, settings.services());
-    gateway = openGateway(settings, thread);
-    try {
-      port = new GrpcServer(settings.address(), settings.tls(), services, threads);
-    } catch (IOException refused) {
-      throw bindFailure(settings.address(), "--port", refused);
+    members = new MemberDirectory(link);
+    services =
+        new EtcdServices(
+            link, threads.next(), settings.services(), members, EtcdCopier::writeSnapshot);
+    Semaphore bodyBytes =
+        new Semaphore(Math.clamp(settings.services().memoryBytes() / 2, 0, Integer.MAX_VALUE));
+    GatewayPort second = settings.gateway();
+    gateway =
+        second == null
+            ? null
+            : listen(
+                "--gateway-port",
+                second.address(),
+                settings.tls(),
+                new Gateway(services, second.urls(), bodyBytes));
+    port =
+        listen(
+            "--port", settings.address(), settings.tls(), new Gateway(services, null, bodyBytes));
+    if (settings.services().urls().isEmpty()) {
+      members.join(settings.tls() == null ? "http://" : "https://", port.address());
     }
     reporter = new CertificateReporter(link.seeds(), port.url(), settings.tls());
   }
 
-  private @Nullable GatewayServer openGateway(Settings settings, EventLoop thread) {
-    GatewayServer.Settings wanted = settings.gateway();
-    if (wanted == null) {
-      return null;
-    }
+  private ClientPort listen(
+      String option, InetSocketAddress address, @Nullable EndpointTls tls, Gateway json) {
     try {
-      return new GatewayServer(wanted, settings.tls(), services, thread);
+      return new ClientPort(address, tls, services, json, threads);
     } catch (IOException refused) {
-      throw bindFailure(wanted.address(), "--gateway-port", refused);
+      throw bindFailure(address, option, refused);
     }
   }
 
@@ -92,26 +114,30 @@ public final class EtcdEndpoint implements AutoCloseable {
     return services;
   }
 
-  /** Where it listens for gRPC. */
+  /** The URL of the client port. */
   public String url() {
     return port.url();
   }
 
-  /** Where it listens for JSON; empty without a gateway. */
+  /** The URL of the separate gateway port, if there is one. */
   public Optional<String> gatewayUrl() {
-    return Optional.ofNullable(gateway).map(GatewayServer::url);
+    return Optional.ofNullable(gateway).map(ClientPort::url);
   }
 
   /** Closes all streams immediately, and drains other calls for a few seconds. */
   @Override
   public void close() throws InterruptedException {
     reporter.close();
-    port.refuseNewCalls();
-    services.stop();
-    if (gateway != null) {
-      gateway.drain();
+    members.close();
+    List<ClientPort> ports = gateway == null ? List.of(port) : List.of(port, gateway);
+    for (ClientPort each : ports) {
+      each.refuseNewCalls();
     }
-    port.drain();
+    services.stop();
+    long deadlineNanos = System.nanoTime() + ClientPort.DRAIN_TIMEOUT.toNanos();
+    for (ClientPort each : ports) {
+      each.drain(deadlineNanos);
+    }
     stopThreads();
   }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import com.google.protobuf.ByteString;
 import io.apexkv.etcd.link.ClusterLink;
 import io.apexkv.etcd.service.EtcdServices;
+import io.apexkv.etcd.service.Retention;
 import io.apexkv.server.node.RunningNode;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.PutRequest;
@@ -37,7 +38,8 @@ class WithoutCommandLineTest {
         new EtcdEndpoint.Settings(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
             null,
-            new EtcdServices.Settings(List.of(), Duration.ofSeconds(5), 8 << 20),
+            new EtcdServices.Settings(
+                List.of(), Duration.ofSeconds(5), 8 << 20, Retention.UNLIMITED),
             null);
     try (RunningNode _ =
             RunningNode.start(RunningNode.formatted(directory.resolve("data"), 1, members, 1));

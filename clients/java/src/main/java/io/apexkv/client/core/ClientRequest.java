@@ -312,6 +312,13 @@ public final class ClientRequest {
     return frame.slice(PARTS, bytes() - PARTS);
   }
 
+  /** Copies such a request before it is submitted, because a request can be submitted only once. */
+  public ClientRequest copyOfHistory() {
+    ClientRequest copy = history(code == ClientCommand.HISTORY_WRITE, hasWrites, bytes() - PARTS);
+    copy.historyPayload().put(historyPayload());
+    return storesHistory() ? copy.storing() : copy;
+  }
+
   private boolean isForHistory() {
     return code == ClientCommand.HISTORY_READ || code == ClientCommand.HISTORY_WRITE;
   }

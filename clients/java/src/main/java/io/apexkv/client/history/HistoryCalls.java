@@ -124,6 +124,22 @@ public record HistoryCalls(HistorySender sender, int keyspace, int owner) {
   }
 
   /**
+   * Repeats a {@link #stream} with the same result. It counts as in flight, so it also works within
+   * the grace period after a compaction.
+   *
+   * @param revision the revision of the earlier result
+   */
+  public void streamAgain(
+      RangeQuery query,
+      long revision,
+      Consumer<List<KeyVersion>> pages,
+      HistoryCallback<RangeResult> then) {
+    RangePaginator paginator = new RangePaginator(this, query, then);
+    paginator.pinRevision(revision, RevisionClause.WHOLE);
+    paginator.stream(pages);
+  }
+
+  /**
    * Runs a transaction. If it has changed keys and its reads then fail, it ends as UNKNOWN. Range
    * comparisons are evaluated before it is sent, so later calls may overtake it.
    */

@@ -53,7 +53,7 @@ final class RangePaginator {
     begin();
   }
 
-  private void pinRevision(long newest, int position) {
+  void pinRevision(long newest, int position) {
     revision = newest;
     clause.option(RevisionClause.BEGUN, true);
     if (query.revision() == 0) {

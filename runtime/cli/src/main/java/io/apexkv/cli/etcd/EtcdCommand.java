@@ -14,7 +14,6 @@ import io.apexkv.console.command.OptionRange;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.shell.Durations;
 import io.apexkv.etcd.EtcdEndpoint;
-import io.apexkv.etcd.gateway.GatewayServer;
 import io.apexkv.etcd.link.ClusterLink;
 import io.apexkv.etcd.link.OutageLogger;
 import io.apexkv.etcd.service.EtcdServices;
@@ -61,6 +60,7 @@ public final class EtcdCommand extends ApexCommand {
   @Mixin private ServersOption servers;
   @Mixin private DirOption dir;
   @Mixin private EndpointTlsOptions tlsOptions;
+  @Mixin private AutoCompactionOptions compaction = new AutoCompactionOptions();
 
   @Option(
       names = "--keyspace",
@@ -82,7 +82,9 @@ public final class EtcdCommand extends ApexCommand {
       names = "--port",
       paramLabel = "PORT",
       defaultValue = "2379",
-      description = "The port for gRPC; 0 takes a free one. Default: ${DEFAULT-VALUE}.")
+      description =
+          "The port for gRPC, JSON, probes and metrics; 0 takes a free one. Default:"
+              + " ${DEFAULT-VALUE}.")
   private int port;
 
   @Option(
@@ -95,14 +97,14 @@ public final class EtcdCommand extends ApexCommand {
       split = ",",
       paramLabel = "URL",
       description =
-          "The client URLs of all endpoints, for MemberList. Default: the URL that the"
-              + " client called.")
+          "The client URLs of all endpoints, for MemberList. Default: the endpoints discover"
+              + " each other.")
   private List<String> advertised = List.of();
 
   @Option(
       names = "--gateway-port",
       paramLabel = "PORT",
-      description = "A port for etcd's JSON over HTTP, which Patroni uses. Default: none.")
+      description = "A second port for etcd's JSON, which --port serves too. Default: none.")
   private @Nullable Integer gatewayPort;
 
   @Option(
@@ -192,11 +194,12 @@ public final class EtcdCommand extends ApexCommand {
     return new EtcdEndpoint.Settings(
         address(tls != null),
         tls,
-        new EtcdServices.Settings(advertised, Duration.ofSeconds(progressSeconds), memoryBytes),
-        gateway(memoryBytes));
+        new EtcdServices.Settings(
+            advertised, Duration.ofSeconds(progressSeconds), memoryBytes, compaction.retention()),
+        gateway());
   }
 
-  private GatewayServer.@Nullable Settings gateway(long callBytes) {
+  private EtcdEndpoint.@Nullable GatewayPort gateway() {
     if (gatewayPort == null) {
       if (!advertisedGateways.isEmpty()) {
         throw new UserMistake("--gateway-advertise needs a gateway.", "Give --gateway-port too.");
@@ -205,8 +208,8 @@ public final class EtcdCommand extends ApexCommand {
     }
     OptionRange.require("--gateway-port", gatewayPort, 0, MAX_PORT);
     requireUrls("--gateway-advertise", advertisedGateways);
-    return new GatewayServer.Settings(
-        new InetSocketAddress(bind, gatewayPort), advertisedGateways, callBytes / 2);
+    return new EtcdEndpoint.GatewayPort(
+        new InetSocketAddress(bind, gatewayPort), advertisedGateways);
   }
 
   private static void requireUrls(String option, List<String> urls) {

@@ -1,5 +1,6 @@
 package io.apexkv.cli.exchange;
 
+import io.apexkv.client.history.HistorySender;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.text.Amounts;
@@ -8,7 +9,6 @@ import io.apexkv.console.text.Paragraph;
 import io.apexkv.console.text.ProgressLine;
 import io.apexkv.console.text.Screen;
 import io.apexkv.console.text.ValueText;
-import io.apexkv.etcd.copy.EtcdAddress;
 import io.apexkv.etcd.copy.EtcdCopier;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import java.io.IOException;
@@ -33,7 +33,14 @@ final class EtcdCopyRunner {
     this.keyspace = keyspace;
   }
 
-  int load(EtcdAddress source, ClusterConnection access) throws IOException {
+  /** An import from a running etcd or from a snapshot. */
+  @FunctionalInterface
+  interface Loader {
+    EtcdCopier.Copied load(HistorySender cluster, String keyspace, EtcdCopier.CopyProgress progress)
+        throws IOException;
+  }
+
+  int load(Loader source, ClusterConnection access) throws IOException {
     if (!keyspace.matches("[\\w-]{1,32}")) {
       throw new UserMistake(
           "--keyspace is '" + keyspace + "', expected 1 to 32 letters, digits, '-' and '_'.",
@@ -46,7 +53,7 @@ final class EtcdCopyRunner {
     }
     EtcdCopier.Copied copied;
     try (ProgressLine line = new ProgressLine(screen)) {
-      copied = EtcdCopier.load(source, access.client()::submit, keyspace, progress(line));
+      copied = source.load(access.client()::submit, keyspace, progress(line));
     }
     return summarize(
         copied,

@@ -8,6 +8,7 @@ import io.apexkv.console.shell.FileName;
 import io.apexkv.console.text.ProgressLine;
 import io.apexkv.console.text.Screen;
 import io.apexkv.etcd.copy.EtcdAddress;
+import io.apexkv.etcd.copy.EtcdCopier;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import java.io.IOException;
@@ -28,8 +29,8 @@ import picocli.CommandLine.Parameters;
           + " it takes the strings with their expiry.",
       "It overwrites existing keys, and deletes none. It reports skipped records, and"
           + " continues. After an interruption, run it again.",
-      "From etcd it copies one revision into a new history keyspace, atomically. Keys"
-          + " keep their revisions and leases."
+      "From etcd, or a file of 'etcdctl snapshot save', it copies one revision into a new"
+          + " history keyspace, atomically. Keys keep their revisions and leases."
     },
     sortOptions = false,
     exitCodeList = {
@@ -108,12 +109,19 @@ public final class ImportCommand extends ApexCommand {
     }
     redisTls.validate(from);
     if (from != null && EtcdSourceOptions.isEtcd(from)) {
-      return copyEtcd(etcd.address(from, cluster.timeout()));
+      EtcdAddress address = etcd.address(from, cluster.timeout());
+      return copyEtcd((to, name, progress) -> EtcdCopier.load(address, to, name, progress));
     }
     if (etcd.areGiven()) {
       throw new UserMistake(
           "the options --etcd-... are for an import from etcd.",
           "Give a source like etcd://127.0.0.1:2379.");
+    }
+    if (from != null && !from.contains("://") && !from.equals("-")) {
+      Path file = FileName.expanded(from);
+      if (EtcdCopier.isSnapshot(file)) {
+        return copyEtcd((to, name, progress) -> EtcdCopier.loadSnapshot(file, to, name, progress));
+      }
     }
     long beganNanos = System.nanoTime();
     Screen screen = Screen.of(spec);
@@ -138,7 +146,7 @@ public final class ImportCommand extends ApexCommand {
     }
   }
 
-  private int copyEtcd(EtcdAddress source) throws IOException {
+  private int copyEtcd(EtcdCopyRunner.Loader source) throws IOException {
     if (passwordFile != null || !ignored.isEmpty()) {
       throw new UserMistake(
           "--password-file and --ignore-fields are not for etcd.",

@@ -176,15 +176,15 @@ class EndpointCallsTest {
         RawEtcd its = new RawEtcd(small.url());
         RawWatches keys = its.watch(watching("big/"));
         RawWatches values = its.watch(watching("big/").setPrevKv(true))) {
-      String ofAll = statusOf(() -> its.kv.range(range("big/").build()));
+      String ofAll = statusOf(() -> its.kv.range(descending("big/")));
       assertTrue(ofAll.startsWith("RESOURCE_EXHAUSTED: apexkv: the call needs over"), ofAll);
 
-      var unread = withUnreadAnswer(its, range("big/a").build());
-      Runnable second = () -> its.kv.range(range("big/b").build());
-      assertEquals("RESOURCE_EXHAUSTED: etcdserver: too many requests", statusOf(second));
+      var unread = withUnreadAnswer(its, descending("big/a"));
+      var second = KVGrpc.newFutureStub(its.channel).range(descending("big/b"));
+      eventually(() -> RawEtcd.get(small.url() + "/metrics").contains("waiting_calls 1.0"));
       assertEquals(28, its.count("big/"));
       unread.cancel("enough", null);
-      eventually(() -> statusOf(second).equals("OK"));
+      assertEquals(12, second.get().getKvsCount());
 
       assertEquals(
           "UNAVAILABLE: etcdserver: request timed out",
@@ -232,8 +232,13 @@ class EndpointCallsTest {
       for (int page = 0; page < 3; page++) {
         request.setKey(its.kv.range(request.build()).getKvs(0).getKey().concat(bytes("\0")));
       }
-      eventually(() -> statusOf(() -> its.kv.range(range("left/").build())).equals("OK"));
+      eventually(() -> statusOf(() -> its.kv.range(descending("left/"))).equals("OK"));
     }
+  }
+
+  /** A Range that must be buffered. */
+  private static RangeRequest descending(String prefix) {
+    return range(prefix).setSortOrder(RangeRequest.SortOrder.DESCEND).build();
   }
 
   private static ClientCall<?, ?> withUnreadAnswer(RawEtcd of, RangeRequest request)
@@ -372,7 +377,7 @@ class EndpointCallsTest {
           List.of(URI.create(own.endpoint.url())),
           jetcd.getClusterClient().listMember().get().getMembers().getFirst().getClientURIs());
       assertEquals(
-          "3.5.13",
+          "3.7.1",
           jetcd.getMaintenanceClient().statusMember(own.endpoint.url()).get().getVersion());
     }
   }

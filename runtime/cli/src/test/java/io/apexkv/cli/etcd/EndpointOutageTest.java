@@ -34,7 +34,7 @@ class EndpointOutageTest {
   @TempDir Path directory;
 
   @Test
-  void withoutALeaderItServesNobodyAndThenGoesOn() throws Exception {
+  void withoutALeaderItServesNoDataButKeepsWatches() throws Exception {
     Metadata header = new Metadata();
     header.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
     try (NodeWithEndpoint own = new NodeWithEndpoint(directory);
@@ -49,14 +49,25 @@ class EndpointOutageTest {
       own.stopNode();
       assertEquals("UNAVAILABLE: etcdserver: no leader", strict.error());
       String unsure = "UNAVAILABLE: apexkv: the endpoint reaches no leader; see its log";
-      assertEquals(unsure, patient.error());
-      assertEquals(unsure, statusOf(() -> client.count("b")));
+      eventually(() -> statusOf(() -> client.count("b")).equals(unsure));
+      RawWatches late = new RawWatches(client.channel);
+      late.create(watching("a").setStartRevision(revision));
+      String url = own.endpoint.url();
+      assertEquals("200 ok", RawEtcd.get(url + "/livez"));
+      assertTrue(RawEtcd.get(url + "/readyz").startsWith("503 [-]linearizable_read"));
+      assertTrue(RawEtcd.get(url + "/health").startsWith("503"));
+      assertTrue(RawEtcd.get(url + "/health?serializable=true").startsWith("200"));
+      assertTrue(RawEtcd.get(url + "/metrics").contains("etcd_server_has_leader 0.0"));
       assertEquals(2, client.call(ProtocolExtensions.HEALTH, StringValue.of("")).getValue());
 
       own.startNode();
       eventually(() -> statusOf(() -> client.count("b")).equals("OK"));
       assertEquals(
           1, client.watch(watching("b").setStartRevision(revision)).next().getEventsCount());
+      long after = client.put("a", "");
+      assertEquals(after, patient.next().getEvents(0).getKv().getModRevision());
+      assertTrue(late.next().getCreated());
+      assertEquals(after, late.next().getEvents(0).getKv().getModRevision());
     }
   }
 

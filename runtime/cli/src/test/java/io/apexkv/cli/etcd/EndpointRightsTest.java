@@ -150,7 +150,7 @@ class EndpointRightsTest {
   void aCertificateThatNobodyChecksNamesNoUser() throws Exception {
     try (EtcdEndpoint open = own.anotherEndpoint(Arrays.copyOf(optionsFor(certs), 2));
         RawEtcd client = connect(open, certs, certs, "root")) {
-      for (var method : open.services().methods()) {
+      for (var method : open.services().methods().values()) {
         boolean isHealth = method.getFullMethodName().contains("Health");
         assertEquals(
             isHealth ? "OK" : DENIED,

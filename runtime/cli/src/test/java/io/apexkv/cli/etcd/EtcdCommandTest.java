@@ -19,6 +19,8 @@ class EtcdCommandTest {
     "--advertise=localhost:2379, 64, expected a URL with a port",
     "--call-memory=1k, 64, expected 8m to",
     "--tls-client-ca=ca.pem, 64, needs both --tls-cert and --tls-key",
+    "--auto-compaction-mode=daily, 64, periodic or revision",
+    "--auto-compaction-retention=soon, 64, such as 30m",
     "--port=0, 3, there is no local cluster"
   })
   void aMistakeIsExplained(String option, int exitCode, String words) {

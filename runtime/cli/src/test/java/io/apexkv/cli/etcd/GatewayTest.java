@@ -164,7 +164,7 @@ class GatewayTest {
   @Test
   void membersHaveUrlsOfGateways() throws Exception {
     assertEquals(
-        "200 {'etcdserver':'3.5.13','etcdcluster':'3.5.0'}", send(request(url + "/version")));
+        "200 {'etcdserver':'3.7.1','etcdcluster':'3.7.0'}", send(request(url + "/version")));
     assertHas("'clientURLs':['" + url + "']", post(url, "cluster/member/list", ""));
     try (EtcdEndpoint other =
         own.anotherEndpoint(
@@ -242,6 +242,14 @@ class GatewayTest {
       assertHas("200 ", post(at, "kv/range", "{'key':'eA=='}"));
       assertHas(
           "403 {'error':'etcdserver: permission denied'", post(at, "kv/put", "{'key':'eA=='}"));
+
+      for (HttpClient.Version version : HttpClient.Version.values()) {
+        var read = posting(secure.url(), "kv/range", "{'key':'eA=='}").version(version);
+        var response = http.send(read.build(), HttpResponse.BodyHandlers.discarding());
+        assertEquals(List.of(200, version), List.of(response.statusCode(), response.version()));
+        assertHas("403 ", send(posting(secure.url(), "kv/put", "{'key':'eA=='}").version(version)));
+        assertHas("3.7.1", send(request(secure.url() + "/version").version(version)));
+      }
     }
   }
 

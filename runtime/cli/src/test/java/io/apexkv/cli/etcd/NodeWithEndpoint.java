@@ -27,15 +27,24 @@ final class NodeWithEndpoint implements AutoCloseable {
 
   /** The endpoint has the cluster key, and these options of {@code apex etcd}. */
   NodeWithEndpoint(Path directory, String... options) throws Exception {
+    this(directory, true, options);
+  }
+
+  /** Without TLS to the node, which manages only a few MB/s under the tests' JIT settings. */
+  static NodeWithEndpoint plain(Path directory, String... options) throws Exception {
+    return new NodeWithEndpoint(directory, false, options);
+  }
+
+  private NodeWithEndpoint(Path directory, boolean hasTls, String[] options) throws Exception {
     var members = RunningNode.members(1);
     address = members.getFirst().address();
     ClusterKeys keys = ClusterKeys.parse(ClusterKeys.generate());
     ServerTls tls =
         new ServerTls(TlsMode.REQUIRE, ClusterKeyFile.identity(keys), TlsMode.OFF, null);
-    settings =
-        RunningNode.formatted(directory.resolve("data"), 1, members, 1).withKeys(keys).withTls(tls);
+    NodeSettings plain = RunningNode.formatted(directory.resolve("data"), 1, members, 1);
+    settings = hasTls ? plain.withKeys(keys).withTls(tls) : plain;
     node = RunningNode.start(settings);
-    NodeConnector.configure(_ -> NodeDialer.of(tls));
+    NodeConnector.configure(_ -> hasTls ? NodeDialer.of(tls) : NodeDialer.PLAIN);
     link = ClusterLink.await(List.of(address), "etcd");
     endpoint = anotherEndpoint(options);
   }

@@ -24,6 +24,9 @@ import io.grpc.stub.ClientCalls;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Callable;
 
@@ -71,6 +74,23 @@ final class RawEtcd implements AutoCloseable {
       return "OK";
     } catch (StatusRuntimeException refused) {
       return String.valueOf(refused.getMessage());
+    }
+  }
+
+  /** The HTTP status and the body. */
+  static String get(String url) throws Exception {
+    return http(HttpRequest.newBuilder(URI.create(url)));
+  }
+
+  static String post(String url, String body) throws Exception {
+    return http(
+        HttpRequest.newBuilder(URI.create(url)).POST(HttpRequest.BodyPublishers.ofString(body)));
+  }
+
+  private static String http(HttpRequest.Builder request) throws Exception {
+    try (HttpClient http = HttpClient.newHttpClient()) {
+      var response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+      return response.statusCode() + " " + response.body().strip();
     }
   }
 

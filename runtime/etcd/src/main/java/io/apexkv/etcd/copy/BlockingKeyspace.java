@@ -1,5 +1,6 @@
 package io.apexkv.etcd.copy;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.apexkv.client.history.ChangeBatch;
 import io.apexkv.client.history.ChangeFeed;
 import io.apexkv.client.history.HistoryCallback;
@@ -15,14 +16,16 @@ import io.apexkv.client.history.RangeQuery;
 import io.apexkv.client.history.RangeResult;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
 
 /** Blocking access to the ApexKV keyspace of an etcd import or export. */
@@ -33,9 +36,6 @@ record BlockingKeyspace(HistoryCalls calls) {
    * revision, so they are copied, and a later revision deletes them.
    */
   static final long EXPIRED_LEASE_SECONDS = 1;
-
-  /** The page size, chosen so that a page of maximum-size values fits into a small heap. */
-  private static final int PAGE_KEYS = 100;
 
   /** The cluster has refused a call, or has not answered. */
   static final class CallFailed extends IOException {
@@ -59,8 +59,15 @@ record BlockingKeyspace(HistoryCalls calls) {
 
   static <T> T await(Consumer<HistoryCallback<T>> call) throws CallFailed {
     CompletableFuture<T> end = new CompletableFuture<>();
-    call.accept(
-        HistoryCallback.of(end::complete, why -> end.completeExceptionally(new CallFailed(why))));
+    call.accept(completing(end));
+    return join(end);
+  }
+
+  private static <T> HistoryCallback<T> completing(CompletableFuture<T> end) {
+    return HistoryCallback.of(end::complete, why -> end.completeExceptionally(new CallFailed(why)));
+  }
+
+  private static <T> T join(CompletableFuture<T> end) throws CallFailed {
     try {
       return end.join();
     } catch (CompletionException failed) {
@@ -68,21 +75,24 @@ record BlockingKeyspace(HistoryCalls calls) {
     }
   }
 
-  /** Reads all keys of a revision. */
+  /** Reads all keys of a revision, one page at a time. The sink runs on the calling thread. */
   void read(long revision, KeySink sink) throws IOException {
-    KeyInterval rest = KeyInterval.all();
-    while (true) {
-      RangeQuery query = RangeQuery.of(rest).at(revision).limit(PAGE_KEYS);
-      RangeResult page = await(then -> calls.range(query, then));
-      for (KeyVersion version : page.versions()) {
+    BlockingQueue<Runnable> responses = new LinkedBlockingQueue<>();
+    HistorySender sender =
+        (request, then) ->
+            calls.sender().submit(request, outcome -> responses.add(() -> then.completed(outcome)));
+    List<KeyVersion> page = new ArrayList<>();
+    CompletableFuture<RangeResult> end = new CompletableFuture<>();
+    new HistoryCalls(sender, calls.keyspace())
+        .stream(RangeQuery.of(KeyInterval.all()).at(revision), page::addAll, completing(end));
+    while (!end.isDone()) {
+      Uninterruptibles.takeUninterruptibly(responses).run();
+      for (KeyVersion version : page) {
         sink.accept(version);
       }
-      if (!page.hasMore()) {
-        return;
-      }
-      byte[] last = page.versions().getLast().key();
-      rest = new KeyInterval(Arrays.copyOf(last, last.length + 1), rest.end());
+      page.clear();
     }
+    join(end);
   }
 
   /** The time to live of each lease, in whole seconds. */

@@ -28,20 +28,20 @@ import java.util.TreeMap;
 final class BoltFileWriter implements Closeable {
 
   private static final int PAGE_BYTES = 4096;
-  private static final int HEADER_BYTES = 16;
-  private static final int ELEMENT_BYTES = 16;
+  static final int HEADER_BYTES = 16;
+  static final int ELEMENT_BYTES = 16;
 
   /** A leaf spans several pages, so that values of a few KiB waste little of etcd's quota. */
   private static final int LEAF_BYTES = 4 * PAGE_BYTES;
 
   private static final int MAX_CHILDREN = 100;
 
-  private static final int BRANCH = 1;
+  static final int BRANCH = 1;
   private static final int LEAF = 2;
   private static final int META = 4;
   private static final int FREE_LIST = 16;
 
-  private static final int MAGIC = 0xED0CDAED;
+  static final int MAGIC = 0xED0CDAED;
   private static final int VERSION = 2;
   private static final long FREE_LIST_PAGE = 2;
 

@@ -1,11 +1,14 @@
 package io.apexkv.etcd.copy;
 
+import io.apexkv.client.history.HistoryCalls;
 import io.apexkv.client.history.HistoryFailure;
 import io.apexkv.client.history.HistorySender;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Implements the etcd modes of {@code apex import} and {@code apex export}. */
@@ -36,11 +39,36 @@ public final class EtcdCopier {
     }
   }
 
+  /** Like {@link #load}, from a file of {@code etcdctl snapshot save}. */
+  public static Copied loadSnapshot(
+      Path file, HistorySender cluster, String keyspace, CopyProgress progress) throws IOException {
+    progress.show("reading the snapshot", 0, 0);
+    try (Arena arena = Arena.ofConfined()) {
+      return new EtcdImport(new EtcdSnapshotReader(file, arena), cluster, keyspace, progress).run();
+    }
+  }
+
+  /** Whether a file begins like a snapshot of etcd. */
+  public static boolean isSnapshot(Path file) throws IOException {
+    return Files.isRegularFile(file) && Files.isReadable(file) && BoltFileReader.hasMagic(file);
+  }
+
+  /** The endpoint's {@link io.apexkv.etcd.service.SnapshotWriter}. */
+  public static long writeSnapshot(HistoryCalls keyspace, Path file, Runnable onProgress)
+      throws IOException {
+    return new EtcdExport(new BlockingKeyspace(keyspace), (_, _, _) -> onProgress.run())
+        .writeTo(file)
+        .revision;
+  }
+
   /** Writes a keyspace into an empty file, as a snapshot that etcd can restore. */
   public static Copied save(
       HistorySender cluster, String keyspace, Path file, CopyProgress progress) throws IOException {
     try {
-      return new EtcdExport(BlockingKeyspace.find(cluster, keyspace), progress).writeTo(file);
+      BlockingKeyspace source = BlockingKeyspace.find(cluster, keyspace);
+      Copied copied = new EtcdExport(source, progress).writeTo(file);
+      return new Copied(
+          copied.revision, copied.keys, copied.leases, source.firstChangeAfter(copied.revision));
     } catch (BlockingKeyspace.CallFailed failed) {
       throw new UserMistake(
           ExitCodes.FAILED,

@@ -8,6 +8,7 @@ import java.util.Map;
 /** One export of a keyspace's newest revision as a snapshot of etcd. */
 record EtcdExport(BlockingKeyspace source, EtcdCopier.CopyProgress progress) {
 
+  /** Does not look for later changes. */
   EtcdCopier.Copied writeTo(Path file) throws IOException {
     HistoryStatus status = BlockingKeyspace.await(source.calls()::status);
     Map<Long, Long> leaseSeconds = source.leaseSeconds();
@@ -22,11 +23,7 @@ record EtcdExport(BlockingKeyspace source, EtcdCopier.CopyProgress progress) {
             progress.show("reading keys", snapshot.keys(), status.keys());
           });
       snapshot.write(status.revision(), leaseSeconds, progress);
-      return new EtcdCopier.Copied(
-          status.revision(),
-          snapshot.keys(),
-          leaseSeconds.size(),
-          source.firstChangeAfter(status.revision()));
+      return new EtcdCopier.Copied(status.revision(), snapshot.keys(), leaseSeconds.size(), null);
     }
   }
 }

@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Imports a running etcd into a new keyspace, which serves no requests until it is complete. So
+ * Imports etcd's data into a new keyspace, which serves no requests until it is complete. So
  * clients never see a partial copy, and the next import replaces an aborted import.
  */
 final class EtcdImport {
@@ -32,7 +32,7 @@ final class EtcdImport {
   private static final int NO_ANSWER = 3;
   private static final int BATCH_BYTES = 256 << 10;
 
-  private final EtcdReader source;
+  private final EtcdSource source;
   private final HistorySender cluster;
   private final String name;
   private final EtcdCopier.CopyProgress progress;
@@ -44,7 +44,7 @@ final class EtcdImport {
   private boolean mayBeOpen;
 
   EtcdImport(
-      EtcdReader source, HistorySender cluster, String name, EtcdCopier.CopyProgress progress) {
+      EtcdSource source, HistorySender cluster, String name, EtcdCopier.CopyProgress progress) {
     this.source = source;
     this.cluster = cluster;
     this.name = name;
@@ -53,7 +53,7 @@ final class EtcdImport {
 
   EtcdCopier.Copied run() throws IOException {
     try {
-      EtcdReader.Head head = source.now();
+      EtcdSource.Head head = source.now();
       HistoryCalls target = create();
       fill(target, head);
       byte[] changedKey = source.firstChangeAfter(head.revision());
@@ -88,7 +88,7 @@ final class EtcdImport {
         then -> HistoryCalls.create(cluster, name, HistoryCalls.USUAL_GRACE_MILLIS, true, then));
   }
 
-  private void fill(HistoryCalls target, EtcdReader.Head head) throws IOException {
+  private void fill(HistoryCalls target, EtcdSource.Head head) throws IOException {
     progress.show("copying leases", 0, 0);
     for (long lease : source.leases()) {
       grant(target, lease);
@@ -146,7 +146,7 @@ final class EtcdImport {
     batchBytes = 0;
   }
 
-  private void compare(BlockingKeyspace copy, EtcdReader.Head head) throws IOException {
+  private void compare(BlockingKeyspace copy, EtcdSource.Head head) throws IOException {
     KeyDigest found = new KeyDigest();
     copy.read(
         head.revision(),

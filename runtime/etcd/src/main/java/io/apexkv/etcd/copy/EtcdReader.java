@@ -2,7 +2,6 @@ package io.apexkv.etcd.copy;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Empty;
-import io.apexkv.client.history.KeyVersion;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.etcd.service.ProtocolExtensions;
 import io.apexkv.kernel.base.Nullable;
@@ -32,7 +31,7 @@ import java.util.Iterator;
 import java.util.List;
 
 /** Reads a running etcd, and changes nothing in it. Calls throw {@link StatusRuntimeException}. */
-final class EtcdReader implements AutoCloseable {
+final class EtcdReader implements EtcdSource, AutoCloseable {
 
   /** The byte 0: the lowest key, or an unbounded range end. */
   private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
@@ -42,9 +41,6 @@ final class EtcdReader implements AutoCloseable {
 
   /** etcd counts all later keys for each page, so short pages are slow. */
   private static final int MAX_PAGE_KEYS = 2048;
-
-  /** The newest revision, and the number of its keys. */
-  record Head(long revision, long keys) {}
 
   private final EtcdAddress address;
   private final ManagedChannel channel;
@@ -75,30 +71,24 @@ final class EtcdReader implements AutoCloseable {
         .build();
   }
 
-  /** The source's name in error messages. */
-  String name() {
+  @Override
+  public String name() {
     return "etcd at " + address.host() + ":" + address.port();
   }
 
-  Head now() {
+  @Override
+  public Head now() {
     RangeResponse all = call(KVGrpc.getRangeMethod(), from(ZERO).setCountOnly(true).build());
     return new Head(all.getHeader().getRevision(), all.getCount());
   }
 
-  /** Reads all keys of a revision. */
-  void read(long revision, BlockingKeyspace.KeySink sink) throws IOException {
+  @Override
+  public void read(long revision, BlockingKeyspace.KeySink sink) throws IOException {
     ByteString next = ZERO;
     while (true) {
       RangeResponse page = page(from(next).setRevision(revision));
       for (KeyValue each : page.getKvsList()) {
-        sink.accept(
-            new KeyVersion(
-                each.getKey().toByteArray(),
-                each.getValue().toByteArray(),
-                each.getModRevision(),
-                each.getCreateRevision(),
-                each.getVersion(),
-                each.getLease()));
+        sink.accept(EtcdSource.versionOf(each));
       }
       if (!page.getMore()) {
         return;
@@ -128,20 +118,21 @@ final class EtcdReader implements AutoCloseable {
     }
   }
 
-  List<Long> leases() {
+  @Override
+  public List<Long> leases() {
     return call(ProtocolExtensions.LEASES, Empty.getDefaultInstance()).getMembersList().stream()
         .map(lease -> lease.getID())
         .toList();
   }
 
-  /** A lease's granted TTL; 0 if the lease no longer exists. */
-  long leaseSeconds(long id) {
+  @Override
+  public long leaseSeconds(long id) {
     LeaseTimeToLiveRequest request = LeaseTimeToLiveRequest.newBuilder().setID(id).build();
     return call(LeaseGrpc.getLeaseTimeToLiveMethod(), request).getGrantedTTL();
   }
 
-  /** The first key that has changed after a revision, other than by the end of its lease. */
-  byte @Nullable [] firstChangeAfter(long revision) {
+  @Override
+  public byte @Nullable [] firstChangeAfter(long revision) {
     long newest = now().revision();
     WatchCreateRequest.Builder all =
         WatchCreateRequest.newBuilder().setKey(ZERO).setRangeEnd(ZERO).setPrevKv(true);

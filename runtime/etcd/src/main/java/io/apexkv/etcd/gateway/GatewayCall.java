@@ -24,6 +24,9 @@ final class GatewayCall<Q extends Message, R extends Message> implements Outboun
 
   private boolean hasReplied;
 
+  /** What closes a reply that is sent in parts; null for other replies. */
+  private @Nullable String suffix;
+
   private GatewayCall(
       GatewayResponse answer, boolean isStream, List<Q> requests, Consumer<R> printer) {
     this.answer = answer;
@@ -38,19 +41,19 @@ final class GatewayCall<Q extends Message, R extends Message> implements Outboun
    */
   static <Q extends Message, R extends Message> void start(
       GatewayRoutes route, MethodDescriptor<Q, R> method, List<Q> requests, Consumer<R> printer) {
-    GatewayServer port = route.port();
+    Gateway gateway = route.gateway();
     GatewayResponse answer = route.answer();
-    if (!port.calls.tryAcquire()) {
+    if (!gateway.calls.tryAcquire()) {
       throw GatewayErrors.refusal(Status.UNAVAILABLE, "the endpoint stops");
     }
     GatewayCall<Q, R> call =
         new GatewayCall<>(answer, !method.getType().serverSendsOneMessage(), requests, printer);
-    InboundStream<Q> inbound = port.services.start(method, route.caller(), call);
+    InboundStream<Q> inbound = gateway.services.start(method, route.caller(), call);
     call.inbound = inbound;
     answer.onReady = () -> answer.later(inbound::ready);
     answer.onComplete =
         () -> {
-          port.calls.release();
+          gateway.calls.release();
           call.waiting.clear();
           answer.later(inbound::close);
         };
@@ -81,6 +84,20 @@ final class GatewayCall<Q extends Message, R extends Message> implements Outboun
     hasReplied = true;
   }
 
+  /** Splices the array of each part into the object of the first part. */
+  @Override
+  public Consumer<R> sendInParts(R first, int totalBytes) {
+    String head = GatewayJson.of(first);
+    answer.part(head.substring(0, head.length() - 1));
+    suffix = "}";
+    return part -> {
+      String json = GatewayJson.of(part);
+      int from = "}".equals(suffix) ? 1 : json.indexOf('[') + 1;
+      answer.part("," + json.substring(from, json.lastIndexOf(']')));
+      suffix = "]}";
+    };
+  }
+
   /** Deferred, because a rejection may come before {@link #start} has set the cleanup callback. */
   @Override
   public void end(Status status) {
@@ -93,6 +110,11 @@ final class GatewayCall<Q extends Message, R extends Message> implements Outboun
         answer.line(GatewayErrors.httpStatus(status), GatewayErrors.line(status));
       }
       answer.endLines();
+    } else if (suffix != null && status.isOk()) {
+      answer.part(suffix);
+      answer.endLines();
+    } else if (suffix != null) {
+      answer.abort();
     } else if (!hasReplied) {
       answer.fail(status);
     }

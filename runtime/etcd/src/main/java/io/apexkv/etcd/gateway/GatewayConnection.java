@@ -1,5 +1,6 @@
 package io.apexkv.etcd.gateway;
 
+import io.apexkv.etcd.service.EtcdCaller;
 import io.apexkv.kernel.base.Nullable;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -9,22 +10,19 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.timeout.IdleStateEvent;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.function.Supplier;
 
 /** Reads the HTTP requests of one gateway connection serially, with memory and time limits. */
 final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
-
-  private static final Logger LOG = LoggerFactory.getLogger(GatewayConnection.class);
 
   /** Fits the largest request in base64, so that a larger request gets etcd's own error. */
   private static final int MAX_BODY_BYTES = 3 << 20;
@@ -36,7 +34,8 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   private static final int BODY_TIMEOUT_SECONDS = 30;
 
-  private final GatewayServer port;
+  private final Gateway gateway;
+  private final Supplier<@Nullable EtcdCaller> client;
 
   /** The response to the latest request. */
   private @Nullable GatewayResponse answer;
@@ -47,8 +46,9 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
   private @Nullable Status refusal;
   private @Nullable Future<?> deadline;
 
-  GatewayConnection(GatewayServer port) {
-    this.port = port;
+  GatewayConnection(Gateway gateway, Supplier<@Nullable EtcdCaller> client) {
+    this.client = client;
+    this.gateway = gateway;
   }
 
   @Override
@@ -63,12 +63,11 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
     if (part.decoderResult().isFailure()) {
       forgetRequest();
       pending.disableKeepAlive();
-      pending.fail(
-          GatewayErrors.own(Status.INVALID_ARGUMENT, "expected HTTP/1.1; gRPC has another port"));
+      pending.fail(GatewayErrors.own(Status.INVALID_ARGUMENT, "expected HTTP/1.1 or HTTP/2"));
     } else if (part instanceof HttpContent content) {
       add(content.content());
       if (content instanceof LastHttpContent) {
-        serve(context.channel(), pending);
+        serve(pending);
       }
     }
   }
@@ -95,7 +94,7 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
     int bytes = body.size() + piece.readableBytes();
     int more = Math.max(0, bytes - UNCOUNTED_BYTES) - countedBytes;
-    if (bytes <= MAX_BODY_BYTES && port.bodyBytes.tryAcquire(more)) {
+    if (bytes <= MAX_BODY_BYTES && gateway.bodyBytes.tryAcquire(more)) {
       countedBytes += more;
       body.writeBytes(ByteBufUtil.getBytes(piece));
     } else {
@@ -104,7 +103,7 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
   }
 
-  private void serve(Channel channel, GatewayResponse pending) {
+  private void serve(GatewayResponse pending) {
     String text = body.toString(StandardCharsets.UTF_8);
     Status refused = refusal;
     forgetRequest();
@@ -113,10 +112,24 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
       return;
     }
     try {
-      new GatewayRoutes(port, port.callerOf(channel, pending.request), pending).serve(text);
+      new GatewayRoutes(gateway, callerOf(pending.request), pending).serve(text);
     } catch (StatusRuntimeException invalid) {
       pending.fail(invalid.getStatus());
     }
+  }
+
+  /** Prefers the Host header, which also works behind port forwarding and for TLS verification. */
+  private EtcdCaller callerOf(HttpRequest request) {
+    EtcdCaller caller = client.get();
+    if (caller == null) {
+      throw EtcdCaller.EXPIRED.asRuntimeException();
+    }
+    String host = request.headers().get(HttpHeaderNames.HOST, "");
+    String url = caller.url();
+    return new EtcdCaller(
+        caller.subject(),
+        host.isEmpty() ? url : url.substring(0, url.indexOf("//")) + "//" + host,
+        request.headers().contains("Grpc-Metadata-Hasleader", "true", false));
   }
 
   private static void disconnect(Channel channel) {
@@ -124,7 +137,7 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
   }
 
   private void dropBody() {
-    port.bodyBytes.release(countedBytes);
+    gateway.bodyBytes.release(countedBytes);
     countedBytes = 0;
     body = new ByteArrayOutputStream();
   }
@@ -164,9 +177,7 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-    if (!(cause instanceof IOException || cause.getCause() instanceof IOException)) {
-      LOG.error("a request has failed; this is a bug in ApexKV, please report it", cause);
-    }
+    ConnectionErrors.log(cause);
     disconnect(context.channel());
   }
 }

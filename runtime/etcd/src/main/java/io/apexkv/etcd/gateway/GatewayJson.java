@@ -50,7 +50,14 @@ final class GatewayJson {
   }
 
   static String of(MethodDescriptor<?, ?> method, Message reply) {
-    boolean listsLeases = method.equals(ProtocolExtensions.LEASES);
+    return print(reply, method.equals(ProtocolExtensions.LEASES));
+  }
+
+  static String of(Message reply) {
+    return print(reply, false);
+  }
+
+  private static String print(Message reply, boolean listsLeases) {
     try {
       if (!listsLeases && reply.getUnknownFields().asMap().isEmpty()) {
         return PRINTER.print(reply);

@@ -5,6 +5,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultHttpResponse;
@@ -31,6 +32,7 @@ final class GatewayResponse {
 
   private final Channel channel;
   private final boolean isChunked;
+  private CharSequence contentType = HttpHeaderValues.APPLICATION_JSON;
   private boolean isLast;
   private boolean hasBegun;
   private boolean isComplete;
@@ -65,6 +67,11 @@ final class GatewayResponse {
     sendFull(GatewayErrors.httpStatus(status), GatewayErrors.body(status));
   }
 
+  void sendText(HttpResponseStatus status, String type, String text) {
+    contentType = type;
+    sendFull(status, text);
+  }
+
   void sendFull(HttpResponseStatus status, String json) {
     ByteBuf bytes = bytesOf(json);
     HttpResponse response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, bytes);
@@ -76,6 +83,17 @@ final class GatewayResponse {
   void line(HttpResponseStatus status, String json) {
     begin(status);
     write(new DefaultHttpContent(bytesOf(json + "\n")));
+  }
+
+  /** Sends a part of a successful response. */
+  void part(String text) {
+    begin(HttpResponseStatus.OK);
+    write(new DefaultHttpContent(bytesOf(text)));
+  }
+
+  /** Fails a response whose status has been sent. */
+  void abort() {
+    var _ = channel.close();
   }
 
   void endLines() {
@@ -102,7 +120,7 @@ final class GatewayResponse {
   private HttpResponse withHeaders(HttpResponse response) {
     response
         .headers()
-        .set(HttpHeaderNames.CONTENT_TYPE, HttpHeaderValues.APPLICATION_JSON)
+        .set(HttpHeaderNames.CONTENT_TYPE, contentType)
         .set(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_STORE)
         .set("x-content-type-options", "nosniff");
     HttpUtil.setKeepAlive(response, !isLast);
@@ -114,10 +132,14 @@ final class GatewayResponse {
   }
 
   private void endWith(HttpObject part) {
-    channel
-        .writeAndFlush(part)
-        .addListener(_ -> markComplete())
-        .addListener(isLast ? ChannelFutureListener.CLOSE : ChannelFutureListener.CLOSE_ON_FAILURE);
+    // The listeners come first: on another thread, they might run after the next request.
+    ChannelPromise written =
+        channel
+            .newPromise()
+            .addListener(_ -> markComplete())
+            .addListener(
+                isLast ? ChannelFutureListener.CLOSE : ChannelFutureListener.CLOSE_ON_FAILURE);
+    var _ = channel.writeAndFlush(part, written);
   }
 
   private ByteBuf bytesOf(String text) {

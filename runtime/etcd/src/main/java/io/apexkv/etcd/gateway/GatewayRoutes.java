@@ -1,6 +1,6 @@
 package io.apexkv.etcd.gateway;
 
-import com.google.protobuf.Int32Value;
+import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
 import com.google.protobuf.StringValue;
 import io.apexkv.console.text.Facts;
@@ -14,17 +14,21 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.QueryStringDecoder;
+import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Routes one gateway request to its etcd method. Rejections are thrown. */
-record GatewayRoutes(GatewayServer port, EtcdCaller caller, GatewayResponse answer) {
+record GatewayRoutes(Gateway gateway, EtcdCaller caller, GatewayResponse answer) {
 
   private static final Pattern API = Pattern.compile("/v3(?:beta)?/(.*)");
 
   /** The healthy status in gRPC's health checking protocol. */
   private static final int SERVING = 1;
+
+  private static final String TEXT = "text/plain; charset=utf-8";
 
   void serve(String body) {
     // Browsers send Origin with every POST, even after DNS rebinding.
@@ -32,12 +36,26 @@ record GatewayRoutes(GatewayServer port, EtcdCaller caller, GatewayResponse answ
       throw GatewayErrors.refusal(
           Status.PERMISSION_DENIED, "web pages may not use this port; send no header Origin");
     }
-    String path = new QueryStringDecoder(answer.request.uri()).rawPath();
+    QueryStringDecoder uri = new QueryStringDecoder(answer.request.uri());
+    String path = uri.rawPath();
+    List<String> query = List.of(uri.rawQuery().split("&"));
     switch (path) {
       case "/version" -> version();
       case "/health" ->
+          probe(hasLeader -> health(hasLeader || query.contains("serializable=true")));
+      case "/livez" -> probe(_ -> answer.sendText(HttpResponseStatus.OK, TEXT, "ok\n"));
+      case "/readyz", "/readyz/linearizable_read" ->
+          probe(hasLeader -> readiness(hasLeader, query));
+      case "/metrics" ->
           GatewayCall.start(
-              this, ProtocolExtensions.HEALTH, List.of(StringValue.of("")), this::health);
+              this,
+              ProtocolExtensions.METRICS,
+              List.of(Empty.getDefaultInstance()),
+              text ->
+                  answer.sendText(
+                      HttpResponseStatus.OK,
+                      PrometheusTextFormatWriter.CONTENT_TYPE,
+                      text.getValue()));
       default -> call(methodAt(path), body);
     }
   }
@@ -50,8 +68,31 @@ record GatewayRoutes(GatewayServer port, EtcdCaller caller, GatewayResponse answ
     answer.sendFull(HttpResponseStatus.OK, versions.json());
   }
 
-  private void health(Int32Value state) {
-    boolean isHealthy = state.getValue() == SERVING;
+  /** Asks the services whether they reach a leader. Any answer shows that their thread is alive. */
+  private void probe(Consumer<Boolean> then) {
+    GatewayCall.start(
+        this,
+        ProtocolExtensions.HEALTH,
+        List.of(StringValue.of("")),
+        state -> then.accept(state.getValue() == SERVING));
+  }
+
+  private void readiness(boolean hasLeader, List<String> query) {
+    if (query.contains("exclude=linearizable_read")) {
+      answer.sendText(HttpResponseStatus.OK, TEXT, "ok\n");
+    } else if (hasLeader) {
+      boolean isVerbose = query.stream().anyMatch(each -> each.startsWith("verbose"));
+      answer.sendText(
+          HttpResponseStatus.OK, TEXT, isVerbose ? "[+]linearizable_read ok\nok\n" : "ok\n");
+    } else {
+      answer.sendText(
+          HttpResponseStatus.SERVICE_UNAVAILABLE,
+          TEXT,
+          "[-]linearizable_read failed: etcdserver: no leader\n");
+    }
+  }
+
+  private void health(boolean isHealthy) {
     answer.sendFull(
         isHealthy ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE,
         new Facts().add("health", Boolean.toString(isHealthy)).json());
@@ -80,10 +121,12 @@ record GatewayRoutes(GatewayServer port, EtcdCaller caller, GatewayResponse answ
     }
   }
 
-  /** Substitutes the gateway URLs, because HTTP clients can't use the members' gRPC URLs. */
+  /** Clients of a separate gateway port may reach no other port, so they get its URLs. */
   private Message withGatewayUrls(MemberListResponse members) {
-    List<String> urls =
-        port.settings.urls().isEmpty() ? List.of(caller.url()) : port.settings.urls();
+    if (gateway.urls == null) {
+      return members;
+    }
+    List<String> urls = gateway.urls.isEmpty() ? List.of(caller.url()) : gateway.urls;
     MemberListResponse.Builder own = members.toBuilder();
     own.getMembersBuilderList().forEach(member -> member.clearClientURLs().addAllClientURLs(urls));
     return own.build();
@@ -93,7 +136,7 @@ record GatewayRoutes(GatewayServer port, EtcdCaller caller, GatewayResponse answ
     Matcher api = API.matcher(path);
     String rest = api.matches() ? api.group(1) : "";
     String name = nameAt(rest);
-    for (var method : port.services.methods()) {
+    for (var method : gateway.services.methods().values()) {
       if (name.equals(method.getBareMethodName())) {
         return method;
       }
@@ -124,6 +167,8 @@ record GatewayRoutes(GatewayServer port, EtcdCaller caller, GatewayResponse answ
       case "election/observe" -> "Observe";
       case "election/resign" -> "Resign";
       case "cluster/member/list" -> "MemberList";
+      case "cluster/member/remove" -> "MemberRemove";
+      case "maintenance/snapshot" -> "Snapshot";
       case "maintenance/status" -> "Status";
       case "maintenance/alarm" -> "Alarm";
       case "maintenance/defragment" -> "Defragment";

@@ -1,6 +1,7 @@
 /**
- * etcd's JSON gateway. {@link io.apexkv.etcd.gateway.GatewayServer} accepts connections, {@code
+ * etcd's JSON gateway. {@link io.apexkv.etcd.gateway.Gateway} takes over a channel, {@code
  * GatewayConnection} reads a request, {@code GatewayRoutes} finds its method, and {@code
- * GatewayCall} runs it. Everything runs on the services' thread, so nothing here needs a lock.
+ * GatewayCall} runs it. Replies are printed on the services' thread, and the rest runs on the
+ * channel's event loop.
  */
 package io.apexkv.etcd.gateway;

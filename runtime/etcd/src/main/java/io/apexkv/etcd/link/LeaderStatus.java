@@ -1,6 +1,7 @@
 package io.apexkv.etcd.link;
 
 import io.apexkv.kernel.users.UserTable;
+import java.util.List;
 
 /**
  * The Raft state and user table reported by the leader of the keyspaces with history.
@@ -8,5 +9,7 @@ import io.apexkv.kernel.users.UserTable;
  * @param serial increases with each response
  * @param cluster a positive hash of the cluster id
  * @param index the commit index
+ * @param nodes the addresses of the seeds and of all servers
  */
-public record LeaderStatus(long serial, long cluster, long term, long index, UserTable users) {}
+public record LeaderStatus(
+    long serial, long cluster, long term, long index, UserTable users, List<String> nodes) {}

@@ -49,6 +49,10 @@ final class CallerAuthorizer {
     return mayAccessKeyspace;
   }
 
+  boolean mayWriteAllKeys() {
+    return wouldAllow(calls -> calls.compact(1, ignoreResult()));
+  }
+
   boolean mayWatch(KeyInterval keys) {
     return wouldAllow(calls -> calls.changes(keys, 1, true).next(0, ignoreResult()));
   }

@@ -13,6 +13,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.etcd.jetcd.api.ResponseHeader;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
@@ -37,10 +38,19 @@ final class EtcdCall<R> {
   Runnable onHalfClose = () -> {};
   Runnable onCancel = () -> {};
 
+  /** Gets the final status, for metrics. */
+  Consumer<Status> onEnd = _ -> {};
+
   private final ServiceContext served;
   private final OutboundStream<R> replies;
   private @Nullable HubStream stream;
-  private long reservedBytes;
+  private final CallMemoryBudget.Account memory;
+
+  /** Starts the call's reads from the beginning; null if they can't be repeated. */
+  private @Nullable Runnable restart;
+
+  private long bytesBeforeReads;
+  private int restarts;
 
   /** Whether a write has completed, so that later reads are part of that write's response. */
   private boolean readsForWrite;
@@ -51,6 +61,7 @@ final class EtcdCall<R> {
     this.served = served;
     this.caller = caller;
     this.replies = replies;
+    memory = served.memory.new Account();
   }
 
   /** Runs an action of this call on the services' thread. Thread-safe. */
@@ -67,6 +78,22 @@ final class EtcdCall<R> {
     served.later(() -> run(action));
   }
 
+  /** Continues with the result of another thread. A failure ends the call. */
+  <T> void after(CompletableFuture<T> work, Consumer<T> next) {
+    var _ =
+        work.whenComplete(
+            (_, failure) ->
+                later(
+                    () -> {
+                      if (failure != null
+                          && failure.getCause() instanceof StatusRuntimeException refusal) {
+                        end(refusal.getStatus());
+                      } else if (!hasEnded) {
+                        next.accept(work.join());
+                      }
+                    }));
+  }
+
   private void run(Runnable action) {
     try {
       action.run();
@@ -78,9 +105,14 @@ final class EtcdCall<R> {
     }
   }
 
-  /** Refuses the call before its request is read, if it can't be served. */
-  void admit() {
+  /**
+   * Refuses the call before its request is read, if it can't be served.
+   *
+   * @param outlastsOutages whether the call needs no leader, or can wait for one
+   */
+  void admit(boolean outlastsOutages) {
     EtcdErrors.requireNone(served.rejection(caller.needsLeader()));
+    EtcdErrors.require(outlastsOutages || served.knowsUsers(), EtcdErrors.NO_CLUSTER);
     EtcdErrors.require(
         served.authorizerOf(caller).mayAccessKeyspace(), EtcdErrors.PERMISSION_DENIED);
     reserve(OVERHEAD_BYTES);
@@ -88,8 +120,25 @@ final class EtcdCall<R> {
 
   /** Reserves memory until the call is closed, or rejects the call. */
   void reserve(long bytes) {
-    refuseIf(served.memory.tryReserve(reservedBytes, bytes));
-    reservedBytes += bytes;
+    requireWithinLimit(bytes);
+    refuseIf(memory.tryReserveRequest(bytes) ? null : EtcdErrors.TOO_MANY_REQUESTS);
+  }
+
+  /** Reserves memory for a response that could be streamed instead. */
+  boolean tryBuffer(long bytes, boolean isFirstPage) {
+    return (isFirstPage || served.memory.isPlentiful()) && memory.tryReserveResponse(bytes);
+  }
+
+  private void requireWithinLimit(long moreBytes) {
+    long limit = served.memory.maxBytesPerCall();
+    if (reservedBytes() + moreBytes > limit) {
+      String problem =
+          "the call needs over "
+              + limit
+              + " bytes; read with a limit, or raise the endpoint's --call-memory";
+      LOG.warn("a call is refused: {}", problem);
+      refuseIf(Status.RESOURCE_EXHAUSTED.withDescription("apexkv: " + problem));
+    }
   }
 
   /** A rejection implies that nothing has changed, so after a write it becomes a timeout. */
@@ -100,25 +149,53 @@ final class EtcdCall<R> {
   }
 
   long reservedBytes() {
-    return reservedBytes;
+    return memory.reservedBytes();
   }
 
   void release(long bytes) {
-    long freed = Math.min(bytes, reservedBytes);
-    served.memory.free(freed);
-    reservedBytes -= freed;
+    memory.release(bytes);
   }
 
   /** Releases the memory of read results that a long-lived call has discarded. */
   void releaseAnswers() {
-    release(Math.max(0, reservedBytes - OVERHEAD_BYTES));
+    release(Math.max(0, reservedBytes() - OVERHEAD_BYTES));
   }
 
   /** The keyspace, with the caller's permissions. Reads never complete once the call has ended. */
   HistoryCalls keyspace() {
+    return new HistoryCalls((request, then) -> fetch(request, then, () -> {}), served.keyspace());
+  }
+
+  /** Like {@link #keyspace}, for reads whose pages are discarded, or reserved by the service. */
+  HistoryCalls keyspaceForScan() {
+    return new HistoryCalls(this::read, served.keyspace());
+  }
+
+  /** Like {@link #keyspace}, but holds one page at a time, and reads only as fast as the client. */
+  HistoryCalls keyspaceForStreaming() {
     return new HistoryCalls(
-        (request, then) -> submit(request, outcome -> complete(request.isWrite(), outcome, then)),
+        (request, then) -> whenReady(() -> fetch(request, then, this::releaseAnswers)),
         served.keyspace());
+  }
+
+  /** Runs an action once, as soon as the transport is writable. */
+  void whenReady(Runnable action) {
+    if (isReady()) {
+      onReady = () -> {};
+      action.run();
+    } else {
+      onReady = () -> whenReady(action);
+    }
+  }
+
+  /**
+   * Runs work that buffers its reads. If memory runs out before a write, the work discards them,
+   * waits, and starts again. So two calls never wait for each other's memory.
+   */
+  void restartable(Runnable work) {
+    restart = work;
+    bytesBeforeReads = reservedBytes();
+    work.run();
   }
 
   /** Like {@link #keyspace}, for cleanup after the call has ended. */
@@ -133,15 +210,65 @@ final class EtcdCall<R> {
     served.submit(request, outcome -> run(() -> completion.completed(outcome)), this::hasEnded);
   }
 
-  private void complete(boolean isWrite, Outcome outcome, Completion completion) {
-    if (isWrite) {
-      readsForWrite = true;
-    } else if (hasEnded) {
+  private void read(ClientRequest request, Completion then) {
+    int attempt = restarts;
+    submit(
+        request,
+        outcome -> {
+          if (!hasEnded && attempt == restarts) {
+            then.completed(outcome);
+          }
+        });
+  }
+
+  /** Sends a request. A page for which there is no memory is dropped, and read again later. */
+  private void fetch(ClientRequest request, Completion then, Runnable onPage) {
+    if (request.isWrite()) {
+      restart = null;
+      submit(
+          request,
+          outcome -> {
+            readsForWrite = true;
+            then.completed(outcome);
+          });
       return;
-    } else if (outcome instanceof Outcome.Value page) {
-      reserve(page.bytes().length);
     }
-    completion.completed(outcome);
+    read(
+        request.copyOfHistory(),
+        outcome -> {
+          onPage.run();
+          int bytes = outcome instanceof Outcome.Value page ? page.bytes().length : 0;
+          if (memory.tryReserveResponse(bytes)) {
+            then.completed(outcome);
+          } else {
+            awaitMemory(bytes, () -> fetch(request, then, onPage));
+          }
+        });
+  }
+
+  private void awaitMemory(long pageBytes, Runnable readAgain) {
+    requireWithinLimit(pageBytes);
+    if (restart == null) {
+      memory.await(pageBytes, pageBytes, afterWait(readAgain));
+    } else {
+      long buffered = Math.max(0, reservedBytes() - bytesBeforeReads);
+      release(buffered);
+      restarts++;
+      memory.await(buffered + pageBytes, 2 * (buffered + pageBytes), afterWait(restart));
+    }
+  }
+
+  private Consumer<Boolean> afterWait(Runnable next) {
+    return isGranted ->
+        run(
+            () -> {
+              if (!isGranted) {
+                LOG.warn("a call has timed out waiting for memory; raise --call-memory");
+                refuseIf(EtcdErrors.TOO_MANY_REQUESTS);
+              } else if (!hasEnded) {
+                next.run();
+              }
+            });
   }
 
   /** A callback that continues with the result; a failure ends the call. */
@@ -158,7 +285,7 @@ final class EtcdCall<R> {
     LeaderStatus leaderStatus = served.leaderStatus();
     return ResponseHeader.newBuilder()
         .setClusterId(leaderStatus.cluster())
-        .setMemberId(leaderStatus.cluster())
+        .setMemberId(served.members.ownId())
         .setRaftTerm(leaderStatus.term())
         .setRevision(revision)
         .build();
@@ -168,6 +295,10 @@ final class EtcdCall<R> {
   void markLongLived() {
     EtcdErrors.requireNone(served.rejection(caller.needsLeader()));
     served.supervise(this);
+  }
+
+  CallerAuthorizer authorizer() {
+    return served.authorizerOf(caller);
   }
 
   /** The hub reads with the endpoint's permissions, so check this before each watch. */
@@ -215,6 +346,11 @@ final class EtcdCall<R> {
     }
   }
 
+  /** See {@link OutboundStream#sendInParts}. */
+  Consumer<R> sendInParts(R first, int totalBytes) {
+    return replies.sendInParts(first, totalBytes);
+  }
+
   void answer(R reply) {
     send(reply);
     end(Status.OK);
@@ -225,24 +361,26 @@ final class EtcdCall<R> {
   }
 
   void end(Status status) {
-    if (markEnded()) {
+    if (markEnded(status)) {
       replies.end(status);
     }
   }
 
   void close() {
-    release(reservedBytes);
-    if (markEnded()) {
+    release(reservedBytes());
+    if (markEnded(Status.CANCELLED)) {
       onCancel.run();
     }
   }
 
   /** False if it had ended before. */
-  private boolean markEnded() {
+  private boolean markEnded(Status status) {
     if (hasEnded) {
       return false;
     }
     hasEnded = true;
+    memory.dropGrant();
+    onEnd.accept(status);
     served.forget(this);
     if (stream != null) {
       later(this::closeStream); // the hub may be the caller

@@ -1,5 +1,7 @@
 package io.apexkv.etcd.service;
 
+import io.grpc.Status;
+
 /**
  * The client of an etcd RPC.
  *
@@ -8,6 +10,9 @@ package io.apexkv.etcd.service;
  * @param needsLeader whether it wants an error instead of waiting for a leader
  */
 public record EtcdCaller(String subject, String url, boolean needsLeader) {
+
+  public static final Status EXPIRED =
+      Status.UNAUTHENTICATED.withDescription("apexkv: the client certificate has expired");
 
   public EtcdCaller needingLeader() {
     return new EtcdCaller(subject, url, true);

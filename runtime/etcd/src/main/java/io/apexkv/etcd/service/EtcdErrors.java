@@ -25,6 +25,7 @@ final class EtcdErrors {
       error(Status.OUT_OF_RANGE, "mvcc: required revision is a future revision");
   static final Status NO_SPACE = error(Status.RESOURCE_EXHAUSTED, "mvcc: database space exceeded");
   static final Status TOO_MANY_REQUESTS = error(Status.RESOURCE_EXHAUSTED, "too many requests");
+  static final Status NO_MEMBER = error(Status.NOT_FOUND, "member not found");
   static final Status NO_LEASE = error(Status.NOT_FOUND, "requested lease not found");
   static final Status LEASE_EXISTS = error(Status.FAILED_PRECONDITION, "lease already exists");
   static final Status LEASE_TOO_LONG = error(Status.OUT_OF_RANGE, "too large lease TTL");

@@ -5,6 +5,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.apexkv.client.history.KeyInterval;
 import io.apexkv.client.history.KeyVersion;
 import io.apexkv.kernel.wire.RevisionRequest;
+import io.apexkv.kernel.wire.RevisionRow;
 import io.etcd.jetcd.api.KeyValue;
 
 /** Converts keys and key ranges between etcd's protobuf types and the client's types. */
@@ -26,6 +27,11 @@ final class EtcdKeys {
   /** Wraps an array without copying. */
   static ByteString wrap(byte[] bytes) {
     return UnsafeByteOperations.unsafeWrap(bytes);
+  }
+
+  /** The memory that is charged for a version. */
+  static long bytesOf(KeyVersion version) {
+    return (long) RevisionRow.FIXED_BYTES + version.key().length + version.value().length;
   }
 
   static KeyValue.Builder message(KeyVersion version) {

@@ -9,6 +9,7 @@ import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeRequest.SortOrder;
 import io.etcd.jetcd.api.RangeRequest.SortTarget;
 import io.etcd.jetcd.api.RangeResponse;
+import io.etcd.jetcd.api.ResponseHeader;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -64,6 +65,18 @@ final class EtcdRanges {
     return response;
   }
 
+  /** The part of a streamed response that has some of its keys. */
+  static RangeResponse part(List<KeyVersion> page) {
+    RangeResponse.Builder part = RangeResponse.newBuilder();
+    page.forEach(each -> part.addKvs(EtcdKeys.message(each)));
+    return part.build();
+  }
+
+  /** The part of a streamed response that has everything but its keys. */
+  static RangeResponse summary(ResponseHeader header, long count, boolean hasMore) {
+    return RangeResponse.newBuilder().setHeader(header).setCount(count).setMore(hasMore).build();
+  }
+
   private static long keysToRead(RangeRequest request) {
     if (request.getCountOnly()) {
       return 0;
@@ -83,7 +96,7 @@ final class EtcdRanges {
         : Integer.MAX_VALUE;
   }
 
-  private static boolean filters(RangeRequest request) {
+  static boolean filters(RangeRequest request) {
     return request.getMinModRevision() != 0
         || request.getMaxModRevision() != 0
         || request.getMinCreateRevision() != 0

@@ -2,6 +2,7 @@ package io.apexkv.etcd.service;
 
 import com.google.protobuf.Message;
 import io.apexkv.etcd.link.ClusterLink;
+import io.apexkv.etcd.link.MemberDirectory;
 import io.etcd.jetcd.api.ClusterGrpc;
 import io.etcd.jetcd.api.ElectionGrpc;
 import io.etcd.jetcd.api.KVGrpc;
@@ -10,12 +11,13 @@ import io.etcd.jetcd.api.MaintenanceGrpc;
 import io.etcd.jetcd.api.WatchGrpc;
 import io.etcd.jetcd.api.lock.LockGrpc;
 import io.grpc.MethodDescriptor;
-import io.grpc.Status;
 import io.netty.util.concurrent.EventExecutor;
 import java.time.Duration;
-import java.util.LinkedHashMap;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -24,27 +26,37 @@ import java.util.function.Function;
 public final class EtcdServices {
 
   /**
-   * @param urls the advertised URLs of all endpoints; if empty, each client gets the URL it used
+   * @param urls the advertised URLs of all endpoints; if empty, the endpoints discover each other
    * @param progressInterval the interval of progress notifications to an idle watch
    * @param memoryBytes the limit for all in-flight requests and responses
    */
-  public record Settings(List<String> urls, Duration progressInterval, long memoryBytes) {}
+  public record Settings(
+      List<String> urls, Duration progressInterval, long memoryBytes, Retention retention) {}
 
-  /** Kubernetes trusts the progress of watches from this version of etcd on. */
-  public static final String VERSION = "3.5.13";
+  /** The etcd release whose protocol is served. kubeadm and clients choose features by it. */
+  public static final String VERSION = "3.7.1";
 
   /** Starts a call, and returns its request handler. */
   private interface Opener<Q, R> extends Function<EtcdCall<R>, Consumer<Q>> {}
 
-  private final Map<MethodDescriptor<? extends Message, ? extends Message>, Opener<?, ?>> openers =
-      new LinkedHashMap<>();
+  private final Map<String, MethodDescriptor<? extends Message, ? extends Message>> methods =
+      new HashMap<>();
+  private final Map<MethodDescriptor<?, ?>, Opener<?, ?>> openers = new HashMap<>();
   private final ServiceContext served;
+  private final EndpointMetrics metrics;
 
   /** The calls will run on this thread. */
-  public EtcdServices(ClusterLink link, EventExecutor thread, Settings settings) {
-    served = new ServiceContext(link, thread, settings);
+  public EtcdServices(
+      ClusterLink link,
+      EventExecutor thread,
+      Settings settings,
+      MemberDirectory members,
+      SnapshotWriter snapshots) {
+    served = new ServiceContext(link, thread, settings, members);
+    metrics = new EndpointMetrics(served);
     WatchEventCache events = new WatchEventCache();
     add(KVGrpc.getRangeMethod(), new RangeService(served)::range);
+    addStream(ProtocolExtensions.RANGE_STREAM, call -> new RangeStreamCall(call)::take);
     add(KVGrpc.getPutMethod(), WriteService::put);
     add(KVGrpc.getDeleteRangeMethod(), WriteService::delete);
     add(KVGrpc.getTxnMethod(), WriteService::transact);
@@ -66,33 +78,27 @@ public final class EtcdServices {
     add(MaintenanceGrpc.getStatusMethod(), status::status);
     add(MaintenanceGrpc.getAlarmMethod(), status::alarm);
     add(MaintenanceGrpc.getDefragmentMethod(), status::defragment);
+    add(MaintenanceGrpc.getSnapshotMethod(), new SnapshotService(link, snapshots)::snapshot);
     add(ClusterGrpc.getMemberListMethod(), status::members);
-    add(ProtocolExtensions.HEALTH, status::health);
+    add(ClusterGrpc.getMemberRemoveMethod(), status::removeMember);
+    addProbe(ProtocolExtensions.HEALTH, status::health);
+    methods.put(ProtocolExtensions.HEALTH.getFullMethodName(), ProtocolExtensions.HEALTH);
+    addProbe(ProtocolExtensions.METRICS, metrics::scrape);
   }
 
-  public List<MethodDescriptor<? extends Message, ? extends Message>> methods() {
-    return List.copyOf(openers.keySet());
+  /** The gRPC methods, by their full names. */
+  public Map<String, MethodDescriptor<? extends Message, ? extends Message>> methods() {
+    return Collections.unmodifiableMap(methods);
   }
 
   /** Starts a call. The transport must close the returned stream, however the call ends. */
   public <Q extends Message, R extends Message> InboundStream<Q> start(
       MethodDescriptor<Q, R> method, EtcdCaller caller, OutboundStream<R> replies) {
     @SuppressWarnings("unchecked") // addStream has put both in with the same types
-    Opener<Q, R> opener = (Opener<Q, R>) openers.get(method);
+    Opener<Q, R> opener = (Opener<Q, R>) Objects.requireNonNull(openers.get(method));
     EtcdCall<R> call = new EtcdCall<>(served, caller, replies);
     InboundStream<Q> requests = new InboundStream<>(call, method);
-    call.enter(
-        () -> {
-          if (opener == null) {
-            throw Status.UNIMPLEMENTED
-                .withDescription("Method not found: " + method.getFullMethodName())
-                .asRuntimeException();
-          }
-          if (!method.getFullMethodName().equals(ProtocolExtensions.HEALTH.getFullMethodName())) {
-            call.admit();
-          }
-          requests.setHandler(opener.apply(call));
-        });
+    call.enter(() -> requests.setHandler(opener.apply(call)));
     return requests;
   }
 
@@ -108,6 +114,21 @@ public final class EtcdServices {
 
   private <Q extends Message, R extends Message> void addStream(
       MethodDescriptor<Q, R> method, Opener<Q, R> opener) {
+    Consumer<EtcdCall<?>> meter = metrics.meter(method);
+    boolean outlastsOutages = List.of("Watch", "MemberList").contains(method.getBareMethodName());
+    Opener<Q, R> admitting =
+        call -> {
+          meter.accept(call);
+          call.admit(outlastsOutages);
+          return opener.apply(call);
+        };
+    methods.put(method.getFullMethodName(), method);
+    openers.put(method, admitting);
+  }
+
+  /** Adds a method that is answered in any state of the endpoint. */
+  private <Q, R> void addProbe(MethodDescriptor<Q, R> method, BiConsumer<Q, EtcdCall<R>> service) {
+    Opener<Q, R> opener = call -> request -> service.accept(request, call);
     openers.put(method, opener);
   }
 }

@@ -50,6 +50,11 @@ public final class InboundStream<Q extends Message> implements AutoCloseable {
         });
   }
 
+  /** Ends the call, because the transport can't decode a request. */
+  public void fail(Status status) {
+    call.enter(() -> call.end(status));
+  }
+
   /** Signals that the transport is writable again. */
   public void ready() {
     call.enter(call::resume);

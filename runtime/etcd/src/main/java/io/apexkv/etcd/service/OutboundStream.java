@@ -1,6 +1,7 @@
 package io.apexkv.etcd.service;
 
 import io.grpc.Status;
+import java.util.function.Consumer;
 
 /** The outbound side of an etcd RPC. Called on the services' thread, and must not block. */
 public interface OutboundStream<R> {
@@ -14,6 +15,16 @@ public interface OutboundStream<R> {
   boolean isReady();
 
   void send(R reply);
+
+  /**
+   * Starts a reply that is too large to buffer, and returns the sink for its other parts. Each of
+   * those has only elements of one repeated field, at least one. {@link #end} completes the reply.
+   *
+   * @param totalBytes the serialized size of all parts
+   */
+  default Consumer<R> sendInParts(R first, int totalBytes) {
+    throw new UnsupportedOperationException("this transport takes only whole replies");
+  }
 
   /** Called last, unless the transport has already closed the call. */
   void end(Status status);

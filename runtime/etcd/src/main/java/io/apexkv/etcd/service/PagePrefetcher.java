@@ -40,7 +40,7 @@ final class PagePrefetcher {
     long maxBytes = served.memory.maxBytesPerCall() / PAGE_BUDGET_DIVISOR;
     if (pages.size() < MAX_PAGES
         && lastBytes < maxBytes
-        && served.memory.isHalfFree()
+        && served.memory.isPlentiful()
         && !pages.containsKey(name)) {
       Page page = new Page(name, caller);
       pages.put(name, page);

@@ -6,6 +6,8 @@ import com.google.protobuf.Message;
 import com.google.protobuf.StringValue;
 import com.google.protobuf.UnknownFieldSet;
 import io.etcd.jetcd.api.MemberListResponse;
+import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.ResponseOp;
 import io.grpc.MethodDescriptor;
 import io.grpc.protobuf.ProtoUtils;
 import java.util.List;
@@ -41,6 +43,20 @@ public final class ProtocolExtensions {
           "grpc.health.v1.Health/Check",
           StringValue.getDefaultInstance(),
           Int32Value.getDefaultInstance());
+
+  /** On the wire, a RangeStreamResponse is a ResponseOp with a Range. */
+  public static final MethodDescriptor<RangeRequest, ResponseOp> RANGE_STREAM =
+      unary(
+              "etcdserverpb.KV/RangeStream",
+              RangeRequest.getDefaultInstance(),
+              ResponseOp.getDefaultInstance())
+          .toBuilder()
+          .setType(MethodDescriptor.MethodType.SERVER_STREAMING)
+          .build();
+
+  /** The text of /metrics. This method is internal to the gateway. */
+  public static final MethodDescriptor<Empty, StringValue> METRICS =
+      unary("apexkv/Metrics", Empty.getDefaultInstance(), StringValue.getDefaultInstance());
 
   private ProtocolExtensions() {}
 

@@ -50,7 +50,7 @@ final class RangeService {
   void range(RangeRequest request, EtcdCall<RangeResponse> call) {
     RangeQuery query = EtcdRanges.query(request);
     if (EtcdRanges.isSelective(request)) {
-      new SelectiveRange(request, query, call).begin();
+      call.restartable(() -> new SelectiveRange(request, query, call).begin());
       return;
     }
     HistoryCalls calls = call.keyspace();
@@ -71,10 +71,12 @@ final class RangeService {
           call.answer(
               EtcdRanges.response(request, found).setHeader(call.header(found.revision())).build());
         };
-    if (known == null) {
-      calls.range(query.counting(), call.then(answer));
+    if (!EtcdRanges.isPlain(request)) {
+      call.restartable(() -> calls.range(query.counting(), call.then(answer)));
+    } else if (known == null) {
+      new OrderedRange(query, call).read(null, answer);
     } else {
-      readNextPage(query, calls, call, answer);
+      readNextPage(query, call, answer, () -> new OrderedRange(query, call).read(known, answer));
     }
   }
 
@@ -82,9 +84,10 @@ final class RangeService {
    * A prefetched page still needs a short read, for permissions, compaction and current revision.
    */
   private void readNextPage(
-      RangeQuery query, HistoryCalls calls, EtcdCall<?> call, Consumer<RangeResult> answer) {
+      RangeQuery query, EtcdCall<?> call, Consumer<RangeResult> answer, Runnable readAll) {
+    HistoryCalls calls = call.keyspace();
     PageKey name = new PageKey(calls.keyspace(), query);
-    Runnable readAll = () -> calls.range(query, call.then(answer));
+
     if (!prefetcher.has(name)) {
       readAll.run();
       return;

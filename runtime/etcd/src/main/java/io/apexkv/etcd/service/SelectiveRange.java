@@ -7,7 +7,6 @@ import io.apexkv.client.history.KeyInterval;
 import io.apexkv.client.history.KeyVersion;
 import io.apexkv.client.history.RangeQuery;
 import io.apexkv.client.history.RangeResult;
-import io.apexkv.kernel.wire.RevisionRow;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
 import java.util.ArrayList;
@@ -63,7 +62,7 @@ final class SelectiveRange {
     for (KeyVersion each : page) {
       if (EtcdRanges.passes(request, each)) {
         kept.add(each);
-        keptBytes += bytesOf(each);
+        keptBytes += EtcdKeys.bytesOf(each);
       }
     }
     if (kept.size() > 2 * limit) {
@@ -77,7 +76,7 @@ final class SelectiveRange {
   private void sortAndTrim() {
     kept.sort(EtcdRanges.order(request));
     while (kept.size() > limit + 1) {
-      keptBytes -= bytesOf(kept.removeLast());
+      keptBytes -= EtcdKeys.bytesOf(kept.removeLast());
     }
   }
 
@@ -132,9 +131,5 @@ final class SelectiveRange {
     RangeResult found = new RangeResult(scanned.revision(), kept, scanned.count());
     call.answer(
         EtcdRanges.response(request, found).setHeader(call.header(found.revision())).build());
-  }
-
-  private static long bytesOf(KeyVersion version) {
-    return (long) RevisionRow.FIXED_BYTES + version.key().length + version.value().length;
   }
 }

@@ -1,5 +1,6 @@
 package io.apexkv.etcd.service;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Completion;
 import io.apexkv.client.core.Outcome;
@@ -9,18 +10,22 @@ import io.apexkv.client.history.HistorySender;
 import io.apexkv.client.history.WatchHub;
 import io.apexkv.etcd.link.ClusterLink;
 import io.apexkv.etcd.link.LeaderStatus;
+import io.apexkv.etcd.link.MemberDirectory;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.users.Permissions;
 import io.grpc.Status;
 import io.netty.util.concurrent.EventExecutor;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
@@ -35,7 +40,7 @@ final class ServiceContext {
   /** When the leader counts as lost. etcd waits three election timeouts. */
   private static final int LEADERLESS_TICKS = 30;
 
-  /** A user table that is unconfirmed for this long is stale, and all calls are rejected. */
+  /** A user table that is unconfirmed for this long is stale, and no data is served. */
   private static final int STALE_USERS_TICKS = 100;
 
   /** Writes are throttled once the watches have lagged for this long. */
@@ -45,7 +50,10 @@ final class ServiceContext {
   private static final int MAX_FEEDS = 4;
   private static final int MAX_AUTHORIZERS = 4096;
 
+  private static final int MAX_QUEUED_PAGES = 8;
+
   final CallMemoryBudget memory;
+  final MemberDirectory members;
 
   /** The calls that may run indefinitely, each with its last checked permissions. */
   private final Map<EtcdCall<?>, Permissions> longLivedCalls = new LinkedHashMap<>();
@@ -53,20 +61,35 @@ final class ServiceContext {
   private final Map<String, CallerAuthorizer> authorizers = new HashMap<>();
   private final List<SubmittedRequest> unsent = new ArrayList<>();
   private final WriteThrottle writeThrottle = new WriteThrottle(this::send, this::doWatchesLag);
+  private final Semaphore queuedPages = new Semaphore(MAX_QUEUED_PAGES);
+
+  /** Events wait here while the user table is stale, because a watcher may have lost its access. */
+  private final Queue<Runnable> heldHubResponses = new ArrayDeque<>();
+
   private final ClusterLink link;
   private final EventExecutor thread;
+  private final Retention retention;
   private final WatchHub.Settings hubSettings;
   private final Future<?> ticker;
   private LeaderStatus leaderStatus;
   private int keyspace;
   private WatchHub hub;
+  private AutoCompactor compactor;
   private long silentTicks;
+  private long failedWrites;
+  private long leaderChanges;
   private boolean isStopping;
 
-  ServiceContext(ClusterLink link, EventExecutor thread, EtcdServices.Settings settings) {
+  ServiceContext(
+      ClusterLink link,
+      EventExecutor thread,
+      EtcdServices.Settings settings,
+      MemberDirectory members) {
+    this.members = members;
+    retention = settings.retention();
     this.link = link;
     this.thread = thread;
-    memory = new CallMemoryBudget(settings.memoryBytes());
+    memory = new CallMemoryBudget(settings.memoryBytes(), this::later);
     int progressTicks = (int) Math.ceilDiv(settings.progressInterval().toMillis(), TICK_MILLIS);
     hubSettings =
         new WatchHub.Settings(
@@ -78,6 +101,7 @@ final class ServiceContext {
     leaderStatus = link.leaderStatus();
     keyspace = link.keyspace();
     hub = newHub();
+    compactor = new AutoCompactor(ownKeyspace(), retention, System::nanoTime);
     // As a task of its own, a tick that throws does not end the ticks.
     ticker =
         thread.scheduleWithFixedDelay(
@@ -92,6 +116,14 @@ final class ServiceContext {
     return leaderStatus;
   }
 
+  long leaderChanges() {
+    return leaderChanges;
+  }
+
+  long failedWrites() {
+    return failedWrites;
+  }
+
   WatchHub hub() {
     return hub;
   }
@@ -104,16 +136,17 @@ final class ServiceContext {
         caller.subject(), subject -> new CallerAuthorizer(leaderStatus.users(), subject, keyspace));
   }
 
-  /** Why no call can be served now; null if one can. */
+  /** Why a call must end now; null if it may continue. */
   @Nullable
   Status rejection(boolean needsLeader) {
     if (isStopping) {
       return EtcdErrors.STOPPED;
     }
-    if (needsLeader && silentTicks >= LEADERLESS_TICKS) {
-      return EtcdErrors.NO_LEADER;
-    }
-    return knowsUsers() ? null : EtcdErrors.NO_CLUSTER;
+    return needsLeader && !hasLeader() ? EtcdErrors.NO_LEADER : null;
+  }
+
+  boolean hasLeader() {
+    return silentTicks < LEADERLESS_TICKS;
   }
 
   boolean knowsUsers() {
@@ -140,11 +173,37 @@ final class ServiceContext {
 
   /** Batches the requests of the current event loop task, to wake the client's thread once. */
   private void send(ClientRequest request, Completion completion) {
-    unsent.add(
-        new SubmittedRequest(request, outcome -> later(() -> completion.completed(outcome))));
+    unsent.add(new SubmittedRequest(request, outcome -> enqueue(request, completion, outcome)));
     if (unsent.size() == 1) {
       later(this::sendAll);
     }
+  }
+
+  /**
+   * Passes an outcome to the services' thread. Pages in its queue are not in the budget yet, so the
+   * client's thread pauses while several are queued. The timeout covers a stopped endpoint.
+   */
+  private void enqueue(ClientRequest request, Completion completion, Outcome outcome) {
+    boolean hasPermit =
+        outcome instanceof Outcome.Value page
+            && page.bytes().length > CallMemoryBudget.SMALL_CALL_BYTES
+            && !thread.isShuttingDown()
+            && Uninterruptibles.tryAcquireUninterruptibly(queuedPages, 1, TimeUnit.SECONDS);
+    later(
+        () -> {
+          if (hasPermit) {
+            queuedPages.release();
+          }
+          if (request.isWrite() && !(outcome instanceof Outcome.Value)) {
+            failedWrites++;
+          }
+          completion.completed(outcome);
+        });
+  }
+
+  /** The keyspace with the endpoint's own permissions. */
+  HistoryCalls ownKeyspace() {
+    return new HistoryCalls(this::send, keyspace);
   }
 
   private void sendAll() {
@@ -193,26 +252,37 @@ final class ServiceContext {
   }
 
   private void completeHubRequest(Completion completion, Outcome outcome) {
-    completion.completed(outcome);
-    writeThrottle.drain();
+    if (knowsUsers()) {
+      completion.completed(outcome);
+      writeThrottle.drain();
+    } else {
+      heldHubResponses.add(() -> completion.completed(outcome));
+    }
   }
 
   private void tick() {
     LeaderStatus before = leaderStatus;
     leaderStatus = link.leaderStatus();
     silentTicks = leaderStatus.serial() == before.serial() ? silentTicks + 1 : 0;
+    leaderChanges += leaderStatus.term() == before.term() ? 0 : 1;
     if (link.keyspace() != keyspace) {
       List.copyOf(longLivedCalls.keySet()).forEach(call -> call.end(EtcdErrors.NO_KEYSPACE));
       keyspace = link.keyspace();
       hub = newHub();
+      compactor = new AutoCompactor(ownKeyspace(), retention, System::nanoTime);
       authorizers.clear();
     }
-    if (silentTicks >= LEADERLESS_TICKS || !leaderStatus.users().equals(before.users())) {
+    if (!hasLeader() || !leaderStatus.users().equals(before.users())) {
       authorizers.clear();
       recheckCalls();
     }
+    while (knowsUsers() && !heldHubResponses.isEmpty()) {
+      heldHubResponses.remove().run();
+    }
+    memory.tick();
     hub.tick();
     writeThrottle.tick();
+    compactor.tick();
   }
 
   private void recheckCalls() {

@@ -3,6 +3,7 @@ package io.apexkv.etcd.service;
 import com.google.protobuf.Int32Value;
 import com.google.protobuf.StringValue;
 import io.apexkv.client.history.HistoryStatus;
+import io.apexkv.etcd.link.MemberDirectory.Endpoint;
 import io.etcd.jetcd.api.AlarmRequest;
 import io.etcd.jetcd.api.AlarmResponse;
 import io.etcd.jetcd.api.DefragmentRequest;
@@ -10,13 +11,17 @@ import io.etcd.jetcd.api.DefragmentResponse;
 import io.etcd.jetcd.api.Member;
 import io.etcd.jetcd.api.MemberListRequest;
 import io.etcd.jetcd.api.MemberListResponse;
+import io.etcd.jetcd.api.MemberRemoveRequest;
+import io.etcd.jetcd.api.MemberRemoveResponse;
 import io.etcd.jetcd.api.ResponseHeader;
 import io.etcd.jetcd.api.StatusRequest;
 import io.etcd.jetcd.api.StatusResponse;
 import io.grpc.Status;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
-/** etcd's maintenance, member list and health RPCs. The cluster appears as one leading member. */
+/** etcd's maintenance, member list and health RPCs. The members are the endpoints. */
 final class StatusService {
 
   // Statuses of gRPC's health checking protocol.
@@ -32,17 +37,34 @@ final class StatusService {
   }
 
   void status(StatusRequest request, EtcdCall<StatusResponse> call) {
-    call.keyspace().status(call.answering(status -> reply(call.header(status.revision()), status)));
+    call.after(
+        served.members.others(),
+        others ->
+            call.keyspace()
+                .status(
+                    call.answering(
+                        status ->
+                            reply(call.header(status.revision()), status, leaderAmong(others)))));
   }
 
-  private StatusResponse reply(ResponseHeader header, HistoryStatus status) {
+  /**
+   * All endpoints are equal, but tools expect one leader. It is the live one with the lowest id.
+   */
+  private long leaderAmong(List<Endpoint> others) {
+    return others.stream()
+        .filter(Endpoint::isAlive)
+        .mapToLong(Endpoint::id)
+        .reduce(served.members.ownId(), Math::min);
+  }
+
+  private StatusResponse reply(ResponseHeader header, HistoryStatus status, long leader) {
     long bytes = Math.max(1, status.bytes()); // etcd's is never 0, so tools may divide by it
     return StatusResponse.newBuilder()
         .setHeader(header)
         .setVersion(EtcdServices.VERSION)
         .setDbSize(bytes)
         .setDbSizeInUse(bytes)
-        .setLeader(header.getMemberId())
+        .setLeader(leader)
         .setRaftTerm(header.getRaftTerm())
         .setRaftIndex(served.leaderStatus().index())
         .setRaftAppliedIndex(served.leaderStatus().index())
@@ -67,13 +89,65 @@ final class StatusService {
   }
 
   void members(MemberListRequest request, EtcdCall<MemberListResponse> call) {
-    ResponseHeader header = call.header(0);
-    Member.Builder member =
-        Member.newBuilder()
-            .setID(header.getMemberId())
-            .setName("apexkv")
-            .addAllClientURLs(urls.isEmpty() ? List.of(call.caller.url()) : urls);
-    call.answer(MemberListResponse.newBuilder().setHeader(header).addMembers(member).build());
+    call.after(
+        served.members.others(),
+        others ->
+            call.answer(
+                MemberListResponse.newBuilder()
+                    .setHeader(call.header(0))
+                    .addAllMembers(membersOf(others, call.caller))
+                    .build()));
+  }
+
+  /** Forgets a stopped endpoint. A running endpoint returns with its next report. */
+  void removeMember(MemberRemoveRequest request, EtcdCall<MemberRemoveResponse> call) {
+    EtcdErrors.require(call.authorizer().mayWriteAllKeys(), EtcdErrors.PERMISSION_DENIED);
+    EtcdErrors.require(
+        request.getID() != served.members.ownId(),
+        Status.FAILED_PRECONDITION.withDescription(
+            "apexkv: stop this endpoint, and remove it through another"));
+    Consumer<List<Endpoint>> answer =
+        rest ->
+            call.answer(
+                MemberRemoveResponse.newBuilder()
+                    .setHeader(call.header(0))
+                    .addAllMembers(membersOf(rest, call.caller))
+                    .build());
+    call.after(
+        served.members.others(),
+        others -> {
+          Endpoint gone =
+              others.stream()
+                  .filter(each -> each.id() == request.getID())
+                  .findAny()
+                  .orElseThrow(EtcdErrors.NO_MEMBER::asRuntimeException);
+          call.after(served.members.remove(gone), answer);
+        });
+  }
+
+  /** This endpoint comes first, with the URL that is known to work for the caller. */
+  private List<Member> membersOf(List<Endpoint> others, EtcdCaller caller) {
+    Endpoint own = served.members.own();
+    if (own == null) {
+      return List.of(
+          Member.newBuilder()
+              .setID(served.members.ownId())
+              .setName("apexkv")
+              .addAllClientURLs(urls.isEmpty() ? List.of(caller.url()) : urls)
+              .build());
+    }
+    return Stream.concat(
+            Stream.of(member(own, caller.url())),
+            others.stream().map(each -> member(each, each.url())))
+        .toList();
+  }
+
+  private static Member member(Endpoint endpoint, String url) {
+    return Member.newBuilder()
+        .setID(endpoint.id())
+        .setName(endpoint.url().replaceFirst(".*//", ""))
+        .addClientURLs(url)
+        .build();
   }
 
   /** Requires no permission, so that load balancers can call it. */

@@ -82,6 +82,6 @@ final class WriteService {
             reply.apply(
                 (isOne ? List.of(result) : result.results()).iterator(),
                 call.header(result.revision()));
-    call.keyspace().run(whole, call.answering(ofResult));
+    call.restartable(() -> call.keyspace().run(whole, call.answering(ofResult)));
   }
 }

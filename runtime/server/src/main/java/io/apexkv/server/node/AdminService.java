@@ -5,6 +5,7 @@ import io.apexkv.server.disk.Checkpoint;
 import io.apexkv.server.disk.FileDisk;
 import io.apexkv.server.meter.HistoryTraffic;
 import io.apexkv.server.meter.NodeMeters;
+import io.apexkv.server.protocol.EndpointRegistry;
 import io.apexkv.server.protocol.NodeAdmin;
 import io.apexkv.server.protocol.RefoundGate;
 import io.apexkv.server.tls.CertificateExpiry;
@@ -27,6 +28,7 @@ final class AdminService implements NodeAdmin {
   private final NodeSettings settings;
   private final FileDisk disk;
   private final NodeMeters meters;
+  private final EndpointRegistry endpoints = new EndpointRegistry();
 
   private final RefoundGate gate;
 
@@ -78,6 +80,11 @@ final class AdminService implements NodeAdmin {
   @Override
   public List<CertificateExpiry> certificates() {
     return meters.endpoints().withOwn(settings.tls(), Instant.now());
+  }
+
+  @Override
+  public EndpointRegistry endpoints() {
+    return endpoints;
   }
 
   @Override

@@ -25,7 +25,9 @@ final class AdminCommands {
     if (words.is(1, "CHECKPOINT") || words.is(1, "ALLOW-REFOUND")) {
       return Permission.ADMIN;
     }
-    return words.is(1, "ENDPOINT") ? Permission.BACKUP : Permission.MONITOR;
+    return words.is(1, "ENDPOINT") || words.is(1, "MEMBER")
+        ? Permission.BACKUP
+        : Permission.MONITOR;
   }
 
   static void run(RedisWords words, RedisPort port) {
@@ -40,6 +42,8 @@ final class AdminCommands {
     } else if (LocalCommands.isSubcommand(words, "ENDPOINT", 4)) {
       reportEndpoint(words, admin);
       port.out.ok();
+    } else if (LocalCommands.isSubcommand(words, "MEMBER", 5)) {
+      port.out.bulk(updateMember(words, admin));
     } else if (LocalCommands.isSubcommand(words, "CHECKPOINT", 3)) {
       byte[] path = checkpoint(words.number(2), admin).getBytes(UTF_8);
       port.out.bulk(ByteBuffer.wrap(path), 0, path.length);
@@ -54,6 +58,7 @@ final class AdminCommands {
           "CERTIFICATES",
           "CHECKPOINT <unix-seconds>",
           "ENDPOINT <name> <certificates>",
+          "MEMBER ADD|REMOVE <scope> <url>",
           "TRAFFIC");
     }
   }
@@ -71,6 +76,17 @@ final class AdminCommands {
     } catch (ProtocolException malformed) {
       throw RedisError.failed("expected lines like those of APEXKV CERTIFICATES");
     }
+  }
+
+  private static String updateMember(RedisWords words, NodeAdmin admin) {
+    String url = words.text(4, MAX_ENDPOINT_BYTES);
+    if (!(words.is(2, "ADD") || words.is(2, "REMOVE"))
+        || !url.matches("https?://[\\w.:%\\[\\]-]{1,100}")) {
+      throw RedisError.failed("expected ADD or REMOVE, a scope, and a URL without a path");
+    }
+    return admin
+        .endpoints()
+        .update(words.text(3, MAX_ENDPOINT_BYTES), url, words.is(2, "ADD"), System.nanoTime());
   }
 
   private static String checkpoint(long seconds, NodeAdmin admin) {

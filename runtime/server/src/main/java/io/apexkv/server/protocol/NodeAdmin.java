@@ -26,6 +26,8 @@ public interface NodeAdmin {
   /** Replaces what an etcd endpoint has reported of its certificates. */
   void reportEndpoint(String endpoint, List<CertificateExpiry> certificates);
 
+  EndpointRegistry endpoints();
+
   /** The requests of this node's clients to each history keyspace. */
   List<HistoryTraffic> historyTraffic();
 }

@@ -99,6 +99,9 @@ class EtcdCopyEndToEndTest {
     Path file = place.resolve("back.db");
     apex("export", "--etcd-snapshot", "--keyspace", "trip", file.toString()).ended(0);
 
+    assertEquals(-1, Files.mismatch(file, throughSnapshot("history")));
+    etcd.compact(35);
+    assertEquals(-1, Files.mismatch(file, throughSnapshot("compact")));
     // This checks every page.
     assertEquals(
         0, new ProcessBuilder("etcdctl", "snapshot", "status", file.toString()).start().waitFor());
@@ -191,6 +194,20 @@ class EtcdCopyEndToEndTest {
     assertFalse(Files.exists(file));
     etcd.close();
     load("a").ended(3).complained("does not answer");
+  }
+
+  /** Imports a snapshot that etcd has written, and exports it again. */
+  private Path throughSnapshot(String name) throws Exception {
+    String saved = place.resolve(name + ".db").toString();
+    assertEquals(
+        0,
+        new ProcessBuilder(
+                "etcdctl", "--endpoints=127.0.0.1:" + etcd.port, "snapshot", "save", saved)
+            .start()
+            .waitFor());
+    apex("import", saved, "--keyspace", name).ended(0);
+    apex("export", "--etcd-snapshot", "--keyspace", name, saved + ".back").ended(0);
+    return Path.of(saved + ".back");
   }
 
   /** Does something when the revision is chosen, and nothing is read yet. */

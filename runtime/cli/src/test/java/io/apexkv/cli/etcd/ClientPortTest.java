@@ -1,0 +1,177 @@
+package io.apexkv.cli.etcd;
+
+import static io.apexkv.cli.etcd.RawEtcd.bytes;
+import static io.apexkv.cli.etcd.RawEtcd.eventually;
+import static io.apexkv.cli.etcd.RawEtcd.range;
+import static io.apexkv.cli.etcd.RawEtcd.statusOf;
+import static io.apexkv.cli.etcd.RawEtcd.watching;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.util.JsonFormat;
+import io.apexkv.etcd.EtcdEndpoint;
+import io.apexkv.etcd.service.ProtocolExtensions;
+import io.etcd.jetcd.api.KVGrpc;
+import io.etcd.jetcd.api.PutRequest;
+import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.RangeResponse;
+import io.grpc.CallOptions;
+import io.grpc.stub.ClientCalls;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The client port: lists that exceed the endpoint's memory, gRPC's framing, and plain HTTP. */
+@Tag("full")
+@Timeout(120)
+class ClientPortTest {
+
+  private static final int KEYS = 40;
+  private static final String VALUE = "x".repeat(256 << 10);
+
+  private static NodeWithEndpoint own;
+  private static RawEtcd client;
+
+  @BeforeAll
+  static void start(@TempDir Path directory) throws Exception {
+    own = NodeWithEndpoint.plain(directory, "--call-memory=8m");
+    client = new RawEtcd(own.endpoint.url());
+    for (int i = 0; i < KEYS; i++) {
+      client.put("big/" + i, VALUE + i);
+    }
+  }
+
+  @AfterEach
+  void allMemoryIsReleased() throws Exception {
+    eventually(() -> get("/metrics").contains("apexkv_etcd_call_memory_bytes 0.0"));
+  }
+
+  @AfterAll
+  static void stop() throws Exception {
+    client.close();
+    own.close();
+  }
+
+  private static String get(String path) throws Exception {
+    return RawEtcd.get(own.endpoint.url() + path);
+  }
+
+  @Test
+  void concurrentListsBeyondTheMemoryEqualBufferedLists() throws Exception {
+    List<RangeRequest> requests = new ArrayList<>();
+    for (int i = 0; i < 4; i++) {
+      requests.add(range("big/").build());
+      requests.add(range("big/").setLimit(30).build());
+      requests.add(range("big/1").setSortOrder(RangeRequest.SortOrder.DESCEND).build());
+    }
+    var responses = requests.stream().map(KVGrpc.newFutureStub(client.channel)::range).toList();
+    assertEquals(KEYS, responses.getFirst().get().getKvsCount());
+    try (EtcdEndpoint large = own.anotherEndpoint();
+        RawEtcd buffered = new RawEtcd(large.url())) {
+      for (int i = 0; i < requests.size(); i++) {
+        RangeResponse actual = responses.get(i).get();
+        assertTrue(
+            buffered.kv.range(requests.get(i)).toBuilder()
+                .setHeader(actual.getHeader())
+                .build()
+                .equals(actual),
+            "request " + i);
+      }
+    }
+  }
+
+  @Test
+  void aJsonListMayExceedTheMemory() throws Exception {
+    String json =
+        RawEtcd.post(
+            own.endpoint.url() + "/v3/kv/range",
+            "{\"key\":\"YmlnLw==\",\"range_end\":\"YmlnMA==\"}");
+    RangeResponse.Builder parsed = RangeResponse.newBuilder();
+    JsonFormat.parser().merge(json.substring("200 ".length()), parsed);
+    assertTrue(client.kv.range(range("big/").build()).equals(parsed.build()));
+  }
+
+  @Test
+  void theChunksOfARangeStreamMergeIntoTheRange() {
+    for (var request :
+        List.of(
+            range("big/"),
+            range("big/").setLimit(7),
+            range("big/").setKeysOnly(true).setLimit(KEYS),
+            range("big/").setCountOnly(true),
+            range("big/").setRevision(3),
+            range("none/"))) {
+      assertTrue(client.kv.range(request.build()).equals(merged(request)), request::toString);
+    }
+    assertEquals(
+        "UNIMPLEMENTED: RangeStream does not support revision filters",
+        statusOf(() -> merged(range("big/").setMinModRevision(2))));
+    assertEquals(
+        "UNIMPLEMENTED: RangeStream does not support custom sort orders",
+        statusOf(() -> merged(range("big/").setSortOrder(RangeRequest.SortOrder.DESCEND))));
+  }
+
+  private static RangeResponse merged(RangeRequest.Builder request) {
+    RangeResponse.Builder all = RangeResponse.newBuilder();
+    ClientCalls.blockingServerStreamingCall(
+            client.channel, ProtocolExtensions.RANGE_STREAM, CallOptions.DEFAULT, request.build())
+        .forEachRemaining(
+            chunk -> {
+              assertFalse(all.hasHeader(), "only the last chunk has a header");
+              all.mergeFrom(chunk.getResponseRange());
+            });
+    return all.build();
+  }
+
+  @Test
+  void requestsMayBeCompressedButNotOversized() {
+    var put = PutRequest.newBuilder().setKey(bytes("zip"));
+    var zipping = client.kv.withCompression("gzip");
+    zipping.put(put.setValue(bytes(VALUE)).build());
+    assertEquals(put.getValue(), client.kv.range(range("zip").build()).getKvs(0).getValue());
+    put.setValue(bytes(VALUE.repeat(20)));
+    for (var stub : List.of(client.kv, zipping)) {
+      String status = statusOf(() -> stub.put(put.build()));
+      assertTrue(status.startsWith("RESOURCE_EXHAUSTED: gRPC message exceeds"), status);
+    }
+  }
+
+  @Test
+  void aStreamOutlastsItsWindowAndManyCancelledNeighbours() throws Exception {
+    try (RawWatches stream = client.watch(watching("w"))) {
+      for (int i = 0; i < 300; i++) {
+        client.watch(watching("w")).close();
+        stream.create(watching("w").setRangeEnd(bytes("x".repeat(16_000))));
+      }
+      for (int i = 1; i <= 300; i++) {
+        assertEquals(i, stream.next().getWatchId());
+      }
+    }
+  }
+
+  @Test
+  void probesAndMetricsShareThePort() throws Exception {
+    assertEquals("200 ok", get("/livez"));
+    assertEquals("200 [+]linearizable_read ok\nok", get("/readyz?verbose"));
+    assertEquals("200 {\"health\":\"true\"}", get("/health"));
+    assertTrue(statusOf(() -> client.revoke(5)).startsWith("NOT_FOUND"));
+    long revision = client.put("a", "");
+    String metrics = get("/metrics");
+    for (String line :
+        List.of(
+            "etcd_server_has_leader 1.0",
+            "etcd_debugging_mvcc_current_revision " + revision,
+            "grpc_server_handled_total{grpc_code=\"NotFound\",grpc_method=\"LeaseRevoke\","
+                + "grpc_service=\"etcdserverpb.Lease\",grpc_type=\"unary\"} 1.0")) {
+      assertTrue(metrics.contains(line), line);
+    }
+  }
+}

@@ -1,0 +1,33 @@
+package io.apexkv.etcd.gateway;
+
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.ssl.NotSslRecordException;
+import io.netty.handler.timeout.ReadTimeoutException;
+import java.io.IOException;
+import javax.net.ssl.SSLException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Logs the exceptions of client connections. Only a bug gets a stack trace. */
+public final class ConnectionErrors {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ConnectionErrors.class);
+
+  private ConnectionErrors() {}
+
+  public static void log(Throwable error) {
+    for (Throwable cause = error; cause != null; cause = cause.getCause()) {
+      if (cause instanceof SSLException || cause instanceof Http2Exception) {
+        // The message of this exception is a dump of the client's plain text.
+        LOG.info(
+            "a client connection has failed: {}",
+            cause instanceof NotSslRecordException ? "expected TLS" : cause.getMessage());
+        return;
+      }
+      if (cause instanceof IOException || cause instanceof ReadTimeoutException) {
+        return;
+      }
+    }
+    LOG.error("a request has failed; this is a bug in ApexKV, please report it", error);
+  }
+}

@@ -1,0 +1,71 @@
+package io.apexkv.etcd.gateway;
+
+import io.apexkv.etcd.service.EtcdCaller;
+import io.apexkv.etcd.service.EtcdServices;
+import io.apexkv.kernel.base.Nullable;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.netty.handler.codec.http.HttpServerExpectContinueHandler;
+import io.netty.handler.timeout.IdleStateHandler;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** Serves the etcd services as JSON, like etcd's gRPC gateway, with probes and metrics. */
+public final class Gateway {
+
+  /** Of HTTP/1.1 connections and HTTP/2 streams together. */
+  private static final int MAX_CHANNELS = 8192;
+
+  private static final int IDLE_SECONDS = 120;
+
+  final EtcdServices services;
+
+  /** The member list's URLs on a separate gateway port; null on the client port. */
+  final @Nullable List<String> urls;
+
+  /** A permit for each byte of partially received request bodies. */
+  final Semaphore bodyBytes;
+
+  /** A channel holds a permit while it has a call, so that a stop can wait for all. */
+  final Semaphore calls = new Semaphore(MAX_CHANNELS);
+
+  private final Semaphore channels = new Semaphore(MAX_CHANNELS);
+
+  public Gateway(EtcdServices services, @Nullable List<String> urls, Semaphore bodyBytes) {
+    this.services = services;
+    this.urls = urls;
+    this.bodyBytes = bodyBytes;
+  }
+
+  public boolean hasOwnPort() {
+    return urls != null;
+  }
+
+  /**
+   * Serves an HTTP/1.1 connection or an HTTP/2 stream.
+   *
+   * @param client yields null once the client's certificate has expired
+   */
+  public void serve(Channel channel, ChannelHandler codec, Supplier<@Nullable EtcdCaller> client) {
+    if (!channels.tryAcquire()) {
+      var _ = channel.close();
+      return;
+    }
+    channel.closeFuture().addListener(_ -> channels.release());
+    channel
+        .pipeline()
+        .addLast(
+            new IdleStateHandler(0, 0, IDLE_SECONDS),
+            codec,
+            new HttpServerExpectContinueHandler(),
+            new GatewayConnection(this, client));
+  }
+
+  /** Waits for the calls in flight, at most until a time of {@link System#nanoTime}. */
+  public void drain(long deadlineNanos) throws InterruptedException {
+    boolean _ =
+        calls.tryAcquire(MAX_CHANNELS, deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+  }
+}

@@ -1,0 +1,171 @@
+package io.apexkv.etcd.port;
+
+import io.apexkv.admin.tls.EndpointTls;
+import io.apexkv.etcd.gateway.ConnectionErrors;
+import io.apexkv.etcd.gateway.Gateway;
+import io.apexkv.etcd.service.EtcdCaller;
+import io.apexkv.etcd.service.EtcdServices;
+import io.apexkv.kernel.base.Nullable;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.codec.http2.Http2SecurityUtil;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.timeout.ReadTimeoutHandler;
+import io.netty.util.NetUtil;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLEngine;
+
+/** A listening socket that serves gRPC over HTTP/2, and the JSON gateway over HTTP/1.1 and 2. */
+public final class ClientPort {
+
+  /** How long a stopping port waits for calls in flight. */
+  public static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(8);
+
+  /** Unlike our own clients, etcdctl 3.4 knows no TLS 1.3. */
+  private static final String[] TLS_VERSIONS = {"TLSv1.3", "TLSv1.2"};
+
+  private static final List<String> ALPN_PROTOCOLS = List.of("h2", "http/1.1");
+  private static final int FIRST_BYTES_TIMEOUT_SECONDS = 120;
+
+  final EtcdServices services;
+  final Gateway gateway;
+
+  private final @Nullable EndpointTls tls;
+  private final ChannelGroup http2Connections;
+  private final Channel listener;
+
+  /** Starts listening. */
+  public ClientPort(
+      InetSocketAddress address,
+      @Nullable EndpointTls tls,
+      EtcdServices services,
+      Gateway gateway,
+      EventLoopGroup threads)
+      throws IOException {
+    this.tls = tls;
+    this.services = services;
+    this.gateway = gateway;
+    http2Connections = new DefaultChannelGroup(threads.next(), /* stayClosed= */ true);
+    ChannelFuture bound =
+        new ServerBootstrap()
+            .group(threads)
+            .channel(NioServerSocketChannel.class)
+            .childOption(ChannelOption.SO_KEEPALIVE, true)
+            .childHandler(new ConnectionInitializer())
+            .bind(address)
+            .awaitUninterruptibly();
+    if (!bound.isSuccess()) {
+      throw new IOException(bound.cause());
+    }
+    listener = bound.channel();
+  }
+
+  public InetSocketAddress address() {
+    return (InetSocketAddress) listener.localAddress();
+  }
+
+  public String url() {
+    return urlOf(listener);
+  }
+
+  /** Stops listening, and sends GOAWAY. An HTTP/2 connection closes after its last call. */
+  public void refuseNewCalls() throws InterruptedException {
+    listener.close().await();
+    var _ = http2Connections.close();
+  }
+
+  /** Waits for the calls in flight, at most until a time of {@link System#nanoTime}. */
+  public void drain(long deadlineNanos) throws InterruptedException {
+    gateway.drain(deadlineNanos);
+    http2Connections
+        .newCloseFuture()
+        .await(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+  }
+
+  /** The client of a connection; null if its certificate has expired. */
+  @Nullable
+  EtcdCaller callerOf(Channel connection) {
+    String subject =
+        tls == null
+            ? ""
+            : tls.subjectOf(connection.pipeline().get(SslHandler.class).engine().getSession());
+    return subject == null ? null : new EtcdCaller(subject, urlOf(connection), false);
+  }
+
+  private String urlOf(Channel channel) {
+    return (tls == null ? "http://" : "https://")
+        + NetUtil.toSocketAddressString((InetSocketAddress) channel.localAddress());
+  }
+
+  private final class ConnectionInitializer extends ChannelInitializer<Channel> {
+
+    @Override
+    protected void initChannel(Channel connection) {
+      if (tls != null) {
+        SSLEngine engine = tls.context().createSSLEngine();
+        engine.setUseClientMode(false);
+        engine.setNeedClientAuth(tls.requiresClientCertificate());
+        engine.setEnabledProtocols(TLS_VERSIONS);
+        if (!gateway.hasOwnPort()) { // its released clients may need the JDK's other ciphers
+          engine.setEnabledCipherSuites(
+              Stream.of(engine.getEnabledCipherSuites())
+                  .filter(Http2SecurityUtil.CIPHERS::contains)
+                  .toArray(String[]::new));
+          engine.setHandshakeApplicationProtocolSelector(
+              (_, offered) ->
+                  ALPN_PROTOCOLS.stream().filter(offered::contains).findFirst().orElse(""));
+        }
+        connection.pipeline().addLast(new SslHandler(engine));
+      }
+      connection
+          .pipeline()
+          .addLast(new ReadTimeoutHandler(FIRST_BYTES_TIMEOUT_SECONDS), new VersionDetector());
+    }
+  }
+
+  /** Chooses the HTTP version by the first bytes: only HTTP/2's preface has the method PRI. */
+  private final class VersionDetector extends ByteToMessageDecoder {
+
+    private static final String PREFACE = "PRI ";
+
+    @Override
+    protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> unused) {
+      if (in.readableBytes() < PREFACE.length()) {
+        return;
+      }
+      Channel connection = context.channel();
+      context.pipeline().remove(ReadTimeoutHandler.class);
+      if (in.toString(in.readerIndex(), PREFACE.length(), StandardCharsets.US_ASCII)
+          .equals(PREFACE)) {
+        Http2Pipeline.install(connection, ClientPort.this);
+        http2Connections.add(connection);
+      } else {
+        gateway.serve(connection, new HttpServerCodec(), () -> callerOf(connection));
+      }
+      context.pipeline().remove(this);
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+      ConnectionErrors.log(cause);
+      var _ = context.close();
+    }
+  }
+}

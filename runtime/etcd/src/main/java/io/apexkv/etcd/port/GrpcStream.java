@@ -1,0 +1,234 @@
+package io.apexkv.etcd.port;
+
+import com.google.protobuf.Message;
+import io.apexkv.etcd.gateway.ConnectionErrors;
+import io.apexkv.etcd.service.EtcdCaller;
+import io.apexkv.etcd.service.EtcdServices;
+import io.apexkv.etcd.service.InboundStream;
+import io.apexkv.etcd.service.OutboundStream;
+import io.apexkv.kernel.base.Nullable;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.codec.http2.DefaultHttp2DataFrame;
+import io.netty.handler.codec.http2.DefaultHttp2HeadersFrame;
+import io.netty.handler.codec.http2.DefaultHttp2ResetFrame;
+import io.netty.handler.codec.http2.Http2DataFrame;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2HeadersFrame;
+import io.netty.handler.codec.http2.Http2StreamChannel;
+import io.netty.handler.codec.http2.Http2StreamChannelOption;
+import io.netty.util.ReferenceCountUtil;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Adapts one HTTP/2 stream to a call of the etcd services. Requests are read on the stream's event
+ * loop, and responses are encoded on the services' thread.
+ */
+final class GrpcStream<Q extends Message, R extends Message> extends ChannelInboundHandlerAdapter
+    implements OutboundStream<R> {
+
+  private final Channel stream;
+  private final MethodDescriptor<Q, R> method;
+  private final InboundStream<Q> inbound;
+
+  // The state of the stream's event loop.
+  private ByteBuf received = Unpooled.EMPTY_BUFFER;
+  private boolean wantsRequest;
+  private boolean hasReceivedAll;
+  private boolean isDoneReading;
+  private @Nullable Future<?> deadline;
+
+  /** Belongs to the services' thread. */
+  private boolean hasSentHeaders;
+
+  private GrpcStream(
+      Channel stream, MethodDescriptor<Q, R> method, EtcdServices services, EtcdCaller caller) {
+    this.stream = stream;
+    this.method = method;
+    wantsRequest = method.getType().clientSendsOneMessage();
+    inbound = services.start(method, caller, this);
+  }
+
+  /**
+   * Starts or rejects the call of a new stream.
+   *
+   * @param caller null if its certificate has expired
+   */
+  static void serve(
+      Channel stream, Http2HeadersFrame first, EtcdServices services, @Nullable EtcdCaller caller) {
+    Http2Headers headers = first.headers();
+    String path = String.valueOf(headers.path());
+    String name = path.startsWith("/") ? path.substring(1) : path;
+    var method = services.methods().get(name);
+    if (caller == null) {
+      reject(stream, EtcdCaller.EXPIRED);
+    } else if (method == null) {
+      reject(stream, Status.UNIMPLEMENTED.withDescription("Method not found: " + name));
+    } else {
+      GrpcStream<?, ?> call =
+          new GrpcStream<>(
+              stream,
+              method,
+              services,
+              headers.contains("hasleader", "true") ? caller.needingLeader() : caller);
+      stream.pipeline().addLast(call);
+      long nanos = GrpcWire.timeoutNanos(headers);
+      if (nanos >= 0) {
+        call.deadline = stream.eventLoop().schedule(call::cancel, nanos, TimeUnit.NANOSECONDS);
+      }
+    }
+  }
+
+  private static void reject(Channel stream, Status status) {
+    finish(stream, GrpcWire.trailers(status, false));
+  }
+
+  /** Sends the trailers, and then closes the stream even if the client is still sending. */
+  private static void finish(Channel stream, Http2HeadersFrame trailers) {
+    stream
+        .writeAndFlush(trailers)
+        .addListener(
+            _ -> {
+              if (((Http2StreamChannel) stream).stream().state().remoteSideOpen()) {
+                stream
+                    .eventLoop()
+                    .execute(
+                        () -> {
+                          var _ =
+                              stream.writeAndFlush(new DefaultHttp2ResetFrame(Http2Error.NO_ERROR));
+                        });
+              }
+            });
+  }
+
+  private void cancel() {
+    var _ = stream.close();
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext context, Object frame) {
+    if (frame instanceof Http2DataFrame data && !isDoneReading) {
+      hasReceivedAll = data.isEndStream();
+      received =
+          ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(context.alloc(), received, data.content());
+    } else {
+      hasReceivedAll |= frame instanceof Http2HeadersFrame headers && headers.isEndStream();
+      ReferenceCountUtil.release(frame);
+    }
+    deliver();
+  }
+
+  private void deliver() {
+    if (isDoneReading) {
+      return;
+    }
+    try {
+      Q request = wantsRequest ? GrpcWire.decode(received, method) : null;
+      if (request != null) {
+        wantsRequest = false;
+        received.discardSomeReadBytes();
+        inbound.take(request);
+      }
+    } catch (StatusRuntimeException invalid) {
+      isDoneReading = true;
+      inbound.fail(invalid.getStatus());
+      return;
+    }
+    if (!received.isReadable()) {
+      releaseReceived();
+    }
+    boolean isPaused = !wantsRequest && received.isReadable();
+    stream.config().setOption(Http2StreamChannelOption.AUTO_STREAM_FLOW_CONTROL, !isPaused);
+    if (hasReceivedAll && !isPaused) {
+      isDoneReading = true;
+      inbound.halfClose();
+    }
+  }
+
+  private void releaseReceived() {
+    received.release();
+    received = Unpooled.EMPTY_BUFFER;
+  }
+
+  @Override
+  public void channelWritabilityChanged(ChannelHandlerContext context) {
+    if (stream.isWritable()) {
+      stream.eventLoop().execute(inbound::ready); // a write of the services may be the caller
+    }
+  }
+
+  @Override
+  public void channelInactive(ChannelHandlerContext context) {
+    isDoneReading = true;
+    releaseReceived();
+    if (deadline != null) {
+      deadline.cancel(false);
+    }
+    inbound.close();
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+    ConnectionErrors.log(cause);
+    cancel();
+  }
+
+  @Override
+  public void askForRequest() {
+    if (!method.getType().clientSendsOneMessage()) {
+      stream
+          .eventLoop()
+          .execute(
+              () -> {
+                wantsRequest = true;
+                deliver();
+              });
+    }
+  }
+
+  @Override
+  public boolean isReady() {
+    return stream.isWritable();
+  }
+
+  @Override
+  public void send(R reply) {
+    write(reply, reply.getSerializedSize());
+    if (!method.getType().serverSendsOneMessage()) { // else the trailers follow at once
+      stream.flush();
+    }
+  }
+
+  @Override
+  public Consumer<R> sendInParts(R first, int totalBytes) {
+    write(first, totalBytes);
+    return part -> {
+      ByteBuf bytes = GrpcWire.append(stream.alloc().ioBuffer(part.getSerializedSize()), part);
+      var _ = stream.writeAndFlush(new DefaultHttp2DataFrame(bytes));
+    };
+  }
+
+  private void write(R first, int totalBytes) {
+    if (!hasSentHeaders) {
+      hasSentHeaders = true;
+      var _ = stream.write(new DefaultHttp2HeadersFrame(GrpcWire.responseHeaders()));
+    }
+    var _ =
+        stream.write(new DefaultHttp2DataFrame(GrpcWire.encode(stream.alloc(), first, totalBytes)));
+  }
+
+  @Override
+  public void end(Status status) {
+    finish(stream, GrpcWire.trailers(status, hasSentHeaders));
+  }
+}

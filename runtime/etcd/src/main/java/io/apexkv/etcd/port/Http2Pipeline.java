@@ -1,0 +1,139 @@
+package io.apexkv.etcd.port;
+
+import io.apexkv.etcd.gateway.ConnectionErrors;
+import io.apexkv.etcd.service.EtcdCaller;
+import io.apexkv.kernel.base.Nullable;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.WriteBufferWaterMark;
+import io.netty.handler.codec.http2.DefaultHttp2Connection;
+import io.netty.handler.codec.http2.DefaultHttp2LocalFlowController;
+import io.netty.handler.codec.http2.DefaultHttp2PingFrame;
+import io.netty.handler.codec.http2.DefaultHttp2RemoteFlowController;
+import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.codec.http2.Http2Connection;
+import io.netty.handler.codec.http2.Http2Frame;
+import io.netty.handler.codec.http2.Http2FrameCodecBuilder;
+import io.netty.handler.codec.http2.Http2HeadersFrame;
+import io.netty.handler.codec.http2.Http2MultiplexHandler;
+import io.netty.handler.codec.http2.Http2Settings;
+import io.netty.handler.codec.http2.Http2StreamFrameToHttpObjectCodec;
+import io.netty.handler.codec.http2.UniformStreamByteDistributor;
+import io.netty.handler.flush.FlushConsolidationHandler;
+import io.netty.handler.timeout.IdleStateEvent;
+import io.netty.handler.timeout.IdleStateHandler;
+
+/** Sets up an HTTP/2 connection, and routes each stream to gRPC or JSON by its content type. */
+final class Http2Pipeline {
+
+  private static final int WINDOW_BYTES = 2 << 20;
+
+  /** A silent client is pinged after this time, and disconnected after twice this time. */
+  private static final int PING_SECONDS = 60;
+
+  private static final int MAX_MERGED_FLUSHES = 256;
+
+  /** The buffered response bytes at which a stream becomes writable, and stops being writable. */
+  private static final WriteBufferWaterMark STREAM_BUFFER =
+      new WriteBufferWaterMark(256 << 10, 512 << 10);
+
+  private Http2Pipeline() {}
+
+  static void install(Channel connection, ClientPort port) {
+    connection.config().setWriteBufferWaterMark(STREAM_BUFFER);
+    connection
+        .pipeline()
+        .addLast(
+            new IdleStateHandler(PING_SECONDS, 0, 0),
+            new FlushConsolidationHandler(MAX_MERGED_FLUSHES, true),
+            new CodecBuilder().build(),
+            new Http2MultiplexHandler(new StreamRouter(port, port.callerOf(connection))),
+            new ConnectionMonitor());
+  }
+
+  private static final class CodecBuilder extends Http2FrameCodecBuilder {
+
+    CodecBuilder() {
+      // The connection's window refills by itself, so that a paused stream blocks no other stream.
+      Http2Connection state = new DefaultHttp2Connection(/* server= */ true);
+      state
+          .local()
+          .flowController(
+              new DefaultHttp2LocalFlowController(
+                  state, DefaultHttp2LocalFlowController.DEFAULT_WINDOW_UPDATE_RATIO, true));
+      UniformStreamByteDistributor distributor = new UniformStreamByteDistributor(state);
+      distributor.minAllocationChunk(Http2CodecUtil.DEFAULT_MAX_FRAME_SIZE);
+      state.remote().flowController(new DefaultHttp2RemoteFlowController(state, distributor));
+      connection(state);
+      initialSettings(
+          Http2Settings.defaultSettings()
+              .initialWindowSize(WINDOW_BYTES)
+              .maxConcurrentStreams(Integer.MAX_VALUE));
+      gracefulShutdownTimeoutMillis(ClientPort.DRAIN_TIMEOUT.toMillis());
+      // Each cancelled call or watch is a RST_STREAM, so Netty's rate limits would hit real
+      // clients.
+      decoderEnforceMaxRstFramesPerWindow(0, 0);
+      encoderEnforceMaxRstFramesPerWindow(0, 0);
+    }
+  }
+
+  @ChannelHandler.Sharable
+  private static final class StreamRouter extends ChannelInboundHandlerAdapter {
+
+    private final ClientPort port;
+    private final @Nullable EtcdCaller caller;
+
+    StreamRouter(ClientPort port, @Nullable EtcdCaller caller) {
+      this.port = port;
+      this.caller = caller;
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object frame) {
+      Channel stream = context.channel();
+      stream.config().setWriteBufferWaterMark(STREAM_BUFFER);
+      if (frame instanceof Http2HeadersFrame first && GrpcWire.isGrpc(first.headers())) {
+        GrpcStream.serve(stream, first, port.services, caller);
+      } else {
+        port.gateway.serve(
+            stream,
+            new Http2StreamFrameToHttpObjectCodec(/* isServer= */ true),
+            () -> port.callerOf(stream.parent()));
+      }
+      context.fireChannelRead(frame);
+      context.pipeline().remove(this);
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+      ConnectionErrors.log(cause);
+      var _ = context.close();
+    }
+  }
+
+  /** Closes a connection that is broken, or whose client no longer answers pings. */
+  private static final class ConnectionMonitor extends SimpleChannelInboundHandler<Http2Frame> {
+
+    @Override
+    protected void channelRead0(ChannelHandlerContext context, Http2Frame handledByCodec) {}
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+      if (event instanceof IdleStateEvent idle) {
+        var _ =
+            idle.isFirst() ? context.writeAndFlush(new DefaultHttp2PingFrame(0)) : context.close();
+      }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+      ConnectionErrors.log(cause);
+      if (Http2CodecUtil.getEmbeddedHttp2Exception(cause) == null) { // else the codec reacts
+        var _ = context.close();
+      }
+    }
+  }
+}

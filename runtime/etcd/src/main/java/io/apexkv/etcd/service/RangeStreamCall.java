@@ -1,0 +1,62 @@
+package io.apexkv.etcd.service;
+
+import io.apexkv.client.history.KeyVersion;
+import io.apexkv.client.history.RangeQuery;
+import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.RangeRequest.SortOrder;
+import io.etcd.jetcd.api.RangeRequest.SortTarget;
+import io.etcd.jetcd.api.RangeResponse;
+import io.etcd.jetcd.api.ResponseOp;
+import io.grpc.Status;
+import java.util.List;
+
+/** etcd's RangeStream RPC: one message for each page of keys, and a last one with the count. */
+final class RangeStreamCall {
+
+  private final EtcdCall<ResponseOp> call;
+  private long keys;
+
+  RangeStreamCall(EtcdCall<ResponseOp> call) {
+    this.call = call;
+  }
+
+  void take(RangeRequest request) {
+    RangeQuery query =
+        EtcdRanges.query(request)
+            .counting()
+            .limit(request.getCountOnly() ? 0 : EtcdRanges.limit(request));
+    requireSupport(
+        request.getSortOrder() == SortOrder.NONE
+            || (request.getSortOrder() == SortOrder.ASCEND
+                && request.getSortTarget() == SortTarget.KEY),
+        "custom sort orders");
+    requireSupport(!EtcdRanges.filters(request), "revision filters");
+    call.keyspaceForStreaming().stream(
+        request.getKeysOnly() ? query.keysOnly() : query,
+        this::send,
+        call.answering(
+            found ->
+                chunk(
+                    EtcdRanges.summary(
+                        call.header(found.revision()),
+                        found.count(),
+                        !request.getCountOnly() && found.count() > keys))));
+  }
+
+  private void send(List<KeyVersion> page) {
+    if (!page.isEmpty()) {
+      keys += page.size();
+      call.send(chunk(EtcdRanges.part(page)));
+    }
+  }
+
+  private static ResponseOp chunk(RangeResponse part) {
+    return ResponseOp.newBuilder().setResponseRange(part).build();
+  }
+
+  private static void requireSupport(boolean isSupported, String feature) {
+    EtcdErrors.require(
+        isSupported,
+        Status.UNIMPLEMENTED.withDescription("RangeStream does not support " + feature));
+  }
+}

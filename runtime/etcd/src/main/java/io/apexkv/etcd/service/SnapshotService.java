@@ -1,0 +1,119 @@
+package io.apexkv.etcd.service;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.apexkv.client.history.HistoryCalls;
+import io.apexkv.etcd.link.ClusterLink;
+import io.apexkv.kernel.users.Permission;
+import io.etcd.jetcd.api.SnapshotRequest;
+import io.etcd.jetcd.api.SnapshotResponse;
+import io.grpc.Status;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * etcd's Snapshot RPC. A bbolt file is not written front to back, so a worker thread builds it in
+ * the temporary directory and then streams it. Snapshots run one at a time, to bound that space.
+ */
+final class SnapshotService {
+
+  private static final Logger LOG = LoggerFactory.getLogger(SnapshotService.class);
+  private static final int CHUNK_BYTES = 256 << 10;
+
+  /** A client that reads nothing for this long loses its turn. */
+  private static final int STALL_SECONDS = 60;
+
+  private final Executor worker = WorkerThread.named("etcd-snapshot");
+  private final ClusterLink link;
+  private final SnapshotWriter writer;
+
+  SnapshotService(ClusterLink link, SnapshotWriter writer) {
+    this.link = link;
+    this.writer = writer;
+  }
+
+  void snapshot(SnapshotRequest request, EtcdCall<SnapshotResponse> call) {
+    CallerAuthorizer caller = call.authorizer();
+    EtcdErrors.require(
+        caller.mayWriteAllKeys() || caller.permissions().has(Permission.BACKUP),
+        EtcdErrors.PERMISSION_DENIED);
+    call.markLongLived();
+    Transfer transfer = new Transfer(call);
+    call.onEnd = call.onEnd.andThen(_ -> transfer.cancel());
+    worker.execute(transfer::run);
+  }
+
+  private final class Transfer {
+
+    private final EtcdCall<SnapshotResponse> call;
+    private final HistoryCalls keyspace;
+    private final Semaphore sent = new Semaphore(0);
+    private volatile boolean isCancelled;
+
+    Transfer(EtcdCall<SnapshotResponse> call) {
+      this.call = call;
+      keyspace = new HistoryCalls(link::submit, call.keyspace().keyspace());
+    }
+
+    void cancel() {
+      isCancelled = true;
+      sent.release();
+    }
+
+    private void requireActive() {
+      EtcdErrors.require(!isCancelled, Status.CANCELLED);
+    }
+
+    void run() {
+      try {
+        requireActive();
+        writeAndSend(Files.createTempFile("apex-snapshot-", ".part"));
+        call.later(() -> call.end(Status.OK));
+      } catch (IOException | RuntimeException failed) {
+        LOG.warn("a snapshot has failed: {}", failed.toString());
+        call.later(
+            () ->
+                call.end(
+                    Status.ABORTED.withDescription(
+                        "apexkv: the snapshot has failed: " + failed.getMessage())));
+      }
+    }
+
+    private void writeAndSend(Path file) throws IOException {
+      try (InputStream in = Files.newInputStream(file)) {
+        long revision = writer.write(keyspace, file, this::requireActive);
+        long bytes = Files.size(file);
+        Files.delete(file); // so that a crash during a slow transfer leaves nothing behind
+        for (long left = bytes; left > 0; left -= CHUNK_BYTES) {
+          byte[] blob = in.readNBytes(CHUNK_BYTES);
+          send(
+              SnapshotResponse.newBuilder()
+                  .setBlob(EtcdKeys.wrap(blob))
+                  .setRemainingBytes(left - blob.length),
+              revision);
+        }
+      } finally {
+        Files.deleteIfExists(file);
+      }
+    }
+
+    private void send(SnapshotResponse.Builder chunk, long revision) throws IOException {
+      requireActive();
+      Runnable send =
+          () -> {
+            call.send(chunk.setHeader(call.header(revision)).build());
+            sent.release();
+          };
+      call.later(() -> call.whenReady(send));
+      if (!Uninterruptibles.tryAcquireUninterruptibly(sent, STALL_SECONDS, TimeUnit.SECONDS)) {
+        throw new IOException("the client has read nothing for " + STALL_SECONDS + " s");
+      }
+    }
+  }
+}

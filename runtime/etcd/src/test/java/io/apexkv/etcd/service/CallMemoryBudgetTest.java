@@ -1,0 +1,63 @@
+package io.apexkv.etcd.service;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import org.junit.jupiter.api.Test;
+
+class CallMemoryBudgetTest {
+
+  private static final int MIB = 1 << 20;
+
+  private final Queue<Runnable> tasks = new ArrayDeque<>();
+  private final CallMemoryBudget budget = new CallMemoryBudget(8 * MIB, tasks::add);
+  private final List<String> served = new ArrayList<>();
+
+  private CallMemoryBudget.Account waiter(String name, int bytes) {
+    var account = budget.new Account();
+    account.await(bytes, bytes, isGranted -> served.add(name + " " + isGranted));
+    return account;
+  }
+
+  private List<String> served() {
+    while (!tasks.isEmpty()) {
+      tasks.remove().run();
+    }
+    return served;
+  }
+
+  @Test
+  void responsesLeaveMemoryForRequestsAndThoseForSmallCalls() {
+    assertTrue(budget.new Account().tryReserveResponse(6 * MIB));
+    assertFalse(budget.new Account().tryReserveResponse(MIB));
+    assertTrue(budget.new Account().tryReserveRequest(MIB));
+    assertFalse(budget.new Account().tryReserveRequest(MIB));
+    assertTrue(budget.new Account().tryReserveResponse(1024));
+  }
+
+  @Test
+  void waitersAreServedInOrderOrTimeOut() {
+    var holder = budget.new Account();
+    assertTrue(holder.tryReserveResponse(6 * MIB));
+    waiter("cancelled", MIB).dropGrant();
+    var first = waiter("first", 4 * MIB);
+    waiter("second", 4 * MIB);
+    assertEquals(List.of(), served());
+
+    holder.release(6 * MIB);
+    assertEquals(List.of("first true"), served());
+    assertFalse(holder.tryReserveResponse(3 * MIB), "the grant is held for the waiter");
+    assertTrue(first.tryReserveResponse(4 * MIB));
+
+    for (int i = 0; i < CallMemoryBudget.MAX_WAIT_TICKS; i++) {
+      budget.tick();
+    }
+    assertEquals(List.of("first true", "second false"), served());
+    assertEquals(4 * MIB, budget.usedBytes());
+  }
+}
