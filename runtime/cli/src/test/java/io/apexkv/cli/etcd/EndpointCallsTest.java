@@ -15,16 +15,16 @@ import io.apexkv.etcd.service.OutboundStream;
 import io.apexkv.etcd.service.ProtocolExtensions;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
-import io.etcd.jetcd.api.AuthEnableRequest;
-import io.etcd.jetcd.api.AuthGrpc;
 import io.etcd.jetcd.api.CampaignRequest;
 import io.etcd.jetcd.api.CampaignResponse;
 import io.etcd.jetcd.api.CompactionRequest;
 import io.etcd.jetcd.api.ElectionGrpc;
+import io.etcd.jetcd.api.HashRequest;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.LeaderKey;
 import io.etcd.jetcd.api.LeaderRequest;
+import io.etcd.jetcd.api.MaintenanceGrpc;
 import io.etcd.jetcd.api.ProclaimRequest;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.ResignRequest;
@@ -315,7 +315,7 @@ class EndpointCallsTest {
           @Override
           public void end(Status status) {}
         };
-    var caller = new EtcdCaller("", own.endpoint.url(), false);
+    var caller = new EtcdCaller("", own.endpoint.url(), false, "");
     try (var call = own.endpoint.services().start(LockGrpc.getLockMethod(), caller, nobody)) {
       call.take(request);
     }
@@ -384,12 +384,10 @@ class EndpointCallsTest {
 
   @Test
   void whatIsNotBuiltOrTooLongIsRefused() {
-    String ofAuth =
+    String ofHash =
         statusOf(
-            () ->
-                client.call(
-                    AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance()));
-    assertTrue(ofAuth.startsWith("UNIMPLEMENTED"), ofAuth);
+            () -> client.call(MaintenanceGrpc.getHashMethod(), HashRequest.getDefaultInstance()));
+    assertTrue(ofHash.startsWith("UNIMPLEMENTED"), ofHash);
     client.put("k".repeat(3072), "");
     assertEquals(
         "INVALID_ARGUMENT: etcdserver: request is too large",

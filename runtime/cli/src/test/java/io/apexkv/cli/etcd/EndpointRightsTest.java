@@ -21,9 +21,12 @@ import io.apexkv.kernel.users.Permission;
 import io.apexkv.kernel.users.RoleRow;
 import io.apexkv.kernel.users.UserTable;
 import io.apexkv.server.access.Secrets;
+import io.etcd.jetcd.api.AuthGrpc;
+import io.etcd.jetcd.api.ClusterGrpc;
 import io.etcd.jetcd.api.CompactionRequest;
 import io.etcd.jetcd.api.ElectionGrpc;
 import io.etcd.jetcd.api.LeaderRequest;
+import io.etcd.jetcd.api.MaintenanceGrpc;
 import io.etcd.jetcd.api.Member;
 import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.lock.LockGrpc;
@@ -151,17 +154,29 @@ class EndpointRightsTest {
     try (EtcdEndpoint open = own.anotherEndpoint(Arrays.copyOf(optionsFor(certs), 2));
         RawEtcd client = connect(open, certs, certs, "root")) {
       for (var method : open.services().methods().values()) {
-        boolean isHealth = method.getFullMethodName().contains("Health");
+        String expected =
+            switch (String.valueOf(method.getBareMethodName())) {
+              case "Check" -> "OK";
+              case "Authenticate" ->
+                  "FAILED_PRECONDITION: etcdserver: authentication is not enabled";
+              default -> DENIED;
+            };
         assertEquals(
-            isHealth ? "OK" : DENIED,
-            statusOf(() -> callEmpty(client, method)),
-            method.getFullMethodName());
+            expected, statusOf(() -> callEmpty(client, method)), method.getFullMethodName());
       }
     }
   }
 
   private static <Q> void callEmpty(RawEtcd client, MethodDescriptor<Q, ?> method) {
     client.call(method, method.parseRequest(InputStream.nullInputStream()));
+  }
+
+  @Test
+  void writingAllKeysDoesNotAllowManagingUsers() throws Exception {
+    try (RawEtcd writer = newUser("allkeys", may(Permission.WRITE, ""))) {
+      assertEquals(DENIED, statusOf(() -> callEmpty(writer, AuthGrpc.getUserAddMethod())));
+      assertEquals(DENIED, statusOf(() -> callEmpty(writer, AuthGrpc.getUserListMethod())));
+    }
   }
 
   @Test
@@ -180,6 +195,8 @@ class EndpointRightsTest {
           List.of(
               () -> shop.put("news/a", ""),
               () -> shop.count("shop"),
+              () -> callEmpty(shop, MaintenanceGrpc.getSnapshotMethod()),
+              () -> callEmpty(shop, ClusterGrpc.getMemberRemoveMethod()),
               () -> shop.delete("s", false),
               () -> shop.kv.txn(otherBranch.build()),
               () -> shop.kv.compact(CompactionRequest.newBuilder().setRevision(revision).build()),

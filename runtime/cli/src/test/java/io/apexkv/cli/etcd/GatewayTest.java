@@ -204,7 +204,7 @@ class GatewayTest {
     assertHas("403 ", send(posting(url, "kv/put", put).header("Origin", url)));
     assertHas("405 ", send(request(url + "/v3/kv/put")));
     assertHas("404 ", post(url, "kv/set", put));
-    assertHas("501 ", post(url, "auth/enable", "{}"));
+    assertHas("501 ", post(url, "maintenance/hash", "{}"));
     assertTrue(post(url, "kv/range", put).matches("200 \\{'header':[^}]*}}"));
   }
 

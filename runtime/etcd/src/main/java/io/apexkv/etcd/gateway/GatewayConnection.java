@@ -129,7 +129,8 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
     return new EtcdCaller(
         caller.subject(),
         host.isEmpty() ? url : url.substring(0, url.indexOf("//")) + "//" + host,
-        request.headers().contains("Grpc-Metadata-Hasleader", "true", false));
+        request.headers().contains("Grpc-Metadata-Hasleader", "true", false),
+        request.headers().get(HttpHeaderNames.AUTHORIZATION, ""));
   }
 
   private static void disconnect(Channel channel) {

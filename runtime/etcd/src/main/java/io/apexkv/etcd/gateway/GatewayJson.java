@@ -138,6 +138,7 @@ final class GatewayJson {
       copyKnownFields(field.getMessageType(), out);
       out.writeEndObject();
     } else if (field.getType() == FieldDescriptor.Type.BYTES
+            || field.getType() == FieldDescriptor.Type.STRING
         ? in.hasToken(JsonToken.VALUE_STRING) || in.hasToken(JsonToken.VALUE_NULL)
         : SCALAR.matcher(in.getString()).matches()) {
       out.copyCurrentEvent(in);

@@ -142,7 +142,7 @@ record GatewayRoutes(Gateway gateway, EtcdCaller caller, GatewayResponse answer)
       }
     }
     throw GatewayErrors.refusal(
-        rest.matches("(auth|cluster|maintenance)/.*") ? Status.UNIMPLEMENTED : Status.NOT_FOUND,
+        rest.matches("(cluster|maintenance)/.*") ? Status.UNIMPLEMENTED : Status.NOT_FOUND,
         "the gateway has no such path; see docs/reference/etcd.md");
   }
 
@@ -172,6 +172,23 @@ record GatewayRoutes(Gateway gateway, EtcdCaller caller, GatewayResponse answer)
       case "maintenance/status" -> "Status";
       case "maintenance/alarm" -> "Alarm";
       case "maintenance/defragment" -> "Defragment";
+      case "auth/authenticate" -> "Authenticate";
+      case "auth/enable" -> "AuthEnable";
+      case "auth/disable" -> "AuthDisable";
+      case "auth/status" -> "AuthStatus";
+      case "auth/user/add" -> "UserAdd";
+      case "auth/user/get" -> "UserGet";
+      case "auth/user/list" -> "UserList";
+      case "auth/user/delete" -> "UserDelete";
+      case "auth/user/changepw" -> "UserChangePassword";
+      case "auth/user/grant" -> "UserGrantRole";
+      case "auth/user/revoke" -> "UserRevokeRole";
+      case "auth/role/add" -> "RoleAdd";
+      case "auth/role/get" -> "RoleGet";
+      case "auth/role/list" -> "RoleList";
+      case "auth/role/delete" -> "RoleDelete";
+      case "auth/role/grant" -> "RoleGrantPermission";
+      case "auth/role/revoke" -> "RoleRevokePermission";
       default -> "";
     };
   }

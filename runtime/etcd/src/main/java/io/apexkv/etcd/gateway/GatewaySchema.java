@@ -60,6 +60,13 @@ final class GatewaySchema {
         "ID",
         1,
         FieldDescriptorProto.Type.TYPE_INT64);
+    DescriptorProto.Builder auth = type(file, "AuthEnableResponse");
+    add(auth, "enabled", ProtocolExtensions.AUTH_ENABLED, FieldDescriptorProto.Type.TYPE_BOOL);
+    add(
+        auth,
+        "authRevision",
+        ProtocolExtensions.AUTH_REVISION,
+        FieldDescriptorProto.Type.TYPE_UINT64);
     DescriptorProto.Builder leases = file.addMessageTypeBuilder().setName("Leases");
     add(leases, "header", 1, FieldDescriptorProto.Type.TYPE_MESSAGE).setTypeName("ResponseHeader");
     add(leases, "leases", 2, FieldDescriptorProto.Type.TYPE_MESSAGE)

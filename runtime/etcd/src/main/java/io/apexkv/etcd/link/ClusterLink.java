@@ -35,9 +35,9 @@ public final class ClusterLink implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterLink.class);
 
   /** etcd's default request timeout. */
-  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(7);
+  static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(7);
 
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+  static final Duration POLL_INTERVAL = Duration.ofMillis(200);
   private static final int MAX_REQUESTS = 65_536;
   private static final long MAX_REQUEST_BYTES = Runtime.getRuntime().maxMemory() / 8;
 

@@ -27,7 +27,7 @@ import java.util.function.Predicate;
  */
 final class LeaderPoller implements AutoCloseable {
 
-  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(1);
+  static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(1);
   private static final UserReport NO_USERS = new UserReport(-1, false, UserTable.OPEN);
 
   /** After the leader was unreachable, a follower answers this many polls. */
@@ -110,9 +110,19 @@ final class LeaderPoller implements AutoCloseable {
     }
     identity = ToldIdentity.of(description);
     nodes.useMembers(description);
-    long cluster = (Mix.mix64(description.clusterHigh() ^ description.clusterLow()) >>> 1) | 1;
+    long cluster = clusterOf(description);
     return new LeaderStatus(
-        ++answers, cluster, group.term(), group.commit(), newest.table(), nodes.addresses());
+        ++answers,
+        cluster,
+        group.term(),
+        group.commit(),
+        newest.table(),
+        newest.version(),
+        nodes.addresses());
+  }
+
+  static long clusterOf(ClusterDescription description) {
+    return (Mix.mix64(description.clusterHigh() ^ description.clusterLow()) >>> 1) | 1;
   }
 
   private static ClusterDescription.GroupStatus groupOf(ClusterDescription description)

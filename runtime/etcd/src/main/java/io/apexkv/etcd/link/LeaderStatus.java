@@ -12,4 +12,10 @@ import java.util.List;
  * @param nodes the addresses of the seeds and of all servers
  */
 public record LeaderStatus(
-    long serial, long cluster, long term, long index, UserTable users, List<String> nodes) {}
+    long serial,
+    long cluster,
+    long term,
+    long index,
+    UserTable users,
+    long usersVersion,
+    List<String> nodes) {}

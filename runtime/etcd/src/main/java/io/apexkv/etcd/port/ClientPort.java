@@ -106,7 +106,7 @@ public final class ClientPort {
         tls == null
             ? ""
             : tls.subjectOf(connection.pipeline().get(SslHandler.class).engine().getSession());
-    return subject == null ? null : new EtcdCaller(subject, urlOf(connection), false);
+    return subject == null ? null : new EtcdCaller(subject, urlOf(connection), false, "");
   }
 
   private String urlOf(Channel channel) {

@@ -16,6 +16,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http2.DefaultHttp2DataFrame;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersFrame;
 import io.netty.handler.codec.http2.DefaultHttp2ResetFrame;
@@ -75,12 +76,17 @@ final class GrpcStream<Q extends Message, R extends Message> extends ChannelInbo
     } else if (method == null) {
       reject(stream, Status.UNIMPLEMENTED.withDescription("Method not found: " + name));
     } else {
+      CharSequence token = headers.get("token", headers.get(HttpHeaderNames.AUTHORIZATION, ""));
       GrpcStream<?, ?> call =
           new GrpcStream<>(
               stream,
               method,
               services,
-              headers.contains("hasleader", "true") ? caller.needingLeader() : caller);
+              new EtcdCaller(
+                  caller.subject(),
+                  caller.url(),
+                  headers.contains("hasleader", "true"),
+                  token.toString()));
       stream.pipeline().addLast(call);
       long nanos = GrpcWire.timeoutNanos(headers);
       if (nanos >= 0) {

@@ -6,7 +6,6 @@ import com.google.protobuf.StringValue;
 import io.apexkv.client.history.HistoryCallback;
 import io.apexkv.client.history.HistoryStatus;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.users.Permission;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.prometheus.metrics.core.metrics.Counter;
@@ -119,10 +118,7 @@ final class EndpointMetrics {
 
   /** Also works without a leader, with the last known permissions. */
   void scrape(Empty request, EtcdCall<StringValue> call) {
-    CallerAuthorizer caller = served.authorizerOf(call.caller);
-    EtcdErrors.require(
-        caller.mayAccessKeyspace() || caller.permissions().has(Permission.MONITOR),
-        EtcdErrors.PERMISSION_DENIED);
+    call.authorizer().requireMonitor();
     if (served.hasLeader()) {
       served
           .ownKeyspace()

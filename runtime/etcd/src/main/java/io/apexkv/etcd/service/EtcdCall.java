@@ -113,8 +113,7 @@ final class EtcdCall<R> {
   void admit(boolean outlastsOutages) {
     EtcdErrors.requireNone(served.rejection(caller.needsLeader()));
     EtcdErrors.require(outlastsOutages || served.knowsUsers(), EtcdErrors.NO_CLUSTER);
-    EtcdErrors.require(
-        served.authorizerOf(caller).mayAccessKeyspace(), EtcdErrors.PERMISSION_DENIED);
+
     reserve(OVERHEAD_BYTES);
   }
 

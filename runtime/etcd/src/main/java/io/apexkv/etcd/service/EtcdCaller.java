@@ -8,13 +8,20 @@ import io.grpc.Status;
  * @param subject the RFC 2253 subject of its verified certificate; else empty
  * @param url the URL at which it reached the endpoint
  * @param needsLeader whether it wants an error instead of waiting for a leader
+ * @param token the token from Authenticate; else empty
  */
-public record EtcdCaller(String subject, String url, boolean needsLeader) {
+public record EtcdCaller(String subject, String url, boolean needsLeader, String token) {
 
   public static final Status EXPIRED =
       Status.UNAUTHENTICATED.withDescription("apexkv: the client certificate has expired");
 
-  public EtcdCaller needingLeader() {
-    return new EtcdCaller(subject, url, true);
+  public EtcdCaller {
+    token = token.startsWith("Bearer ") ? token.substring("Bearer ".length()) : token;
+  }
+
+  /** A token must not reach a log. */
+  @Override
+  public String toString() {
+    return subject + " at " + url;
   }
 }

@@ -30,6 +30,8 @@ final class EtcdErrors {
   static final Status LEASE_EXISTS = error(Status.FAILED_PRECONDITION, "lease already exists");
   static final Status LEASE_TOO_LONG = error(Status.OUT_OF_RANGE, "too large lease TTL");
   static final Status PERMISSION_DENIED = error(Status.PERMISSION_DENIED, "permission denied");
+  static final Status NO_USER_NAME = invalid("user name is empty");
+  static final Status INVALID_TOKEN = error(Status.UNAUTHENTICATED, "invalid auth token");
   static final Status NO_LEADER = error(Status.UNAVAILABLE, "no leader");
   static final Status STOPPED = error(Status.UNAVAILABLE, "server stopped");
   static final Status TIMEOUT = error(Status.UNAVAILABLE, "request timed out");
@@ -104,11 +106,11 @@ final class EtcdErrors {
     return Status.UNAVAILABLE.withDescription("apexkv: " + message);
   }
 
-  private static Status invalid(String text) {
+  static Status invalid(String text) {
     return error(Status.INVALID_ARGUMENT, text);
   }
 
-  private static Status error(Status code, String text) {
+  static Status error(Status code, String text) {
     return code.withDescription("etcdserver: " + text);
   }
 }

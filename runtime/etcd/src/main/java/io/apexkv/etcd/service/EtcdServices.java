@@ -3,6 +3,7 @@ package io.apexkv.etcd.service;
 import com.google.protobuf.Message;
 import io.apexkv.etcd.link.ClusterLink;
 import io.apexkv.etcd.link.MemberDirectory;
+import io.apexkv.etcd.link.UserTableWriter;
 import io.etcd.jetcd.api.ClusterGrpc;
 import io.etcd.jetcd.api.ElectionGrpc;
 import io.etcd.jetcd.api.KVGrpc;
@@ -74,6 +75,8 @@ public final class EtcdServices {
     add(ElectionGrpc.getLeaderMethod(), ElectionService::leader);
     add(ElectionGrpc.getObserveMethod(), ObserveCall::begin);
     add(ElectionGrpc.getResignMethod(), ElectionService::resign);
+    new AuthService(served, new UserTableWriter(link), this).register();
+
     StatusService status = new StatusService(served, settings.urls());
     add(MaintenanceGrpc.getStatusMethod(), status::status);
     add(MaintenanceGrpc.getAlarmMethod(), status::alarm);
@@ -107,7 +110,7 @@ public final class EtcdServices {
     served.later(served::stop);
   }
 
-  private <Q extends Message, R extends Message> void add(
+  <Q extends Message, R extends Message> void add(
       MethodDescriptor<Q, R> method, BiConsumer<Q, EtcdCall<R>> service) {
     addStream(method, call -> request -> service.accept(request, call));
   }
@@ -115,11 +118,19 @@ public final class EtcdServices {
   private <Q extends Message, R extends Message> void addStream(
       MethodDescriptor<Q, R> method, Opener<Q, R> opener) {
     Consumer<EtcdCall<?>> meter = metrics.meter(method);
-    boolean outlastsOutages = List.of("Watch", "MemberList").contains(method.getBareMethodName());
+    String name = Objects.requireNonNull(method.getBareMethodName());
+    boolean outlastsOutages = List.of("Watch", "MemberList").contains(name);
+    Consumer<CallerAuthorizer> authorize =
+        switch (name) {
+          case "Authenticate" -> _ -> {};
+          case "MemberList", "AuthStatus" -> CallerAuthorizer::requireMonitor;
+          default -> CallerAuthorizer::requireAccess;
+        };
     Opener<Q, R> admitting =
         call -> {
           meter.accept(call);
           call.admit(outlastsOutages);
+          authorize.accept(call.authorizer());
           return opener.apply(call);
         };
     methods.put(method.getFullMethodName(), method);

@@ -5,6 +5,7 @@ import com.google.protobuf.Int32Value;
 import com.google.protobuf.Message;
 import com.google.protobuf.StringValue;
 import com.google.protobuf.UnknownFieldSet;
+import io.etcd.jetcd.api.AuthEnableResponse;
 import io.etcd.jetcd.api.MemberListResponse;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.ResponseOp;
@@ -53,6 +54,16 @@ public final class ProtocolExtensions {
           .toBuilder()
           .setType(MethodDescriptor.MethodType.SERVER_STREAMING)
           .build();
+
+  /** On the wire, an AuthStatusResponse is a header with the next two fields. */
+  public static final MethodDescriptor<Empty, AuthEnableResponse> AUTH_STATUS =
+      unary(
+          "etcdserverpb.Auth/AuthStatus",
+          Empty.getDefaultInstance(),
+          AuthEnableResponse.getDefaultInstance());
+
+  public static final int AUTH_ENABLED = 2;
+  public static final int AUTH_REVISION = 3;
 
   /** The text of /metrics. This method is internal to the gateway. */
   public static final MethodDescriptor<Empty, StringValue> METRICS =

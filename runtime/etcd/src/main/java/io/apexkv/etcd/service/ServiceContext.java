@@ -58,7 +58,7 @@ final class ServiceContext {
   /** The calls that may run indefinitely, each with its last checked permissions. */
   private final Map<EtcdCall<?>, Permissions> longLivedCalls = new LinkedHashMap<>();
 
-  private final Map<String, CallerAuthorizer> authorizers = new HashMap<>();
+  private final Map<List<String>, CallerAuthorizer> authorizers = new HashMap<>();
   private final List<SubmittedRequest> unsent = new ArrayList<>();
   private final WriteThrottle writeThrottle = new WriteThrottle(this::send, this::doWatchesLag);
   private final Semaphore queuedPages = new Semaphore(MAX_QUEUED_PAGES);
@@ -124,6 +124,10 @@ final class ServiceContext {
     return failedWrites;
   }
 
+  EtcdUsers users() {
+    return new EtcdUsers(leaderStatus.users(), keyspace);
+  }
+
   WatchHub hub() {
     return hub;
   }
@@ -133,7 +137,7 @@ final class ServiceContext {
       authorizers.clear();
     }
     return authorizers.computeIfAbsent(
-        caller.subject(), subject -> new CallerAuthorizer(leaderStatus.users(), subject, keyspace));
+        List.of(caller.subject(), caller.token()), _ -> new CallerAuthorizer(users(), caller));
   }
 
   /** Why a call must end now; null if it may continue. */

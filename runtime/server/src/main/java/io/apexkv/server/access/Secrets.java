@@ -75,8 +75,17 @@ public final class Secrets {
         pbkdf2(password, HEX.parseHex(parts.group(2)), Integer.parseInt(parts.group(1))));
   }
 
+  /**
+   * Derives a token from a password, salted with that password's stored hash. The stored hash does
+   * not reveal the token. Takes as long as {@link #ofPassword}.
+   */
+  public static String tokenOf(Secret stored, String password) {
+    return TOKEN_PREFIX
+        + sha256(pbkdf2(password, HEX.parseHex(sha256(stored.text())), PASSWORD_ROUNDS));
+  }
+
   /** A dummy hash that matches no password, and takes as long to verify as a real hash. */
-  static Secret noPassword() {
+  public static Secret noPassword() {
     return new Secret(Secret.Kind.PASSWORD, PASSWORD_ROUNDS + ":00:00");
   }
 

@@ -1,0 +1,75 @@
+package io.apexkv.etcd.link;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.apexkv.admin.ClusterClient;
+import io.apexkv.admin.NodeConnection;
+import io.apexkv.client.core.ToldIdentity;
+import io.apexkv.console.shell.Deadline;
+import io.apexkv.kernel.users.UserCodec;
+import io.apexkv.kernel.users.UserTable;
+import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ErrorWord;
+import java.io.IOException;
+import java.net.ProtocolException;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+
+/** Changes the user table with compare-and-swap, based on the table that a link has polled. */
+public record UserTableWriter(ClusterLink link) {
+
+  /**
+   * Blocks until the link has the new table, and other endpoints have had time to poll it.
+   *
+   * @return false after a timeout; the change may still be applied
+   * @throws ProtocolException if the cluster refuses the change
+   */
+  public boolean change(UnaryOperator<UserTable> change) throws ProtocolException {
+    Deadline deadline = Deadline.after(ClusterLink.REQUEST_TIMEOUT);
+    Set<UserTable> sent = new HashSet<>();
+    long written = Long.MAX_VALUE;
+    try (ClusterClient nodes =
+        new ClusterClient(
+            link.leaderStatus().nodes(), LeaderPoller.RESPONSE_TIMEOUT, ToldIdentity::admits)) {
+      do {
+        LeaderStatus last = link.leaderStatus();
+        if (last.usersVersion() >= written || sent.contains(last.users())) {
+          Uninterruptibles.sleepUninterruptibly(ClusterLink.POLL_INTERVAL.multipliedBy(2));
+          return true;
+        }
+        if (written == Long.MAX_VALUE) {
+          UserTable next = change.apply(last.users());
+          sent.add(next);
+          written = send(nodes, last, next) ? last.usersVersion() + 1 : written;
+        }
+      } while (deadline.pause(ClusterClient.RETRY_PAUSE));
+    }
+    return false;
+  }
+
+  private static boolean send(ClusterClient nodes, LeaderStatus last, UserTable next)
+      throws ProtocolException {
+    NodeConnection.AnswerFrame answer;
+    try {
+      if (LeaderPoller.clusterOf(nodes.describe()) != last.cluster()) {
+        throw new IOException("a node of another cluster");
+      }
+      answer =
+          nodes
+              .connection()
+              .ask(ClientCommand.SET_USERS, UserCodec.encodeChange(last.usersVersion(), next));
+    } catch (IOException unavailable) {
+      nodes.failOver();
+      return false;
+    }
+    if (answer.code() == ClientAnswer.ERROR) {
+      if (ErrorWord.REFUSED.matches(answer.message())
+          || ErrorWord.TOO_LARGE.matches(answer.message())) {
+        throw new ProtocolException(answer.message());
+      }
+      nodes.failOver();
+    }
+    return answer.code() == ClientAnswer.OK;
+  }
+}
