@@ -41,7 +41,7 @@ final class CertificateReporter implements AutoCloseable {
   }
 
   /** The bind address would not identify an endpoint: most listen on a wildcard or on loopback. */
-  private static String hostName() {
+  static String hostName() {
     try {
       return InetAddress.getLocalHost().getHostName();
     } catch (UnknownHostException unresolved) {

@@ -84,7 +84,10 @@ public final class EtcdEndpoint implements AutoCloseable {
         listen(
             "--port", settings.address(), settings.tls(), new Gateway(services, null, bodyBytes));
     if (settings.services().urls().isEmpty()) {
-      members.join(settings.tls() == null ? "http://" : "https://", port.address());
+      members.join(
+          settings.tls() == null ? "http://" : "https://",
+          port.address(),
+          CertificateReporter.hostName());
     }
     reporter = new CertificateReporter(link.seeds(), port.url(), settings.tls());
   }

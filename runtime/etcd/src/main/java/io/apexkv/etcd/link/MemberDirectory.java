@@ -36,6 +36,7 @@ public final class MemberDirectory implements AutoCloseable {
   private static final Duration REPORT_INTERVAL = EndpointCertificates.REPORT_INTERVAL;
   private static final Duration MAX_SILENCE = REPORT_INTERVAL.plusSeconds(5);
   private static final Duration CACHE_TIME = Duration.ofSeconds(1);
+  private static final Duration MAX_PAUSE = Duration.ofMinutes(10);
   private static final Duration NODE_TIMEOUT = Duration.ofSeconds(2);
 
   /** A call gets the previous list if a node is slower than this. */
@@ -46,6 +47,13 @@ public final class MemberDirectory implements AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("etcd-members").factory());
 
+  /** Who may list this endpoint. Clients can't switch schemes, or to another machine's loopback. */
+  private volatile String audience = "";
+
+  /** Until a node accepts a report, reports back off: the endpoint may lack the permission. */
+  private volatile boolean wasAccepted;
+
+  private long pauseNanos = CACHE_TIME.toNanos();
   private volatile @Nullable Endpoint own;
   private volatile List<Endpoint> others = List.of();
   private CompletableFuture<List<Endpoint>> report = CompletableFuture.completedFuture(List.of());
@@ -56,9 +64,10 @@ public final class MemberDirectory implements AutoCloseable {
   }
 
   /** Starts reporting. Until then, the endpoint stands for the whole cluster. */
-  public void join(String scheme, InetSocketAddress bound) {
+  public void join(String scheme, InetSocketAddress bound, String hostName) {
     InetAddress host =
         bound.getAddress().isAnyLocalAddress() ? outboundAddress() : bound.getAddress();
+    audience = scheme + (host.isLoopbackAddress() ? hostName : "");
     own =
         endpoint(
             scheme + NetUtil.toSocketAddressString(new InetSocketAddress(host, bound.getPort())),
@@ -105,7 +114,9 @@ public final class MemberDirectory implements AutoCloseable {
         && report.isDone()
         && System.nanoTime() - nextReportNanos >= 0
         && !thread.isShutdown()) {
-      nextReportNanos = System.nanoTime() + CACHE_TIME.toNanos();
+      pauseNanos =
+          wasAccepted ? CACHE_TIME.toNanos() : Math.min(2 * pauseNanos, MAX_PAUSE.toNanos());
+      nextReportNanos = System.nanoTime() + pauseNanos;
       report = CompletableFuture.supplyAsync(() -> update(self.url, true), thread);
     }
     return report
@@ -124,11 +135,7 @@ public final class MemberDirectory implements AutoCloseable {
   private List<Endpoint> update(String url, boolean isMember) {
     String ownUrl = Objects.requireNonNull(own).url;
     LeaderStatus status = link.leaderStatus();
-    // A client can't switch between TLS and plain text, or to another machine's loopback.
-    boolean isLoopback = ownUrl.contains("//127.") || ownUrl.contains("//[::1]");
-    String scope =
-        "%d/%d/%b/%b"
-            .formatted(status.cluster(), link.keyspace(), ownUrl.startsWith("https"), isLoopback);
+    String scope = status.cluster() + "/" + link.keyspace() + "/" + audience;
     Map<String, Duration> silence = new TreeMap<>();
     for (var ofNode :
         AdminClient.fanOut(
@@ -139,6 +146,7 @@ public final class MemberDirectory implements AutoCloseable {
               silence.merge(each, time, BinaryOperator.minBy(Comparator.<Duration>naturalOrder())));
     }
     if (silence.remove(ownUrl) != null) { // else no node has answered, and the last list stays
+      wasAccepted = true;
       others =
           silence.entrySet().stream()
               .map(each -> endpoint(each.getKey(), each.getValue()))

@@ -101,10 +101,15 @@ final class CallMemoryBudget {
     /**
      * Waits until {@code minBytes} more can be reserved, and then holds up to {@code wantedBytes}.
      *
-     * @param then gets false after a timeout
+     * @param then gets false after a timeout, or if two calls might wait for each other's memory
      */
     void await(long minBytes, long wantedBytes, Consumer<Boolean> then) {
       dropGrant();
+      if (reservedBytes > SMALL_CALL_BYTES
+          && waiters.keySet().stream().anyMatch(each -> each.reservedBytes > SMALL_CALL_BYTES)) {
+        later.execute(() -> then.accept(false));
+        return;
+      }
       waiters.put(this, new Waiter(minBytes, wantedBytes, ticks, then));
       later.execute(CallMemoryBudget.this::serveWaiters);
     }

@@ -262,7 +262,7 @@ final class EtcdCall<R> {
         run(
             () -> {
               if (!isGranted) {
-                LOG.warn("a call has timed out waiting for memory; raise --call-memory");
+                LOG.warn("a call has given up waiting for memory; raise --call-memory");
                 refuseIf(EtcdErrors.TOO_MANY_REQUESTS);
               } else if (!hasEnded) {
                 next.run();

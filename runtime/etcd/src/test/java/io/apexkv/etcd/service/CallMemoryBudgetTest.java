@@ -8,6 +8,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class CallMemoryBudgetTest {
@@ -38,6 +39,17 @@ class CallMemoryBudgetTest {
     assertTrue(budget.new Account().tryReserveRequest(MIB));
     assertFalse(budget.new Account().tryReserveRequest(MIB));
     assertTrue(budget.new Account().tryReserveResponse(1024));
+  }
+
+  @Test
+  void onlyOneCallWaitsWhileItHoldsMemory() {
+    var first = budget.new Account();
+    var second = budget.new Account();
+    assertTrue(first.tryReserveResponse(3 * MIB) && second.tryReserveResponse(3 * MIB));
+    first.await(MIB, MIB, isGranted -> served.add("first " + isGranted));
+    second.await(MIB, MIB, isGranted -> served.add("second " + isGranted));
+    second.release(3 * MIB);
+    assertEquals(Set.of("first true", "second false"), Set.copyOf(served()));
   }
 
   @Test

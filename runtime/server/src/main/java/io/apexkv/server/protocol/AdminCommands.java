@@ -22,12 +22,10 @@ final class AdminCommands {
 
   /** The permission that a subcommand needs. Every etcd endpoint has BACKUP. */
   static Permission permission(RedisWords words) {
-    if (words.is(1, "CHECKPOINT") || words.is(1, "ALLOW-REFOUND")) {
+    if (words.is(1, "CHECKPOINT") || words.is(1, "MEMBER") || words.is(1, "ALLOW-REFOUND")) {
       return Permission.ADMIN;
     }
-    return words.is(1, "ENDPOINT") || words.is(1, "MEMBER")
-        ? Permission.BACKUP
-        : Permission.MONITOR;
+    return words.is(1, "ENDPOINT") ? Permission.BACKUP : Permission.MONITOR;
   }
 
   static void run(RedisWords words, RedisPort port) {

@@ -27,6 +27,8 @@ public final class EndpointRegistry {
    */
   String update(String scope, String url, boolean isMember, long nowNanos) {
     if (isMember) {
+      // If the URL now serves another keyspace, clients of the old one must not be sent there.
+      reportNanos.keySet().removeIf(each -> each.url.equals(url));
       reportNanos.putLast(new Endpoint(scope, url), nowNanos);
     } else {
       reportNanos.remove(new Endpoint(scope, url));

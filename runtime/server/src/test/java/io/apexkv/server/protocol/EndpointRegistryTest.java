@@ -19,6 +19,13 @@ class EndpointRegistryTest {
   }
 
   @Test
+  void aReusedUrlLeavesItsOldScope() {
+    registry.update("one", "a", true, 0);
+    registry.update("two", "a", true, 0);
+    assertEquals("b 0", registry.update("one", "b", true, 0));
+  }
+
+  @Test
   void theOldestReportIsEvicted() {
     registry.update("one", "old", true, 0);
     for (int i = 1; i < EndpointRegistry.MAX_ENDPOINTS; i++) {
