@@ -40,7 +40,9 @@ public record UserTableWriter(ClusterLink link) {
         }
         if (written == Long.MAX_VALUE) {
           UserTable next = change.apply(last.users());
-          sent.add(next);
+          if (!next.equals(last.users())) { // else a stale table would look like success
+            sent.add(next);
+          }
           written = send(nodes, last, next) ? last.usersVersion() + 1 : written;
         }
       } while (deadline.pause(ClusterClient.RETRY_PAUSE));

@@ -85,6 +85,11 @@ record EtcdUsers(UserTable table, int keyspace) {
   }
 
   UserTable setSecrets(String name, List<Secret> secrets) {
+    EtcdErrors.require(
+        !secrets.isEmpty(),
+        Status.INVALID_ARGUMENT.withDescription(
+            "apexkv: give a password; hashedPassword is not supported"));
+    requireOnlyThisKeyspace(user(name));
     return table.with(user(name).withSecrets(secrets));
   }
 
@@ -97,6 +102,7 @@ record EtcdUsers(UserTable table, int keyspace) {
   UserTable grantRole(String name, String role) {
     UserRow user = user(name);
     RoleRow granted = role.equals(ROOT) ? rootRole() : role(role);
+    requireOnlyThisKeyspace(user.withRoles(List.of(granted.name())));
     return table
         .with(granted)
         .with(
@@ -151,6 +157,17 @@ record EtcdUsers(UserTable table, int keyspace) {
       grants.sort(Comparator.comparing(Grant::prefix));
     }
     return name.equals(ROOT) ? table : table.with(new RoleRow(role.name(), grants));
+  }
+
+  /** Otherwise etcd's root could take over permissions that an admin has added with ./apex. */
+  private void requireOnlyThisKeyspace(UserRow user) {
+    EtcdErrors.require(
+        table.roles().stream()
+            .filter(role -> user.roles().contains(role.name()))
+            .flatMap(role -> role.grants().stream())
+            .allMatch(grant -> grant.keyspace() == keyspace),
+        Status.PERMISSION_DENIED.withDescription(
+            "apexkv: it has permissions outside this keyspace; revoke those with ./apex first"));
   }
 
   private String valid(String name) {
