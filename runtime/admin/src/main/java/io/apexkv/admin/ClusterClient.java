@@ -91,11 +91,6 @@ public final class ClusterClient implements AutoCloseable {
     addresses = Stream.concat(seeds.stream(), members).distinct().toList();
   }
 
-  /** The address of the current node. */
-  public String address() {
-    return address;
-  }
-
   /** The connection to the current node. */
   public NodeConnection connection() throws IOException {
     if (connection == null) {

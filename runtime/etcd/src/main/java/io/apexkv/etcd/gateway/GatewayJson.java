@@ -137,8 +137,8 @@ final class GatewayJson {
       out.writeStartObject();
       copyKnownFields(field.getMessageType(), out);
       out.writeEndObject();
-    } else if (field.getType() == FieldDescriptor.Type.BYTES
-            || field.getType() == FieldDescriptor.Type.STRING
+    } else if ((field.getType() == FieldDescriptor.Type.BYTES
+            || field.getType() == FieldDescriptor.Type.STRING)
         ? in.hasToken(JsonToken.VALUE_STRING) || in.hasToken(JsonToken.VALUE_NULL)
         : SCALAR.matcher(in.getString()).matches()) {
       out.copyCurrentEvent(in);

@@ -1,37 +1,26 @@
 package io.apexkv.etcd.link;
 
 import io.apexkv.admin.ClusterClient;
-import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ToldIdentity;
-import io.apexkv.client.history.HistoryCallback;
-import io.apexkv.client.history.HistoryCalls;
 import io.apexkv.kernel.base.Mix;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.users.UserReport;
 import io.apexkv.kernel.users.UserTable;
-import io.apexkv.kernel.wire.ClientAnswer;
-import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.RevisionKeys;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
 /**
  * Polls the leader of the keyspaces with history for the user table. So the endpoint's permissions
  * are as fresh as the serving node's, and never come from a long-partitioned node.
- *
- * <p>If the leader is unreachable, a follower stands in while it can forward reads to the leader.
  */
 final class LeaderPoller implements AutoCloseable {
 
   static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(1);
   private static final UserReport NO_USERS = new UserReport(-1, false, UserTable.OPEN);
-
-  /** After the leader was unreachable, a follower answers this many polls. */
-  private static final int FOLLOWER_POLLS = 50;
 
   private final ClusterClient nodes;
 
@@ -40,8 +29,6 @@ final class LeaderPoller implements AutoCloseable {
 
   private UserReport newest = NO_USERS;
   private long answers;
-  private int unreachableLeader;
-  private long retryLeaderAtAnswer;
 
   /**
    * @param isServed whether the endpoint's requests go to this cluster by now
@@ -58,10 +45,11 @@ final class LeaderPoller implements AutoCloseable {
     try {
       ClusterDescription description = nodes.describe();
       int leader = groupOf(description).leader();
-      String address = description.addressOf(leader);
-      boolean isAvoided = leader == unreachableLeader && answers < retryLeaderAtAnswer;
-      if (address != null && leader != description.node() && !isAvoided) {
-        description = tryLeader(leader, address);
+      for (ClusterDescription.Member member : description.members()) {
+        if (member.node() == leader && leader != description.node()) {
+          nodes.switchTo(member.address());
+          return statusOf(nodes.describe());
+        }
       }
       return statusOf(description);
     } catch (IOException failed) {
@@ -69,34 +57,9 @@ final class LeaderPoller implements AutoCloseable {
     }
   }
 
-  /** Switches to the leader, or else returns to the current node. */
-  private ClusterDescription tryLeader(int leader, String address) throws IOException {
-    String follower = nodes.address();
-    nodes.switchTo(address);
-    try {
-      return nodes.describe();
-    } catch (IOException unreachable) {
-      unreachableLeader = leader;
-      retryLeaderAtAnswer = answers + FOLLOWER_POLLS;
-      nodes.switchTo(follower);
-      return nodes.describe();
-    }
-  }
-
-  /** Whether the current node completes a linearizable read. */
-  private boolean reachesLeader() throws IOException {
-    List<ClientRequest> read = new ArrayList<>();
-    HistoryCalls.list((request, _) -> read.add(request), HistoryCallback.of(_ -> {}, _ -> {}));
-    return nodes
-            .connection()
-            .ask(ClientCommand.HISTORY_READ, read.getFirst().historyPayload())
-            .code()
-        != ClientAnswer.ERROR;
-  }
-
   private LeaderStatus statusOf(ClusterDescription description) throws IOException {
     ClusterDescription.GroupStatus group = groupOf(description);
-    if (group.leader() == 0 || (group.leader() != description.node() && !reachesLeader())) {
+    if (group.leader() != description.node()) {
       throw new IOException("the node knows no leader");
     }
     UserReport report = nodes.connection().users();

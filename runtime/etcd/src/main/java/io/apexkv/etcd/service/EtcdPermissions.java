@@ -1,11 +1,13 @@
 package io.apexkv.etcd.service;
 
+import static io.etcd.jetcd.api.Permission.Type.READ;
+import static io.etcd.jetcd.api.Permission.Type.READWRITE;
+
 import com.google.protobuf.ByteString;
 import io.apexkv.client.history.KeyInterval;
 import io.apexkv.kernel.users.Grant;
 import io.apexkv.kernel.users.Permission;
 import io.etcd.jetcd.api.AuthRoleGetResponse;
-import io.etcd.jetcd.api.Permission.Type;
 import io.grpc.Status;
 import java.nio.charset.StandardCharsets;
 
@@ -17,12 +19,12 @@ final class EtcdPermissions {
 
   private EtcdPermissions() {}
 
-  static Permission permission(Type type) {
+  static Permission permission(io.etcd.jetcd.api.Permission.Type type) {
     EtcdErrors.require(
-        type == Type.READ || type == Type.READWRITE,
+        type == READ || type == READWRITE,
         Status.UNIMPLEMENTED.withDescription(
             "apexkv: there is no write-only permission; grant read or readwrite"));
-    return type == Type.READ ? Permission.READ : Permission.WRITE;
+    return type == READ ? Permission.READ : Permission.WRITE;
   }
 
   static String prefix(ByteString key, ByteString end) {
@@ -37,7 +39,7 @@ final class EtcdPermissions {
   static void addTo(AuthRoleGetResponse.Builder role, Grant grant) {
     ByteString prefix = ByteString.copyFrom(grant.prefix(), StandardCharsets.ISO_8859_1);
     role.addPermBuilder()
-        .setPermType(grant.permission() == Permission.READ ? Type.READ : Type.READWRITE)
+        .setPermType(grant.permission() == Permission.READ ? READ : READWRITE)
         .setKey(prefix.isEmpty() ? ZERO : prefix)
         .setRangeEnd(endOf(prefix));
   }
