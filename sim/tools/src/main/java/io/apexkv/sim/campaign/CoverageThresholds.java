@@ -14,7 +14,7 @@ public final class CoverageThresholds {
   private static final long WRITES = 100_000;
   private static final long READS = 50_000;
   private static final long LEADER_CHANGES = 500;
-  private static final long CORPUS_BRANCH_PERCENT = 82;
+  private static final long CORPUS_BRANCH_PERCENT = 85;
 
   /** Some fault kinds fire in only half of the plans that enable them. */
   private static final long PLANS_FOR_A_FAULT = 15;

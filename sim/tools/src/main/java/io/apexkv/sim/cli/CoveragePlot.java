@@ -2,7 +2,6 @@ package io.apexkv.sim.cli;
 
 import io.apexkv.sim.campaign.CoverageHistory;
 import io.apexkv.sim.campaign.CoverageHistory.Sample;
-import io.apexkv.sim.plan.Quantities;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.LongFunction;
@@ -16,6 +15,9 @@ final class CoveragePlot {
   private static final int WIDTH = 380;
   private static final int HEIGHT = 180;
   private static final int TICKS = 4;
+
+  private static final long SECOND_NANOS = 1_000_000_000L;
+  private static final long MINUTE_NANOS = 60 * SECOND_NANOS;
 
   private CoveragePlot() {}
 
@@ -64,7 +66,11 @@ final class CoveragePlot {
       ToLongFunction<Sample> series,
       long max,
       LongFunction<String> label) {
-    long endNanos = Math.max(1, samples.getLast().elapsedNanos());
+    long elapsedNanos = Math.max(1, samples.getLast().elapsedNanos());
+    boolean isLong = elapsedNanos > 10 * MINUTE_NANOS;
+    long unitNanos = isLong ? MINUTE_NANOS : SECOND_NANOS;
+    long tickUnits = Math.ceilDiv(elapsedNanos, TICKS * unitNanos);
+    long endNanos = TICKS * tickUnits * unitNanos;
     String caption = title + ": " + Html.number(series.applyAsLong(samples.getLast()));
     html.open("figure").element("figcaption", caption);
     html.open("svg", "viewBox", "0 0 464 214", "role", "img", "aria-label", caption);
@@ -74,7 +80,7 @@ final class CoveragePlot {
       text(html, label.apply(max * tick / TICKS), LEFT - 6, y + 4, "end");
       text(
           html,
-          tick == 0 ? "0" : Quantities.duration(endNanos * tick / TICKS),
+          (tick * tickUnits) + (isLong ? " min" : " s"),
           LEFT + WIDTH * tick / TICKS,
           TOP + HEIGHT + 17,
           "middle");

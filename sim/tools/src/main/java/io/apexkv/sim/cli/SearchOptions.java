@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
 final class SearchOptions {
   private static final String WRITE = "--write-corpus";
 
-  /** The cost limit of a corpus. It then takes less CPU time than 50 plain seeds. */
+  /** The cost limit of a corpus. It then has about as many events as 50 plain seeds. */
   private static final long CORPUS_COST = 30_000_000;
 
   private static final String HEADER =

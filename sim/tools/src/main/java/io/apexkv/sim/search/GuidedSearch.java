@@ -57,7 +57,7 @@ public final class GuidedSearch {
   /** The next plan. The seed decides the random choices. */
   public synchronized SwarmConfig next(long seed) {
     if (!queued.isEmpty()) {
-      return queued.removeFirst();
+      return ranking.pick(Stream.of(queued.removeFirst())); // so that its marks count
     }
     SplittableRandom random = new SplittableRandom(seed);
     PlanMutator mutator = new PlanMutator(random.nextLong());

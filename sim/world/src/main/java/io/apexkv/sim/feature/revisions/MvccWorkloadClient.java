@@ -1,5 +1,6 @@
 package io.apexkv.sim.feature.revisions;
 
+import io.apexkv.kernel.Knob;
 import io.apexkv.sim.feature.RunContext;
 import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.plan.FaultKind;
@@ -49,13 +50,18 @@ final class MvccWorkloadClient extends MvccSimClient {
     }
   }
 
+  /** Leases of equal length expire together after an election, and so reach the entry's limit. */
+  private long shortLeaseMillis() {
+    return context.plan().cluster().lowers(Knob.MVCC_EXPIRED_KEYS) ? 500 : 1 + prng.below(1500);
+  }
+
   private void useLease(MvccChecker ledger, CheckedLeaseCalls checked) {
     long id = generator.lease(ledger);
     switch (id == 0 ? 0 : (int) prng.below(10)) {
       case 0, 1 ->
           checked.grant(
               prng.chance(1, 2) ? 0 : prng.next(),
-              prng.chance(1, 6) ? MvccWorkloadProfile.LONG_LEASE_MILLIS : 1 + prng.below(1500));
+              prng.chance(1, 6) ? MvccWorkloadProfile.LONG_LEASE_MILLIS : shortLeaseMillis());
       case 2 -> checked.grant(id, ledger.leases().millisOf(id));
       case 3 -> {
         // Race a read of the lease against the deletion of its keys.
