@@ -25,8 +25,8 @@ public final class GuidedSearch {
 
   private static final int CANDIDATES = 4;
 
-  /** The ranking alone would never pick the costliest kinds of plans. */
-  private static final int UNRANKED_ONE_IN = 8;
+  /** Generated plans are light, so alone they miss bugs that need much data or a full memory. */
+  private static final int PLAIN_ONE_IN = 4;
 
   private static final int FRESH_ONE_IN = 4;
   private static final int INJECTS_ONE_IN = 8;
@@ -61,16 +61,18 @@ public final class GuidedSearch {
     }
     SplittableRandom random = new SplittableRandom(seed);
     PlanMutator mutator = new PlanMutator(random.nextLong());
-    int candidates = random.nextInt(UNRANKED_ONE_IN) == 0 ? 1 : CANDIDATES;
+    if (random.nextInt(PLAIN_ONE_IN) == 0) {
+      return ranking.pick(Stream.of(mutator.plain()));
+    }
     if (random.nextLong(runs + INITIAL_PLANS) >= runs || random.nextInt(FRESH_ONE_IN) == 0) {
-      return ranking.pick(Stream.generate(mutator::fresh).limit(candidates));
+      return ranking.pick(Stream.generate(mutator::fresh).limit(CANDIDATES));
     }
     Corpus.Entry parent = parent(random);
     mutations.merge(parent.recipe(), 1, Integer::sum);
     SwarmConfig config = Variants.parseRecipe(parent.recipe());
     return !parent.sightings().isEmpty() && random.nextInt(INJECTS_ONE_IN) == 0
         ? mutator.interrupt(config, parent.sightings())
-        : ranking.pick(Stream.generate(() -> mutator.mutate(config)).limit(candidates));
+        : ranking.pick(Stream.generate(() -> mutator.mutate(config)).limit(CANDIDATES));
   }
 
   /** Learns from a run that passed. Returns its entry, whether or not the corpus keeps it. */

@@ -61,6 +61,11 @@ public final class PlanMutator {
         new PlanOverrides(values, Optional.of(faults()), Optional.of(clients()), List.of()));
   }
 
+  /** The plan of a random plain seed. */
+  SwarmConfig plain() {
+    return SwarmConfig.drawn(below(MAX_SEED));
+  }
+
   /** A similar plan, with another fault schedule and a few other changes. */
   public SwarmConfig mutate(SwarmConfig parent) {
     List<SwarmOption> options = parent.wanted();

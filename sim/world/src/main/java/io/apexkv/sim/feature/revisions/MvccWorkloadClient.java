@@ -50,7 +50,7 @@ final class MvccWorkloadClient extends MvccSimClient {
     }
   }
 
-  /** Leases of equal length expire together after an election, and so reach the entry's limit. */
+  /** Leases of equal length expire together after an election, which that limit needs. */
   private long shortLeaseMillis() {
     return context.plan().cluster().lowers(Knob.MVCC_EXPIRED_KEYS) ? 500 : 1 + prng.below(1500);
   }
