@@ -14,17 +14,17 @@ final class DeletionThrottle {
   /** A full compaction writes about 32 tables, so it admits an eighth of the working space. */
   private static final int WORK_DIVISOR = 256;
 
-  private long lastWrittenBytes;
+  private long lastProgress;
   private long maxMemtableBytes;
   private long untilNanos = Long.MIN_VALUE;
 
   /**
-   * @param writtenBytes the total size of all tables written so far
+   * @param progress changes with each finished table, and when a compaction becomes due
    * @param workBytes the disk space that flushes and compactions need
    */
-  boolean isAhead(long nowNanos, long writtenBytes, long memtableBytes, long workBytes) {
-    if (writtenBytes != lastWrittenBytes) {
-      lastWrittenBytes = writtenBytes;
+  boolean isAhead(long nowNanos, long progress, long memtableBytes, long workBytes) {
+    if (progress != lastProgress) {
+      lastProgress = progress;
       maxMemtableBytes = memtableBytes + workBytes / WORK_DIVISOR;
       untilNanos = nowNanos + TIMEOUT_NANOS;
     }

@@ -150,7 +150,7 @@ final class DiskSpaceManager implements SnapshotSpaceBudget, TableSpaceBudget {
             && plan.isFull()
             && !canSpare(workBytes)
             && throttle.isAhead(
-                nowNanos, lsm.get().writtenBytes(), lsm.get().memoryBytes(), workBytes));
+                nowNanos, lsm.get().progress(), lsm.get().memoryBytes(), workBytes));
     isReplaying = isReplaying && (!life.isRecovered() || mayReplay());
     limitLog();
     if (logBytes() == 0 && plan.isFull()) {

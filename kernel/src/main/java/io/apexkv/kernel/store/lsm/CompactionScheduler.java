@@ -35,6 +35,7 @@ final class CompactionScheduler {
   private long retryAtNanos = Long.MIN_VALUE;
   private long writtenBytes;
   private long workBytes;
+  private long fullCompactions;
 
   CompactionScheduler(
       List<GroupSchedule> groups,
@@ -210,6 +211,7 @@ final class CompactionScheduler {
         && target.tombstoneSweep == null
         && hasGarbage(target)) {
       target.fullCompaction = GroupSchedule.FullCompaction.FLUSH;
+      fullCompactions++;
     }
     boolean isUnflushed =
         target.fullCompaction == GroupSchedule.FullCompaction.COMPACTION_WITHOUT_FLUSH;
@@ -329,6 +331,11 @@ final class CompactionScheduler {
 
   boolean hasMore() {
     return job != null && job.hasMore();
+  }
+
+  /** How often garbage has triggered a full compaction. */
+  long fullCompactions() {
+    return fullCompactions;
   }
 
   long writtenBytes() {

@@ -411,9 +411,9 @@ public final class LsmStore implements SnapshotListener {
     return files.of(group).isInvalid() ? 0 : files.of(group).obsoleteBytes();
   }
 
-  /** The total size of the tables that flushes and compactions have finished. */
-  public long writtenBytes() {
-    return flushes.writtenBytes() + compactions.writtenBytes();
+  /** Grows whenever a table is finished, or a full compaction becomes due. */
+  public long progress() {
+    return flushes.writtenBytes() + compactions.writtenBytes() + compactions.fullCompactions();
   }
 
   /** The recent size of all memtables. */

@@ -100,6 +100,7 @@ class RunTest {
         "cold-reads-of-one-key",
         "small-state-has-more-tables",
         "many-runs-fill-a-disk",
+        "deletions-outrun-a-due-compaction",
         "fetch-keeps-merged-tables",
         "scrub-outruns-a-follower",
         "state-lost-inside-an-entry",
