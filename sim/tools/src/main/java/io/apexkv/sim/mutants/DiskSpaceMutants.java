@@ -7,6 +7,7 @@ import java.util.Set;
 final class DiskSpaceMutants {
 
   private static final String PLAN = "io.apexkv.kernel.node.DiskBudget";
+  private static final String MANAGER = "io.apexkv.kernel.node.DiskSpaceManager";
 
   private static final Mutant FULL_FOR_GOOD =
       new Mutant(
@@ -38,7 +39,34 @@ final class DiskSpaceMutants {
           .rareSince(
               "Mostly the node only refuses values too early, and deletions still find space.");
 
-  static final List<Mutant> ALL = List.of(FULL_FOR_GOOD, NO_ROOM_FOR_SNAPSHOTS);
+  private static final Mutant RELEASED_TABLES_IGNORED =
+      new Mutant(
+              324,
+              "released-tables-ignored",
+              "A snapshot is refused although it would release compacted tables.",
+              "Deleting keys ends a full disk (tables.md, Tombstones).",
+              List.of(new Edit(MANAGER, "releasedBytes > 0 ?", "false ?")),
+              Set.of(FaultFamily.DISK),
+              Checker.ROOM)
+          .alsoIn("deletions-free-a-shrunken-disk")
+          .rareSince(
+              "It needs tables on a small disk, and another program that takes the free space.");
+
+  private static final Mutant DELETIONS_UNTHROTTLED =
+      new Mutant(
+              325,
+              "deletions-unthrottled",
+              "Tombstones may outgrow the space for the next snapshot.",
+              "Deleting keys ends a full disk (tables.md, Tombstones).",
+              List.of(new Edit(MANAGER, "!canSpare(workBytes)", "false")),
+              Set.of(FaultFamily.DISK),
+              Checker.ROOM)
+          .alsoIn("deletions-free-a-shrunken-disk")
+          .rareSince(
+              "It needs tables on a small disk, and another program that takes the free space.");
+
+  static final List<Mutant> ALL =
+      List.of(FULL_FOR_GOOD, NO_ROOM_FOR_SNAPSHOTS, RELEASED_TABLES_IGNORED, DELETIONS_UNTHROTTLED);
 
   private DiskSpaceMutants() {}
 }
