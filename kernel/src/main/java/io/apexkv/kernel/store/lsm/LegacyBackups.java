@@ -23,6 +23,7 @@ public final class LegacyBackups {
   private final BlockReader reads;
   private final Prng names;
   private final List<GroupSchedule> copied = new ArrayList<>();
+  private boolean hasMore;
 
   LegacyBackups(
       Config config,
@@ -73,9 +74,8 @@ public final class LegacyBackups {
     copy.keepUntil(clock.nowNanos() + KEPT_TIMEOUTS * config.timing().electionTimeoutNanos());
   }
 
-  /** Returns whether any has more to do at once. */
-  boolean poll(long nowNanos) {
-    boolean hasMore = false;
+  void poll(long nowNanos) {
+    hasMore = false;
     for (int i = copied.size() - 1; i >= 0; i--) {
       LegacyBackup copy = copied.get(i).backup;
       if (copy == null || copy.hasEnded()) {
@@ -84,6 +84,10 @@ public final class LegacyBackups {
         hasMore |= copy.poll(nowNanos);
       }
     }
+  }
+
+  /** Whether {@link #poll} can continue without any input. */
+  boolean hasMore() {
     return hasMore;
   }
 }

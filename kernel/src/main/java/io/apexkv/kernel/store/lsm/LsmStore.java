@@ -203,7 +203,7 @@ public final class LsmStore implements SnapshotListener {
     hasWork |= flushes.poll(nowNanos, sliceBytes);
     hasWork |= compactions.poll(nowNanos, sliceBytes);
     tableRepairs.poll(nowNanos, !compactions.isWriting());
-    hasWork |= legacyBackups.poll(nowNanos);
+    legacyBackups.poll(nowNanos);
     if (!hasWork && !flushes.isBusy() && nowNanos < scheduledNanos + scheduleNanos()) {
       return;
     }
@@ -290,6 +290,7 @@ public final class LsmStore implements SnapshotListener {
         || scheduler.hasMore()
         || flushes.hasMore()
         || compactions.hasMore()
+        || legacyBackups.hasMore()
         || tableRepairs.hasMore()) {
       return clock.nowNanos();
     }
