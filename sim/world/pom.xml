@@ -44,6 +44,7 @@
               <includes>
                 <include>io/apexkv/sim/page/Chromium*</include>
                 <include>io/apexkv/sim/page/JsonReader*</include>
+                <include>io/apexkv/sim/run/PathSearch*</include>
                 <include>io/apexkv/sim/run/Sabotage*</include>
               </includes>
             </configuration>

@@ -68,7 +68,7 @@ class ScenarioErrorsTest {
         "corrupt disk|found 'disk', expected kinds of frames: frames, pre-vote, pre-vote-answer,"
             + " vote, vote-answer, append, append-answer, heartbeat, heartbeat-answer,"
             + " snapshot, fetch, piece, digest, position, refused, transfer, report,"
-            + " want-entries, wanted-entries",
+            + " want-entries, wanted-entries, range-wanted, range-page",
         "name leader = 1|found 'leader', expected a name of small letters that has no other"
             + " meaning",
         "name old 1|found '1', expected '='",
@@ -83,12 +83,12 @@ class ScenarioErrorsTest {
             + " pre-vote-answer, vote, vote-answer, append, append-answer, heartbeat,"
             + " heartbeat-answer,"
             + " snapshot, fetch, piece, digest, position, refused, transfer, report,"
-            + " want-entries, wanted-entries",
+            + " want-entries, wanted-entries, range-wanted, range-page",
         "hold append,forward|found 'append,forward', expected kinds of frames: frames, pre-vote,"
             + " pre-vote-answer, vote, vote-answer, append, append-answer, heartbeat,"
             + " heartbeat-answer,"
             + " snapshot, fetch, piece, digest, position, refused, transfer, report,"
-            + " want-entries, wanted-entries",
+            + " want-entries, wanted-entries, range-wanted, range-page",
         "copy append after x|found 'x', expected a whole number from 0 to 2147483647",
         "pass append until|found 'until', expected the end of the line",
         "fault crash on 1|found the end of the line, expected 'for'",

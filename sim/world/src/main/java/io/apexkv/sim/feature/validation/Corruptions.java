@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 
 /** Mutations of encoded bytes that favour boundary values. A result may still be valid. */
 final class Corruptions {
-  static final String CHECK = "decoders";
+  static final String NAME = "decoders";
 
   /** Most lengths, counts and options are within this many bytes of the start. */
   private static final int HEAD_BYTES = 64;
@@ -48,7 +48,7 @@ final class Corruptions {
       throw halt;
     } catch (RuntimeException thrown) {
       String start = HexFormat.of().formatHex(bytes, 0, Math.min(bytes.length, 2 * HEAD_BYTES));
-      throw new Violation(CHECK, what + " that begins with " + start + " causes " + thrown, thrown);
+      throw new Violation(NAME, what + " that begins with " + start + " causes " + thrown, thrown);
     }
   }
 }

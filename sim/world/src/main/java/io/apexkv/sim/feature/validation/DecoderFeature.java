@@ -18,7 +18,7 @@ import java.util.List;
  * all others, and does not check what a node accepts.
  */
 public final class DecoderFeature implements Feature {
-  private static final String NAME = Corruptions.CHECK;
+  private static final String NAME = Corruptions.NAME;
 
   public static final FeatureKind KIND =
       new FeatureKind(Needs.clients(ExtraWorkload.INSPECTIONS), DecoderFeature::new, NAME);
