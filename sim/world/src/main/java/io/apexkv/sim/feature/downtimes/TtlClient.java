@@ -51,6 +51,7 @@ final class TtlClient extends SimClient {
   private boolean mayMissDowntime;
 
   private boolean hasLease;
+  private int requests;
 
   TtlClient(World world) {
     super(world);
@@ -118,13 +119,17 @@ final class TtlClient extends SimClient {
         outcome -> hasLease = outcome instanceof TransactionResult);
   }
 
-  private static Transaction createOrSample() {
+  /** Every second request is read-only, so that the node answers it outside the log. */
+  private Transaction createOrSample() {
     Duration shortTime = Duration.ofMillis(SHORT_MILLIS);
-    return new Transaction()
-        .ifAbsent(LONG)
-        .put(LONG, "", Duration.ofMillis(LONG_MILLIS))
-        .put(SHORT, "", shortTime)
-        .takeTicket(LOCK, shortTime)
+    Transaction transaction = new Transaction().ifAbsent(LONG);
+    if (requests++ % 2 == 0) {
+      transaction
+          .put(LONG, "", Duration.ofMillis(LONG_MILLIS))
+          .put(SHORT, "", shortTime)
+          .takeTicket(LOCK, shortTime);
+    }
+    return transaction
         .otherwise()
         .timeToLive(LONG)
         .timeToLive(SHORT)
