@@ -8,6 +8,12 @@ package io.apexkv.kernel.store.lsm;
  * @param changes the keys that the next entry has changed so far
  */
 public record ApplyPosition(long index, long changes) {
+  static final ApplyPosition START = new ApplyPosition(0, 0);
+
+  ApplyPosition max(ApplyPosition other) {
+    return isAfter(other) ? this : other;
+  }
+
   boolean isAfter(ApplyPosition other) {
     return index != other.index ? index > other.index : changes > other.changes;
   }

@@ -81,9 +81,13 @@ public final class GapPatch {
         : Math.min(engine.position().index(), held.position().index());
   }
 
-  /** The lowest applied index at which a peer's page is valid. */
+  /** The lowest applied index at which a peer's page can be valid. */
   public long minPeerIndex() {
-    return engine.history().minPeerIndex(engine.versions().current(), run);
+    return minPeerPosition().index();
+  }
+
+  private ApplyPosition minPeerPosition() {
+    return engine.history().minPeerPosition(engine.versions().current(), run);
   }
 
   /** The local page, if its range must be requested now; else null. */
@@ -134,7 +138,7 @@ public final class GapPatch {
   public void offer(RangePage page) {
     if (local != null
         && local.span().lower().equals(page.span().lower())
-        && page.position().index() >= minPeerIndex()
+        && !minPeerPosition().isAfter(page.position())
         && (held == null || held.position().isAfter(page.position()))) {
       held = page;
     }

@@ -18,16 +18,18 @@ import java.util.TreeSet;
  * most recently evicted tombstones are remembered. See {@code docs/models/RangeRepair.tla}.
  */
 final class RunHistory {
+  private static final int EVICTION_LONGS = 3;
+
   private final Knobs knobs;
 
-  /** By run number: no change in the run is newer than this index. */
-  private final TreeMap<Long, Long> indexes = new TreeMap<>();
+  /** By run number: no change in the run is newer than this position. */
+  private final TreeMap<Long, ApplyPosition> positions = new TreeMap<>();
 
-  /** For each evicted tombstone, oldest first: the applied index, and the key's hash. */
+  /** For each evicted tombstone, oldest first: the position's two numbers, and the key's hash. */
   private final LongQueue evicted = new LongQueue();
 
-  /** Deletions up to this index may have left no trace. */
-  private long forgottenIndex;
+  /** Deletions up to this position may have left no trace. */
+  private ApplyPosition forgotten = ApplyPosition.START;
 
   private long lastFlushedRun = -1;
   private boolean isSaved;
@@ -41,7 +43,7 @@ final class RunHistory {
   }
 
   void clear() {
-    indexes.clear();
+    positions.clear();
     evicted.clear();
     isSaved = false;
     isLoaded = false;
@@ -50,7 +52,7 @@ final class RunHistory {
 
   /** A snapshot with this index has replaced the state. */
   void loaded(long index) {
-    forgottenIndex = isLoaded && !hasChanged ? forgottenIndex : index;
+    forgotten = isLoaded && !hasChanged ? forgotten : new ApplyPosition(index, 0);
   }
 
   /** Includes the history in snapshots. That needs level 3. */
@@ -69,25 +71,25 @@ final class RunHistory {
       int row = rows.position();
       Items.beginRow(rows, row, ByteBuffer.allocate(1), rowBytes(version) - Items.bytes(1, 0));
       rows.position(Items.valueOffset(rows, row));
-      rows.putLong(
-          Math.max(forgottenIndex, evicted.isEmpty() ? 0 : evicted.get(evicted.size() - 2)));
-      version.runs().forEach(run -> rows.putLong(indexes.getOrDefault(run.number(), 0L)));
+      int last = evicted.size() - EVICTION_LONGS;
+      rows.putLong((last < 0 ? forgotten : forgotten.max(evictionAt(last))).ceiling());
+      version.runs().forEach(run -> rows.putLong(positionOf(run.number()).ceiling()));
     }
   }
 
   /** The runs of a loaded manifest are numbered from 0. */
   void loadRow(ByteBuffer buffer, int row) {
     ByteBuffer value = buffer.slice(Items.valueOffset(buffer, row), Items.valueLength(buffer, row));
-    forgottenIndex = value.getLong();
+    forgotten = new ApplyPosition(value.getLong(), 0);
     for (long run = 0; value.hasRemaining(); run++) {
-      indexes.put(run, value.getLong());
+      positions.put(run, new ApplyPosition(value.getLong(), 0));
     }
     isSaved = true;
     isLoaded = true;
   }
 
   void flushed(long run, ApplyPosition position) {
-    indexes.put(run, position.ceiling());
+    positions.put(run, position);
     lastFlushedRun = run;
     hasChanged = true;
   }
@@ -102,42 +104,56 @@ final class RunHistory {
    * @param forgetsTombstones whether it drops tombstones although older runs may remain
    */
   void compacted(List<Long> inputs, long output, boolean forgetsTombstones, LsmVersion result) {
-    long index = indexes.getOrDefault(output, 0L);
+    ApplyPosition newest = positionOf(output);
     for (long input : inputs) {
-      index = Math.max(index, indexes.getOrDefault(input, 0L));
+      newest = newest.max(positionOf(input));
     }
-    indexes.put(output, index);
+    positions.put(output, newest);
     hasChanged |= !isLoaded;
     if (forgetsTombstones || result.positionOf(output) < 0) {
-      forgottenIndex = Math.max(forgottenIndex, index);
+      forgotten = forgotten.max(newest);
     }
-    indexes.keySet().removeIf(run -> result.positionOf(run) < 0);
+    positions.keySet().removeIf(run -> result.positionOf(run) < 0);
   }
 
   void evicted(long keyHash, ApplyPosition position) {
-    if (!knobs.allows(Knob.REPAIR_EVICTED_TOMBSTONES, evicted.size() / 2)) {
-      forgottenIndex = Math.max(forgottenIndex, evicted.removeFirst());
+    if (!knobs.allows(Knob.REPAIR_EVICTED_TOMBSTONES, evicted.size() / EVICTION_LONGS)) {
+      forgotten = forgotten.max(new ApplyPosition(evicted.removeFirst(), evicted.removeFirst()));
       evicted.removeFirst();
     }
-    evicted.addLast(position.ceiling());
+    evicted.addLast(position.index());
+    evicted.addLast(position.changes());
     evicted.addLast(keyHash);
   }
 
   /** The hashes of the keys whose tombstones were evicted after an index. */
   Set<Long> evictedAfter(long index) {
     Set<Long> hashes = new TreeSet<>();
-    for (int i = evicted.size() - 2; i >= 0 && evicted.get(i) > index; i -= 2) {
-      hashes.add(evicted.get(i + 1));
+    for (int i = evicted.size() - EVICTION_LONGS;
+        i >= 0 && evictionAt(i).ceiling() > index;
+        i -= EVICTION_LONGS) {
+      hashes.add(evicted.get(i + 2));
     }
     return hashes;
   }
 
-  /** The lowest applied index at which a peer can repair a run. */
-  long minPeerIndex(LsmVersion version, long run) {
-    long index = forgottenIndex;
+  /**
+   * The lowest position at which a peer can repair a run. Rounded up to a whole entry, it could be
+   * ahead of a replica that is blocked inside that entry.
+   */
+  ApplyPosition minPeerPosition(LsmVersion version, long run) {
+    ApplyPosition min = forgotten;
     for (SortedRun older : version.runs().subList(version.positionOf(run), version.runs().size())) {
-      index = Math.max(index, indexes.getOrDefault(older.number(), 0L));
+      min = min.max(positionOf(older.number()));
     }
-    return index;
+    return min;
+  }
+
+  private ApplyPosition positionOf(long run) {
+    return positions.getOrDefault(run, ApplyPosition.START);
+  }
+
+  private ApplyPosition evictionAt(int offset) {
+    return new ApplyPosition(evicted.get(offset), evicted.get(offset + 1));
   }
 }

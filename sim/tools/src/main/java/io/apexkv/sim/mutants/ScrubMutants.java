@@ -40,8 +40,8 @@ final class ScrubMutants {
               List.of(
                   new Edit(
                       GAP_PATCH,
-                      "engine.history().minPeerIndex(engine.versions().current(), run)",
-                      "0")),
+                      "engine.history().minPeerPosition(engine.versions().current(), run)",
+                      "ApplyPosition.START")),
               Set.of(FaultFamily.DAMAGE),
               Checker.SNAPSHOT_IMAGE)
           .alsoIn("corrupt-block-is-patched");
