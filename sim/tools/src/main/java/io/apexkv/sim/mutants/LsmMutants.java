@@ -243,7 +243,8 @@ final class LsmMutants {
                   new Edit(TABLE + "RangeCompactionPlan", "lowerBytes, false", "lowerBytes, true")),
               Set.of(),
               Checker.SNAPSHOT_IMAGE)
-          .alsoIn("deleted-ranges-are-compacted");
+          .alsoIn("deleted-ranges-are-compacted")
+          .rareSince("A range compaction must split a table whose tombstones hide an older run.");
 
   private static final Mutant TABLE_NOT_SPLIT =
       new Mutant(
