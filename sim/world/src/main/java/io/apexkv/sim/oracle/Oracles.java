@@ -218,11 +218,9 @@ public final class Oracles implements WorldObserver {
       }
       replica.commit = commit;
     }
-    if (view.appliedIndex() != replica.applied && !view.isInsideEntry()) {
+    // A loading replica serves nobody. Its state is compared when the snapshot is loaded.
+    if (view.appliedIndex() != replica.applied && !view.isInsideEntry() && !view.isLoading()) {
       replica.applied = view.appliedIndex();
-      if (view.isStateLost()) {
-        return; // damage may have ended it inside an entry, and it serves nobody
-      }
       sessions.open(node.id(), group, view.sessions());
       if (digests.isOn) {
         digests.shows(node.id(), group, replica.applied, view.stateDigest());

@@ -282,6 +282,11 @@ public final class KernelSubject implements Subject {
     }
 
     @Override
+    public boolean isLoading() {
+      return view.isLoading();
+    }
+
+    @Override
     public boolean isStateLost() {
       return view.isStateLost();
     }

@@ -46,6 +46,11 @@ public interface ReplicaView {
   /** Whether it may have lost entries that it had acknowledged. */
   boolean isInDoubt();
 
+  /** Whether it loads a snapshot or waits for one, so that its state is incomplete. */
+  default boolean isLoading() {
+    return false;
+  }
+
   /** Whether it waits for a peer's snapshot. Until then it may not know its configuration. */
   default boolean isStateLost() {
     return false;
