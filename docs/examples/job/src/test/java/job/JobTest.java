@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.apexkv.client.ApexClient;
 import io.apexkv.junit.ApexTest;
 import io.apexkv.junit.Faults;
+import io.apexkv.junit.LatestLevel;
 import io.apexkv.junit.SimulatedCluster;
 import java.time.Duration;
 import java.util.List;
@@ -14,7 +15,8 @@ import java.util.stream.Stream;
 class JobTest {
   private int workers;
 
-  @ApexTest(seeds = 3, faults = Faults.ALL, latestLevel = true)
+  @ApexTest(seeds = 3, faults = Faults.ALL)
+  @LatestLevel
   void oneOfThreeInstancesRunsIt(SimulatedCluster cluster) {
     List<Job> jobs =
         Stream.generate(() -> new Job(cluster.newClient(), () -> workers++)).limit(3).toList();
@@ -29,7 +31,8 @@ class JobTest {
     assertEquals(1, workers);
   }
 
-  @ApexTest(latestLevel = true)
+  @ApexTest
+  @LatestLevel
   void aLeaderThatIsDeposedWhileItWorksWritesNothing(ApexClient client, SimulatedCluster cluster) {
     Job job =
         new Job(

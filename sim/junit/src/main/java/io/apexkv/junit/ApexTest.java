@@ -12,7 +12,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * A test that runs against a simulated cluster of its own.
  *
  * <pre>{@code
- * @ApexTest(seed = 42, latestLevel = true)
+ * @ApexTest(seed = 42)
+ * @LatestLevel
  * void countsOnce(ApexClient client, SimulatedCluster cluster) {
  *   client.put("visits", "1");
  *   cluster.killLeader();
@@ -50,10 +51,4 @@ public @interface ApexTest {
    * refused, as in production.
    */
   int groups() default 1;
-
-  /**
-   * Whether the cluster runs at the latest feature level, like a new real cluster. Recommended.
-   * Otherwise it stays at level 0: it has no history keyspaces, and an election resets no TTL.
-   */
-  boolean latestLevel() default false;
 }

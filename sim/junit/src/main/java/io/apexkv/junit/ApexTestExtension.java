@@ -42,8 +42,10 @@ final class ApexTestExtension implements TestTemplateInvocationContextProvider {
     if (test.seeds() < 1) {
       throw new IllegalArgumentException("a test has at least 1 seed, not " + test.seeds());
     }
+    boolean isLatestLevel =
+        AnnotationSupport.isAnnotated(context.getTestMethod(), LatestLevel.class);
     return LongStream.range(test.seed(), test.seed() + test.seeds())
-        .mapToObj(seed -> new OneSeed(seed, test));
+        .mapToObj(seed -> new OneSeed(seed, test, isLatestLevel));
   }
 
   private static ApexTest annotation(Method method) {
@@ -51,7 +53,8 @@ final class ApexTestExtension implements TestTemplateInvocationContextProvider {
   }
 
   /** One run of the method. */
-  private record OneSeed(long seed, ApexTest test) implements TestTemplateInvocationContext {
+  private record OneSeed(long seed, ApexTest test, boolean isLatestLevel)
+      implements TestTemplateInvocationContext {
 
     @Override
     public String getDisplayName(int invocationIndex) {
@@ -60,7 +63,7 @@ final class ApexTestExtension implements TestTemplateInvocationContextProvider {
 
     @Override
     public List<Extension> getAdditionalExtensions() {
-      return List.of(new OneCluster(seed, test));
+      return List.of(new OneCluster(seed, test, isLatestLevel));
     }
   }
 
@@ -76,11 +79,11 @@ final class ApexTestExtension implements TestTemplateInvocationContextProvider {
     private final ApexTest test;
     private final SimulatedCluster cluster;
 
-    OneCluster(long seed, ApexTest test) {
+    OneCluster(long seed, ApexTest test, boolean isLatestLevel) {
       this.seed = seed;
       this.test = test;
       this.cluster =
-          test.latestLevel()
+          isLatestLevel
               ? SimulatedCluster.startAtLatestLevel(
                   seed, test.servers(), test.groups(), test.faults())
               : SimulatedCluster.start(seed, test.servers(), test.groups(), test.faults());
@@ -160,7 +163,6 @@ final class ApexTestExtension implements TestTemplateInvocationContextProvider {
           + (test.faults() == Faults.NONE ? "" : ", faults = Faults." + test.faults())
           + (test.servers() == 3 ? "" : ", servers = " + test.servers())
           + (test.groups() == 1 ? "" : ", groups = " + test.groups())
-          + (test.latestLevel() ? ", latestLevel = true" : "")
           + ")";
     }
 

@@ -46,7 +46,7 @@ final class SimulatedClient extends AbstractApexClient {
     if (cluster.level() < ClusterLevel.TWO) {
       throw new IllegalStateException(
           "a keyspace with history needs SimulatedCluster.startAtLevel2, startAtLatestLevel,"
-              + " or @ApexTest(latestLevel = true)");
+              + " or @LatestLevel");
     }
     return super.history(name);
   }

@@ -25,7 +25,8 @@ class AsyncFormsTest {
   private static final Duration TTL = Duration.ofMinutes(1);
   private static final Duration MOMENT = Duration.ofMillis(200);
 
-  @ApexTest(latestLevel = true)
+  @ApexTest
+  @LatestLevel
   void shortTransactions(ApexClient client) {
     assertEquals(4, client.incrementAsync("k", 4).join());
     assertEquals(2, client.appendAsync("k", "2").join());
@@ -40,7 +41,8 @@ class AsyncFormsTest {
         client.compareAndDeleteAsync("k", client.getItem("k").orElseThrow().version()).join());
   }
 
-  @ApexTest(latestLevel = true)
+  @ApexTest
+  @LatestLevel
   void cancellingLeavesNoTicketAndNoLease(ApexClient client, SimulatedCluster cluster) {
     client.leaseAsync("cancelled", TTL).cancel(false);
     client.tryLockAsync("l", TTL, TTL).cancel(false);
@@ -56,7 +58,8 @@ class AsyncFormsTest {
     assertEquals(List.of(), client.keys("").toList());
   }
 
-  @ApexTest(latestLevel = true)
+  @ApexTest
+  @LatestLevel
   void aBlockingListenerGetsEachEventInOrder(ApexClient client, SimulatedCluster cluster) {
     Watch watch = client.watchAsync(WatchRequest.key("k")).join();
     var ended = watch.listen(event -> client.append(new byte[] {'c'}, event.value()));
@@ -71,7 +74,8 @@ class AsyncFormsTest {
     assertEquals(Optional.of("123"), client.get("c"));
   }
 
-  @ApexTest(latestLevel = true)
+  @ApexTest
+  @LatestLevel
   void aListenerThatThrowsClosesItsWatch(ApexClient client, ApexClient closed) {
     closed.close();
     RuntimeException planted = assertThrows(FailedException.class, () -> closed.get("k"));
@@ -86,7 +90,8 @@ class AsyncFormsTest {
     assertFalse(watch.iterator().hasNext());
   }
 
-  @ApexTest(latestLevel = true)
+  @ApexTest
+  @LatestLevel
   void aHistoryWatchTakesAListener(ApexClient client, SimulatedCluster cluster) {
     HistoryKeyspace config = client.history("config");
     config.create();

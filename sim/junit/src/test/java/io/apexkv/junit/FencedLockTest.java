@@ -16,7 +16,8 @@ import java.util.concurrent.TimeUnit;
 
 @SuppressWarnings("LockNotBeforeTry")
 class FencedLockTest {
-  @ApexTest(latestLevel = true)
+  @ApexTest
+  @LatestLevel
   void onlyTheLastUnlockOfTheOwnerReleases(ApexClient client) throws InterruptedException {
     FencedLock lock = client.reentrantLock("l");
     FencedLock other = client.reentrantLock("l");
@@ -37,7 +38,8 @@ class FencedLockTest {
     assertThrows(IllegalArgumentException.class, () -> client.reentrantLock(""));
   }
 
-  @ApexTest(latestLevel = true)
+  @ApexTest
+  @LatestLevel
   void aLostLockIsReportedAndCanBeLockedAgain(ApexClient client, SimulatedCluster cluster) {
     FencedLock lock = client.reentrantLock("l", Duration.ofSeconds(1));
     lock.lock();
@@ -50,7 +52,8 @@ class FencedLockTest {
     assertTrue(lock.tryLock());
   }
 
-  @ApexTest(latestLevel = true)
+  @ApexTest
+  @LatestLevel
   void anInterruptEndsOnlyAnInterruptibleWait(ApexClient client, SimulatedCluster cluster) {
     FencedLock lock = client.reentrantLock("l");
     Thread.currentThread().interrupt();

@@ -7,7 +7,8 @@ import io.apexkv.client.ApexClient;
 /* The first test of docs/guides/testing.md, from here to the end. */
 class FirstTest {
 
-  @ApexTest(latestLevel = true)
+  @ApexTest
+  @LatestLevel
   void aWriteSurvivesItsLeader(ApexClient client, SimulatedCluster cluster) {
     client.put("greeting", "hello");
     cluster.killLeader();

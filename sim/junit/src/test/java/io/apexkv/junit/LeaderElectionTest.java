@@ -43,7 +43,8 @@ class LeaderElectionTest {
     return election;
   }
 
-  @ApexTest(latestLevel = true)
+  @ApexTest
+  @LatestLevel
   void resigningAndClosingPassLeadershipOnInOrder(ApexClient client, SimulatedCluster cluster) {
     LeaderElection a = join("a", client, cluster);
     join("gone", client, cluster).close();
@@ -58,7 +59,8 @@ class LeaderElectionTest {
     assertEquals(Optional.empty(), client.get("leader"));
   }
 
-  @ApexTest(latestLevel = true)
+  @ApexTest
+  @LatestLevel
   void aCrashedLeaderIsReplaced(ApexClient first, ApexClient second, SimulatedCluster cluster) {
     LeaderElection a = join("a", first, cluster);
     join("b", second, cluster);
@@ -68,7 +70,8 @@ class LeaderElectionTest {
     assertEquals(List.of("+a", "-a", "+b"), calls);
   }
 
-  @ApexTest(latestLevel = true)
+  @ApexTest
+  @LatestLevel
   void aDeposedLeaderIsFencedAndCampaignsAgain(ApexClient client, SimulatedCluster cluster) {
     LeaderElection a = join("a", client, cluster);
     Lock deposed = a.leadership().orElseThrow();
@@ -82,7 +85,8 @@ class LeaderElectionTest {
     assertEquals(List.of("+a", "-a", "+a"), calls);
   }
 
-  @ApexTest(latestLevel = true)
+  @ApexTest
+  @LatestLevel
   void aListenerMayThrowOrCloseItsElection(ApexClient client, SimulatedCluster cluster) {
     List<LeaderElection> own = new ArrayList<>();
     own.add(client.leaderElection("leader", TTL, _ -> own.getFirst().close()));
@@ -96,7 +100,8 @@ class LeaderElectionTest {
   }
 
   @Tag("full")
-  @ApexTest(seeds = 5, faults = Faults.ALL, latestLevel = true)
+  @ApexTest(seeds = 5, faults = Faults.ALL)
+  @LatestLevel
   void atMostOneCandidateLeadsUnderFaults(SimulatedCluster cluster) {
     List<LeaderElection> all =
         Stream.of("a", "b", "c").map(name -> join(name, cluster.newClient(), cluster)).toList();

@@ -12,7 +12,8 @@ class PurseTest {
 
   static class Ordinary {
     // begin: test
-    @ApexTest(seeds = 100, faults = Faults.ALL, latestLevel = true)
+    @ApexTest(seeds = 100, faults = Faults.ALL)
+    @LatestLevel
     void everyPaymentCountsOnce(ApexClient client, SimulatedCluster cluster) {
       Purse purse = new Purse(client, "alice");
       for (int payment = 1; payment <= 10; payment++) {
@@ -25,7 +26,8 @@ class PurseTest {
   }
 
   static class Careful {
-    @ApexTest(seeds = 100, faults = Faults.ALL, latestLevel = true)
+    @ApexTest(seeds = 100, faults = Faults.ALL)
+    @LatestLevel
     void everyPaymentCountsOnce(ApexClient client, SimulatedCluster cluster) {
       Purse purse = new Purse(client, "alice");
       for (int payment = 1; payment <= 10; payment++) {

@@ -186,7 +186,8 @@ class SimulatedClusterTest {
     }
   }
 
-  @ApexTest(seeds = 3, latestLevel = true)
+  @ApexTest(seeds = 3)
+  @LatestLevel
   void aQuorumKeyspaceSurvivesTheLossOfACopy(ApexClient client, SimulatedCluster cluster) {
     assertThrows(
         IllegalArgumentException.class, () -> cluster.createQuorumKeyspace("carts", 3, 1, 1));
