@@ -75,6 +75,14 @@ public record Timing(
     return Math.min(PATIENCE_TIMEOUTS * electionTimeoutNanos, MOST_PATIENCE_NANOS);
   }
 
+  /**
+   * How long a leader may hold a request. It is shorter than a forwarding peer's timeout, so that
+   * the peer receives the error.
+   */
+  public long leaderWaitNanos() {
+    return patienceNanos() / 4 * 3;
+  }
+
   /** When a request finds a server overdue: within 1 s, so that it has time left to ask others. */
   public long overdueNanos() {
     return Math.min(OVERDUE_TIMEOUTS * electionTimeoutNanos, MOST_OVERDUE_NANOS);

@@ -77,6 +77,11 @@ public final class Request {
         : ErrorCause.LEADERSHIP_LOST.message();
   }
 
+  /** Whether it is a GET or GET_ITEM. */
+  public boolean isGet() {
+    return command == ClientCommand.GET || command == ClientCommand.GET_ITEM;
+  }
+
   int peer() {
     return (int) -origin;
   }

@@ -44,8 +44,6 @@ final class DamagedReads {
   private final PendingReads reads;
   private final Admission admission;
   private final Answers answers;
-
-  /** Shorter than a forwarding peer's timeout, so that the peer receives the error. */
   private final long timeoutNanos;
 
   private final long pollNanos;
@@ -61,7 +59,7 @@ final class DamagedReads {
     this.reads = reads;
     this.admission = admission;
     this.answers = answers;
-    timeoutNanos = timing.patienceNanos() / 4 * 3;
+    timeoutNanos = timing.leaderWaitNanos();
     pollNanos = timing.heartbeatNanos();
   }
 
@@ -77,7 +75,7 @@ final class DamagedReads {
     attempt.needsOldItem = false;
   }
 
-  boolean isRepeated(int slot) {
+  private boolean isRepeated(int slot) {
     return attempts.get(slot).isRepeated;
   }
 
@@ -130,7 +128,7 @@ final class DamagedReads {
             || (connection != null && connection.orderedRequests == request.answerNumber);
     attempt.isRepeated = true;
     attempt.needsOldItem = !isInOrder;
-    return isInOrder || isGet(request);
+    return isInOrder || request.isGet();
   }
 
   private void fail(int slot) {
@@ -138,7 +136,7 @@ final class DamagedReads {
     Applier source = source(slot);
     Engine engine = source.machine().engine();
     String lost =
-        isGet(request)
+        request.isGet()
             ? LostKeys.errorOf(engine, reads.key(slot), 0, reads.keyLength(slot))
             : engine.isRepairing() ? null : LostKeys.errorOfAny(engine);
     admission.finish(request);
@@ -152,10 +150,6 @@ final class DamagedReads {
 
   private static boolean serves(Applier source) {
     return source.raft().isLeader() && !source.raft().view().isLoading();
-  }
-
-  private static boolean isGet(Request request) {
-    return request.command == ClientCommand.GET || request.command == ClientCommand.GET_ITEM;
   }
 
   long nextDeadlineNanos() {

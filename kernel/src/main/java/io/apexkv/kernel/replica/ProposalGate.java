@@ -63,8 +63,6 @@ public final class ProposalGate {
   private final Slabs slabs;
   private final BooleanSupplier hasExpiries;
   private final long group;
-
-  /** Shorter than a forwarding peer's timeout, so that the peer receives the rejection. */
   private final long timeoutNanos;
 
   /** The deadline for holding writes during the current shortage. */
@@ -89,7 +87,7 @@ public final class ProposalGate {
     this.raft = raft;
     this.budgets = budgets;
     group = raft.view().group();
-    timeoutNanos = config.timing().patienceNanos() / 4 * 3;
+    timeoutNanos = config.timing().leaderWaitNanos();
   }
 
   /** The longest time for which a write is held. */

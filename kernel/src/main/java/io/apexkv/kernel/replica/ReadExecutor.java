@@ -74,11 +74,14 @@ final class ReadExecutor {
 
   /** Answers a read whose key is resident, and frees its slot; returns the answer's bytes. */
   int answer(int slot, Applier applier) {
+    if (reads.request(slot).isGet() && !mayWait(slot, applier.machine().engine())) {
+      return getFromMemory(slot, applier.machine());
+    }
     damaged.begin(slot, applier);
     return execute(slot, applier);
   }
 
-  /** Like {@link #answer}, also for a read that is repeated. */
+  /** Starts or repeats a read that {@link DamagedReads} tracks; returns as {@link #answer} does. */
   int execute(int slot, Applier applier) {
     EntryMachine state = applier.machine();
     int command = reads.request(slot).command;
@@ -96,17 +99,19 @@ final class ReadExecutor {
     if (command == ClientCommand.COUNT_KEYS) {
       return countKeys(slot, state);
     }
-    if (command != ClientCommand.READ_INDEX
-        && (mayWait(slot, state.engine()) || damaged.isRepeated(slot))) {
+    if (command != ClientCommand.READ_INDEX) {
       return asyncReads.get(slot, state.engine(), state.sessions().logTimeMillis());
     }
     reads.request(slot).copyTo(answering);
     admission.finish(answering);
-    if (answering.command == ClientCommand.READ_INDEX) {
-      answers.index(answering, answering.isQuestion() ? applier.applied() : applier.version());
-      reads.remove(slot);
-      return ClientFrame.HEADER_BYTES;
-    }
+    answers.index(answering, answering.isQuestion() ? applier.applied() : applier.version());
+    reads.remove(slot);
+    return ClientFrame.HEADER_BYTES;
+  }
+
+  private int getFromMemory(int slot, EntryMachine state) {
+    reads.request(slot).copyTo(answering);
+    admission.finish(answering);
     admission.metrics().got(answering);
     if (find(slot, state)) {
       answers.value(answering, value);

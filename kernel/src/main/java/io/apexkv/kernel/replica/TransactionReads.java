@@ -41,8 +41,6 @@ final class TransactionReads {
   private final DamagedReads damaged;
   private final MultiGet.Pool pool;
   private final int maxResultBytes;
-
-  /** Shorter than a forwarding peer's timeout, so that the peer receives the error. */
   private final long timeoutNanos;
 
   // Reused, so that a TXN of keys in memory needs no new objects.
@@ -70,7 +68,7 @@ final class TransactionReads {
     knobs = config.knobs();
     pool = new MultiGet.Pool(knobs, Knob.READ_TXN_BYTES);
     maxResultBytes = TransactionEntry.maxResultBytes(config.limits().maxValueBytes());
-    timeoutNanos = config.timing().patienceNanos() / 4 * 3;
+    timeoutNanos = config.timing().leaderWaitNanos();
   }
 
   /** Whether a pending read with this command is a transaction. */
