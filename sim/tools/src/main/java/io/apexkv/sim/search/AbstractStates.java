@@ -32,6 +32,9 @@ public final class AbstractStates implements WorldObserver {
   /** The size of the bitmap. */
   static final int BITS = 1 << 14;
 
+  /** A mark counts as a new state at 1, 4, 16 and this many hits: more hits are more chances. */
+  private static final int MAX_MARK_HITS = 64;
+
   // The cost model, fitted to the CPU time of runs.
   private static final int BASE_COST = 35_000;
   private static final int STEPS_PER_COST = 2;
@@ -56,7 +59,14 @@ public final class AbstractStates implements WorldObserver {
 
   /** The result, after the run. */
   public Feedback feedback() {
-    world.marks().keySet().forEach(mark -> states.set(hash(mark, 0)));
+    world
+        .marks()
+        .forEach(
+            (mark, hits) -> {
+              for (int bucket = 1; bucket <= Math.min(hits, MAX_MARK_HITS); bucket *= 4) {
+                states.set(hash(mark, -bucket));
+              }
+            });
     TraceHash trace = world.traceHash();
     return new Feedback(
         states,

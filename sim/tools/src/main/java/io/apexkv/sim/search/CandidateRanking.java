@@ -41,7 +41,7 @@ final class CandidateRanking {
     boolean mayLoseWrites = plan.cluster().isUnsafe() || config.has(SwarmOption.LOST_MAJORITY);
     long disruptions = plan.faults().stream().filter(fault -> !fault.kind().isWeather()).count();
     double value = novelty * Math.sqrt(1.0 + disruptions) / (mayLoseWrites ? 2 : 1);
-    return new Candidate(config, marks, value / expectedCost(plan));
+    return new Candidate(config, marks, value / Math.sqrt(expectedCost(plan)));
   }
 
   /** The relative CPU time of a plan. The factors are rough, and come from measured runs. */

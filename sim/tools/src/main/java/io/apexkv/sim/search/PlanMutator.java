@@ -40,6 +40,7 @@ public final class PlanMutator {
   private static final List<PlanParameter> PARAMETERS = List.of(PlanParameter.values());
   private static final List<Integer> NODES =
       List.of(1, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 5, 5, 5);
+  private static final List<Integer> GROUPS = List.of(1, 1, 1, 1, 2, 2, 2, 2, 2, 3, 3, 5);
   private static final int MAX_SEED = 1_000_000_000;
   private static final int MAX_MUTATIONS = 4;
 
@@ -49,7 +50,10 @@ public final class PlanMutator {
     prng = new Prng(seed);
   }
 
-  /** A new plan. Most are shorter and lighter than a plain seed's, with more faults per request. */
+  /**
+   * A new plan. A bug needs a feature and a fault to coincide, so it has more features and faults
+   * than a plain seed's plan, and fewer nodes, groups and plain requests.
+   */
   public SwarmConfig fresh() {
     List<SwarmOption> options = new ArrayList<>(List.of(oneOf(SUBSYSTEMS), oneOf(OPTIONS)));
     OPTIONS.stream().filter(option -> prng.chance(percent(option), 100)).forEach(options::add);
@@ -112,35 +116,41 @@ public final class PlanMutator {
 
   private static int percent(SwarmOption option) {
     return switch (option) {
-      case LEVEL_2 -> 92; // most of the kernel needs it
-      case TABLES -> 50; // doubles the cost of a run
-      default -> SUBSYSTEMS.contains(option) ? option.percent() / 2 : option.percent();
+      case LEVEL_2, LEVEL_3 -> 94; // most of the kernel needs them
+      case TABLES -> 55; // doubles the cost of a run
+      case COST -> 0; // its probes ignore the plan's faults
+      case UPGRADE, UNSAFE, LOST_MAJORITY -> 4; // they suspend features or checks
+      default -> SUBSYSTEMS.contains(option) ? 25 : option.percent();
     };
   }
 
   private int value(PlanParameter parameter) {
-    if (parameter == PlanParameter.NODES) {
-      return oneOf(NODES);
-    }
-    if (parameter.isSeed()) {
-      return below(parameter.max() + 1);
-    }
-    // Skewed towards the minimum on a logarithmic scale, because small values are cheap.
-    double exponent = Math.min(below(1000), below(1000)) / 1000.0;
+    return switch (parameter) {
+      case NODES -> oneOf(NODES);
+      case GROUPS -> oneOf(GROUPS);
+      // Faults are spaced in election timeouts, so a short timeout fits more of them.
+      case ELECTION_MS, RATE -> small(parameter);
+      default -> parameter.min() + below(parameter.max() - parameter.min() + 1);
+    };
+  }
+
+  /** A value that is skewed towards the minimum, on a logarithmic scale. */
+  private int small(PlanParameter parameter) {
+    double exponent = StrictMath.pow(below(1000) / 1000.0, 3);
     return (int)
         (parameter.min() * StrictMath.pow((parameter.max() + 1.0) / parameter.min(), exponent));
   }
 
   private List<FaultKind> faults() {
-    return subset(Planner.SWARM_FAULTS, 2 + below(5));
+    return subset(Planner.SWARM_FAULTS, 15 + below(45));
   }
 
   private List<ExtraWorkload> clients() {
-    return subset(ExtraWorkload.DRAWN, 2 + below(2));
+    return subset(ExtraWorkload.DRAWN, 35 + below(55));
   }
 
-  private <T> List<T> subset(List<T> all, int oneIn) {
-    return all.stream().filter(_ -> prng.chance(1, oneIn)).toList();
+  private <T> List<T> subset(List<T> all, int percent) {
+    return all.stream().filter(_ -> prng.chance(percent, 100)).toList();
   }
 
   private <T> List<T> toggled(List<T> chosen, List<T> all) {
