@@ -18,7 +18,7 @@ public final class CoveredKernel {
 
   /** Loads the unmodified kernel. */
   public CoveredKernel() {
-    this(new MutantLoader(Map.of(), KernelProbes.get()::instrument));
+    this(new MutantLoader(Map.of(), KernelProbes.get()::instrumentBranches));
   }
 
   /** Uses a loader whose transformer applies {@link KernelProbes#instrument}. */

@@ -25,8 +25,13 @@ import org.jacoco.core.analysis.IClassCoverage;
 import org.jacoco.core.data.ExecutionData;
 import org.jacoco.core.data.ExecutionDataStore;
 import org.jacoco.core.instr.Instrumenter;
+import org.objectweb.asm.ClassReader;
+import org.objectweb.asm.ClassWriter;
 import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.Type;
+import org.objectweb.asm.tree.ClassNode;
+import org.objectweb.asm.tree.FrameNode;
+import org.objectweb.asm.tree.MethodNode;
 
 /**
  * JaCoCo's coverage probes for the kernel. Class files are instrumented in memory only. All probes
@@ -103,6 +108,37 @@ public final class KernelProbes {
     return ranges.containsKey(className)
         ? withProbes(className, classFile, (_, _) -> {})
         : classFile;
+  }
+
+  /**
+   * Adds probes only to the methods that branch, which suffices for branch coverage. Accessors stay
+   * small enough for the JIT compiler to inline them.
+   */
+  public byte[] instrumentBranches(String className, byte[] classFile) {
+    if (!ranges.containsKey(className)) {
+      return classFile;
+    }
+    List<MethodNode> originals = parse(classFile).methods;
+    ClassNode instrumented = parse(instrument(className, classFile));
+    for (int i = 0; i < originals.size(); i++) { // JaCoCo adds its own method last
+      if (!hasBranch(originals.get(i))) {
+        instrumented.methods.set(i, originals.get(i));
+      }
+    }
+    ClassWriter writer = new ClassWriter(0);
+    instrumented.accept(writer);
+    return writer.toByteArray();
+  }
+
+  private static ClassNode parse(byte[] classFile) {
+    ClassNode node = new ClassNode();
+    new ClassReader(classFile).accept(node, 0);
+    return node;
+  }
+
+  /** Every branch target has a stack map frame. */
+  private static boolean hasBranch(MethodNode method) {
+    return Stream.of(method.instructions.toArray()).anyMatch(FrameNode.class::isInstance);
   }
 
   /** Moves the hits of a class into a set. A mutant's additional probes have no number. */

@@ -77,7 +77,7 @@ public final class TimedHunt {
     injector =
         new MutantInjector(
             new MutantCompiler(Sources.packaged()),
-            isGuided ? KernelProbes.get()::instrument : MutantLoader.Transformer.NONE);
+            isGuided ? KernelProbes.get()::instrumentBranches : MutantLoader.Transformer.NONE);
     MutantLoader healthy = injector.prepare(List.of(), false).get();
     coverageOf(healthy);
     PlanMutator plans = new PlanMutator(0);

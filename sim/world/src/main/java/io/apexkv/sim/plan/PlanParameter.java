@@ -38,9 +38,4 @@ public enum PlanParameter {
   public int max() {
     return max;
   }
-
-  /** Whether the value seeds a part of the plan, so that its magnitude means nothing. */
-  public boolean isSeed() {
-    return compareTo(LIMITS) >= 0;
-  }
 }
