@@ -2,6 +2,7 @@ package io.apexkv.sim.search;
 
 import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.plan.Cluster;
+import io.apexkv.sim.plan.ExtraWorkload;
 import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.plan.SwarmConfig;
 import io.apexkv.sim.plan.SwarmOption;
@@ -14,7 +15,7 @@ import java.util.stream.Stream;
 /**
  * Picks one of several candidates without running any. Planning takes far less time than a run, and
  * a plan shows which {@linkplain Mark marks} it enables. The best candidate enables marks that few
- * earlier plans enabled, and has many faults for its expected cost.
+ * earlier plans enabled, and has a long fault phase for its expected cost.
  */
 final class CandidateRanking {
   /** By position in {@link Features#MARKS}: how many picked plans enabled the mark. */
@@ -35,13 +36,18 @@ final class CandidateRanking {
         IntStream.range(0, enabled.length)
             .filter(mark -> Features.MARKS.get(mark).isEnabledBy(plan))
             .toArray();
+    // Marks with one precondition have equal counts. They count once, or the features with the
+    // most marks would always win.
     double novelty =
-        IntStream.of(marks).mapToDouble(mark -> 1 / StrictMath.pow(2 + enabled[mark], 2)).sum();
+        IntStream.of(marks)
+            .map(mark -> enabled[mark])
+            .distinct()
+            .mapToDouble(plans -> 1 / StrictMath.pow(2 + plans, 2))
+            .sum();
     // After a permitted loss of committed writes, the checks of clients' results are off.
     boolean mayLoseWrites = plan.cluster().isUnsafe() || config.has(SwarmOption.LOST_MAJORITY);
-    long disruptions = plan.faults().stream().filter(fault -> !fault.kind().isWeather()).count();
-    double value = novelty * Math.sqrt(1.0 + disruptions) / (mayLoseWrites ? 2 : 1);
-    return new Candidate(config, marks, value / Math.sqrt(expectedCost(plan)));
+    double value = novelty * plan.safetyNanos() / (mayLoseWrites ? 2 : 1);
+    return new Candidate(config, marks, value / expectedCost(plan));
   }
 
   /** The relative CPU time of a plan. The factors are rough, and come from measured runs. */
@@ -52,16 +58,18 @@ final class CandidateRanking {
     double load =
         1
             + cluster.groups() / 5.0
+            + (plan.changesCluster() ? 1 : 0)
             + plainRate / 600
-            + workload.transactionClients() / 2.0
+            + workload.transactionClients() / 3.0
             + workload.keyspaceClients() / 4.0
             + (Needs.HISTORY.test(plan) ? 0.5 : 0);
     // With tables, a client writes ten times the size of a small memory.
-    double storage = !Needs.TABLES.test(plan) ? 1 : cluster.hasFewChunks() ? 6 : 1.6;
+    double storage = !Needs.TABLES.test(plan) ? 1 : cluster.hasFewChunks() ? 2 : 1.4;
     // The liveness phase ends early only after some dozen plain operations.
     double livenessSeconds =
         plan.enoughServiceNanos() == 0 ? plan.livenessNanos() / 1e9 : 50 / plainRate;
-    double seconds = 2 + plan.safetyNanos() / 1e9 + livenessSeconds;
+    double probeSeconds = workload.has(ExtraWorkload.COST) ? 20 : 0;
+    double seconds = 1 + probeSeconds + plan.safetyNanos() / 1e9 + livenessSeconds;
     return load * storage * (2 + Math.max(3, cluster.founders())) * seconds;
   }
 }

@@ -23,7 +23,7 @@ public final class GuidedSearch {
   /** For about this many runs, most plans are new: few plans give a poor measure of rarity. */
   private static final int INITIAL_PLANS = 100;
 
-  private static final int CANDIDATES = 8;
+  private static final int CANDIDATES = 16;
 
   /** Generated plans are light, so alone they miss bugs that need much data or a full memory. */
   private static final int PLAIN_ONE_IN = 8;

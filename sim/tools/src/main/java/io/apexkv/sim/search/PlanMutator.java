@@ -130,6 +130,7 @@ public final class PlanMutator {
       case GROUPS -> oneOf(GROUPS);
       // Faults are spaced in election timeouts, so a short timeout fits more of them.
       case ELECTION_MS, RATE -> small(parameter);
+      case FAULT_MS -> parameter.min() + below(parameter.min());
       default -> parameter.min() + below(parameter.max() - parameter.min() + 1);
     };
   }
