@@ -12,6 +12,7 @@ public abstract class SimClient {
 
   protected final World world;
   private int submitted;
+  private int completed;
   private boolean isStopped;
 
   protected SimClient(World world) {
@@ -29,6 +30,11 @@ public abstract class SimClient {
   /** Requests that the run has to wait for: by default, those that went through {@link #submit}. */
   public int pending() {
     return submitted;
+  }
+
+  /** The number of {@linkplain #submit submitted} requests that have an outcome. */
+  public final int completed() {
+    return completed;
   }
 
   /** Whether a fault would meet one of its operations now. */
@@ -74,6 +80,7 @@ public abstract class SimClient {
         request,
         outcome -> {
           submitted--;
+          completed++;
           then.completed(outcome);
         });
   }

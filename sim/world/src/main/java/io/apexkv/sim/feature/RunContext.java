@@ -219,7 +219,13 @@ public final class RunContext {
 
   /** Waits, with a timeout, for the responses to all requests in flight. */
   public void drain(long maxNanos) {
-    await(maxNanos, DRAIN_STEP_NANOS, () -> convergence.unanswered(sum(SimClient::pending)));
+    // With tiny pages, one operation takes hundreds of requests. An endless one hits the event
+    // bound.
+    await(
+        maxNanos,
+        DRAIN_STEP_NANOS,
+        () -> convergence.unanswered(sum(SimClient::pending)),
+        () -> -sum(SimClient::completed));
   }
 
   /** A number summed over all clients. */

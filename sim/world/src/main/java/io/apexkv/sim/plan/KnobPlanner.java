@@ -51,6 +51,7 @@ public final class KnobPlanner {
       case DIGEST_PAGE_KEYS -> 16;
       case DIGEST_PAGE_BYTES -> 16 << 10;
       case WATCH_TURN_BYTES -> 128;
+      case SNAPSHOT_FETCH_QUEUE -> 2; // one download's window; else each piece needs a timeout
       default -> knob.minValue();
     };
   }
