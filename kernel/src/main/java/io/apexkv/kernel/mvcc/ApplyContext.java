@@ -20,7 +20,7 @@ final class ApplyContext implements ItemSource {
   /** A step takes about as long as to apply an entry of this size. */
   private static final int STEP_BYTES = 512;
 
-  /** The same for an item that a scan skips. */
+  /** Skipping an item in a scan takes about as long as to apply an entry of this size. */
   private static final int SKIP_BYTES = 128;
 
   /** Shared by the steps of an entry, which run one at a time. */

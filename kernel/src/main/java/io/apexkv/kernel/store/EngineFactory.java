@@ -16,8 +16,8 @@ public interface EngineFactory {
   Engine create(long group, Slabs slabs, int maxValueBytes, long hashSeed);
 
   /**
-   * The same for a group whose keys may leave memory. A factory that ignores {@code lsm} can't read
-   * a directory that has tables.
+   * Creates the engine of a group whose keys may leave memory. A factory that ignores {@code lsm}
+   * can't read a directory that has tables.
    *
    * @param lsm puts the tables under a memory engine
    */

@@ -103,7 +103,7 @@ public interface Keys {
   /** The hash of a key, which the operations on it want. */
   long hash(ByteBuffer key, int keyOffset, int keyLength);
 
-  /** The same for the key of an item. */
+  /** The hash of an item's key. */
   default long hash(ValueRef item) {
     return hash(item.buffer(), item.keyOffset(), item.keyLength());
   }

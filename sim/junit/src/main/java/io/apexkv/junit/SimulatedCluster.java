@@ -97,7 +97,7 @@ public final class SimulatedCluster implements AutoCloseable {
   }
 
   /**
-   * The same at level 2. So it can have keyspaces with history, and leases and locks get their
+   * Starts a cluster at level 2. It can have keyspaces with history, and leases and locks get their
    * whole time again after an election.
    */
   public static SimulatedCluster startAtLevel2(long seed, int servers, int groups, Faults faults) {

@@ -123,8 +123,8 @@ final class FounderPort implements AutoCloseable {
   }
 
   /** Empty if no founder waits at the address. */
-  static Optional<Founder> ask(NodeDialer dialer, String address, Duration patience) {
-    try (Socket socket = dialer.socket(address, patience)) {
+  static Optional<Founder> ask(NodeDialer dialer, String address, Duration timeout) {
+    try (Socket socket = dialer.socket(address, timeout)) {
       socket.shutdownOutput();
       byte[] bytes = socket.getInputStream().readNBytes(MOST_BYTES);
       String line = new String(bytes, StandardCharsets.US_ASCII);

@@ -119,7 +119,7 @@ public final class Node {
     return open(settings, UnaryOperator.identity(), otherFiles);
   }
 
-  /** The same in an application's process: {@link #run} frees the node's memory at its end. */
+  /** Opens a node in an application's process: {@link #run} frees the node's memory at its end. */
   public static Node openEmbedded(NodeSettings settings, int otherFiles) throws StartRefused {
     return open(settings, UnaryOperator.identity(), otherFiles, true);
   }

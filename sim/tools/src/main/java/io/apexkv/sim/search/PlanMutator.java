@@ -95,8 +95,8 @@ public final class PlanMutator {
   }
 
   /**
-   * The same plan with one more fault, right after one of the sightings. Runs are deterministic, so
-   * the new run reaches that state again, and the fault hits it.
+   * Adds one fault to a plan, right after one of the sightings. Runs are deterministic, so the new
+   * run reaches that state again, and the fault hits it.
    */
   SwarmConfig interrupt(SwarmConfig parent, List<Feedback.Sighting> sightings) {
     Feedback.Sighting target = oneOf(sightings);

@@ -141,7 +141,10 @@ final class KeyProbes {
         () -> scan(cluster, ALL.keysOnly(), PAGE_KEYS));
   }
 
-  /** The same in a quorum keyspace, where each key is a point lookup on every copy. */
+  /**
+   * Lists the keys of large values in a quorum keyspace, where each key is a point lookup on every
+   * copy.
+   */
   static void largeQuorumValues(ProbeCluster cluster) {
     World world = cluster.world;
     int copies = world.size();
