@@ -1,6 +1,9 @@
 package io.apexkv.kernel;
 
-/** The time of the input being handled. Components read it; only the kernel can set it. */
+/**
+ * The time of the input being handled, which only the kernel can set. A job that yields also
+ * requests its next turn here.
+ */
 public final class KernelClock {
 
   /** Write access to a clock. */
@@ -16,10 +19,20 @@ public final class KernelClock {
       clock.nowNanos = nowNanos;
       clock.wallMillis = wallMillis;
     }
+
+    /** Starts a flush, which serves all requests so far. */
+    public void beginFlush() {
+      clock.isFlushRequested = false;
+    }
+
+    public boolean isFlushRequested() {
+      return clock.isFlushRequested;
+    }
   }
 
   private long nowNanos;
   private long wallMillis;
+  private boolean isFlushRequested;
 
   private KernelClock() {}
 
@@ -31,5 +44,13 @@ public final class KernelClock {
   /** The wall clock, which may jump. */
   public long wallMillis() {
     return wallMillis;
+  }
+
+  /**
+   * Makes the next flush follow at once. A job calls this when it stops with work left that waits
+   * for no input. Otherwise it would resume only with the next heartbeat.
+   */
+  public void requestFlush() {
+    isFlushRequested = true;
   }
 }

@@ -29,7 +29,6 @@ public final class GroupFactory {
   private final LsmStore lsm;
   private final Groups groups;
   private final int maxValueBytes;
-  private boolean hasVacated;
 
   public GroupFactory(
       Limits limits,
@@ -63,14 +62,7 @@ public final class GroupFactory {
     group.drain(clock.nowNanos());
     services.drop(group);
     fill(groups.vacate(clock.nowNanos(), group));
-    hasVacated = true;
-  }
-
-  /** Whether a replica was dropped since the last call. */
-  public boolean takeVacated() {
-    boolean had = hasVacated;
-    hasVacated = false;
-    return had;
+    clock.requestFlush();
   }
 
   /** Creates a group's engine. The map may be read at any moment, so it always stays in memory. */

@@ -103,8 +103,6 @@ public final class Kernel implements Inputs {
   private final PeerRouter router;
   private final LogEndCheckpoint logEnd = new LogEndCheckpoint();
 
-  private boolean hasMore;
-
   private @Nullable HaltReason haltReason;
   private String haltMessage = "";
   private boolean halted;
@@ -327,6 +325,7 @@ public final class Kernel implements Inputs {
   }
 
   private void act(long nowNanos) {
+    time.beginFlush();
     if (!cluster.ending.hasBegun()) {
       cluster.rollbackGuard.flush(nowNanos);
       logEnd.flush(nowNanos, wal.notes());
@@ -334,7 +333,7 @@ public final class Kernel implements Inputs {
     groups.time(nowNanos, clock.wallMillis());
     engines.time(nowNanos);
     raft.lags.flush(nowNanos, groups, wal.mostKeptBytes());
-    hasMore = frontend.serve(host);
+    frontend.serve(host);
     storage.diskKeeper.flush(nowNanos);
     storage.slabs.setUnloadedBytes(storage.snapshots.unloadedBytes());
     wal.dataBytes((long) storage.slabs.heldChunks() * config.memory().chunkBytes());
@@ -397,7 +396,6 @@ public final class Kernel implements Inputs {
     String problem = cluster.membership.problem();
     if (problem.isEmpty()) {
       cluster.membership.flush(nowNanos);
-      hasMore |= replicas.maker.takeVacated();
     } else {
       cluster.ending.begin(HaltReason.WRONG_IDENTITY, problem);
     }
@@ -411,7 +409,7 @@ public final class Kernel implements Inputs {
     if (!life.isRecovered()) {
       return Math.min(frontend.nextDeadlineNanos(), wal.nextDeadlineNanos());
     }
-    if (hasMore) {
+    if (time.isFlushRequested()) {
       return clock.nowNanos();
     }
     long deadline = Math.min(groups.nextDeadlineNanos(), frontend.nextDeadlineNanos());

@@ -148,8 +148,8 @@ final class RequestSubsystem {
         new Requests(clock, life, admission, answers, forwards, replicaReads, guard, keys, others);
   }
 
-  /** Applies, answers and gives up what is due; returns whether there is more to do at once. */
-  boolean serve(Host host) {
+  /** Applies, answers and gives up what is due. */
+  void serve(Host host) {
     clients.replies.beginFlush(host);
     clients.forwardAnswers.flush();
     storage.lsm.poll(node.clock().nowNanos(), storage.wal.notes().durableLevel());
@@ -167,19 +167,18 @@ final class RequestSubsystem {
     storage.lsm.served(usedBytes);
     refreshGroupZero();
     watches.flush();
-    boolean hasReads = replicas.services.revisionReads().flush();
-    hasReads |= replicas.services.flushTransactionReads();
+    replicas.services.revisionReads().flush();
+    replicas.services.flushTransactionReads();
     serveIfReady();
     if (replicas.keyspaces.wantsGroup()) {
       replicas.maker.group(Config.LOCAL_GROUP);
     }
     replicas.keyspaces.flush();
-    boolean hasApplyWork = replicas.appliers.endFlush();
+    replicas.appliers.endFlush();
     boolean madeRoom = usedBytes > 0 && !held.isEmpty();
-    return !node.config().knobs().allows(Knob.APPLY_BYTES, usedBytes)
-        || madeRoom
-        || hasApplyWork
-        || hasReads;
+    if (!node.config().knobs().allows(Knob.APPLY_BYTES, usedBytes) || madeRoom) {
+      node.clock().requestFlush();
+    }
   }
 
   void refreshGroupZero() {

@@ -1,5 +1,6 @@
 package io.apexkv.kernel.replica;
 
+import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.raft.EntryRef;
@@ -47,6 +48,7 @@ final class Applier implements WriteBackpressure {
     boolean holdUp(long index);
   }
 
+  private final KernelClock clock;
   private final Group group;
   private final EntryMachine machine;
   private final Snapshots snapshots;
@@ -64,10 +66,14 @@ final class Applier implements WriteBackpressure {
 
   private long awaitedTicket = Engine.READY;
 
-  /** Whether the last run ended early, though nothing blocks the next step. */
-  private boolean hasYielded;
-
-  Applier(Group group, EntryMachine machine, LogView log, Snapshots snapshots, Slabs slabs) {
+  Applier(
+      KernelClock clock,
+      Group group,
+      EntryMachine machine,
+      LogView log,
+      Snapshots snapshots,
+      Slabs slabs) {
+    this.clock = clock;
     this.slabs = slabs;
     this.group = group;
     this.machine = machine;
@@ -136,7 +142,9 @@ final class Applier implements WriteBackpressure {
         usedBytes +=
             machine.workBytes() + (machine.engine().mayWait() ? Engine.LOOKUP_WORK_BYTES : 0);
         if (!isApplied || wasChanging) { // a snapshot can begin only between such entries
-          hasYielded = isApplied || canResume();
+          if (isApplied || canResume()) {
+            clock.requestFlush();
+          }
           break;
         }
       } else {
@@ -157,13 +165,6 @@ final class Applier implements WriteBackpressure {
         && machine.begun() == null
         && !machine.engine().isSweeping()
         && mayChange();
-  }
-
-  /** Whether the next flush must follow at once, or entries would wait for the next heartbeat. */
-  boolean takeYielded() {
-    boolean yielded = hasYielded;
-    hasYielded = false;
-    return yielded;
   }
 
   /** Points {@link #entry} at the next one, if it may be applied and is in memory. */

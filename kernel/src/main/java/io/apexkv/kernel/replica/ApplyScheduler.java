@@ -51,8 +51,6 @@ public final class ApplyScheduler {
   /** The group that comes first in the next flush. */
   private int flushFrom;
 
-  private boolean hasYielded;
-
   public ApplyScheduler(
       KernelClock clock, Groups groups, LogView log, Snapshots snapshots, Slabs slabs) {
     this.slabs = slabs;
@@ -64,7 +62,7 @@ public final class ApplyScheduler {
 
   /** Creates the applier of a new group, for {@link #add}. */
   Applier create(Group raft, EntryMachine machine) {
-    return new Applier(raft, machine, log, snapshots, slabs);
+    return new Applier(clock, raft, machine, log, snapshots, slabs);
   }
 
   /** The group takes part in flushes and snapshots from now on. */
@@ -97,7 +95,6 @@ public final class ApplyScheduler {
 
   /** Wakes the groups whose time has come, and settles what deposed leaders had pending. */
   public void beginFlush() {
-    hasYielded = false;
     while (timers.nextDeadlineNanos() <= clock.nowNanos()) {
       groups.at(timers.pollDue(clock.nowNanos())).visitAgain();
     }
@@ -121,19 +118,20 @@ public final class ApplyScheduler {
         next.group.loading();
       } else {
         usedBytes += next.group.flush(budgetBytes - usedBytes);
-        hasYielded |= next.applier.takeYielded();
       }
     }
     return usedBytes;
   }
 
-  /** Clears part of a dropped engine; returns whether the next flush must follow at once. */
-  public boolean endFlush() {
+  /** Clears part of a dropped engine. */
+  public void endFlush() {
     flushFrom = groups.all().firstFrom(flushFrom + 1);
     if (!droppedEngines.isEmpty() && droppedEngines.getFirst().clear()) {
       droppedEngines.removeFirst();
     }
-    return hasYielded || !droppedEngines.isEmpty();
+    if (!droppedEngines.isEmpty()) {
+      clock.requestFlush();
+    }
   }
 
   public long nextDeadlineNanos() {

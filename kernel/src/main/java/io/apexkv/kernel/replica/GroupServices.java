@@ -143,10 +143,12 @@ public final class GroupServices {
             group.number(), group.state().engine(), frame, payload, expiresAtNanos);
   }
 
-  /** Resumes the disk reads of transactions; returns whether more work is ready. */
-  public boolean flushTransactionReads() {
+  /** Resumes the disk reads of transactions. */
+  public void flushTransactionReads() {
     boolean hasPrefetches = drafts.prefetcher.flush(clock.nowNanos());
-    return readAnswers.transactionReads.flush() || hasPrefetches;
+    if (readAnswers.transactionReads.flush() || hasPrefetches) {
+      clock.requestFlush();
+    }
   }
 
   /** Repeats the reads that have waited for a repair. Call it before entries are applied. */

@@ -65,7 +65,6 @@ public final class RevisionReads {
   private @Nullable Applier source;
 
   private int leftBytes;
-  private boolean hasYielded;
 
   RevisionReads(
       Limits limits,
@@ -94,20 +93,19 @@ public final class RevisionReads {
     fresh.addLast(slot);
   }
 
-  /** Resumes all reads, after the entries of a flush; returns whether more work is ready. */
-  public boolean flush() {
+  /** Resumes all reads, after the entries of a flush. */
+  public void flush() {
     Applier from = source;
     if (from == null) {
-      return false;
+      return;
     }
     if (!from.raft().isLeader() || from.raft().view().isLoading()) {
       refuseAll(from);
-      return false;
+      return;
     }
     MvccStore revisions = Objects.requireNonNull(from.machine().revisions());
     long nowMillis = from.raft().time().stamp(clock.nowNanos(), clock.wallMillis());
     wake(revisions.entries());
-    hasYielded = false;
     leftBytes = knobs.get(Knob.APPLY_BYTES);
     for (int left = active.size(); left > 0; left--) {
       resume(active.removeFirst(), nowMillis);
@@ -121,7 +119,9 @@ public final class RevisionReads {
       leftBytes -= Engine.LOOKUP_WORK_BYTES;
       resume(next, nowMillis);
     }
-    return hasYielded || mayBegin();
+    if (mayBegin()) {
+      clock.requestFlush();
+    }
   }
 
   public long nextDeadlineNanos() {
@@ -178,7 +178,9 @@ public final class RevisionReads {
     State state = read.reader.resume(nowMillis);
     leftBytes -= read.reader.workBytes() - doneBytes;
     if (state == State.WAIT && !read.reader.awaitsEntry()) {
-      hasYielded |= read.reader.hasYielded();
+      if (read.reader.hasYielded()) {
+        clock.requestFlush();
+      }
       active.addLast(read);
       return;
     }

@@ -23,7 +23,6 @@ public final class LegacyBackups {
   private final BlockReader reads;
   private final Prng names;
   private final List<GroupSchedule> copied = new ArrayList<>();
-  private boolean hasMore;
 
   LegacyBackups(
       Config config,
@@ -75,19 +74,13 @@ public final class LegacyBackups {
   }
 
   void poll(long nowNanos) {
-    hasMore = false;
     for (int i = copied.size() - 1; i >= 0; i--) {
       LegacyBackup copy = copied.get(i).backup;
       if (copy == null || copy.hasEnded()) {
         copied.remove(i);
-      } else {
-        hasMore |= copy.poll(nowNanos);
+      } else if (copy.poll(nowNanos)) {
+        clock.requestFlush();
       }
     }
-  }
-
-  /** Whether {@link #poll} can continue without any input. */
-  boolean hasMore() {
-    return hasMore;
   }
 }

@@ -290,7 +290,6 @@ public final class LsmStore implements SnapshotListener {
         || scheduler.hasMore()
         || flushes.hasMore()
         || compactions.hasMore()
-        || legacyBackups.hasMore()
         || tableRepairs.hasMore()) {
       return clock.nowNanos();
     }
