@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.MemtableFlushPolicy;
 import io.apexkv.kernel.kit.Configs;
@@ -20,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** Work on many cold keys does not block other clients. A disk read takes one millisecond here. */
 final class BystanderTest {
-  private static final int KEYS = 1200;
+  private static final int KEYS = 600;
   private static final String VALUE = "v".repeat(3000);
   static final Limits LIMITS =
       Configs.SMALL
@@ -42,7 +44,8 @@ final class BystanderTest {
   BystanderTest() {
     server.keepsDigests = false;
     server.config =
-        server.config.with(new MemtableFlushPolicy(MemtableFlushPolicy.Mode.ALWAYS, 1 << 20));
+        server.config.with(new MemtableFlushPolicy(MemtableFlushPolicy.Mode.ALWAYS, 256 << 10));
+    cluster.setKnobs(Knobs.DEFAULT.with(Knob.EXPIRY_BATCH_KEYS, KEYS / 2));
     cluster.raiseLevel(ClusterLevel.THREE);
     cluster.elect(1);
     client = connect();

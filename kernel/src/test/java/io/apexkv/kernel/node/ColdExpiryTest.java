@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.MemtableFlushPolicy;
 import io.apexkv.kernel.node.MiniClient.Payload;
 import io.apexkv.kernel.wire.ClientCommand;
@@ -21,13 +23,21 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class ColdExpiryTest {
   private static final long HOUR_MILLIS = 3_600_000;
 
+  /** The keys of one step of expiry. Tests have several times as many. */
+  private static final int BATCH_KEYS = 100;
+
   private final MiniCluster cluster = new MiniCluster(3, 1);
   private MiniClient client;
   private int connections;
 
   ColdExpiryTest() {
     cluster.server(1).config = cluster.server(1).config.with(spilling(4 << 10));
-    cluster.server(2).config = cluster.server(2).config.with(spilling(96 << 10));
+    cluster.server(2).config = cluster.server(2).config.with(spilling(24 << 10));
+    cluster.setKnobs(
+        Knobs.DEFAULT
+            .with(Knob.EXPIRY_BATCH_KEYS, BATCH_KEYS)
+            .with(Knob.EXPIRY_CHECK_KEYS, BATCH_KEYS / 4)
+            .with(Knob.LEASE_BATCH_KEYS, BATCH_KEYS));
     cluster.raiseLevel(2);
     client = MiniClient.ordered(cluster, cluster.elect(1), ++connections);
   }
@@ -81,7 +91,7 @@ final class ColdExpiryTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"2000, 1, 10", "200, 900, 3000"})
+  @CsvSource({"600, 1, 60", "100, 900, 3000"})
   void everyReplicaRemovesTheSameKeysInTheSameOrder(int keys, int keyBytes, int valueBytes) {
     List<MiniWatch> watches = new ArrayList<>();
     List<StringBuilder> heard = new ArrayList<>();
@@ -125,13 +135,13 @@ final class ColdExpiryTest {
 
   @Test
   void moreKeysThanOneEntryRemovesAreDueAtOnceAfterARestart() {
-    fill(6_000, "PUT ? " + "v".repeat(40) + " #4000");
+    fill(600, "PUT ? " + "v".repeat(700) + " #4000");
     assertTrue(cluster.server(1).bytesOf(FileId.Kind.TABLE) > 400_000);
     cluster.wallAheadMillis += HOUR_MILLIS;
     cluster.restartAll();
     client = MiniClient.ordered(cluster, cluster.elect(1), ++connections);
-    cluster.run(5_000);
-    assertEquals("THEN absent absent", MiniTransaction.run(client, "GET k0; GET key5999"));
+    cluster.run(500);
+    assertEquals("THEN absent absent", MiniTransaction.run(client, "GET k0; GET key599"));
     assertNoTablesInTheEnd();
   }
 
@@ -140,19 +150,19 @@ final class ColdExpiryTest {
     while (!cluster.server(1).equals(cluster.elect(1))) {
       electAnother();
     }
-    long dueMillis = cluster.wallMillis() + 3_000;
-    fill(6_000, 60, () -> "PUT ? v #" + (dueMillis - cluster.wallMillis()));
+    long dueMillis = cluster.wallMillis() + 500;
+    fill(600, 60, () -> "PUT ? v #" + (dueMillis - cluster.wallMillis()));
     run("PUT stays v #" + HOUR_MILLIS);
     cluster.run((int) (dueMillis - cluster.wallMillis()) + 3);
-    client.get("k5900");
-    client.compareAndSet("k5902", null, "new");
-    client.delete("k5904");
+    client.get("k590");
+    client.compareAndSet("k592", null, "new");
+    client.delete("k594");
     client.send(
         ClientCommand.SCAN, new Payload().u64(1).u8(0).u32(9).string("k59").string("").string(""));
     assertEquals(
         "NOT_FOUND OK NOT_FOUND", client.text() + " " + client.text() + " " + client.text());
     assertEquals(1, client.frame().getInt(ClientFrame.HEADER_BYTES + 9));
-    assertTrue(cluster.server(1).keys(1) > 1_000);
+    assertTrue(cluster.server(1).keys(1) > BATCH_KEYS);
     assertEquals("v", client.read("stays"));
     cluster.assertEqualReplicas(1);
   }
@@ -189,8 +199,8 @@ final class ColdExpiryTest {
 
   @Test
   void leasesAndLocksOnDiskGetFreshTimeAfterAnOutage() {
-    fillLease("a", 900);
-    fill(1_200, "LOCK ? #5000");
+    fillLease("a", 90);
+    fill(120, "LOCK ? #5000");
     cool();
     cluster.assertEqualReplicas(1);
     List.of(cluster.servers).forEach(cluster::kill);
@@ -198,17 +208,17 @@ final class ColdExpiryTest {
     cluster.restartAll();
     client = MiniClient.ordered(cluster, cluster.elect(1), ++connections);
     cluster.run(2_000);
-    run("PRESENT a899; PRESENT k0; PRESENT key1199; GET a");
+    run("PRESENT a89; PRESENT k0; PRESENT key119; GET a");
     cluster.assertEqualReplicas(1);
     cluster.run(4_000);
-    assertEquals("THEN absent absent", MiniTransaction.run(client, "GET a899; GET k0"));
+    assertEquals("THEN absent absent", MiniTransaction.run(client, "GET a89; GET k0"));
     cluster.assertEqualReplicas(1);
   }
 
   @Test
   void keysThatHaveLostTheirTimeToLiveCauseNoEntries() {
-    fill(3_000, "PUT ? " + "v".repeat(100) + " #8000");
-    fill(3_000, 10, () -> "PERSIST ?");
+    fill(300, "PUT ? " + "v".repeat(100) + " #8000");
+    fill(300, 10, () -> "PERSIST ?");
     cluster.run(2_000);
     cluster.restartAll();
     cluster.elect(1);

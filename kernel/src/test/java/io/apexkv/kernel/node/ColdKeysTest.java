@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.MemtableFlushPolicy;
 import io.apexkv.kernel.kit.Configs;
@@ -36,6 +38,7 @@ final class ColdKeysTest {
 
   private void start(int servers, Limits limits, MemtableFlushPolicy spilling) {
     cluster = new MiniCluster(servers, 1, limits);
+    cluster.setKnobs(Knobs.DEFAULT.with(Knob.TABLE_SECTION_KEYS, 256));
     cluster.spill(spilling);
     connect();
   }
@@ -86,9 +89,13 @@ final class ColdKeysTest {
 
   /** Tiny values fill sections, long ones span pages, and long keys fill indexes. */
   @ParameterizedTest
-  @CsvSource({"6000, 1, 3", "300, 1, 8000", "600, 900, 600"})
-  void anyMixOfWritesAndRestartsLeavesWhatAMapWouldHave(int keys, int keyBytes, int valueBytes) {
-    start(1, Configs.SMALL, new MemtableFlushPolicy(MemtableFlushPolicy.Mode.ALWAYS, 64 << 10));
+  @CsvSource({"600, 1, 3, 6", "150, 1, 8000, 64", "300, 900, 600, 64"})
+  void anyMixOfWritesAndRestartsLeavesWhatAMapWouldHave(
+      int keys, int keyBytes, int valueBytes, int memtableKib) {
+    start(
+        1,
+        Configs.SMALL,
+        new MemtableFlushPolicy(MemtableFlushPolicy.Mode.ALWAYS, memtableKib * 1024L));
     Random random = new Random(keys);
     for (int step = 1; step <= 3 * keys; step++) {
       String key = "k".repeat(keyBytes) + random.nextInt(keys);
@@ -149,7 +156,7 @@ final class ColdKeysTest {
 
   @Test
   void scansThatReadFromSeveralRunsHaveThemMerged() {
-    start(1, Configs.SMALL, new MemtableFlushPolicy(MemtableFlushPolicy.Mode.ALWAYS, 1 << 20));
+    start(1, Configs.SMALL, new MemtableFlushPolicy(MemtableFlushPolicy.Mode.ALWAYS, 256 << 10));
     MiniServer server = cluster.server(1);
     for (int i = 0; server.traced("SPILLED") < 4; i++) {
       write("k" + (1000 + i * 7919 % 9000), "v".repeat(3000));

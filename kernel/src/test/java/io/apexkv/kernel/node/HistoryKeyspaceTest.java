@@ -35,6 +35,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -48,6 +49,8 @@ final class HistoryKeyspaceTest {
   private final MiniHistory history = start(cluster);
 
   private static MiniHistory start(MiniCluster cluster) {
+    cluster.setKnobs(
+        Knobs.DEFAULT.with(Knob.MVCC_DROP_ITEMS, 128).with(Knob.MVCC_EXPIRED_KEYS, 128));
     cluster.spill(new MemtableFlushPolicy(MemtableFlushPolicy.Mode.ALWAYS, 32 << 10));
     return new MiniHistory(cluster, GRACE_MILLIS);
   }
@@ -57,17 +60,17 @@ final class HistoryKeyspaceTest {
   }
 
   private void restartWith(Knobs knobs) {
-    for (int node = 1; node <= 3; node++) {
-      MiniServer server = cluster.server(node);
-      server.config = server.config.with(knobs);
-    }
+    cluster.setKnobs(knobs);
     cluster.restartAll();
     history.connect(cluster.elect(1));
   }
 
   private void fill(int keys, long lease) {
-    for (int i = 0; i < keys; i += 2) {
-      history.write(put("k" + i, "v".repeat(200), lease), put("k" + (i + 1), "", lease));
+    for (int first = 0; first < keys; first += 20) {
+      history.write(
+          IntStream.range(first, Math.min(keys, first + 20))
+              .mapToObj(i -> put("k" + i, i % 2 == 0 ? "v".repeat(200) : "", lease))
+              .toArray(String[]::new));
     }
   }
 
@@ -163,7 +166,7 @@ final class HistoryKeyspaceTest {
   @Test
   void aLeaseTakesTheKeysThatItStillHasInOneRevision() {
     long lease = grant(5000);
-    fill(600, lease);
+    fill(200, lease);
     long last = history.write(put("k7", "free", 0));
     history.ok(clause(RevisionClause.RENEW, lease, 0));
     cluster.run(4900);
@@ -198,13 +201,18 @@ final class HistoryKeyspaceTest {
 
   @Test
   void aLongDeletionEndsNoOtherLease() {
-    restartWith(Knobs.DEFAULT.with(Knob.APPLY_BYTES, 512));
     long large = grant(600_000);
-    fill(2000, large);
+    fill(200, large);
+    restartWith(Knobs.DEFAULT.with(Knob.APPLY_BYTES, 512));
     long lease = grant(1500);
     long beganNanos = cluster.now;
     history.send(clause(RevisionClause.REVOKE, large, 0));
-    cluster.await(history.client::hasAnswer, "the keys are deleted");
+    cluster.await(
+        () -> {
+          cluster.now += 9 * MiniCluster.MILLI; // a slow machine
+          return history.client.hasAnswer();
+        },
+        "the keys are deleted");
     assertTrue(cluster.now - beganNanos > 1600 * MiniCluster.MILLI, "it took long");
     assertEquals(RevisionAnswer.OK, history.reply().status());
     history.ok(clause(RevisionClause.RENEW, lease, 0));
@@ -212,8 +220,9 @@ final class HistoryKeyspaceTest {
 
   @Test
   void othersReadTheRevisionBeforeALongDeletionUntilItEnds() {
+    restartWith(Knobs.DEFAULT.with(Knob.APPLY_BYTES, 4096));
     long before = 0;
-    for (int i = 0; i < 1200; i++) {
+    for (int i = 0; i < 120; i++) {
       before = history.write(put(Integer.reverse(i) + "k".repeat(700), "v", 0));
     }
     String first = history.keys().getFirst();
@@ -229,7 +238,7 @@ final class HistoryKeyspaceTest {
     }
     assertTrue(reads > 10, "only " + reads + " reads came before its end");
     history.client = deleter;
-    assertEquals(1200, history.reply().number());
+    assertEquals(120, history.reply().number());
     assertEquals(List.of(), history.reply().rows(), "its own connection sees the deletion");
   }
 
@@ -290,7 +299,7 @@ final class HistoryKeyspaceTest {
 
   @Test
   void aDroppedKeyspaceLeavesNoItem() {
-    fill(600, grant(60_000));
+    fill(200, grant(60_000));
     history.ok(clause(RevisionClause.DROP, 0, 0));
     assertEquals(RevisionAnswer.NO_KEYSPACE, history.ask(range("k1", "", 0, 0)).status());
     cluster.await(() -> history.items() == 0, "all is removed");

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.HandshakeClaim;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.MemtableFlushPolicy;
@@ -268,6 +269,13 @@ final class MiniCluster {
     }
     for (MiniServer server : servers) {
       await(() -> server.kernel.map().level() == level, "the level rises");
+    }
+  }
+
+  /** Sets the knobs of all servers, from their next boot on. */
+  void setKnobs(Knobs knobs) {
+    for (MiniServer server : servers) {
+      server.config = server.config.with(knobs);
     }
   }
 
