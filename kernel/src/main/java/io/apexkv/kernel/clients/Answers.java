@@ -58,8 +58,12 @@ public final class Answers {
     return refusal != null;
   }
 
-  /** A VALUE, or an ITEM if the key's history is wanted. */
+  /** A VALUE, or an ITEM if the key's history is wanted, or an INDEX if only the length is. */
   public void value(Request to, ValueRef value) {
+    if (to.wantsLength) {
+      index(to, value.fullLength());
+      return;
+    }
     boolean wantsHistory = to.command == ClientCommand.GET_ITEM;
     int history = wantsHistory ? 16 : 0;
     int length = value.length();

@@ -30,6 +30,9 @@ public final class Request {
   /** The code of its command, which tells what the answer to a read has. */
   public int command;
 
+  /** Of a GET: whether the length of the value is enough. */
+  public boolean wantsLength;
+
   /** Bytes that the request counts for in the bounds of what is pending. */
   public int bytes;
 
@@ -92,6 +95,7 @@ public final class Request {
     target.term = term;
     target.sequence = sequence;
     target.command = command;
+    target.wantsLength = wantsLength;
     target.bytes = bytes;
     target.startedNanos = startedNanos;
     target.arrival = arrival;

@@ -20,11 +20,13 @@ import io.apexkv.kernel.state.LogEntry;
 import io.apexkv.kernel.state.LongTransaction;
 import io.apexkv.kernel.state.TransactionEntry;
 import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.MemoryDemand;
 import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.EntryCodec;
 import io.apexkv.kernel.wire.LongTxn;
 import io.apexkv.kernel.wire.Operation;
@@ -105,6 +107,14 @@ public final class KeyRequests implements CommandHandler {
   }
 
   private void read(Request request, ByteBuffer frame, int offset, int length) {
+    request.wantsLength = (ClientFrame.flags(frame, offset) & ClientFrame.FLAG_LENGTH) != 0;
+    if (request.wantsLength && maps.map().level() < ClusterLevel.THREE) {
+      ByteBuffer plain =
+          KeySpan.copyOf(frame, offset, length); // an older leader may reject the flag
+      ClientFrame.removeFlag(plain, 0, ClientFrame.FLAG_LENGTH);
+      read(request, plain, 0, length);
+      return;
+    }
     if (answers.refuses(
         request, parse(request.command, frame, offset + PAYLOAD, length - PAYLOAD))) {
       return;

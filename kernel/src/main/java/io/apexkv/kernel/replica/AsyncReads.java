@@ -38,7 +38,11 @@ final class AsyncReads implements Engine.ReadCallback {
   /** Begins a GET; returns its work so far, in bytes. */
   int get(int slot, Engine engine, long logTimeMillis) {
     answeredBytes = Engine.LOOKUP_WORK_BYTES;
-    engine.read(reads.key(slot), 0, reads.keyLength(slot), logTimeMillis, this, slot);
+    if (reads.request(slot).wantsLength) {
+      engine.readMetadata(reads.key(slot), 0, reads.keyLength(slot), logTimeMillis, this, slot);
+    } else {
+      engine.read(reads.key(slot), 0, reads.keyLength(slot), logTimeMillis, this, slot);
+    }
     return answeredBytes;
   }
 

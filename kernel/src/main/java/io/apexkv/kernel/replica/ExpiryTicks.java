@@ -174,7 +174,7 @@ final class ExpiryTicks {
     if (engine.minExpiryMillis(hash, key, offset, length) > nowMillis) {
       return 0;
     }
-    return switch (engine.peek(hash, key, offset, length, value)) {
+    return switch (engine.peekMetadata(hash, key, offset, length, value)) {
       case PRESENT -> value.expiresAtMillis() <= nowMillis ? value.expiresAtMillis() : 0;
       case ABSENT -> 0;
       case UNKNOWN -> nowMillis;

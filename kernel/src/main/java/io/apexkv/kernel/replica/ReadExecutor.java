@@ -9,7 +9,9 @@ import io.apexkv.kernel.clients.Answers;
 import io.apexkv.kernel.clients.PendingReads;
 import io.apexkv.kernel.clients.Request;
 import io.apexkv.kernel.state.EntryMachine;
+import io.apexkv.kernel.store.Cursor;
 import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.KeyCounter;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
@@ -124,14 +126,18 @@ final class ReadExecutor {
   }
 
   private int countKeys(int slot, EntryMachine state) {
+    KeyCounter counter = state.hasRevisions() ? state.engine().keyCounter(knobs) : null;
+    Cursor.State count = counter == null ? Cursor.State.END : counter.poll();
+    if (count == Cursor.State.FAILED) {
+      damaged.failed(slot);
+      return 0;
+    }
     Request request = reads.request(slot);
     admission.finish(request);
-    if (state.hasRevisions()) {
-      answers.error(
-          request,
-          "UNSUPPORTED: a group with history keyspaces has no count of its other keys; use SCAN");
+    if (count == Cursor.State.WAIT) {
+      answers.empty(request, ClientAnswer.NOT_FOUND);
     } else {
-      answers.index(request, state.engine().visibleSize());
+      answers.index(request, counter == null ? state.engine().visibleSize() : counter.keys());
     }
     reads.remove(slot);
     return ClientFrame.HEADER_BYTES;

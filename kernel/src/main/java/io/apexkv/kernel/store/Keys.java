@@ -1,5 +1,6 @@
 package io.apexkv.kernel.store;
 
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
 
@@ -163,6 +164,11 @@ public interface Keys {
   /** The {@link #size} without the keys that a decorator hides from clients. */
   default long visibleSize() {
     return size();
+  }
+
+  /** The counter of visible keys without MVCC items; null unless a decorator reports the writes. */
+  default @Nullable KeyCounter keyCounter(Knobs knobs) {
+    return null;
   }
 
   /** The length of all keys, values and expiry times together, in bytes. */

@@ -1,8 +1,10 @@
 package io.apexkv.kernel.watch;
 
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
+import io.apexkv.kernel.store.KeyCounter;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.HiddenKeys;
 import io.apexkv.kernel.wire.Placement;
@@ -25,6 +27,9 @@ public final class HiddenKeyEngine extends RecordingEngine {
 
   private long hiddenKeys;
 
+  /** Null until a client needs it. */
+  private @Nullable KeyCounter counter;
+
   /** Wraps the engine of the history's group. */
   public HiddenKeyEngine(Engine engine, GroupHistory history, Placement placement) {
     super(engine, history);
@@ -44,7 +49,9 @@ public final class HiddenKeyEngine extends RecordingEngine {
       long index) {
     if (!HiddenKeys.isHidden(key, keyOffset, keyLength)) {
       unmark(key, keyOffset, keyLength);
+      long before = sizeIfCounting();
       super.put(hash, key, keyOffset, keyLength, value, valueOffset, valueLength, index);
+      count(key, keyOffset, keyLength, before);
       return;
     }
     long before = engine.size();
@@ -65,7 +72,10 @@ public final class HiddenKeyEngine extends RecordingEngine {
         && old.expiresAtMillis() > history.logTimeMillis()) {
       unmark(key, keyOffset, keyLength);
     }
-    return super.delete(hash, key, keyOffset, keyLength);
+    long before = sizeIfCounting();
+    boolean wasPresent = super.delete(hash, key, keyOffset, keyLength);
+    count(key, keyOffset, keyLength, before);
+    return wasPresent;
   }
 
   @Override
@@ -81,7 +91,19 @@ public final class HiddenKeyEngine extends RecordingEngine {
     if (hiddenKeys > 0 && !isUnchanged(hash, buffer, item)) {
       unmark(buffer, key, keyLength);
     }
+    long before = sizeIfCounting();
     super.store(hash, buffer, item);
+    count(buffer, key, keyLength, before);
+  }
+
+  private long sizeIfCounting() {
+    return counter == null ? 0 : engine.size();
+  }
+
+  private void count(ByteBuffer key, int keyOffset, int keyLength, long sizeBefore) {
+    if (counter != null) {
+      counter.changed(key, keyOffset, keyLength, engine.size() - sizeBefore);
+    }
   }
 
   /** Whether storing the item changes nothing, as with PERSIST of a key without a TTL. */
@@ -144,7 +166,20 @@ public final class HiddenKeyEngine extends RecordingEngine {
   @Override
   public boolean clear() {
     hiddenKeys = 0;
+    counter = null;
     return engine.clear();
+  }
+
+  @Override
+  public void setTotals(long keys, long itemBytes, long digest) {
+    counter = null;
+    super.setTotals(keys, itemBytes, digest);
+  }
+
+  @Override
+  public KeyCounter keyCounter(Knobs knobs) {
+    counter = counter == null ? new KeyCounter(engine, knobs) : counter;
+    return counter;
   }
 
   @Override

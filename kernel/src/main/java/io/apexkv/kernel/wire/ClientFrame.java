@@ -43,6 +43,9 @@ public final class ClientFrame {
    */
   public static final int FLAG_NAMES_LEASES = 16;
 
+  /** Flag of GET: the node may answer with the value's length in an INDEX, instead of a VALUE. */
+  public static final int FLAG_LENGTH = 32;
+
   /** The flags that only reads of a key may have, and only one of them. */
   public static final int READ_FLAGS = FLAG_REPLICA | FLAG_STALE;
 
@@ -106,13 +109,18 @@ public final class ClientFrame {
     buffer.put(offset + FLAGS, (byte) (flags(buffer, offset) | flag));
   }
 
+  /** Removes a flag. */
+  public static void removeFlag(ByteBuffer buffer, int offset, int flag) {
+    buffer.put(offset + FLAGS, (byte) (flags(buffer, offset) & ~flag));
+  }
+
   /** The error for a request whose flags are unknown or do not fit its command; else null. */
   public static @Nullable String flagsProblem(ByteBuffer buffer, int offset) {
     int flags = flags(buffer, offset);
-    if ((flags & ~KNOWN_FLAGS) != 0) {
+    int command = command(buffer, offset);
+    if ((flags & ~KNOWN_FLAGS & ~(command == ClientCommand.GET ? FLAG_LENGTH : 0)) != 0) {
       return "UNSUPPORTED: of the flags only 1, 2 (redirect), 4 (replica) and 8 (stale) exist";
     }
-    int command = command(buffer, offset);
     boolean isRead = command == ClientCommand.GET || command == ClientCommand.GET_ITEM;
     int readFlags = flags & READ_FLAGS;
     return readFlags == READ_FLAGS || (readFlags != 0 && !isRead)

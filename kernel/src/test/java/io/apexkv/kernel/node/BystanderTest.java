@@ -191,6 +191,18 @@ final class BystanderTest {
   }
 
   @Test
+  void aLengthIsReadWithoutItsValue() {
+    load(8, "PUT k%d " + "v".repeat(50_000));
+    long before = server.tableReadBytes;
+    client.send(ClientCommand.GET, ClientFrame.FLAG_LENGTH, new Payload().string("k1"));
+    assertEquals(50_000, client.frame().getLong(ClientFrame.HEADER_BYTES));
+    assertTrue(server.tableReadBytes - before < 25_000);
+    client.send(ClientCommand.GET, ClientFrame.FLAG_LENGTH, new Payload().string("none"));
+    assertEquals("NOT_FOUND", client.text());
+    assertEquals("1", client.read("hot"));
+  }
+
+  @Test
   void countingReadsNoKeyAndOmitsHiddenAndExpiredKeys() {
     load(100, "PUT k%d 1");
     long keys = countKeys();

@@ -212,6 +212,15 @@ final class ColdKeysTest {
   }
 
   @Test
+  void belowLevel3ARequestForALengthGetsTheValue() {
+    start(3, Configs.SMALL, EARLY);
+    write("a", "1");
+    MiniClient forwarded = MiniClient.ordered(cluster, cluster.follower(1), ++connections);
+    forwarded.send(ClientCommand.GET, ClientFrame.FLAG_LENGTH, new Payload().string("a"));
+    assertEquals(ClientAnswer.VALUE, ClientFrame.command(forwarded.frame(), 0));
+  }
+
+  @Test
   void theTablesOfDeletedKeysGo() {
     start(1, Configs.SMALL, EARLY);
     for (int i = 0; i < 500; i++) {

@@ -346,6 +346,40 @@ final class HistoryKeyspaceTest {
         "MALFORMED: keys that begin", history.client.ask(ClientCommand.TXN, inTransaction));
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {0, 3000})
+  void otherKeysAreCountedOnceWhileTheyChange(int valueBytes) {
+    restartWith(Knobs.DEFAULT.with(Knob.RANGE_PAGE_KEYS, 8));
+    MiniServer leader = cluster.elect(1);
+    MiniClient client = history.client;
+    fill(2, 0);
+    client.ask(ClientCommand.PUT, new Payload().u32(4).u32(-1).string("after the MVCC items"));
+    for (int i = 10; i < 70; i++) {
+      client.write("k" + i, "v".repeat(valueBytes));
+    }
+    List<String> changing = List.of("k12x", "k25x", "k38x", "k51x", "k64x");
+    int pages = 0;
+    for (boolean isCounted = false; !isCounted; pages++) {
+      assertTrue(pages < 100, "the count ends");
+      for (String key : changing) {
+        client.write(key, "");
+      }
+      leader.tableReadsHeld = true;
+      client.send(ClientCommand.COUNT_KEYS, new Payload().u64(1));
+      isCounted = ClientFrame.command(client.frame(), 0) == ClientAnswer.INDEX;
+      changing.forEach(client::delete);
+      cluster.run(10);
+      leader.tableReadsHeld = false;
+      changing.forEach(_ -> assertEquals("OK", client.text()));
+    }
+    assertTrue(pages > 5, pages + " pages");
+    MiniTransaction.run(client, "PUT new 1; PUT newer 1; PUT k11 1; DEL k10; DEL none");
+    fill(4, 0);
+    leader.tableReadsHeld = true;
+    client.send(ClientCommand.COUNT_KEYS, new Payload().u64(1));
+    assertEquals(62, client.frame().getLong(ClientFrame.HEADER_BYTES));
+  }
+
   private List<String> scan(int options) {
     List<String> keys = new ArrayList<>();
     String rest = "";

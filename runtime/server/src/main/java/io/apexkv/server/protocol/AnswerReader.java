@@ -10,7 +10,8 @@ import java.nio.charset.StandardCharsets;
 
 /**
  * Reads an answer of the kernel as a list of results. RESULTS has one for each operation that ran.
- * OK, VALUE, ITEM, STAMPED and NOT_FOUND have one each. One instance is used again and again.
+ * OK, VALUE, ITEM, INDEX, STAMPED and NOT_FOUND have one each. One instance is used again and
+ * again.
  */
 final class AnswerReader {
 
@@ -153,6 +154,8 @@ final class AnswerReader {
       readResult(ResultCodes.ITEM);
     } else if (code == ClientAnswer.VALUE) {
       readValue();
+    } else if (code == ClientAnswer.INDEX) {
+      valueLength = (int) buffer.getLong(payload);
     } else if (code == ClientAnswer.STAMPED) {
       isFound = (buffer.get(payload + KeyspaceFrames.FLAGS_AT) & KeyspaceFrames.FOUND) != 0;
       at = payload + KeyspaceFrames.VALUE_LENGTH_AT;

@@ -62,6 +62,9 @@ final class KeyByKey implements Errand {
       return false;
     }
     talk.port.frame.begin(request).putString(words, asked++);
+    if (command != RedisCommand.MGET) {
+      talk.port.frame.omitValue();
+    }
     talk.request();
     return true;
   }

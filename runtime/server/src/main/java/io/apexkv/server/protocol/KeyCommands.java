@@ -93,7 +93,10 @@ final class KeyCommands {
     return form;
   }
 
-  /** A lone GET takes no log entry. In a transaction, TTL spares the copy of the value. */
+  /**
+   * A lone GET needs no tick, and omits its value. In a transaction, TTL spares the copy of the
+   * value.
+   */
   private ClauseKind presenceTest(RedisWords words) {
     return plan.isAlone() && words.count() == 2 ? ClauseKind.GET : ClauseKind.TTL;
   }

@@ -1,9 +1,12 @@
 package io.apexkv.server.protocol;
 
+import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ErrorWord;
 
-/** DBSIZE. It asks each group for its key count, and scans only a group that has none. */
+/**
+ * DBSIZE. It asks each group for its key count, and scans a group whose leader is too old for that.
+ */
 final class KeyCounting implements Errand {
 
   private final Conversation talk;
@@ -11,6 +14,8 @@ final class KeyCounting implements Errand {
 
   /** The partition that is scanned; -1 if none is. */
   private int scanned = -1;
+
+  private boolean shouldBackOff;
 
   KeyCounting(Conversation talk) {
     this.talk = talk;
@@ -22,7 +27,10 @@ final class KeyCounting implements Errand {
     if (talk.isOwed() || walk.hasEnded()) {
       return false;
     }
-    if (walk.partition() == scanned) {
+    if (shouldBackOff) {
+      shouldBackOff = false;
+      talk.sink().nap();
+    } else if (walk.partition() == scanned) {
       walk.ask(Long.MAX_VALUE);
     } else {
       talk.port
@@ -42,6 +50,8 @@ final class KeyCounting implements Errand {
       throw answer.failure();
     } else if (walk.partition() == scanned) {
       walk.read(answer);
+    } else if (answer.code() == ClientAnswer.NOT_FOUND) {
+      shouldBackOff = true; // the leader is still counting
     } else {
       walk.skipPartition(answer.buffer().getLong(answer.payload()));
     }

@@ -30,6 +30,9 @@ final class RedisCommands {
         return false;
       }
       port.plan.build(port.frame);
+      if (form != ReplyForm.VALUE) {
+        port.frame.omitValue();
+      }
       // A deletion in a quorum keyspace does not look at the key.
       boolean isBlind = talk.isInQuorumKeyspace() && command.isDeletion();
       talk.request(isBlind ? ReplyForm.ONE_IF_RAN : form);

@@ -7,7 +7,7 @@ import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import java.nio.ByteBuffer;
 
-/** Builds a request to the kernel, without flags. All connections share one. */
+/** Builds a request to the kernel. All connections share one. */
 final class RequestFrame {
 
   /** Room for what IN_KEYSPACE puts before a payload: a name and the operation. */
@@ -22,6 +22,7 @@ final class RequestFrame {
   private final ByteBuffer buffer = ByteBuffer.allocateDirect(PAYLOAD + MOST_PAYLOAD_BYTES);
 
   private int command;
+  private int flags;
   private int start;
   private int end;
 
@@ -44,9 +45,15 @@ final class RequestFrame {
   /** Begins a payload, which must not exceed {@link #MOST_PAYLOAD_BYTES}. */
   RequestFrame begin(int clientCommand) {
     command = clientCommand;
+    flags = 0;
     start = PAYLOAD;
     end = PAYLOAD;
     return this;
+  }
+
+  /** If the request is a GET, asks only for the length of its value. */
+  void omitValue() {
+    flags = command == ClientCommand.GET ? ClientFrame.FLAG_LENGTH : 0;
   }
 
   /** A whole SCAN of keys without values, forwards. */
@@ -108,11 +115,12 @@ final class RequestFrame {
     }
     buffer.put(PAYLOAD - 1, (byte) command);
     command = ClientCommand.IN_KEYSPACE;
+    flags = 0;
   }
 
   void send(int sequence, Codec.RequestSink to) {
     int frame = start - ClientFrame.HEADER_BYTES;
-    ClientFrame.header(buffer, frame, command, 0, 0, end - start, sequence);
+    ClientFrame.header(buffer, frame, command, flags, 0, end - start, sequence);
     to.request(buffer, frame, end - frame);
   }
 }

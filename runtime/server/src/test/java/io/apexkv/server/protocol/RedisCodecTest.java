@@ -368,6 +368,28 @@ class RedisCodecTest {
   }
 
   @Test
+  void onlyCommandsThatReturnAValueAskForIt() {
+    client.receive("STRLEN a\r\nEXISTS a\r\nTYPE a\r\nGET a\r\nGETEX a\r\nDEL a\r\n");
+    int length = ClientFrame.FLAG_LENGTH;
+    assertEquals(
+        List.of(length, length, length, 0, 0, 0),
+        client.requests.stream().map(frame -> ClientFrame.flags(frame, 0)).toList());
+    for (int i = 0; i < 3; i++) {
+      client.answer(ClientAnswer.INDEX, ByteBuffer.allocate(Long.BYTES).putLong(7).array());
+    }
+    assertEquals(":7\r\n:1\r\n+string\r\n", client.replies());
+  }
+
+  @Test
+  void dbsizePollsWhileTheLeaderCounts() {
+    client.receive("DBSIZE\r\n");
+    client.answer(ClientAnswer.NOT_FOUND);
+    assertEquals(List.of(ClientCommand.COUNT_KEYS), pending());
+    client.answer(ClientAnswer.INDEX, ByteBuffer.allocate(Long.BYTES).putLong(7).array());
+    assertEquals(":7\r\n", client.replies());
+  }
+
+  @Test
   void aLongWriteWaitsForItsPrefetchButIgnoresAnError() {
     level = 2;
     client.receive("DEL" + " a".repeat(300) + "\r\n");

@@ -98,7 +98,19 @@ final class CostMutants {
               new Edit(
                   KERNEL + "mvcc.HeadScan",
                   "isInGap && KeySpan.compare(position, end) < 0",
-                  "false")));
+                  "false")),
+          mutant(
+              430,
+              "length-reads-value",
+              "A request for a value's length reads the value.",
+              COST_RULE,
+              new Edit(KERNEL + "replica.AsyncReads", "engine.readMetadata(", "engine.read(")),
+          mutant(
+              431,
+              "key-count-misses-writes",
+              "A cached key count ignores later writes.",
+              COST_RULE,
+              new Edit(KERNEL + "store.KeyCounter", "keys += addedKeys;", "")));
 
   private CostMutants() {}
 

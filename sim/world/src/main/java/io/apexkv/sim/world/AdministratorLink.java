@@ -33,6 +33,7 @@ public final class AdministratorLink implements ClientPort {
   private @Nullable ClientConnection connection;
   private Runnable afterLoss = () -> {};
   private long attempts;
+  private int extraFlags;
 
   /** The only node that the present request is for; 0 for any. */
   private int onlyNode;
@@ -52,6 +53,12 @@ public final class AdministratorLink implements ClientPort {
   @Override
   public @Nullable Principal principal() {
     return principal;
+  }
+
+  /** Adds frame flags to all later requests. */
+  public AdministratorLink withFlags(int flags) {
+    extraFlags = flags;
+    return this;
   }
 
   /**
@@ -136,7 +143,7 @@ public final class AdministratorLink implements ClientPort {
     afterLoss = ifLost;
     ByteBuffer frame = ByteBuffer.allocate(ClientFrame.HEADER_BYTES + payload.remaining());
     int flags = command == ClientCommand.WATCH ? ClientFrame.FLAG_REDIRECT : 0;
-    ClientFrame.header(frame, 0, command, flags, 0, payload.remaining(), 1);
+    ClientFrame.header(frame, 0, command, flags | extraFlags, 0, payload.remaining(), 1);
     request = frame.position(ClientFrame.HEADER_BYTES).put(payload).array();
     ends = isLast;
     onlyNode = node;

@@ -11,9 +11,11 @@ import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Page;
 import io.apexkv.client.core.Scan;
 import io.apexkv.client.core.Transaction;
+import io.apexkv.client.history.HistoryCalls;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.HiddenKeys;
 import io.apexkv.kernel.wire.LongTxn;
 import io.apexkv.kernel.wire.Placement;
@@ -25,6 +27,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** The cost probes of the default keyspace. */
@@ -55,6 +58,23 @@ final class KeyProbes {
         "a transaction",
         BATCH_KEYS,
         () -> () -> cluster.client.transact(puts(cluster.randomKeys(BATCH_KEYS))));
+    countBesideHistory(cluster);
+  }
+
+  /** Only the first count scans, and later counts follow the writes. */
+  private static void countBesideHistory(ProbeCluster cluster) {
+    ProbeClient client = cluster.client;
+    client.<HistoryCalls>callMvcc(
+        then -> HistoryCalls.create(client.core()::submit, KEYSPACE, 50, false, then));
+    LongSupplier count =
+        () ->
+            client.pollNumber(
+                ClientCommand.COUNT_KEYS, 0, ByteBuffer.allocate(Long.BYTES).putLong(0, 1));
+    long withBystander = cluster.keys + 1L;
+    cluster.check.read(
+        "a repeated key count", Cost.ofLookups(1), () -> expect(withBystander, count.getAsLong()));
+    client.transact(new Transaction().delete(key(0)));
+    expect(withBystander - 1, count.getAsLong());
   }
 
   /** One command with many cold keys, as the Redis port sends it. */
@@ -139,6 +159,18 @@ final class KeyProbes {
         "a key-only page of large values",
         Cost.ofRange(PAGE_KEYS, Cost.BLOCK_BYTES),
         () -> scan(cluster, ALL.keysOnly(), PAGE_KEYS));
+    cluster.check.read(
+        "the lengths of large values",
+        Cost.ofLookups(PAGE_KEYS),
+        () -> {
+          for (int i = 0; i < PAGE_KEYS; i++) {
+            ByteBuffer name = ByteBuffer.allocate(Integer.BYTES + key(i).length);
+            RawFrames.string(name, key(i));
+            expect(
+                ProbeCluster.MAX_VALUE_BYTES,
+                cluster.client.pollNumber(ClientCommand.GET, ClientFrame.FLAG_LENGTH, name.flip()));
+          }
+        });
   }
 
   /**

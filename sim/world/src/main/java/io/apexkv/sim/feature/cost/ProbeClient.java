@@ -5,9 +5,13 @@ import io.apexkv.client.core.Outcome;
 import io.apexkv.client.core.Transaction;
 import io.apexkv.client.core.TransactionResult;
 import io.apexkv.client.history.HistoryCallback;
+import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.sim.client.CoreDriver;
+import io.apexkv.sim.world.AdministratorLink;
 import io.apexkv.sim.world.Violation;
 import io.apexkv.sim.world.World;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -29,7 +33,7 @@ record ProbeClient(World world, CoreDriver core) {
 
   static void expect(long expected, long found) {
     if (found != expected) {
-      throw failed("it found " + found + " keys, expected " + expected);
+      throw failed("it found " + found + ", expected " + expected);
     }
   }
 
@@ -61,6 +65,20 @@ record ProbeClient(World world, CoreDriver core) {
     TransactionResult result = transact(new Transaction().ifAbsent("any"));
     core.sendAsItIs();
     return result;
+  }
+
+  /** Repeats a request that only the Redis port uses, until it gets an INDEX. */
+  long pollNumber(int command, int flags, ByteBuffer payload) {
+    List<ByteBuffer> answers = new ArrayList<>();
+    new AdministratorLink(world)
+        .withFlags(flags)
+        .askUntil(
+            command,
+            payload,
+            answer -> ClientFrame.command(answer, 0) == ClientAnswer.INDEX,
+            answers::add);
+    await(world, () -> !answers.isEmpty());
+    return answers.getFirst().getLong(ClientFrame.HEADER_BYTES);
   }
 
   <T> T callMvcc(Consumer<HistoryCallback<T>> call) {
