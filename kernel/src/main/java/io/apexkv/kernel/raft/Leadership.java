@@ -50,8 +50,7 @@ final class Leadership {
     long gapMillis = nowMillis - log.lastLogTimeMillis();
     boolean isHandOver = standing.lastCampaign().cause() == LastCampaign.Cause.HAND_OVER;
     int flags = time.isOn() ? outage.begin(nowNanos, gapMillis, isHandOver) : 0;
-    Proposal noop =
-        flags == 0 && time.hasTickHorizons() ? Proposal.withoutUpkeep() : new Proposal();
+    Proposal noop = emptyEntry(flags, nowMillis);
     if (!log.beginTerm(hardState.term(), nowMillis, wallMillis, flags, noop)) {
       standing.becomeFollower(nowNanos, null); // no memory even for that: let others lead
       return;
@@ -85,12 +84,20 @@ final class Leadership {
 
   private boolean giveFreshTime(long nowNanos, long nowMillis) {
     if (outage.needsTtlReset(nowNanos)) {
-      if (!log.append(hardState.term(), nowMillis, new Proposal(), EntryCodec.ENDS_OUTAGE)) {
+      int flags = EntryCodec.ENDS_OUTAGE;
+      if (!log.append(hardState.term(), nowMillis, emptyEntry(flags, nowMillis), flags)) {
         return false;
       }
       outage.ttlResetAppended(nowNanos);
     }
     return true;
+  }
+
+  /** From level 3 on, a horizon bounds the work of the entry. */
+  private Proposal emptyEntry(int flags, long nowMillis) {
+    return time.hasTickHorizons()
+        ? Proposal.withHorizon(flags == 0 ? 0 : nowMillis + OutageTracker.RESET_HORIZON_MILLIS)
+        : new Proposal();
   }
 
   /** When this replica was elected. */

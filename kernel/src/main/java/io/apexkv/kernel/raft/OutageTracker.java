@@ -12,6 +12,9 @@ import io.apexkv.kernel.wire.EntryCodec;
  */
 public final class OutageTracker {
 
+  /** A lease with more time left needs no reset, because its owner can still renew it. */
+  static final long RESET_HORIZON_MILLIS = 300_000;
+
   /** A leader that serves writes an entry more often than this, if a short lease exists. */
   private static final long MAX_TRANSFER_MILLIS = 3_000;
 

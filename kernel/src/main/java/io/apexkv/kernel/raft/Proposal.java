@@ -41,9 +41,10 @@ public final class Proposal {
     return new Proposal().set(EntryCodec.CONFIGURATION, payload, 0, payload.capacity());
   }
 
-  /** A NOOP with the expiry horizon 0, which removes no key. It needs level 3. */
-  static Proposal withoutUpkeep() {
-    return new Proposal().set(EntryCodec.NOOP, ByteBuffer.allocate(Long.BYTES), 0, Long.BYTES);
+  /** A NOOP with an expiry horizon. With 0, it removes no key. It needs level 3. */
+  static Proposal withHorizon(long millis) {
+    ByteBuffer payload = ByteBuffer.allocate(Long.BYTES).putLong(0, millis);
+    return new Proposal().set(EntryCodec.NOOP, payload, 0, Long.BYTES);
   }
 
   /** A {@link EntryCodec#JUMP}. */

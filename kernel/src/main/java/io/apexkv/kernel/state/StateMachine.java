@@ -476,7 +476,8 @@ public final class StateMachine implements EntryMachine {
             : versions.at(index);
     ttlReset.note(index, beforeMillis, nowMillis);
     isTtlReset = true;
-    start(ttlReset.apply(version, beforeMillis, nowMillis));
+    long horizonMillis = DueKeys.horizonMillis(payload, offset - EntryCodec.HEADER_BYTES);
+    start(ttlReset.apply(version, beforeMillis, nowMillis, horizonMillis));
   }
 
   private Outcome jump(long index, ByteBuffer payload, int offset) {

@@ -46,14 +46,19 @@ public final class TtlReset {
    *
    * @param version what a lock gets, because its value changes
    * @param beforeMillis the log time of the entry before
+   * @param horizonMillis leases that expire later are left as they are. Locks are not, because a
+   *     ticket may expire before its key.
    */
-  IncrementalKeyTask apply(long version, long beforeMillis, long nowMillis) {
+  IncrementalKeyTask apply(long version, long beforeMillis, long nowMillis, long horizonMillis) {
     IncrementalKeyTask steps = new IncrementalKeyTask(engine);
-    steps.cursor.openRenewable(beforeMillis); // earlier ones had ended, and wait to be removed
+    // Earlier keys had expired, and wait to be removed.
+    steps.cursor.openRenewable(beforeMillis, horizonMillis);
     return steps.begin(
         key -> {
           item.set(key);
-          renew(version, beforeMillis, nowMillis);
+          if (item.lease() == Items.NO_LEASE || item.expiresAtMillis() <= horizonMillis) {
+            renew(version, beforeMillis, nowMillis);
+          }
         });
   }
 

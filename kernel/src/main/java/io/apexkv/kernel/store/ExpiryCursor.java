@@ -32,6 +32,7 @@ public final class ExpiryCursor implements Cursor {
   private long lease;
   private long fromMillis;
   private long toMillis;
+  private long leasesToMillis;
   private @Nullable Cursor merged;
 
   public ExpiryCursor(Engine engine) {
@@ -52,10 +53,14 @@ public final class ExpiryCursor implements Cursor {
     open(false, id, expiresAtMillis, expiresAtMillis);
   }
 
-  /** Opens all leased keys and locks that expire after a time. */
-  public void openRenewable(long afterMillis) {
+  /**
+   * Opens all leased keys and locks that expire after a time. It may skip leased keys that expire
+   * after the horizon.
+   */
+  public void openRenewable(long afterMillis, long horizonMillis) {
     rewritesItems = true;
     open(false, Items.NO_LEASE, afterMillis + 1, Items.NEVER);
+    leasesToMillis = horizonMillis;
   }
 
   private void open(boolean dueKeys, long id, long from, long to) {
@@ -63,6 +68,7 @@ public final class ExpiryCursor implements Cursor {
     lease = id;
     fromMillis = from;
     toMillis = to;
+    leasesToMillis = to;
     merged = null;
     hasPeeked = false;
     last.clear();
@@ -75,7 +81,7 @@ public final class ExpiryCursor implements Cursor {
       merged =
           isDueKeys
               ? tables.dueKeys(toMillis, needsValues)
-              : tables.renewables(lease, fromMillis, toMillis, needsValues);
+              : tables.renewables(lease, fromMillis, toMillis, leasesToMillis, needsValues);
     }
     return merged != null;
   }

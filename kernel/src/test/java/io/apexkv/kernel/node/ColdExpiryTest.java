@@ -18,6 +18,7 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Keys expire on disk exactly as they do in memory. Server 3 never spills, and is the measure. */
 final class ColdExpiryTest {
@@ -197,8 +198,14 @@ final class ColdExpiryTest {
     cluster.assertEqualReplicas(1);
   }
 
-  @Test
-  void leasesAndLocksOnDiskGetFreshTimeAfterAnOutage() {
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void leasesAndLocksOnDiskGetFreshTimeAfterAnOutage(int level) {
+    cluster.raiseLevel(level);
+    client = MiniClient.ordered(cluster, cluster.elect(1), ++connections);
+    fillLease("long", 150);
+    run("RENEW long #" + 2 * HOUR_MILLIS);
+    fill(120, "LOCK long? #" + 2 * HOUR_MILLIS);
     fillLease("a", 90);
     fill(120, "LOCK ? #5000");
     cool();

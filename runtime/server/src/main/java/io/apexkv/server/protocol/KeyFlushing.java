@@ -13,6 +13,9 @@ final class KeyFlushing implements Errand {
   /** The keys of a page take 64 KiB, and their objects less than half of that. */
   private static final int PAGE_BYTES = 96 << 10;
 
+  /** Other clients' writes wait behind the deletions of one page. */
+  private static final int PAGE_KEYS = 256;
+
   private final Conversation talk;
   private final KeyWalk walk;
   private final ArrayDeque<byte[]> keys = new ArrayDeque<>();
@@ -45,7 +48,7 @@ final class KeyFlushing implements Errand {
       talk.port.out.ok();
       return false;
     }
-    walk.ask(Long.MAX_VALUE);
+    walk.ask(PAGE_KEYS);
     return true;
   }
 
