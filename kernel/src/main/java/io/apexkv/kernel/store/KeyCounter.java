@@ -3,11 +3,11 @@ package io.apexkv.kernel.store;
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.RevisionKeys;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Counts the visible keys of an engine whose size also includes MVCC items. It scans them once,
