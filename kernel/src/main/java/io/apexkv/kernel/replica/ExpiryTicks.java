@@ -60,7 +60,7 @@ final class ExpiryTicks {
   private final TraceQueue traces;
   private final ProposalGate gate;
   private final TimerQueue timers;
-  private final ByteBuffer horizon = ByteBuffer.allocate(Long.BYTES);
+  private final ByteBuffer limits = ByteBuffer.allocate(Long.BYTES + Integer.BYTES);
   private final Proposal tick = new Proposal();
   private final ValueRef value = new ValueRef();
 
@@ -249,9 +249,10 @@ final class ExpiryTicks {
   private boolean append(long nowMillis) {
     boolean hasHorizon = raft.time().hasTickHorizons();
     boolean isUpkeep = !hasHorizon || upkeepIndex <= raft.view().appliedIndex();
-    horizon.putLong(
+    limits.putLong(
         0, isUpkeep ? machine.dueKeys().nextHorizonMillis(nowMillis) : DueKeys.NO_UPKEEP);
-    tick.set(EntryCodec.NOOP, horizon, 0, hasHorizon ? Long.BYTES : 0);
+    limits.putInt(Long.BYTES, machine.dueKeys().nextMaxKeys());
+    tick.set(EntryCodec.NOOP, limits, 0, hasHorizon ? limits.capacity() : 0);
     boolean isAppended = gate.appendTick(tick);
     if (isAppended) {
       tickIndex = raft.view().lastIndex();

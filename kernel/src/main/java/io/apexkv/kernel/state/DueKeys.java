@@ -18,13 +18,16 @@ import java.util.function.Consumer;
  * <p>From level 3 on, a tick may have a <i>horizon</i> as its payload. It then removes only keys
  * that were due by that time, and a bounded number of bytes. With the horizon, a leader bounds the
  * stale index entries that a tick skips. The tick cannot count these, because replicas differ in
- * them.
+ * them. A key limit may follow the horizon.
  */
 public final class DueKeys {
   /** The horizon of a tick that only advances log time. */
   public static final long NO_UPKEEP = 0;
 
   private static final long MIN_WINDOW_MILLIS = 10;
+
+  /** Deleting a key on disk takes about so many times as long as deleting one in memory. */
+  private static final int COLD_KEY_COST = 8;
 
   private final Knobs knobs;
   private final Consumer<ValueRef> delete;
@@ -37,14 +40,17 @@ public final class DueKeys {
   private long leftBytes;
   private long fromMillis;
   private long toMillis;
+  private int maxKeys;
+  private long sizeBefore;
+
+  /** The keys that were created between the last two such ticks, if due keys were left. */
+  private long createdKeys;
 
   DueKeys(Engine engine, Knobs knobs) {
     steps =
         new IncrementalKeyTask(
             engine,
-            keys ->
-                knobs.allows(Knob.EXPIRY_BATCH_KEYS, keys)
-                    && knobs.hasLeft(Knob.EXPIRY_BATCH_BYTES, leftBytes));
+            keys -> isWithinBatch(keys) && knobs.hasLeft(Knob.EXPIRY_BATCH_BYTES, leftBytes));
     this.engine = engine;
     this.knobs = knobs;
     delete =
@@ -54,9 +60,13 @@ public final class DueKeys {
         };
   }
 
+  private boolean isWithinBatch(int keys) {
+    return knobs.allows(Knob.EXPIRY_BATCH_KEYS, keys) && keys < maxKeys;
+  }
+
   static boolean hasHorizon(ByteBuffer buffer, int entry) {
     return EntryCodec.kind(buffer, entry) == EntryCodec.NOOP
-        && EntryCodec.payloadBytes(buffer, entry) == Long.BYTES;
+        && EntryCodec.payloadBytes(buffer, entry) >= Long.BYTES;
   }
 
   /** The horizon of a NOOP; {@link Items#NEVER} if it has none. */
@@ -72,6 +82,12 @@ public final class DueKeys {
     if (horizonMillis(buffer, entry) == NO_UPKEEP) {
       return null;
     }
+    createdKeys = maxKeys > 0 && steps.keys() == maxKeys ? engine.size() + maxKeys - sizeBefore : 0;
+    sizeBefore = engine.size();
+    maxKeys =
+        EntryCodec.payloadBytes(buffer, entry) > Long.BYTES
+            ? buffer.getInt(entry + EntryCodec.HEADER_BYTES + Long.BYTES)
+            : Integer.MAX_VALUE;
     leftBytes = hasHorizon(buffer, entry) ? knobs.get(Knob.EXPIRY_BATCH_BYTES) : Long.MAX_VALUE;
     toMillis = Math.min(horizonMillis(buffer, entry), EntryCodec.logTimeMillis(buffer, entry));
     fromMillis = Math.min(engine.firstExpiryMillis(), toMillis);
@@ -92,6 +108,16 @@ public final class DueKeys {
     int batch = knobs.get(Knob.EXPIRY_BATCH_KEYS);
     long windowMillis = 2 * coveredMillis * batch / Math.max(batch, steps.cursor.staleEntries());
     return Math.min(nowMillis, firstMillis + Math.max(MIN_WINDOW_MILLIS, windowMillis));
+  }
+
+  /**
+   * The key limit for a leader's next tick. Writes wait for a tick, so with tables it is small. It
+   * grows with the rate of new keys, so that expiry keeps up.
+   */
+  public int nextMaxKeys() {
+    int batch = knobs.get(Knob.EXPIRY_BATCH_KEYS);
+    int minKeys = engine.mayWait() ? Math.ceilDiv(batch, COLD_KEY_COST) : batch;
+    return Math.clamp(minKeys + 2 * createdKeys, minKeys, batch);
   }
 
   /** Removes one key if it is due, so that a plain write finds it absent. */

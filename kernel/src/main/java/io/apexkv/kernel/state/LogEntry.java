@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
  * Payloads of log entries, by kind: see {@code docs/reference/disk-format.md}.
  *
  * <pre>
- *   NOOP            empty; from level 3 optionally horizon u64
+ *   NOOP            empty; from level 3 optionally horizon u64 · maxKeys i32
  *   COMMAND         session u64 (0: none) · number u64 · lowestUnanswered u64 · operation u8 · parts
  *   OPEN_SESSION    window u32 · sessionsAtMost u32 · timeToLiveMillis u64 · salt u64
  *   CLOSE_SESSION   session u64

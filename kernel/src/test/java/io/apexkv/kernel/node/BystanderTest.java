@@ -10,6 +10,9 @@ import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.MemtableFlushPolicy;
 import io.apexkv.kernel.kit.Configs;
 import io.apexkv.kernel.node.MiniClient.Payload;
+import io.apexkv.kernel.state.DueKeys;
+import io.apexkv.kernel.state.StateMachine;
+import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.EngineFactory;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
@@ -251,6 +254,21 @@ final class BystanderTest {
   }
 
   @Test
+  void ticksOnColdKeysAreSmallUnlessNewKeysWouldOutpaceThem() {
+    load(KEYS, "PUT k%d 1 #60000");
+    Engine engine = server.kernel.services().get(1).state().engine();
+    long keys = engine.size();
+    cluster.now += 60_000 * MiniCluster.MILLI;
+    long index = server.kernel.view(1).appliedIndex();
+    cluster.await(() -> engine.size() <= keys - KEYS / 3, "a third expires");
+    assertTrue(server.kernel.view(1).lastIndex() - index >= 6);
+
+    DueKeys ticks = ((StateMachine) server.kernel.services().get(1).state()).dueKeys();
+    MiniTransaction.send(client, clauses(60, "PUT new%d 1"));
+    cluster.await(() -> ticks.nextMaxKeys() > 120, "ticks grow");
+  }
+
+  @Test
   void aLeaseAndALockOutliveAnEntryThatWaitsForTheDisk() {
     load(10, "PUT k%d " + VALUE);
     run("GRANT lease x #2000");
@@ -272,7 +290,8 @@ final class BystanderTest {
     long holder = server.kernel.view(1).lastIndex() + 1;
     run("LOCK lock #20000");
     run("LOCK lock #3600000");
-    load(KEYS, "LEASE long; PUT_LEASED k%d " + VALUE);
+    int keys = 250;
+    load(keys, "LEASE long; PUT_LEASED k%d " + VALUE);
     long before = server.tableReadBytes;
     cluster.kill(server);
     cluster.wallAheadMillis += 60_000;
@@ -282,7 +301,7 @@ final class BystanderTest {
         "THEN",
         MiniTransaction.run(connect(), "FENCE lock #" + holder + "; PRESENT short; PRESENT k0"));
     long bytes = server.tableReadBytes - before;
-    assertTrue(bytes < KEYS * VALUE.length() / 5, bytes + " bytes");
+    assertTrue(bytes < keys * VALUE.length() / 5, bytes + " bytes");
   }
 
   @Test

@@ -79,8 +79,7 @@ final class CostMutants {
               "unbounded-expiry",
               "One entry deletes all expired keys.",
               STALL_RULE,
-              new Edit(
-                  KERNEL + "state.DueKeys", "knobs.allows(Knob.EXPIRY_BATCH_KEYS, keys)", "true")),
+              new Edit(KERNEL + "state.DueKeys", "isWithinBatch(keys)", "true")),
           mutant(
               368,
               "apply-lag-expires-leases",
