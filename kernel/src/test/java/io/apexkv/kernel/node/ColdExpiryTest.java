@@ -136,7 +136,7 @@ final class ColdExpiryTest {
 
   @Test
   void moreKeysThanOneEntryRemovesAreDueAtOnceAfterARestart() {
-    fill(600, 20, () -> "PUT ? " + "v".repeat(700) + " #4000");
+    fill(600, 15, () -> "PUT ? " + "v".repeat(700) + " #4000");
     assertTrue(cluster.server(1).bytesOf(FileId.Kind.TABLE) > 400_000);
     cluster.wallAheadMillis += HOUR_MILLIS;
     cluster.restartAll();
