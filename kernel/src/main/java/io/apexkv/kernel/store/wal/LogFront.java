@@ -90,12 +90,18 @@ final class LogFront {
     long unspoiled = segments.firstUnspoiled(last.segment);
     begin = Math.max(begin, unspoiled);
     long oldestKept = Math.max(unspoiled, last.segment + 1 - mostKeptBytes() / segmentBytes);
+    long oldestNeeded = Long.MAX_VALUE;
     for (GroupLog log : groups) {
-      begin = Math.min(begin, log.oldestNeededSegment());
+      oldestNeeded = Math.min(oldestNeeded, log.oldestNeededSegment());
       long lacked = log.segmentBehind(listener.replicatedIndex(log.group));
       begin = Math.min(begin, Math.max(lacked, oldestKept));
     }
-    while (begin > segments.begin() && lost.lacksHeads(begin)) {
+    begin = Math.min(begin, oldestNeeded);
+    // A boot cannot replay from a segment without heads. But a full log needs the previous file to
+    // leave that segment. If all entries are covered, a crash meanwhile only puts the node in
+    // doubt.
+    boolean mayLackHeads = segments.isFull() && oldestNeeded > last.segment;
+    while (!mayLackHeads && begin > segments.begin() && lost.lacksHeads(begin)) {
       begin--;
     }
     if (begin > segments.begin()) {

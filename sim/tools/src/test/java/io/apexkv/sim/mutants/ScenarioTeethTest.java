@@ -108,6 +108,10 @@ class ScenarioTeethTest {
         told("full-disk-refuses-writes", ofMutant(47), "was told failed (LOG_FULL), expected ok"),
         told("full-disk-refuses-writes", REFUSES_DELETIONS_TOO, "was told failed (LOG_FULL)"),
         told("full-disks-take-writes", FORGETS_NOTHING, "was told failed (LOG_FULL)"),
+        told(
+            "full-log-without-heads",
+            List.of(new Edit("io.apexkv.kernel.store.wal.LogFront", "!mayLackHeads &&", "")),
+            "reported repair-stuck"),
         told("full-disk-of-a-follower", ONE_FULL_DISK_IS_ENOUGH, "was told failed"),
         told("follower-catches-up-from-disk", READS_NOTHING_BACK, "node 3 has applied 0"),
         checked("damaged-snapshot-is-fetched", DAMAGED_SNAPSHOT_COUNTS, "linearizable"),

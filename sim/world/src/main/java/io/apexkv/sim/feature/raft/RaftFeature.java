@@ -149,7 +149,17 @@ public final class RaftFeature implements Feature {
   /** Waits until all replicas in the core have the same applied index. */
   @Override
   public void settle() {
-    context.await(APPLY_NANOS, 50 * MILLI, this::divergence);
+    context.await(APPLY_NANOS, 50 * MILLI, this::divergence, this::unappliedEntries);
+  }
+
+  /** With a tiny read budget, a restarted replica needs one disk read for each of these. */
+  private long unappliedEntries() {
+    return IntStream.rangeClosed(0, context.plan().cluster().groups())
+        .mapToObj(context::core)
+        .flatMap(List::stream)
+        .filter(replica -> replica.replica() != 0)
+        .mapToLong(replica -> replica.lastIndex() - replica.appliedIndex())
+        .sum();
   }
 
   private @Nullable Violation divergence() {
