@@ -22,6 +22,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,14 +54,18 @@ final class AuthService {
     registry.add(AuthGrpc.getRoleListMethod(), (_, call) -> listRoles(call));
     addChange(AuthGrpc.getAuthEnableMethod(), (_, users) -> users.enable());
     addChange(AuthGrpc.getAuthDisableMethod(), (_, users) -> users.disable());
-    addChange(
+    addPreparedChange(
         AuthGrpc.getUserAddMethod(),
-        (request, users) ->
-            users.addUser(request.getName(), LoginService.secretsOf(request.getPassword())));
-    addChange(
+        request -> {
+          var secrets = LoginService.secretsOf(request.getPassword());
+          return users -> users.addUser(request.getName(), secrets);
+        });
+    addPreparedChange(
         AuthGrpc.getUserChangePasswordMethod(),
-        (request, users) ->
-            users.setSecrets(request.getName(), LoginService.secretsOf(request.getPassword())));
+        request -> {
+          var secrets = LoginService.secretsOf(request.getPassword());
+          return users -> users.setSecrets(request.getName(), secrets);
+        });
     addChange(
         AuthGrpc.getUserDeleteMethod(), (request, users) -> users.deleteUser(request.getName()));
     addChange(
@@ -147,27 +152,38 @@ final class AuthService {
 
   private <Q extends Message, R extends Message> void addChange(
       MethodDescriptor<Q, R> method, BiFunction<Q, EtcdUsers, UserTable> change) {
-    registry.add(
-        method, (request, call) -> start(method, call, users -> change.apply(request, users)));
+    addPreparedChange(method, request -> users -> change.apply(request, users));
+  }
+
+  /**
+   * @param prepare does slow work, such as password hashing. It runs once on the worker, before the
+   *     write's timeout starts; the change that it returns runs for each attempt.
+   */
+  private <Q extends Message, R extends Message> void addPreparedChange(
+      MethodDescriptor<Q, R> method, Function<Q, Function<EtcdUsers, UserTable>> prepare) {
+    registry.add(method, (request, call) -> start(method, call, () -> prepare.apply(request)));
   }
 
   private <R> void start(
-      MethodDescriptor<?, R> method, EtcdCall<R> call, Function<EtcdUsers, UserTable> change) {
+      MethodDescriptor<?, R> method,
+      EtcdCall<R> call,
+      Supplier<Function<EtcdUsers, UserTable>> prepare) {
     call.authorizer().requireRoot();
     EtcdErrors.require(pending.tryAcquire(), EtcdErrors.TOO_MANY_REQUESTS);
     LOG.info("the user '{}' calls {}", call.authorizer().user().name(), method.getBareMethodName());
     int keyspace = served.keyspace();
-    UnaryOperator<UserTable> authorized =
+    Function<UserTable, EtcdUsers> authorize =
         table -> {
           EtcdUsers users = new EtcdUsers(table, keyspace);
           new CallerAuthorizer(users, call.caller).requireRoot(); // the table may be newer by now
-          return change.apply(users);
+          return users;
         };
     // The responses of all changes have only a header.
     ByteString reply =
         AuthEnableResponse.newBuilder().setHeader(call.header(0)).build().toByteString();
     call.after(
-        CompletableFuture.runAsync(() -> write(authorized), worker),
+        CompletableFuture.runAsync(() -> write(authorize.andThen(prepare.get())::apply), worker)
+            .whenComplete((_, _) -> pending.release()),
         _ -> call.answer(method.parseResponse(reply.newInput())));
   }
 
@@ -179,8 +195,6 @@ final class AuthService {
           .withDescription(
               "apexkv: the cluster refuses the endpoint's change: " + refused.getMessage())
           .asRuntimeException();
-    } finally {
-      pending.release();
     }
   }
 }
