@@ -26,7 +26,7 @@ final class LockWait {
   /** When to ask again, by the last answer. */
   private CompletableFuture<Void> timer;
 
-  /** True when the ticket holds the lock; false if it is lost, or if patience ends first. */
+  /** True when the ticket holds the lock; false if it is lost, or if the wait times out. */
   private final CompletableFuture<Boolean> turn;
 
   /** That of the ticket. */
@@ -40,7 +40,7 @@ final class LockWait {
   /** Runs when the cluster has confirmed a ticket. */
   private final Runnable onQueued;
 
-  private final LockQueue queue = new LockQueue();
+  /** The log time at which the tickets ahead expire, by the last event of the watch. */
   private long knownEndMillis;
 
   private LockWait(
@@ -71,12 +71,12 @@ final class LockWait {
       AbstractApexClient client,
       String name,
       Duration timeToLive,
-      Duration patience,
+      Duration timeout,
       Runnable onQueued) {
-    boolean waits = patience.compareTo(Duration.ZERO) > 0;
-    boolean isEndless = patience.compareTo(Duration.ofDays(365)) > 0;
+    boolean waits = timeout.compareTo(Duration.ZERO) > 0;
+    boolean isEndless = timeout.compareTo(Duration.ofDays(365)) > 0;
     CompletableFuture<Void> timeIsUp =
-        waits && !isEndless ? client.after(patience) : client.newFuture();
+        waits && !isEndless ? client.after(timeout) : client.newFuture();
     if (!waits) {
       timeIsUp.complete(null);
     }
@@ -174,20 +174,36 @@ final class LockWait {
 
   private CompletableFuture<Void> follow(long token, Watch watch) {
     var unusedStage = turn.thenRun(watch::close);
-    ask(token); // the holder may have left before the watch began
+    if (!turn.isDone()) {
+      var unusedRead = // the holder may have left before the watch began
+          client
+              .transactAsync(new Transaction().get(name).within(era))
+              .thenAccept(read -> inspect(token, read.get(0).value(), Long.MAX_VALUE));
+    }
     knownEndMillis = Long.MAX_VALUE;
-    return watch.listen(event -> queueChanged(token, event.value()), client::defer);
+    return watch.listen(
+        event -> knownEndMillis = inspect(token, event.value(), knownEndMillis), client::defer);
   }
 
-  private void queueChanged(long token, byte[] value) {
-    int place = queue.read(ByteBuffer.wrap(value), 0, value.length, 0) ? queue.placeOf(token) : -1;
+  /**
+   * Acts on a value of the queue. Asking is a write, so it asks only if this ticket is gone, or if
+   * the tickets ahead now expire before the next renewal.
+   *
+   * @return the log time at which the tickets ahead expire
+   */
+  private long inspect(long token, byte @Nullable [] value, long previousEndMillis) {
+    LockQueue queue = new LockQueue();
+    boolean isQueue = value != null && queue.read(ByteBuffer.wrap(value), 0, value.length, 0);
+    int place = isQueue ? queue.placeOf(token) : -1;
     long othersEndMillis = queue.waitMillis(place); // from log time 0
+    long outlivesMillis = queue.waitMillis(place + 1) - othersEndMillis;
     if (place == 0) {
       turn.complete(true);
-    } else if (othersEndMillis < knownEndMillis) {
-      ask(token); // a ticket with a long life has left, or this one is gone
+    } else if (othersEndMillis < previousEndMillis
+        && (place < 0 || outlivesMillis > timeToLive.toMillis() * 2 / 3)) {
+      ask(token);
     }
-    knownEndMillis = othersEndMillis;
+    return othersEndMillis;
   }
 
   /** If this fails, the next renewal tells the same. */

@@ -40,6 +40,27 @@ class FencedLockTest {
 
   @ApexTest
   @LatestLevel
+  void aWaiterWritesOnlyItsTicket(ApexClient client, SimulatedCluster cluster) {
+    var holder = client.lock("l");
+    var waiter = client.tryLockAsync("l", Duration.ofSeconds(10), ApexClient.FOREVER);
+    cluster.advance(Duration.ofSeconds(1));
+    long lastWrite = client.getItem("l").orElseThrow().version();
+    holder.close();
+    assertEquals(lastWrite, waiter.join().orElseThrow().token());
+  }
+
+  @ApexTest
+  @LatestLevel
+  void aWaiterSeesAnUnlockBeforeItsWatchBegins(ApexClient client, SimulatedCluster cluster) {
+    var holder = client.lock("l");
+    var waiter = client.tryLockAsync("l", Duration.ofSeconds(10), ApexClient.FOREVER);
+    holder.close();
+    cluster.advance(Duration.ofSeconds(1));
+    assertTrue(waiter.isDone());
+  }
+
+  @ApexTest
+  @LatestLevel
   void aLostLockIsReportedAndCanBeLockedAgain(ApexClient client, SimulatedCluster cluster) {
     FencedLock lock = client.reentrantLock("l", Duration.ofSeconds(1));
     lock.lock();
