@@ -26,7 +26,7 @@ import java.util.Spliterators;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -73,17 +73,8 @@ public abstract class AbstractApexClient implements ApexClient {
    */
   protected CompletableFuture<Void> after(Duration delay) {
     CompletableFuture<Void> over = new CompletableFuture<>();
-    CompletableFuture<Boolean> timer = new CompletableFuture<>();
-    var unusedCancel = over.handle((done, cancelled) -> timer.complete(false));
-    var unusedTimer =
-        timer
-            .completeOnTimeout(true, TimeUnit.NANOSECONDS.convert(delay), TimeUnit.NANOSECONDS)
-            .thenAccept(
-                isDue -> {
-                  if (isDue) {
-                    BackgroundTasks.start(() -> over.complete(null));
-                  }
-                });
+    Future<?> timer = BackgroundTasks.startAfter(delay, () -> over.complete(null));
+    var unusedCancel = over.handle((done, cancelled) -> timer.cancel(false));
     return over;
   }
 

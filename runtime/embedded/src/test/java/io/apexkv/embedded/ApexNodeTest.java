@@ -7,15 +7,21 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.client.ApexException;
 import io.apexkv.client.core.Address;
+import io.apexkv.server.disk.DirectoryLock;
 import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,14 +48,48 @@ class ApexNodeTest {
   }
 
   @Test
-  void aRejectedSecondStartKeepsTheDirectoryLocked() throws IOException {
-    try (var _ = ApexNode.start(directory)) {
+  void aRejectedSecondStartKeepsTheDirectoryLocked() throws Exception {
+    URL[] server = {DirectoryLock.class.getProtectionDomain().getCodeSource().getLocation()};
+    try (var _ = ApexNode.start(directory);
+        var redeployed = new URLClassLoader(server, null)) {
+      var take = redeployed.loadClass(DirectoryLock.class.getName()).getMethod("take", Path.class);
+      assertInstanceOf(
+          IOException.class,
+          assertThrows(InvocationTargetException.class, () -> take.invoke(null, directory))
+              .getCause());
       assertRefused("is in use by process", ApexNode.builder(directory));
       Path locks = Path.of("/proc/locks");
       if (Files.exists(locks)) {
         Object inode = Files.getAttribute(directory.resolve("lock"), "unix:ino");
         assertTrue(Files.readString(locks).contains(":" + inode + " "));
       }
+    }
+  }
+
+  @Test
+  @Tag("full")
+  void aBusyApplicationStarvesNeitherTimersNorListeners() throws Exception {
+    var done = new CompletableFuture<Void>();
+    try (ApexNode node = ApexNode.start(directory)) {
+      for (int i = 0; i < Runtime.getRuntime().availableProcessors(); i++) {
+        Thread.startVirtualThread(
+            () -> {
+              while (!done.isDone()) {
+                Thread.onSpinWait();
+              }
+            });
+      }
+      CompletableFuture.delayedExecutor(1, TimeUnit.MILLISECONDS, Runnable::run)
+          .execute(done::join);
+      Duration ttl = Duration.ofHours(1);
+      var elected = new CompletableFuture<Boolean>();
+      var election = node.client().leaderElection("l", ttl, _ -> elected.complete(true));
+      assertTrue(elected.get(1, TimeUnit.MINUTES));
+      var waiter = node.client().tryLockAsync("l", ttl, Duration.ofMillis(10));
+      assertEquals(Optional.empty(), waiter.get(1, TimeUnit.MINUTES));
+      election.close();
+    } finally {
+      done.complete(null);
     }
   }
 

@@ -11,8 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Queue;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
@@ -27,17 +25,11 @@ public final class DirectoryLock implements Closeable {
   /** Locks that nobody holds any more; the garbage collector would close, and so give up, them. */
   private static final Queue<DirectoryLock> LEFT = new ConcurrentLinkedQueue<>();
 
-  /**
-   * The directories that this process has locked. It must not open their lock files again: closing
-   * any descriptor of a file releases the process's POSIX lock on it.
-   */
-  private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
-
-  private final Path directory;
+  private final Closeable jvmLock;
   private final FileChannel channel;
 
-  private DirectoryLock(Path directory, FileChannel channel) {
-    this.directory = directory;
+  private DirectoryLock(Closeable jvmLock, FileChannel channel) {
+    this.jvmLock = jvmLock;
     this.channel = channel;
   }
 
@@ -71,15 +63,31 @@ public final class DirectoryLock implements Closeable {
   }
 
   private static DirectoryLock acquire(Path directory, boolean shared) throws IOException {
-    if (!HELD.add(directory)) {
-      throw new HeldException(Long.toString(ProcessHandle.current().pid()));
-    }
+    Closeable jvmLock = lockWithinJvm(directory);
     try {
-      return new DirectoryLock(directory, openLocked(directory.resolve(FILE_NAME), shared));
+      return new DirectoryLock(jvmLock, openLocked(directory.resolve(FILE_NAME), shared));
     } catch (IOException | RuntimeException failed) {
-      HELD.remove(directory);
+      jvmLock.close();
       throw failed;
     }
+  }
+
+  /**
+   * Keeps this JVM from opening the lock file twice, because closing any descriptor of a file
+   * releases the process's POSIX lock on it. A shared lock of the directory itself excludes no
+   * other process, but the JDK refuses a second one, even from another class loader.
+   */
+  private static Closeable lockWithinJvm(Path directory) throws IOException {
+    FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ);
+    try {
+      channel.tryLock(0, Long.MAX_VALUE, true);
+    } catch (OverlappingFileLockException held) {
+      channel.close();
+      throw new HeldException(Long.toString(ProcessHandle.current().pid()));
+    } catch (IOException unsupported) {
+      // This file system can't lock a directory. The lock file still refuses a second node.
+    }
+    return channel;
   }
 
   private static FileChannel openLocked(Path file, boolean shared) throws IOException {
@@ -135,12 +143,8 @@ public final class DirectoryLock implements Closeable {
 
   @Override
   public void close() throws IOException {
-    if (channel.isOpen()) {
-      try {
-        channel.close();
-      } finally {
-        HELD.remove(directory);
-      }
+    try (jvmLock) {
+      channel.close();
     }
   }
 }
