@@ -225,7 +225,7 @@ final class LockWait {
     Duration othersEnd = Duration.ofMillis(ticket.number());
     if (!ticket.found() || othersEnd.isZero()) {
       turn.complete(ticket.found());
-    } else if (othersEnd.compareTo(timeToLive.dividedBy(3)) < 0) {
+    } else if (othersEnd.compareTo(Duration.ofNanos(timeToLive.toNanos() / 3)) < 0) {
       CompletableFuture<Void> next = client.after(othersEnd);
       replaceTimer(next);
       var unusedStage = next.thenRun(() -> ask(ticket.version()));

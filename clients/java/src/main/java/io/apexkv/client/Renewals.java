@@ -121,7 +121,7 @@ final class Renewals {
    */
   CompletableFuture<Void> release(Transaction ending) {
     stop();
-    return release(ending.within(era), (int) timeToLive.dividedBy(RELEASE_PAUSE))
+    return release(ending.within(era), (int) (timeToLive.toNanos() / RELEASE_PAUSE.toNanos()))
         .handle((result, error) -> true)
         .thenRun(() -> {});
   }
@@ -144,11 +144,12 @@ final class Renewals {
   }
 
   private Attempt attempt() {
-    Duration safe = timeToLive.multipliedBy(9).dividedBy(10);
+    long nanos = timeToLive.toNanos(); // Duration multiplies and divides with BigDecimal
+    long safeNanos = nanos * 9 / 10;
     return new Attempt(
-        client.after(timeToLive.dividedBy(3)),
-        client.after(safe),
-        client.nanoTime() + safe.toNanos());
+        client.after(Duration.ofNanos(nanos / 3)),
+        client.after(Duration.ofNanos(safeNanos)),
+        client.nanoTime() + safeNanos);
   }
 
   private void startTimers(Transaction renewal, Consumer<OperationResult> listener) {
