@@ -86,19 +86,21 @@ public final class DirectMemory implements Memory {
     }
     ByteBuffer chunk = free.pollLast();
     taken += chunk == null ? 0 : 1;
-    if (free.size() <= FEW && unallocated > 0 && nextRegion == null) {
+    if (arena == null && free.size() <= FEW && unallocated > 0 && nextRegion == null) {
       nextRegion = beginRegion();
     }
     return chunk;
   }
 
   private CompletableFuture<ByteBuffer> beginRegion() {
-    int chunks = arena == null ? Math.max(1, REGION_BYTES / chunkBytes) : 1;
-    int bytes = Math.min(unallocated, chunks) * chunkBytes;
+    Arena shared = arena;
+    if (shared != null) {
+      return CompletableFuture.supplyAsync(
+          () -> shared.allocate(chunkBytes, ALIGNMENT_BYTES).asByteBuffer(), Runnable::run);
+    }
+    int bytes = Math.min(unallocated, Math.max(1, REGION_BYTES / chunkBytes)) * chunkBytes;
     return CompletableFuture.supplyAsync(
-        () ->
-            arena == null ? allocate(bytes) : arena.allocate(bytes, ALIGNMENT_BYTES).asByteBuffer(),
-        task -> Thread.ofPlatform().daemon().name("memory").start(task));
+        () -> allocate(bytes), task -> Thread.ofPlatform().daemon().name("memory").start(task));
   }
 
   /** Cuts the next region into chunks, waiting for it if need be. */
@@ -138,8 +140,8 @@ public final class DirectMemory implements Memory {
 
   /**
    * Before the first {@link #take}, for a node that shares its process. Memory then grows by single
-   * chunks, does not count against {@code -XX:MaxDirectMemorySize}, and must be {@linkplain
-   * #release released}.
+   * chunks on demand, does not count against {@code -XX:MaxDirectMemorySize}, and must be
+   * {@linkplain #release released}.
    */
   public void useArena() {
     arena = Arena.ofShared();
@@ -148,9 +150,6 @@ public final class DirectMemory implements Memory {
   /** Frees all chunks after {@link #useArena}; otherwise does nothing. No I/O may use them. */
   public void release() {
     if (arena != null) {
-      if (nextRegion != null) {
-        addRegion(); // waits for the allocating thread
-      }
       overflow.close();
       arena.close();
     }
