@@ -64,7 +64,7 @@
             <configuration>
               <includeScope>runtime</includeScope>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
-              <excludeGroupIds>ch.qos.logback</excludeGroupIds>
+              <excludeGroupIds>ch.qos.logback,info.picocli,tools.jackson.core</excludeGroupIds>
               <overWriteReleases>true</overWriteReleases>
             </configuration>
           </execution>

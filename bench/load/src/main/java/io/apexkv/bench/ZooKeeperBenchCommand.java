@@ -1,6 +1,7 @@
 package io.apexkv.bench;
 
 import io.apexkv.bench.rivals.EmbeddedInstances;
+import io.apexkv.console.command.OptionRange;
 import io.apexkv.console.shell.Installation;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -8,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** {@code apex bench zookeeper}: compares an embedded node with embedded ZooKeeper and Curator. */
 @Command(
@@ -23,8 +25,14 @@ final class ZooKeeperBenchCommand extends FigureCommand {
   private static final double TARGET_SPEEDUP = 3;
   private static final int THREADS = 16;
   private static final int FOOTPRINT_CYCLES = 10_000;
-  private static final long WARM_UP_MILLIS = 9_000;
   private static final long TURN_MILLIS = 1_000;
+
+  @Option(
+      names = "--compile",
+      paramLabel = "SECONDS",
+      defaultValue = "40",
+      description = "JIT warm-up of each cluster before the rounds. Default: ${DEFAULT-VALUE}.")
+  private int compileSeconds;
 
   private record Reading(String name, String unit, double value) {}
 
@@ -42,6 +50,7 @@ final class ZooKeeperBenchCommand extends FigureCommand {
 
   @Override
   void measure(Path dataDir, Consumer<String> progress) throws IOException {
+    OptionRange.require("--compile", compileSeconds, 1, 3600);
     BenchModule module = new BenchModule(Installation.current().root(), "zookeeper");
     module.require();
     if (!module.build()) {
@@ -54,8 +63,8 @@ final class ZooKeeperBenchCommand extends FigureCommand {
     try (var ours = new EmbeddedInstances(build, true, 3, dataDir);
         var theirs = new EmbeddedInstances(build, false, 3, dataDir)) {
       for (EmbeddedInstances side : List.of(ours, theirs)) {
-        side.rate(true, THREADS, WARM_UP_MILLIS / 3);
-        side.rate(false, THREADS, WARM_UP_MILLIS);
+        side.rate(true, THREADS, compileSeconds * 1000L / 3);
+        side.rate(false, THREADS, compileSeconds * 1000L * 2 / 3);
       }
       for (Workload load : WORKLOADS) {
         figures.add(

@@ -68,7 +68,7 @@ public final class EmbeddedInstances implements AutoCloseable {
   }
 
   private static boolean isUsed(String jar, boolean isApex) {
-    return jar.startsWith("slf4j") || isApex == jar.matches("(apexkv|bc|picocli|jackson).*");
+    return jar.startsWith("slf4j") || isApex == jar.matches("(apexkv|bc).*");
   }
 
   private Path data(int instance) {
