@@ -187,20 +187,27 @@ final class DiskSpaceManager implements SnapshotSpaceBudget, TableSpaceBudget {
     return workBytes > 0 && !plan.isScarce();
   }
 
-  /** The space to reserve for snapshots, memtable flushes and compactions. */
+  /** The space to reserve for snapshots, memtable flushes, compactions and MVCC deletions. */
   private long usualBytes() {
     long minBytes = snapshots.minBytes();
-    return workBytes > 0
-        ? snapshots.usualBytes() + workBytes
-        : Math.min(snapshots.usualBytes(), minBytes + Math.max(minBytes / 64, BALLAST_STEP_BYTES));
+    long bytes =
+        workBytes > 0
+            ? snapshots.usualBytes() + workBytes
+            : Math.min(
+                snapshots.usualBytes(), minBytes + Math.max(minBytes / 64, BALLAST_STEP_BYTES));
+    return bytes + promisedBytes();
   }
 
   private void divide() {
     long otherBytes = space.bytes() - logBytes() - heldBytes();
     long parkedBytes = otherBytes - space.bytes(FileId.Kind.SUPERBLOCK);
     long roomBytes = space.capacityBytes() - 2L * Superblock.FILE_BYTES - parkedBytes;
-    long promisedBytes = DiskBudget.BYTES_PER_VALUE_BYTE * snapshots.promisedBytes();
-    plan.divide(roomBytes, logBytes(), dueTableBytes() + promisedBytes, snapshots);
+    plan.divide(roomBytes, logBytes(), dueTableBytes() + promisedBytes(), snapshots);
+  }
+
+  /** The space for deleting all MVCC keys. That is one entry, so no throttle can pace it. */
+  private long promisedBytes() {
+    return DiskBudget.BYTES_PER_VALUE_BYTE * snapshots.promisedBytes();
   }
 
   private long logBytes() {
@@ -290,7 +297,7 @@ final class DiskSpaceManager implements SnapshotSpaceBudget, TableSpaceBudget {
 
   /** The log's files do not count: it may take two rounds of snapshots to free the last one. */
   private void addBallast() {
-    long neededBytes = snapshots.minBytes() + workBytes;
+    long neededBytes = snapshots.minBytes() + workBytes + promisedBytes() / 3 * 2;
     long freeBytes = freeBytes() - Math.max(0, plan.minLogBytes() - logBytes());
     long bytes = Math.min(usualBytes() - heldBytes(), freeBytes);
     if (heldBytes() < neededBytes && bytes >= Memory.ALIGNMENT_BYTES) {

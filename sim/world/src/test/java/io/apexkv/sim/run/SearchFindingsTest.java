@@ -1,0 +1,21 @@
+package io.apexkv.sim.run;
+
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Long plans in which the guided search found a bug. Each file says which. */
+@Tag("full")
+class SearchFindingsTest {
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "ballast-for-a-range-deletion",
+      })
+  void passes(String name) {
+    assertNull(new Run(SavedPlans.read(name), KernelSubject.FACTORY, Set.of()).run().failure());
+  }
+}
