@@ -444,23 +444,39 @@ public final class SnapshotFiles {
     return file(group, pair(group).next());
   }
 
-  /** Whether that file holds so much payload, and is not far too large. */
-  public boolean fits(long group, long payloadBytes) {
-    long has = pair(group).bytes[pair(group).next()];
-    long needs = SnapshotWriter.fileBytes(payloadBytes);
-    boolean mayLackParity = room.isLow() || pair(group).isNextUnused; // a full disk must recover
-    return !spoiled.contains(next(group))
-        && has >= needs + (mayLackParity ? 0 : SnapshotParity.bytes(needs))
-        && !(room.isLow() && isOversized(has, payloadBytes))
-        && !shouldTrim(group, has, payloadBytes)
-        && has <= Math.max(LEAST_BYTES, MOST_TIMES * needs);
+  /** The sizes at which a file is reused. */
+  private record SizeRange(long minBytes, long maxBytes) {
+    boolean contains(long bytes) {
+      return bytes >= minBytes && bytes <= maxBytes;
+    }
+
+    /** The limit for a new file, so that it stays in range if its payload shrinks a little. */
+    long middleBytes() {
+      return ((minBytes + maxBytes) / 2) & -Sectors.BLOCK_BYTES;
+    }
   }
 
-  /** A file that was sized for growth is replaced once the data has stopped growing. */
-  private boolean shouldTrim(long group, long fileBytes, long payloadBytes) {
-    return !pair(group).isNextUnused
-        && isSteady(group, payloadBytes)
-        && fileBytes > exactFileBytes(payloadBytes + payloadBytes / 12);
+  /**
+   * A file holds payload and parity, and little headroom once the data has stopped growing. A new
+   * file is exempt from both rules, or it could be recreated forever.
+   */
+  private SizeRange sizeRange(long group, long payloadBytes) {
+    long bytes = SnapshotWriter.fileBytes(payloadBytes);
+    boolean isNew = pair(group).isNextUnused;
+    long minBytes = isNew || room.isLow() ? bytes : bytes + SnapshotParity.bytes(bytes);
+    if (!isNew && isSteady(group, payloadBytes)) {
+      return new SizeRange(minBytes, exactFileBytes(payloadBytes + payloadBytes / 12));
+    }
+    return new SizeRange(
+        minBytes,
+        room.isLow() ? maxBytesOnLowDisk(payloadBytes) : Math.max(LEAST_BYTES, MOST_TIMES * bytes));
+  }
+
+  /** Whether the {@link #next} file holds so much payload, and is not far too large. */
+  public boolean fits(long group, long payloadBytes) {
+    Pair pair = pair(group);
+    return !spoiled.contains(next(group))
+        && sizeRange(group, payloadBytes).contains(pair.bytes[pair.next()]);
   }
 
   /** Whether a large payload has nearly the size of the newest snapshot. */
@@ -490,13 +506,11 @@ public final class SnapshotFiles {
     if (pair.isNextUnused && pair.bytes[place(file)] < exactBytes) {
       pair.spare.outgrown();
     }
-    // With little room, fits() would refuse a larger file than the usual one, again and again.
-    long largerBytes = room.isLow() ? 0 : PAIR_TIMES * exactBytes - newestBytes(group);
     long pairBytes =
-        isSteady(group, payloadBytes) && !pair.isNextUnused
-            ? exactFileBytes(payloadBytes + payloadBytes / 24)
-            : Math.max(newFileBytes(payloadBytes), largerBytes);
-    long bytes = Math.min(fileBytes(pair.spare, payloadBytes), Math.min(pairBytes, mostBytes));
+        Math.max(newFileBytes(payloadBytes), PAIR_TIMES * exactBytes - newestBytes(group));
+    long limitBytes =
+        Math.clamp(sizeRange(group, payloadBytes).middleBytes(), exactBytes, mostBytes);
+    long bytes = Math.min(fileBytes(pair.spare, payloadBytes), Math.min(pairBytes, limitBytes));
     Runnable create = () -> room.reclaim(bytes, () -> create(file, bytes, then));
     if (pair.bytes[place(file)] == ABSENT && !spoiled.contains(file)) {
       create.run();
@@ -525,12 +539,12 @@ public final class SnapshotFiles {
   boolean wouldShrink(long group, long payloadBytes) {
     return newest(group) != null // the files of a dropped replica are only deleted
         && !isLost(group)
-        && isOversized(newestBytes(group), payloadBytes)
+        && newestBytes(group) > maxBytesOnLowDisk(payloadBytes)
         && room.maxBytes(group, payloadBytes) >= leastFileBytes(payloadBytes);
   }
 
-  private static boolean isOversized(long fileBytes, long payloadBytes) {
-    return fileBytes > newFileBytes(payloadBytes + payloadBytes / 8);
+  private static long maxBytesOnLowDisk(long payloadBytes) {
+    return newFileBytes(payloadBytes + payloadBytes / 8);
   }
 
   /** Bytes of the {@link #next} file. */
