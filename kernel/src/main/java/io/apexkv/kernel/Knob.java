@@ -159,7 +159,7 @@ public enum Knob {
   QUORUM_SORT_KEYS(512),
   /** Sorted key ranges that are cached for scans. */
   QUORUM_SORTED_WINDOWS(8),
-  /** Items that tombstone collection examines in one step. */
+  /** Items that tombstone collection, or a repair of quorum copies, examines in one step. */
   QUORUM_GC_ITEMS(512),
   /** Hints in flight during hinted handoff. */
   INFLIGHT_HINTS(256),

@@ -1,9 +1,11 @@
 package io.apexkv.kernel.commands;
 
+import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.clients.Answers;
 import io.apexkv.kernel.clients.Request;
+import io.apexkv.kernel.repair.QuorumBlockRepair;
 import io.apexkv.kernel.repair.Salvages;
 import io.apexkv.kernel.replica.GroupService;
 import io.apexkv.kernel.replica.MapService;
@@ -23,14 +25,21 @@ public final class SalvageRequests implements CommandHandler {
   private final Routes routes;
   private final MapService maps;
   private final Salvages salvages;
+  private final QuorumBlockRepair copies;
 
   public SalvageRequests(
-      Limits limits, Answers answers, Routes routes, MapService maps, Salvages salvages) {
+      Limits limits,
+      Answers answers,
+      Routes routes,
+      MapService maps,
+      Salvages salvages,
+      QuorumBlockRepair copies) {
     maxBytes = 2 * limits.maxValueBytes() + Limits.MAX_KEY_BYTES; // like the longest CAS
     this.answers = answers;
     this.routes = routes;
     this.maps = maps;
     this.salvages = salvages;
+    this.copies = copies;
   }
 
   @Override
@@ -44,6 +53,9 @@ public final class SalvageRequests implements CommandHandler {
       answers.error(request, "MALFORMED: SALVAGE has group, replica, and pairs of bounds");
     } else if (bytes > maxBytes) {
       answers.error(request, "TOO_LARGE: a SALVAGE has at most " + maxBytes + " bytes; split it");
+    } else if (frame.getLong(offset + ClientFrame.HEADER_BYTES) == Config.LOCAL_GROUP) {
+      salvage.spans().forEach(copies::giveUp);
+      answers.index(request, 0);
     } else {
       GroupService group = routes.named(request, frame, offset);
       if (group != null && !answers.refuses(request, propose(group, salvage))) {

@@ -1,6 +1,7 @@
 package io.apexkv.kernel.node;
 
 import io.apexkv.kernel.Config;
+import io.apexkv.kernel.CorruptRange;
 import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.peer.Outbox;
@@ -12,6 +13,7 @@ import io.apexkv.kernel.repair.LogHoleMonitor;
 import io.apexkv.kernel.repair.LogLossRecovery;
 import io.apexkv.kernel.repair.LogRepair;
 import io.apexkv.kernel.repair.LostStateRecovery;
+import io.apexkv.kernel.repair.QuorumBlockRepair;
 import io.apexkv.kernel.repair.QuorumRebuild;
 import io.apexkv.kernel.repair.RangeRepair;
 import io.apexkv.kernel.repair.Salvages;
@@ -23,12 +25,16 @@ import io.apexkv.kernel.store.snapshot.Snapshots;
 import io.apexkv.kernel.store.wal.Halt;
 import io.apexkv.kernel.store.wal.Wal;
 import io.apexkv.kernel.transfer.Transfers;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 
 /** Detects corruption by scrubs and replica digests, and repairs it from peers. */
 final class RepairSubsystem {
 
   final StateRepair healing;
   final RangeRepair ranges;
+  final QuorumBlockRepair copies;
   final Salvages salvages;
   final ScrubScheduler scrubs;
   final LogLossRecovery logDoubt;
@@ -57,7 +63,20 @@ final class RepairSubsystem {
     LogHoleMonitor holes =
         new LogHoleMonitor(config.timing(), groups, wal, transfers, lostStates, repairs);
     healing = new StateRepair(clock, groups, wal, snapshots, lostStates, refill, holes);
-    ranges = new RangeRepair(config, groups, wal, storage.lsm, outbox, healing, transfers, repairs);
+    copies =
+        new QuorumBlockRepair(
+            config.timing(),
+            node.life(),
+            groups,
+            storage.lsm,
+            snapshots,
+            maps,
+            replicas.keyspaces,
+            epochs,
+            repairs);
+    ranges =
+        new RangeRepair(
+            config, groups, wal, storage.lsm, outbox, healing, copies, transfers, repairs);
     ConsistencyCheckScheduler passes =
         new ConsistencyCheckScheduler(config, clock, replicas.services, maps);
     scrubs =
@@ -80,5 +99,13 @@ final class RepairSubsystem {
             healing);
     replicas.services.onSalvage(salvages);
     logDoubt = new LogLossRecovery(config, groups, wal, repairs, healing::refill);
+  }
+
+  /** The corrupt ranges of all local replicas and quorum copies, the lost ranges first. */
+  List<CorruptRange> corruptRanges() {
+    List<CorruptRange> all = new ArrayList<>(salvages.ranges());
+    all.addAll(copies.ranges());
+    all.sort(Comparator.comparing(range -> !range.isLost()));
+    return all;
   }
 }

@@ -115,9 +115,9 @@ final class RequestSubsystem {
                 storage.diskWatch,
                 node.repairs(),
                 lsm::report,
-                repair.salvages::ranges,
+                repair::corruptRanges,
                 repair.scrubs::demand),
-            new SalvageRequests(limits, answers, routes, maps, repair.salvages),
+            new SalvageRequests(limits, answers, routes, maps, repair.salvages, repair.copies),
             new Descriptions(
                 config, clock, life, answers, metrics, services, maps, raft.log, storage.snapshots),
             new BackupRequests(

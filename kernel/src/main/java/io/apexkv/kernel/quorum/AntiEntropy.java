@@ -8,6 +8,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ServerRow;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -35,6 +36,9 @@ final class AntiEntropy {
 
     /** The time that it had closed when the last complete pull began; -1 if there was none. */
     long closed = -1;
+
+    /** Its damaged leaves in the last pull that took all its writes; null if there was none. */
+    @Nullable BitSet damaged;
 
     /** The partitions that may lack some of its writes. */
     long stale;
@@ -147,7 +151,10 @@ final class AntiEntropy {
     }
     current = null;
     boolean isDone = state == Pull.State.DONE;
-    source.closed = Math.max(source.closed, isDone ? pull.closed() : -1);
+    if (isDone && pull.closed() >= 0) {
+      source.damaged = pull.damagedAtPeer();
+      source.closed = Math.max(source.closed, source.damaged.isEmpty() ? pull.closed() : -1);
+    }
     source.foundNoRoom = pull.hasSkipped() && log.freeBytes() < config.memory().chunkBytes();
     source.stale = pull.stalePartitions() | (isDone ? 0 : source.stale);
     int pauseTimeouts = source.foundNoRoom ? FULL_TIMEOUTS : 1;
@@ -214,20 +221,39 @@ final class AntiEntropy {
 
   /** Whether enough sources answer to give this server back the writes that it has lost. */
   boolean canRefill(PreferenceLists lists) {
-    return !isFull(lists) && areEnoughToRefill(lists, Source::isReachable);
+    return !isFull(lists) && areEnoughToRefill(lists, lists.held, Source::isReachable);
   }
 
   /** Whether it has pulled from so many. */
   boolean isRefilled(PreferenceLists lists) {
-    return areEnoughToRefill(lists, source -> source.closed >= 0);
+    return areEnoughToRefill(lists, lists.held, source -> source.closed >= 0);
+  }
+
+  /** Whether it has pulled a leaf from so many sources on which the leaf was intact. */
+  boolean isRefilled(PreferenceLists lists, int leaf) {
+    return areEnoughToRefill(
+        lists,
+        1L << (leaf / StoredKey.LEAVES_OF_PARTITION),
+        source -> source.damaged != null && !source.damaged.get(leaf));
+  }
+
+  /** Whether it has taken all writes of all reachable sources. */
+  boolean hasPulledAll(PreferenceLists lists) {
+    for (Source source : sources) {
+      if (source.lists == lists && source.isReachable() && source.damaged == null) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /**
    * As in a move, nobody waits for servers that were declared lost. But one source must be left.
    */
-  private boolean areEnoughToRefill(PreferenceLists lists, Predicate<Source> helps) {
+  private boolean areEnoughToRefill(
+      PreferenceLists lists, long partitions, Predicate<Source> helps) {
     int needed = QuorumRule.sourcesOfRefill(lists.keyspace.settings());
-    for (long left = lists.held & ~lists.coming; left != 0; left &= left - 1) {
+    for (long left = partitions & lists.held & ~lists.coming; left != 0; left &= left - 1) {
       int all = 0;
       int helping = 0;
       int awaited = 0;

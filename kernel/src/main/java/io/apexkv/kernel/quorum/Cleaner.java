@@ -119,6 +119,7 @@ final class Cleaner {
       stepAtNanos = clock.nowNanos() + timing.heartbeatNanos() / 8;
     } else if (isAtEnd) {
       shelf.endWalk();
+      registers.removeIfEmpty(keyspace); // a repair may have outlasted its last item
       end();
     } else {
       step(shelf);

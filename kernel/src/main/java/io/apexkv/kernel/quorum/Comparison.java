@@ -29,6 +29,8 @@ import java.util.function.LongSupplier;
  *                                                                        leaves that differ
  *   FETCH     heads                            bytes of them answered    these items
  * </pre>
+ *
+ * A copy with {@link DamagedLeaves} appends their bitmap to the digests of its partitions.
  */
 final class Comparison {
   static final int DIGESTS = 0;
@@ -99,7 +101,9 @@ final class Comparison {
   /** Null if a question is not served. */
   private @Nullable Shelf shelf(ByteBuffer buffer, int body) {
     Shelf shelf = registers.served(buffer.getChar(body + 9));
-    return shelf != null && shelf.note.epoch() == buffer.getInt(body + 11) ? shelf : null;
+    return shelf != null && shelf.isFenced() && shelf.note.epoch() == buffer.getInt(body + 11)
+        ? shelf
+        : null;
   }
 
   private StoredKeyIterator walkOf(int peer) {
@@ -153,7 +157,11 @@ final class Comparison {
   }
 
   private long digests(Shelf shelf) {
-    int at = out.add(DIGESTS_BYTES);
+    byte[] bitmap = shelf.damaged.toBitSet().toByteArray();
+    int at = out.add(DIGESTS_BYTES + bitmap.length);
+    if (at >= 0) {
+      out.buffer().put(at + DIGESTS_BYTES, bitmap);
+    }
     for (int partition = 0; at >= 0 && partition < Keyspace.PARTITIONS; partition++) {
       out.buffer().putLong(at + partition * Long.BYTES, shelf.digest(partition));
     }
@@ -223,7 +231,7 @@ final class Comparison {
 
   private long fetchBehind(ByteBuffer asked, @Nullable ValueRef first) {
     item.set(first == null ? item : first);
-    return first == null || add(true)
+    return shelf(asked, 0) != null && (first == null || add(true))
         ? fetch(asked, QUESTION_AT + RegisterOp.bytes(asked, QUESTION_AT))
         : -1;
   }

@@ -152,6 +152,9 @@ final class Copies {
         && registers.hintBytes() * FREE_TIMES_HINTS > log.freeBytes()) {
       return CopyAnswer.NO_ROOM;
     }
+    if (registers.mayResurrect(buffer, op)) {
+      return CopyAnswer.NOT_READY;
+    }
     long index = log.append(buffer, op);
     if (index == LocalLog.NO_ROOM) {
       return !kind.isNew() && registers.isKnown(buffer, op) ? CopyAnswer.HAS : CopyAnswer.NO_ROOM;
@@ -168,11 +171,15 @@ final class Copies {
     waiting.clear();
   }
 
-  /** An entry of the log was applied. */
-  void applied(long index, RegisterOp.Kind kind, CopyAnswer answer) {
+  /** An entry of the log was applied. Without an answer, its outcome stays unknown. */
+  void applied(long index, RegisterOp.Kind kind, @Nullable CopyAnswer answer) {
     if (!waiting.isEmpty() && waiting.first() == index) {
       waiting.removeFirst();
-      answer((int) waiting.removeFirst(), waiting.removeFirst(), kind, answer);
+      int server = (int) waiting.removeFirst();
+      long id = waiting.removeFirst();
+      if (answer != null) {
+        answer(server, id, kind, answer);
+      }
     }
   }
 
@@ -183,9 +190,10 @@ final class Copies {
       return refusal;
     }
     long forgotten = note.horizons().forgotten();
+    long untrusted = registers.untrustedUpTo(buffer, op);
     return switch (registers.find(buffer, op, RegisterOp.needsValue(buffer, op), item)) {
-      case PRESENT -> tell(server, id, forgotten, buffer, op, item);
-      case ABSENT -> tell(server, id, forgotten, buffer, op, null);
+      case PRESENT -> tell(server, id, forgotten, untrusted, buffer, op, item);
+      case ABSENT -> tell(server, id, forgotten, untrusted, buffer, op, null);
       case UNKNOWN ->
           readCold(
               server, id, forgotten, KeySpan.copyOf(buffer, op, RegisterOp.headBytes(buffer, op)));
@@ -198,6 +206,7 @@ final class Copies {
       return CopyAnswer.NO_ROOM;
     }
     coldReads++;
+    long untrusted = registers.untrustedUpTo(op, 0);
     registers.read(
         op,
         0,
@@ -206,7 +215,7 @@ final class Copies {
           if (server != config.node()) {
             out.begin(server, PeerFrame.ASK_ANSWER);
           }
-          CopyAnswer refusal = tell(server, id, forgotten, op, 0, found);
+          CopyAnswer refusal = tell(server, id, forgotten, untrusted, op, 0, found);
           if (server != config.node()) {
             out.end();
           }
@@ -223,9 +232,22 @@ final class Copies {
     }
   }
 
-  /** Answers a read with what was found; returns a refusal if there is no room for that. */
+  /**
+   * Answers a read with what was found, or returns a refusal.
+   *
+   * @param untrusted {@link DamagedLeaves#untrustedUpTo} at the start of the read
+   */
   private @Nullable CopyAnswer tell(
-      int server, long id, long forgotten, ByteBuffer buffer, int op, @Nullable ValueRef found) {
+      int server,
+      long id,
+      long forgotten,
+      long untrusted,
+      ByteBuffer buffer,
+      int op,
+      @Nullable ValueRef found) {
+    if ((found == null ? DamagedLeaves.ABSENT : found.changed()) <= untrusted) {
+      return CopyAnswer.CORRUPT;
+    }
     RegisterOp.Kind kind = RegisterOp.kind(buffer, op);
     boolean has = found != null;
     item.set(found == null ? item : found);

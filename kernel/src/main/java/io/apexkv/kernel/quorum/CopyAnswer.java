@@ -11,7 +11,9 @@ enum CopyAnswer {
   NO_ROOM("has no room in its memory, log or disk"),
   TOO_OLD("found the stamp older than the keyspace's grace time"),
   AHEAD("found the stamp more than a minute ahead of its clock"),
-  BEHIND("has this key with a stamp more than a minute newer, so a clock is or was wrong");
+  BEHIND("has this key with a stamp more than a minute newer, so a clock is or was wrong"),
+  /** To a read, from level 3 on. */
+  CORRUPT("may have lost this key in a corrupt table block; see 'apex status'");
 
   static final CopyAnswer[] ALL = values();
 

@@ -135,7 +135,7 @@ final class Inventory {
     if (shelf.hints() == 0 && note.horizons().sealed() > 0) {
       drained.put(keyspace, note.horizons().sealed());
     }
-    boolean isCurrent = note.epoch() == lists.keyspace.epoch();
+    boolean isCurrent = note.epoch() == lists.keyspace.epoch() && shelf.damaged.isEmpty();
     // What is left of a partition that has moved away must not outlive the tombstones.
     boolean isCaughtUp =
         isCurrent

@@ -106,6 +106,7 @@ final class KeyListResponder {
   /** Returns null until a window covers the request. */
   private KeyListFrames.@Nullable Answer list(KeyListFrames.Request question) {
     if (!registers.counts(question.keyspace())
+        || registers.isDamaged(question.keyspace())
         || !copyMap.placed().containsKey(question.keyspace())
         || registers.note(question.keyspace()).epoch() != question.epoch()) {
       return new KeyListFrames.Answer(question.id(), false, KeyRange.NO_BOUND, List.of());

@@ -73,6 +73,16 @@ final class KeyspaceSummaries implements KeySchema {
   }
 
   @Override
+  public boolean hasLosses() {
+    for (int i = shelves.first(); i >= 0; i = shelves.next(i)) {
+      if (shelves.valueAt(i).hasLosses()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  @Override
   public int ownRows() {
     int rows = 0;
     for (int i = shelves.first(); i >= 0; i = shelves.next(i)) {

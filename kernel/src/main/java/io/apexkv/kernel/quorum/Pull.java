@@ -11,6 +11,7 @@ import io.apexkv.kernel.store.Presence;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.PeerFrame;
 import java.nio.ByteBuffer;
+import java.util.BitSet;
 
 /**
  * Takes from one other copy all writes that are missing here, with the steps of a {@link
@@ -64,6 +65,7 @@ final class Pull {
   private long stale;
   private long taken;
   private boolean hasSkipped;
+  private BitSet damagedAtPeer = new BitSet();
 
   Pull(
       Config config,
@@ -112,6 +114,11 @@ final class Pull {
     return stale;
   }
 
+  /** The other copy's {@link DamagedLeaves}. A further loss there fails the pull. */
+  BitSet damagedAtPeer() {
+    return damagedAtPeer;
+  }
+
   /** How many such writes it has taken. */
   long taken() {
     return taken;
@@ -130,7 +137,12 @@ final class Pull {
       return true;
     }
     if (step == Comparison.DIGESTS) {
-      return end - rest == Comparison.DIGESTS_BYTES && compare(lists, shelf, number, buffer, rest);
+      int bitmapBytes = end - rest - Comparison.DIGESTS_BYTES;
+      if (bitmapBytes < 0 || bitmapBytes > StoredKey.LEAVES / Byte.SIZE) {
+        return false;
+      }
+      damagedAtPeer = BitSet.valueOf(buffer.slice(end - bitmapBytes, bitmapBytes));
+      return compare(lists, shelf, number, buffer, rest);
     }
     return Comparison.areItems(config.limits(), buffer, rest, end, lists.keyspace.id())
         && (step == Comparison.LIST
@@ -246,8 +258,11 @@ final class Pull {
 
   private void setKind(PreferenceLists lists, ByteBuffer buffer, int op) {
     boolean isNew = (lists.coming & 1L << StoredKey.partition(buffer, RegisterOp.key(op))) != 0;
+    boolean isDamaged = registers.untrustedUpTo(buffer, op) >= DamagedLeaves.ABSENT;
     RegisterOp.Kind kind =
-        isNew || registers.isRefilling() ? RegisterOp.Kind.FILL : RegisterOp.Kind.REPAIR;
+        isDamaged || isNew || registers.isRefilling()
+            ? RegisterOp.Kind.FILL
+            : RegisterOp.Kind.REPAIR;
     RegisterOp.putKind(buffer, op, kind, lists.keyspace.epoch());
   }
 

@@ -52,6 +52,7 @@ public final class QuorumNode {
   private final AntiEntropy antiEntropy;
   private final Cleaner cleaner;
   private final Inventory inventory;
+  private final LeafRepair leafRepair;
   private final CopyMoves moves = new CopyMoves();
 
   private final DroppedKeyspaceNames droppedNames = new DroppedKeyspaceNames();
@@ -106,6 +107,7 @@ public final class QuorumNode {
     Pull pull = new Pull(config, clock, stamps, log, registers, out, scratch);
     antiEntropy = new AntiEntropy(config, clock, traces, copyMap, log, registers, pull);
     cleaner = new Cleaner(config, clock, traces, copyMap, log, registers, scratch);
+    leafRepair = new LeafRepair(config.knobs(), copyMap, log, registers, antiEntropy);
     inventory = new Inventory(config, clock, stamps, copyMap, log, registers, scratch, antiEntropy);
   }
 
@@ -164,6 +166,10 @@ public final class QuorumNode {
   }
 
   // After a loss of writes.
+
+  public LeafRepair leafRepair() {
+    return leafRepair;
+  }
 
   /**
    * The log has lost writes. Until {@link #endRefill}, this server only takes from other copies.

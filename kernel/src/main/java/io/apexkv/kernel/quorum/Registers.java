@@ -6,6 +6,7 @@ import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.ForwardingEngine;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.KeySchema;
+import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.Presence;
 import io.apexkv.kernel.store.ValueRef;
 import java.nio.ByteBuffer;
@@ -16,7 +17,8 @@ import java.util.function.LongConsumer;
 
 /**
  * The state machine of the local group: for each stored key, the write with the highest stamp. It
- * follows from the log alone, so a restart gives every operation the answer that it had.
+ * follows from the log alone, so a restart gives every operation the answer that it had, except in
+ * {@link DamagedLeaves}.
  */
 final class Registers {
   /** About what the engine needs for an item, besides its key and value. */
@@ -43,6 +45,9 @@ final class Registers {
   private long hintBytes;
   private boolean isRefilling;
 
+  /** The count in progress, if any. */
+  private @Nullable CopyCount count;
+
   /** Whether the snapshot that is loaded has rows, which have counted all copies. */
   private boolean areCopiesCounted;
 
@@ -64,6 +69,7 @@ final class Registers {
           @Override
           public boolean clear() {
             shelves.clear();
+            count = null;
             hintBytes = 0;
             areCopiesCounted = false;
             return super.clear();
@@ -115,15 +121,72 @@ final class Registers {
   }
 
   /**
-   * The shelf for this server's own work: if the log is ready, in the epoch of these lists, and not
-   * lost.
+   * The shelf for this server's own work: if the log is ready, in the epoch of these lists, fenced,
+   * and not lost.
    */
   @Nullable
   Shelf served(PreferenceLists lists) {
     Shelf shelf = isReady.getAsBoolean() ? shelf(lists.keyspace.id()) : null;
-    return shelf == null || shelf.note.isLost() || shelf.note.epoch() != lists.keyspace.epoch()
+    return shelf == null
+            || shelf.note.isLost()
+            || !shelf.isFenced()
+            || shelf.note.epoch() != lists.keyspace.epoch()
         ? null
         : shelf;
+  }
+
+  /** Whether any keyspace has damaged leaves or stale counts. */
+  boolean hasLosses() {
+    return shelves.hasLosses();
+  }
+
+  /** Whether a keyspace has damaged leaves. */
+  boolean isDamaged(int keyspace) {
+    Shelf shelf = shelf(keyspace);
+    return shelf != null && !shelf.damaged.isEmpty();
+  }
+
+  /** See {@link DamagedLeaves#untrustedUpTo}. */
+  long untrustedUpTo(ByteBuffer buffer, int op) {
+    Shelf shelf = shelf(StoredKey.keyspace(buffer, RegisterOp.key(op)));
+    return shelf == null ? Long.MIN_VALUE : shelf.damaged.untrustedUpTo(copyLeaf(buffer, op));
+  }
+
+  /** See {@link Shelf#mayResurrect}. */
+  boolean mayResurrect(ByteBuffer buffer, int op) {
+    Shelf shelf = shelf(StoredKey.keyspace(buffer, RegisterOp.key(op)));
+    return shelf != null && shelf.mayResurrect(copyLeaf(buffer, op), RegisterOp.time(buffer, op));
+  }
+
+  /** The leaf of an operation's key; -1 for hints and notes, which are never in tables. */
+  private static int copyLeaf(ByteBuffer buffer, int op) {
+    int key = RegisterOp.key(op);
+    return StoredKey.area(buffer, key) == StoredKey.COPY ? StoredKey.leaf(buffer, key) : -1;
+  }
+
+  /** Returns the count in progress, or starts a count of this range. */
+  CopyCount count(KeySpan span) {
+    if (count == null) {
+      engine.unpin(); // a pin may hold a lost item
+      count = new CopyCount(engine, span);
+    }
+    return count;
+  }
+
+  void endCount() {
+    count = null;
+  }
+
+  /** Takes the result of a count of all keys. */
+  void correctCounts(CopyCount all) {
+    engine.setTotals(all.items(), all.itemBytes(), 0);
+    for (long keyspace : keyspaces()) {
+      shelves.of((int) keyspace).correctCounts(all.of((int) keyspace));
+    }
+  }
+
+  void removeIfEmpty(int keyspace) {
+    shelves.removeIfEmpty(keyspace);
   }
 
   /** Takes the hashes of the keys that will soon be read. */
@@ -215,7 +278,8 @@ final class Registers {
         && RegisterOp.compare(buffer, op, item) <= 0;
   }
 
-  /** Applies an entry. */
+  /** Applies an entry. Returns null if it skips a write, which a replay might still store. */
+  @Nullable
   CopyAnswer apply(ByteBuffer buffer, int op) {
     RegisterOp.Kind kind = RegisterOp.kind(buffer, op);
     Note note = note(StoredKey.keyspace(buffer, RegisterOp.key(op)));
@@ -229,7 +293,10 @@ final class Registers {
     if (kind == RegisterOp.Kind.REMOVE) {
       remove(buffer, op);
     } else if (!isForgotten(note, buffer, op)) {
-      return keepNewer(buffer, op);
+      Shelf shelf = shelves.of(StoredKey.keyspace(buffer, RegisterOp.key(op)));
+      return shelf.damaged.mayPrecedeLoss(copyLeaf(buffer, op), RegisterOp.time(buffer, op))
+          ? restore(shelf, buffer, op)
+          : keepNewer(buffer, op);
     }
     return CopyAnswer.HAS;
   }
@@ -244,6 +311,25 @@ final class Registers {
         kind == RegisterOp.Kind.REPAIR
             || (kind == RegisterOp.Kind.FILL && Stamp.isTombstone(RegisterOp.origin(buffer, op)));
     return mayBeGone && RegisterOp.time(buffer, op) <= note.horizons().forgotten();
+  }
+
+  /** Applies a write that is not newer than all lost writes of its leaf. */
+  private @Nullable CopyAnswer restore(Shelf shelf, ByteBuffer buffer, int op) {
+    int key = RegisterOp.key(op);
+    int keyLength = RegisterOp.keyLength(buffer, op);
+    int leaf = StoredKey.leaf(buffer, key);
+    if (!shelf.isFenced() && !engine.get(hash(buffer, op), buffer, key, keyLength, item)) {
+      long time = RegisterOp.time(buffer, op);
+      shelf.damaged.skipped(
+          leaf, Shelf.digestOf(buffer, key, keyLength, time, RegisterOp.origin(buffer, op)));
+      return null;
+    }
+    long before = shelf.leafDigest(leaf);
+    CopyAnswer answer = keepNewer(buffer, op);
+    if (shelf.isFenced() && shelf.leafDigest(leaf) != before) {
+      shelf.damaged.restored(leaf, shelf.leafDigest(leaf) - before);
+    }
+    return answer;
   }
 
   private CopyAnswer keepNewer(ByteBuffer buffer, int op) {
@@ -291,6 +377,11 @@ final class Registers {
 
   /** The value follows the key, in an operation as in an item. */
   private void countIn(ByteBuffer buffer, int key, int keyLength, int valueLength, long time) {
+    if (count != null) {
+      ByteBuffer copy = KeySpan.copyOf(buffer, key, keyLength);
+      count.changed(
+          new CopyCount.Change(1, copy, valueLength, time, buffer.getInt(key + keyLength)));
+    }
     hintBytes += hintBytes(buffer, key, keyLength + valueLength);
     Shelf shelf = shelves.of(StoredKey.keyspace(buffer, key));
     if (StoredKey.area(buffer, key) == StoredKey.NOTE) {
@@ -304,6 +395,9 @@ final class Registers {
   }
 
   private void countOut(ValueRef old) {
+    if (count != null) {
+      count.changed(CopyCount.Change.of(-1, old));
+    }
     ByteBuffer buffer = old.buffer();
     hintBytes -= hintBytes(buffer, old.keyOffset(), old.keyLength() + old.length());
     Shelf shelf = shelves.of(StoredKey.keyspace(buffer, old.keyOffset()));

@@ -8,8 +8,9 @@ import io.apexkv.kernel.store.KeySpan;
 import java.nio.ByteBuffer;
 
 /**
- * A summary of what a server stores of one keyspace. It follows from the items alone. Only a
- * snapshot that names tables has it, as rows: one for the counts, and some for the leaves.
+ * A summary of what a server stores of one keyspace. It follows from the items alone, unless it
+ * {@link #hasLosses}. Only a snapshot that names tables has it, as rows: one for the counts, and
+ * some for the leaves.
  *
  * <p>The digest of a leaf is the sum of a hash of each key and its stamp, and that of a partition
  * is the sum of its leaves. So a write changes them at once, and there is no Merkle tree to
@@ -21,6 +22,8 @@ final class Shelf {
   // Kinds of rows.
   private static final int COUNTS = 0;
   private static final int LEAVES = 1;
+  private static final int STALE_COUNTS = 2;
+  private static final int DAMAGED_LEAF = 3;
 
   private static final int COUNTS_BYTES = (4 + Keyspace.PARTITIONS) * Long.BYTES;
   private static final int LEAF_BYTES = Character.BYTES + Long.BYTES;
@@ -30,6 +33,11 @@ final class Shelf {
 
   /** The version of the map from which the note is. */
   long noteVersion;
+
+  final DamagedLeaves damaged = new DamagedLeaves();
+
+  /** Whether the counts still include lost items. */
+  private boolean hasStaleCounts;
 
   private final long[] leafDigests = new long[StoredKey.LEAVES];
   private final long[] digests = new long[Keyspace.PARTITIONS];
@@ -68,8 +76,7 @@ final class Shelf {
       hints += sign;
       return;
     }
-    long digest =
-        Mix.mix64(Mix.mix64(Bytes.hash64(buffer, key, keyLength, DIGEST_SEED) + time) + origin);
+    long digest = digestOf(buffer, key, keyLength, time, origin);
     addToLeaf(StoredKey.leaf(buffer, key), sign * digest);
     copied[partition] += sign;
     if (!Stamp.isTombstone(origin)) {
@@ -82,6 +89,11 @@ final class Shelf {
     } else if (tombstones == 0) {
       oldestTombstone = Long.MAX_VALUE;
     }
+  }
+
+  /** A write's summand in the digest of its leaf. */
+  static long digestOf(ByteBuffer buffer, int key, int keyLength, long time, int origin) {
+    return Mix.mix64(Mix.mix64(Bytes.hash64(buffer, key, keyLength, DIGEST_SEED) + time) + origin);
   }
 
   private void addToLeaf(int leaf, long digest) {
@@ -155,24 +167,74 @@ final class Shelf {
   }
 
   boolean isEmpty() {
-    return keys + tombstones + hints == 0 && note.epoch() == 0;
+    return keys + tombstones + hints == 0 && note.epoch() == 0 && !hasLosses();
+  }
+
+  // After a loss of writes.
+
+  boolean hasLosses() {
+    return hasStaleCounts || !damaged.isEmpty();
+  }
+
+  boolean hasStaleCounts() {
+    return hasStaleCounts;
+  }
+
+  /** Whether the note's epoch began after all losses. Anti-entropy waits for that. */
+  boolean isFenced() {
+    return damaged.isFenced(note.epoch());
+  }
+
+  /**
+   * Whether a lost tombstone, which the other copies may still forget, could be newer than a write.
+   */
+  boolean mayResurrect(int leaf, long time) {
+    return !isFenced() && damaged.mayPrecedeLoss(leaf, time);
+  }
+
+  /** Sets the digest of a damaged leaf to the digest of its remaining items. */
+  void correctLeaf(int leaf, long digest) {
+    long lostDigest = leafDigests[leaf] - digest;
+    addToLeaf(leaf, -lostDigest);
+    hasStaleCounts |= lostDigest != 0;
+    damaged.measured(leaf, lostDigest);
+  }
+
+  void correctCounts(CopyCount.Counts counts) {
+    tombstones = counts.tombstones;
+    keys = -tombstones;
+    for (int partition = 0; partition < copied.length; partition++) {
+      copied[partition] = counts.byPartition[partition];
+      keys += copied[partition];
+    }
+    oldestTombstone = tombstones == 0 ? Long.MAX_VALUE : oldestTombstone;
+    hasStaleCounts = false;
   }
 
   // In snapshots. Hints and the note stay in memory, and are counted when they are loaded.
 
   int rows() {
+    return damaged.size() + summaryRows();
+  }
+
+  private int summaryRows() {
     return keys + tombstones == 0 ? 0 : 1 + Math.ceilDiv(usedLeaves, LEAVES_IN_ROW);
   }
 
   int rowsBytes() {
-    return rows() == 0 ? 0 : rows() * Items.HEADER_BYTES + COUNTS_BYTES + usedLeaves * LEAF_BYTES;
+    int summaryBytes = summaryRows() == 0 ? 0 : COUNTS_BYTES + usedLeaves * LEAF_BYTES;
+    return rows() * Items.HEADER_BYTES + damaged.size() * DamagedLeaves.LEAF_BYTES + summaryBytes;
   }
 
   void putRows(ByteBuffer rows, int keyspace) {
-    if (rows() == 0) {
+    for (int leaf : damaged.leaves()) {
+      beginRow(rows, keyspace, DAMAGED_LEAF, DamagedLeaves.LEAF_BYTES);
+      damaged.encode(leaf, rows);
+    }
+    if (summaryRows() == 0) {
       return;
     }
-    beginRow(rows, keyspace, COUNTS, COUNTS_BYTES);
+    beginRow(rows, keyspace, hasStaleCounts ? STALE_COUNTS : COUNTS, COUNTS_BYTES);
     rows.putLong(keys).putLong(tombstones).putLong(newest).putLong(oldestTombstone);
     for (long count : copied) {
       rows.putLong(count);
@@ -196,7 +258,11 @@ final class Shelf {
 
   void loadRow(ByteBuffer buffer, int row) {
     ByteBuffer value = buffer.slice(Items.valueOffset(buffer, row), Items.valueLength(buffer, row));
-    if (Items.changed(buffer, row) == COUNTS) {
+    long kind = Items.changed(buffer, row);
+    if (kind == DAMAGED_LEAF) {
+      damaged.decode(value);
+    } else if (kind != LEAVES) {
+      hasStaleCounts = kind == STALE_COUNTS;
       keys = value.getLong();
       tombstones = value.getLong();
       newest = value.getLong();

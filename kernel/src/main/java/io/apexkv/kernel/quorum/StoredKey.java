@@ -2,6 +2,7 @@ package io.apexkv.kernel.quorum;
 
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.map.Keyspace;
+import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.wire.KeyspaceFrames;
 import java.nio.ByteBuffer;
 
@@ -35,6 +36,15 @@ final class StoredKey {
   static void putPrefix(ByteBuffer buffer, int key, int keyspace, int area, int leaf) {
     buffer.putChar(key, (char) keyspace).putChar(key + 4, (char) leaf);
     putArea(buffer, key, area);
+  }
+
+  /** The copies in the leaves {@code [from, to)}. */
+  static KeySpan leaves(int keyspace, int from, int to) {
+    KeySpan span =
+        new KeySpan(ByteBuffer.allocate(PREFIX_BYTES), ByteBuffer.allocate(PREFIX_BYTES), false);
+    putPrefix(span.lower(), 0, keyspace, COPY, from);
+    putPrefix(span.upper(), 0, keyspace, COPY, to);
+    return span;
   }
 
   static void putArea(ByteBuffer buffer, int key, int area) {

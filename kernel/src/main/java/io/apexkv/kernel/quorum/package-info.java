@@ -16,6 +16,7 @@
  *   <li>In a sloppy keyspace, a <i>stand-in</i> keeps a <i>hint</i> for a copy that is away. {@link
  *       io.apexkv.kernel.quorum.Handoff} delivers it later.
  *   <li>{@link io.apexkv.kernel.quorum.AntiEntropy} compares copies, and fills new ones.
+ *   <li>{@link io.apexkv.kernel.quorum.LeafRepair} restores the writes of corrupt table blocks.
  *   <li>{@link io.apexkv.kernel.quorum.Forgetting} decides which tombstones may go, and the {@link
  *       io.apexkv.kernel.quorum.Cleaner} removes them.
  *   <li>The {@link io.apexkv.kernel.quorum.PlacementView} says which servers have the copies.

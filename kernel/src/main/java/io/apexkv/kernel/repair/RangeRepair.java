@@ -66,6 +66,7 @@ public final class RangeRepair implements PeerReceiver {
   private final LsmStore lsm;
   private final Outbox outbox;
   private final StateRepair stateRepair;
+  private final QuorumBlockRepair copies;
   private final Transfers transfers;
   private final RepairTracker repairs;
   private final long timeoutNanos;
@@ -81,6 +82,7 @@ public final class RangeRepair implements PeerReceiver {
       LsmStore lsm,
       Outbox outbox,
       StateRepair stateRepair,
+      QuorumBlockRepair copies,
       Transfers transfers,
       RepairTracker repairs) {
     this.config = config;
@@ -89,6 +91,7 @@ public final class RangeRepair implements PeerReceiver {
     this.lsm = lsm;
     this.outbox = outbox;
     this.stateRepair = stateRepair;
+    this.copies = copies;
     this.transfers = transfers;
     this.repairs = repairs;
     timeoutNanos = config.timing().electionTimeoutNanos();
@@ -96,6 +99,7 @@ public final class RangeRepair implements PeerReceiver {
 
   /** Runs after entries are applied and before the log is staged, except during shutdown. */
   public void flush(long nowNanos) {
+    copies.flush(nowNanos);
     if (watched.isEmpty() && lsm.activeRepairs().isEmpty()) {
       return;
     }
@@ -127,8 +131,13 @@ public final class RangeRepair implements PeerReceiver {
   private void request(long nowNanos, Watched each) {
     GroupView view = each.group.view();
     List<GapPatch> patches = each.repair.openPatches();
-    boolean canFetch =
-        view.group() != Config.LOCAL_GROUP && wal.notes().level() >= ClusterLevel.THREE;
+    boolean canFetch = wal.notes().level() >= ClusterLevel.THREE;
+    if (view.group() == Config.LOCAL_GROUP) {
+      if (!patches.isEmpty() && !(canFetch && copies.dropGaps(nowNanos, each.repair))) {
+        stateRepair.discardState(DamagedPart.TABLE, Config.LOCAL_GROUP, 0);
+      }
+      return;
+    }
     if (!patches.isEmpty() && !isAlone(view) && !canFetch) {
       stateRepair.discardState(DamagedPart.TABLE, view.group(), 0);
       return;
@@ -185,7 +194,7 @@ public final class RangeRepair implements PeerReceiver {
   }
 
   public long nextDeadlineNanos() {
-    return watched.isEmpty() ? TimerQueue.NONE : roundAtNanos;
+    return Math.min(copies.nextDeadlineNanos(), watched.isEmpty() ? TimerQueue.NONE : roundAtNanos);
   }
 
   /** Takes RANGE_WANTED and RANGE_PAGE. */

@@ -39,6 +39,11 @@ public interface KeySchema {
   /** The order of the secondary index. */
   int compareIndexed(ValueRef one, ValueRef other);
 
+  /** Whether keys are lost, so that the totals and the extra rows do not follow from the items. */
+  default boolean hasLosses() {
+    return false;
+  }
+
   /** The number of extra manifest rows. They hold statistics, because a restart reads no table. */
   default int ownRows() {
     return 0;

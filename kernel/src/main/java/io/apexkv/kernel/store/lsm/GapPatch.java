@@ -120,7 +120,7 @@ public final class GapPatch {
   }
 
   /** Newer runs only keep the patch small, so they can be left out if they are corrupt too. */
-  private LsmVersion otherRuns() {
+  LsmVersion otherRuns() {
     LsmVersion current = engine.versions().current();
     List<SortedRun> runs = new ArrayList<>(current.runs());
     runs.subList(0, current.positionOf(run) + 1).removeIf(engine.versions()::isDamaged);
@@ -154,6 +154,13 @@ public final class GapPatch {
     upper.rest = rest.from(bound);
     rest = rest.until(bound);
     return upper;
+  }
+
+  /** Sets all items at once, in key order. They fill their buffer. */
+  void complete(ByteBuffer items) {
+    pages.add(items);
+    bytes += items.capacity();
+    rest = null;
   }
 
   void dropHeldPage() {

@@ -3,6 +3,7 @@ package io.apexkv.kernel.store.lsm;
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.BucketDigests;
 import io.apexkv.kernel.store.CopiedPage;
 import io.apexkv.kernel.store.DamagedRange;
 import io.apexkv.kernel.store.GrowingBuffer;
@@ -33,6 +34,7 @@ public final class GroupRepair {
 
   private final List<Runnable> blocked = new ArrayList<>();
   private final List<KeySpan> givenUp = new ArrayList<>();
+  private @Nullable GapDrop drop;
   private boolean hasCorruptTables;
   private boolean isStuck;
 
@@ -293,6 +295,38 @@ public final class GroupRepair {
     if (hasCorruptTables && !givenUp.contains(span)) {
       givenUp.add(span);
     }
+  }
+
+  /**
+   * Does a step of a {@link GapDrop} for the first open gap.
+   *
+   * @return false if that would lose too much
+   */
+  public boolean dropGaps(BucketDigests digests) {
+    for (TableRepair table : tables) {
+      for (GapPatch patch : table.patches) {
+        if (patch.rest() != null && !table.hasEnded()) {
+          drop = drop != null && drop.isOf(patch) ? drop : new GapDrop(table, patch, digests);
+          return drop.step();
+        }
+      }
+    }
+    drop = null;
+    return true;
+  }
+
+  /** Reads the first page of a range, in which values may be truncated. */
+  void scanKeys(KeySpan span, LsmVersion runs, Consumer<@Nullable CopiedPage> then) {
+    int maxKeys = knobs.get(Knob.QUORUM_GC_ITEMS);
+    LsmVersion files = versions.current();
+    files.retain();
+    diskTier.scan(
+        runs,
+        new PageBuilder(span, maxKeys, chunkBytes / 8, Long.MIN_VALUE, false, knobs),
+        page -> {
+          files.release();
+          then.accept(page);
+        });
   }
 
   // Pages.

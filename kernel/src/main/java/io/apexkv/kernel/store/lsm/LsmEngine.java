@@ -415,6 +415,7 @@ final class LsmEngine extends ForwardingEngine {
         && !isFlushing
         && !versions.isInvalid()
         && versions.current().isEmpty()
+        && !schema.hasLosses()
         && memtable.size() == size) {
       diskTier.unpin();
       isTiered = false;

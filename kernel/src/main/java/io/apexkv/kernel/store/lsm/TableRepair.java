@@ -31,6 +31,7 @@ final class TableRepair {
   private final long generation;
   private boolean isSurveyed;
   private boolean isCancelled;
+  private long intactBytes;
 
   TableRepair(LsmEngine engine, SortedRun run, int position, BlockReader reads, int chunkBytes) {
     this.engine = engine;
@@ -52,6 +53,7 @@ final class TableRepair {
   void survey() {
     ValueRef item = new ValueRef();
     while (!isSurveyed && survey.peek(item) == TableSource.Next.ITEM) {
+      intactBytes += item.itemBytes();
       survey.advance(item);
     }
     if (!isSurveyed && survey.peek(item) == TableSource.Next.END) {
@@ -78,6 +80,11 @@ final class TableRepair {
       }
     }
     return isSurveyed && !hasEnded();
+  }
+
+  /** The size of the items that the survey has not read. */
+  long unreadableBytes() {
+    return table.itemBytes() - intactBytes;
   }
 
   long patchBytes() {

@@ -59,7 +59,7 @@ final class TableRewrite implements TableSource {
   @Override
   public Next peek(ValueRef item) {
     Next next = intact.peek(item);
-    if (hasNewGap()) {
+    if (hasNewGap() || (next == Next.END && checkedGaps < repair.survey.gaps().size())) {
       repair.cancel();
     }
     if (next == Next.WAIT) {

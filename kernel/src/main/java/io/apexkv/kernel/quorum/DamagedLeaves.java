@@ -1,0 +1,165 @@
+package io.apexkv.kernel.quorum;
+
+import java.nio.ByteBuffer;
+import java.util.BitSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * The Merkle leaves of one keyspace from which a corrupt table block may have removed writes. In a
+ * damaged leaf, an absent key may be a lost key. {@link LeafRepair} describes the repair.
+ */
+final class DamagedLeaves {
+
+  /** The encoded size of one leaf. */
+  static final int LEAF_BYTES = Character.BYTES + 4 * Long.BYTES + 2;
+
+  /** The time of an absent key, for {@link #untrustedUpTo}. */
+  static final long ABSENT = -1;
+
+  private static final int NO_FENCE = Integer.MAX_VALUE;
+
+  private static final class Loss {
+    /** No lost write is newer. */
+    long newestTime;
+
+    /** Whether the leaf's digest may still include lost writes. */
+    boolean isUnmeasured;
+
+    /** Whether the leaf has taken a write that may be older than a lost write of its key. */
+    boolean mayBeStale;
+
+    // Sums of the digests of writes.
+    long lost;
+    long skipped;
+    long restored;
+
+    /** A crash during a repair makes the replay skip exactly the lost writes. */
+    boolean isRestored() {
+      return !isUnmeasured && restored == (skipped == lost ? lost : lost + skipped);
+    }
+  }
+
+  private final TreeMap<Integer, Loss> losses = new TreeMap<>();
+
+  /** An epoch that began after the last loss. It is not persisted. */
+  private int fenceEpoch = NO_FENCE;
+
+  boolean isEmpty() {
+    return losses.isEmpty();
+  }
+
+  int size() {
+    return losses.size();
+  }
+
+  boolean contains(int leaf) {
+    return !isEmpty() && losses.containsKey(leaf);
+  }
+
+  /** A view in ascending order. Removing a leaf ends its repair. */
+  Set<Integer> leaves() {
+    return losses.keySet();
+  }
+
+  BitSet toBitSet() {
+    BitSet bits = new BitSet();
+    leaves().forEach(bits::set);
+    return bits;
+  }
+
+  /** Records that a leaf may be about to lose writes up to a time. */
+  void add(int leaf, long newestTime) {
+    Loss loss = losses.computeIfAbsent(leaf, _ -> new Loss());
+    loss.newestTime = Math.max(loss.newestTime, newestTime);
+    loss.isUnmeasured = true;
+    fenceEpoch = NO_FENCE;
+  }
+
+  /** The first leaf that awaits {@link #measured}; -1 if there is none. */
+  int firstUnmeasured() {
+    for (Map.Entry<Integer, Loss> each : losses.entrySet()) {
+      if (each.getValue().isUnmeasured) {
+        return each.getKey();
+      }
+    }
+    return -1;
+  }
+
+  /** Records by how much a leaf's digest exceeded the digest of its remaining items. */
+  void measured(int leaf, long lostDigest) {
+    Loss loss = get(leaf);
+    loss.isUnmeasured = false;
+    loss.lost += lostDigest;
+    loss.restored = lostDigest == 0 ? loss.restored : 0; // restored writes may be lost again
+    endIfRestored(leaf);
+  }
+
+  boolean needsFence() {
+    return !isEmpty() && fenceEpoch == NO_FENCE;
+  }
+
+  void fence(int epoch) {
+    fenceEpoch = epoch;
+  }
+
+  /** Whether an epoch began after all losses. */
+  boolean isFenced(int epoch) {
+    return isEmpty() || epoch >= fenceEpoch;
+  }
+
+  /** Whether a write could be older than a lost write, or be a lost write. */
+  boolean mayPrecedeLoss(int leaf, long time) {
+    return contains(leaf) && time <= get(leaf).newestTime;
+  }
+
+  /** Records that a logged write was not stored, so that it counts as lost. */
+  void skipped(int leaf, long digest) {
+    get(leaf).skipped += digest;
+  }
+
+  /** Records how a write that {@link #mayPrecedeLoss} has changed the leaf's digest. */
+  void restored(int leaf, long digestChange) {
+    get(leaf).restored += digestChange;
+    get(leaf).mayBeStale = true;
+    endIfRestored(leaf);
+  }
+
+  /** A read in this leaf must fail if its result has this time or a lower time. */
+  long untrustedUpTo(int leaf) {
+    if (!contains(leaf)) {
+      return Long.MIN_VALUE;
+    }
+    return get(leaf).mayBeStale ? get(leaf).newestTime : ABSENT;
+  }
+
+  private void endIfRestored(int leaf) {
+    if (get(leaf).isRestored()) {
+      losses.remove(leaf);
+    }
+  }
+
+  private Loss get(int leaf) {
+    return Objects.requireNonNull(losses.get(leaf));
+  }
+
+  void encode(int leaf, ByteBuffer out) {
+    Loss loss = get(leaf);
+    out.putChar((char) leaf).putLong(loss.newestTime);
+    out.putLong(loss.lost).putLong(loss.skipped).putLong(loss.restored);
+    out.put((byte) (loss.isUnmeasured ? 1 : 0)).put((byte) (loss.mayBeStale ? 1 : 0));
+  }
+
+  void decode(ByteBuffer in) {
+    Loss loss = new Loss();
+    losses.put((int) in.getChar(), loss);
+    loss.newestTime = in.getLong();
+    loss.lost = in.getLong();
+    loss.skipped = in.getLong();
+    loss.restored = in.getLong();
+    loss.isUnmeasured = in.get() != 0;
+    loss.mayBeStale = in.get() != 0;
+  }
+}

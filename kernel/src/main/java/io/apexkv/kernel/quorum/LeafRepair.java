@@ -1,0 +1,209 @@
+package io.apexkv.kernel.quorum;
+
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.CorruptRange;
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
+import io.apexkv.kernel.map.Keyspace;
+import io.apexkv.kernel.map.KeyspaceTable;
+import io.apexkv.kernel.store.BucketDigests;
+import io.apexkv.kernel.store.KeySpan;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Refills the {@link DamagedLeaves} of all keyspaces, once the store has dropped the unreadable
+ * keys. The server serves its other keys throughout.
+ *
+ * <ol>
+ *   <li><em>Measure.</em> A scan of each leaf yields the digest of its lost writes.
+ *   <li><em>Fence.</em> A new epoch ends the requests that count a lost write as acknowledged. In
+ *       that epoch no further tombstone is forgotten, so a stale copy cannot resurrect a key.
+ *   <li><em>Refill.</em> {@link AntiEntropy} pulls from {@link QuorumRule#sourcesOfRefill} intact
+ *       copies of the leaf, or until the restored writes have the digest of the lost writes.
+ *   <li><em>Recount.</em> A background scan corrects the key counts.
+ * </ol>
+ */
+public final class LeafRepair {
+
+  private final Knobs knobs;
+  private final PlacementView copyMap;
+  private final LocalLog log;
+  private final Registers registers;
+  private final AntiEntropy antiEntropy;
+  private final LeafDigests digests;
+
+  LeafRepair(
+      Knobs knobs,
+      PlacementView copyMap,
+      LocalLog log,
+      Registers registers,
+      AntiEntropy antiEntropy) {
+    this.knobs = knobs;
+    this.copyMap = copyMap;
+    this.log = log;
+    this.registers = registers;
+    this.antiEntropy = antiEntropy;
+    digests = new LeafDigests(registers);
+  }
+
+  public BucketDigests digests() {
+    return digests;
+  }
+
+  /** Whether any step is left. */
+  public boolean isActive() {
+    return registers.hasLosses();
+  }
+
+  public boolean hasDamagedLeaves() {
+    return !damagedKeyspaces().isEmpty();
+  }
+
+  public boolean isMeasuring() {
+    return !keyspaces(shelf -> shelf.damaged.firstUnmeasured() >= 0).isEmpty();
+  }
+
+  /**
+   * Does a step of a measurement or of the recount. No table may be under repair.
+   *
+   * @return false if there is nothing to scan
+   */
+  public boolean scan() {
+    for (int keyspace : damagedKeyspaces()) {
+      int leaf = shelf(keyspace).damaged.firstUnmeasured();
+      if (leaf >= 0) {
+        scan(
+            StoredKey.leaves(keyspace, leaf, leaf + 1),
+            count -> shelf(keyspace).correctLeaf(leaf, count.digest()));
+        return true;
+      }
+    }
+    boolean needsRecount = !keyspaces(Shelf::hasStaleCounts).isEmpty();
+    if (needsRecount) {
+      scan(new KeySpan(KeySpan.OPEN, KeySpan.OPEN, false), registers::correctCounts);
+    }
+    return needsRecount;
+  }
+
+  private void scan(KeySpan span, Consumer<CopyCount> whenComplete) {
+    CopyCount count = registers.count(span);
+    if (count.step(knobs.get(Knob.QUORUM_GC_ITEMS))) {
+      registers.endCount();
+      whenComplete.accept(count);
+    }
+  }
+
+  public boolean needsFence() {
+    return !keyspaces(shelf -> shelf.damaged.needsFence()).isEmpty();
+  }
+
+  /** Takes epochs that were requested after the last measurement. */
+  public void fence(KeyspaceTable table) {
+    for (Keyspace keyspace : table.rows()) {
+      Shelf shelf = registers.shelf(keyspace.id());
+      if (shelf != null && shelf.damaged.needsFence()) {
+        shelf.damaged.fence(keyspace.epoch());
+      }
+    }
+  }
+
+  /**
+   * Ends the repair of the leaves that are refilled or no longer needed. All must be measured.
+   *
+   * @return whether a pull is pending that may refill further leaves
+   */
+  public boolean endRefilled() {
+    boolean isPulling = false;
+    for (int keyspace : damagedKeyspaces()) {
+      Set<Integer> leaves = shelf(keyspace).damaged.leaves();
+      PreferenceLists lists = fencedLists(keyspace);
+      if (copyMap.map().keyspaces().isDropped(keyspace)) {
+        leaves.clear();
+      } else if (lists != null) {
+        leaves.removeIf(leaf -> antiEntropy.isRefilled(lists, leaf));
+        isPulling |= !antiEntropy.hasPulledAll(lists) && !antiEntropy.isFull(lists);
+      }
+    }
+    return isPulling;
+  }
+
+  /** The runs of adjacent damaged leaves. Only a stuck repair has lost ranges. */
+  public List<CorruptRange> ranges(boolean isStuck) {
+    List<CorruptRange> ranges = new ArrayList<>();
+    for (int keyspace : damagedKeyspaces()) {
+      BitSet leaves = shelf(keyspace).damaged.toBitSet();
+      boolean isLost = isStuck && hasPulledAll(keyspace);
+      for (int from = leaves.nextSetBit(0); from >= 0; ) {
+        int to = leaves.nextClearBit(from);
+        KeySpan span = StoredKey.leaves(keyspace, from, to);
+        ranges.add(new CorruptRange(Config.LOCAL_GROUP, span.lower(), span.upper(), isLost, false));
+        from = leaves.nextSetBit(to);
+      }
+    }
+    return ranges;
+  }
+
+  /** Accepts the loss in the leaves of a range, unless a reachable copy may still have more. */
+  public void giveUp(KeySpan span) {
+    for (int keyspace : damagedKeyspaces()) {
+      if (hasPulledAll(keyspace)) {
+        shelf(keyspace)
+            .damaged
+            .leaves()
+            .removeIf(
+                leaf ->
+                    span.contains(
+                        StoredKey.leaves(keyspace, leaf, leaf).lower(), 0, StoredKey.PREFIX_BYTES));
+      }
+    }
+  }
+
+  /**
+   * Appends an entry without effect. A snapshot that covers it has the repairs that have ended.
+   *
+   * @return as {@link LocalLog#append}
+   */
+  public long appendBarrier() {
+    ByteBuffer op = ByteBuffer.allocate(RegisterOp.STAMP_BYTES + StoredKey.PREFIX_BYTES);
+    RegisterOp.putKind(op, 0, RegisterOp.Kind.REMOVE, 0);
+    RegisterOp.putLengths(op, 0, StoredKey.PREFIX_BYTES, 0);
+    StoredKey.putPrefix(op, RegisterOp.key(0), 0, StoredKey.NOTE, 0); // no keyspace has id 0
+    return log.append(op, 0);
+  }
+
+  private boolean hasPulledAll(int keyspace) {
+    PreferenceLists lists = fencedLists(keyspace);
+    return lists != null && antiEntropy.hasPulledAll(lists);
+  }
+
+  private @Nullable PreferenceLists fencedLists(int keyspace) {
+    PreferenceLists lists = copyMap.placed().get(keyspace);
+    return lists == null || registers.served(lists) == null ? null : lists;
+  }
+
+  private List<Integer> damagedKeyspaces() {
+    return keyspaces(shelf -> !shelf.damaged.isEmpty());
+  }
+
+  private List<Integer> keyspaces(Predicate<Shelf> test) {
+    List<Integer> matching = new ArrayList<>();
+    for (long keyspace : registers.keyspaces()) {
+      if (test.test(shelf((int) keyspace))) {
+        matching.add((int) keyspace);
+      }
+    }
+    return matching;
+  }
+
+  private Shelf shelf(int keyspace) {
+    return Objects.requireNonNull(registers.shelf(keyspace));
+  }
+}

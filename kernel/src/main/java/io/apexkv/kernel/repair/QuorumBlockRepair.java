@@ -1,0 +1,192 @@
+package io.apexkv.kernel.repair;
+
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.CorruptRange;
+import io.apexkv.kernel.DamagedPart;
+import io.apexkv.kernel.Lifecycle;
+import io.apexkv.kernel.RepairTracker;
+import io.apexkv.kernel.StallDetector;
+import io.apexkv.kernel.Timing;
+import io.apexkv.kernel.base.TimerQueue;
+import io.apexkv.kernel.quorum.LeafRepair;
+import io.apexkv.kernel.raft.GroupView;
+import io.apexkv.kernel.raft.Groups;
+import io.apexkv.kernel.replica.KeyspaceService;
+import io.apexkv.kernel.replica.MapService;
+import io.apexkv.kernel.store.KeySpan;
+import io.apexkv.kernel.store.lsm.GroupRepair;
+import io.apexkv.kernel.store.lsm.LsmStore;
+import io.apexkv.kernel.store.snapshot.SnapshotHeader;
+import io.apexkv.kernel.store.snapshot.Snapshots;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Drives and reports the repair of corrupt table blocks in the local group. The unreadable keys are
+ * dropped without any peer, so the log never waits for another server, not even during replay.
+ * {@link LeafRepair} then restores them.
+ */
+public final class QuorumBlockRepair {
+
+  private static final long GROUP = Config.LOCAL_GROUP;
+
+  /** The pause between two pages that the repair waits for. */
+  private static final long SCAN_PAUSE_NANOS = 200_000;
+
+  /** The pause between two pages of the recount, which no request waits for. */
+  private static final long RECOUNT_PAUSE_NANOS = 10_000_000;
+
+  private final Timing timing;
+  private final Lifecycle life;
+  private final Groups groups;
+  private final LsmStore lsm;
+  private final Snapshots snapshots;
+  private final MapService maps;
+  private final KeyspaceService keyspaces;
+  private final EpochAdvancer epochs;
+  private final RepairTracker repairs;
+  private final StallDetector stallDetector;
+  private long stepAtNanos = TimerQueue.NONE;
+
+  /** Open from the first damaged leaf until a snapshot has none. */
+  private RepairTracker.@Nullable Row report;
+
+  private boolean isStuck;
+  private boolean hasRequestedEpochs;
+
+  /** See {@link LeafRepair#appendBarrier}; 0 until it is appended. */
+  private long barrierIndex;
+
+  public QuorumBlockRepair(
+      Timing timing,
+      Lifecycle life,
+      Groups groups,
+      LsmStore lsm,
+      Snapshots snapshots,
+      MapService maps,
+      KeyspaceService keyspaces,
+      EpochAdvancer epochs,
+      RepairTracker repairs) {
+    this.timing = timing;
+    this.life = life;
+    this.groups = groups;
+    this.lsm = lsm;
+    this.snapshots = snapshots;
+    this.maps = maps;
+    this.keyspaces = keyspaces;
+    this.epochs = epochs;
+    this.repairs = repairs;
+    stallDetector = new StallDetector(timing);
+  }
+
+  /** See {@link GroupRepair#dropGaps}. */
+  boolean dropGaps(long nowNanos, GroupRepair repair) {
+
+    stepAtNanos = Math.min(stepAtNanos, nowNanos + SCAN_PAUSE_NANOS);
+    return repair.dropGaps(leaves().digests());
+  }
+
+  void flush(long nowNanos) {
+    boolean isDue =
+        stepAtNanos == TimerQueue.NONE
+            ? keyspaces.node() != null && leaves().isActive()
+            : nowNanos >= stepAtNanos;
+    if (!isDue) {
+      return;
+    }
+    GroupView view = groups.group(GROUP).view();
+    stepAtNanos = nowNanos + timing.heartbeatNanos();
+    if (view.isStateLost()) {
+      closeReport(); // a rebuild has taken over
+    } else if (!view.isLoading()) {
+      step(nowNanos, view);
+    }
+  }
+
+  private void step(long nowNanos, GroupView view) {
+    LeafRepair leaves = leaves();
+    boolean isMeasuring = leaves.isMeasuring();
+    if (leaves.hasDamagedLeaves()) {
+      barrierIndex = 0;
+      if (report == null) {
+        report = repairs.own(DamagedPart.TABLE, GROUP, null, 0);
+        stallDetector.reset(nowNanos);
+      }
+      hasRequestedEpochs &= !isMeasuring;
+      monitor(nowNanos, report, isMeasuring || refill(nowNanos));
+    } else if (report != null) {
+      monitor(nowNanos, report, true);
+      awaitSnapshot(view);
+    }
+    if (!Objects.requireNonNull(lsm.repairOf(GROUP)).isActive() && leaves.scan()) {
+      stepAtNanos = nowNanos + (isMeasuring ? SCAN_PAUSE_NANOS : RECOUNT_PAUSE_NANOS);
+    } else if (report == null && !leaves.isActive()) {
+      stepAtNanos = TimerQueue.NONE;
+    }
+  }
+
+  /** Returns whether the refill progresses. */
+  private boolean refill(long nowNanos) {
+    if (leaves().needsFence() && !maps.isReplaying()) {
+      if (!hasRequestedEpochs) {
+        hasRequestedEpochs = true;
+        epochs.forget();
+      }
+      if (epochs.await(nowNanos, life.bootId())) {
+        leaves().fence(maps.map().keyspaces());
+      }
+    }
+    return leaves().endRefilled() || !groups.group(GROUP).leadsUpToDate();
+  }
+
+  private void monitor(long nowNanos, RepairTracker.Row open, boolean progresses) {
+    boolean wasStuck = isStuck;
+    isStuck = stallDetector.isStuck(nowNanos, progresses);
+    if (isStuck) {
+      open.stuck();
+    } else if (wasStuck) {
+      repairs.resumed(GROUP);
+    }
+  }
+
+  /** Until then a restart would find the leaves damaged again. */
+  private void awaitSnapshot(GroupView view) {
+    SnapshotHeader newest = snapshots.newest(GROUP);
+    if (barrierIndex == 0) {
+      barrierIndex = leaves().appendBarrier();
+    } else if (newest != null && newest.index() >= barrierIndex) {
+      closeReport();
+    } else if (view.appliedIndex() >= barrierIndex) {
+      snapshots.want(GROUP, barrierIndex);
+    }
+  }
+
+  private void closeReport() {
+    if (report != null) {
+      report.repaired();
+    }
+    report = null;
+    isStuck = false;
+  }
+
+  long nextDeadlineNanos() {
+    return stepAtNanos;
+  }
+
+  /** The damaged leaves. */
+  public List<CorruptRange> ranges() {
+    return report == null ? List.of() : leaves().ranges(isStuck);
+  }
+
+  /** Accepts the loss in those parts of a range that are reported as lost. */
+  public void giveUp(KeySpan span) {
+    if (isStuck) {
+      leaves().giveUp(span);
+    }
+  }
+
+  private LeafRepair leaves() {
+    return Objects.requireNonNull(keyspaces.node()).leafRepair();
+  }
+}

@@ -1,0 +1,104 @@
+package io.apexkv.kernel.store.lsm;
+
+import io.apexkv.kernel.store.BucketDigests;
+import io.apexkv.kernel.store.CopiedPage;
+import io.apexkv.kernel.store.GrowingBuffer;
+import io.apexkv.kernel.store.KeySpan;
+import io.apexkv.kernel.store.ValueRef;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Completes a {@link GapPatch} without peers, so that the unreadable keys become absent. It scans
+ * the gap's range in the other runs. In a bucket whose digest differs, it adds a tombstone for each
+ * key that the gap may hold. So no older value reappears.
+ */
+final class GapDrop {
+
+  /** A larger loss suggests a failing device, whose data may become readable again. */
+  private static final int MAX_TABLE_LOSS_BYTES = 4 << 20;
+
+  private final TableRepair table;
+  private final GapPatch patch;
+  private final BucketDigests digests;
+  private final GrowingBuffer tombstones = new GrowingBuffer();
+  private final TombstoneEncoder encoder = new TombstoneEncoder();
+  private KeySpan rest;
+  private boolean isReading;
+
+  // The bucket that is being scanned.
+  private long bucket;
+  private long digest;
+  private final GrowingBuffer candidates = new GrowingBuffer();
+
+  GapDrop(TableRepair table, GapPatch patch, BucketDigests digests) {
+    this.table = table;
+    this.patch = patch;
+    this.digests = digests;
+    rest = patch.gap().span();
+    bucket = digests.bucketOf(rest.lower());
+  }
+
+  /** Whether the patch is complete or obsolete. */
+  private boolean hasEnded() {
+    return patch.rest() == null || table.hasEnded() || !table.patches.contains(patch);
+  }
+
+  boolean isOf(GapPatch other) {
+    return patch.equals(other);
+  }
+
+  /** Scans the next page, unless one is in flight. Returns false if the loss is too large. */
+  boolean step() {
+    if (table.unreadableBytes() + table.patchBytes() + tombstones.length() > MAX_TABLE_LOSS_BYTES) {
+      return false;
+    }
+    if (!isReading) {
+      isReading = true;
+      table.engine.repair().scanKeys(rest, patch.otherRuns(), this::scanned);
+    }
+    return true;
+  }
+
+  private void scanned(@Nullable CopiedPage page) {
+    isReading = false;
+    if (page == null || hasEnded()) {
+      return;
+    }
+    ValueRef item = new ValueRef();
+    for (boolean hasItem = page.first(item); hasItem; hasItem = page.step(item)) {
+      if (!table.engine.schema().staysInMemory(item.buffer(), item.keyOffset(), item.keyLength())) {
+        add(item);
+      }
+    }
+    // A tombstone in the memtable may now be all that hides an older value.
+    table.engine.memtable().clearUnflushed(rest.clip(page.rest()));
+    table.engine.repair().progressed();
+    if (page.rest().capacity() > 0) {
+      rest = rest.from(page.rest());
+    } else {
+      moveTo(rest.upper().capacity() == 0 ? Long.MAX_VALUE : digests.bucketOf(rest.upper()) + 1);
+      patch.complete(KeySpan.copyOf(tombstones.buffer(), 0, tombstones.length()));
+    }
+  }
+
+  private void add(ValueRef item) {
+    moveTo(digests.bucketOf(KeySpan.keyOf(item)));
+    digest += digests.digestOf(item);
+    if (patch.gap().mayContain(item.buffer(), item.keyOffset(), item.keyLength())) {
+      candidates.add(encoder.of(item));
+    }
+  }
+
+  private void moveTo(long nextBucket) {
+    if (nextBucket == bucket) {
+      return;
+    }
+    if (!digests.verify(bucket, digest)) {
+      tombstones.add(candidates.buffer(), 0, candidates.length());
+    }
+    digests.verifyEmpty(bucket + 1, nextBucket);
+    bucket = nextBucket;
+    digest = 0;
+    candidates.clear();
+  }
+}
