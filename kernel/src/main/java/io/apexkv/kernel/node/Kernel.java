@@ -4,6 +4,7 @@ import io.apexkv.kernel.AdminOrder;
 import io.apexkv.kernel.BootId;
 import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.Config;
+import io.apexkv.kernel.CorruptRange;
 import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.FileId;
@@ -519,6 +520,11 @@ public final class Kernel implements Inputs {
   /** The groups that have corrupt tables. */
   public List<GroupRepair> tableRepairs() {
     return List.copyOf(storage.lsm.activeRepairs());
+  }
+
+  /** The ranges of quorum copies that have lost writes in corrupt table blocks. */
+  public List<CorruptRange> damagedCopies() {
+    return repair.copies.ranges();
   }
 
   /** Whether any replica still needs entries that were lost to corruption. */

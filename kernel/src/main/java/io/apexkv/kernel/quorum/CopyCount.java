@@ -1,5 +1,6 @@
 package io.apexkv.kernel.quorum;
 
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.ItemPage;
@@ -10,7 +11,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Counts the stored items of a key range while writes continue. A page shows the state at the time

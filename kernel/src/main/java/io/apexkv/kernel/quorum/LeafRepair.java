@@ -4,6 +4,7 @@ import io.apexkv.kernel.Config;
 import io.apexkv.kernel.CorruptRange;
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.KeyspaceTable;
 import io.apexkv.kernel.store.BucketDigests;
@@ -16,7 +17,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Refills the {@link DamagedLeaves} of all keyspaces, once the store has dropped the unreadable

@@ -7,6 +7,7 @@ import io.apexkv.kernel.Lifecycle;
 import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.StallDetector;
 import io.apexkv.kernel.Timing;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.TimerQueue;
 import io.apexkv.kernel.quorum.LeafRepair;
 import io.apexkv.kernel.raft.GroupView;
@@ -20,7 +21,6 @@ import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.snapshot.Snapshots;
 import java.util.List;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Drives and reports the repair of corrupt table blocks in the local group. The unreadable keys are
@@ -32,7 +32,7 @@ public final class QuorumBlockRepair {
   private static final long GROUP = Config.LOCAL_GROUP;
 
   /** The pause between two pages that the repair waits for. */
-  private static final long SCAN_PAUSE_NANOS = 200_000;
+  private static final long SCAN_PAUSE_NANOS = 1_000_000;
 
   /** The pause between two pages of the recount, which no request waits for. */
   private static final long RECOUNT_PAUSE_NANOS = 10_000_000;

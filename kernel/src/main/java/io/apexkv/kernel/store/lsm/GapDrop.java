@@ -1,11 +1,11 @@
 package io.apexkv.kernel.store.lsm;
 
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.BucketDigests;
 import io.apexkv.kernel.store.CopiedPage;
 import io.apexkv.kernel.store.GrowingBuffer;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.ValueRef;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Completes a {@link GapPatch} without peers, so that the unreadable keys become absent. It scans

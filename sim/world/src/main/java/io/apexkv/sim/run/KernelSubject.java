@@ -1,6 +1,7 @@
 package io.apexkv.sim.run;
 
 import io.apexkv.kernel.Config;
+import io.apexkv.kernel.CorruptRange;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Host;
 import io.apexkv.kernel.Inputs;
@@ -215,6 +216,11 @@ public final class KernelSubject implements Subject {
   @Override
   public List<GroupRepair> tableRepairs() {
     return kernel.tableRepairs();
+  }
+
+  @Override
+  public List<CorruptRange> damagedCopies() {
+    return kernel.damagedCopies();
   }
 
   @Override

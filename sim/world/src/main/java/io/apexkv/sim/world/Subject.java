@@ -1,5 +1,6 @@
 package io.apexkv.sim.world;
 
+import io.apexkv.kernel.CorruptRange;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Inputs;
 import io.apexkv.kernel.RepairTracker;
@@ -70,6 +71,11 @@ public interface Subject {
 
   /** The damage that it has found and not repaired. */
   default List<RepairTracker.Open> openDamage() {
+    return List.of();
+  }
+
+  /** The ranges of its quorum copies that have lost writes in corrupt table blocks. */
+  default List<CorruptRange> damagedCopies() {
     return List.of();
   }
 

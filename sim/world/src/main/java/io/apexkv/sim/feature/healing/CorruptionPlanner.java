@@ -153,8 +153,12 @@ final class CorruptionPlanner {
         List.of(CorruptionKind.FLIPPED, CorruptionKind.ZEROED, CorruptionKind.UNREADABLE);
     for (long left = 1 + prng.below(3); left > 0; left--) {
       long atNanos = plan.safetyNanos() / 2 + prng.below(plan.safetyNanos() / 2);
+      int group =
+          !plan.keyspaces().isEmpty() && prng.chance(2, 3)
+              ? (int) Config.LOCAL_GROUP
+              : PlannedDamage.ANY_GROUP;
       for (int node = 0; node < plan.cluster().founders(); node++) {
-        int magnitude = new PlannedDamage(oneOf(kinds), CorruptionSite.TABLE).magnitude();
+        int magnitude = new PlannedDamage(oneOf(kinds), CorruptionSite.TABLE, group, 0).magnitude();
         faults.add(
             new Fault(
                 FaultKind.DAMAGE, atNanos, atNanos, 1 << node, 0, 0, magnitude, FaultTrigger.NONE));

@@ -1,9 +1,12 @@
 package io.apexkv.sim.feature.healing;
 
 import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.sim.disk.LsmImage;
+import io.apexkv.sim.plan.CorruptionKind;
 import io.apexkv.sim.world.SimNode;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -20,13 +23,32 @@ final class CorruptionTracker {
   /** By node: the groups whose own files were corrupted, and {@link #LOG} for the WAL. */
   private final List<SortedSet<Long>> hit = new ArrayList<>();
 
+  /** The nodes that have ever had corruption that justifies a rebuild of all quorum copies. */
+  private final BitSet mayRebuild = new BitSet();
+
   CorruptionTracker(int nodes) {
     for (int node = 0; node <= nodes; node++) {
       hit.add(new TreeSet<>());
     }
   }
 
-  void add(SimNode node, FileId file) {
+  /** Records an injection, at the cluster's current level. */
+  void add(SimNode node, FileId file, CorruptionKind kind, int level) {
+    add(node, file);
+    boolean isInTableBlocks =
+        file.kind() == FileId.Kind.TABLE
+            && kind != CorruptionKind.TRUNCATED
+            && kind != CorruptionKind.MISSING;
+    if (!isInTableBlocks || level < ClusterLevel.THREE) {
+      mayRebuild.set(node.id());
+    }
+  }
+
+  boolean mayRebuild(SimNode node) {
+    return mayRebuild.get(node.id());
+  }
+
+  private void add(SimNode node, FileId file) {
     switch (file.kind()) {
       case WAL -> hit.get(node.id()).add(LOG);
       case SNAPSHOT -> hit.get(node.id()).add(file.id() >>> 8);

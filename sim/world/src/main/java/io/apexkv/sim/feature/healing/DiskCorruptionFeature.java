@@ -55,6 +55,15 @@ public final class DiskCorruptionFeature implements Feature, WorldObserver {
       KIND.mark("damage in repair", "damage hit a node that was repairing");
   static final Mark CRASH_IN_REPAIR =
       KIND.mark("crash in repair", "a process died while it was repairing");
+  static final Mark LEAVES_REFILLED =
+      KIND.mark(
+          "leaves refilled",
+          "a server repaired the quorum copies of a corrupt table block",
+          Needs.TABLES
+              .and(Needs.LEVEL_3)
+              .and(Needs.PEERS)
+              .and(plan -> !plan.keyspaces().isEmpty()));
+
   static final Mark STOPPED_BY_DAMAGE =
       KIND.mark("stopped by damage", "the rules allowed no repair, and a node said so");
 
@@ -92,7 +101,7 @@ public final class DiskCorruptionFeature implements Feature, WorldObserver {
 
   @Override
   public void damaged(SimNode node, PlannedDamage damage, SectorRange range) {
-    tracker.add(node, range.file());
+    tracker.add(node, range.file(), damage.corruption(), world.newestMap().level());
     if (isRepairing(node)) {
       world.mark(DAMAGE_IN_REPAIR);
     }
@@ -111,6 +120,11 @@ public final class DiskCorruptionFeature implements Feature, WorldObserver {
         && group == Config.LOCAL_GROUP
         && context.plan().keyspaces().stream().anyMatch(PlannedKeyspace::hasQuorumOfOne)) {
       lackKeyspace.set(node.id());
+    }
+    if (event == Trace.DAMAGE_REPAIRED
+        && group == Config.LOCAL_GROUP
+        && DamageLocation.of(first).equals(new DamageLocation(DamagedPart.TABLE, null))) {
+      world.mark(LEAVES_REFILLED);
     }
     if (event == Trace.SCRUBBED) {
       scrubs.ended(node.id());

@@ -4,6 +4,7 @@ import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.Configuration.Row;
@@ -29,7 +30,8 @@ import java.util.stream.IntStream;
  *       entries or state, no other replica can supply them.
  *   <li>A key has no intact copy; see {@link LostKeys}. Corrupt table blocks excuse nothing else.
  *   <li>A server has lost its copies of a quorum keyspace, and the others can't vouch for them: R
- *       or W is 1, or another server is dead or has lost its copies too.
+ *       or W is 1, or another server is dead or has lost its copies too. Corrupt table blocks on
+ *       two servers count only if they hit the same Merkle leaf.
  * </ul>
  *
  * <p>A loss counts only if the {@link CorruptionTracker} explains it. A single corrupted node that
@@ -56,7 +58,7 @@ final class UnavailabilityRules {
       if (lacksSuperblock(node) && node.subject() == null) {
         return "node " + node.id() + " has no superblock";
       }
-      if (isRefilling(node) && !canRefill(node)) {
+      if ((isRefilling(node) || !damagedCopies(node).isEmpty()) && !canRefill(node)) {
         return "node " + node.id() + " can't get its copies back";
       }
     }
@@ -95,11 +97,35 @@ final class UnavailabilityRules {
 
   private boolean isRefilling(SimNode node) {
     return tracker.hasHit(node, Config.LOCAL_GROUP)
+        && (tracker.mayRebuild(node) || world.plan().cluster().isUnsafe())
         && open(node).stream()
             .anyMatch(
                 open ->
-                    open.group() == Config.LOCAL_GROUP
-                        || open.place().part() == DamagedPart.LOCAL_GROUP);
+                    open.place().part() == DamagedPart.LOCAL_GROUP
+                        || (open.group() == Config.LOCAL_GROUP
+                            && open.place().part() != DamagedPart.TABLE));
+  }
+
+  private List<KeySpan> damagedCopies(SimNode node) {
+    Subject subject = node.subject();
+    return subject == null || !tracker.hasHit(node, Config.LOCAL_GROUP)
+        ? List.of()
+        : subject.damagedCopies().stream()
+            .map(range -> new KeySpan(range.from(), range.to(), false))
+            .toList();
+  }
+
+  /** Whether a source has lost some of the copies that a node needs. */
+  private boolean sharesLoss(SimNode node, SimNode source) {
+    for (KeySpan lost : damagedCopies(source)) {
+      if (isRefilling(node)
+          || damagedCopies(node).stream()
+              .anyMatch(
+                  own -> own.continuesAfter(lost.lower()) && lost.continuesAfter(own.lower()))) {
+        return true;
+      }
+    }
+    return isRefilling(source);
   }
 
   private boolean canRefill(SimNode node) {
@@ -107,7 +133,8 @@ final class UnavailabilityRules {
         world.newestMap().servers().stream()
             .map(row -> world.node(row.id()))
             .anyMatch(
-                other -> other.id() != node.id() && (!other.isInService() || isRefilling(other)));
+                other ->
+                    other.id() != node.id() && (!other.isInService() || sharesLoss(node, other)));
     return !isAnyLost
         && servers().size() > 1
         && world.plan().keyspaces().stream().noneMatch(PlannedKeyspace::hasQuorumOfOne);

@@ -1,5 +1,6 @@
 package io.apexkv.sim.feature.keyspaces;
 
+import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DamageLocation;
 import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.FileId;
@@ -184,9 +185,16 @@ public final class QuorumKeyspaceFeature implements Feature, WorldObserver {
 
   @Override
   public void traced(SimNode node, Trace event, long group, long first, long second) {
-    if (event == Trace.DAMAGE_FOUND && DamageLocation.of(first).part() == DamagedPart.LOCAL_GROUP) {
+    if (event == Trace.DAMAGE_FOUND && losesCopies(group, DamageLocation.of(first))) {
       keyspaces.forEach(keyspace -> keyspace.history().refills());
     }
+  }
+
+  /** Whether a server rebuilds all its copies, or refills some Merkle leaves. */
+  private static boolean losesCopies(long group, DamageLocation place) {
+    return place.part() == DamagedPart.LOCAL_GROUP
+        || (group == Config.LOCAL_GROUP
+            && place.equals(new DamageLocation(DamagedPart.TABLE, null)));
   }
 
   /** Records a lost disk, unless the server has left gracefully. */

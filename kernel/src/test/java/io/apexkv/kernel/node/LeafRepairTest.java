@@ -1,0 +1,206 @@
+package io.apexkv.kernel.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.CorruptRange;
+import io.apexkv.kernel.DamagedPart;
+import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.MemtableFlushPolicy;
+import io.apexkv.kernel.RepairTracker;
+import io.apexkv.kernel.map.Holding;
+import io.apexkv.kernel.map.KeyspaceSettings;
+import io.apexkv.kernel.state.Salvage;
+import io.apexkv.kernel.store.KeySpan;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ScanRange;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** Corrupt table blocks in quorum keyspaces. */
+final class LeafRepairTest {
+
+  private static final int KEYS = 60;
+
+  private MiniCluster cluster;
+  private MiniOperator operator;
+  private MiniKeyspace carts;
+  private final TreeMap<String, String> model = new TreeMap<>();
+  private int fillers;
+
+  private void start(int copies, int read, int write) {
+    cluster = new MiniCluster(copies, 1);
+    operator = new MiniOperator(cluster);
+    cluster.spill(new MemtableFlushPolicy(MemtableFlushPolicy.Mode.ALWAYS, 32 << 10));
+    cluster.raiseLevel(3);
+    carts =
+        new MiniKeyspace(
+            operator,
+            new KeyspaceSettings("carts", copies, read, write, false, MiniKeyspace.GRACE_MILLIS));
+    for (int i = 0; i < KEYS; i++) {
+      put("key" + i, "first");
+    }
+    flush();
+  }
+
+  private void put(String key, String version) {
+    String value = "<" + key + " " + version + ">" + ".".repeat(900);
+    assertEquals("-", carts.put(1, key, value));
+    model.put(key, value);
+  }
+
+  /** Writes other keys until the earlier writes are in tables. */
+  private void flush() {
+    for (int i = 0; i < 40; i++) {
+      put("filler" + fillers++, "first");
+    }
+    cluster.run(100);
+  }
+
+  /** Flips a bit in a version of a key, in the tables of some servers. */
+  private void corrupt(String key, String version, int... nodes) {
+    for (int node : nodes) {
+      MiniServer server = cluster.server(node);
+      int flips = 0;
+      for (FileId file : server.kernel.neededTables()) {
+        byte[] bytes = Objects.requireNonNull(server.files.get(file));
+        int at = new String(bytes, StandardCharsets.ISO_8859_1).indexOf("<" + key + " " + version);
+        if (at >= 0) {
+          bytes[at] ^= 1;
+          flips++;
+        }
+      }
+      assertTrue(flips > 0, key + " is in a table");
+    }
+  }
+
+  private void scrub(int... nodes) {
+    for (int node : nodes) {
+      new MiniClient(cluster, cluster.server(node), 1000).send(ClientCommand.SCRUB);
+    }
+    for (int node : nodes) {
+      cluster.await(() -> cluster.server(node).kernel.repairs().foundCount() > 0, "it is found");
+    }
+  }
+
+  private List<CorruptRange> awaitLostRanges(int node) {
+    Kernel kernel = cluster.server(node).kernel;
+    cluster.await(() -> kernel.damagedCopies().stream().anyMatch(CorruptRange::isLost), "a loss");
+    return kernel.damagedCopies();
+  }
+
+  private void assertHeals() {
+    for (MiniServer server : cluster.servers) {
+      RepairTracker repairs = server.kernel.repairs();
+      cluster.await(
+          () -> {
+            assertFalse(repairs.isOpen(DamagedPart.LOCAL_GROUP, Config.LOCAL_GROUP), "a rebuild");
+            return repairs.isHealthy();
+          },
+          "the repair ends");
+    }
+    carts.awaitEqualCopies();
+    long copies = (long) cluster.servers.length * model.size();
+    cluster.await(() -> carts.sum(Holding::keys) == copies, "the counts are right");
+    assertEquals(
+        model.size() + 1 + carts.holding(1).tombstones(),
+        cluster.server(1).quorumItems(),
+        "with the note");
+    assertEquals(
+        model.entrySet().stream().map(Object::toString).toList(),
+        MiniScan.all(operator.client(1), ScanRange.VALUES, 0, "", "", ""));
+    cluster.assertNobodyHalted();
+  }
+
+  @Test
+  void allServersRepairAtOnceAlsoKeysOlderThanForgottenTombstones() {
+    start(3, 2, 2);
+    assertEquals("-", carts.delete(1, "key9"));
+    model.remove("key9");
+    cluster.await(() -> carts.sum(Holding::tombstones) == 0, "the tombstone is forgotten");
+    corrupt("key1", "first", 1);
+    corrupt("key2", "first", 2);
+    corrupt("key3", "first", 3);
+    scrub(1, 2, 3);
+    assertHeals();
+  }
+
+  @Test
+  void oneCopyIsEnoughIfItHasExactlyTheLostWrites() {
+    start(3, 1, 3);
+    corrupt("key1", "first", 1, 2);
+    scrub(1, 2);
+    assertHeals();
+  }
+
+  @Test
+  void aStaleCopyIsNotEnoughAlsoAfterARestart() {
+    start(3, 2, 2);
+    cluster.isolate(cluster.server(3));
+    put("key1", "second");
+    flush();
+    corrupt("key1", "second", 1);
+    cluster.isolate(cluster.server(2));
+    cluster.connect(1, 3);
+    scrub(1);
+    awaitLostRanges(1);
+    cluster.restart(cluster.server(1));
+    cluster.isolate(cluster.server(2));
+    awaitLostRanges(1);
+    MiniClient.assertBegins("NO_QUORUM", carts.get(3, "key1"));
+    assertEquals(model.get("key2"), carts.get(3, "key2"));
+    put("key3", "second");
+    cluster.healAll();
+    assertHeals();
+  }
+
+  @Test
+  void theReplayOfAllServersPassesTheirCorruptBlocks() {
+    start(3, 2, 2);
+    for (int node = 1; node <= 3; node++) {
+      put("key" + node, "second");
+    }
+    cluster.run(20);
+    for (int node = 1; node <= 3; node++) {
+      corrupt("key" + node, "first", node);
+    }
+    cluster.restartAll();
+    carts.awaitServed();
+    for (MiniServer server : cluster.servers) {
+      assertTrue(server.kernel.repairs().foundCount() > 0, "the replay needs the block");
+    }
+    assertHeals();
+  }
+
+  @Test
+  void aKeyWithoutACopyFailsUntilItIsGivenUpAndItsOlderValueStaysHidden() {
+    start(1, 1, 1);
+    put("key1", "second");
+    flush();
+    corrupt("key1", "second", 1);
+    scrub(1);
+    List<CorruptRange> ranges = awaitLostRanges(1);
+    assertTrue(carts.get(1, "key1").contains("corrupt table block"));
+    List<String> lost =
+        model.keySet().stream().filter(key -> !carts.get(1, key).equals(model.get(key))).toList();
+    assertTrue(lost.size() <= 5, "at most a block: " + lost);
+
+    MiniClient.Payload salvage = new MiniClient.Payload().u64(Config.LOCAL_GROUP);
+    List<KeySpan> spans =
+        ranges.stream().map(range -> new KeySpan(range.from(), range.to(), false)).toList();
+    for (byte each : new Salvage(0, spans).encode().array()) {
+      salvage.u8(each);
+    }
+    operator.client(1).ask(ClientCommand.SALVAGE, salvage);
+    lost.forEach(model::remove);
+    assertHeals();
+    cluster.restartAll();
+    carts.awaitServed();
+    assertEquals("-", carts.get(1, "key1"));
+  }
+}
