@@ -151,6 +151,19 @@ public final class LeafRepair {
     return ranges;
   }
 
+  /** Names a range of the local group for operators. Its keys are in hash order. */
+  public static String describe(CorruptRange range) {
+    if (range.from().capacity() != StoredKey.PREFIX_BYTES
+        || range.to().capacity() != StoredKey.PREFIX_BYTES) {
+      return "a range of quorum copies";
+    }
+    int first = StoredKey.leaf(range.from(), 0);
+    int last = StoredKey.leaf(range.to(), 0) - 1;
+    return "some keys of quorum keyspace "
+        + StoredKey.keyspace(range.from(), 0)
+        + (first >= last ? " in hash slot " + first : " in hash slots " + first + " to " + last);
+  }
+
   /** Accepts the loss in the leaves of a range, unless a reachable copy may still have more. */
   public void giveUp(KeySpan span) {
     for (int keyspace : damagedKeyspaces()) {

@@ -8,6 +8,8 @@ import io.apexkv.kernel.Config;
 import io.apexkv.kernel.CorruptRange;
 import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.MemtableFlushPolicy;
 import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.map.Holding;
@@ -23,6 +25,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** Corrupt table blocks in quorum keyspaces. */
+@SuppressWarnings("NullAway.Init")
 final class LeafRepairTest {
 
   private static final int KEYS = 60;
@@ -88,9 +91,11 @@ final class LeafRepairTest {
     }
   }
 
-  private List<CorruptRange> awaitLostRanges(int node) {
+  private List<CorruptRange> awaitStuckRanges(int node) {
     Kernel kernel = cluster.server(node).kernel;
-    cluster.await(() -> kernel.damagedCopies().stream().anyMatch(CorruptRange::isLost), "a loss");
+    cluster.await(
+        () -> kernel.repairs().open().stream().anyMatch(RepairTracker.Open::isStuck),
+        "it is stuck");
     return kernel.damagedCopies();
   }
 
@@ -148,14 +153,32 @@ final class LeafRepairTest {
     cluster.isolate(cluster.server(2));
     cluster.connect(1, 3);
     scrub(1);
-    awaitLostRanges(1);
+    assertFalse(awaitStuckRanges(1).getFirst().isLost(), "server 2 may return");
     cluster.restart(cluster.server(1));
     cluster.isolate(cluster.server(2));
-    awaitLostRanges(1);
+    awaitStuckRanges(1);
     MiniClient.assertBegins("NO_QUORUM", carts.get(3, "key1"));
     assertEquals(model.get("key2"), carts.get(3, "key2"));
     put("key3", "second");
     cluster.healAll();
+    assertHeals();
+  }
+
+  @Test
+  void writesContinueDuringTheRepairAndTheRecount() {
+    start(3, 2, 2);
+    for (MiniServer server : cluster.servers) {
+      server.config = server.config.with(Knobs.DEFAULT.with(Knob.QUORUM_GC_ITEMS, 2));
+    }
+    cluster.restartAll();
+    carts.awaitServed();
+    corrupt("key1", "first", 1);
+    for (int i = 0; i < 2 * KEYS; i++) {
+      put("key" + i, "second");
+      assertEquals("-", carts.delete(2, "filler" + i));
+      model.remove("filler" + i);
+    }
+    assertTrue(cluster.server(1).kernel.repairs().foundCount() > 1, "a table, and its leaves");
     assertHeals();
   }
 
@@ -184,7 +207,8 @@ final class LeafRepairTest {
     flush();
     corrupt("key1", "second", 1);
     scrub(1);
-    List<CorruptRange> ranges = awaitLostRanges(1);
+    List<CorruptRange> ranges = awaitStuckRanges(1);
+    assertTrue(ranges.getFirst().isLost());
     assertTrue(carts.get(1, "key1").contains("corrupt table block"));
     List<String> lost =
         model.keySet().stream().filter(key -> !carts.get(1, key).equals(model.get(key))).toList();

@@ -5,6 +5,7 @@ import io.apexkv.console.text.ValueText;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.CorruptRange;
 import io.apexkv.kernel.mvcc.MvccRanges;
+import io.apexkv.kernel.quorum.LeafRepair;
 import io.apexkv.kernel.wire.RevisionKeys;
 import java.nio.ByteBuffer;
 
@@ -15,7 +16,7 @@ public final class RangeText {
   /** For example {@code the keys from 'a' to before 'c' of partition 1}. */
   public static String of(CorruptRange range) {
     if (range.group() == Config.LOCAL_GROUP) {
-      return "a range of quorum copies"; // they are stored in hash order
+      return LeafRepair.describe(range);
     }
     int keyspace = MvccRanges.keyspace(range.from());
     boolean isInKeyspace = keyspace != 0 && keyspace == MvccRanges.keyspace(range.to());

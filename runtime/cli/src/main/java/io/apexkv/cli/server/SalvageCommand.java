@@ -8,6 +8,7 @@ import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.shell.Durations;
 import io.apexkv.console.text.Facts;
+import io.apexkv.kernel.Config;
 import io.apexkv.kernel.CorruptRange;
 import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.state.Salvage;
@@ -22,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -69,10 +71,17 @@ public final class SalvageCommand extends RecoveryCommand {
   void run(Census census) {
     RepairStatus repairs = census.repairs();
     List<Long> groups =
-        repairs.lostRanges().stream().map(CorruptRange::group).distinct().sorted().toList();
+        repairs.lostRanges().stream()
+            .map(CorruptRange::group)
+            .filter(Config::isPartition)
+            .distinct()
+            .sorted()
+            .toList();
     List<Loss> losses =
         Testimony.take(census, groups).stream().map(said -> loss(census, repairs, said)).toList();
-    List<CorruptRange> ranges = losses.stream().flatMap(loss -> loss.ranges.stream()).toList();
+    LostCopies copies = LostCopies.of(census, repairs);
+    List<CorruptRange> ranges = new ArrayList<>(copies.ranges());
+    losses.forEach(loss -> ranges.addAll(loss.ranges));
     if (ranges.isEmpty()) {
       List<String> sentences = new ArrayList<>(Outlook.asSentences(repairs.problems("server")));
       sentences.addFirst("No key range is known to lack an intact copy.");
@@ -85,19 +94,25 @@ public final class SalvageCommand extends RecoveryCommand {
           "nothing was changed.", "If you are sure: " + pasted("salvage --accept-loss"));
     }
     setFilesAside(
-        census, server -> losses.stream().anyMatch(loss -> replicas(loss.said).contains(server)));
+        census,
+        server ->
+            copies.areOn(server)
+                || losses.stream().anyMatch(loss -> replicas(loss.said).contains(server)));
     Map<Long, Long> entries = new TreeMap<>();
     losses.forEach(loss -> entries.put(loss.said.group(), propose(loss)));
+    copies
+        .byServer()
+        .forEach((server, lost) -> send(Objects.requireNonNull(census.voice(server)), 0, lost));
     Census now =
         poll(
             census,
-            next -> isDone(next, entries) || hasNewLoss(next, losses),
+            next -> isDone(next, entries, copies) || hasNewLoss(next, losses, copies),
             _ -> "waiting for the replicas",
             Duration.ofSeconds(timeoutSeconds));
-    if (!isDone(now, entries)) {
+    if (!isDone(now, entries, copies)) {
       throw new UserMistake(
           ExitCodes.FAILED,
-          hasNewLoss(now, losses)
+          hasNewLoss(now, losses, copies)
               ? "more key ranges have no intact copy."
               : "not done after " + timeoutSeconds + " s; the cluster continues by itself.",
           "To see what is left: " + pasted("salvage"));
@@ -154,6 +169,11 @@ public final class SalvageCommand extends RecoveryCommand {
         "The keys of these ranges that can't be read will be deleted, also their older values. All"
             + " other keys stay. Watches on these partitions end, and an affected history"
             + " keyspace is compacted.");
+    if (ranges.stream().anyMatch(range -> range.group() == Config.LOCAL_GROUP)) {
+      sentences.add(
+          "In a quorum keyspace, a lost key takes the newest value that another server has. That"
+              + " may be an older value.");
+    }
     sentences.add(setAsideNotice());
     return sentences;
   }
@@ -166,13 +186,17 @@ public final class SalvageCommand extends RecoveryCommand {
   /** Returns the index of the entry. */
   private long propose(Loss loss) {
     long replica = loss.said.of(loss.leader.description().node()).replica();
+    return send(loss.leader, replica, loss.ranges);
+  }
+
+  private long send(Census.Voice server, long replica, List<CorruptRange> ranges) {
     List<KeySpan> spans =
-        loss.ranges.stream().map(range -> new KeySpan(range.from(), range.to(), false)).toList();
+        ranges.stream().map(range -> new KeySpan(range.from(), range.to(), false)).toList();
     ByteBuffer salvage = new Salvage(replica, spans).encode();
     ByteBuffer payload = ByteBuffer.allocate(Long.BYTES + salvage.remaining());
-    payload.putLong(loss.said.group()).put(salvage).flip();
+    payload.putLong(ranges.getFirst().group()).put(salvage).flip();
     String remedy = "To see what is left: " + pasted("salvage");
-    try (NodeConnection node = AdminClient.of(loss.leader.address(), ANSWER_TIME).connect()) {
+    try (NodeConnection node = AdminClient.of(server.address(), ANSWER_TIME).connect()) {
       NodeConnection.AnswerFrame answer = node.ask(ClientCommand.SALVAGE, payload);
       if (answer.code() != ClientAnswer.INDEX) {
         throw new UserMistake(
@@ -181,12 +205,12 @@ public final class SalvageCommand extends RecoveryCommand {
       return answer.payload().getLong(0);
     } catch (IOException failed) {
       throw new UserMistake(
-          ExitCodes.FAILED, "the leader did not answer: " + failed.getMessage() + ".", remedy);
+          ExitCodes.FAILED, "the server did not answer: " + failed.getMessage() + ".", remedy);
     }
   }
 
   /** Whether all replicas are past the entries, which are given by group, and are intact. */
-  private static boolean isDone(Census census, Map<Long, Long> entries) {
+  private static boolean isDone(Census census, Map<Long, Long> entries, LostCopies copies) {
     RepairStatus repairs = census.repairs();
     for (Testimony said : Testimony.take(census, List.copyOf(entries.keySet()))) {
       long index = entries.getOrDefault(said.group(), 0L);
@@ -200,11 +224,11 @@ public final class SalvageCommand extends RecoveryCommand {
         return false;
       }
     }
-    return true;
+    return copies.areGivenUp(repairs);
   }
 
   /** The leader's scan may find further corruption. A range shrinks only at its start. */
-  private static boolean hasNewLoss(Census census, List<Loss> losses) {
+  private static boolean hasNewLoss(Census census, List<Loss> losses, LostCopies copies) {
     RepairStatus repairs = census.repairs();
     for (Loss loss : losses) {
       for (CorruptRange range : lostRanges(repairs, loss.leader, loss.said.group())) {
@@ -213,7 +237,7 @@ public final class SalvageCommand extends RecoveryCommand {
         }
       }
     }
-    return false;
+    return copies.hasNewLoss(repairs);
   }
 
   private Facts facts(List<CorruptRange> ranges, boolean isDone) {

@@ -16,6 +16,7 @@ import io.apexkv.kernel.LsmStats;
 import io.apexkv.kernel.RepairReport;
 import io.apexkv.kernel.RepairReport.OpenDamage;
 import io.apexkv.kernel.RepairReport.Scrubs;
+import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.server.disk.FileNames;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -135,15 +136,15 @@ public record RepairStatus(SortedMap<Integer, RepairReport> reports) {
   /** Whether a key range describes this corruption better than its file does. */
   private static boolean hasRange(RepairReport report, OpenDamage damage) {
     return damage.place().part() == DamagedPart.TABLE
-        && Config.isPartition(damage.group())
+        && damage.group() != ClusterMap.GROUP
         && report.ranges().stream().anyMatch(range -> range.group() == damage.group());
   }
 
-  /** The ranges of partitions for which some node finds no intact copy. */
+  /** The ranges of partitions and quorum copies for which some node finds no intact copy. */
   public List<CorruptRange> lostRanges() {
     return reports.values().stream()
         .flatMap(report -> report.ranges().stream())
-        .filter(range -> range.isLost() && Config.isPartition(range.group()))
+        .filter(range -> range.isLost() && range.group() != ClusterMap.GROUP)
         .toList();
   }
 

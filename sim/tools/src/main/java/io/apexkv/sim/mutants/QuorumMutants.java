@@ -298,6 +298,45 @@ final class QuorumMutants {
           .rareSince(
               "A read must reach the empty copy in the moment before it has pulled that key.");
 
+  private static final String CORRUPT_BLOCKS = "corrupt-blocks-in-all-copies";
+
+  private static final Mutant LOST_KEY_IS_ABSENT =
+      new Mutant(
+              450,
+              "lost-key-is-absent",
+              "A copy answers reads of the keys that it has lost in a corrupt block.",
+              "A damaged leaf refuses reads of absent keys (healing.md).",
+              List.of(edit("Copies", "return CopyAnswer.CORRUPT;", "")),
+              Set.of(FaultFamily.DAMAGE),
+              Checker.NEWEST)
+          .alsoIn(CORRUPT_BLOCKS);
+
+  private static final Mutant LEAF_REFILLED_FROM_NOBODY =
+      new Mutant(
+              451,
+              "leaf-refilled-from-nobody",
+              "The repair of a damaged leaf ends before any pull.",
+              "A leaf is refilled from N - min(R, W) + 1 intact copies (healing.md).",
+              List.of(edit("LeafRepair", "antiEntropy.isRefilled(lists, leaf)", "true")),
+              Set.of(FaultFamily.DAMAGE),
+              Checker.EQUAL_COPIES)
+          .alsoIn(CORRUPT_BLOCKS);
+
+  private static final Mutant BLOCK_REBUILDS_SERVER =
+      new Mutant(
+              452,
+              "block-rebuilds-server",
+              "A corrupt block costs a server all its quorum copies.",
+              "Servers with corrupt blocks in different leaves repair each other (healing.md).",
+              List.of(
+                  new Edit(
+                      "io.apexkv.kernel.repair.QuorumBlockRepair",
+                      "repair.dropGaps(leaves().digests())",
+                      "false")),
+              Set.of(FaultFamily.DAMAGE),
+              Checker.HEALED)
+          .alsoIn(CORRUPT_BLOCKS);
+
   static final List<Mutant> ALL =
       List.of(
           STRICT_TAKES_HINTS,
@@ -323,7 +362,10 @@ final class QuorumMutants {
           STALE_WINDOW,
           TAKES_SEALED_WRITE,
           STORES_FORGOTTEN_REPAIR,
-          REFILLING_COPY_ANSWERS);
+          REFILLING_COPY_ANSWERS,
+          LOST_KEY_IS_ABSENT,
+          LEAF_REFILLED_FROM_NOBODY,
+          BLOCK_REBUILDS_SERVER);
 
   private QuorumMutants() {}
 
