@@ -65,7 +65,7 @@ final class RepairSubsystem {
     healing = new StateRepair(clock, groups, wal, snapshots, lostStates, refill, holes);
     copies =
         new QuorumBlockRepair(
-            config,
+            config.timing(),
             node.life(),
             groups,
             storage.lsm,
@@ -73,7 +73,6 @@ final class RepairSubsystem {
             maps,
             replicas.keyspaces,
             epochs,
-            outbox,
             repairs);
     ranges =
         new RangeRepair(

@@ -7,6 +7,7 @@ import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.KeyspaceTable;
+import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.store.BucketDigests;
 import io.apexkv.kernel.store.KeySpan;
 import java.nio.ByteBuffer;
@@ -37,6 +38,7 @@ public final class LeafRepair {
   private final PlacementView copyMap;
   private final LocalLog log;
   private final Registers registers;
+  private final Neighbours neighbours;
   private final AntiEntropy antiEntropy;
   private final LeafDigests digests;
 
@@ -45,11 +47,13 @@ public final class LeafRepair {
       PlacementView copyMap,
       LocalLog log,
       Registers registers,
+      Neighbours neighbours,
       AntiEntropy antiEntropy) {
     this.knobs = knobs;
     this.copyMap = copyMap;
     this.log = log;
     this.registers = registers;
+    this.neighbours = neighbours;
     this.antiEntropy = antiEntropy;
     digests = new LeafDigests(registers);
   }
@@ -164,7 +168,7 @@ public final class LeafRepair {
         + (first >= last ? " in hash slot " + first : " in hash slots " + first + " to " + last);
   }
 
-  /** Accepts the loss in the leaves of a range, unless a reachable copy may still have more. */
+  /** Accepts the loss in the leaves of a range, unless another server may still have more. */
   public void giveUp(KeySpan span) {
     for (int keyspace : damagedKeyspaces()) {
       if (hasPulledAll(keyspace)) {
@@ -192,7 +196,13 @@ public final class LeafRepair {
     return log.append(op, 0);
   }
 
+  /** Whether no server is away, and all that serve the keyspace have supplied their writes. */
   private boolean hasPulledAll(int keyspace) {
+    for (ServerRow server : copyMap.map().servers()) {
+      if (server.state() != ServerRow.State.LOST && neighbours.reportOf(server.id()) == null) {
+        return false;
+      }
+    }
     PreferenceLists lists = fencedLists(keyspace);
     return lists != null && antiEntropy.hasPulledAll(lists);
   }

@@ -107,7 +107,7 @@ public final class QuorumNode {
     Pull pull = new Pull(config, clock, stamps, log, registers, out, scratch);
     antiEntropy = new AntiEntropy(config, clock, traces, copyMap, log, registers, pull);
     cleaner = new Cleaner(config, clock, traces, copyMap, log, registers, scratch);
-    leafRepair = new LeafRepair(config.knobs(), copyMap, log, registers, antiEntropy);
+    leafRepair = new LeafRepair(config.knobs(), copyMap, log, registers, neighbours, antiEntropy);
     inventory = new Inventory(config, clock, stamps, copyMap, log, registers, scratch, antiEntropy);
   }
 

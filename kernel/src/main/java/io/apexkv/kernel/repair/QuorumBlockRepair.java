@@ -6,10 +6,9 @@ import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.Lifecycle;
 import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.StallDetector;
+import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.TimerQueue;
-import io.apexkv.kernel.map.ServerRow;
-import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.quorum.LeafRepair;
 import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.raft.Groups;
@@ -38,7 +37,7 @@ public final class QuorumBlockRepair {
   /** The pause between two pages of the recount, which no request waits for. */
   private static final long RECOUNT_PAUSE_NANOS = 10_000_000;
 
-  private final Config config;
+  private final Timing timing;
   private final Lifecycle life;
   private final Groups groups;
   private final LsmStore lsm;
@@ -46,7 +45,7 @@ public final class QuorumBlockRepair {
   private final MapService maps;
   private final KeyspaceService keyspaces;
   private final EpochAdvancer epochs;
-  private final Outbox outbox;
+
   private final RepairTracker repairs;
   private final StallDetector stallDetector;
   private long stepAtNanos = TimerQueue.NONE;
@@ -61,7 +60,7 @@ public final class QuorumBlockRepair {
   private long barrierIndex;
 
   public QuorumBlockRepair(
-      Config config,
+      Timing timing,
       Lifecycle life,
       Groups groups,
       LsmStore lsm,
@@ -69,9 +68,8 @@ public final class QuorumBlockRepair {
       MapService maps,
       KeyspaceService keyspaces,
       EpochAdvancer epochs,
-      Outbox outbox,
       RepairTracker repairs) {
-    this.config = config;
+    this.timing = timing;
     this.life = life;
     this.groups = groups;
     this.lsm = lsm;
@@ -79,9 +77,9 @@ public final class QuorumBlockRepair {
     this.maps = maps;
     this.keyspaces = keyspaces;
     this.epochs = epochs;
-    this.outbox = outbox;
+
     this.repairs = repairs;
-    stallDetector = new StallDetector(config.timing());
+    stallDetector = new StallDetector(timing);
   }
 
   /** See {@link GroupRepair#dropGaps}. */
@@ -100,7 +98,7 @@ public final class QuorumBlockRepair {
       return;
     }
     GroupView view = groups.group(GROUP).view();
-    stepAtNanos = nowNanos + config.timing().heartbeatNanos();
+    stepAtNanos = nowNanos + timing.heartbeatNanos();
     if (view.isStateLost()) {
       closeReport(); // a rebuild has taken over
     } else if (!view.isLoading()) {
@@ -180,27 +178,14 @@ public final class QuorumBlockRepair {
 
   /** The damaged leaves. */
   public List<CorruptRange> ranges() {
-    return report == null ? List.of() : leaves().ranges(isHopeless());
+    return report == null ? List.of() : leaves().ranges(isStuck);
   }
 
   /** Accepts the loss in those parts of a range that are reported as lost. */
   public void giveUp(KeySpan span) {
-    if (isHopeless()) {
+    if (isStuck) {
       leaves().giveUp(span);
     }
-  }
-
-  /** Whether the repair is stuck although no server is down. */
-  private boolean isHopeless() {
-    List<Integer> connected = outbox.connected();
-    for (ServerRow server : maps.map().servers()) {
-      if (server.id() != config.node()
-          && server.state() != ServerRow.State.LOST
-          && !connected.contains(server.id())) {
-        return false;
-      }
-    }
-    return isStuck;
   }
 
   private LeafRepair leaves() {

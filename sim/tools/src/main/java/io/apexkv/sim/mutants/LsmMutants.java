@@ -180,8 +180,8 @@ final class LsmMutants {
               new Edit(
                   QUORUM + "Copies",
                   "if (!knobs.allows(Knob.QUORUM_DISK_READS, coldReads)) {",
-                  "if (op != null) { return tell(server, id, forgotten, op, 0, null); } if (false)"
-                      + " {")),
+                  "if (op != null) { return tell(server, id, forgotten, Long.MIN_VALUE, op, 0,"
+                      + " null); } if (false) {")),
           Set.of(),
           Checker.NEWEST);
 
