@@ -335,7 +335,9 @@ final class QuorumMutants {
                       "false")),
               Set.of(FaultFamily.DAMAGE),
               Checker.HEALED)
-          .alsoIn(CORRUPT_BLOCKS);
+          .alsoIn(CORRUPT_BLOCKS)
+          .rareSince(
+              "Few plain plans flush quorum copies, and then corrupt nothing but their tables.");
 
   static final List<Mutant> ALL =
       List.of(
