@@ -49,6 +49,15 @@ final class SurvivorMutants {
               "A malformed frame is dropped (peer-protocol.md).",
               List.of(new Edit("io.apexkv.kernel.wire.Append", "length >= FIXED_BYTES", "true")),
               Set.of(),
+              Checker.DECODERS),
+          new Mutant(
+              355,
+              "other-founders-accepted",
+              "A node accepts a founder that has another list of servers.",
+              "Founders have equal lists (peer-protocol.md).",
+              List.of(
+                  new Edit("io.apexkv.kernel.wire.Layout", "if (areFounders &&", "if (false &&")),
+              Set.of(),
               Checker.DECODERS));
 
   private SurvivorMutants() {}

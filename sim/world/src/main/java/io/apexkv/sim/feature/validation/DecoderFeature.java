@@ -43,6 +43,7 @@ public final class DecoderFeature implements Feature {
           context.coreNodes().stream().filter(node -> node.bootId() != 0).toList();
       nodes.stream().limit(1).forEach(new StorageFuzzer(prng)::fuzz);
       nodes.forEach(node -> peers.fuzz(node, nodes));
+      new HelloFuzzer(prng).fuzz();
     }
   }
 }
