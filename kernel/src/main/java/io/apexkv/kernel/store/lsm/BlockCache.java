@@ -14,11 +14,11 @@ import java.util.function.Supplier;
  * immutable, so it needs no invalidation.
  *
  * <p>When the ring is full, the oldest chunk is reused. Its blocks survive if they were referenced
- * since the last round (the CLOCK algorithm). So indexes and filters outlive cold data. Hits in the
+ * since the last round (the CLOCK algorithm). Indexes and filters survive several rounds, so they outlive cold data. Hits in the
  * newest chunk do not count, because every prefetched block gets one.
  *
  * <pre>
- *   sequence of the table u64 · offset u32 · bytes u32 · referenced u8 · the block
+ *   sequence of the table u64 · offset u32 · bytes u32 · rounds left u8 · the block
  * </pre>
  */
 final class BlockCache {
@@ -27,8 +27,11 @@ final class BlockCache {
 
   private static final int OFFSET = 8;
   private static final int LENGTH = 12;
-  private static final int REFERENCED = 16;
+  private static final int ROUNDS_LEFT = 16;
   private static final int HEADER_BYTES = 17;
+
+  /** Under uniform reads of a large tree, an index block gets about one hit per round. */
+  private static final byte INDEX_ROUNDS = 4;
 
   private static final class Chunk {
     final int number;
@@ -77,10 +80,15 @@ final class BlockCache {
       return NONE;
     }
     if (ring.size() == 1 || address >>> Integer.SIZE != ring.getLast().number) {
-      buffer.put((int) address + REFERENCED, (byte) 1);
+      buffer.put((int) address + ROUNDS_LEFT, (byte) 1);
     }
     hits++;
     return address;
+  }
+
+  /** Gives high priority to an index or filter block that was just found. */
+  void prioritize(long address) {
+    buffer(address).put((int) address + ROUNDS_LEFT, INDEX_ROUNDS);
   }
 
   ByteBuffer buffer(long address) {
@@ -99,7 +107,7 @@ final class BlockCache {
     }
     int header = chunk.usedBytes;
     chunk.buffer.putLong(header, sequence).putInt(header + OFFSET, offset);
-    chunk.buffer.putInt(header + LENGTH, bytes).put(header + REFERENCED, (byte) 0);
+    chunk.buffer.putInt(header + LENGTH, bytes).put(header + ROUNDS_LEFT, (byte) 0);
     Bytes.copy(source, at, chunk.buffer, header + HEADER_BYTES, bytes);
     chunk.usedBytes += HEADER_BYTES + bytes;
     addresses.put(cacheKey(sequence, offset), address(chunk, header));
@@ -124,8 +132,9 @@ final class BlockCache {
       long cacheKey = cacheKey(buffer.getLong(header), buffer.getInt(header + OFFSET));
       int bytes = HEADER_BYTES + buffer.getInt(header + LENGTH);
       boolean isKnown = addresses.get(cacheKey) == address(chunk, header);
-      if (isKnown && keepsReferenced && buffer.get(header + REFERENCED) != 0) {
-        buffer.put(header + REFERENCED, (byte) 0);
+      int roundsLeft = buffer.get(header + ROUNDS_LEFT);
+      if (isKnown && keepsReferenced && roundsLeft > 0) {
+        buffer.put(header + ROUNDS_LEFT, (byte) (roundsLeft - 1));
         Bytes.copy(buffer, header, buffer, chunk.usedBytes, header == chunk.usedBytes ? 0 : bytes);
         addresses.put(cacheKey, address(chunk, chunk.usedBytes));
         chunk.usedBytes += bytes;

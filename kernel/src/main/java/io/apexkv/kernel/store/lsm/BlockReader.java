@@ -15,7 +15,7 @@ import io.apexkv.kernel.store.wal.Sectors;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -121,7 +121,7 @@ final class BlockReader {
   private final PrefetchedItems prefetched = new PrefetchedItems();
 
   private ByteBuffer buffer = KeySpan.OPEN;
-  private boolean[] isPageUsed = new boolean[0];
+  private final BitSet usedPages = new BitSet();
   private int inFlight;
   private long pendingBytes;
   private long blockReads;
@@ -244,7 +244,6 @@ final class BlockReader {
   private Read enqueue(SsTable table, int offset, int bytes, Waiter waiter) {
     if (buffer.capacity() == 0) {
       buffer = chunk.get();
-      isPageUsed = new boolean[buffer.capacity() / Sectors.BLOCK_BYTES];
     }
     Read read = unused.isEmpty() ? new Read() : unused.removeLast();
     read.table = table;
@@ -276,14 +275,15 @@ final class BlockReader {
 
   private boolean takePages(Read read) {
     int pages = read.pages();
-    int free = 0;
-    for (int page = 0; page < isPageUsed.length; page++) {
-      free = isPageUsed[page] ? 0 : free + 1;
-      if (free == pages) {
-        read.firstPage = page + 1 - pages;
-        Arrays.fill(isPageUsed, read.firstPage, page + 1, true);
+    int first = usedPages.nextClearBit(0);
+    while (first + pages <= buffer.capacity() / Sectors.BLOCK_BYTES) {
+      int nextUsed = usedPages.nextSetBit(first);
+      if (nextUsed < 0 || nextUsed - first >= pages) {
+        read.firstPage = first;
+        usedPages.set(first, first + pages);
         return true;
       }
+      first = usedPages.nextClearBit(nextUsed);
     }
     return false;
   }
@@ -359,7 +359,7 @@ final class BlockReader {
   }
 
   private void release(Read read) {
-    Arrays.fill(isPageUsed, read.firstPage, read.firstPage + read.pages(), false);
+    usedPages.clear(read.firstPage, read.firstPage + read.pages());
     inFlight--;
     pendingBytes -= read.bytes;
     read.table = null;

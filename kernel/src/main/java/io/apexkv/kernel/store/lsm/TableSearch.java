@@ -94,6 +94,9 @@ abstract class TableSearch implements BlockReader.Waiter {
               ? reads.findKeyBlock(table(), offset, bytes)
               : cache.find(table().sequence(), offset);
       if (address != BlockCache.NONE) {
+        if (kind != BlockKind.DATA) {
+          cache.prioritize(address);
+        }
         take(cache.buffer(address), BlockCache.offset(address));
       } else if (waitsFor(kind)) {
         if (isTruncating()) {

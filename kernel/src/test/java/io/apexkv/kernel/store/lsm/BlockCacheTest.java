@@ -24,4 +24,26 @@ final class BlockCacheTest {
     }
     assertEquals(BlockCache.NONE, cache.find(1, 1));
   }
+
+  @Test
+  void anIndexBlockOutlivesADataBlockButIsEvictedOnceUnused() {
+    BlockCache cache = new BlockCache(() -> chunksLeft-- > 0 ? ByteBuffer.allocate(1024) : null);
+    addBlocks(cache, 1, 16);
+    cache.prioritize(cache.find(1, 0));
+    assertNotEquals(BlockCache.NONE, cache.find(1, 1));
+
+    addBlocks(cache, 1000, 100); // three rounds
+    assertEquals(BlockCache.NONE, cache.find(1, 1));
+    assertNotEquals(BlockCache.NONE, cache.find(1, 0));
+
+    cache.prioritize(cache.find(1, 0));
+    addBlocks(cache, 2000, 200);
+    assertEquals(BlockCache.NONE, cache.find(1, 0));
+  }
+
+  private static void addBlocks(BlockCache cache, long sequence, int count) {
+    for (int offset = 0; offset < count; offset++) {
+      cache.add(sequence, offset, ByteBuffer.allocate(BLOCK_BYTES), 0, BLOCK_BYTES);
+    }
+  }
 }
