@@ -55,8 +55,11 @@ fi
 # A node's data lives outside the heap, within a budget of its own (--memory).
 # The other options save two thirds of the compiler's work, which takes the cores from a new node's clients. It would
 # compile the way of a request again for each caller, with each copy and checksum inlined, and each loop once more.
+# A method that was only warm in training stays in C1 for 250 times as many calls as usual. The Tier2Invoke and Tier3
+# options shorten that for loops over a batch, which are rarely called but do much work.
 node_options='-Xms256m -Xmx256m -XX:MaxDirectMemorySize=1t -XX:+ExitOnOutOfMemoryError
   -XX:FreqInlineSize=100 -XX:-UseProfiledLoopPredicate -XX:Tier2BackedgeNotifyFreqLog=22
+  -XX:Tier2InvokeNotifyFreqLog=10 -XX:Tier3MinInvocationThreshold=4
   -XX:Tier4BackEdgeThreshold=2000000 -XX:CompileCommand=quiet
   -XX:CompileCommand=dontinline,java.nio.ByteBuffer::putBuffer
   -XX:CompileCommand=dontinline,io.apexkv.kernel.base.Crc::add'
