@@ -14,8 +14,9 @@ import java.util.function.Supplier;
  * immutable, so it needs no invalidation.
  *
  * <p>When the ring is full, the oldest chunk is reused. Its blocks survive if they were referenced
- * since the last round (the CLOCK algorithm). Indexes and filters survive several rounds, so they outlive cold data. Hits in the
- * newest chunk do not count, because every prefetched block gets one.
+ * since the last round (the CLOCK algorithm). Indexes and filters survive several rounds, so they
+ * outlive cold data. Hits in the newest chunk do not count, because every prefetched block gets
+ * one.
  *
  * <pre>
  *   sequence of the table u64 · offset u32 · bytes u32 · rounds left u8 · the block

@@ -45,12 +45,17 @@ final class SnapshotParity {
       words = Arrays.copyOf(words, needed);
     }
     for (int block = offset; block < offset + length; block += Sectors.BLOCK_BYTES) {
-      int first = (int) (payloadBytes / Long.BYTES % words.length);
-      for (int i = 0; i < BLOCK_WORDS; i++) {
-        words[first + i] ^= buffer.getLong(block + i * Long.BYTES);
-      }
-      payloadBytes += Sectors.BLOCK_BYTES;
+      addBlock(buffer, block);
     }
+  }
+
+  /** A separate method, because {@link #add} is called too rarely for the JIT to optimize it. */
+  private void addBlock(ByteBuffer buffer, int block) {
+    int first = (int) (payloadBytes / Long.BYTES % words.length);
+    for (int i = 0; i < BLOCK_WORDS; i++) {
+      words[first + i] ^= buffer.getLong(block + i * Long.BYTES);
+    }
+    payloadBytes += Sectors.BLOCK_BYTES;
   }
 
   /** Whether {@link #emit} has more blocks. */

@@ -87,8 +87,9 @@ final class SnapshotMutants {
           List.of(
               new Edit(
                   "io.apexkv.kernel.store.snapshot.SnapshotParity",
-                  "words[first + i] ^= buffer",
-                  "words[first + i] ^= block == offset ? 0 : buffer")),
+                  "addBlock(buffer, block);",
+                  "if (block == offset) payloadBytes += Sectors.BLOCK_BYTES;"
+                      + " else addBlock(buffer, block);")),
           Set.of(),
           Checker.SNAPSHOT_IMAGE);
 
