@@ -208,7 +208,7 @@ public final class ChaosCommand extends ApexCommand {
           "Leave out one of the two.");
     }
     long bytes = ChaosPlan.diskBytes(nodes + (membership ? MembershipNemesis.JOINS : 0));
-    bytes += disks ? 2L * nodes * TableFaults.DATA_BYTES : 0;
+    bytes += disks ? nodes * (2 * TableFaults.DATA_BYTES + TableFaults.LOG_BYTES) : 0;
     ChaosRun run = new ChaosRun(plan, RunDirectory.make("chaos", dir, history, bytes), screen);
     if (disks) {
       return test(run, DiskNemesis.GROUPS, cluster -> new DiskNemesis(run, cluster));

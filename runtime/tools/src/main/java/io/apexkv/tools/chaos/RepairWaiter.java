@@ -8,6 +8,7 @@ import io.apexkv.kernel.RepairReport;
 import io.apexkv.tools.trial.TrialCluster;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -46,10 +47,7 @@ record RepairWaiter(TrialCluster cluster, Duration timeout) {
     awaitLeaders();
     while (true) {
       try (NodeScrub scrub = NodeScrub.begin(address(node))) {
-        while (!scrub.hasEnded() || scrub.report().open() > 0) {
-          sleepOrFail(endNanos, "its scrub and repairs did not end");
-          scrub.refresh();
-        }
+        awaitRepairs(scrub, endNanos);
         if (scrub.found() == 0) {
           return scrub.report().found();
         }
@@ -57,6 +55,34 @@ record RepairWaiter(TrialCluster cluster, Duration timeout) {
       } catch (IOException silent) {
         sleepOrFail(endNanos, "it did not answer: " + silent.getMessage());
       }
+    }
+  }
+
+  /** Scrubs all nodes concurrently, once, and waits until no repair is pending. */
+  void scrubAll() throws IOException, InterruptedException, NotHealed {
+    long endNanos = System.nanoTime() + timeout.toNanos();
+    List<NodeScrub> scrubs = new ArrayList<>();
+    try {
+      for (String address : cluster.addresses()) {
+        scrubs.add(NodeScrub.begin(address));
+      }
+      for (NodeScrub scrub : scrubs) {
+        awaitRepairs(scrub, endNanos);
+      }
+    } catch (IOException silent) {
+      throw notHealed("it did not answer: " + silent.getMessage());
+    } finally {
+      for (NodeScrub scrub : scrubs) {
+        scrub.close();
+      }
+    }
+  }
+
+  private void awaitRepairs(NodeScrub scrub, long endNanos)
+      throws IOException, InterruptedException, NotHealed {
+    while (!scrub.hasEnded() || scrub.report().open() > 0) {
+      sleepOrFail(endNanos, "its scrub and repairs did not end");
+      scrub.refresh();
     }
   }
 

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
@@ -26,6 +27,10 @@ import java.util.stream.IntStream;
 final class TableFaults {
   static final long MEMORY_BYTES = 128 << 20;
   static final long DATA_BYTES = 4 * MEMORY_BYTES;
+
+  /** With the first phase's small log, snapshots would rewrite each memtable many times. */
+  static final long LOG_BYTES = 2 * MEMORY_BYTES;
+
   private static final int FAULTS = 50;
   private static final Duration SCRUB_TIMEOUT = Duration.ofMinutes(5);
   private static final int FAULTS_PER_KILL = 12;
@@ -52,6 +57,9 @@ final class TableFaults {
 
   /** Loads the data, and injects all faults, however long that takes. */
   void inject() throws IOException, InterruptedException, RepairWaiter.NotHealed {
+    cluster.setNodeOptions(Map.of("log-budget", (LOG_BYTES >> 20) + "m"));
+    IntStream.rangeClosed(1, cluster.nodes()).forEach(cluster::kill);
+    healing.awaitLeaders();
     keys.load();
     found = -foundSinceStart();
     while (faults.get() < FAULTS && !run.isStopped()) {
@@ -63,9 +71,7 @@ final class TableFaults {
       }
       faults.incrementAndGet();
     }
-    for (int node = 1; node <= cluster.nodes(); node++) {
-      healing.await(node);
-    }
+    healing.scrubAll();
     found += foundSinceStart();
   }
 

@@ -107,6 +107,11 @@ public final class TrialCluster implements AutoCloseable {
     }
   }
 
+  /** Overrides options of {@code apex node}, from each node's next start on. */
+  public synchronized void setNodeOptions(Map<String, String> options) {
+    cluster = cluster.withNodeOptions(options);
+  }
+
   /** How many nodes it has. */
   public int nodes() {
     return cluster.nodes();
