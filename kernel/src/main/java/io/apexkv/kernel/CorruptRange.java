@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
  * The storage keys {@code [from, to)}, of which a replica can't read some, in a {@link
  * RepairReport}. Each bound fills its buffer, and an empty bound is unlimited.
  *
- * @param isLost whether no reachable replica has an intact copy. Otherwise a repair is in progress
+ * @param isLost whether no replica has an intact copy. Otherwise a repair runs, or waits for a peer
  * @param isBlocked whether the replica's next log entry waits for corrupt data
  */
 public record CorruptRange(

@@ -245,7 +245,7 @@ public final class KeyRequests implements CommandHandler {
     long session = LogEntry.session(frame, entry);
     long number = LogEntry.number(frame, entry);
     int answer = sessions.answered(session, number);
-    if (answer == SessionTable.NEW) {
+    if (answer == SessionTable.NEW || group.mayBeProvisional()) {
       return false;
     }
     traces.add(Trace.DUPLICATE_ANSWERED, group.number(), session, number);

@@ -2,6 +2,7 @@ package io.apexkv.kernel.mvcc;
 
 import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.Ahead;
 import io.apexkv.kernel.store.Cursor.State;
@@ -85,6 +86,7 @@ final class ApplyContext implements ItemSource {
 
   @Override
   public boolean failMissing() {
+    Check.that(engine.hasGivenUp(), "a live version has its value, except during a salvage");
     return false;
   }
 

@@ -76,7 +76,7 @@ final class RepairSubsystem {
             repairs);
     ranges =
         new RangeRepair(
-            config, groups, wal, storage.lsm, outbox, healing, copies, transfers, repairs);
+            config, groups, wal, maps, storage.lsm, outbox, healing, copies, transfers, repairs);
     ConsistencyCheckScheduler passes =
         new ConsistencyCheckScheduler(config, clock, replicas.services, maps);
     scrubs =
@@ -98,6 +98,8 @@ final class RepairSubsystem {
             transfers,
             healing);
     replicas.services.onSalvage(salvages);
+    lostStates.observe(ranges);
+    lostStates.observe(salvages);
     logDoubt = new LogLossRecovery(config, groups, wal, repairs, healing::refill);
   }
 

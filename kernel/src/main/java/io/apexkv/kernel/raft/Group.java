@@ -237,10 +237,11 @@ public final class Group {
 
   /**
    * Whether a JUMP may follow that takes back versions of the applied state, so that no client may
-   * see it. The JUMP is in the log, or among the entries of earlier terms that are yet to come.
+   * see it. The JUMP is in the log, or among the entries of earlier terms that are yet to come. An
+   * unconfirmed salvage can be taken back too.
    */
   public boolean mayJump() {
-    return log.hasUnappliedJump() || mayLackJump();
+    return log.hasUnappliedJump() || mayLackJump() || stateLoss().isProvisional();
   }
 
   /** Whether such a JUMP may be among the entries that are yet to come. */

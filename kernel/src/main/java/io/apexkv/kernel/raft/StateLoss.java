@@ -25,6 +25,9 @@ public final class StateLoss {
   private boolean needsCorruptBlock;
   private boolean awaitsSalvage;
 
+  /** The last SALVAGE entry whose result this replica computes, or has not seen on a quorum. */
+  private long salvageIndex = -1;
+
   StateLoss(
       HardState hardState,
       RaftLog log,
@@ -51,10 +54,32 @@ public final class StateLoss {
     damagedIndex = Math.max(damagedIndex, index);
     standing.reluctance().setStateLost(true);
     standing.reluctance().setLoading(true);
+    stepDown(nowNanos);
+    reportToLeader();
+  }
+
+  public void stepDown(long nowNanos) {
     if (standing.role() != Role.FOLLOWER) {
       standing.becomeFollower(nowNanos, null);
     }
-    reportToLeader();
+  }
+
+  /** See {@link #isProvisional}. */
+  public void setSalvageIndex(long index) {
+    salvageIndex = Math.max(salvageIndex, index);
+    updateBlocked();
+  }
+
+  /**
+   * Whether clients must not see the state, because the result of another salvage may replace it.
+   */
+  public boolean isProvisional() {
+    return log.appliedIndex() <= salvageIndex;
+  }
+
+  /** Whether a salvage has begun, so that the state may differ from that of peers at its index. */
+  public boolean hasDiverged() {
+    return log.appliedIndex() < salvageIndex;
   }
 
   /**
@@ -73,7 +98,7 @@ public final class StateLoss {
   }
 
   private void updateBlocked() {
-    boolean isBlocked = needsCorruptBlock || awaitsSalvage;
+    boolean isBlocked = (needsCorruptBlock && !isProvisional()) || awaitsSalvage;
     if (isBlocked != standing.reluctance().isBlocked()) {
       standing.reluctance().setBlocked(isBlocked);
       reportToLeader();
@@ -82,7 +107,7 @@ public final class StateLoss {
 
   /** Whether a snapshot with this index gets a blocked replica past its next entry. */
   public boolean isUnblockedBy(long index) {
-    return standing.reluctance().isBlocked()
+    return (standing.reluctance().isBlocked() || isProvisional())
         && !standing.reluctance().isLoading()
         && index > log.appliedIndex();
   }

@@ -137,7 +137,9 @@ public final class ConsistencyCheckScheduler {
       int group = timers.pollDue(nowNanos);
       append(services.get(group), passes[group]);
       if (timing.scrubNanos() > 0 || passes[group].isDemanded) {
-        timers.set(group, nowNanos + RETRY_TIMEOUTS * timing.electionTimeoutNanos());
+        // An operator waits for an on-demand pass, which repeats each page that was corrupt.
+        int timeouts = passes[group].isDemanded ? 1 : RETRY_TIMEOUTS;
+        timers.set(group, nowNanos + timeouts * timing.electionTimeoutNanos());
       }
     }
   }

@@ -25,6 +25,8 @@ import io.apexkv.kernel.wire.SnapshotOffer;
 import io.apexkv.kernel.wire.StateWanted;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Requests snapshots for local replicas whose {@linkplain StateLoss state is lost}, and offers
@@ -40,6 +42,16 @@ public final class LostStateRecovery implements PeerReceiver {
   /** Corruption that is repaired once its replica has loaded a peer's snapshot. */
   private record Loss(DamagedPart part, Group group, StallDetector stallDetector) {}
 
+  /** Learns the progress of other replicas from their messages in the current term. */
+  public interface Observer {
+    /** The peer has a durable snapshot with exactly this index. */
+    void peerHas(long group, int peer, long index);
+
+    /** The peer needs a snapshot to get past this committed entry. */
+    default void peerLacks(long group, int peer, long index) {}
+  }
+
+  private final List<Observer> observers = new ArrayList<>();
   private final Knobs knobs;
   private final int node;
   private final Timing timing;
@@ -73,6 +85,10 @@ public final class LostStateRecovery implements PeerReceiver {
     this.transfers = transfers;
     this.outbox = outbox;
     this.repairs = repairs;
+  }
+
+  public void observe(Observer observer) {
+    observers.add(observer);
   }
 
   // The requesting side.
@@ -188,6 +204,9 @@ public final class LostStateRecovery implements PeerReceiver {
       return FrameError.BODY;
     }
     Group group = replicaOf(header.group());
+    if (group != null && term == group.view().term()) {
+      observers.forEach(each -> each.peerHas(header.group(), peer, header.index()));
+    }
     if (group != null && isWanted(group, header)) {
       if (!group.stateLoss().hearTerm(nowNanos, term)) {
         return FrameError.TERM;
@@ -221,6 +240,9 @@ public final class LostStateRecovery implements PeerReceiver {
       group.stateLoss().hearCommitted(wanted.index(), wanted.term());
     }
     GroupView view = group.view();
+    if (wanted.isCommitted() && term == view.term()) {
+      observers.forEach(each -> each.peerLacks(wanted.group(), peer, wanted.index()));
+    }
     SnapshotHeader newest = snapshots.newest(wanted.group());
     long applied = view.appliedIndex();
     if (newest != null && wanted.isMetBy(newest.index(), newest.term())) {

@@ -6,87 +6,124 @@ import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.lsm.ApplyPosition;
 import io.apexkv.kernel.store.lsm.RangePage;
+import io.apexkv.kernel.wire.PeerFrame;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 
-/**
- * The body of RANGE_WANTED and RANGE_PAGE.
- *
- * <pre>
- *   group u64 · index u64 · changes u64 · digest u64 · lowerBytes u16 · upperBytes u16
- *   lower · upper · items
- * </pre>
- *
- * A request has the lowest and highest useful index in place of a position, the digest of the
- * requester's own page, and no items. A response has the responder's position and digest. It omits
- * its items if the digests are equal.
- */
-record RangeFrame(long group, long digest, RangePage page) {
-  private static final int FIXED_BYTES = 4 * Long.BYTES + 2 * Character.BYTES;
-
+/** The bodies of RANGE_WANTED and RANGE_PAGE; see {@code docs/reference/peer-protocol.md}. */
+sealed interface RangeFrame {
   /** A bound may be the successor of the longest key. */
-  private static final int MAX_BOUND_BYTES = Items.MAX_KEY_BYTES + 1;
+  int MAX_BOUND_BYTES = Items.MAX_KEY_BYTES + 1;
 
-  static final int MAX_HEAD_BYTES = FIXED_BYTES + 2 * MAX_BOUND_BYTES;
+  int MAX_HEAD_BYTES = 5 * Long.BYTES + 3 * (Character.BYTES + MAX_BOUND_BYTES);
 
-  /** The position of a response that names a range that is corrupt on the responder too. */
-  static final ApplyPosition CORRUPT = new ApplyPosition(-1, 0);
+  /**
+   * Requests the first page of a range from the replicas whose applied index is within bounds.
+   *
+   * @param digest of the requester's own page
+   */
+  record Request(long group, long minIndex, long maxIndex, long digest, KeySpan span)
+      implements RangeFrame {
+    @Override
+    public int bytes() {
+      return 4 * Long.BYTES + keyBytes(span.lower()) + keyBytes(span.upper());
+    }
 
-  static RangeFrame corrupt(long group, KeySpan span) {
-    return new RangeFrame(group, 0, new RangePage(CORRUPT, span, KeySpan.OPEN));
+    @Override
+    public void encode(ByteBuffer body) {
+      body.putLong(group).putLong(minIndex).putLong(maxIndex).putLong(digest);
+      putKeys(body, span.lower(), span.upper());
+    }
   }
 
-  static RangeFrame withoutItems(long group, ApplyPosition position, RangePage page) {
-    return new RangeFrame(group, page.digest(), new RangePage(position, page.span(), KeySpan.OPEN));
+  /** A page with its digest. It omits the items if the request had that digest. */
+  record Response(long group, long digest, RangePage page) implements RangeFrame {
+    @Override
+    public int bytes() {
+      return 5 * Long.BYTES
+          + keyBytes(page.span().lower())
+          + keyBytes(page.span().upper())
+          + keyBytes(page.gapEnd())
+          + page.items().capacity();
+    }
+
+    @Override
+    public void encode(ByteBuffer body) {
+      body.putLong(group).putLong(digest);
+      body.putLong(page.position().index()).putLong(page.position().changes());
+      body.putLong(page.completeAfter());
+      putKeys(body, page.gapEnd(), page.span().lower(), page.span().upper());
+      body.put(page.items().duplicate());
+    }
   }
 
-  long minIndex() {
-    return page.position().index();
-  }
+  long group();
 
-  long maxIndex() {
-    return page.position().changes();
-  }
+  int bytes();
+
+  void encode(ByteBuffer body);
 
   /** Sends the frame if there is space. Requests are repeated until they are answered. */
-  void send(Outbox outbox, int kind, int node, int peer) {
-    ByteBuffer lower = page.span().lower();
-    ByteBuffer upper = page.span().upper();
-    int bytes = FIXED_BYTES + lower.capacity() + upper.capacity() + page.items().capacity();
-    int at = outbox.begin(peer, kind, 0, node, peer, 0, bytes);
+  default void send(Outbox outbox, int node, int peer) {
+    int kind = this instanceof Request ? PeerFrame.RANGE_WANTED : PeerFrame.RANGE_PAGE;
+    int at = outbox.begin(peer, kind, 0, node, peer, 0, bytes());
     if (at >= 0) {
-      ByteBuffer body = outbox.buffer().slice(at, bytes);
-      body.putLong(group).putLong(page.position().index()).putLong(page.position().changes());
-      body.putLong(digest).putChar((char) lower.capacity()).putChar((char) upper.capacity());
-      body.put(lower.duplicate()).put(upper.duplicate()).put(page.items().duplicate());
-      outbox.end(bytes);
+      encode(outbox.buffer().slice(at, bytes()));
+      outbox.end(bytes());
     }
   }
 
   /** Returns a copy; null if the body is malformed. */
-  static @Nullable RangeFrame decode(ByteBuffer body) {
-    if (body.remaining() < FIXED_BYTES) {
+  static @Nullable RangeFrame decode(int kind, ByteBuffer body) {
+    try {
+      return kind == PeerFrame.RANGE_WANTED ? decodeRequest(body) : decodeResponse(body);
+    } catch (BufferUnderflowException truncated) {
       return null;
     }
+  }
+
+  private static @Nullable Request decodeRequest(ByteBuffer body) {
+    Request request =
+        new Request(body.getLong(), body.getLong(), body.getLong(), body.getLong(), getSpan(body));
+    return isValid(request.span()) && !body.hasRemaining() ? request : null;
+  }
+
+  private static @Nullable Response decodeResponse(ByteBuffer body) {
     long group = body.getLong();
-    ApplyPosition position = new ApplyPosition(body.getLong(), body.getLong());
     long digest = body.getLong();
-    int lowerBytes = body.getChar();
-    int upperBytes = body.getChar();
-    if (Math.max(lowerBytes, upperBytes) > MAX_BOUND_BYTES
-        || lowerBytes + upperBytes > body.remaining()) {
-      return null;
-    }
-    KeySpan span = new KeySpan(take(body, lowerBytes), take(body, upperBytes), false);
+    ApplyPosition position = new ApplyPosition(body.getLong(), body.getLong());
+    long completeAfter = body.getLong();
+    ByteBuffer gapEnd = take(body, body.getChar());
+    KeySpan span = getSpan(body);
     ByteBuffer items = take(body, body.remaining());
-    return span.continuesAfter(span.lower()) && areValid(items, span)
-        ? new RangeFrame(group, digest, new RangePage(position, span, items))
+    return gapEnd.capacity() <= MAX_BOUND_BYTES && isValid(span) && areValid(items, span)
+        ? new Response(group, digest, new RangePage(position, span, items, completeAfter, gapEnd))
         : null;
+  }
+
+  private static int keyBytes(ByteBuffer key) {
+    return Character.BYTES + key.capacity();
+  }
+
+  private static void putKeys(ByteBuffer body, ByteBuffer... keys) {
+    for (ByteBuffer key : keys) {
+      body.putChar((char) key.capacity()).put(key.duplicate());
+    }
+  }
+
+  private static KeySpan getSpan(ByteBuffer body) {
+    return new KeySpan(take(body, body.getChar()), take(body, body.getChar()), false);
   }
 
   private static ByteBuffer take(ByteBuffer body, int bytes) {
     byte[] copy = new byte[bytes];
     body.get(copy);
     return ByteBuffer.wrap(copy);
+  }
+
+  private static boolean isValid(KeySpan span) {
+    return Math.max(span.lower().capacity(), span.upper().capacity()) <= MAX_BOUND_BYTES
+        && span.continuesAfter(span.lower());
   }
 
   private static boolean areValid(ByteBuffer items, KeySpan span) {

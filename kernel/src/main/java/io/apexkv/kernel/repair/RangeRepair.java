@@ -8,13 +8,14 @@ import io.apexkv.kernel.StallDetector;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.TimerQueue;
+import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.peer.PeerReceiver;
 import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.raft.Groups;
+import io.apexkv.kernel.replica.MapService;
 import io.apexkv.kernel.store.KeySpan;
-import io.apexkv.kernel.store.lsm.ApplyPosition;
 import io.apexkv.kernel.store.lsm.GapPatch;
 import io.apexkv.kernel.store.lsm.GroupRepair;
 import io.apexkv.kernel.store.lsm.LsmStore;
@@ -22,9 +23,11 @@ import io.apexkv.kernel.store.lsm.RangePage;
 import io.apexkv.kernel.store.wal.Wal;
 import io.apexkv.kernel.transfer.Transfers;
 import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.FrameError;
 import io.apexkv.kernel.wire.PeerFrame;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
@@ -35,12 +38,18 @@ import java.util.TreeMap;
  * <p>If an entry needs a corrupt block and all peers have applied that entry, the old items are
  * gone. The replica then fetches a snapshot. It keeps its state meanwhile, because the source of
  * the snapshot may need a range from it.
+ *
+ * <p>Below level 3 peers serve no ranges, so a peer's snapshot replaces the whole state. The
+ * replica keeps its state until a peer offers a snapshot.
  */
-public final class RangeRepair implements PeerReceiver {
+public final class RangeRepair implements PeerReceiver, LostStateRecovery.Observer {
   private static final int ROUNDS_IN_TIMEOUT = 4;
 
   /** How long a request or a page counts as evidence of the state of a peer. */
   private static final int HOLD_TIMEOUTS = 32;
+
+  /** How long a blocked replica keeps leading although a peer has applied more. */
+  private static final int YIELD_TIMEOUTS = 10;
 
   /** The progress of a group with corrupt tables. */
   private static final class Watched {
@@ -63,6 +72,7 @@ public final class RangeRepair implements PeerReceiver {
   private final Config config;
   private final Groups groups;
   private final Wal wal;
+  private final MapService maps;
   private final LsmStore lsm;
   private final Outbox outbox;
   private final StateRepair stateRepair;
@@ -79,6 +89,7 @@ public final class RangeRepair implements PeerReceiver {
       Config config,
       Groups groups,
       Wal wal,
+      MapService maps,
       LsmStore lsm,
       Outbox outbox,
       StateRepair stateRepair,
@@ -88,6 +99,7 @@ public final class RangeRepair implements PeerReceiver {
     this.config = config;
     this.groups = groups;
     this.wal = wal;
+    this.maps = maps;
     this.lsm = lsm;
     this.outbox = outbox;
     this.stateRepair = stateRepair;
@@ -138,10 +150,7 @@ public final class RangeRepair implements PeerReceiver {
       }
       return;
     }
-    if (!patches.isEmpty() && !isAlone(view) && !canFetch) {
-      stateRepair.discardState(DamagedPart.TABLE, view.group(), 0);
-      return;
-    }
+    each.repair.setPeers(peersOf(view));
     // In a new term, disaster recovery may have replaced the entries that a held page reflects.
     if (each.term != view.term() || (each.repair.isBlocked() && nowNanos >= each.holdsUntilNanos)) {
       each.repair.dropHeldPages();
@@ -151,14 +160,47 @@ public final class RangeRepair implements PeerReceiver {
       RangePage local = patch.nextRequest(nowNanos, timeoutNanos / ROUNDS_IN_TIMEOUT);
       if (local != null && canFetch) {
         RangeFrame request =
-            RangeFrame.withoutItems(
-                view.group(), new ApplyPosition(patch.minPeerIndex(), patch.maxPeerIndex()), local);
+            new RangeFrame.Request(
+                view.group(),
+                patch.minPeerIndex(),
+                patch.maxPeerIndex(),
+                local.digest(),
+                local.span());
         for (int peer : outbox.peers()) {
-          request.send(outbox, PeerFrame.RANGE_WANTED, config.node(), peer);
+          request.send(outbox, config.node(), peer);
         }
       }
     }
     each.term = view.term();
+  }
+
+  /** The other replicas' servers, without those that an operator has declared lost. */
+  private List<Integer> peersOf(GroupView view) {
+    List<Integer> peers = new ArrayList<>();
+    for (Configuration.Row row : view.configuration().rows()) {
+      ServerRow server = maps.map().server(row.server());
+      boolean isLost =
+          server == null ? maps.map().isGone(row.server()) : server.state() == ServerRow.State.LOST;
+      if (row.server() != config.node() && !isLost) {
+        peers.add(row.server());
+      }
+    }
+    return peers;
+  }
+
+  private boolean needsWholeState(Watched each) {
+    return wal.notes().level() < ClusterLevel.THREE
+        && each.repair.group() != Config.LOCAL_GROUP
+        && !each.repair.openPatches().isEmpty()
+        && !isAlone(each.group.view());
+  }
+
+  @Override
+  public void peerHas(long group, int peer, long index) {
+    Watched each = watched.get(group);
+    if (each != null && needsWholeState(each) && !each.group.view().isLoading()) {
+      stateRepair.discardState(DamagedPart.TABLE, group, 0);
+    }
   }
 
   private static boolean isAlone(GroupView view) {
@@ -179,6 +221,15 @@ public final class RangeRepair implements PeerReceiver {
         each.group.stateLoss().setBlocked(true);
         stateRepair.requestSnapshotPastNextEntry(view);
       }
+    }
+    if (isRound && needsWholeState(each)) {
+      stateRepair.requestOffers(view, view.firstIndex() - 1);
+    }
+    if (isRound
+        && nowNanos - each.progressNanos >= YIELD_TIMEOUTS * timeoutNanos
+        && each.group.leadsUpToDate()
+        && repair.isBlockedBehindPeer()) {
+      each.group.stateLoss().stepDown(nowNanos); // only the most advanced replica may salvage
     }
     boolean isFetching = repair.isBlocked() && transfers.isFetching(nowNanos);
     boolean isStuck =
@@ -203,60 +254,75 @@ public final class RangeRepair implements PeerReceiver {
       long nowNanos, int peer, ByteBuffer buffer, int offset, int length) {
     RangeFrame frame =
         RangeFrame.decode(
+            PeerFrame.kind(buffer, offset),
             buffer.slice(offset + PeerFrame.HEADER_BYTES, length - PeerFrame.HEADER_BYTES));
     if (frame == null) {
       return FrameError.BODY;
     }
-    GroupRepair repair = lsm.repairOf(frame.group());
-    if (repair == null || groups.isDrained() || !hasState(frame.group())) {
+    if (groups.isDrained() || frame.group() == Config.LOCAL_GROUP) {
       return null;
     }
-    RangePage page = frame.page();
-    if (PeerFrame.kind(buffer, offset) == PeerFrame.RANGE_WANTED) {
-      repair.peerRepairsUntil(nowNanos + HOLD_TIMEOUTS * timeoutNanos);
-      serve(peer, repair, frame);
-    } else if (page.position().equals(RangeFrame.CORRUPT)) {
-      repair.splitPatchesAt(page.span().upper());
-    } else if (frame.digest() == page.digest()) {
-      repair.openPatches().forEach(patch -> patch.offer(page));
-    } else {
-      repair
-          .openPatches()
-          .forEach(patch -> patch.offerDigest(page.position(), page.span(), frame.digest()));
+    Group group = groups.find(frame.group());
+    GroupRepair repair = lsm.repairOf(frame.group());
+    if (repair == null
+        || group == null
+        || group.view().replica() == 0
+        || group.view().isStateLost()) {
+      if (frame instanceof RangeFrame.Request request) {
+        respond(peer, request, RangePage.unavailable(0, request.span()));
+      }
+    } else if (!group.view().isLoading()) {
+      switch (frame) {
+        case RangeFrame.Request request -> serve(nowNanos, peer, group, repair, request);
+        case RangeFrame.Response response -> receive(peer, repair, response);
+      }
     }
     return null;
   }
 
-  private boolean hasState(long id) {
-    Group group = id == Config.LOCAL_GROUP ? null : groups.find(id);
-    return group != null && group.view().replica() != 0 && !group.view().isLoading();
+  private static void receive(int peer, GroupRepair repair, RangeFrame.Response response) {
+    RangePage page = response.page();
+    if (page.isPartial()) {
+      repair.offerPartial(peer, page);
+    } else if (response.digest() == page.digest()) {
+      repair.openPatches().forEach(patch -> patch.offer(page));
+    } else {
+      repair
+          .openPatches()
+          .forEach(patch -> patch.offerDigest(page.position(), page.span(), response.digest()));
+    }
   }
 
-  private void serve(int peer, GroupRepair repair, RangeFrame request) {
-    if (repair.position().index() < request.minIndex()
-        || repair.position().index() > request.maxIndex()
-        || !config.knobs().allows(Knob.REPAIR_CONCURRENT_PAGES, pagesInFlight)) {
-      return;
+  private void serve(
+      long nowNanos, int peer, Group group, GroupRepair repair, RangeFrame.Request request) {
+    repair.peerRepairsUntil(nowNanos + HOLD_TIMEOUTS * timeoutNanos);
+    long index = repair.position().index();
+    if (index < request.minIndex() || group.stateLoss().hasDiverged()) {
+      respond(peer, request, RangePage.unavailable(index, request.span()));
+    } else if (index <= request.maxIndex()
+        && config.knobs().allows(Knob.REPAIR_CONCURRENT_PAGES, pagesInFlight)) {
+      pagesInFlight++;
+      repair.read(
+          request.span(),
+          page -> {
+            pagesInFlight--;
+            if (page != null) {
+              respond(peer, request, page);
+            }
+          });
     }
-    pagesInFlight++;
-    KeySpan span = request.page().span();
-    repair.read(
-        span,
-        page -> {
-          pagesInFlight--;
-          RangeFrame response =
-              page == null
-                  ? RangeFrame.corrupt(request.group(), span.until(repair.endOfGaps(span.lower())))
-                  : response(peer, request, page);
-          response.send(outbox, PeerFrame.RANGE_PAGE, config.node(), peer);
-        });
   }
 
-  private RangeFrame response(int peer, RangeFrame request, RangePage page) {
-    if (page.span().equals(request.page().span()) && page.digest() == request.digest()) {
-      return RangeFrame.withoutItems(request.group(), page.position(), page);
-    }
-    RangePage prefix = page.prefix(outbox.room(peer) / 2 - RangeFrame.MAX_HEAD_BYTES);
-    return new RangeFrame(request.group(), prefix.digest(), prefix);
+  private void respond(int peer, RangeFrame.Request request, RangePage page) {
+    boolean isKnown =
+        !page.isPartial()
+            && page.span().equals(request.span())
+            && page.digest() == request.digest();
+    RangePage sent =
+        isKnown
+            ? new RangePage(page.position(), page.span(), KeySpan.OPEN)
+            : page.prefix(outbox.room(peer) / 2 - RangeFrame.MAX_HEAD_BYTES);
+    long digest = isKnown ? request.digest() : sent.digest();
+    new RangeFrame.Response(request.group(), digest, sent).send(outbox, config.node(), peer);
   }
 }

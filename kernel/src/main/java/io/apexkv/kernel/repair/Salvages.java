@@ -4,40 +4,98 @@ import io.apexkv.kernel.CorruptRange;
 import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.StallDetector;
 import io.apexkv.kernel.Timing;
+import io.apexkv.kernel.map.LostMajority;
 import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.raft.Groups;
 import io.apexkv.kernel.raft.Proposal;
+import io.apexkv.kernel.raft.StateLoss;
 import io.apexkv.kernel.replica.GroupService;
 import io.apexkv.kernel.replica.GroupServices;
 import io.apexkv.kernel.state.Salvage;
+import io.apexkv.kernel.state.Salvage.Decision;
 import io.apexkv.kernel.store.DamagedRange;
+import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.lsm.LsmStore;
+import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.snapshot.Snapshots;
 import io.apexkv.kernel.transfer.Transfers;
+import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Drives the {@link Salvage} entries of a node's replicas.
  *
- * <p>The replica that proposed an entry gives its ranges up as soon as the entry is committed,
- * because an earlier entry may be blocked on them. Every other replica stops before the entry, and
- * keeps its state until a peer offers a snapshot that includes the entry. If none does, the replica
- * reports the ranges as lost again. It can then lead, and propose an entry that takes over.
+ * <ol>
+ *   <li>The named replica gives its ranges up as soon as the entry and its barrier are committed,
+ *       because an earlier entry may be blocked on them. It saves no snapshot until it has applied
+ *       the entry, so a crash undoes everything.
+ *   <li>Every other replica stops before the entry, and keeps its state until it gets that
+ *       snapshot.
+ *   <li>All wait at the barrier until a quorum has the snapshot. Only then do clients see results.
+ * </ol>
+ *
+ * <p>If no snapshot comes, a replica reports the ranges as lost again, and can propose an entry
+ * that takes over. It computes its own result only if a quorum lacks the first result. The two
+ * quorums intersect, so no client has seen the result that is replaced.
  */
-public final class Salvages implements Salvage.Arbiter {
-  private record Pending(
-      GroupService service, long index, long term, Salvage salvage, StallDetector stall) {
+public final class Salvages implements Salvage.Arbiter, LostStateRecovery.Observer {
+  /** A SALVAGE entry whose barrier the local replica has not passed. */
+  private static final class Pending {
+    final GroupService service;
+    final long index;
+    final long term;
+    final Salvage salvage;
+    final StallDetector stall;
+
+    // The peers that have reported, in one term, that they have or lack the entry's result.
+    final Set<Integer> holders = new TreeSet<>();
+    final Set<Integer> lacking = new TreeSet<>();
+    long reportTerm;
+
+    boolean hasGivenUp;
+    boolean awaitsSnapshot;
+
+    Pending(GroupService service, long index, Salvage salvage, Timing timing) {
+      this.service = service;
+      this.index = index;
+      this.salvage = salvage;
+      term = view().termAt(index);
+      stall = new StallDetector(timing);
+    }
+
     GroupView view() {
       return service.raft().view();
     }
 
     boolean isCommitted() {
-      return index <= view().commitIndex() && view().termAt(index) == term;
+      return index < view().commitIndex() && view().termAt(index + 1) == term;
+    }
+
+    void dropOldReports() {
+      if (reportTerm != view().term()) {
+        reportTerm = view().term();
+        holders.clear();
+        lacking.clear();
+      }
+    }
+
+    /** Whether these peers and the local replica are a quorum. */
+    boolean isQuorumWith(Set<Integer> peers) {
+      dropOldReports();
+      List<Integer> others = new ArrayList<>();
+      for (Configuration.Row row : view().configuration().rows()) {
+        if (row.replica() != view().replica() && !peers.contains(row.server())) {
+          others.add(row.server());
+        }
+      }
+      return LostMajority.survives(view().configuration().rows(), others);
     }
   }
 
@@ -50,12 +108,7 @@ public final class Salvages implements Salvage.Arbiter {
   private final Transfers transfers;
   private final StateRepair states;
 
-  /** The entries that a local replica will apply. */
-  private final List<Pending> own = new ArrayList<>();
-
-  /** The entries at which a local replica waits for a snapshot. */
-  private final List<Pending> awaited = new ArrayList<>();
-
+  private final List<Pending> entries = new ArrayList<>();
   private long roundAtNanos;
 
   public Salvages(
@@ -77,40 +130,96 @@ public final class Salvages implements Salvage.Arbiter {
     this.states = states;
   }
 
-  /** Appends an entry on a leader; false if the log takes none. */
+  /** Appends an entry and its barrier on a leader; false if the log does not take both. */
   public boolean propose(GroupService group, Salvage salvage) {
-    ByteBuffer payload = salvage.encode();
-    Proposal entry = new Proposal().set(EntryCodec.SALVAGE, payload, 0, payload.capacity());
-    boolean isAppended = group.gate().appendTick(entry);
-    if (isAppended) {
-      own.add(pending(group, group.raft().view().lastIndex(), salvage));
+    if (!append(group, salvage)) {
+      return false;
     }
-    return isAppended;
+    if (!append(group, salvage.barrier())) {
+      group.raft().stateLoss().stepDown(clock.nowNanos()); // no entry may take the barrier's place
+      return false;
+    }
+    track(group, group.raft().view().lastIndex() - 1, salvage);
+    return true;
+  }
+
+  private static boolean append(GroupService group, Salvage salvage) {
+    ByteBuffer payload = salvage.encode();
+    return group
+        .gate()
+        .appendTick(new Proposal().set(EntryCodec.SALVAGE, payload, 0, payload.capacity()));
+  }
+
+  private Pending track(GroupService service, long index, Salvage salvage) {
+    for (Pending each : entries) {
+      if (each.service == service && each.index == index && !isOver(each)) {
+        return each;
+      }
+    }
+    Pending entry = new Pending(service, index, salvage, timing);
+    entry.stall.reset(clock.nowNanos());
+    roundAtNanos = clock.nowNanos();
+    entries.add(entry);
+    return entry;
   }
 
   @Override
-  public boolean applies(long group, long index, Salvage salvage) {
+  public Decision decide(long group, long index, Salvage salvage) {
     GroupService service = services.get(group);
-    boolean applies = salvage.replica() == service.raft().view().replica();
-    for (Pending later : own) {
-      applies |= later.service == service && later.index > index && later.isCommitted();
+    StateLoss state = service.raft().stateLoss();
+    if (salvage.isBarrier()) {
+      Pending entry = track(service, index - 1, salvage);
+      state.setSalvageIndex(entry.index);
+      return state.hasDiverged() || isConfirmed(entry) ? Decision.SKIP : Decision.WAIT;
     }
-    awaited.removeIf(each -> each.service == service);
-    (applies ? own : awaited).add(pending(service, index, salvage));
-    service.raft().stateLoss().setAwaitsSalvage(!applies);
-    return applies;
+    Pending entry = track(service, index, salvage);
+    if (!entry.isCommitted()) {
+      return index < entry.view().commitIndex() ? Decision.SKIP : Decision.WAIT;
+    }
+    boolean takesOver = state.hasDiverged() && entry.isQuorumWith(entry.lacking);
+    setAwaitsSnapshot(entry, salvage.replica() != entry.view().replica() && !takesOver);
+    Engine engine = service.state().engine();
+    boolean isIntact = !engine.isRepairing() && engine.damagedRanges().isEmpty();
+    return (entry.hasGivenUp || takesOver) && isIntact ? Decision.APPLY : Decision.WAIT;
   }
 
-  private Pending pending(GroupService service, long index, Salvage salvage) {
-    StallDetector stall = new StallDetector(timing);
-    stall.reset(clock.nowNanos());
-    roundAtNanos = clock.nowNanos();
-    return new Pending(service, index, service.raft().view().termAt(index), salvage, stall);
+  private boolean isConfirmed(Pending entry) {
+    SnapshotHeader saved = snapshots.newest(entry.view().group());
+    return saved != null && saved.index() >= entry.index && entry.isQuorumWith(entry.holders);
   }
 
-  private boolean awaits(long group) {
-    for (Pending each : awaited) {
-      if (each.view().group() == group) {
+  private static void setAwaitsSnapshot(Pending entry, boolean awaits) {
+    entry.awaitsSnapshot = awaits;
+    entry.service.raft().stateLoss().setAwaitsSalvage(awaits);
+  }
+
+  /** A later snapshot confirms nothing, because it may come from a takeover. It is fetched. */
+  @Override
+  public void peerHas(long group, int peer, long index) {
+    for (Pending each : entries) {
+      if (each.view().group() == group && each.index == index) {
+        each.dropOldReports();
+        each.holders.add(peer);
+      }
+    }
+  }
+
+  @Override
+  public void peerLacks(long group, int peer, long index) {
+    for (Pending each : entries) {
+      if (each.view().group() == group && each.index >= index) {
+        each.dropOldReports();
+        each.lacking.add(peer);
+      }
+    }
+  }
+
+  /** Whether a replica waits for a snapshot that may still come. */
+  private boolean awaitsSource(long group) {
+    for (Pending each : entries) {
+      if (each.awaitsSnapshot
+          && each.view().group() == group
+          && !each.stall.isStuck(clock.nowNanos(), hasSource(each))) {
         return true;
       }
     }
@@ -122,45 +231,49 @@ public final class Salvages implements Salvage.Arbiter {
       return;
     }
     roundAtNanos = nowNanos + timing.heartbeatNanos();
-    own.forEach(this::advance);
-    own.removeIf(this::isOver);
-    awaited.removeIf(this::endWaitIfOver);
-    awaited.forEach(each -> states.requestSnapshotPastNextEntry(each.view()));
+    entries.removeIf(each -> groups.isDropped(each.service.raft()));
+    for (Pending each : entries) {
+      if (each.awaitsSnapshot
+          && (each.view().isLoading() || each.service.applied() >= each.index)) {
+        setAwaitsSnapshot(each, false);
+      }
+      if (!isOver(each) && !each.view().isLoading()) {
+        advance(nowNanos, each);
+      }
+    }
+    entries.removeIf(Salvages::isOver);
   }
 
-  private boolean endWaitIfOver(Pending entry) {
-    boolean isOver = isOver(entry) || entry.view().isLoading();
-    if (isOver && !groups.isDropped(entry.service.raft())) {
-      entry.service.raft().stateLoss().setAwaitsSalvage(false);
+  private void advance(long nowNanos, Pending entry) {
+    if (entry.awaitsSnapshot) {
+      states.requestSnapshotPastNextEntry(entry.view());
+      if (hasSource(entry)) {
+        entry.stall.reset(nowNanos);
+      }
+    } else if (entry.service.applied() == entry.index) {
+      snapshots.want(entry.view().group(), entry.index);
+      states.requestOffers(entry.view(), entry.index);
+    } else if (entry.isCommitted() && entry.salvage.replica() == entry.view().replica()) {
+      giveUp(nowNanos, entry);
     }
-    if (!isOver && hasSource(entry)) {
-      entry.stall.reset(clock.nowNanos());
-    }
-    return isOver;
+    entry.service.ready(Salvage.TICKET);
   }
 
-  private void advance(Pending entry) {
-    if (groups.isDropped(entry.service.raft()) || entry.view().isLoading()) {
-      return;
+  private static void giveUp(long nowNanos, Pending entry) {
+    if (!entry.hasGivenUp) {
+      entry.hasGivenUp = true;
+      entry.service.raft().stateLoss().setSalvageIndex(entry.index);
+      entry.service.dismissClients(nowNanos);
     }
-    if (entry.service.applied() >= entry.index) {
-      snapshots.want(entry.view().group(), entry.index); // or a restart meets the corruption again
-    } else if (entry.isCommitted()) {
-      entry.salvage.spans().forEach(entry.service.state().engine()::giveUp);
-      entry.service.ready(Salvage.TICKET);
-    }
+    entry.salvage.spans().forEach(span -> entry.service.state().engine().giveUp(span, entry.index));
   }
 
-  private boolean isOver(Pending entry) {
-    return groups.isDropped(entry.service.raft())
-        || entry.service.applied() >= entry.index
-        || entry.view().termAt(entry.index) != entry.term;
+  private static boolean isOver(Pending entry) {
+    return entry.service.applied() > entry.index || entry.view().termAt(entry.index) != entry.term;
   }
 
   public long nextDeadlineNanos() {
-    return (own.isEmpty() && awaited.isEmpty()) || groups.isDrained()
-        ? Long.MAX_VALUE
-        : roundAtNanos;
+    return entries.isEmpty() || groups.isDrained() ? Long.MAX_VALUE : roundAtNanos;
   }
 
   /** The corrupt ranges of all local replicas, the lost ones first. */
@@ -169,13 +282,20 @@ public final class Salvages implements Salvage.Arbiter {
     for (DamagedRange range : lsm.damagedRanges()) {
       GroupService service = services.find(range.group());
       boolean isBlocked = service != null && service.state().engine().isBlocked();
-      if (!awaits(range.group())) {
-        ranges.add(of(range.group(), range.span(), range.isLost(), isBlocked));
-      }
+      ranges.add(
+          of(
+              range.group(),
+              range.span(),
+              range.isLost() && !awaitsSource(range.group()),
+              isBlocked));
     }
-    for (Pending each : awaited) {
-      boolean isLost = each.stall.isStuck(clock.nowNanos(), hasSource(each));
-      each.salvage.spans().forEach(span -> ranges.add(of(each.view().group(), span, isLost, true)));
+    for (Pending each : entries) {
+      if (each.awaitsSnapshot && each.service.state().engine().damagedRanges().isEmpty()) {
+        long group = each.view().group();
+        each.salvage
+            .spans()
+            .forEach(span -> ranges.add(of(group, span, !awaitsSource(group), true)));
+      }
     }
     ranges.sort(Comparator.comparing(range -> !range.isLost()));
     return ranges;

@@ -119,6 +119,11 @@ public final class StateRepair implements PeerReceiver {
     states.ask(view, new StateWanted(view.group(), index, view.termAt(index), isCommitted));
   }
 
+  /** Asks which peers have a snapshot that covers an entry that this replica has applied. */
+  void requestOffers(GroupView view, long index) {
+    states.ask(view, new StateWanted(view.group(), index, view.termAt(index), false));
+  }
+
   /** Asks the peers for a snapshot that supersedes a replica's whole log. */
   public void requestSnapshotPastLog(GroupView view) {
     long index = view.lastIndex();

@@ -79,7 +79,7 @@ final class GroupContents implements GroupState {
 
   @Override
   public boolean isChanging() {
-    return machine.isChanging();
+    return machine.isChanging() || raft.stateLoss().hasDiverged();
   }
 
   @Override

@@ -20,6 +20,7 @@ public final class GroupService implements ApplyScheduler.Hosted {
   private final ExpiryTicks ticks;
   private final GroupHistory history;
   private final RequestRerouter rerouter;
+  private long loadedIndex = -1;
   private boolean deposed;
   private boolean dropped;
 
@@ -108,6 +109,20 @@ public final class GroupService implements ApplyScheduler.Hosted {
   @Override
   public void loaded() {
     history.jumpTo(version());
+    loadedIndex = applied();
+  }
+
+  /** Whether a salvage may still replace the state. A snapshot may end right before its barrier. */
+  public boolean mayBeProvisional() {
+    return applied() == loadedIndex || raft().stateLoss().isProvisional();
+  }
+
+  /** Steps down, and ends the requests and watches that would see the next entries' results. */
+  public void dismissClients(long nowNanos) {
+    raft().stateLoss().stepDown(nowNanos);
+    settleDeposed();
+    reads.refuseAll();
+    history.endWatches();
   }
 
   /** What a ticket stands for has happened. */

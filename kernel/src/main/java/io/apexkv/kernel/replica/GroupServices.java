@@ -48,7 +48,7 @@ public final class GroupServices {
   private final TransactionWorkspace drafts;
 
   private PageDigest.Listener checks = (group, page) -> {};
-  private Salvage.Arbiter salvages = (_, _, _) -> false;
+  private Salvage.Arbiter salvages = (_, _, _) -> Salvage.Decision.WAIT;
   private final LongMap<GroupService> services = new LongMap<>();
 
   public GroupServices(
@@ -99,7 +99,7 @@ public final class GroupServices {
                 traces.add(Trace.SESSION_EXPIRED, number, session, evicted ? 1 : 0));
     StateMachine machine = new StateMachine(number, engine, sessions, drafts, config.knobs());
     machine.onCheck(page -> checks.hashed(number, page), raft::hasCheckBehind);
-    machine.onSalvage((group, index, salvage) -> salvages.applies(group, index, salvage));
+    machine.onSalvage((group, index, salvage) -> salvages.decide(group, index, salvage));
     if (number == RevisionKeys.GROUP) {
       machine.keep(new MvccStore(contents, config.knobs()));
     }

@@ -12,8 +12,8 @@ import io.apexkv.kernel.wire.RevisionRequest;
 import java.nio.ByteBuffer;
 
 /**
- * The errors for keys without an intact copy. Each method returns null if there is no error. A
- * leader refuses writes to such keys, because their log entries would block the group.
+ * The errors for keys without a reachable intact copy. Each method returns null if there is no
+ * error. A leader refuses writes to such keys, because their log entries would block the group.
  */
 public final class LostKeys {
   private LostKeys() {}
@@ -57,10 +57,14 @@ public final class LostKeys {
   private static @Nullable String errorOf(Engine engine, KeySpan keys) {
     for (DamagedRange range : engine.damagedRanges()) {
       KeySpan span = range.span();
-      if (range.isLost()
+      if (range.isStuck()
           && span.continuesAfter(keys.lower())
           && keys.continuesAfter(span.lower())) {
-        return ErrorCause.DATA_LOST.message(Long.toString(range.group()));
+        return range.isLost()
+            ? ErrorCause.DATA_LOST.message(Long.toString(range.group()))
+            : "BUSY: data is corrupt in partition "
+                + range.group()
+                + ", and its repair waits for another replica; see 'apex status'";
       }
     }
     return null;

@@ -12,18 +12,37 @@ import java.util.List;
  * The payload of a SALVAGE entry, which gives up the unreadable keys in some ranges. Replicas can't
  * read the same keys, so only one of them applies the entry. The others load its snapshot.
  *
+ * <p>The next entry of its term is a {@link #barrier}. If a new leader has truncated the barrier,
+ * the entry has no effect.
+ *
  * @param replica the id of the replica that applies the entry
  */
 public record Salvage(long replica, List<KeySpan> spans) {
 
-  /** Decides whether the local replica applies a SALVAGE entry. */
+  /** What the local replica does with a SALVAGE entry. */
+  public enum Decision {
+    APPLY,
+    SKIP,
+    /** Waits for {@link #TICKET}, or until a snapshot replaces the state. */
+    WAIT
+  }
+
+  /** Decides for the local replicas. */
   public interface Arbiter {
-    /** If false, the entry waits for {@link #TICKET}, or until a snapshot replaces the state. */
-    boolean applies(long group, long index, Salvage salvage);
+    Decision decide(long group, long index, Salvage salvage);
   }
 
   /** No engine issues this ticket. */
   public static final long TICKET = Long.MAX_VALUE;
+
+  /** The entry at which replicas wait until a quorum has stored the result of this entry. */
+  public Salvage barrier() {
+    return new Salvage(0, spans);
+  }
+
+  public boolean isBarrier() {
+    return replica == 0;
+  }
 
   public ByteBuffer encode() {
     int bytes = Long.BYTES;

@@ -57,7 +57,7 @@ public final class StateMachine implements EntryMachine {
   /** The next entry, if it is a SALVAGE. */
   private @Nullable SalvageEntry salvage;
 
-  private Salvage.Arbiter arbiter = (_, _, _) -> false;
+  private Salvage.Arbiter arbiter = (_, _, _) -> Salvage.Decision.WAIT;
 
   /** What is left of the next entry, which is applied but for some keys; and its results. */
   private @Nullable IncrementalKeyTask rest;
@@ -260,7 +260,14 @@ public final class StateMachine implements EntryMachine {
   private Outcome prepareSalvage(
       long index, ByteBuffer buffer, int entry, int budgetBytes, WriteBackpressure snapshot) {
     salvage = salvage == null ? new SalvageEntry(this, buffer, entry, knobs) : salvage;
-    if (!salvage.hasBegun() && !arbiter.applies(target.group(), index, salvage.salvage)) {
+    Salvage.Decision decision =
+        salvage.hasBegun()
+            ? Salvage.Decision.APPLY
+            : arbiter.decide(target.group(), index, salvage.salvage);
+    if (decision == Salvage.Decision.SKIP) {
+      return Outcome.READY;
+    }
+    if (decision == Salvage.Decision.WAIT) {
       ticket = Salvage.TICKET;
       return Outcome.WAITS;
     }

@@ -3,6 +3,7 @@ package io.apexkv.kernel.store;
 /**
  * A key range that a corrupt table block covers, and that no peer has supplied yet.
  *
- * @param isLost whether the repair is stuck: no reachable replica has an intact copy
+ * @param isStuck whether no reachable replica has an intact copy
+ * @param isLost whether all replicas have confirmed that
  */
-public record DamagedRange(long group, KeySpan span, boolean isLost) {}
+public record DamagedRange(long group, KeySpan span, boolean isStuck, boolean isLost) {}

@@ -88,7 +88,9 @@ public interface DiskTier {
 
   List<DamagedRange> damagedRanges();
 
-  void giveUp(KeySpan span);
+  void giveUp(KeySpan span, long index);
+
+  boolean hasGivenUp();
 
   // Snapshots.
 

@@ -195,11 +195,19 @@ public interface Engine extends Keys, Snapshottable {
   /**
    * Deletes the unreadable keys of the damaged ranges that begin in a span, on this replica alone.
    * It is asynchronous and idempotent, and does not change {@link #size} or {@link #bytes}.
+   *
+   * @param index the SALVAGE entry, until which this holds
    */
-  default void giveUp(KeySpan span) {
+  default void giveUp(KeySpan span, long index) {
     DiskTier tables = diskTier();
     if (tables != null) {
-      tables.giveUp(span);
+      tables.giveUp(span, index);
     }
+  }
+
+  /** Whether arbitrary keys may be missing: from {@link #giveUp} until its entry is applied. */
+  default boolean hasGivenUp() {
+    DiskTier tables = diskTier();
+    return tables != null && tables.hasGivenUp();
   }
 }

@@ -404,12 +404,15 @@ public final class MemoryEngine implements Engine {
   }
 
   /** Removes the item with this hash, if it is a tombstone that shadows nothing; else false. */
-  public boolean evictTombstone(long keyHash) {
+  public boolean evictTombstone(long keyHash, ItemSink evicted) {
     long location = table.find(keyHash);
     if (location >= 0
         && isUnflushed(location)
         && Items.isTombstone(
             slabs.buffer(addressAt(location)), Blocks.offset(addressAt(location)))) {
+      ByteBuffer buffer = slabs.buffer(addressAt(location));
+      int item = Blocks.offset(addressAt(location));
+      evicted.item(buffer, item, Items.bytes(buffer, item));
       sweep.beforeChange(location);
       remove(location);
       return true;

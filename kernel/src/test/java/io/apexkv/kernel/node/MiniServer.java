@@ -248,6 +248,12 @@ final class MiniServer extends BareHost {
   @Override
   public void diskRead(
       long ticket, FileId file, long fileOffset, ByteBuffer buffer, int offset, int length) {
+    byte[] bytes = files.get(file);
+    if (file.kind() == FileId.Kind.TABLE && (bytes == null || bytes.length < fileOffset + length)) {
+      Kernel owner = kernel;
+      diskDone.add(() -> owner.diskDone(cluster.now, ticket, DiskStatus.IO_ERROR, buffer, 0));
+      return;
+    }
     done(ticket, buffer, length, () -> buffer.put(offset, content(file), (int) fileOffset, length));
     if (file.kind() == FileId.Kind.TABLE) {
       tableReadBytes += length;

@@ -26,6 +26,12 @@ final class RangeRepairTest {
 
   /** The tables are written at level 2, as by the last release. */
   private void start(int servers) {
+    startAtLevel2(servers);
+    cluster.raiseLevel(3);
+    cluster.elect(1);
+  }
+
+  private void startAtLevel2(int servers) {
     cluster = new MiniCluster(servers, 1);
     cluster.spill(new MemtableFlushPolicy(MemtableFlushPolicy.Mode.ALWAYS, 64 << 10));
     MiniClient client = connect(cluster.elect(1));
@@ -34,8 +40,6 @@ final class RangeRepairTest {
       client.write(key(i), value(i));
     }
     cluster.run(100);
-    cluster.raiseLevel(3);
-    cluster.elect(1);
   }
 
   private static String key(int number) {
@@ -156,5 +160,51 @@ final class RangeRepairTest {
     assertTrue(client.read(key(21)).matches("(BUSY|REFUSED): .*"));
     assertEquals(value(22), client.read(key(22)));
     client.write(key(20), "new");
+  }
+
+  /** The gap of a new, sparse run covers the key that is corrupt on both other nodes. */
+  @Test
+  void overlappingGapsOfDifferentAgeRepairEachOther() {
+    start(3);
+    MiniClient client = connect(cluster.elect(1));
+    cool(client, "w");
+    cool(client, "x");
+    cool(client, "y");
+    client.write(key(10), value(500));
+    model.put(key(10), value(500));
+    client.delete(key(30));
+    client.text();
+    model.put(key(30), "NOT_FOUND");
+    cool(client, "z");
+    corrupt(cluster.server(1), 500);
+    corrupt(cluster.server(2), 21);
+    corrupt(cluster.server(3), 21);
+    scrubAll();
+    assertAllRepair();
+    assertEquals(0, traced("SNAPSHOT_FETCHED"));
+  }
+
+  private void cool(MiniClient client, String prefix) {
+    for (int i = 0; i < 20; i++) {
+      client.write(prefix + i, "-".repeat(4000));
+    }
+    cluster.run(100);
+  }
+
+  @Test
+  void belowLevel3TheLastReplicasKeepTheirKeysUntilTheUpgrade() {
+    startAtLevel2(3);
+    cluster.lose(PeerFrame.STATE_OFFER);
+    List.of(cluster.servers).forEach(server -> corrupt(server, 20 + server.node));
+    scrubAll();
+    cluster.run(100);
+    cluster.healAll();
+    cluster.run(300);
+    assertEquals(3, traced("DAMAGE_FOUND"));
+    assertEquals(value(50), connect(cluster.elect(1)).read(key(50)));
+    cluster.raiseLevel(3);
+    cluster.elect(1);
+    scrubAll();
+    assertAllRepair();
   }
 }

@@ -4,14 +4,18 @@ import static io.apexkv.kernel.node.MiniClient.assertBegins;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.CorruptRange;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.MemtableFlushPolicy;
 import io.apexkv.kernel.RepairReport;
+import io.apexkv.kernel.base.InvariantViolation;
 import io.apexkv.kernel.state.Salvage;
 import io.apexkv.kernel.store.KeySpan;
+import io.apexkv.kernel.store.MemoryEngine;
+import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
@@ -23,6 +27,7 @@ import io.apexkv.kernel.wire.RevisionAnswer;
 import io.apexkv.kernel.wire.RevisionClause;
 import io.apexkv.kernel.wire.RevisionKeys;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -61,9 +66,13 @@ final class SalvageTest {
   }
 
   private void cool() {
+    cool("k");
+  }
+
+  private void cool(String prefix) {
     MiniClient client = client();
     for (int i = 0; i < KEYS; i++) {
-      client.write("k" + i, "v".repeat(4000));
+      client.write(prefix + i, "v".repeat(4000));
     }
     cluster.run(100);
   }
@@ -223,22 +232,150 @@ final class SalvageTest {
   }
 
   @Test
-  void anotherReplicaTakesOverIfTheFirstDies() {
+  void clientsSeeNoResultThatATakeoverReplaces() {
+    start(3);
+    fill();
+    corrupt("<mark>", cluster.servers);
+    MiniClient blocked = client();
+    blocked.compareAndSet("bad", null, "mine");
+    cluster.lose(PeerFrame.STATE_OFFER);
+    awaitLoss();
+    MiniServer first = leader();
+    long barrier = salvage();
+    cluster.await(() -> first.kernel.view(1).appliedIndex() == barrier - 1, "the first result");
+    assertBegins("UNKNOWN", blocked.text());
+    cluster.restart(first);
+    cluster.connectAll();
+    cluster.await(() -> first.equals(cluster.leader(1)), "it leads again");
+    cluster.run(100);
+    MiniClient reader = client();
+    reader.get("bad");
+    cluster.run(200);
+    assertFalse(reader.hasAnswer());
+    cluster.kill(first);
+    cluster.healAll();
+
+    long index = salvage();
+    cluster.await(() -> leader().kernel.view(1).appliedIndex() >= index, "the takeover");
+    cluster.restartAll();
+    awaitAll(index);
+    assertEquals("mine", client().read("bad"));
+  }
+
+  @Test
+  void aResultThatClientsSawIsNotReplaced() {
     start(3);
     fill();
     corrupt("<mark>", cluster.servers);
     scrub();
-    cluster.lose(PeerFrame.STATE_OFFER);
-    salvage();
-    client().write("after", "v");
-    cluster.kill(leader());
-    cluster.healAll();
-
+    awaitLoss();
+    MiniServer first = leader();
+    MiniServer late = cluster.follower(1);
+    cluster.fate =
+        (_, to, frame) ->
+            to == late.node && PeerFrame.kind(frame, 0) == PeerFrame.STATE_OFFER ? 0 : 1;
     long index = salvage();
-    assertEquals("v", client().read("after"));
-    cluster.restartAll();
-    awaitAll(index);
+    cluster.await(() -> first.kernel.view(1).appliedIndex() >= index, "a quorum has the result");
+    cluster.run(100);
     assertEquals("NOT_FOUND", client().read("bad"));
+    cluster.kill(first);
+    cluster.healAll();
+    cluster.await(() -> late.kernel.view(1).appliedIndex() >= index, "no second salvage is needed");
+    cluster.electAnother(1, first);
+    cluster.run(100);
+    assertEquals("NOT_FOUND", client().read("bad"));
+  }
+
+  @Test
+  void aRangeIsNotLostWhileAReplicaIsAway() {
+    start(3);
+    fill();
+    MiniServer away = cluster.follower(1);
+    cluster.isolate(away);
+    corrupt(
+        "<mark>",
+        Arrays.stream(cluster.servers).filter(each -> each != away).toArray(MiniServer[]::new));
+    scrub();
+    cluster.await(() -> leader().traced("REPAIR_STUCK") > 0, "the repair stalls");
+    assertEquals(List.of(), lostSpans());
+    assertBegins("BUSY: data is corrupt", client().read("bad"));
+    assertBegins(
+        "BUSY: data is corrupt",
+        client().ask(ClientCommand.DEL, new MiniClient.Payload().string("bad")));
+
+    cluster.healAll();
+    awaitAll(0);
+    assertEquals(marked(), client().read("bad"));
+  }
+
+  /** Without its table, the leader can't tell that "bad1" is current in an older run. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void aMissingTableCostsOnlyTheKeysThatNoReplicaCanRead(int servers) {
+    start(servers);
+    client().write("a", "before the table");
+    client().write("bad1", "in an older run");
+    for (int i = 0; i < 8; i++) {
+      cool("old" + i);
+    }
+    client().write("bad", marked());
+    client().write("bae", "v".repeat(4000));
+    cool();
+    MiniServer first = leader();
+    loseTable(first);
+    scrub();
+
+    awaitAll(salvage());
+    assertEquals("NOT_FOUND", client().read("bad"));
+    assertEquals("before the table", client().read("a"));
+    assertEquals(servers == 1 ? "NOT_FOUND" : "in an older run", client().read("bad1"));
+  }
+
+  /**
+   * Deletes the marked table when both snapshots name it, and corrupts its copies. The server
+   * restarts, and leads.
+   */
+  private void loseTable(MiniServer server) {
+    long snapshots = server.traced("SNAPSHOT_WRITTEN");
+    MiniClient client = client();
+    while (server.traced("SNAPSHOT_WRITTEN") < snapshots + 4
+        || server.kernel.view(1).firstIndex() == 1) {
+      client.write("hot", "v".repeat(4000));
+    }
+    assertTrue(
+        server
+            .files
+            .entrySet()
+            .removeIf(
+                file ->
+                    file.getKey().kind() == FileId.Kind.TABLE
+                        && new String(file.getValue(), ISO_8859_1).contains("<mark>")));
+    corrupt("<mark>", cluster.servers);
+    cluster.restart(server);
+    while (cluster.elect(1) != server) {
+      cluster.restart(leader());
+    }
+  }
+
+  @Test
+  void aMissingValueOutsideASalvageIsABug() {
+    cluster.raiseLevel(3);
+    cluster.elect(1);
+    MiniHistory history = new MiniHistory(cluster, 0);
+    history.write(MiniHistory.put("key", marked(), 0));
+    MemoryEngine memtable = leader().kernel.services().get(1).state().engine().memtable();
+    ByteBuffer values = ISO_8859_1.encode(ISO_8859_1.decode(RevisionKeys.prefix()) + "\3");
+    ValueRef item = new ValueRef();
+    assertTrue(memtable.firstFrom(values, 0, values.limit(), item));
+    memtable.delete(memtable.hash(item), KeySpan.keyOf(item), 0, item.keyLength());
+    String isOld =
+        MiniHistory.clause(
+            RevisionClause.HAS_VALUE, RevisionClause.EQUAL, 0, 0, 0, "key", "", marked());
+    String update = MiniHistory.when(isOld, MiniHistory.put("key", "new", 0), "");
+    assertBegins(
+        "a live version has its value",
+        String.valueOf(
+            assertThrows(InvariantViolation.class, () -> history.write(update)).getMessage()));
   }
 
   /** The areas are heads, changes, values and lease members. */

@@ -167,6 +167,7 @@ final class FlushScheduler implements MemoryReclaimer {
       return;
     }
     if (isComplete) {
+      ended.completed();
       target.flushed(ended);
     }
     if (isFullCompaction) {

@@ -16,6 +16,10 @@ import java.util.TreeMap;
  * Reconstructs the items of one gap in a corrupt table, page by page. It compares each page of a
  * peer with the <em>local page</em>: what this replica would hold without the table. A differing
  * item goes into the patch, and a key that only the local page has gets a tombstone.
+ *
+ * <p>A peer with an overlapping gap sends a partial page. That page suffices if the peer's gap
+ * holds only older writes than this gap. Otherwise a key may have been in both gaps, and partial
+ * pages only limit the loss of {@link #giveUp}.
  */
 public final class GapPatch {
   private static final int MAX_DOUBLINGS = 3;
@@ -40,6 +44,9 @@ public final class GapPatch {
 
   /** The page of a peer that is ahead. It becomes valid when this replica has caught up. */
   private @Nullable RangePage held;
+
+  /** By peer: the partial pages that begin at the next key. */
+  private final TreeMap<Integer, RangePage> partial = new TreeMap<>();
 
   /** When to request the local page's range from the peers, or to retry a failed local read. */
   private long dueNanos = Long.MIN_VALUE;
@@ -144,6 +151,45 @@ public final class GapPatch {
     }
   }
 
+  void offerPartial(int peer, RangePage page) {
+    if (local == null || !local.span().lower().equals(page.span().lower())) {
+      return;
+    }
+    boolean isOld = minPeerPosition().isAfter(page.position());
+    RangePage last = partial.get(peer);
+    if (isOld && last != null && page.position().index() > last.position().index()) {
+      engine.repair().progressed(); // the peer is catching up
+    }
+    partial.put(peer, isOld ? RangePage.unavailable(page.position().index(), page.span()) : page);
+    if (page.completeAfter() <= engine.history().startOf(run)) {
+      offer(overlay(page.position(), page.span(), List.of(local, page)));
+    }
+  }
+
+  /** The live items of some pages. A later page overrides an earlier page. */
+  private static RangePage overlay(ApplyPosition position, KeySpan span, List<RangePage> layers) {
+    TreeMap<ByteBuffer, ValueRef> merged = new TreeMap<>(KeySpan::compare);
+    layers.forEach(page -> page.list().forEach(item -> merged.put(KeySpan.keyOf(item), item)));
+    GrowingBuffer items = new GrowingBuffer();
+    merged.values().removeIf(ValueRef::isTombstone);
+    merged.values().forEach(items::add);
+    return new RangePage(position, span, items.buffer().slice(0, items.length()));
+  }
+
+  /** Whether one of these peers has not responded to the request for the next page. */
+  boolean awaitsAnyOf(List<Integer> peers) {
+    return local != null && !partial.keySet().containsAll(peers);
+  }
+
+  boolean isBehindAnyOf(List<Integer> peers) {
+    long index = held == null ? 0 : held.position().index();
+    for (int peer : peers) {
+      RangePage page = partial.get(peer);
+      index = Math.max(index, page == null ? 0 : page.position().index());
+    }
+    return index > engine.position().index();
+  }
+
   /** Leaves the keys from a bound on to a new patch; null if the bound is not inside the rest. */
   @Nullable
   GapPatch split(ByteBuffer bound) {
@@ -164,6 +210,7 @@ public final class GapPatch {
   }
 
   void dropHeldPage() {
+    partial.values().removeIf(page -> page.position().isAfter(engine.position()));
     held = null;
   }
 
@@ -172,11 +219,29 @@ public final class GapPatch {
     return held != null;
   }
 
-  /** Treats the next page as empty, as far as it is in a range. */
+  /** Keeps only the keys of the next page that some peer can read, as far as it is in a range. */
   void giveUp(KeySpan range) {
-    if (local != null && rest != null && range.contains(rest.lower(), 0, rest.lower().capacity())) {
-      held = new RangePage(engine.position(), range.from(rest.lower()), KeySpan.OPEN);
+    if (local == null
+        || rest == null
+        || !range.contains(rest.lower(), 0, rest.lower().capacity())) {
+      return;
     }
+    List<RangePage> sources = new ArrayList<>(partial.values());
+    if (held != null) {
+      sources.add(held);
+    }
+    if (sources.removeIf(page -> page.position().isAfter(engine.position()))
+        && !engine.repair().isBlocked()) {
+      return; // this replica catches up
+    }
+    KeySpan span = range.from(rest.lower());
+    ApplyPosition oldest = engine.position();
+    for (RangePage page : sources) {
+      span = span.clip(page.span().upper());
+      oldest =
+          page.items().capacity() > 0 && oldest.isAfter(page.position()) ? page.position() : oldest;
+    }
+    held = overlay(oldest, span, sources);
   }
 
   /** Adds the held page to the patch if it is valid by now; returns whether it was. */
@@ -194,6 +259,7 @@ public final class GapPatch {
     rest = span.equals(rest) ? null : rest.from(span.upper());
     local = null;
     held = null;
+    partial.clear();
     dueNanos = Long.MIN_VALUE;
     retries = 0;
     return true;
@@ -206,7 +272,7 @@ public final class GapPatch {
     Set<Long> deleted = engine.history().evictedAfter(theirs.position().index());
     for (ValueRef item : theirs.list()) {
       ByteBuffer key = KeySpan.keyOf(item);
-      if (!deleted.contains(engine.hash(item)) && !isRedundant(item, stale.remove(key))) {
+      if (!deleted.contains(engine.fingerprint(item)) && !isRedundant(item, stale.remove(key))) {
         changes.put(key, item);
       }
     }

@@ -6,15 +6,12 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.BucketDigests;
 import io.apexkv.kernel.store.CopiedPage;
 import io.apexkv.kernel.store.DamagedRange;
-import io.apexkv.kernel.store.GrowingBuffer;
 import io.apexkv.kernel.store.KeySpan;
-import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.store.lsm.sstable.SsTable;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
@@ -24,6 +21,7 @@ import java.util.function.Consumer;
 public final class GroupRepair {
   private final LsmEngine engine;
   private final LsmDiskTier diskTier;
+  private final RangePageReader pages;
   private final VersionSet versions;
   private final BlockReader reads;
   private final Knobs knobs;
@@ -35,6 +33,8 @@ public final class GroupRepair {
   private final List<Runnable> blocked = new ArrayList<>();
   private final List<KeySpan> givenUp = new ArrayList<>();
   private @Nullable GapDrop drop;
+  private long givenUpIndex;
+  private List<Integer> peers = List.of();
   private boolean hasCorruptTables;
   private boolean isStuck;
 
@@ -50,11 +50,13 @@ public final class GroupRepair {
 
   GroupRepair(LsmEngine engine, LsmDiskTier diskTier, BlockReader reads, int chunkBytes) {
     this.engine = engine;
+
     this.diskTier = diskTier;
     this.reads = reads;
     this.chunkBytes = chunkBytes;
     versions = engine.versions();
     knobs = reads.knobs();
+    pages = new RangePageReader(engine, diskTier, tables, knobs, chunkBytes);
   }
 
   public long group() {
@@ -82,7 +84,9 @@ public final class GroupRepair {
       }
     }
     for (GapPatch patch : openPatches()) {
-      givenUp.forEach(patch::giveUp);
+      if (hasGivenUp() && !patch.awaitsAnyOf(peers)) {
+        givenUp.forEach(patch::giveUp);
+      }
       progress += patch.advance() ? 1 : 0;
     }
     if (hasEnded || !hasCorruptTables || mayBeStale) {
@@ -93,7 +97,6 @@ public final class GroupRepair {
       retries.forEach(Runnable::run);
     }
     if (!hasCorruptTables) {
-      givenUp.clear();
       isStuck = false;
     }
     return progress > before;
@@ -198,11 +201,15 @@ public final class GroupRepair {
 
   /** Whether some repair advances without a further page from a peer. */
   public boolean hasLocalWork() {
-    boolean hasWork = tables.isEmpty();
+    return isSurveying() || (hasHeldPage() && !isBlocked());
+  }
+
+  private boolean isSurveying() {
+    boolean isSurveying = tables.isEmpty();
     for (TableRepair table : tables) {
-      hasWork |= !table.isSurveyed();
+      isSurveying |= !table.isSurveyed();
     }
-    return hasWork || (hasHeldPage() && !isBlocked());
+    return isSurveying;
   }
 
   /** Whether a peer that is ahead has an intact copy of some gap. */
@@ -254,33 +261,48 @@ public final class GroupRepair {
 
   List<DamagedRange> damagedRanges() {
     List<DamagedRange> ranges = new ArrayList<>();
+    boolean isLost = isLost();
     for (TableRepair table : tables) {
       for (GapPatch patch : table.patches) {
         KeySpan rest = patch.rest();
         if (rest != null) {
-          ranges.add(new DamagedRange(group(), rest, isStuck));
+          ranges.add(new DamagedRange(group(), rest, isStuck, isLost));
         }
       }
     }
     return ranges;
   }
 
-  /** Where the gaps end that contain a key; empty if there is no such bound. */
-  public ByteBuffer endOfGaps(ByteBuffer key) {
-    ByteBuffer end = KeySpan.OPEN;
-    for (TableRepair table : tables) {
-      for (SalvageIterator.Gap gap : table.survey.gaps()) {
-        end =
-            gap.span().contains(key, 0, key.capacity())
-                ? KeySpan.max(end, gap.span().upper())
-                : end;
-      }
+  /** Takes a peer's partial page. */
+  public void offerPartial(int peer, RangePage page) {
+    splitPatchesAt(page.gapEnd());
+    openPatches().forEach(patch -> patch.offerPartial(peer, page));
+  }
+
+  /** Sets the servers that may have an intact copy. No key is lost before all have responded. */
+  public void setPeers(List<Integer> servers) {
+    peers = servers;
+  }
+
+  private boolean isLost() {
+    boolean isLost = isStuck && !isBlockedBehindPeer();
+    for (GapPatch patch : openPatches()) {
+      isLost &= !patch.awaitsAnyOf(peers);
     }
-    return end;
+    return isLost;
+  }
+
+  /** Whether a peer has applied the entry that is blocked here. Its results must not change. */
+  public boolean isBlockedBehindPeer() {
+    boolean isBehind = false;
+    for (GapPatch patch : openPatches()) {
+      isBehind |= patch.isBehindAnyOf(peers);
+    }
+    return isBehind && isBlocked() && !hasGivenUp();
   }
 
   /** A peer's gap ends at this key, so the keys from there on are fetched independently. */
-  public void splitPatchesAt(ByteBuffer key) {
+  private void splitPatchesAt(ByteBuffer key) {
     for (TableRepair table : tables) {
       for (int i = 0; i < table.patches.size(); i++) {
         GapPatch upper = table.patches.get(i).split(key);
@@ -291,8 +313,13 @@ public final class GroupRepair {
     }
   }
 
-  void giveUp(KeySpan span) {
-    if (hasCorruptTables && !givenUp.contains(span)) {
+  /** See {@link io.apexkv.kernel.store.Engine#giveUp}. */
+  void giveUp(KeySpan span, long index) {
+    if (!hasGivenUp()) {
+      givenUp.clear();
+    }
+    givenUpIndex = Math.max(givenUpIndex, index);
+    if (!givenUp.contains(span)) {
       givenUp.add(span);
     }
   }
@@ -329,6 +356,10 @@ public final class GroupRepair {
         });
   }
 
+  boolean hasGivenUp() {
+    return position().index() < givenUpIndex;
+  }
+
   // Pages.
 
   /** Records that a peer is repairing. If it is blocked, it may be this replica's only source. */
@@ -345,51 +376,35 @@ public final class GroupRepair {
     return peerRepairsUntilNanos != Long.MIN_VALUE;
   }
 
-  /** Reads the first page of a range. The callback gets null if it needs a corrupt block. */
+  /** Reads the first page of a range for a peer. The callback gets null if the peer must retry. */
   public void read(KeySpan span, Consumer<@Nullable RangePage> then) {
-    read(span, versions.current(), then);
-  }
-
-  void read(KeySpan whole, LsmVersion runs, Consumer<@Nullable RangePage> then) {
-    KeySpan span = clipAtCorruption(whole);
-    ApplyPosition position = engine.position();
-    int maxBytes = Math.min(knobs.get(Knob.REPAIR_PAGE_BYTES), chunkBytes / 8);
-    LsmVersion files = versions.current();
-    files.retain();
-    diskTier.scan(
+    long generation = versions.generation();
+    long corruptions = versions.corruptions();
+    LsmVersion runs = versions.current();
+    Consumer<@Nullable RangePage> orUnavailable =
+        page ->
+            then.accept(
+                page == null
+                        && corruptions == versions.corruptions()
+                        && runs.equals(versions.current())
+                    ? RangePage.unavailable(position().index(), span)
+                    : page);
+    read(
+        span,
         runs,
-        new PageBuilder(span, maxBytes, maxBytes, Long.MIN_VALUE, true, knobs),
         page -> {
-          files.release();
-          if (page != null && page.items().position() >= maxBytes) {
-            knobs.reached(Knob.REPAIR_PAGE_BYTES);
+          if (page != null
+              || isSurveying()
+              || hasGivenUp()
+              || generation != versions.generation()) {
+            then.accept(page);
+          } else {
+            pages.readAroundGaps(span, orUnavailable);
           }
-          then.accept(
-              page == null
-                  ? null
-                  : new RangePage(position, span.clip(page.rest()), flushable(page)));
         });
   }
 
-  /** A scan fails as a whole, and the rest of the range may be intact on another replica. */
-  private KeySpan clipAtCorruption(KeySpan whole) {
-    KeySpan span = whole;
-    for (TableRepair table : tables) {
-      span =
-          span.clip(
-              Objects.requireNonNullElse(table.survey.boundaryAfter(span.lower()), KeySpan.OPEN));
-    }
-    return span;
-  }
-
-  private ByteBuffer flushable(CopiedPage page) {
-    GrowingBuffer items = new GrowingBuffer();
-    ValueRef item = new ValueRef();
-    for (boolean hasItem = page.first(item); hasItem; hasItem = page.step(item)) {
-      if (!engine.schema().staysInMemory(item.buffer(), item.keyOffset(), item.keyLength())) {
-        items.add(item);
-      }
-    }
-    return items.buffer().slice(0, items.length());
+  void read(KeySpan span, LsmVersion runs, Consumer<@Nullable RangePage> then) {
+    pages.read(span, runs, null, then);
   }
 }

@@ -281,8 +281,13 @@ final class LsmDiskTier implements DiskTier, Engine.ReadCallback {
   }
 
   @Override
-  public void giveUp(KeySpan span) {
-    engine.repair().giveUp(span);
+  public void giveUp(KeySpan span, long index) {
+    engine.repair().giveUp(span, index);
+  }
+
+  @Override
+  public boolean hasGivenUp() {
+    return engine.repair().hasGivenUp();
   }
 
   @Override

@@ -14,6 +14,7 @@ import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.ManifestHeader;
 import io.apexkv.kernel.store.MemoryEngine;
 import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.store.lsm.sstable.BloomFilter;
 import java.nio.ByteBuffer;
 
 /**
@@ -59,6 +60,7 @@ final class LsmEngine extends ForwardingEngine {
   private String problem = "";
 
   private final RunHistory history;
+  private final ItemSink evictions = (buffer, at, _) -> recordEviction(buffer, at);
   private final GroupRepair repair;
 
   // See ApplyPosition. The index is unknown while a snapshot loads.
@@ -367,10 +369,19 @@ final class LsmEngine extends ForwardingEngine {
 
   /** Call it between entries: an entry may read a key that it has deleted, without a new pin. */
   void evictNeedlessTombstone() {
-    long hash = needlessTombstones.removeFirst();
-    if (memtable.evictTombstone(hash)) {
-      history.evicted(hash, position());
-    }
+    memtable.evictTombstone(needlessTombstones.removeFirst(), evictions);
+  }
+
+  private void recordEviction(ByteBuffer buffer, int at) {
+    item.set(buffer, at);
+    history.evicted(fingerprint(item), position());
+  }
+
+  /**
+   * Identifies an item's key. The memtable's hash alone may collide, and the filter's is public.
+   */
+  long fingerprint(ValueRef of) {
+    return hash(of) + BloomFilter.hash(of.buffer(), of.keyOffset(), of.keyLength());
   }
 
   VersionSet versions() {
@@ -413,6 +424,7 @@ final class LsmEngine extends ForwardingEngine {
     if (mayChange
         && isTiered
         && !isFlushing
+        && !repair.hasGivenUp()
         && !versions.isInvalid()
         && versions.current().isEmpty()
         && !schema.hasLosses()

@@ -323,7 +323,23 @@ public final class LsmStore implements SnapshotListener {
 
   @Override
   public void loaded(long group) {
-    files.of(group).loaded();
+    VersionSet versions = files.of(group);
+    versions.loaded();
+    for (SsTable table : versions.current().tables()) {
+      if (versions.isTruncated(table)) {
+        damaged(table, disk.space().bytes(table.file()));
+      }
+    }
+  }
+
+  @Override
+  public void tolerateMissingTables(long group) {
+    files.of(group).tolerateMissing();
+  }
+
+  @Override
+  public boolean hasUnnamedTables(long group) {
+    return files.of(group).hasUnnamedFiles();
   }
 
   @Override

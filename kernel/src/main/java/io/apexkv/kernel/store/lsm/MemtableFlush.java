@@ -36,6 +36,7 @@ final class MemtableFlush implements TableSource {
   private final VersionSet versions;
   private final long generation;
   private final long run;
+  private final long startIndex;
   private final Renewables renewables;
 
   /** If not null, only the tombstones of this range are flushed. */
@@ -61,6 +62,7 @@ final class MemtableFlush implements TableSource {
   private final ByteBuffer lastKey;
 
   private boolean isInstalled;
+  private boolean leavesItems;
   private long remainingBytes;
   private long copiedBytes;
 
@@ -77,6 +79,7 @@ final class MemtableFlush implements TableSource {
     versions = engine.versions();
     generation = versions.generation();
     run = versions.newRun();
+    startIndex = engine.position().index();
     remainingBytes =
         renewables == Renewables.SKIPPED ? memtable.plainBytes() : engine.memtableBytes();
     ByteBuffer upper = range == null ? KeySpan.OPEN : range.upper();
@@ -155,6 +158,7 @@ final class MemtableFlush implements TableSource {
       residentPlainBytes += next.isRenewable() ? 0 : next.itemBytes();
       residentRenewableBytes += next.isRenewable() ? next.itemBytes() : 0;
     }
+    leavesItems |= !stays && staysRenewable();
     if (stays || isLeftOut() || (staysRenewable() && renewables == Renewables.SKIPPED)) {
       advance();
       return Next.SKIPPED;
@@ -222,6 +226,13 @@ final class MemtableFlush implements TableSource {
       left -= Math.max(1, removed);
     }
     return false;
+  }
+
+  /** Called when a flush of the whole memtable has installed its last table. */
+  void completed() {
+    if (!leavesItems) {
+      engine.history().drained(startIndex);
+    }
   }
 
   private boolean isCopied() {

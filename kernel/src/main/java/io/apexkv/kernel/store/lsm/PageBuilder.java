@@ -3,6 +3,7 @@ package io.apexkv.kernel.store.lsm;
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.CopiedPage;
 import io.apexkv.kernel.store.GrowingBuffer;
 import io.apexkv.kernel.store.Items;
@@ -12,12 +13,19 @@ import java.nio.ByteBuffer;
 
 /** Collects the first items of a key range, and narrows the range when the page is full. */
 final class PageBuilder {
+  /** Selects among the newest items of the keys. */
+  interface Filter {
+    /** The age is the position of the item's run, or -1 for the memtable. */
+    boolean accepts(ValueRef item, int age);
+  }
+
   private final Knobs knobs;
   private final GrowingBuffer items = new GrowingBuffer();
   private final int maxKeys;
   private final int maxBytes;
   private final long dueMillis;
   private final boolean withValues;
+  private @Nullable Filter filter;
   private KeySpan span;
   private int keys;
   private int keyBytes;
@@ -41,7 +49,17 @@ final class PageBuilder {
 
   /** An empty builder with the same limits, for the narrowed range. */
   PageBuilder newBuilder() {
-    return new PageBuilder(span, maxKeys, maxBytes, dueMillis, withValues, knobs);
+    return new PageBuilder(span, maxKeys, maxBytes, dueMillis, withValues, knobs).with(filter);
+  }
+
+  /** With a filter, the page takes the items that it accepts, even tombstones and due keys. */
+  PageBuilder with(@Nullable Filter newFilter) {
+    filter = newFilter;
+    return this;
+  }
+
+  boolean takes(ValueRef item, int age) {
+    return filter == null ? isLive(item) : filter.accepts(item, age);
   }
 
   /** The range for which the builder has all items. */
@@ -49,7 +67,7 @@ final class PageBuilder {
     return span;
   }
 
-  boolean isLive(ValueRef item) {
+  private boolean isLive(ValueRef item) {
     return !item.isTombstone() && item.expiresAtMillis() > dueMillis;
   }
 

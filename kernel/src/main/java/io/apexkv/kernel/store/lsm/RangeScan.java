@@ -145,7 +145,7 @@ final class RangeScan {
   /** False if the page ends before this item. */
   private boolean visit(ValueRef item, @Nullable RunCursor source) {
     boolean isShadowed = visited > 0 && item.compareKey(lastKey.buffer(), 0, lastKey.length()) == 0;
-    boolean isLive = !isShadowed && page.isLive(item);
+    boolean isLive = !isShadowed && page.takes(item, source == null ? -1 : source.age());
     if (!isShadowed) {
       if (visited > 0 && ((isLive && page.isFull()) || !hasBudget())) {
         page.endAt(

@@ -25,7 +25,16 @@ final class RunHistory {
   /** By run number: no change in the run is newer than this position. */
   private final TreeMap<Long, ApplyPosition> positions = new TreeMap<>();
 
-  /** For each evicted tombstone, oldest first: the position's two numbers, and the key's hash. */
+  /** By run number: all items of the run were written after this log index. */
+  private final TreeMap<Long, Long> starts = new TreeMap<>();
+
+  /** All flushable items of the memtable were written after this log index. */
+  private long memtableStart;
+
+  /**
+   * For each evicted tombstone, oldest first: the position's two numbers, and the key's
+   * fingerprint.
+   */
   private final LongQueue evicted = new LongQueue();
 
   /** Deletions up to this position may have left no trace. */
@@ -44,6 +53,8 @@ final class RunHistory {
 
   void clear() {
     positions.clear();
+    starts.clear();
+    memtableStart = 0;
     evicted.clear();
     isSaved = false;
     isLoaded = false;
@@ -62,7 +73,7 @@ final class RunHistory {
 
   /** The size of its row in a snapshot; 0 if there is none. */
   int rowBytes(LsmVersion version) {
-    return isSaved ? Items.bytes(1, (1 + version.runs().size()) * Long.BYTES) : 0;
+    return isSaved ? Items.bytes(1, 2 * (1 + version.runs().size()) * Long.BYTES) : 0;
   }
 
   /** Writes that row at the buffer's position. */
@@ -71,18 +82,26 @@ final class RunHistory {
       int row = rows.position();
       Items.beginRow(rows, row, ByteBuffer.allocate(1), rowBytes(version) - Items.bytes(1, 0));
       rows.position(Items.valueOffset(rows, row));
-      int last = evicted.size() - EVICTION_LONGS;
-      rows.putLong((last < 0 ? forgotten : forgotten.max(evictionAt(last))).ceiling());
-      version.runs().forEach(run -> rows.putLong(positionOf(run.number()).ceiling()));
+      rows.putLong(lastTracelessDeletion().ceiling()).putLong(memtableStart);
+      for (SortedRun run : version.runs()) {
+        rows.putLong(positionOf(run.number()).ceiling()).putLong(startOf(run.number()));
+      }
     }
+  }
+
+  private ApplyPosition lastTracelessDeletion() {
+    int last = evicted.size() - EVICTION_LONGS;
+    return last < 0 ? forgotten : forgotten.max(evictionAt(last));
   }
 
   /** The runs of a loaded manifest are numbered from 0. */
   void loadRow(ByteBuffer buffer, int row) {
     ByteBuffer value = buffer.slice(Items.valueOffset(buffer, row), Items.valueLength(buffer, row));
     forgotten = new ApplyPosition(value.getLong(), 0);
+    memtableStart = value.getLong();
     for (long run = 0; value.hasRemaining(); run++) {
       positions.put(run, new ApplyPosition(value.getLong(), 0));
+      starts.put(run, value.getLong());
     }
     isSaved = true;
     isLoaded = true;
@@ -90,8 +109,14 @@ final class RunHistory {
 
   void flushed(long run, ApplyPosition position) {
     positions.put(run, position);
+    starts.put(run, memtableStart);
     lastFlushedRun = run;
     hasChanged = true;
+  }
+
+  /** A flush has evicted all flushable items that were written up to this log index. */
+  void drained(long index) {
+    memtableStart = index;
   }
 
   long lastFlushedRun() {
@@ -105,36 +130,41 @@ final class RunHistory {
    */
   void compacted(List<Long> inputs, long output, boolean forgetsTombstones, LsmVersion result) {
     ApplyPosition newest = positionOf(output);
+    long start = inputs.isEmpty() ? 0 : starts.getOrDefault(output, Long.MAX_VALUE);
     for (long input : inputs) {
       newest = newest.max(positionOf(input));
+      // An exhausted input is forgotten, but the output has its start already.
+      start = Math.min(start, starts.getOrDefault(input, startOf(output)));
     }
     positions.put(output, newest);
+    starts.put(output, start);
     hasChanged |= !isLoaded;
     if (forgetsTombstones || result.positionOf(output) < 0) {
       forgotten = forgotten.max(newest);
     }
     positions.keySet().removeIf(run -> result.positionOf(run) < 0);
+    starts.keySet().retainAll(positions.keySet());
   }
 
-  void evicted(long keyHash, ApplyPosition position) {
+  void evicted(long fingerprint, ApplyPosition position) {
     if (!knobs.allows(Knob.REPAIR_EVICTED_TOMBSTONES, evicted.size() / EVICTION_LONGS)) {
       forgotten = forgotten.max(new ApplyPosition(evicted.removeFirst(), evicted.removeFirst()));
       evicted.removeFirst();
     }
     evicted.addLast(position.index());
     evicted.addLast(position.changes());
-    evicted.addLast(keyHash);
+    evicted.addLast(fingerprint);
   }
 
-  /** The hashes of the keys whose tombstones were evicted after an index. */
+  /** The fingerprints of the keys whose tombstones were evicted after an index. */
   Set<Long> evictedAfter(long index) {
-    Set<Long> hashes = new TreeSet<>();
+    Set<Long> fingerprints = new TreeSet<>();
     for (int i = evicted.size() - EVICTION_LONGS;
         i >= 0 && evictionAt(i).ceiling() > index;
         i -= EVICTION_LONGS) {
-      hashes.add(evicted.get(i + 2));
+      fingerprints.add(evicted.get(i + 2));
     }
-    return hashes;
+    return fingerprints;
   }
 
   /**
@@ -147,6 +177,16 @@ final class RunHistory {
       min = min.max(positionOf(older.number()));
     }
     return min;
+  }
+
+  /** Each key that changed after the returned index has its item or tombstone above this run. */
+  long endOf(LsmVersion version, long run) {
+    return minPeerPosition(version, run).max(lastTracelessDeletion()).ceiling();
+  }
+
+  /** A run has only keys that changed after the returned index. */
+  long startOf(long run) {
+    return starts.getOrDefault(run, 0L);
   }
 
   private ApplyPosition positionOf(long run) {

@@ -24,9 +24,15 @@ final class SalvageIterator {
   /**
    * A key range whose items are unreadable.
    *
+   * @param blockStart the key from which scans need the corrupt block
    * @param section has the Bloom filter of these items; null if it is corrupt too
    */
-  record Gap(KeySpan span, @Nullable IndexBlock section) {
+  record Gap(KeySpan span, ByteBuffer blockStart, @Nullable IndexBlock section) {
+    /** This gap, with the intact start of its block. */
+    Gap wholeBlock() {
+      return new Gap(span.from(blockStart), blockStart, section);
+    }
+
     boolean mayContain(ByteBuffer key, int offset, int length) {
       return span.contains(key, offset, length)
           && (section == null || section.mayContain(BloomFilter.hash(key, offset, length)));
@@ -173,7 +179,7 @@ final class SalvageIterator {
 
   private void addGap(ByteBuffer from, ByteBuffer to, @Nullable IndexBlock section) {
     ByteBuffer first = KeySpan.max(from, KeySpan.copyOf(lower.buffer(), 0, lower.length()));
-    gaps.add(new Gap(new KeySpan(first, to, false), section));
+    gaps.add(new Gap(new KeySpan(first, to, false), KeySpan.max(from, table.firstKey()), section));
   }
 
   private void readIndex(int offset, int bytes, Consumer<@Nullable IndexBlock> then) {

@@ -40,8 +40,8 @@ final class TombstoneSweep implements Engine.ReadCallback {
     if (isAbsent && versions.current().equals(searched)) {
       long hash = memtable.hash(key.buffer(), 0, key.length());
       if (memtable.get(hash, key.buffer(), 0, key.length(), item) && item.isTombstone()) {
+        engine.history().evicted(engine.fingerprint(item), engine.position());
         memtable.delete(hash, key.buffer(), 0, key.length());
-        engine.history().evicted(hash, engine.position());
       }
     }
     searched = null;

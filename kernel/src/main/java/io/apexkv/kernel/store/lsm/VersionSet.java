@@ -53,6 +53,8 @@ final class VersionSet {
   private long lastRun;
   private long corruptions;
   private boolean isInvalid;
+  private boolean toleratesMissing;
+  private boolean hasUnnamedFiles;
   private boolean mayHaveObsoleteFiles;
 
   private final ScanStatistics scans = new ScanStatistics();
@@ -122,15 +124,33 @@ final class VersionSet {
   /** Installs the version of the loaded manifest. Returns an error, or the empty string. */
   String load(LsmVersion version) {
     for (SsTable table : version.tables()) {
-      if (space.bytes(table.file()) < table.fileBytes() || damaged.contains(table.file())) {
+      if ((isTruncated(table) && !toleratesMissing) || damaged.contains(table.file())) {
+        TreeSet<FileId> named = new TreeSet<>();
+        addFiles(version, named);
+        hasUnnamedFiles = !named.containsAll(files);
         invalidate();
         return "table file " + Long.toHexString(table.file().id()) + " is missing or damaged";
       }
     }
+    addFiles(version, files);
     install(version);
     lastRun = version.runs().size();
     setSaved(version);
     return "";
+  }
+
+  /** Whether a table's file is too short, or missing. */
+  boolean isTruncated(SsTable table) {
+    return space.bytes(table.file()) < table.fileBytes();
+  }
+
+  boolean hasUnnamedFiles() {
+    return hasUnnamedFiles;
+  }
+
+  /** Lets the next load accept tables that are missing or truncated. */
+  void tolerateMissing() {
+    toleratesMissing = true;
   }
 
   // Snapshots.
@@ -145,6 +165,7 @@ final class VersionSet {
 
   /** Loading has ended. If there was no manifest, the group has no tables. */
   void loaded() {
+    toleratesMissing = false;
     if (!isSavedKnown) {
       setSaved(none);
     }

@@ -46,6 +46,9 @@ public final class SnapshotFiles {
   /** There is a file that was never written to its end; who knows how much of it exists. */
   private static final long UNKNOWN = -1;
 
+  /** A snapshot, the place of its file, and the sequence of its sectors. */
+  private record Candidate(SnapshotHeader header, int place, long sequence) {}
+
   /** The two files of a group. */
   private static final class Pair {
     /** By place: bytes of the file, {@link #ABSENT} or {@link #UNKNOWN}. */
@@ -64,6 +67,9 @@ public final class SnapshotFiles {
 
     /** The place of the header with the highest sequence, while an older snapshot is tried. */
     int abandonedPlace = -1;
+
+    /** The latest snapshot, if it lacks a table, while complete alternatives are tried. */
+    @Nullable Candidate lastResort;
 
     /** Whether the next file was made, and has not got a snapshot since. */
     boolean isNextUnused;
@@ -241,6 +247,31 @@ public final class SnapshotFiles {
       pair.newestSequence = pair.olderSequence;
     }
     return true;
+  }
+
+  /**
+   * Notes that the newest snapshot is intact, but lacks a table. If the other file has no header, a
+   * later snapshot may be lost, and loading this snapshot must not delete its tables.
+   */
+  void keepAsLastResort(SnapshotHeader header, boolean hasUnnamedTables) {
+    Pair pair = pair(header.group());
+    if (pair.older != null || !hasUnnamedTables) {
+      pair.lastResort = new Candidate(header, pair.newestPlace, pair.newestSequence);
+    }
+  }
+
+  /** Returns to that snapshot, once; false if there is none. */
+  boolean useLastResort(long group) {
+    Pair pair = pair(group);
+    Candidate candidate = pair.lastResort;
+    pair.lastResort = null;
+    if (candidate != null) {
+      pair.newest = candidate.header;
+      pair.newestPlace = candidate.place;
+      pair.newestSequence = candidate.sequence;
+      pair.abandonedPlace = candidate.place;
+    }
+    return candidate != null;
   }
 
   /** The group has its state, from the snapshot that counts now. */
@@ -624,6 +655,7 @@ public final class SnapshotFiles {
     pair.spare = new SpareRoom();
     pair.older = null;
     pair.abandonedPlace = -1;
+    pair.lastResort = null;
     pair.newest = header;
     pair.newestSequence = sequence;
   }

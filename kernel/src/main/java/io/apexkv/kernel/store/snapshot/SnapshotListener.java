@@ -13,6 +13,14 @@ public interface SnapshotListener {
   /** The group has its state: that of its newest snapshot, or an empty one. */
   default void loaded(long group) {}
 
+  /** The group's next load accepts missing tables, which are then repaired by key range. */
+  default void tolerateMissingTables(long group) {}
+
+  /** Whether the disk has tables that the last manifest that failed to load does not name. */
+  default boolean hasUnnamedTables(long group) {
+    return false;
+  }
+
   /** The state in memory is void, and only a peer's snapshot can replace it. */
   default void lost(long group) {}
 

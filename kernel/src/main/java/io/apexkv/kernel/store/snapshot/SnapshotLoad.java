@@ -110,6 +110,11 @@ final class SnapshotLoad {
     return Progress.LOADED;
   }
 
+  /** Whether the load has failed on a table that the snapshot names. */
+  boolean lacksTable() {
+    return !problem.isEmpty();
+  }
+
   /** What is damaged, for a person. */
   String damage() {
     if (!problem.isEmpty()) {

@@ -463,7 +463,11 @@ public final class Snapshots implements SnapshotScheduler {
       files.damaged(files.newestFile(group), fileOffset);
     }
     if (reservedGroup == group || !files.fallBack(state)) {
-      losses.stateLost(group, damage);
+      if (reservedGroup != group && files.useLastResort(group)) {
+        tables.tolerateMissingTables(group);
+      } else {
+        losses.stateLost(group, damage);
+      }
       return;
     }
     SnapshotHeader older = files.newest(group);
@@ -518,6 +522,11 @@ public final class Snapshots implements SnapshotScheduler {
       case DAMAGED -> {
         load = null;
         hasMore = true;
+        if (job.lacksTable()
+            && Config.isPartition(header.group())
+            && !files.hasFallenBack(header.group())) {
+          files.keepAsLastResort(header, tables.hasUnnamedTables(header.group()));
+        }
         unloadable(job.state(), Math.max(0, reader.damagedAt()), job.damage());
       }
     }

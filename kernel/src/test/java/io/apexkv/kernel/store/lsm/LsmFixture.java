@@ -66,6 +66,9 @@ public final class LsmFixture implements SnapshotScheduler, TableSpaceBudget {
   public record Setup(
       long seed, int chunkBytes, long memtableBytes, boolean hasTinyLimits, int readSteps) {
 
+    /** With this seed, all keys have the same hash in the memtable. */
+    static final long COLLIDING_SEED = 0xC0111DE;
+
     public static Arbitrary<Setup> any() {
       return Combinators.combine(
               Arbitraries.longs(),
@@ -169,7 +172,10 @@ public final class LsmFixture implements SnapshotScheduler, TableSpaceBudget {
             (reason, message) -> {
               throw new AssertionError(reason + ": " + message);
             });
-    MemoryEngine memtable = new MemoryEngine(slabs, MAX_VALUE_BYTES, random.nextLong());
+    MemoryEngine memtable =
+        setup.seed() == Setup.COLLIDING_SEED
+            ? new MemoryEngine(slabs, MAX_VALUE_BYTES, (_, _, _) -> 0)
+            : new MemoryEngine(slabs, MAX_VALUE_BYTES, random.nextLong());
     engine = store.engine(GROUP, memtable, KeySchema.OF_PARTITION);
     completedTickets.clear();
     engine.onReady(completedTickets::add);

@@ -152,7 +152,16 @@ final class LsmModelTest {
    */
   @Example
   void aLaggingPeerResurrectsNoKey() {
-    Driver driver = new Driver(new Setup(1, 64 << 10, 4 << 10, false, 2));
+    repairFromALaggingPeer(1);
+  }
+
+  @Example
+  void aLaggingPeerRestoresAKeyThatCollidesWithADeletedKey() {
+    repairFromALaggingPeer(Setup.COLLIDING_SEED);
+  }
+
+  private static void repairFromALaggingPeer(long seed) {
+    Driver driver = new Driver(new Setup(seed, 64 << 10, 4 << 10, false, 2));
     driver.run(new Action(Kind.PUT, 0, 1, 6000));
     driver.lsm.idle(200);
     driver.peers.clear();

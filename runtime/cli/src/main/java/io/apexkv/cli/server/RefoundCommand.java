@@ -274,11 +274,14 @@ public final class RefoundCommand extends RecoveryCommand {
   }
 
   private static List<String> lostRanges(Census census) {
-    return census.repairs().lostRanges().stream()
+    return census.repairs().reports().values().stream()
+        .flatMap(report -> report.ranges().stream())
         .map(RangeText::of)
         .distinct()
         .limit(MOST_LINES)
-        .map(keys -> "Corrupt, and unreadable afterwards too: " + keys + ". See 'apex salvage'.")
+        .map(
+            keys ->
+                "Corrupt, and lost unless a survivor has a copy: " + keys + ". See 'apex salvage'.")
         .toList();
   }
 

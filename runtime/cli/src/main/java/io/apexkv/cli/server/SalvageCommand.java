@@ -166,9 +166,9 @@ public final class SalvageCommand extends RecoveryCommand {
   private List<String> warning(List<CorruptRange> ranges) {
     List<String> sentences = list("No intact copy: ", ranges);
     sentences.add(
-        "The keys of these ranges that can't be read will be deleted, also their older values. All"
-            + " other keys stay. Watches on these partitions end, and an affected history"
-            + " keyspace is compacted.");
+        "The keys of these ranges that no replica can read will be deleted, also their older"
+            + " values. All other keys stay. Watches on these partitions end, and an affected"
+            + " history keyspace is compacted.");
     if (ranges.stream().anyMatch(range -> range.group() == Config.LOCAL_GROUP)) {
       sentences.add(
           "In a quorum keyspace, a lost key takes the newest value that another server has. That"

@@ -153,7 +153,10 @@ public record RepairStatus(SortedMap<Integer, RepairReport> reports) {
     reports.forEach(
         (node, report) -> {
           for (CorruptRange range : report.ranges()) {
-            String state = range.isLost() ? "no intact copy: " : "under repair: ";
+            String state =
+                range.isLost()
+                    ? "no intact copy: "
+                    : awaitsPeer(report, range) ? "repair waits for a peer: " : "under repair: ";
             nodesByRange
                 .computeIfAbsent(state + RangeText.of(range), _ -> new TreeSet<>())
                 .add(node);
@@ -173,12 +176,26 @@ public record RepairStatus(SortedMap<Integer, RepairReport> reports) {
         .forEach(lines::add);
     if (!lostRanges().isEmpty()) {
       lines.add(
+          "'apex salvage' gives up only the keys that no replica can read; see"
+              + " docs/guides/repair.md");
+    }
+    if (reports.values().stream()
+        .anyMatch(
+            report -> report.ranges().stream().anyMatch(range -> awaitsPeer(report, range)))) {
+      lines.add(
           "if "
               + noun
-              + "s are down, start them: one intact copy is enough. Otherwise 'apex salvage' gives"
-              + " up only the unreadable keys; see docs/guides/repair.md");
+              + "s are down, start them: one intact copy is enough. Replace those that are"
+              + " permanently lost, and finish any upgrade; see docs/guides/repair.md");
     }
     return lines;
+  }
+
+  private static boolean awaitsPeer(RepairReport report, CorruptRange range) {
+    // Quorum copies count as lost even while a peer is down.
+    return (!range.isLost() || range.group() == Config.LOCAL_GROUP)
+        && report.damages().stream()
+            .anyMatch(damage -> damage.isStuck() && damage.group() == range.group());
   }
 
   /**

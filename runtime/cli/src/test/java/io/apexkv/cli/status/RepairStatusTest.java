@@ -94,8 +94,8 @@ class RepairStatusTest {
             "degraded: 3 of 3 nodes serving; some keys have no intact copy",
             "no intact copy: the keys from \"a\\x1b\" to the end of partition 1, on nodes 1 and 2",
             "partition 1 is blocked: a log entry needs a lost key",
-            "if nodes are down, start them: one intact copy is enough. Otherwise 'apex salvage'"
-                + " gives up only the unreadable keys; see docs/guides/repair.md"),
+            "'apex salvage' gives up only the keys that no replica can read; see"
+                + " docs/guides/repair.md"),
         remarks(cluster(1), lost, lost));
   }
 

@@ -58,6 +58,21 @@ final class ScrubMutants {
               Checker.SNAPSHOT_IMAGE)
           .alsoIn("corrupt-block-is-patched");
 
+  private static final Mutant PARTIAL_PAGE_SUFFICES =
+      new Mutant(
+              440,
+              "partial-page-suffices",
+              "A repair trusts a peer whose own gap may hold the same writes.",
+              "The peer's corrupt run ends before this run begins (healing.md, Corrupt table"
+                  + " blocks).",
+              List.of(new Edit(GAP_PATCH, "<= engine.history().startOf(run)", "< Long.MAX_VALUE")),
+              Set.of(FaultFamily.DAMAGE),
+              Checker.SNAPSHOT_IMAGE)
+          .alsoIn("key-without-an-intact-copy")
+          .rareSince(
+              "The gaps of two replicas must hold the same write, and no intact peer may answer"
+                  + " first.");
+
   private static final Mutant BLOCKED_REPLICA_STAYS =
       new Mutant(
           383,
@@ -87,6 +102,7 @@ final class ScrubMutants {
           PAGE_FROM_THE_FUTURE,
           PAGE_OLDER_THAN_ITS_RUN,
           PATCH_WITHOUT_TOMBSTONES,
+          PARTIAL_PAGE_SUFFICES,
           BLOCKED_REPLICA_STAYS);
 
   private ScrubMutants() {}
