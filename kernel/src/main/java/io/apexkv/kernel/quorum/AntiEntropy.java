@@ -37,6 +37,9 @@ final class AntiEntropy {
     /** The time that it had closed when the last complete pull began; -1 if there was none. */
     long closed = -1;
 
+    /** Like {@link #closed}, but the pull may have omitted tombstones. */
+    long valuesClosed = -1;
+
     /** Its damaged leaves in the last pull that took all its writes; null if there was none. */
     @Nullable BitSet damaged;
 
@@ -153,7 +156,9 @@ final class AntiEntropy {
     boolean isDone = state == Pull.State.DONE;
     if (isDone && pull.closed() >= 0) {
       source.damaged = pull.damagedAtPeer();
-      source.closed = Math.max(source.closed, source.damaged.isEmpty() ? pull.closed() : -1);
+      long closed = source.damaged.isEmpty() ? pull.closed() : -1;
+      source.valuesClosed = Math.max(source.valuesClosed, closed);
+      source.closed = Math.max(source.closed, Math.min(closed, pull.oldestOmitted() - 1));
     }
     source.foundNoRoom = pull.hasSkipped() && log.freeBytes() < config.memory().chunkBytes();
     source.stale = pull.stalePartitions() | (isDone ? 0 : source.stale);
@@ -195,6 +200,16 @@ final class AntiEntropy {
       }
     }
     return true;
+  }
+
+  /** Whether only omitted tombstones keep this server from being {@link #isCaughtUp}. */
+  boolean lacksOnlyTombstones(PreferenceLists lists, long closed) {
+    for (Source source : sources) {
+      if (source.lists == lists && source.valuesClosed < closed) {
+        return false;
+      }
+    }
+    return !isCaughtUp(lists, closed);
   }
 
   /**

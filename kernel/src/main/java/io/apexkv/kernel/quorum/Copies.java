@@ -7,6 +7,7 @@ import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.LongQueue;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.KeySpan;
+import io.apexkv.kernel.store.Presence;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.PeerFrame;
 import java.nio.ByteBuffer;
@@ -45,6 +46,7 @@ final class Copies {
   private final StampClock stamps;
   private final PlacementView copyMap;
   private final LocalLog log;
+  private final TombstoneAdmission tombstones;
   private final Registers registers;
   private final RowWriter out;
   private final ByteBuffer scratch;
@@ -65,6 +67,7 @@ final class Copies {
       StampClock stamps,
       PlacementView copyMap,
       LocalLog log,
+      TombstoneAdmission tombstones,
       Registers registers,
       RowWriter out,
       ByteBuffer scratch,
@@ -74,6 +77,7 @@ final class Copies {
     this.stamps = stamps;
     this.copyMap = copyMap;
     this.log = log;
+    this.tombstones = tombstones;
     this.registers = registers;
     this.out = out;
     this.scratch = scratch;
@@ -130,6 +134,8 @@ final class Copies {
       atOnce = CopyAnswer.NOT_READY;
     } else if (kind.isRead()) {
       atOnce = read(server, id, note, buffer, op);
+    } else if (tombstones.needsKey(buffer, op)) {
+      atOnce = writeIfPresent(server, id, buffer, op);
     } else {
       atOnce = write(server, id, buffer, op);
     }
@@ -163,6 +169,33 @@ final class Copies {
     waiting.addLast(index);
     waiting.addLast(server);
     waiting.addLast(id);
+    return null;
+  }
+
+  /** Like {@link #write}, but refuses an absent key. */
+  private @Nullable CopyAnswer writeIfPresent(int server, long id, ByteBuffer buffer, int op) {
+    Presence presence = registers.find(buffer, op, false, item);
+    if (presence == Presence.PRESENT) {
+      return write(server, id, buffer, op);
+    }
+    if (presence == Presence.ABSENT || !knobs.allows(Knob.QUORUM_DISK_READS, coldReads)) {
+      return CopyAnswer.NO_ROOM;
+    }
+    ByteBuffer copy = KeySpan.copyOf(buffer, op, RegisterOp.bytes(buffer, op));
+    coldReads++;
+    registers.read(
+        copy,
+        0,
+        false,
+        found ->
+            endColdRead(
+                server,
+                id,
+                copy,
+                found == null || registers.isRefilling()
+                    ? CopyAnswer.NO_ROOM
+                    : write(server, id, copy, 0)),
+        () -> endColdRead(server, id, copy, CopyAnswer.NOT_READY));
     return null;
   }
 
@@ -219,16 +252,16 @@ final class Copies {
           if (server != config.node()) {
             out.end();
           }
-          endColdRead(server, id, refusal);
+          endColdRead(server, id, op, refusal);
         },
-        () -> endColdRead(server, id, CopyAnswer.NOT_READY));
+        () -> endColdRead(server, id, op, CopyAnswer.NOT_READY));
     return null;
   }
 
-  private void endColdRead(int server, long id, @Nullable CopyAnswer refusal) {
+  private void endColdRead(int server, long id, ByteBuffer op, @Nullable CopyAnswer refusal) {
     coldReads--;
     if (refusal != null) {
-      answer(server, id, RegisterOp.Kind.READ, refusal);
+      answer(server, id, RegisterOp.kind(op, 0), refusal);
     }
   }
 

@@ -23,6 +23,9 @@ import java.util.function.IntFunction;
  *
  * After the second step the writes up to S are a fixed set. Before the third, every copy has the
  * newest of them. So nobody has a value that a forgotten tombstone had deleted.
+ *
+ * <p>A full copy may omit the tombstones of keys that it lacks. It first notes that it {@linkplain
+ * Note#hasAllValues takes no further values} for such keys, and then pulls again.
  */
 final class Forgetting {
   private Forgetting() {}

@@ -60,15 +60,35 @@ final class Inventory {
     ServerRow self = copyMap.map().server(config.node());
     for (Keyspace keyspace : copyMap.map().keyspaces().rows()) {
       boolean isLeaving = self == null || !self.isMember();
-      Note note = new Note(keyspace.epoch(), keyspace.horizons(), isLeaving, isLost(keyspace.id()));
+      Note note =
+          new Note(
+              keyspace.epoch(),
+              keyspace.horizons(),
+              isLeaving,
+              isLost(keyspace.id()),
+              hasAllValues(keyspace));
       Shelf shelf = registers.shelf(keyspace.id());
+      long maxOldVersion = note.hasAllValues() ? mapVersion : mapVersion - 1;
       boolean isNews =
-          shelf == null || (shelf.noteVersion < mapVersion && !shelf.note.equals(note));
+          shelf == null || (shelf.noteVersion <= maxOldVersion && !shelf.note.equals(note));
       if (keyspace.isPlaced() && isNews) {
         note.putOp(scratch, keyspace.id(), mapVersion);
         lastIndex = Math.max(lastIndex, log.append(scratch, 0));
       }
     }
+  }
+
+  /** Once noted, it holds for the whole epoch and closed time, in which a report may rely on it. */
+  private boolean hasAllValues(Keyspace keyspace) {
+    Note note = registers.note(keyspace.id());
+    PreferenceLists lists = copyMap.placed().get(keyspace.id());
+    long closed = keyspace.horizons().closed();
+    return note.epoch() == keyspace.epoch()
+        && note.horizons().closed() == closed
+        && (note.hasAllValues()
+            || (lists != null
+                && !registers.isDamaged(keyspace.id())
+                && antiEntropy.lacksOnlyTombstones(lists, closed)));
   }
 
   private boolean isLost(int keyspace) {

@@ -20,6 +20,9 @@ public interface LocalLog {
   /** Bytes of memory that are left for clients' values; 0 if they are refused. */
   long freeBytes();
 
+  /** Whether values are refused for lack of disk space. */
+  boolean isDiskFull();
+
   /** The index of the last entry that was applied. */
   long appliedIndex();
 

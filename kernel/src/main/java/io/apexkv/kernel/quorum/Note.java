@@ -12,14 +12,17 @@ import java.nio.ByteBuffer;
  * @param epoch the server refuses operations of all others
  * @param isLeaving it takes no hints
  * @param isLost it has lost its copies, and no others can vouch for them. It stays away for good
+ * @param hasAllValues it has pulled all values up to the closed time, so it needs no tombstones for
+ *     the keys that it lacks. See {@link #excludes}
  */
-record Note(int epoch, Horizons horizons, boolean isLeaving, boolean isLost) {
+record Note(int epoch, Horizons horizons, boolean isLeaving, boolean isLost, boolean hasAllValues) {
   /** Of a server that does not serve the keyspace. */
-  static final Note NONE = new Note(0, Horizons.NONE, false, false);
+  static final Note NONE = new Note(0, Horizons.NONE, false, false, false);
 
   private static final int BYTES = 29;
   private static final int LEAVING = 1;
   private static final int LOST = 2;
+  private static final int ALL_VALUES = 4;
 
   /** Why a server with this note refuses an operation on a key; null if it does not. */
   @Nullable
@@ -42,16 +45,30 @@ record Note(int epoch, Horizons horizons, boolean isLeaving, boolean isLost) {
     return isTooOld ? CopyAnswer.TOO_OLD : null;
   }
 
+  /** Whether an absent key must stay absent, because its tombstone may have been omitted. */
+  boolean excludes(ByteBuffer buffer, int op) {
+    return hasAllValues
+        && RegisterOp.kind(buffer, op) == RegisterOp.Kind.REPAIR
+        && !Stamp.isTombstone(RegisterOp.origin(buffer, op))
+        && RegisterOp.time(buffer, op) <= horizons.closed();
+  }
+
+  /** The time up to which an omitted tombstone does not delay {@link Forgetting}. */
+  long omitsUpTo() {
+    return hasAllValues ? horizons.closed() : 0;
+  }
+
   /** Writes the operation that sets this note, at the beginning of a buffer. */
   void putOp(ByteBuffer buffer, int keyspace, long mapVersion) {
     RegisterOp.putKind(buffer, 0, RegisterOp.Kind.NOTE, epoch);
     RegisterOp.putLengths(buffer, 0, StoredKey.PREFIX_BYTES, BYTES);
-    RegisterOp.putStamp(buffer, 0, mapVersion, 0);
+    RegisterOp.putStamp(buffer, 0, mapVersion, hasAllValues ? ALL_VALUES : 0); // wins a tie
     StoredKey.putPrefix(buffer, RegisterOp.key(0), keyspace, StoredKey.NOTE, 0);
     int at = RegisterOp.headBytes(buffer, 0);
     buffer.putInt(at, epoch).putLong(at + 4, horizons.sealed()).putLong(at + 12, horizons.closed());
     buffer.putLong(at + 20, horizons.forgotten());
-    buffer.put(at + 28, (byte) ((isLeaving ? LEAVING : 0) | (isLost ? LOST : 0)));
+    int flags = (isLeaving ? LEAVING : 0) | (isLost ? LOST : 0) | (hasAllValues ? ALL_VALUES : 0);
+    buffer.put(at + 28, (byte) flags);
   }
 
   /** Reads a stored value, which begins with an origin. */
@@ -60,6 +77,11 @@ record Note(int epoch, Horizons horizons, boolean isLeaving, boolean isLost) {
     Horizons horizons =
         new Horizons(buffer.getLong(at + 4), buffer.getLong(at + 12), buffer.getLong(at + 20));
     int flags = buffer.get(at + 28);
-    return new Note(buffer.getInt(at), horizons, (flags & LEAVING) != 0, (flags & LOST) != 0);
+    return new Note(
+        buffer.getInt(at),
+        horizons,
+        (flags & LEAVING) != 0,
+        (flags & LOST) != 0,
+        (flags & ALL_VALUES) != 0);
   }
 }

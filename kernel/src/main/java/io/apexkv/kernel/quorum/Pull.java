@@ -19,7 +19,8 @@ import java.util.BitSet;
  * values that are newer. One question is under way at a time.
  *
  * <p>When it is done, this server's disk has everything that the other one had at the beginning. If
- * there is no room for a value, it goes on with tombstones alone, because they make room.
+ * there is no room for a value, it goes on with tombstones alone, because they make room. A full
+ * disk omits the tombstones of absent keys, which make none.
  */
 final class Pull {
   enum State {
@@ -35,6 +36,7 @@ final class Pull {
   private final KernelClock clock;
   private final StampClock stamps;
   private final LocalLog log;
+  private final TombstoneAdmission tombstones;
   private final Registers registers;
   private final RowWriter out;
   private final ByteBuffer scratch;
@@ -65,6 +67,8 @@ final class Pull {
   private long stale;
   private long taken;
   private boolean hasSkipped;
+  private long omitsUpTo;
+  private long oldestOmitted;
   private BitSet damagedAtPeer = new BitSet();
 
   Pull(
@@ -72,6 +76,7 @@ final class Pull {
       KernelClock clock,
       StampClock stamps,
       LocalLog log,
+      TombstoneAdmission tombstones,
       Registers registers,
       RowWriter out,
       ByteBuffer scratch) {
@@ -79,6 +84,7 @@ final class Pull {
     this.clock = clock;
     this.stamps = stamps;
     this.log = log;
+    this.tombstones = tombstones;
     this.registers = registers;
     this.out = out;
     this.scratch = scratch;
@@ -92,6 +98,8 @@ final class Pull {
     stale = 0;
     taken = 0;
     hasSkipped = false;
+    omitsUpTo = registers.note(lists.keyspace.id()).omitsUpTo();
+    oldestOmitted = Long.MAX_VALUE;
     ask(lists, Comparison.DIGESTS, 0);
     out.end();
   }
@@ -114,14 +122,19 @@ final class Pull {
     return stale;
   }
 
-  /** The other copy's {@link DamagedLeaves}. A further loss there fails the pull. */
-  BitSet damagedAtPeer() {
-    return damagedAtPeer;
-  }
-
   /** How many such writes it has taken. */
   long taken() {
     return taken;
+  }
+
+  /** The time of the oldest omitted tombstone whose key could still get an older value. */
+  long oldestOmitted() {
+    return oldestOmitted;
+  }
+
+  /** The other copy's {@link DamagedLeaves}. A further loss there fails the pull. */
+  BitSet damagedAtPeer() {
+    return damagedAtPeer;
   }
 
   /** Takes COMPARE_ANSWER; false if it is malformed. */
@@ -181,7 +194,7 @@ final class Pull {
       if (presence == Presence.UNKNOWN) {
         chooseLater(lists, shelf, KeySpan.copyOf(buffer, op, RegisterOp.bytes(buffer, op)));
       } else if (presence == Presence.ABSENT || RegisterOp.compare(buffer, op, item) > 0) {
-        want(lists, shelf, buffer, op);
+        want(lists, shelf, buffer, op, presence == Presence.ABSENT);
       }
       cursor.moveBehind(buffer, RegisterOp.key(op), RegisterOp.keyLength(buffer, op));
     }
@@ -203,17 +216,23 @@ final class Pull {
         found -> {
           lookups -= id == answered ? 1 : 0;
           if (id == answered && (found == null || RegisterOp.compare(head, 0, found) > 0)) {
-            want(lists, shelf, head, 0);
+            want(lists, shelf, head, 0, found == null);
           }
         },
         () -> state = id == answered ? State.FAILED : state);
   }
 
-  private void want(PreferenceLists lists, Shelf shelf, ByteBuffer buffer, int op) {
+  private void want(
+      PreferenceLists lists, Shelf shelf, ByteBuffer buffer, int op, boolean isAbsent) {
     int bytes = RegisterOp.bytes(buffer, op);
     Bytes.copy(buffer, op, wanted, wantedEnd, bytes);
     setKind(lists, wanted, wantedEnd);
     if (Registers.isForgotten(shelf.note, wanted, wantedEnd)) {
+      return;
+    }
+    if (isAbsent && tombstones.isDispensable(wanted, wantedEnd)) {
+      long time = RegisterOp.time(buffer, op);
+      oldestOmitted = time <= omitsUpTo ? oldestOmitted : Math.min(oldestOmitted, time);
       return;
     }
     if (hasSkipped && !Stamp.isTombstone(RegisterOp.origin(buffer, op))) {

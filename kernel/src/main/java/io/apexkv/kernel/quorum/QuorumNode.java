@@ -43,6 +43,7 @@ public final class QuorumNode {
   private final PlacementView copyMap = new PlacementView();
   private final StampClock stamps;
   private final Registers registers;
+  private final TombstoneAdmission tombstones;
   private final RowWriter out;
   private final Neighbours neighbours;
   private final Coordinator coordinator;
@@ -92,11 +93,12 @@ public final class QuorumNode {
         new StampClock(
             config.node(), () -> copyMap.map().keyspaces().stampMillis(clock.wallMillis()));
     registers = new Registers(engine, stamps::see, log::isReady);
+    tombstones = new TombstoneAdmission(config.limits(), copyMap, log, registers);
     out = new RowWriter(config, outbox);
     neighbours = new Neighbours(config, clock, stamps, copyMap, out);
     CallPlan plan = new CallPlan(config.timing(), clock, stamps, neighbours);
     Function<Copies.AnswerSink, Copies> copies =
-        own -> new Copies(config, stamps, copyMap, log, registers, out, scratch, own);
+        own -> new Copies(config, stamps, copyMap, log, tombstones, registers, out, scratch, own);
     coordinator =
         new Coordinator(config, clock, stamps, copyMap, out, scratch, kept, plan, log, copies);
     Function<KeyListResponder.AnswerSink, KeyListResponder> lister =
@@ -104,7 +106,7 @@ public final class QuorumNode {
     scans = new QuorumScanCoordinator(config, clock, copyMap, out, coordinator, lister);
     handoff = new Handoff(traces, copyMap, log, registers, scratch, coordinator, config.knobs());
     comparison = new Comparison(config.limits(), registers, out, config.knobs());
-    Pull pull = new Pull(config, clock, stamps, log, registers, out, scratch);
+    Pull pull = new Pull(config, clock, stamps, log, tombstones, registers, out, scratch);
     antiEntropy = new AntiEntropy(config, clock, traces, copyMap, log, registers, pull);
     cleaner = new Cleaner(config, clock, traces, copyMap, log, registers, scratch);
     leafRepair = new LeafRepair(config.knobs(), copyMap, log, registers, neighbours, antiEntropy);
@@ -398,6 +400,7 @@ public final class QuorumNode {
     } else if (hasNews) {
       findReachable();
     }
+    tombstones.flush();
     comparison.flush();
     antiEntropy.flush();
     cleaner.flush();

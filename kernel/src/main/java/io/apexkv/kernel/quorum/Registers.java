@@ -43,6 +43,7 @@ final class Registers {
 
   private KeyListener newKeys = (buffer, key, keyLength) -> {};
   private long hintBytes;
+  private long absentKeyTombstoneBytes;
   private boolean isRefilling;
 
   /** The count in progress, if any. */
@@ -204,6 +205,11 @@ final class Registers {
     return hintBytes;
   }
 
+  /** The size of all tombstones since the boot that replaced no item. */
+  long absentKeyTombstoneBytes() {
+    return absentKeyTombstoneBytes;
+  }
+
   Note note(int keyspace) {
     Shelf shelf = shelves.find(keyspace);
     return shelf == null ? Note.NONE : shelf.note;
@@ -296,7 +302,7 @@ final class Registers {
       Shelf shelf = shelves.of(StoredKey.keyspace(buffer, RegisterOp.key(op)));
       return shelf.damaged.mayPrecedeLoss(copyLeaf(buffer, op), RegisterOp.time(buffer, op))
           ? restore(shelf, buffer, op)
-          : keepNewer(buffer, op);
+          : keepNewer(note, buffer, op);
     }
     return CopyAnswer.HAS;
   }
@@ -325,14 +331,14 @@ final class Registers {
       return null;
     }
     long before = shelf.leafDigest(leaf);
-    CopyAnswer answer = keepNewer(buffer, op);
+    CopyAnswer answer = keepNewer(shelf.note, buffer, op);
     if (shelf.isFenced() && shelf.leafDigest(leaf) != before) {
       shelf.damaged.restored(leaf, shelf.leafDigest(leaf) - before);
     }
     return answer;
   }
 
-  private CopyAnswer keepNewer(ByteBuffer buffer, int op) {
+  private CopyAnswer keepNewer(Note note, ByteBuffer buffer, int op) {
     int key = RegisterOp.key(op);
     int keyLength = RegisterOp.keyLength(buffer, op);
     long hash = engine.hash(buffer, key, keyLength);
@@ -341,8 +347,13 @@ final class Registers {
         return isFarBehind(buffer, op) ? CopyAnswer.BEHIND : CopyAnswer.HAS;
       }
       countOut(item);
+    } else if (note.excludes(buffer, op)) {
+      return CopyAnswer.TOO_OLD;
     } else {
       newKeys.added(buffer, key, keyLength);
+      if (Stamp.isTombstone(RegisterOp.origin(buffer, op))) {
+        absentKeyTombstoneBytes += RegisterOp.bytes(buffer, op);
+      }
     }
     long time = RegisterOp.time(buffer, op);
     int value = RegisterOp.value(buffer, op);

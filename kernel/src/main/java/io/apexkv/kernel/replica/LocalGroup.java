@@ -96,6 +96,11 @@ final class LocalGroup implements LocalLog, ApplyScheduler.Hosted, Applier.Write
   }
 
   @Override
+  public boolean isDiskFull() {
+    return isReady() && gate.areDisksFull();
+  }
+
+  @Override
   public long appliedIndex() {
     return applier.applied();
   }

@@ -189,6 +189,11 @@ public final class ProposalGate {
     return raft.reconfiguration().hasDiskRoom(clock.nowNanos()) && propose(map);
   }
 
+  /** Whether this leader rejects values for lack of disk space. */
+  boolean areDisksFull() {
+    return !raft.fullDisks(clock.nowNanos(), true).isEmpty();
+  }
+
   /** Releases an entry's reserved growth: it is applied, or never will be by this leader. */
   void settle(int growthBytes) {
     budgets.accepted(-growthBytes);

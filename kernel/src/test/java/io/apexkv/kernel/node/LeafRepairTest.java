@@ -22,9 +22,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Corrupt table blocks in quorum keyspaces. */
+@Tag("full")
 @SuppressWarnings("NullAway.Init")
 final class LeafRepairTest {
 
@@ -179,6 +181,19 @@ final class LeafRepairTest {
       model.remove("filler" + i);
     }
     assertTrue(cluster.server(1).kernel.repairs().foundCount() > 1, "a table, and its leaves");
+    assertHeals();
+  }
+
+  @Test
+  void aCrashBeforeTheSnapshotRepeatsTheRepair() {
+    start(3, 1, 3);
+    corrupt("key1", "first", 1);
+    scrub(1);
+    MiniServer server = cluster.server(1);
+    cluster.await(() -> !server.kernel.damagedCopies().isEmpty(), "leaves are damaged");
+    cluster.await(() -> server.kernel.damagedCopies().isEmpty(), "they are refilled");
+    cluster.restart(server);
+    cluster.await(() -> !server.kernel.damagedCopies().isEmpty(), "they are damaged again");
     assertHeals();
   }
 

@@ -38,7 +38,9 @@ final class TombstoneModel {
     /** A server takes writes, hints and deliveries of any age. */
     TAKES_LATE_WRITES,
     /** A copy takes from another one what is older than the forgotten tombstones. */
-    TAKES_LATE_COPIES
+    TAKES_LATE_COPIES,
+    /** A full copy that has omitted a tombstone still takes an older value. */
+    TAKES_VALUE_AFTER_OMITTING
   }
 
   /** How a run has ended. */
@@ -76,13 +78,17 @@ final class TombstoneModel {
   private static final class Server {
     final long skewMillis;
     boolean isAway;
-    Note note = new Note(EPOCH, Horizons.NONE, false, false);
+    boolean isFull;
+    Note note = new Note(EPOCH, Horizons.NONE, false, false, false);
     Write copy = Write.NONE;
     Write hint = Write.NONE;
     long drained;
 
     /** By copy: the time that it had closed when this server's last pull from it began. */
     final long[] pulled = new long[COPIES];
+
+    /** Like {@link #pulled}, but the pull may have omitted a tombstone. */
+    final long[] pulledValues = new long[COPIES];
 
     /** The last one that has reached the leader of group 0. */
     @Nullable KeyspaceReport report;
@@ -115,6 +121,9 @@ final class TombstoneModel {
   /** Messages that arrive (again) at the end, when all tombstones are forgotten. */
   private final List<Message> stragglers = new ArrayList<>();
 
+  /** What any copy has ever stored, and a late read repair may carry. */
+  private final List<Write> stored = new ArrayList<>();
+
   private Keyspace row = new Keyspace(1, SETTINGS, EPOCH, List.of(), List.of(), Horizons.NONE);
   private long nowMillis = 1_000;
   private int writes;
@@ -131,6 +140,7 @@ final class TombstoneModel {
       servers.add(new Server(random.nextInt(-80, 80)));
     }
     copies = servers.subList(0, COPIES);
+    copies.forEach(copy -> copy.isFull = random.nextInt(3) == 0);
   }
 
   /** A storm, and then a calm in which the copies must come to the right end. */
@@ -254,13 +264,28 @@ final class TombstoneModel {
       long closed = source.note.horizons().closed();
       Write write = source.copy;
       int index = copies.indexOf(source);
+      long omitsUpTo = server.note.omitsUpTo();
       send(
           server,
           () -> {
+            boolean isBehind =
+                omits(server, Kind.REPAIR, write)
+                    && write.time > Math.max(omitsUpTo, server.note.horizons().forgotten());
             apply(server, Kind.REPAIR, write);
-            server.pulled[index] = Math.max(server.pulled[index], closed);
+            server.pulledValues[index] = Math.max(server.pulledValues[index], closed);
+            server.pulled[index] =
+                Math.max(
+                    server.pulled[index], isBehind ? Math.min(closed, write.time - 1) : closed);
           });
     }
+  }
+
+  /** As the {@link TombstoneAdmission} does. */
+  private static boolean omits(Server server, Kind kind, Write write) {
+    return server.isFull
+        && write.isTombstone
+        && server.copy.equals(Write.NONE)
+        && (kind == Kind.WRITE || kind == Kind.REPAIR);
   }
 
   /** As the {@link Registers} do; false if the server refuses. */
@@ -271,17 +296,33 @@ final class TombstoneModel {
     ByteBuffer op = ByteBuffer.allocate(RegisterOp.STAMP_BYTES);
     RegisterOp.putKind(op, 0, kind, EPOCH);
     RegisterOp.putStamp(op, 0, write.time, Stamp.origin(1, 0, write.isTombstone));
+    boolean isExcluded =
+        flaw != Flaw.TAKES_VALUE_AFTER_OMITTING
+            && server.copy.equals(Write.NONE)
+            && server.note.excludes(op, 0);
+    if (isExcluded || omits(server, kind, write)) {
+      return false;
+    }
     if (kind == Kind.HINT) {
       server.hint = server.hint.newer(write);
     } else if (flaw == Flaw.TAKES_LATE_COPIES || !Registers.isForgotten(server.note, op, 0)) {
       server.copy = server.copy.newer(write);
+      if (!stored.contains(write)) {
+        stored.add(write);
+      }
     }
     return true;
   }
 
   /** The server catches up with the map, and its {@link Cleaner} follows. */
   private void note(Server server) {
-    server.note = new Note(EPOCH, row.horizons(), false, false);
+    long closed = row.horizons().closed();
+    boolean hasAllValues =
+        server.note.horizons().closed() == closed
+            && (server.note.hasAllValues()
+                || (Arrays.stream(server.pulledValues).allMatch(time -> time >= closed)
+                    && Arrays.stream(server.pulled).anyMatch(time -> time < closed)));
+    server.note = new Note(EPOCH, row.horizons(), false, false, hasAllValues);
     if (server.copy.isTombstone && server.copy.time <= server.note.horizons().forgotten()) {
       server.copy = Write.NONE;
     }
@@ -298,6 +339,9 @@ final class TombstoneModel {
         !copies.contains(server)
             || flaw == Flaw.NO_WAIT_FOR_COMPARING
             || Arrays.stream(server.pulled).allMatch(closed -> closed >= noted.closed());
+    if (isCaughtUp && server.note.hasAllValues()) {
+      apply(server, Kind.REPAIR, any(stored)); // at the worst moment
+    }
     var steps =
         new Holding.Steps(true, false, false, server.drained, isCaughtUp ? noted.closed() : 0);
     long tombstone = server.copy.isTombstone ? server.copy.time : 0;

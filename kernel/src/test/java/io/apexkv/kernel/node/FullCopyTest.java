@@ -1,0 +1,36 @@
+package io.apexkv.kernel.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.kernel.map.Holding;
+import org.junit.jupiter.api.Test;
+
+/** A quorum copy on a full disk. */
+final class FullCopyTest {
+
+  private static final int KEYS = 200;
+
+  @Test
+  void tombstonesAreForgottenAlthoughItOmitsThoseOfAbsentKeys() {
+    MiniCluster cluster = new MiniCluster(3, 1);
+    cluster.raiseLevel(3);
+    cluster.electAll();
+    MiniKeyspace carts = MiniKeyspace.carts(new MiniOperator(cluster), false);
+    assertEquals("-", carts.put(3, "own", "value"));
+    MiniServer full = cluster.server(3);
+    full.diskBytes = full.usedBytes();
+    cluster.await(() -> full.traced("DISK_FULL") > 0, "the disk is full");
+
+    for (int i = 0; i < KEYS; i++) {
+      assertEquals("-", carts.delete(1, "k".repeat(200) + i));
+      assertTrue(carts.holding(3).tombstones() < KEYS / 4, "only its allowance");
+    }
+    assertEquals("-", carts.delete(1, "own"));
+    cluster.await(() -> carts.holding(3).keys() == 0, "it deletes the key that it has");
+    cluster.await(() -> carts.sum(Holding::tombstones) == 0, "the tombstones are forgotten");
+
+    assertEquals(0, full.traced("DISK_HAS_ROOM"));
+    assertEquals("-", carts.get(3, "own"));
+  }
+}
