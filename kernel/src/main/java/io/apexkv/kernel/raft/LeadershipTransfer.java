@@ -181,9 +181,10 @@ public final class LeadershipTransfer {
     }
   }
 
+  /** A blocked leader can't apply its entries, so their clients have to retry. */
   private boolean isFinished(Replica to) {
     return to.progress.matchIndex() == view.lastIndex()
-        && view.appliedIndex() == view.lastIndex()
+        && (view.appliedIndex() == view.lastIndex() || standing.reluctance().isBlocked())
         && !readIndex.isBusy();
   }
 

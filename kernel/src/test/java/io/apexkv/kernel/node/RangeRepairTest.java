@@ -207,4 +207,20 @@ final class RangeRepairTest {
     scrubAll();
     assertAllRepair();
   }
+
+  @Test
+  void aBlockedLeaderTransfersLeadershipBeforeItHasASnapshot() {
+    start(3);
+    MiniServer blocked = cluster.elect(1);
+    cluster.fate =
+        (_, _, frame) ->
+            List.of(PeerFrame.RANGE_PAGE, PeerFrame.STATE_OFFER).contains(PeerFrame.kind(frame, 0))
+                ? 0
+                : 1;
+    corrupt(blocked, 21);
+    connect(blocked).put(key(21), "new");
+
+    assertEquals("new", connect(cluster.electAnother(1, blocked)).read(key(21)));
+    assertEquals(0, traced("SNAPSHOT_FETCHED"));
+  }
 }
