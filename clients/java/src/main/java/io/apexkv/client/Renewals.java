@@ -145,7 +145,7 @@ final class Renewals {
 
   private Attempt attempt() {
     long nanos = timeToLive.toNanos(); // Duration multiplies and divides with BigDecimal
-    long safeNanos = nanos * 9 / 10;
+    long safeNanos = nanos - nanos / 10;
     return new Attempt(
         client.after(Duration.ofNanos(nanos / 3)),
         client.after(Duration.ofNanos(safeNanos)),
