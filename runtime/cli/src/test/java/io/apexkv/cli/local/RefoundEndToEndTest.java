@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -133,10 +134,12 @@ class RefoundEndToEndTest extends LocalClusterFixture {
     }
   }
 
-  /** Repeats a command until it says something, or the test's time is over. */
+  /** Repeats a command until it says something, or fails with its last output. */
   private void awaitSays(String words, String command) {
+    long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(45);
     ApexRun run = apex(command);
-    while (!run.says(words) && !Thread.currentThread().isInterrupted()) {
+    while (!run.says(words) && System.nanoTime() - endNanos < 0) {
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(200));
       run = apex(command);
     }
     run.said(words);
