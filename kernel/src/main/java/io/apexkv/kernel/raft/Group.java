@@ -276,6 +276,11 @@ public final class Group {
     return leadership.inheritedBytes();
   }
 
+  /** Whether a CHECK was in the log before this process started. */
+  public boolean isReplayedCheck(long index) {
+    return index < log.firstCheckIndex();
+  }
+
   /** Whether the log has a CHECK behind an index. */
   public boolean hasCheckBehind(long index) {
     return log.lastCheckIndex() > index;

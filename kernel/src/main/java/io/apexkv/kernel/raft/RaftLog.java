@@ -54,6 +54,7 @@ final class RaftLog {
   private long lastJumpIndex;
 
   private long lastCheckIndex;
+  private long firstCheckIndex = Long.MAX_VALUE;
 
   /** Entries at and above this index that the disk has are void, which it is still to be told. */
   private long voidFrom = NOTHING;
@@ -234,6 +235,11 @@ final class RaftLog {
   /** Whether it may have a JUMP that is not applied yet. */
   boolean hasUnappliedJump() {
     return lastJumpIndex > appliedIndex;
+  }
+
+  /** Each CHECK below this index was in the log before this process started. */
+  long firstCheckIndex() {
+    return firstCheckIndex;
   }
 
   /** The newest CHECK that it got in this process; 0 if none, or if that was dropped. */
@@ -542,6 +548,7 @@ final class RaftLog {
 
   /** Everything up to the end came from the disk. */
   void recoveredToEnd() {
+    firstCheckIndex = Long.MAX_VALUE;
     voidFrom = NOTHING;
     stagedIndex = lastIndex;
     durableIndex = lastIndex;
@@ -569,6 +576,7 @@ final class RaftLog {
       lastJumpIndex = lastIndex;
     } else if (EntryCodec.kind(buffer, at) == EntryCodec.CHECK) {
       lastCheckIndex = lastIndex;
+      firstCheckIndex = Math.min(firstCheckIndex, lastIndex);
     } else if (EntryCodec.kind(buffer, at) == EntryCodec.CONFIGURATION) {
       configurations.appended(configuration(lastIndex, buffer, at));
     }

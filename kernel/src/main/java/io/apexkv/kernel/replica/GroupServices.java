@@ -98,7 +98,8 @@ public final class GroupServices {
             (session, evicted) ->
                 traces.add(Trace.SESSION_EXPIRED, number, session, evicted ? 1 : 0));
     StateMachine machine = new StateMachine(number, engine, sessions, drafts, config.knobs());
-    machine.onCheck(page -> checks.hashed(number, page), raft::hasCheckBehind);
+    machine.onCheck(
+        page -> checks.hashed(number, page), raft::hasCheckBehind, raft::isReplayedCheck);
     machine.onSalvage((group, index, salvage) -> salvages.decide(group, index, salvage));
     if (number == RevisionKeys.GROUP) {
       machine.keep(new MvccStore(contents, config.knobs()));

@@ -38,6 +38,7 @@ public final class StateMachine implements EntryMachine {
   private final TtlReset ttlReset;
   private Consumer<PageDigest> checks = page -> {};
   private LongPredicate isOvertaken = index -> false;
+  private LongPredicate isReplayed = index -> false;
   private final TransactionWorkspace drafts;
   private final Transactions transactions;
   private final LongTransaction.Target target;
@@ -146,8 +147,10 @@ public final class StateMachine implements EntryMachine {
     return refusal;
   }
 
-  /** Sets the CHECK listener, and the test for whether the log has a CHECK after an index. */
-  public void onCheck(Consumer<PageDigest> listener, LongPredicate hasCheckBehind) {
+  /** Sets the CHECK listener, and the tests for the CHECK entries that may be skipped. */
+  public void onCheck(
+      Consumer<PageDigest> listener, LongPredicate hasCheckBehind, LongPredicate isReplayedCheck) {
+    isReplayed = isReplayedCheck;
     checks = listener;
     isOvertaken = hasCheckBehind;
   }
@@ -278,11 +281,14 @@ public final class StateMachine implements EntryMachine {
 
   /**
    * A page with a corrupt SSTable is not compared, since it is repaired anyway. A lagging replica
-   * skips pages on disk, because a slow disk would never catch up with the scrub.
+   * skips pages on disk, because a slow disk would never catch up with the scrub. So does a replay,
+   * which would read all data before the group serves.
    */
   private Outcome prepareCheck(long index, ByteBuffer buffer, int entry) {
-    boolean mayPass = hasher == null && engine.mayWait() && !PageHasher.isDemanded(buffer, entry);
-    if (mayPass && isOvertaken.test(index)) {
+    boolean isStale =
+        isReplayed.test(index)
+            || (isOvertaken.test(index) && !PageHasher.isDemanded(buffer, entry));
+    if (hasher == null && engine.mayWait() && isStale) {
       return Outcome.READY;
     }
     hasher = hasher == null ? new PageHasher(engine, index, buffer, entry, knobs) : hasher;

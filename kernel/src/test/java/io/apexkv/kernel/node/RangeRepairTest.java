@@ -223,4 +223,24 @@ final class RangeRepairTest {
     assertEquals("new", connect(cluster.electAnother(1, blocked)).read(key(21)));
     assertEquals(0, traced("SNAPSHOT_FETCHED"));
   }
+
+  @Test
+  void aRestartDoesNotRepeatTheReadsOfAScrub() {
+    start(1);
+    long usualBytes = bytesReadByARestart();
+    scrubAll();
+    cluster.await(() -> traced("SCRUBBED") > 0, "the scrub");
+
+    long extraBytes = bytesReadByARestart() - usualBytes;
+    assertTrue(extraBytes < KEYS * 4000 / 2, extraBytes + " bytes");
+  }
+
+  private long bytesReadByARestart() {
+    MiniServer server = cluster.server(1);
+    long before = server.tableReadBytes;
+    cluster.restart(server);
+    assertEquals(value(1), connect(cluster.elect(1)).read(key(1)));
+    cluster.run(100);
+    return server.tableReadBytes - before;
+  }
 }

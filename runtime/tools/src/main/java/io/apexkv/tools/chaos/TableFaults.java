@@ -72,6 +72,7 @@ final class TableFaults {
       faults.incrementAndGet();
     }
     healing.scrubAll();
+    healing.scrubAll(); // the first scrub skips the tables that were being fetched
     found += foundSinceStart();
   }
 
