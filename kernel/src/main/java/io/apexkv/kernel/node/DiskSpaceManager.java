@@ -389,6 +389,7 @@ final class DiskSpaceManager implements SnapshotSpaceBudget, TableSpaceBudget {
   /** Whether another file of this size leaves enough space for the next snapshot. */
   @Override
   public boolean canSpare(long bytes) {
+    snapshots.measure(); // the newest snapshot may just have moved to a much larger file
     return !space.isKnown() || heldBytes() + freeBytes() - bytes >= snapshots.minBytes();
   }
 
