@@ -65,7 +65,8 @@ final class ColdCopiesTest {
   void readsAndScansFindThemAlsoAfterARestart() {
     write(2, 100, 400, "second");
     write(3, 300, 600, null);
-    assertTrue(cluster.server(1).traced("MERGED " + Config.LOCAL_GROUP) > 0);
+    cluster.await(
+        () -> cluster.server(1).traced("MERGED " + Config.LOCAL_GROUP) > 0, "a compaction");
     carts.awaitEqualCopies();
     List<Long> digests = carts.holding(1).digests();
     cluster.restartAll();
