@@ -10,6 +10,7 @@ import io.apexkv.kernel.raft.Proposal;
 import io.apexkv.kernel.replica.GroupService;
 import io.apexkv.kernel.replica.LostKeys;
 import io.apexkv.kernel.replica.MapService;
+import io.apexkv.kernel.route.ReplicaReads;
 import io.apexkv.kernel.route.Routes;
 import io.apexkv.kernel.state.LogEntry;
 import io.apexkv.kernel.store.KeySpan;
@@ -39,6 +40,7 @@ public final class RevisionRequests implements CommandHandler {
   private final MapService maps;
   private final Routes routes;
   private final KeyRequests keys;
+  private final ReplicaReads replicaReads;
   private final int maxValueBytes;
   private final RevisionRequest parsed = new RevisionRequest();
   private final RevisionClause step = new RevisionClause();
@@ -47,11 +49,17 @@ public final class RevisionRequests implements CommandHandler {
   private final MemoryDemand growth = new MemoryDemand();
 
   public RevisionRequests(
-      Limits limits, Answers answers, MapService maps, Routes routes, KeyRequests keys) {
+      Limits limits,
+      Answers answers,
+      MapService maps,
+      Routes routes,
+      KeyRequests keys,
+      ReplicaReads replicaReads) {
     this.answers = answers;
     this.maps = maps;
     this.routes = routes;
     this.keys = keys;
+    this.replicaReads = replicaReads;
     maxValueBytes = limits.maxValueBytes();
   }
 
@@ -86,6 +94,9 @@ public final class RevisionRequests implements CommandHandler {
   }
 
   private void addRead(Request request, ByteBuffer frame, int offset, int length) {
+    if (replicaReads.takeMvcc(request, frame, offset, length)) {
+      return;
+    }
     GroupService group = routes.lead(request, RevisionKeys.GROUP, true, frame, offset, length);
     if (group != null && !answers.refuses(request, levelProblem(frame, offset + PAYLOAD))) {
       group.reads().add(request, frame, offset + PAYLOAD, length - PAYLOAD);
@@ -161,7 +172,7 @@ public final class RevisionRequests implements CommandHandler {
     }
     long session = LogEntry.session(head, 0);
     int maxMarks = parsed.clause().body().length() / RevisionClause.FIXED_BYTES;
-    int resultsBytes = Math.min(maxMarks, RevisionRequest.MAX_STEPS) * Integer.BYTES;
+    int resultsBytes = Math.min(maxMarks, RevisionRequest.MAX_LEVEL_3_STEPS) * Integer.BYTES;
     return session == 0
         ? null
         : group

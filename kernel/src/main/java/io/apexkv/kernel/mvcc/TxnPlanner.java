@@ -5,6 +5,7 @@ import io.apexkv.kernel.wire.RevisionAnswer;
 import io.apexkv.kernel.wire.RevisionClause;
 import io.apexkv.kernel.wire.RevisionRequest;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 
 /**
  * Chooses the branches of a transaction at a revision, and validates its READs. It has no side
@@ -19,8 +20,8 @@ final class TxnPlanner {
   private final RevisionClause following = new RevisionClause();
 
   // For each chosen operation: its offset in the request, and its mark in the response.
-  private final int[] starts = new int[RevisionRequest.MAX_STEPS];
-  private final int[] marks = new int[RevisionRequest.MAX_STEPS];
+  private int[] starts = new int[RevisionRequest.MAX_STEPS];
+  private int[] marks = new int[RevisionRequest.MAX_STEPS];
 
   private long revision;
   private long compactRevision;
@@ -89,6 +90,10 @@ final class TxnPlanner {
   }
 
   private void choose() {
+    if (chosen == starts.length) {
+      starts = Arrays.copyOf(starts, 2 * chosen);
+      marks = Arrays.copyOf(marks, 2 * chosen);
+    }
     starts[chosen] = seenBytes;
     marks[chosen++] = step.kind() == RevisionClause.IF ? 1 : 0;
     if (step.kind() == RevisionClause.READ && step.number() != 0 && status == RevisionAnswer.OK) {

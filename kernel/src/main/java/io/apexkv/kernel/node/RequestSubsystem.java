@@ -103,7 +103,7 @@ final class RequestSubsystem {
         new KeyRequests(config, traces, answers, maps, services, routes, replicaReads);
     List<CommandHandler> others =
         List.of(
-            new RevisionRequests(limits, answers, maps, routes, keys),
+            new RevisionRequests(limits, answers, maps, routes, keys, replicaReads),
             new KeyspaceRequests(config, life, admission, answers, maps, replicas.keyspaces),
             new SessionRequests(limits, node.seed(), life, admission, answers, routes, users),
             new UserRequests(limits, life, answers, routes, maps, users),

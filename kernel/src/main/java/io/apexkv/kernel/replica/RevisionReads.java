@@ -18,14 +18,15 @@ import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.RevisionRequest;
 import java.util.ArrayDeque;
 import java.util.Objects;
 
 /**
- * Executes the confirmed reads of MVCC keyspaces on their group's leader. Only a few run at a time,
- * because each builds its answer on the heap. A read of changes that finds none is <i>parked</i> (a
- * long poll), until an entry may have added some or it times out. So is a read of leases that must
- * not see a partial entry.
+ * Executes the confirmed reads of MVCC keyspaces on their group's leader, and stale reads on any
+ * replica. Only a few run at a time, because each builds its answer on the heap. A read of changes
+ * that finds none is <i>parked</i> (a long poll), until an entry may have added some or it times
+ * out. So is a read of leases that must not see a partial entry.
  */
 public final class RevisionReads {
 
@@ -64,6 +65,9 @@ public final class RevisionReads {
   /** The replica that confirmed the reads. */
   private @Nullable Applier source;
 
+  /** Whether the source has taken a read that only a leader can finish. */
+  private boolean needsLeader;
+
   private int leftBytes;
 
   RevisionReads(
@@ -86,6 +90,7 @@ public final class RevisionReads {
   /** Takes a read that has no entry left to wait for. */
   void add(int slot, Applier from) {
     source = from;
+    needsLeader |= RevisionRequest.needsLeader(reads.key(slot), 0);
     if (reads.request(slot).command == ClientCommand.HISTORY_WRITE) {
       Objects.requireNonNull(from.machine().revisions())
           .pinRevision(reads.key(slot), reads.keyLength(slot));
@@ -99,12 +104,13 @@ public final class RevisionReads {
     if (from == null) {
       return;
     }
-    if (!from.raft().isLeader() || from.raft().view().isLoading()) {
+    boolean isLeader = from.raft().isLeader();
+    if (from.raft().view().isLoading() || (!isLeader && (needsLeader || from.raft().mayJump()))) {
       refuseAll(from);
       return;
     }
     MvccStore revisions = Objects.requireNonNull(from.machine().revisions());
-    long nowMillis = from.raft().time().stamp(clock.nowNanos(), clock.wallMillis());
+    long nowMillis = isLeader ? from.raft().time().stamp(clock.nowNanos(), clock.wallMillis()) : 0;
     wake(revisions.entries());
     leftBytes = knobs.get(Knob.APPLY_BYTES);
     for (int left = active.size(); left > 0; left--) {
@@ -134,6 +140,7 @@ public final class RevisionReads {
       return;
     }
     source = null;
+    needsLeader = false;
     wake(seenEntries + 1);
     active.forEach(each -> fresh.addLast(each.slot));
     active.clear();

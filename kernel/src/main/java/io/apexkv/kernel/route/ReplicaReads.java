@@ -13,10 +13,13 @@ import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.replica.GroupService;
 import io.apexkv.kernel.replica.GroupServices;
+import io.apexkv.kernel.replica.LostKeys;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.Operation;
+import io.apexkv.kernel.wire.RevisionKeys;
+import io.apexkv.kernel.wire.RevisionRequest;
 import java.nio.ByteBuffer;
 
 /**
@@ -78,10 +81,7 @@ public final class ReplicaReads {
 
   /** Takes over a read if its flags ask for that and this node can serve it; else false. */
   public boolean take(Request request, int flags, long number, ByteBuffer frame, Operation read) {
-    if ((flags & ClientFrame.READ_FLAGS) == 0
-        || request.forwarded()
-        || !life.isServing()
-        || !admission.hasRoom(request.bytes)) {
+    if (!isAdmissible(request, flags)) {
       return false;
     }
     GroupService group = groups.get(number);
@@ -97,6 +97,27 @@ public final class ReplicaReads {
       line(number).add(slot);
     }
     return true;
+  }
+
+  /** Like {@link #take}, for a valid MVCC read. As in etcd, learners serve stale reads too. */
+  public boolean takeMvcc(Request request, ByteBuffer frame, int offset, int length) {
+    if (!isAdmissible(request, ClientFrame.flags(frame, offset))
+        || RevisionRequest.needsLeader(frame, offset + PAYLOAD)) {
+      return false;
+    }
+    GroupService group = groups.get(RevisionKeys.GROUP);
+    if (!hasState(group.raft()) || LostKeys.errorIfBlocked(group.state().engine()) != null) {
+      return false;
+    }
+    group.reads().serveNext(group.reads().keep(request, frame, offset + PAYLOAD, length - PAYLOAD));
+    return true;
+  }
+
+  private boolean isAdmissible(Request request, int flags) {
+    return (flags & ClientFrame.READ_FLAGS) != 0
+        && !request.forwarded()
+        && life.isServing()
+        && admission.hasRoom(request.bytes);
   }
 
   /** A vacant group has applied nothing. */

@@ -34,7 +34,10 @@ public final class ClientFrame {
   /** Flag of GET and GET_ITEM: a follower may serve it from its own replica, linearizably. */
   public static final int FLAG_REPLICA = 4;
 
-  /** Flag of GET and GET_ITEM: a voter may serve it at once from its replica, however old. */
+  /**
+   * Flag of GET, GET_ITEM and MVCC reads: a voter may serve it at once from its replica, however
+   * old.
+   */
   public static final int FLAG_STALE = 8;
 
   /**
@@ -123,6 +126,9 @@ public final class ClientFrame {
     }
     boolean isRead = command == ClientCommand.GET || command == ClientCommand.GET_ITEM;
     int readFlags = flags & READ_FLAGS;
+    boolean isMvcc =
+        command == ClientCommand.HISTORY_READ || command == ClientCommand.HISTORY_WRITE;
+    isRead |= isMvcc && readFlags == FLAG_STALE;
     return readFlags == READ_FLAGS || (readFlags != 0 && !isRead)
         ? "UNSUPPORTED: flag 4 (replica) or 8 (stale) is for GET and GET_ITEM, and only one of them"
         : null;

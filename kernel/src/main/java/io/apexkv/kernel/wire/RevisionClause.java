@@ -80,7 +80,7 @@ public final class RevisionClause {
   /** Option of PUT: the key must exist, and keeps its lease. */
   public static final int KEEPS_LEASE = 2;
 
-  /** Option of TRANSACT: it may have {@link #TALLY} steps, and needs level 3. */
+  /** Option of TRANSACT: it may have {@link #TALLY} steps and more steps, and needs level 3. */
   public static final int HAS_TALLIES = 8;
 
   /** The position after all changes of a revision. */

@@ -30,6 +30,9 @@ public final class RevisionRequest {
   /** Enough for etcd's 128 comparisons, and as many operations in each branch. */
   public static final int MAX_STEPS = 512;
 
+  /** The limit with {@link RevisionClause#HAS_TALLIES}, for etcd's nested transactions. */
+  public static final int MAX_LEVEL_3_STEPS = 8192;
+
   /** The maximum nesting depth of IFs. */
   public static final int MAX_DEPTH = 63;
 
@@ -63,6 +66,16 @@ public final class RevisionRequest {
   public static boolean needsLevel3(ByteBuffer buffer, int offset) {
     return buffer.get(offset + CLAUSE_AT) == RevisionClause.COMPARE
         || (buffer.get(offset + CLAUSE_AT + 1) & RevisionClause.HAS_TALLIES) != 0;
+  }
+
+  /**
+   * Whether the well-formed read at an offset uses the leader's clock: for leases or a long poll.
+   */
+  public static boolean needsLeader(ByteBuffer buffer, int offset) {
+    int kind = buffer.get(offset + CLAUSE_AT);
+    return kind == RevisionClause.CHANGES
+        || kind == RevisionClause.LEASE
+        || kind == RevisionClause.LEASES;
   }
 
   /** Points at a payload; false if its fields do not fill the range exactly. */
@@ -162,6 +175,7 @@ public final class RevisionRequest {
     int depth = 0;
     long elses = 0; // a bit for each open IF that has had its ELSE, the innermost one lowest
     boolean mayCompare = false;
+    int maxSteps = clause.has(RevisionClause.HAS_TALLIES) ? MAX_LEVEL_3_STEPS : MAX_STEPS;
     for (int count = 1; step.setIn(clause.body(), done); count++) {
       int kind = step.kind();
       String problem = problemOfStep(clause.has(RevisionClause.HAS_TALLIES));
@@ -188,8 +202,9 @@ public final class RevisionRequest {
         depth--;
         elses >>>= 1;
       }
-      if (count > MAX_STEPS || depth > MAX_DEPTH) {
-        return ErrorCause.TOO_MANY_STEPS.message();
+      if (count > maxSteps || depth > MAX_DEPTH) {
+        return ErrorCause.TOO_MANY_STEPS.message(
+            maxSteps == MAX_STEPS ? "" : " (" + maxSteps + " at level 3)");
       }
       mayCompare = kind == RevisionClause.IF || kind == RevisionClause.TALLY || step.compares();
       done += step.bytes();

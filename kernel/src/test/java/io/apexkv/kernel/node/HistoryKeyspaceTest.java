@@ -24,6 +24,7 @@ import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.RevisionAnswer;
 import io.apexkv.kernel.wire.RevisionClause;
 import io.apexkv.kernel.wire.RevisionKeys;
@@ -104,6 +105,55 @@ final class HistoryKeyspaceTest {
     assertTrue(history.reply().held());
     assertEquals(3, history.reply().revision());
     assertEquals(before + 2, cluster.elect(1).kernel.services().get(1).applied());
+  }
+
+  @Test
+  void anIsolatedFollowerServesStaleRangesButNoWritesOrLeases() {
+    history.write(put("a", "old", 0));
+    cluster.assertEqualReplicas(1);
+    MiniServer follower = cluster.follower(1);
+    cluster.isolate(follower);
+    history.write(put("a", "new", 0));
+    cluster.run(1000);
+    history.connect(follower);
+
+    sendStale(MiniHistory.range("a", "", 0, 0));
+    assertEquals("old", history.reply().rows().getFirst().value());
+    sendStale(transact(when("", "", "")));
+    assertEquals(2, history.reply().revision());
+    for (String request :
+        List.of(
+            transact(put("a", "", 0)),
+            clause(RevisionClause.LEASES, 0, 0),
+            MiniHistory.changes("a", 1, 0))) {
+      sendStale(request);
+      assertBegins("NO_LEADER", history.client.text());
+    }
+  }
+
+  private void sendStale(String clause) {
+    history.client.send(
+        MiniHistory.command(clause),
+        ClientFrame.FLAG_STALE | ClientFrame.FLAG_REDIRECT,
+        history.payload(new Payload(), clause));
+  }
+
+  @Test
+  void level3TakesLongerTransactionsAndCachesTheirResults() {
+    cluster.raiseLevel(ClusterLevel.THREE);
+    history.connect(cluster.elect(1));
+    Payload write =
+        history.payload(
+            MiniClient.head(1, history.client.newSession(), 1, 1).u8(ClientCommand.HISTORY_WRITE),
+            MiniHistory.transactWithTallies(put("a", "", 0).repeat(550)));
+    for (int attempt = 0; attempt < 2; attempt++) {
+      history.client.send(ClientCommand.COMMAND, write);
+      MiniHistory.Reply reply = history.reply();
+      assertEquals(2, reply.revision());
+      assertEquals(550 * Integer.BYTES, reply.payload().remaining());
+      cluster.restartAll();
+      history.connect(cluster.elect(1));
+    }
   }
 
   @Test

@@ -319,6 +319,20 @@ public final class ClientRequest {
     return storesHistory() ? copy.storing() : copy;
   }
 
+  /**
+   * Copies such a read before it is submitted, as a {@link ReadFrom#STALE} read. Nodes before
+   * version 0.2.0 answer UNSUPPORTED.
+   *
+   * @param node the only node to ask; null for the seeds in turn. Replicas differ, so ask one node
+   *     for all pages of a range.
+   */
+  public ClientRequest staleCopyOfHistory(@Nullable String node) {
+    if (!isForHistory() || hasWrites) {
+      throw new IllegalStateException("expected a read of a keyspace with history");
+    }
+    return new ClientRequest(code, node, copyOfHistory().frame, 0, ReadFrom.STALE);
+  }
+
   private boolean isForHistory() {
     return code == ClientCommand.HISTORY_READ || code == ClientCommand.HISTORY_WRITE;
   }

@@ -14,6 +14,9 @@ final class NodeLink {
     CONNECTED
   }
 
+  /** Long enough for the other nodes to notice that a leader has died. */
+  private static final long PARTITIONED_NANOS = 3_000_000_000L;
+
   final int id;
   final String address;
 
@@ -27,7 +30,7 @@ final class NodeLink {
   /** Whether the user gave this address. The others are what nodes call each other. */
   boolean isSeed;
 
-  /** Whether a node of the right cluster has ever answered there. */
+  /** Whether a node of the right cluster has answered there, and still counts as reachable. */
   boolean hasAnswered;
 
   /**
@@ -58,6 +61,11 @@ final class NodeLink {
   /** Connections lost in a row without an answer between. */
   int failures;
 
+  /** When the first and the last of those connections were lost. */
+  long firstFailureNanos;
+
+  long lastFailureNanos;
+
   /** Consecutive connections that the node closed with REFUSED, and its last message. */
   int refusals;
 
@@ -79,6 +87,15 @@ final class NodeLink {
     this.id = id;
     this.address = address;
     this.trusted = trusted;
+  }
+
+  /** Another node follows it. If connections to it keep failing, only this client is cut off. */
+  void namedAsLeader() {
+    if (failures > 0
+        && refusals == 0
+        && lastFailureNanos - firstFailureNanos >= PARTITIONED_NANOS) {
+      hasAnswered = false;
+    }
   }
 
   /** Whether requests for it had better go through another node. */

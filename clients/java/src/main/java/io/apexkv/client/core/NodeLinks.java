@@ -436,6 +436,8 @@ final class NodeLinks {
       unsent.add(call);
     }
     reset(link);
+    link.firstFailureNanos = link.failures == 0 ? nowNanos : link.firstFailureNanos;
+    link.lastFailureNanos = nowNanos;
     link.failures++;
     long pauseNanos = backoff.nanos(-link.id - 1, link.failures);
     if (ErrorWord.REFUSED.matches(reason)) {

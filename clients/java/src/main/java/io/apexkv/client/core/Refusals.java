@@ -122,6 +122,7 @@ final class Refusals {
     } else if (topology.isMisplaced(call)) { // who is named may lead the key's new group
       misplaced(call, nowNanos);
     } else {
+      named.namedAsLeader();
       topology.leads(call.group, named);
       core.dispatch(call);
     }

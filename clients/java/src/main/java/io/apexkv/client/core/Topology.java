@@ -219,7 +219,7 @@ final class Topology {
   /** The node to send a call to; null if none can take it now. */
   @Nullable
   NodeLink choose(Call call, long nowNanos) {
-    if (call.group != 0) {
+    if (call.group != 0 && call.request.address() == null) {
       boolean isFirstTry = call.pauses == 0 && call.redirects == 0;
       NodeLink seed =
           isFirstTry && call.request.isForAnyReplica() ? links.nextSeed(nowNanos) : null;

@@ -1,7 +1,10 @@
 package io.apexkv.client.history;
 
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.ErrorCause;
+import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.kernel.wire.RevisionClause;
+import io.apexkv.kernel.wire.RevisionRequest;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -46,15 +49,20 @@ final class TransactionCall {
 
   private void submit(List<ClauseBuilder> steps, List<ClauseBuilder> withoutTallies) {
     boolean hasTallies = steps.size() > withoutTallies.size();
+    boolean isLong = steps.size() > RevisionRequest.MAX_STEPS;
     calls.send(
         new ClauseBuilder(RevisionClause.TRANSACT)
-            .option(RevisionClause.HAS_TALLIES, hasTallies)
+            .option(RevisionClause.HAS_TALLIES, hasTallies || isLong)
             .body(steps),
         HistoryCallback.of(
             this::resume,
             failure -> {
               if (hasTallies && RangeTallies.areRefused(failure)) {
                 submit(withoutTallies, withoutTallies);
+              } else if (isLong
+                  && RangeTallies.areRefused(failure)
+                  && ErrorWord.UNSUPPORTED.matches(failure.message())) {
+                then.failed(HistoryFailure.failed(ErrorCause.TOO_MANY_STEPS.message()));
               } else {
                 then.failed(failure);
               }

@@ -49,6 +49,22 @@ class ThroughTest {
   }
 
   @Test
+  void aFollowerForwardsWhenOnlyTheClientIsPartitionedFromTheLeader() {
+    ScriptedWorld cut = ScriptedWorld.ready(ClientSettings.of(TOLD, 1), 3);
+    cut.greets = true;
+    cut.submit(ClientRequest.get(new byte[1]));
+    SentFrame frame = cut.next(ClientCommand.GET, N3);
+    cut.refusing.add(N3);
+    cut.disconnect(frame);
+    for (int tries = 0; tries < 1000 && frame.flags() != 0; tries++) {
+      cut.advanceUntilSent(1000 * MILLI);
+      frame = cut.sent.remove();
+      cut.redirect(frame, N3);
+    }
+    assertEquals(0, frame.flags());
+  }
+
+  @Test
   void theNodeThatAnswersForwards() {
     world.refusing.addAll(TOLD);
     Ending put = world.put("k");

@@ -397,6 +397,12 @@ class EndpointCallsTest {
       nested.addSuccessBuilder().getRequestTxnBuilder();
       nested.addFailureBuilder().getRequestTxnBuilder();
     }
+    assertEquals(120, client.kv.txn(nested.build()).getResponsesCount());
+    var inner = TxnRequest.newBuilder().addAllSuccess(nested.getSuccessList().subList(0, 64));
+    nested.clear();
+    for (int i = 0; i < 64; i++) {
+      nested.addSuccessBuilder().setRequestTxn(inner);
+    }
     assertEquals(
         "INVALID_ARGUMENT: etcdserver: too many operations in txn request",
         statusOf(() -> client.kv.txn(nested.build())));

@@ -7,9 +7,8 @@ import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * The write set of a Txn branch, for etcd's duplicate key check. etcd rejects a branch that puts a
@@ -21,7 +20,7 @@ final class TxnWriteSet {
   private static final Comparator<ByteString> ORDER =
       ByteString.unsignedLexicographicalComparator();
 
-  private final Set<ByteString> puts = new HashSet<>();
+  private final TreeSet<ByteString> puts = new TreeSet<>(ORDER);
   private final List<DeleteRangeRequest> deletions = new ArrayList<>();
 
   private TxnWriteSet() {}
@@ -45,28 +44,34 @@ final class TxnWriteSet {
     for (RequestOp each : branch) {
       if (each.hasRequestTxn()) {
         TxnWriteSet inner = requireDistinct(each.getRequestTxn());
-        inner.puts.forEach(keys::put);
+        keys.putAll(inner.puts);
         keys.deletions.addAll(inner.deletions);
       }
       // The nodes would refuse it too, but comparing all its keys would hold up other calls.
       EtcdErrors.require(
-          keys.deletions.size() <= RevisionRequest.MAX_STEPS, EtcdErrors.TOO_MANY_OPERATIONS);
+          keys.deletions.size() <= RevisionRequest.MAX_LEVEL_3_STEPS,
+          EtcdErrors.TOO_MANY_OPERATIONS);
     }
+    TreeSet<ByteString> own = new TreeSet<>(ORDER);
     for (RequestOp each : branch) {
       if (each.hasRequestPut()) {
-        keys.put(each.getRequestPut().getKey());
+        EtcdErrors.require(own.add(each.getRequestPut().getKey()), EtcdErrors.DUPLICATE_KEY);
       }
     }
+    keys.putAll(own);
     return keys;
   }
 
-  private void put(ByteString key) {
-    EtcdErrors.require(puts.add(key), EtcdErrors.DUPLICATE_KEY);
-    EtcdErrors.require(puts.size() <= RevisionRequest.MAX_STEPS, EtcdErrors.TOO_MANY_OPERATIONS);
+  private void putAll(TreeSet<ByteString> keys) {
+    keys.forEach(key -> EtcdErrors.require(puts.add(key), EtcdErrors.DUPLICATE_KEY));
+    EtcdErrors.require(
+        puts.size() <= RevisionRequest.MAX_LEVEL_3_STEPS, EtcdErrors.TOO_MANY_OPERATIONS);
     for (DeleteRangeRequest deletion : deletions) {
-      int order = ORDER.compare(key, deletion.getKey());
+      ByteString key = keys.ceiling(deletion.getKey());
       ByteString end = deletion.getRangeEnd();
-      boolean isDeleted = end.isEmpty() ? order == 0 : order >= 0 && ORDER.compare(key, end) < 0;
+      boolean isDeleted =
+          key != null
+              && (end.isEmpty() ? key.equals(deletion.getKey()) : ORDER.compare(key, end) < 0);
       EtcdErrors.require(!isDeleted, EtcdErrors.DUPLICATE_KEY);
     }
   }

@@ -4,6 +4,7 @@ import io.apexkv.client.history.HistoryCallback;
 import io.apexkv.client.history.HistoryCalls;
 import io.apexkv.client.history.HistoryFailure;
 import io.apexkv.client.history.HistoryFailure.Reason;
+import io.apexkv.client.history.HistorySender;
 import io.apexkv.client.history.HistoryStatus;
 import io.apexkv.client.history.HistoryStep;
 import io.apexkv.client.history.RangeQuery;
@@ -149,6 +150,26 @@ record CheckedCalls(RunContext context, MvccChecker ledger, HistoryCalls calls, 
                           + " fails without cause: "
                           + failure);
             }));
+  }
+
+  /**
+   * A stale read may fail, or find any revision. Its keys must be exactly those of that revision.
+   */
+  void staleRange(RangeQuery query) {
+    HistorySender stale =
+        (request, done) -> calls.sender().submit(request.staleCopyOfHistory(null), done);
+    Consumer<RangeResult> check =
+        result ->
+            checkKeys(
+                query,
+                result,
+                ledger.model().keysAt(result.revision()),
+                "a stale read at revision " + result.revision());
+    new HistoryCalls(stale, calls.keyspace())
+        .range(
+            query,
+            callback(
+                result -> ledger.defer(result.revision(), () -> check.accept(result)), _ -> {}));
   }
 
   private void checkRead(MvccChecker.Baseline baseline, RangeQuery query, RangeResult result) {
