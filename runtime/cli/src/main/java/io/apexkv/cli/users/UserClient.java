@@ -58,7 +58,7 @@ public final class UserClient {
   }
 
   private ClusterDescription describe() {
-    var retries = cluster.retries(Duration.ZERO, "no node answers any more.", "Try again.");
+    var retries = cluster.retries(CHANGE_TIMEOUT, "no node answers any more.", "Try again.");
     while (true) {
       try (cluster) {
         return cluster.describe();
