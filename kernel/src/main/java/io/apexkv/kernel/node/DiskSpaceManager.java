@@ -148,7 +148,7 @@ final class DiskSpaceManager implements SnapshotSpaceBudget, TableSpaceBudget {
     plan.setAwaitsCompaction(
         workBytes > 0
             && plan.isFull()
-            && !canSpare(workBytes)
+            && spareBytes() < workBytes
             && throttle.isAhead(
                 nowNanos, lsm.get().progress(), lsm.get().memoryBytes(), workBytes));
     isReplaying = isReplaying && (!life.isRecovered() || mayReplay());
@@ -297,7 +297,8 @@ final class DiskSpaceManager implements SnapshotSpaceBudget, TableSpaceBudget {
 
   /** The log's files do not count: it may take two rounds of snapshots to free the last one. */
   private void addBallast() {
-    long neededBytes = snapshots.minBytes() + workBytes + promisedBytes() / 3 * 2;
+    long hysteresisBytes = promisedBytes() / 3; // or each write would add a ballast file
+    long neededBytes = snapshots.minBytes() + workBytes + promisedBytes() - hysteresisBytes;
     long freeBytes = freeBytes() - Math.max(0, plan.minLogBytes() - logBytes());
     long bytes = Math.min(usualBytes() - heldBytes(), freeBytes);
     if (heldBytes() < neededBytes && bytes >= Memory.ALIGNMENT_BYTES) {
@@ -390,7 +391,12 @@ final class DiskSpaceManager implements SnapshotSpaceBudget, TableSpaceBudget {
   @Override
   public boolean canSpare(long bytes) {
     snapshots.measure(); // the newest snapshot may just have moved to a much larger file
-    return !space.isKnown() || heldBytes() + freeBytes() - bytes >= snapshots.minBytes();
+    return !space.isKnown() || spareBytes() >= bytes;
+  }
+
+  /** The space that the next snapshot does not need, as of the last measurement. */
+  private long spareBytes() {
+    return heldBytes() + freeBytes() - snapshots.minBytes() - snapshots.inFlightBytes();
   }
 
   /** Whether writes or a fetch wait for the log to drop a segment and delete an excess file. */

@@ -24,6 +24,7 @@ public final class SnapshotSpace {
   private long minBytes;
   private long roundBytes;
   private long promisedBytes;
+  private long inFlightBytes;
 
   /**
    * @param isWritten whether a group's next file is in use
@@ -48,6 +49,7 @@ public final class SnapshotSpace {
   public void measure() {
     usualBytes = 0;
     promisedBytes = 0;
+    inFlightBytes = 0;
     long newestBytes = 0;
     long largestUsual = 0;
     long largestLeast = 0;
@@ -59,6 +61,9 @@ public final class SnapshotSpace {
       long usual = SnapshotFiles.newFileBytes(payloadBytes);
       long min = SnapshotFiles.leastFileBytes(payloadBytes);
       promisedBytes += state.promisedBytes();
+      if (isWritten.test(state.group())) {
+        inFlightBytes += Math.max(0, files.nextBytes(state.group()) - Math.max(newest, min));
+      }
       usualBytes += Math.max(newest, usual);
       newestBytes += Math.max(newest, min);
       largestUsual = Math.max(largestUsual, usual);
@@ -78,6 +83,11 @@ public final class SnapshotSpace {
   /** Like {@link #usualBytes}, with files that have almost no headroom. */
   public long minBytes() {
     return minBytes;
+  }
+
+  /** How much {@link #minBytes} grows when the snapshots that are being written complete. */
+  public long inFlightBytes() {
+    return inFlightBytes;
   }
 
   /** See {@link GroupState#promisedBytes}. */

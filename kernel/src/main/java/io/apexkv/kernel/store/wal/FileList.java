@@ -1,5 +1,8 @@
 package io.apexkv.kernel.store.wal;
 
+import io.apexkv.kernel.wire.ClusterLevel;
+import java.util.ArrayList;
+import java.util.List;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Host;
 import io.apexkv.kernel.base.Nullable;
@@ -66,20 +69,31 @@ final class FileList {
     return size;
   }
 
+  /** The log files that exist, but that the superblock does not record. */
+  List<FileId> unrecorded(LogFiles log) {
+    List<FileId> unrecorded = new ArrayList<>();
+    for (long id : segments) {
+      unrecorded.add(new FileId(FileId.Kind.WAL, id));
+    }
+    unrecorded.removeAll(log.files());
+    return unrecorded;
+  }
+
   /**
-   * Looks for files of the log that prove a later superblock. One more than recorded may exist,
-   * since a crash may come between its creation and the record of it.
+   * Looks for files of the log that prove a later superblock. One unrecorded file may exist, since
+   * a crash may come between its creation or deletion and the record of it.
    *
    * @return what is wrong, or null
    */
   @Nullable
-  String problem(LogFiles log) {
-    int recorded = log.files().size();
-    for (long id : segments) {
-      if (id > recorded + 1) {
-        return "log file " + id + " exists, but the superblock records 1 to " + recorded;
-      }
+  String problem(Superblock found) {
+    List<FileId> unrecorded = unrecorded(found.log());
+    if (found.level() >= ClusterLevel.THREE && unrecorded.size() == 1) {
+      return null; // any spare file may have been released
     }
-    return null;
+    unrecorded.remove(found.log().unrecorded());
+    return unrecorded.isEmpty()
+        ? null
+        : "log file " + unrecorded.getFirst().id() + " exists, but the superblock does not record it";
   }
 }

@@ -1,5 +1,7 @@
 package io.apexkv.kernel.store.wal;
 
+import io.apexkv.kernel.base.Nullable;
+import java.util.BitSet;
 import io.apexkv.kernel.FileId;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -48,9 +50,11 @@ public record LogFiles(long first, int segments, List<FileId> files) {
     return hasSpare() ? files.get(segments) : unrecorded();
   }
 
-  /** The next file to create: they are numbered from 1 without gaps. */
+  /** The next file to create: it has the lowest unused id. */
   FileId unrecorded() {
-    return new FileId(FileId.Kind.WAL, files.size() + 1L);
+    BitSet used = new BitSet();
+    files.forEach(file -> used.set(Math.clamp(file.id(), 0, MAX_FILES)));
+    return new FileId(FileId.Kind.WAL, used.nextClearBit(1));
   }
 
   /** The same log with one more spare file, the {@link #unrecorded} one. */
@@ -72,15 +76,17 @@ public record LogFiles(long first, int segments, List<FileId> files) {
     return new LogFiles(first, segments, sorted);
   }
 
-  /** Whether the file with the highest number is spare. No other can go, or there were a gap. */
-  boolean canShrink() {
-    return files.lastIndexOf(new FileId(FileId.Kind.WAL, files.size())) >= segments;
+  /** The spare file with the highest id; null if there is none, or it leaves a forbidden gap. */
+  @Nullable
+  FileId releasable(boolean allowsGaps) {
+    FileId highest = hasSpare() ? Collections.max(files.subList(segments, files.size())) : null;
+    return allowsGaps || (highest != null && highest.id() == files.size()) ? highest : null;
   }
 
-  /** The same log without that file, which becomes the {@link #unrecorded} one. */
-  LogFiles shrunk() {
+  /** A copy without this spare file. */
+  LogFiles without(FileId spare) {
     List<FileId> fewer = new ArrayList<>(files);
-    fewer.remove(new FileId(FileId.Kind.WAL, files.size()));
+    fewer.remove(spare);
     return new LogFiles(first, segments, fewer);
   }
 

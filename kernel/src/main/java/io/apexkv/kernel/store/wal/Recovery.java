@@ -123,7 +123,7 @@ final class Recovery {
     if (bytes >= 0 && !matches("log segments (--segment-bytes) of", bytes, (long) segmentBytes)) {
       return;
     }
-    String problem = files.problem(log);
+    String problem = files.problem(found);
     if (problem != null) {
       damage(problem);
       return;
@@ -148,7 +148,7 @@ final class Recovery {
       group.life = row.life();
     }
     if (log.isEmpty()) {
-      readNextFile(found, LogEnd.EMPTY);
+      readUnusedFiles(found, LogEnd.EMPTY);
       return;
     }
     LongConsumer start = segment -> readBatches(found.withLog(log.from(segment)));
@@ -172,33 +172,42 @@ final class Recovery {
     LogLoss loss = end.loss();
     if (loss == null
         || (found.has(Superblock.AT_LEVEL_2) && end.highestBoot() <= found.bootCounter())) {
-      readNextFile(found, end);
+      readUnusedFiles(found, end);
     } else {
       damage(loss.message());
     }
   }
 
   /**
-   * The file that the next segment gets, if it exists: a spare one, or a new one whose creation had
-   * not been recorded. No superblock says that the log uses it. So a sector that is newer than the
-   * log proves that a superblock was lost.
+   * Reads the file that the next segment gets, and an unrecorded one, if they exist. No superblock
+   * says that the log uses them. So a sector that is newer than the log proves that a superblock
+   * was lost.
    */
-  private void readNextFile(Superblock found, LogEnd end) {
-    FileId next = found.log().next();
-    if (files.segmentBytes(next) == segmentBytes) {
-      window.read(next, 0, () -> judgeNextFile(found, end));
-    } else {
+  private void readUnusedFiles(Superblock found, LogEnd end) {
+    List<FileId> unused = files.unrecorded(found.log());
+    if (found.log().hasSpare()) {
+      unused.add(found.log().next());
+    }
+    unused.removeIf(file -> files.segmentBytes(file) != segmentBytes);
+    readNextFile(found, end, unused);
+  }
+
+  private void readNextFile(Superblock found, LogEnd end, List<FileId> unread) {
+    if (unread.isEmpty()) {
       settle(found, end);
+    } else {
+      window.read(unread.removeLast(), 0, () -> judgeNextFile(found, end, unread));
     }
   }
 
-  private void judgeNextFile(Superblock found, LogEnd end) {
+  private void judgeNextFile(Superblock found, LogEnd end, List<FileId> unread) {
+    boolean isSpare = found.log().files().contains(window.file());
     long newest = Math.max(replay.last().sequence, found.durableSequence());
     for (int at = 0; at < window.bytes(); at += Sectors.SECTOR_BYTES) {
       int offset = window.offset() + at;
       Sectors.Kind kind = sectors.classify(window.file(), offset, window.buffer(), at);
       long sequence = Sectors.sequence(window.buffer(), at);
-      if (kind == Sectors.Kind.INVALID && found.log().hasSpare()) {
+      if (kind == Sectors.Kind.INVALID && isSpare) {
         DamagedRange.addBlock(end.blocks(), window.file(), offset);
       } else if (kind == Sectors.Kind.VALID && sequence > newest) {
         damage(
@@ -214,9 +223,9 @@ final class Recovery {
     }
     int next = window.offset() + window.bytes();
     if (next < segmentBytes) {
-      window.read(window.file(), next, () -> judgeNextFile(found, end));
+      window.read(window.file(), next, () -> judgeNextFile(found, end, unread));
     } else {
-      settle(found, end);
+      readNextFile(found, end, unread);
     }
   }
 
@@ -231,7 +240,6 @@ final class Recovery {
   }
 
   private void settle(Superblock found, LogEnd end, List<DamagedRange> zeros) {
-    boolean isUnrecorded = files.segmentBytes(found.log().unrecorded()) >= 0;
     long bootCounter = Math.max(found.bootCounter(), end.highestBoot()) + 1;
     Superblock known = found.voters().isEmpty() ? found.withVoters(members()) : found;
     Superblock booted = known.booted(bootCounter, config.durability());
@@ -240,7 +248,7 @@ final class Recovery {
     if (end.loss() != null) {
       booted = LogTruncation.held(booted, replay.last(), segmentBytes);
     }
-    settling.begin(booted, nextSuperblock, isUnrecorded, end, zeros);
+    settling.begin(booted, nextSuperblock, files.unrecorded(found.log()), end, zeros);
   }
 
   private boolean isOurs(Superblock found) {

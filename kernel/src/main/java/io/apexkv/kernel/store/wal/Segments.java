@@ -1,5 +1,6 @@
 package io.apexkv.kernel.store.wal;
 
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
@@ -62,6 +63,9 @@ final class Segments {
   private LogFiles recorded;
 
   private long recordingVersion;
+
+  /** A file that may exist without a record: it is being released, or its creation failed. */
+  private @Nullable FileId leftover;
 
   /** Whether the disk had no room for the last new file. */
   private boolean cramped;
@@ -199,7 +203,7 @@ final class Segments {
    * file that must go. It gives up no room unless all earlier segments are forgotten.
    */
   boolean shouldLeave(long segment) {
-    if (files.files().size() <= limit.maxFiles() || begin < segment) {
+    if (files.files().size() <= limit.maxFiles() || begin < segment || allowsGaps()) {
       return false;
     }
     for (long each = segment; each <= files.last(); each++) {
@@ -218,11 +222,20 @@ final class Segments {
     logReached(segment, offset); // the next segment comes first
     if (!extending) {
       mayShrink = false;
-      if (isTooMany() && files.from(begin).canShrink()) {
-        extending = true;
-        record(files.from(begin).shrunk());
+      FileId spare = isTooMany() ? files.from(begin).releasable(allowsGaps()) : null;
+      extending = spare != null;
+      if (spare != null && leftover != null) {
+        disk.delete(leftover, givenBack); // recovery accepts only one unrecorded file
+      } else if (spare != null) {
+        leftover = spare;
+        record(files.from(begin).without(spare));
       }
     }
+  }
+
+  /** Older programs expect file ids without gaps. */
+  private boolean allowsGaps() {
+    return superblocks.durableLevel() >= ClusterLevel.THREE;
   }
 
   private boolean isTooMany() {
@@ -231,10 +244,11 @@ final class Segments {
 
   private void givenBack(DiskStatus status, @Nullable ByteBuffer ignored, int length) {
     if (status == DiskStatus.OK || status == DiskStatus.NO_SUCH_FILE) {
+      leftover = null;
       extending = false;
       mayShrink = true;
     } else {
-      failed("deleting the spare log file " + files.unrecorded().id(), status);
+      failed("deleting the spare log file " + leftover().id(), status);
     }
   }
 
@@ -312,7 +326,7 @@ final class Segments {
       files = recorded;
       mayShrink = isTooMany();
       if (extending) {
-        disk.delete(files.unrecorded(), givenBack);
+        disk.delete(leftover(), givenBack);
       }
       full = false;
       recordingVersion = 0;
@@ -324,6 +338,7 @@ final class Segments {
       cramped = false;
       record(files.from(begin).grown().extended());
     } else if (status == DiskStatus.NO_SPACE) {
+      leftover = files.unrecorded();
       refuse();
     } else {
       failed(
@@ -334,10 +349,15 @@ final class Segments {
 
   private void cleared(DiskStatus status, @Nullable ByteBuffer ignored, int length) {
     if (status == DiskStatus.OK || status == DiskStatus.NO_SUCH_FILE) {
+      leftover = null;
       create();
     } else {
       failed("deleting the beginning of log file " + files.unrecorded().id(), status);
     }
+  }
+
+  private FileId leftover() {
+    return Known.value(leftover, "a file is being released");
   }
 
   private void failed(String what, DiskStatus status) {

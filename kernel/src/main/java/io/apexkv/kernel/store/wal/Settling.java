@@ -29,7 +29,7 @@ final class Settling {
   private long sequence;
   private LogEnd end = LogEnd.EMPTY;
   private List<DamagedRange> zeros = List.of();
-  private boolean unrecorded;
+  private List<FileId> unrecorded = List.of();
   private @Nullable SuperblockStore superblocks;
 
   Settling(
@@ -58,11 +58,11 @@ final class Settling {
    *
    * @param content the superblock to end with, but for a first segment and hard states
    * @param sequence of its copy
-   * @param unrecorded whether a segment exists that was created but never recorded
+   * @param unrecorded the log file that the superblock does not record, if there is one
    * @param zeros what {@link ZeroScan} has found
    */
   void begin(
-      Superblock content, long sequence, boolean unrecorded, LogEnd end, List<DamagedRange> zeros) {
+      Superblock content, long sequence, List<FileId> unrecorded, LogEnd end, List<DamagedRange> zeros) {
     this.zeros = zeros;
     this.content = content;
     this.sequence = sequence;
@@ -72,8 +72,8 @@ final class Settling {
   }
 
   private void superblockSynced() {
-    if (unrecorded) {
-      disk.delete(content().log().unrecorded(), this::unrecordedDeleted);
+    if (!unrecorded.isEmpty()) {
+      disk.delete(unrecorded.getFirst(), this::unrecordedDeleted);
     } else {
       createFirst();
     }

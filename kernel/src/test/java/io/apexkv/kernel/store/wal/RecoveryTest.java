@@ -121,7 +121,7 @@ class RecoveryTest {
   void aSegmentFarFromTheRecordedOnesIsDamage() {
     ModelDisk disk = used().disk;
     disk.files.put(WalNode.segment(3), new byte[WalNode.SEGMENT_BYTES]);
-    assertHalts(HaltReason.DAMAGE, disk, config, "log file 3", "records 1 to 1");
+    assertHalts(HaltReason.DAMAGE, disk, config, "log file 3", "does not record");
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.apexkv.kernel.store.wal;
 
+import io.apexkv.kernel.wire.ClusterLevel;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -68,6 +69,68 @@ class RingTest {
     assertTrue(next.isServing(), next.haltMessage);
     assertTrue(next.recovered.hasEntriesOf(node.durable));
     assertTrue(next.wal.usedBytes() < 6 * SEGMENT_BYTES, "a restart reads what was needed");
+  }
+
+  private void shrinkToTwoFiles() {
+    node.wal.limit(new LogLimit(2 * SEGMENT_BYTES, 2, 2));
+    cover(1);
+    for (int step = 0; step < 20; step++) {
+      node.wal.time(0);
+      node.settle();
+    }
+  }
+
+  private void riseToLevel3() {
+    node.wal.notes().riseTo(ClusterLevel.THREE);
+    node.settle();
+  }
+
+  private List<Long> logIds() {
+    return node.disk.files.keySet().stream()
+        .filter(file -> file.kind() == FileId.Kind.WAL)
+        .map(FileId::id)
+        .toList();
+  }
+
+  private void assertRestarts() {
+    WalNode next = WalNode.boot(node.disk, config, node.snapshots);
+    assertTrue(next.isServing(), next.haltMessage);
+    assertTrue(next.recovered.hasEntriesOf(node.durable));
+  }
+
+  @Test
+  void level3ReleasesSpareFilesBelowTheUsedOnesAndReusesTheirIds() {
+    riseToLevel3();
+    write(1, 9 * SEGMENT_BYTES / 2);
+    shrinkToTwoFiles();
+    assertEquals(List.of(5L, 6L), logIds());
+    node.wal.limit(LogLimit.NONE);
+    write(1, 2 * SEGMENT_BYTES);
+    assertEquals(List.of(1L, 2L, 5L, 6L), logIds());
+    assertRestarts();
+  }
+
+  @Test
+  void aRestartDeletesTheFileThatWasBeingReleased() {
+    riseToLevel3();
+    write(1, 9 * SEGMENT_BYTES / 2);
+    byte[] third = node.disk.segment(3);
+    shrinkToTwoFiles();
+    node.disk.files.put(WalNode.segment(3), third);
+    assertRestarts();
+    assertEquals(List.of(5L, 6L), logIds());
+  }
+
+  @Test
+  void aHalfCreatedFileIsDeletedBeforeAnotherIsReleased() {
+    riseToLevel3();
+    write(1, 7 * SEGMENT_BYTES / 2);
+    node.disk.full = true;
+    write(1, SEGMENT_BYTES);
+    assertTrue(logIds().contains(6L));
+    shrinkToTwoFiles();
+    assertEquals(List.of(1L, 5L), logIds());
+    assertRestarts();
   }
 
   @Test

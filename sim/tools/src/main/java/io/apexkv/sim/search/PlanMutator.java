@@ -130,6 +130,7 @@ public final class PlanMutator {
       case GROUPS -> oneOf(GROUPS);
       // Faults are spaced in election timeouts, so a short timeout fits more of them.
       case ELECTION_MS, RATE -> small(parameter);
+      // At most twice the minimum: several short plans differ more than one long plan.
       case FAULT_MS -> parameter.min() + below(parameter.min());
       default -> parameter.min() + below(parameter.max() - parameter.min() + 1);
     };
