@@ -218,8 +218,12 @@ public final class RepairTracker {
     return List.copyOf(damages);
   }
 
-  /** Builds the report for clients. */
-  public RepairReport report(List<Integer> laggingPeers, boolean diskHangs) {
+  /**
+   * Builds the report for clients.
+   *
+   * @param countsRunningScrub for a client that will wait for the scrub after the running one
+   */
+  public RepairReport report(List<Integer> laggingPeers, boolean diskHangs, boolean countsRunningScrub) {
     List<OpenDamage> damages = new ArrayList<>();
     for (Open one : open().subList(0, Math.min(open.size(), RepairReport.MAX_DAMAGES))) {
       long ageMillis = millisSince(one.sinceNanos());
@@ -229,8 +233,9 @@ public final class RepairTracker {
         lastScrubWallMillis == 0
             ? Scrubs.NEVER
             : Math.max(0, clock.wallMillis() - lastScrubWallMillis);
+    long ended = countsRunningScrub ? scrubs + 1 : scrubs;
     Scrubs scrubStatus =
-        new Scrubs(scrubs, isScrubbing, scrubReadBytes, scrubTotalBytes, scrubAgeMillis);
+        new Scrubs(ended, isScrubbing, scrubReadBytes, scrubTotalBytes, scrubAgeMillis);
     return new RepairReport(
         foundCount(), repairedCount, damages, scrubStatus, laggingPeers, diskHangs);
   }

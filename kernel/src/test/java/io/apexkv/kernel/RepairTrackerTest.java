@@ -88,7 +88,7 @@ class RepairTrackerTest {
     repairs.scrubbed(100);
     time.set(6_000_000, 57);
     repairs.scrubbing(10, 200);
-    RepairReport report = repairs.report(List.of(2), true);
+    RepairReport report = repairs.report(List.of(2), true, false);
     assertEquals(new RepairReport.Scrubs(1, true, 10, 200, 7), report.scrubs());
     assertEquals(5, report.damages().getFirst().ageMillis());
 

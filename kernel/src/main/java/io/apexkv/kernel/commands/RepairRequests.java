@@ -1,5 +1,6 @@
 package io.apexkv.kernel.commands;
 
+import java.util.function.BooleanSupplier;
 import io.apexkv.kernel.CorruptRange;
 import io.apexkv.kernel.Lifecycle;
 import io.apexkv.kernel.LsmStats;
@@ -27,7 +28,7 @@ public final class RepairRequests implements CommandHandler {
   private final DiskRoom disk;
   private final Supplier<LsmStats> tables;
   private final Supplier<List<CorruptRange>> ranges;
-  private final Runnable beginScrub;
+  private final BooleanSupplier beginScrub;
 
   public RepairRequests(
       Lifecycle life,
@@ -37,7 +38,7 @@ public final class RepairRequests implements CommandHandler {
       RepairTracker repairs,
       Supplier<LsmStats> tables,
       Supplier<List<CorruptRange>> ranges,
-      Runnable beginScrub) {
+      BooleanSupplier beginScrub) {
     this.ranges = ranges;
     this.tables = tables;
     this.disk = disk;
@@ -59,16 +60,14 @@ public final class RepairRequests implements CommandHandler {
     } else if (isScrub && !life.isServing()) {
       answers.error(request, life.refusal());
     } else {
+      boolean isQueued = isScrub && !beginScrub.getAsBoolean();
       ByteBuffer report =
           repairs
-              .report(lags.tooSlow(), disk.hangs())
+              .report(lags.tooSlow(), disk.hangs(), isQueued)
               .with(tables.get())
               .withRanges(ranges.get())
               .encode();
       answers.whole(request, ClientAnswer.REPAIRS, report);
-      if (isScrub) {
-        beginScrub.run();
-      }
     }
     return true;
   }

@@ -17,12 +17,17 @@ public record ScrubScheduler(
   }
 
   /**
-   * Restarts the scrub, unthrottled. The next scrub to finish has read all files since this call,
-   * and has compared the groups that this node leads.
+   * Requests an unthrottled scrub, which reads all files after this call, and compares the groups
+   * that this node leads.
+   *
+   * @return whether it is the next scrub to finish; otherwise it follows the running one
    */
-  public void demand() {
-    files.demand();
-    passes.demand();
+  public boolean demand() {
+    boolean starts = files.demand();
+    if (starts) {
+      passes.demand();
+    }
+    return starts;
   }
 
   /** Runs after entries are applied and before the log is staged, except during shutdown. */
@@ -30,6 +35,9 @@ public record ScrubScheduler(
     digests.flush();
     passes.flush(nowNanos);
     files.flush(nowNanos, !passes.isDemanded());
+    if (files.isQueued()) {
+      demand();
+    }
     log.flush(nowNanos);
   }
 

@@ -92,6 +92,25 @@ final class ScrubTest {
   }
 
   @Test
+  void frequentRequestsDoNotKeepAScrubFromEnding() {
+    write(12);
+    cluster.await(
+        () -> {
+          leader.kernel.scrubs().demand();
+          return leader.kernel.repairs().scrubs() > 0;
+        },
+        "a scrub");
+  }
+
+  @Test
+  void aRequestDuringAScrubGetsItsOwn() {
+    write(12);
+    assertTrue(follower.kernel.scrubs().demand());
+    cluster.await(() -> !follower.kernel.scrubs().demand(), "a queued request");
+    cluster.await(() -> follower.kernel.repairs().scrubs() == 2, "both scrubs");
+  }
+
+  @Test
   void zerosInPlaceOfABatchAreDamage() {
     write(12);
     assertHealed(leader, server -> Arrays.fill(content(server, log(1)), 32_768, 33_280, (byte) 0));

@@ -117,7 +117,7 @@ public final class NodeConnection implements AutoCloseable {
     return repairsIn(ask(ClientCommand.GET_REPAIRS));
   }
 
-  /** Begins a scrub: the next one that the node ends. Returns the report of this moment. */
+  /** Requests a scrub. It has ended when the count of scrubs exceeds that of the result. */
   public RepairReport scrub() throws IOException {
     return repairsIn(ask(ClientCommand.SCRUB));
   }

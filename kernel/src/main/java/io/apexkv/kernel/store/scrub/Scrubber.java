@@ -57,6 +57,7 @@ public final class Scrubber {
   private boolean isInFlight;
   private boolean isDemanded;
   private boolean wasDemanded;
+  private boolean isQueued;
 
   /**
    * A log that awaits truncation is skipped. Another scrub follows the truncation, at the same
@@ -91,9 +92,21 @@ public final class Scrubber {
     pace.recovered(nowNanos, node);
   }
 
-  /** Starts an unthrottled scrub at the next flush. */
-  public void demand() {
-    isDemanded = true;
+  /**
+   * Starts an unthrottled scrub at the next flush, unless one is running. A restart would let
+   * frequent requests keep every scrub from its last files.
+   *
+   * @return false if the request {@link #isQueued} instead
+   */
+  public boolean demand() {
+    isQueued = isInFlight && wasDemanded && !isDemanded;
+    isDemanded = !isQueued;
+    return isDemanded;
+  }
+
+  /** Whether the last {@link #demand} has to be repeated. */
+  public boolean isQueued() {
+    return isQueued;
   }
 
   /**

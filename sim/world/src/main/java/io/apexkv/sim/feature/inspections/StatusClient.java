@@ -193,7 +193,7 @@ final class StatusClient extends SimClient {
       case GET_KEYSPACES -> mismatch(KeyspaceCodec.decodeReport(answer, PAYLOAD, bytes));
       case SALVAGE -> "";
       case GET_REPAIRS, SCRUB ->
-          mismatch(RepairReport.decode(answer.slice(PAYLOAD, bytes)), before, after);
+          mismatch(question, RepairReport.decode(answer.slice(PAYLOAD, bytes)), before, after);
     };
   }
 
@@ -298,16 +298,18 @@ final class StatusClient extends SimClient {
   }
 
   private static String mismatch(
-      @Nullable RepairReport report, ActualState before, ActualState after) {
+      StatusQuery question, @Nullable RepairReport report, ActualState before, ActualState after) {
     if (report == null) {
       return "no report";
     }
+    boolean mayBeQueued = question == StatusQuery.SCRUB && report.scrubs().isRunning();
+    long maxScrubs = after.count(Counter.SCRUBS) + (mayBeQueued ? 1 : 0);
     boolean fits =
         report.damages().size() == Math.min(report.open(), RepairReport.MAX_DAMAGES)
             && report.scrubs().readBytes() <= report.scrubs().totalBytes()
             && isBetween(Counter.DAMAGES_FOUND, before, report.found(), after)
             && isBetween(Counter.DAMAGES_REPAIRED, before, report.repaired(), after)
-            && isBetween(Counter.SCRUBS, before, report.scrubs().ended(), after);
+            && isBetween(before.count(Counter.SCRUBS), report.scrubs().ended(), maxScrubs);
     return fits ? "" : report + ", between " + before + " and " + after;
   }
 
