@@ -223,7 +223,8 @@ public final class RepairTracker {
    *
    * @param countsRunningScrub for a client that will wait for the scrub after the running one
    */
-  public RepairReport report(List<Integer> laggingPeers, boolean diskHangs, boolean countsRunningScrub) {
+  public RepairReport report(
+      List<Integer> laggingPeers, boolean diskHangs, boolean countsRunningScrub) {
     List<OpenDamage> damages = new ArrayList<>();
     for (Open one : open().subList(0, Math.min(open.size(), RepairReport.MAX_DAMAGES))) {
       long ageMillis = millisSince(one.sinceNanos());

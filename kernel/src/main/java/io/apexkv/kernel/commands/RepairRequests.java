@@ -1,6 +1,5 @@
 package io.apexkv.kernel.commands;
 
-import java.util.function.BooleanSupplier;
 import io.apexkv.kernel.CorruptRange;
 import io.apexkv.kernel.Lifecycle;
 import io.apexkv.kernel.LsmStats;
@@ -14,6 +13,7 @@ import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**

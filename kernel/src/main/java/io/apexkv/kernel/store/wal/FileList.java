@@ -1,13 +1,13 @@
 package io.apexkv.kernel.store.wal;
 
-import io.apexkv.kernel.wire.ClusterLevel;
-import java.util.ArrayList;
-import java.util.List;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Host;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.ClusterLevel;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 
 /** The files of a data directory, and whether they are the ones that a superblock records. */
 final class FileList {
@@ -94,6 +94,8 @@ final class FileList {
     unrecorded.remove(found.log().unrecorded());
     return unrecorded.isEmpty()
         ? null
-        : "log file " + unrecorded.getFirst().id() + " exists, but the superblock does not record it";
+        : "log file "
+            + unrecorded.getFirst().id()
+            + " exists, but the superblock does not record it";
   }
 }

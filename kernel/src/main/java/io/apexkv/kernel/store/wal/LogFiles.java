@@ -1,9 +1,9 @@
 package io.apexkv.kernel.store.wal;
 
-import io.apexkv.kernel.base.Nullable;
-import java.util.BitSet;
 import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.base.Nullable;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 

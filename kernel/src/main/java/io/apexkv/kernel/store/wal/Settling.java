@@ -62,7 +62,11 @@ final class Settling {
    * @param zeros what {@link ZeroScan} has found
    */
   void begin(
-      Superblock content, long sequence, List<FileId> unrecorded, LogEnd end, List<DamagedRange> zeros) {
+      Superblock content,
+      long sequence,
+      List<FileId> unrecorded,
+      LogEnd end,
+      List<DamagedRange> zeros) {
     this.zeros = zeros;
     this.content = content;
     this.sequence = sequence;

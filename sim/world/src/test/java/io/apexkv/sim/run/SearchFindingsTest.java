@@ -12,7 +12,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SearchFindingsTest {
   @ParameterizedTest
   @ValueSource(
-      strings = {"scrub-restarted-forever", "spare-log-file-on-a-full-disk", 
+      strings = {
+        "scrub-restarted-forever",
+        "spare-log-file-on-a-full-disk",
         "ballast-for-a-range-deletion",
       })
   void passes(String name) {

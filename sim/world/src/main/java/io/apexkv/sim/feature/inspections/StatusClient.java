@@ -1,5 +1,7 @@
 package io.apexkv.sim.feature.inspections;
 
+import static java.util.Objects.requireNonNull;
+
 import io.apexkv.kernel.BootId;
 import io.apexkv.kernel.HandshakeClaim;
 import io.apexkv.kernel.RepairReport;
@@ -132,6 +134,7 @@ final class StatusClient extends SimClient {
               && after != null
               && before.bootId == after.bootId) {
             wrong = mismatch(node, question, answer, before, after);
+            wrong = wrong.isEmpty() ? codecMismatch(question, answer) : wrong;
           }
           if (isCheckEnabled && !wrong.isEmpty()) {
             throw new Violation(NAME, "node " + node + " answers " + question + " with " + wrong);
@@ -195,6 +198,29 @@ final class StatusClient extends SimClient {
       case GET_REPAIRS, SCRUB ->
           mismatch(question, RepairReport.decode(answer.slice(PAYLOAD, bytes)), before, after);
     };
+  }
+
+  /** A round trip through the codec also checks the fields that have no model. */
+  private static String codecMismatch(StatusQuery question, ByteBuffer answer) {
+    int bytes = answer.capacity() - PAYLOAD;
+    ByteBuffer sent = answer.slice(PAYLOAD, bytes);
+    ByteBuffer again =
+        switch (question) {
+          case GET_MAP -> MapCodec.encode(requireNonNull(MapCodec.decodeReport(sent, 0, bytes)));
+          case GET_CLAIM ->
+              ByteBuffer.wrap(requireNonNull(HandshakeClaim.decode(sent, 0, bytes)).encode());
+          case GET_GROUP -> {
+            ByteBuffer out = ByteBuffer.allocate(bytes);
+            requireNonNull(GroupReport.decode(sent, 0, bytes)).encode(out, 0);
+            yield out;
+          }
+          case GET_KEYSPACES ->
+              KeyspaceCodec.encode(requireNonNull(KeyspaceCodec.decodeReport(sent, 0, bytes)));
+          case GET_REPAIRS, SCRUB -> requireNonNull(RepairReport.decode(sent.duplicate())).encode();
+          case PING, METRICS, DESCRIBE, SALVAGE -> sent;
+        };
+    int at = sent.mismatch(again.rewind());
+    return at < 0 ? "" : "a report whose byte " + at + " changes if it is decoded and encoded";
   }
 
   private String descriptionMismatch(

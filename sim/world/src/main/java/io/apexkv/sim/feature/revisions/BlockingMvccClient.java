@@ -10,6 +10,7 @@ import io.apexkv.client.history.HistoryStatus;
 import io.apexkv.client.history.HistoryStep;
 import io.apexkv.client.history.StepResult;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.sim.client.CoreDriver;
 import io.apexkv.sim.oracle.Convergence;
 import io.apexkv.sim.world.Violation;
@@ -39,7 +40,8 @@ final class BlockingMvccClient {
 
   /** Whether the same request may work later. */
   static boolean isRetryable(HistoryFailure failure) {
-    return failure.reason() == Reason.FAILED || failure.reason() == Reason.UNKNOWN;
+    return (failure.reason() == Reason.FAILED || failure.reason() == Reason.UNKNOWN)
+        && !ErrorWord.MALFORMED.matches(failure.message());
   }
 
   HistorySender sender() {
