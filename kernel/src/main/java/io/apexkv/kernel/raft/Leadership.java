@@ -50,11 +50,12 @@ final class Leadership {
     long gapMillis = nowMillis - log.lastLogTimeMillis();
     boolean isHandOver = standing.lastCampaign().cause() == LastCampaign.Cause.HAND_OVER;
     int flags = time.isOn() ? outage.begin(nowNanos, gapMillis, isHandOver) : 0;
-    Proposal noop = emptyEntry(flags, nowMillis);
+    Proposal noop = ttlResetEntry();
     if (!log.beginTerm(hardState.term(), nowMillis, wallMillis, flags, noop)) {
       standing.becomeFollower(nowNanos, null); // no memory even for that: let others lead
       return;
     }
+    ttlResetEntryAppended(nowMillis);
     firstIndexOfTerm = log.lastIndex();
     beganNanos = nowNanos;
     standing.becomeLeader(log.lastIndex());
@@ -83,21 +84,28 @@ final class Leadership {
   }
 
   private boolean giveFreshTime(long nowNanos, long nowMillis) {
-    if (outage.needsTtlReset(nowNanos)) {
-      int flags = EntryCodec.ENDS_OUTAGE;
-      if (!log.append(hardState.term(), nowMillis, emptyEntry(flags, nowMillis), flags)) {
+    boolean endsOutage = outage.needsTtlReset(nowNanos);
+    if (endsOutage || outage.needsStep(nowMillis)) {
+      int flags = endsOutage ? EntryCodec.ENDS_OUTAGE : 0;
+      if (!log.append(hardState.term(), nowMillis, ttlResetEntry(), flags)) {
         return false;
       }
+      ttlResetEntryAppended(nowMillis);
+    }
+    if (endsOutage) {
       outage.ttlResetAppended(nowNanos);
     }
     return true;
   }
 
-  /** From level 3 on, a horizon bounds the work of the entry. */
-  private Proposal emptyEntry(int flags, long nowMillis) {
-    return time.hasTickHorizons()
-        ? Proposal.withHorizon(flags == 0 ? 0 : nowMillis + OutageTracker.RESET_HORIZON_MILLIS)
-        : new Proposal();
+  private Proposal ttlResetEntry() {
+    return time.hasTickHorizons() ? Proposal.ttlResetStep() : new Proposal();
+  }
+
+  private void ttlResetEntryAppended(long nowMillis) {
+    if (time.hasTickHorizons()) {
+      outage.stepAppended(log.lastIndex(), nowMillis);
+    }
   }
 
   /** When this replica was elected. */

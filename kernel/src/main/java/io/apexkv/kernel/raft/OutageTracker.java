@@ -12,9 +12,6 @@ import io.apexkv.kernel.wire.EntryCodec;
  */
 public final class OutageTracker {
 
-  /** A lease with more time left needs no reset, because its owner can still renew it. */
-  static final long RESET_HORIZON_MILLIS = 300_000;
-
   /** A leader that serves writes an entry more often than this, if a short lease exists. */
   private static final long MAX_TRANSFER_MILLIS = 3_000;
 
@@ -47,6 +44,10 @@ public final class OutageTracker {
 
   /** The size of the largest of them. A shorter write does not show that they would be accepted. */
   private int blockedBytes;
+
+  // The last step of a TTL reset that may be pending, and the log time that it covers.
+  private long stepIndex = NEVER;
+  private long coveredMillis = NEVER;
 
   OutageTracker(long electionTimeoutNanos) {
     repeatNanos = electionTimeoutNanos;
@@ -141,6 +142,25 @@ public final class OutageTracker {
     lagsAtNanos = lagsAtNanos == NEVER ? NEVER : nowNanos + Math.max(stallNanos, resetNanos);
     unblock();
     freshUntilNanos = nowNanos + repeatNanos;
+  }
+
+  /** Whether a step of the TTL reset must precede an entry of this log time. */
+  boolean needsStep(long nowMillis) {
+    return nowMillis > coveredMillis;
+  }
+
+  public void stepAppended(long index, long nowMillis) {
+    stepIndex = index;
+    coveredMillis = nowMillis + EntryCodec.RESET_AHEAD_MILLIS;
+  }
+
+  /** Whether the last step is applied and has left work. If it has left none, the steps end. */
+  public boolean pollNextStep(long appliedIndex, boolean isResetPending) {
+    if (appliedIndex >= stepIndex && !isResetPending) {
+      stepIndex = NEVER;
+      coveredMillis = NEVER;
+    }
+    return appliedIndex >= stepIndex;
   }
 
   /** Ends the outage: the leader is serving. */

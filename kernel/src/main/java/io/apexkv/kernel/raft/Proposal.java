@@ -41,9 +41,9 @@ public final class Proposal {
     return new Proposal().set(EntryCodec.CONFIGURATION, payload, 0, payload.capacity());
   }
 
-  /** A NOOP with an expiry horizon. With 0, it removes no key. It needs level 3. */
-  static Proposal withHorizon(long millis) {
-    ByteBuffer payload = ByteBuffer.allocate(Long.BYTES).putLong(0, millis);
+  /** A NOOP that continues a TTL reset, if one is pending. It needs level 3. */
+  public static Proposal ttlResetStep() {
+    ByteBuffer payload = ByteBuffer.allocate(Long.BYTES).putLong(0, EntryCodec.RESET_STEP);
     return new Proposal().set(EntryCodec.NOOP, payload, 0, Long.BYTES);
   }
 

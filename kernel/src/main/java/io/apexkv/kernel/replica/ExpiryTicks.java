@@ -191,6 +191,12 @@ final class ExpiryTicks {
     if (raft.time().outage().lasts() && raft.leadsUpToDate()) {
       endOutage();
     }
+    if (raft.isLeader()
+        && raft.time().outage().pollNextStep(applied, ttlReset.isPending())
+        && !appendResetStep()) {
+      sleep(RETRY_MILLIS);
+      return;
+    }
     long firstMillis = machine.dueMillis();
     if (firstMillis == Items.NEVER || !raft.isLeader()) {
       return;
@@ -226,6 +232,14 @@ final class ExpiryTicks {
       warnedIndex = outageIndex;
       traces.add(Trace.LONG_OUTAGE, raft.view().group(), ttlReset.longOutageMillis(), 0);
     }
+  }
+
+  private boolean appendResetStep() {
+    boolean isAppended = gate.appendTick(Proposal.ttlResetStep());
+    if (isAppended) {
+      raft.time().outage().stepAppended(raft.view().lastIndex(), nowMillis());
+    }
+    return isAppended;
   }
 
   private void sleep(long millis) {

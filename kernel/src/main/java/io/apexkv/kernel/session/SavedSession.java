@@ -17,6 +17,12 @@ import java.nio.ByteBuffer;
  * <pre>
  *   id u64 · zero u64 × 2 · number u64 · zero u32 · length u32 · 2 u8 · zero u8 × 7 · results
  * </pre>
+ *
+ * <p>Each outage of a {@link PendingTtlReset} has a record before the sessions:
+ *
+ * <pre>
+ *   zero u64 · startMillis u64 · endMillis u64 · doneMillis u64 · zero u64 · 3 u8 · zero u8 × 7
+ * </pre>
  */
 public final class SavedSession {
 
@@ -32,6 +38,8 @@ public final class SavedSession {
 
   /** In the place of {@code hasWorked}: the record has results. */
   private static final long IS_RESULTS = 2;
+
+  private static final long IS_OUTAGE = 3;
 
   private SavedSession() {}
 
@@ -56,6 +64,20 @@ public final class SavedSession {
     target.putLong(0, id).putLong(USED_MILLIS, 0).putLong(TIME_TO_LIVE_MILLIS, 0);
     target.putLong(LOWEST, number).putInt(WINDOW, 0).putInt(ANSWERS, length);
     target.putLong(HAS_WORKED, IS_RESULTS << 56);
+  }
+
+  static boolean isOutage(ByteBuffer buffer, int offset) {
+    return buffer.get(offset + HAS_WORKED) == IS_OUTAGE;
+  }
+
+  static PendingTtlReset readOutage(ByteBuffer buffer, int offset, PendingTtlReset earlier) {
+    ByteBuffer times = buffer.slice(offset + Long.BYTES, 3 * Long.BYTES);
+    return earlier.plus(times.getLong(), times.getLong()).doneUntil(times.getLong());
+  }
+
+  static void writeOutage(PendingTtlReset.Outage outage, long doneMillis, ByteBuffer target) {
+    target.clear().putLong(0).putLong(outage.startMillis()).putLong(outage.endMillis());
+    target.putLong(doneMillis).putLong(0).putLong(IS_OUTAGE << 56);
   }
 
   static long id(ByteBuffer buffer, int offset) {

@@ -24,6 +24,8 @@ public final class SessionSweep {
   private final SessionTable table;
   private final SessionRow row = new SessionRow();
   private final ByteBuffer fixed = ByteBuffer.allocate(SavedSession.FIXED_BYTES);
+  private final PendingTtlReset reset;
+  private int writtenOutages;
   private long next;
 
   /** Of the next session: how many answers were looked at for results; -1 until it is written. */
@@ -32,11 +34,19 @@ public final class SessionSweep {
   /** From the first session on. */
   public SessionSweep(SessionTable table) {
     this.table = table;
+    reset = table.pendingTtlReset();
     next = table.firstToSave();
   }
 
   /** Writes sessions as long as the next one finds room; true when all are written. */
   public boolean sweep(Output output) {
+    for (; writtenOutages < reset.outages().size(); writtenOutages++) {
+      if (SavedSession.FIXED_BYTES > output.roomBytes()) {
+        return false;
+      }
+      SavedSession.writeOutage(reset.outages().get(writtenOutages), reset.doneMillis(), fixed);
+      output.bytes(fixed, 0, SavedSession.FIXED_BYTES);
+    }
     while (next != Records.NONE) {
       row.pointAt(table.records(), next);
       int answers = row.answers();

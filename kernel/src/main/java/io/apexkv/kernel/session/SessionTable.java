@@ -69,6 +69,8 @@ public final class SessionTable {
 
   private long logTimeMillis;
 
+  private PendingTtlReset pendingTtlReset = PendingTtlReset.NONE;
+
   /** Told of every session that ends without its client's wish. */
   public interface Departures {
     /** A session expired by log time, or was evicted to make room. */
@@ -331,7 +333,7 @@ public final class SessionTable {
 
   /** A digest of everything in the table: equal on all replicas at equal applied index. */
   public long digest() {
-    return digest(worked, digest(fresh, 0));
+    return digest(worked, digest(fresh, pendingTtlReset.digest()));
   }
 
   private long digest(UseOrder order, long before) {
@@ -359,9 +361,18 @@ public final class SessionTable {
     return logTimeMillis;
   }
 
+  public PendingTtlReset pendingTtlReset() {
+    return pendingTtlReset;
+  }
+
+  public void setPendingTtlReset(PendingTtlReset pending) {
+    pendingTtlReset = pending;
+  }
+
   /** At least the bytes of all sessions in a snapshot. */
   public long mostSavedBytes() {
     long bytes = results.savedBytes();
+    bytes += (long) pendingTtlReset.outages().size() * SavedSession.FIXED_BYTES;
     for (long next = firstToSave(); next != Records.NONE; next = nextToSave(row)) {
       row.pointAt(records, next);
       rowId = row.id();
@@ -383,6 +394,10 @@ public final class SessionTable {
 
   /** Adds a session or results that {@link SessionSweep} has written, in the order of writing. */
   public void load(ByteBuffer buffer, int offset) {
+    if (SavedSession.isOutage(buffer, offset)) {
+      pendingTtlReset = SavedSession.readOutage(buffer, offset, pendingTtlReset);
+      return;
+    }
     long id = SavedSession.id(buffer, offset);
     if (SavedSession.isResults(buffer, offset)) {
       Check.that(find(id), "a snapshot holds results behind their session", id);

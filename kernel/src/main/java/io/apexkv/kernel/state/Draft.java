@@ -3,6 +3,7 @@ package io.apexkv.kernel.state;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.session.PendingTtlReset;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.ValueRef;
@@ -46,6 +47,7 @@ final class Draft {
   private int entryEnd;
   private long version;
   private long logTimeMillis;
+  private PendingTtlReset pendingReset = PendingTtlReset.NONE;
   private boolean isOutgrown;
 
   /** The bound of all values of a {@link LongTxnEvaluator}; -1 if an entry has the bounds. */
@@ -112,7 +114,8 @@ final class Draft {
   /**
    * Runs the parsed transaction as the entry with this version and log time. Its keys are resident.
    */
-  void make(Engine engine, long entryVersion, long entryMillis) {
+  void make(Engine engine, long entryVersion, long entryMillis, PendingTtlReset reset) {
+    pendingReset = reset;
     version = entryVersion;
     logTimeMillis = entryMillis;
     begin(engine);
@@ -288,6 +291,11 @@ final class Draft {
 
   /** False if the key is no lock. */
   private boolean readQueue(boolean isPresent) {
+    if (isPresent && !pendingReset.isEmpty() && TtlReset.readLock(current, queue)) {
+      pendingReset.applyTo(queue); // a ticket may expire before the reset reaches its key
+      queue.advanceTo(logTimeMillis);
+      return true;
+    }
     queue.clear(logTimeMillis);
     return !isPresent
         || queue.read(current.buffer(), current.offset(), current.length(), logTimeMillis);

@@ -76,10 +76,18 @@ public final class DueKeys {
         : Items.NEVER;
   }
 
+  static boolean isUpkeep(ByteBuffer buffer, int entry) {
+    return horizonMillis(buffer, entry) > NO_UPKEEP;
+  }
+
+  static boolean isResetStep(ByteBuffer buffer, int entry) {
+    return horizonMillis(buffer, entry) == EntryCodec.RESET_STEP;
+  }
+
   /** What a NOOP does; null if nothing. */
   @Nullable
   IncrementalKeyTask removeSome(ByteBuffer buffer, int entry) {
-    if (horizonMillis(buffer, entry) == NO_UPKEEP) {
+    if (!isUpkeep(buffer, entry)) {
       return null;
     }
     createdKeys = maxKeys > 0 && steps.keys() == maxKeys ? engine.size() + maxKeys - sizeBefore : 0;

@@ -90,7 +90,7 @@ public final class StateMachine implements EntryMachine {
     this.engine = engine;
     this.sessions = sessions;
     dueKeys = new DueKeys(engine, knobs);
-    ttlReset = new TtlReset(engine);
+    ttlReset = new TtlReset(engine, sessions, knobs);
     this.drafts = drafts;
     transactions = new Transactions(engine, sessions, drafts.draft);
     target = new LongTransaction.Target(group, engine, sessions, drafts);
@@ -247,7 +247,7 @@ public final class StateMachine implements EntryMachine {
     boolean isUpkeep =
         history != null
             && ((askedKind == EntryCodec.NOOP
-                    && DueKeys.horizonMillis(buffer, entry) != DueKeys.NO_UPKEEP)
+                    && (DueKeys.isUpkeep(buffer, entry) || endsOutage(buffer, entry)))
                 || askedKind == EntryCodec.JUMP);
     if (!isReady || (isUpkeep && !runHistory(index, buffer, entry, budgetBytes, snapshot))) {
       return Outcome.WAITS;
@@ -419,8 +419,11 @@ public final class StateMachine implements EntryMachine {
     sessions.expire(logTimeMillis);
     isTtlReset = false;
     invalidateVersions();
-    if (!isTransaction && EntryCodec.flags(buffer, entry) == EntryCodec.ENDS_OUTAGE) {
-      resetTtls(index, buffer, payload, beforeMillis); // it leaves due keys to the next entry
+    if (endsOutage(buffer, entry)) {
+      ttlReset.note(index, beforeMillis, logTimeMillis);
+    }
+    if (ttlReset.isPending() && continuesTtlReset(buffer, entry)) {
+      resetTtls(index, buffer, payload); // it leaves due keys to the next entry
     } else if (askedKind == EntryCodec.NOOP) {
       start(dueKeys.removeSome(buffer, entry));
     }
@@ -481,16 +484,24 @@ public final class StateMachine implements EntryMachine {
     return askedKind == EntryCodec.JUMP ? jump(index, payload, offset) : Outcome.NONE;
   }
 
-  private void resetTtls(long index, ByteBuffer payload, int offset, long beforeMillis) {
-    long nowMillis = sessions.logTimeMillis();
+  private boolean endsOutage(ByteBuffer buffer, int entry) {
+    return !isTransaction && EntryCodec.flags(buffer, entry) == EntryCodec.ENDS_OUTAGE;
+  }
+
+  /** A leader that has not learned of level 3 appends no steps, so its NOOP completes the reset. */
+  private boolean continuesTtlReset(ByteBuffer buffer, int entry) {
+    return DueKeys.hasHorizon(buffer, entry)
+        ? DueKeys.isResetStep(buffer, entry)
+        : askedKind == EntryCodec.NOOP || askedKind == EntryCodec.JUMP;
+  }
+
+  private void resetTtls(long index, ByteBuffer payload, int offset) {
     long version =
         askedKind == EntryCodec.JUMP
             ? index + versions.offsetAfter(index, payload.getLong(offset))
             : versions.at(index);
-    ttlReset.note(index, beforeMillis, nowMillis);
     isTtlReset = true;
-    long horizonMillis = DueKeys.horizonMillis(payload, offset - EntryCodec.HEADER_BYTES);
-    start(ttlReset.apply(version, beforeMillis, nowMillis, horizonMillis));
+    start(ttlReset.resume(version, DueKeys.isResetStep(payload, offset - EntryCodec.HEADER_BYTES)));
   }
 
   private Outcome jump(long index, ByteBuffer payload, int offset) {

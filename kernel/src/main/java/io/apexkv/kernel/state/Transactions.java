@@ -136,7 +136,7 @@ final class Transactions {
 
   /** Computes what the entry would do. */
   void draft(long version, long logTimeMillis) {
-    draft.make(engine, version, logTimeMillis);
+    draft.make(engine, version, logTimeMillis, sessions.pendingTtlReset());
   }
 
   /** Passes the items that will change to a snapshot; false if its buffer is full. */

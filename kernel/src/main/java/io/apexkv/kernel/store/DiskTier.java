@@ -67,11 +67,9 @@ public interface DiskTier {
    * has any.
    *
    * @param lease {@link Items#NO_LEASE} for all
-   * @param leasesToMillis leased keys that expire later may be skipped
    */
   @Nullable
-  Cursor renewables(
-      long lease, long fromMillis, long toMillis, long leasesToMillis, BooleanSupplier needsValues);
+  Cursor renewables(long lease, long fromMillis, long toMillis, BooleanSupplier needsValues);
 
   TableSnapshot tableSnapshot();
 

@@ -32,7 +32,6 @@ public final class ExpiryCursor implements Cursor {
   private long lease;
   private long fromMillis;
   private long toMillis;
-  private long leasesToMillis;
   private @Nullable Cursor merged;
 
   public ExpiryCursor(Engine engine) {
@@ -53,14 +52,10 @@ public final class ExpiryCursor implements Cursor {
     open(false, id, expiresAtMillis, expiresAtMillis);
   }
 
-  /**
-   * Opens all leased keys and locks that expire after a time. It may skip leased keys that expire
-   * after the horizon.
-   */
-  public void openRenewable(long afterMillis, long horizonMillis) {
+  /** Opens all leased keys and locks that expire after a time. */
+  public void openRenewable(long afterMillis) {
     rewritesItems = true;
     open(false, Items.NO_LEASE, afterMillis + 1, Items.NEVER);
-    leasesToMillis = horizonMillis;
   }
 
   private void open(boolean dueKeys, long id, long from, long to) {
@@ -68,7 +63,6 @@ public final class ExpiryCursor implements Cursor {
     lease = id;
     fromMillis = from;
     toMillis = to;
-    leasesToMillis = to;
     merged = null;
     hasPeeked = false;
     last.clear();
@@ -81,7 +75,7 @@ public final class ExpiryCursor implements Cursor {
       merged =
           isDueKeys
               ? tables.dueKeys(toMillis, needsValues)
-              : tables.renewables(lease, fromMillis, toMillis, leasesToMillis, needsValues);
+              : tables.renewables(lease, fromMillis, toMillis, needsValues);
     }
     return merged != null;
   }
@@ -107,10 +101,10 @@ public final class ExpiryCursor implements Cursor {
       isFound =
           last.length() == 0 ? memtable.firstOfLease(lease, item) : memtable.nextOfLease(item);
     } else {
-      isFound = last.length() == 0 ? memtable.firstRenewable(item) : memtable.nextRenewable(item);
-      while (isFound && item.expiresAtMillis() < fromMillis) {
-        isFound = memtable.nextRenewable(item);
-      }
+      isFound =
+          last.length() == 0
+              ? memtable.firstRenewable(fromMillis, item)
+              : memtable.nextRenewable(item);
     }
     if (isFound) {
       last.clear();

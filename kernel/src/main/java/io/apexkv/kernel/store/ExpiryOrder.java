@@ -51,9 +51,9 @@ final class ExpiryOrder {
     return plain.earlier(plain.after(buffer, item), renewable.after(buffer, item));
   }
 
-  /** The address of the renewable item that expires first, or {@link Blocks#NONE}. */
-  long firstRenewable() {
-    return renewable.firstFrom(Long.MIN_VALUE);
+  /** The address of the first renewable item from an expiry time on, or {@link Blocks#NONE}. */
+  long firstRenewable(long fromMillis) {
+    return renewable.firstFrom(fromMillis);
   }
 
   /** The address of the one that expires after this one, or {@link Blocks#NONE}. */
@@ -136,7 +136,7 @@ final class ExpiryOrder {
   }
 
   private void findFirst() {
-    first = plain.earlier(plain.firstFrom(Long.MIN_VALUE), firstRenewable());
+    first = plain.earlier(plain.firstFrom(Long.MIN_VALUE), firstRenewable(Long.MIN_VALUE));
     firstMillis = first == Blocks.NONE ? Items.NEVER : plain.rankOf(first);
   }
 }

@@ -234,11 +234,11 @@ public final class MemoryEngine implements Engine {
   }
 
   /**
-   * Points {@code value} at the first item that is in a lease, or expires and may be a lock; false
-   * if there is none.
+   * Points {@code value} at the first item that is in a lease, or may be a lock, from an expiry
+   * time on; false if there is none.
    */
-  public boolean firstRenewable(ValueRef value) {
-    return pointAt(expiring.firstRenewable(), value);
+  public boolean firstRenewable(long fromMillis, ValueRef value) {
+    return pointAt(expiring.firstRenewable(fromMillis), value);
   }
 
   /** Moves {@code value} on to the next such item, in the order of expiry. */

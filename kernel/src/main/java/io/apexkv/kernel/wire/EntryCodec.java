@@ -58,6 +58,15 @@ public final class EntryCodec {
   /** A flag: the group could serve nobody until now, so its leases and locks get fresh time. */
   public static final int ENDS_OUTAGE = 1;
 
+  /** In the place of a NOOP's horizon: the entry is a step of a TTL reset. It needs level 3. */
+  public static final long RESET_STEP = -1;
+
+  /**
+   * A step resets at least the keys that expire within this time. While a reset may be pending, a
+   * leader appends no later entry without another step.
+   */
+  public static final long RESET_AHEAD_MILLIS = 250;
+
   /** A flag of a command: a lease that it grants or renews keeps its time to live for that. */
   public static final int KEEPS_LEASE_TIME = 2;
 

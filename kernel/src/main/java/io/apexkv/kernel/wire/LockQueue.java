@@ -95,6 +95,16 @@ public final class LockQueue {
     return isChanged;
   }
 
+  /** Advances to a log time, and drops the tickets that have expired by then. */
+  public void advanceTo(long logTimeMillis) {
+    nowMillis = logTimeMillis;
+    for (int place = count - 1; place >= 0; place--) {
+      if (expiries[place] <= nowMillis) {
+        remove(place);
+      }
+    }
+  }
+
   /** Gives all tickets with a token above some number another one. */
   public void replaceTokensAbove(long highestKept, long token) {
     for (int place = 0; place < count; place++) {

@@ -284,27 +284,6 @@ final class BystanderTest {
   }
 
   @Test
-  void anOutageReadsNoKeyOfALeaseThatHasEnoughTimeLeft() {
-    run("GRANT long x #3600000");
-    run("GRANT short x #20000");
-    long holder = server.kernel.view(1).lastIndex() + 1;
-    run("LOCK lock #20000");
-    run("LOCK lock #3600000");
-    int keys = 250;
-    load(keys, "LEASE long; PUT_LEASED k%d " + VALUE);
-    long before = server.tableReadBytes;
-    cluster.kill(server);
-    cluster.wallAheadMillis += 60_000;
-    cluster.restart(server);
-    cluster.elect(1);
-    assertEquals(
-        "THEN",
-        MiniTransaction.run(connect(), "FENCE lock #" + holder + "; PRESENT short; PRESENT k0"));
-    long bytes = server.tableReadBytes - before;
-    assertTrue(bytes < keys * VALUE.length() / 5, bytes + " bytes");
-  }
-
-  @Test
   void aLeaseOutlivesRejectedRenewals() {
     run("GRANT lease x #60000");
     for (int i = 0; i < 100; i++) {

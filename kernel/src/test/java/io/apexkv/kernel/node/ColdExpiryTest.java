@@ -15,6 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -219,6 +221,78 @@ final class ColdExpiryTest {
     cluster.assertEqualReplicas(1);
     cluster.run(4_000);
     assertEquals("THEN absent absent", MiniTransaction.run(client, "GET a89; GET k0"));
+    cluster.assertEqualReplicas(1);
+  }
+
+  /** Starts a reset of 40 leases and a lock, and returns the token of the lock's holder. */
+  private long beginLongReset() {
+    cluster.raiseLevel(3);
+    client = MiniClient.ordered(cluster, cluster.elect(1), ++connections);
+    for (int i = 0; i < 40; i++) {
+      run("GRANT l" + i + " x #" + HOUR_MILLIS);
+      run(
+          "LEASE l"
+              + i
+              + "; "
+              + IntStream.range(20 * i, 20 * i + 20)
+                  .mapToObj(key -> "PUT_LEASED k" + key + " x")
+                  .collect(Collectors.joining("; ")));
+    }
+    run("LOCK lock #20000");
+    long holder = cluster.elect(1).kernel.view(1).lastIndex();
+    run("LOCK lock #" + 2 * HOUR_MILLIS);
+    cool();
+    restartAfter(HOUR_MILLIS / 2);
+    return holder;
+  }
+
+  private void restartAfter(long downMillis) {
+    List.of(cluster.servers).forEach(cluster::kill);
+    cluster.wallAheadMillis += downMillis;
+    cluster.restartAll();
+    client = MiniClient.ordered(cluster, cluster.elect(1), ++connections);
+  }
+
+  private boolean isResetPending() {
+    return !cluster
+        .elect(1)
+        .kernel
+        .services()
+        .get(1)
+        .state()
+        .sessions()
+        .pendingTtlReset()
+        .isEmpty();
+  }
+
+  @Test
+  void aTtlResetLetsWritesPassAndRestoresEveryTtl() {
+    long holder = beginLongReset();
+    run("FENCE lock #" + holder + "; PUT hot 1");
+    run("REVOKE l39");
+    assertTrue(isResetPending());
+    cluster.await(() -> !isResetPending(), "the reset ends");
+    for (int key = 0; key < 780; key += 19) {
+      String answer = MiniTransaction.run(client, "TTL k" + key);
+      assertTrue(Long.parseLong(answer.replace("THEN #", "")) > HOUR_MILLIS - 10_000, answer);
+    }
+    run("FENCE lock #" + holder + "; ABSENT k799");
+    cluster.assertEqualReplicas(1);
+  }
+
+  @Test
+  void aTtlResetSurvivesSnapshotsAndAnotherOutage() {
+    long holder = beginLongReset();
+    run("PUT hot 1");
+    MiniServer leader = cluster.elect(1);
+    long saved = leader.traced("SNAPSHOT_WRITTEN");
+    while (leader.traced("SNAPSHOT_WRITTEN") < saved + 2) {
+      client.write("hot", "filler".repeat(600));
+    }
+    assertTrue(isResetPending());
+    restartAfter(60_000);
+    run("FENCE lock #" + holder + "; PUT hot 2");
+    cluster.await(() -> !isResetPending(), "the reset ends");
     cluster.assertEqualReplicas(1);
   }
 

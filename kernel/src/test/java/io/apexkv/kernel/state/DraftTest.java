@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.kit.HeapMemory;
+import io.apexkv.kernel.session.PendingTtlReset;
 import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.MemoryEngine;
@@ -52,7 +53,7 @@ class DraftTest {
       long logTimeMillis = index;
       Draft fresh = new Draft();
       fresh.parse(entry, 0, entry.limit());
-      fresh.make(engine, index, logTimeMillis);
+      fresh.make(engine, index, logTimeMillis, PendingTtlReset.NONE);
 
       scramble();
       transactions.flags(0);

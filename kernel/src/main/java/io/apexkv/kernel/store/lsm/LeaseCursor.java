@@ -27,12 +27,7 @@ import java.util.function.Predicate;
 final class LeaseCursor implements Cursor, Engine.IndexVisitor {
 
   /** See {@link DiskTier#renewables}. */
-  record Filter(
-      long lease,
-      long fromMillis,
-      long toMillis,
-      long leasesToMillis,
-      BooleanSupplier needsValues) {}
+  record Filter(long lease, long fromMillis, long toMillis, BooleanSupplier needsValues) {}
 
   private static final int KEYS_AHEAD = 128;
 
@@ -51,12 +46,6 @@ final class LeaseCursor implements Cursor, Engine.IndexVisitor {
   /** Whether more index entries may follow these. */
   private boolean hasMoreBatches = true;
 
-  /**
-   * Where batches end at the latest. The search for later locks reads whole indexes, so it must not
-   * be repeated for each batch of leased keys.
-   */
-  private long untilMillis;
-
   private boolean isReading;
 
   private int keysAhead;
@@ -74,7 +63,6 @@ final class LeaseCursor implements Cursor, Engine.IndexVisitor {
     this.scheduler = scheduler;
     ticket = tickets.lazy();
     this.filter = filter;
-    untilMillis = filter.leasesToMillis();
   }
 
   @Override
@@ -84,7 +72,7 @@ final class LeaseCursor implements Cursor, Engine.IndexVisitor {
   }
 
   private long pinNext() {
-    while (!isReading && (mayHaveMore() || !entries.isEmpty())) {
+    while (!isReading && (hasMoreBatches || !entries.isEmpty())) {
       if (entries.isEmpty()) {
         collect();
         continue;
@@ -100,10 +88,6 @@ final class LeaseCursor implements Cursor, Engine.IndexVisitor {
       advance();
     }
     return isReading ? ticket.take() : Engine.READY;
-  }
-
-  private boolean mayHaveMore() {
-    return hasMoreBatches || untilMillis < filter.toMillis();
   }
 
   private boolean isPresent(ValueRef entry) {
@@ -144,18 +128,19 @@ final class LeaseCursor implements Cursor, Engine.IndexVisitor {
 
   @Override
   public int maxRemaining() {
-    return isReading || mayHaveMore() ? Integer.MAX_VALUE : entries.size();
+    return isReading || hasMoreBatches ? Integer.MAX_VALUE : entries.size();
   }
 
   private void collect() {
-    untilMillis = hasMoreBatches ? untilMillis : filter.toMillis();
     hasMoreBatches = false;
     MemoryEngine memtable = engine.memtable();
     boolean isLease = filter.lease() != Items.NO_LEASE;
     boolean hasItem;
     if (isLease || last == null) {
       hasItem =
-          isLease ? memtable.firstOfLease(filter.lease(), item) : memtable.firstRenewable(item);
+          isLease
+              ? memtable.firstOfLease(filter.lease(), item)
+              : memtable.firstRenewable(filter.fromMillis(), item);
     } else {
       item.set(last);
       hasItem = memtable.nextRenewable(item);
@@ -168,7 +153,7 @@ final class LeaseCursor implements Cursor, Engine.IndexVisitor {
     }
     isReading = true;
     Predicate<SecondaryIndex> mayHave =
-        index -> index.mayHaveRenewables(filter.fromMillis(), untilMillis);
+        index -> index.mayHaveRenewables(filter.fromMillis(), filter.toMillis());
     new SecondaryIndexScan(scheduler, engine.versions().current(), mayHave, false, this).resume();
   }
 
@@ -179,14 +164,12 @@ final class LeaseCursor implements Cursor, Engine.IndexVisitor {
       return -1;
     }
     boolean isBehind = hasMoreBatches && entry.compareExpiry(entries.last()) > 0;
-    return isBehind || entry.expiresAtMillis() > untilMillis ? 1 : 0;
+    return isBehind || entry.expiresAtMillis() > filter.toMillis() ? 1 : 0;
   }
 
   @Override
   public void take(ValueRef entry) {
-    boolean isSkipped =
-        entry.lease() != Items.NO_LEASE && entry.expiresAtMillis() > filter.leasesToMillis();
-    if (SecondaryIndex.isRenewable(entry) && isOfLease(entry) && !isSkipped) {
+    if (SecondaryIndex.isRenewable(entry) && isOfLease(entry)) {
       add(entry);
     }
   }

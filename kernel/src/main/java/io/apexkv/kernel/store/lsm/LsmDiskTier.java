@@ -176,16 +176,11 @@ final class LsmDiskTier implements DiskTier, Engine.ReadCallback {
 
   @Override
   public @Nullable Cursor renewables(
-      long lease,
-      long fromMillis,
-      long toMillis,
-      long leasesToMillis,
-      BooleanSupplier needsValues) {
+      long lease, long fromMillis, long toMillis, BooleanSupplier needsValues) {
     if (!versions.current().mayHaveRenewables(fromMillis, toMillis)) {
       return null;
     }
-    LeaseCursor.Filter wanted =
-        new LeaseCursor.Filter(lease, fromMillis, toMillis, leasesToMillis, needsValues);
+    LeaseCursor.Filter wanted = new LeaseCursor.Filter(lease, fromMillis, toMillis, needsValues);
     return new LeaseCursor(engine, this, scheduler, tickets, wanted);
   }
 

@@ -2,6 +2,7 @@ package io.apexkv.kernel.store.snapshot;
 
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
+import io.apexkv.kernel.session.PendingTtlReset;
 import io.apexkv.kernel.session.SavedSession;
 import io.apexkv.kernel.store.DiskTier;
 import io.apexkv.kernel.store.Items;
@@ -131,6 +132,7 @@ final class SnapshotLoad {
 
   private boolean isCleared() {
     state.sessions().clear();
+    state.sessions().setPendingTtlReset(PendingTtlReset.NONE);
     return state.engine().clear();
   }
 

@@ -121,8 +121,8 @@ final class ExpiryMutants {
               List.of(
                   new Edit(
                       "io.apexkv.kernel.state.TtlReset",
-                      "renew(version, beforeMillis, nowMillis);",
-                      "")),
+                      "task.begin(step::visit)",
+                      "task.begin(_ -> {})")),
               Set.of(FaultFamily.POWER_LOSS),
               Checker.TIME_TO_LIVE)
           .alsoIn("keys-expire-in-a-downtime");

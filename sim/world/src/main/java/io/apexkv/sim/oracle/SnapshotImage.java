@@ -28,6 +28,8 @@ final class SnapshotImage extends Oracle {
   private static final int BLOCK_PAYLOAD_BYTES = 3968;
   private static final int SESSION_BYTES = 48;
   private static final int IS_RESULTS = 2;
+  private static final int IS_OUTAGE = 3;
+  private static final int OUTAGE_PURPOSE = 0x771;
   private static final int LONG_RESULTS = 0xFF;
   private static final long RESULTS_SEED = 0x4170_6578_4B56_0002L;
   private static final int ANSWER_BYTES = 9;
@@ -282,6 +284,11 @@ final class SnapshotImage extends Oracle {
   private static long sessions(ByteBuffer payload, int to) {
     long digest = 0;
     int at = 0;
+    for (; at < to && payload.get(at + 40) == IS_OUTAGE; at += SESSION_BYTES) {
+      ByteBuffer times = payload.slice(at + 8, 24);
+      digest =
+          Streams.draw(digest, OUTAGE_PURPOSE, times.getLong(), times.getLong(), times.getLong());
+    }
     while (at < to) {
       long used = payload.getLong(at + 8);
       long lowest = payload.getLong(at + 24);
