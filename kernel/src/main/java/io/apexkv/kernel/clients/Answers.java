@@ -7,6 +7,7 @@ import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.ResultCodes;
 import java.nio.ByteBuffer;
 
 /** Encodes answers and sends each back the way that its request came. */
@@ -58,10 +59,10 @@ public final class Answers {
     return refusal != null;
   }
 
-  /** A VALUE, or an ITEM if the key's history is wanted, or an INDEX if only the length is. */
+  /** A VALUE, or an ITEM if the key's history is wanted, unless the length suffices. */
   public void value(Request to, ValueRef value) {
     if (to.wantsLength) {
-      index(to, value.fullLength());
+      length(to, value);
       return;
     }
     boolean wantsHistory = to.command == ClientCommand.GET_ITEM;
@@ -82,6 +83,18 @@ public final class Answers {
       buffer().putInt(at + history, length);
       Bytes.copy(value.buffer(), value.offset(), buffer(), at + history + 4, length);
       end(to, bytes);
+    }
+  }
+
+  /** An INDEX for a GET, and RESULTS with version and length for a GET_ITEM. */
+  private void length(Request to, ValueRef value) {
+    if (to.command == ClientCommand.GET) {
+      index(to, value.fullLength());
+    } else {
+      ByteBuffer result = ByteBuffer.allocate(1 + ResultCodes.NUMBER_BYTES);
+      result.put((byte) ResultCodes.THEN_RAN).put((byte) ResultCodes.NUMBER);
+      results(
+          to, result.putLong(value.changed()).putLong(value.fullLength()), 0, result.capacity());
     }
   }
 

@@ -158,6 +158,7 @@ public final class KeyRequests implements CommandHandler {
     if (answers.refuses(
             request, clauses.parse(frame, offset + PAYLOAD, length - PAYLOAD, maxValueBytes))
         || answers.refuses(request, sizeProblem("READ_TXN", length - PAYLOAD))
+        || answers.refuses(request, levelProblem(clauses))
         || answers.refuses(request, clauses.groupsProblem(placement))) {
       return;
     }
@@ -343,9 +344,17 @@ public final class KeyRequests implements CommandHandler {
 
   /** Returns the error for the client, or null. */
   private @Nullable String parse(int code, ByteBuffer frame, int offset, int length) {
-    return code == ClientCommand.TXN
-        ? transaction.parse(frame, offset, length, placement)
-        : operation.parse(code, frame, offset, length, maxValueBytes);
+    if (code != ClientCommand.TXN) {
+      return operation.parse(code, frame, offset, length, maxValueBytes);
+    }
+    String problem = transaction.parse(frame, offset, length, placement);
+    return problem == null ? levelProblem(transaction.clauses()) : problem;
+  }
+
+  private @Nullable String levelProblem(Clauses clauses) {
+    return maps.map().level() < ClusterLevel.THREE && clauses.readsLength()
+        ? "UNSUPPORTED: a transaction reads lengths only from level 3 on; use GET"
+        : null;
   }
 
   /** The group of the parsed request. A transaction belongs to its first key's group. */

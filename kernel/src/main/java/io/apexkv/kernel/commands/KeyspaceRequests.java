@@ -73,9 +73,11 @@ public final class KeyspaceRequests implements CommandHandler, CallListener, Sca
   @Override
   public boolean handle(Request request, ByteBuffer frame, int offset, int length) {
     switch (request.command) {
-      case ClientCommand.IN_KEYSPACE ->
-          inKeyspace(
-              request, frame, offset + ClientFrame.HEADER_BYTES, length - ClientFrame.HEADER_BYTES);
+      case ClientCommand.IN_KEYSPACE -> {
+        request.wantsLength = (ClientFrame.flags(frame, offset) & ClientFrame.FLAG_LENGTH) != 0;
+        inKeyspace(
+            request, frame, offset + ClientFrame.HEADER_BYTES, length - ClientFrame.HEADER_BYTES);
+      }
       case ClientCommand.GET_KEYSPACES -> report(request, length);
       default -> {
         return false;
@@ -183,7 +185,8 @@ public final class KeyspaceRequests implements CommandHandler, CallListener, Sca
     String refusal =
         code == ClientCommand.SCAN
             ? node.scan(keyspace, range, this, cookie)
-            : node.begin(keyspace, request.origin, operation, frame, this, cookie);
+            : node.begin(
+                keyspace, request.origin, operation, !request.wantsLength, frame, this, cookie);
     if (refusal == null) {
       freeCookies.removeLast();
       request.command = code;

@@ -257,6 +257,7 @@ public final class QuorumNode {
       Keyspace keyspace,
       long connection,
       Operation request,
+      boolean needsValue,
       ByteBuffer frame,
       CallListener listener,
       int cookie) {
@@ -280,7 +281,7 @@ public final class QuorumNode {
           frame, request.valueOffset(), op, RegisterOp.headBytes(op, 0), request.valueLength());
     }
     if (isRead) {
-      RegisterOp.putStamp(op, 0, 0, Stamp.ABSENT);
+      RegisterOp.putStamp(op, 0, needsValue ? 0 : RegisterOp.STAMP_ONLY, Stamp.ABSENT);
     } else {
       long time = stamps.next();
       RegisterOp.putStamp(op, 0, time, stamps.origin(request.code() == ClientCommand.DEL));

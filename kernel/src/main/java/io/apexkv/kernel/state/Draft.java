@@ -235,7 +235,7 @@ final class Draft {
       case EXPIRE, PERSIST ->
           isPresent ? setExpiry(clause, newExpiry(clause)) : results.addFound(false);
       case EXPIRE_IF -> isPresent ? expireIf(clause) : results.addFound(false);
-      case TTL -> isPresent ? addTimeToLive() : results.addFound(false);
+      case TTL -> isPresent ? addMetadata(clause) : results.addFound(false);
       case INCR -> increment(clause, isPresent);
       case DEL -> delete(clause, isPresent);
       default -> throw new IllegalStateException("clause " + clause + " is no operation");
@@ -359,7 +359,10 @@ final class Draft {
     return results.addFound(true);
   }
 
-  private boolean addTimeToLive() {
+  private boolean addMetadata(int clause) {
+    if (clauses.number(clause) == ClauseKind.LENGTH) {
+      return results.addNumber(current.changed(), current.fullLength());
+    }
     long expiresAtMillis = current.expiresAtMillis();
     return results.addNumber(
         current.changed(),

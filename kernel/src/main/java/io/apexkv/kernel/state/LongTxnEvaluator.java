@@ -128,6 +128,9 @@ final class LongTxnEvaluator {
     if (problem != null) {
       return refuse(problem);
     }
+    if (clauses.readsLength()) {
+      return refuse("UNSUPPORTED: a LONG_TXN reads no lengths; use GET");
+    }
     pins =
         new ClausePins(
             engine,

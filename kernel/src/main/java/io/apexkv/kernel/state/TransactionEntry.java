@@ -160,7 +160,7 @@ public final class TransactionEntry {
       hashes[i] = engine.hash(clauses.buffer(), clauses.keyOffset(i), clauses.keyLength(i));
       guessedLengths[i] = 0;
       boolean isFound = kind.keepsValue() && find(engine, i);
-      storedLengths[i] = isFound ? value.length() : 0;
+      storedLengths[i] = isFound ? value.fullLength() : 0;
       mayGrow |=
           mayGrow(
               kind, guessedLengths[i] > 0 || (isFound && value.expiresAtMillis() == Items.NEVER));
@@ -210,7 +210,10 @@ public final class TransactionEntry {
     ByteBuffer frame = clauses.buffer();
     int key = clauses.keyOffset(clause);
     int keyLength = clauses.keyLength(clause);
-    Presence presence = engine.peek(hashes[clause], frame, key, keyLength, value);
+    Presence presence =
+        clauses.kind(clause) == ClauseKind.TTL
+            ? engine.peekMetadata(hashes[clause], frame, key, keyLength, value)
+            : engine.peek(hashes[clause], frame, key, keyLength, value);
     if (presence == Presence.UNKNOWN) {
       guessedLengths[clause] =
           Math.clamp(engine.maxValueBytes(frame, key, keyLength), 1, MOST_GUESSED_BYTES);

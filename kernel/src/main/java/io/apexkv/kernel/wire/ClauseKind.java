@@ -30,7 +30,7 @@ public enum ClauseKind {
   EXPIRE(0x15),
   /** Removes the key's time to live. */
   PERSIST(0x16),
-  /** Reads how long the key still lives. */
+  /** Reads how long the key still lives, or with the number {@link #LENGTH} its value's length. */
   TTL(0x17),
   /** A PUT with a time to live that begins a lease. The key is the first that belongs to it. */
   GRANT(0x18),
@@ -50,6 +50,9 @@ public enum ClauseKind {
   PUT_KEEP_TTL(0x1F),
   /** An EXPIRE that depends on the key's time to live: see {@link ExpiryCondition}. */
   EXPIRE_IF(0x20);
+
+  /** The number of a TTL clause that reads the length instead. It needs level 3. */
+  public static final long LENGTH = 1;
 
   /** The longest time to live: a hundred years. */
   public static final long MOST_TIME_TO_LIVE_MILLIS = 36_525L * 86_400_000;
@@ -152,6 +155,7 @@ public enum ClauseKind {
                   + number
                   + (number == 0 ? "; for a key that does not exist, use ABSENT" : "");
       case PUT -> number == 0 ? null : EXPIRE.numberProblem(number);
+      case TTL -> number == 0 || number == LENGTH ? null : "the number of TTL is 0, not " + number;
       case LEASE -> number >= 0 ? null : "a lease is 1 or more, not " + number;
       case FENCE, RENEW_LOCK, UNLOCK -> number > 0 ? null : "a token is 1 or more, not " + number;
       case EXPIRE, GRANT, RENEW, LOCK ->
@@ -163,17 +167,7 @@ public enum ClauseKind {
               ? null
               : "EXPIRE_IF takes cases up to 0x0f and a time to live up to 100 years, not 0x"
                   + Long.toHexString(number);
-      case ABSENT,
-          VALUE,
-          PRESENT,
-          GET,
-          DEL,
-          APPEND,
-          PERSIST,
-          TTL,
-          PUT_LEASED,
-          PUT_KEEP_TTL,
-          REVOKE ->
+      case ABSENT, VALUE, PRESENT, GET, DEL, APPEND, PERSIST, PUT_LEASED, PUT_KEEP_TTL, REVOKE ->
           number == 0 ? null : "the number of " + name() + " is 0, not " + number;
     };
   }

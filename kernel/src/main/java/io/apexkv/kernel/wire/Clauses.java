@@ -183,6 +183,16 @@ public final class Clauses {
     return true;
   }
 
+  /** Whether any clause asks for a {@link ClauseKind#LENGTH}, which older releases reject. */
+  public boolean readsLength() {
+    for (int i = 0; i < count; i++) {
+      if (kinds[i] == ClauseKind.TTL && number(i) == ClauseKind.LENGTH) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** The error for the client if the keys are in several groups; else null. */
   public @Nullable String groupsProblem(Placement placement) {
     if (placement.partitions() == 1) {

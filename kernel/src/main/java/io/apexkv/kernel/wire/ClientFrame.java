@@ -46,7 +46,10 @@ public final class ClientFrame {
    */
   public static final int FLAG_NAMES_LEASES = 16;
 
-  /** Flag of GET: the node may answer with the value's length in an INDEX, instead of a VALUE. */
+  /**
+   * The node may omit the value. It answers a GET with the length in an INDEX, a GET_ITEM with
+   * version and length in RESULTS, and a GET in IN_KEYSPACE with only the stamp.
+   */
   public static final int FLAG_LENGTH = 32;
 
   /** The flags that only reads of a key may have, and only one of them. */
@@ -121,7 +124,11 @@ public final class ClientFrame {
   public static @Nullable String flagsProblem(ByteBuffer buffer, int offset) {
     int flags = flags(buffer, offset);
     int command = command(buffer, offset);
-    if ((flags & ~KNOWN_FLAGS & ~(command == ClientCommand.GET ? FLAG_LENGTH : 0)) != 0) {
+    boolean mayOmitValue =
+        command == ClientCommand.GET
+            || command == ClientCommand.GET_ITEM
+            || command == ClientCommand.IN_KEYSPACE;
+    if ((flags & ~KNOWN_FLAGS & ~(mayOmitValue ? FLAG_LENGTH : 0)) != 0) {
       return "UNSUPPORTED: of the flags only 1, 2 (redirect), 4 (replica) and 8 (stale) exist";
     }
     boolean isRead = command == ClientCommand.GET || command == ClientCommand.GET_ITEM;

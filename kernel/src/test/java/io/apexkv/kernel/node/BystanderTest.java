@@ -206,6 +206,18 @@ final class BystanderTest {
   }
 
   @Test
+  void transactionsAndItemsHaveLengthsWithoutValues() {
+    load(8, "PUT k%d " + "v".repeat(50_000));
+    long before = server.tableReadBytes;
+    client.send(ClientCommand.GET_ITEM, ClientFrame.FLAG_LENGTH, new Payload().string("k1"));
+    assertEquals("THEN #50000", MiniTransaction.answer(client));
+    assertEquals("THEN #50000 absent", run("TTL k2 #1; TTL none #1"));
+    assertEquals("THEN #50000 #2 #2", run("TTL k3 #1; PUT k3 ab; TTL k3 #1"));
+    assertTrue(server.tableReadBytes - before < 50_000);
+    MiniClient.assertBegins("UNSUPPORTED", runLong(stage("TTL k4 #1")));
+  }
+
+  @Test
   void countingReadsNoKeyAndOmitsHiddenAndExpiredKeys() {
     load(100, "PUT k%d 1");
     long keys = countKeys();

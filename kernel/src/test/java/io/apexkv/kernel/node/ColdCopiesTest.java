@@ -11,6 +11,7 @@ import io.apexkv.kernel.map.Holding;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.store.wal.Sectors;
 import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ScanRange;
 import java.util.List;
 import java.util.Objects;
@@ -79,6 +80,19 @@ final class ColdCopiesTest {
     assertEquals(
         List.copyOf(model.subMap("key15", "key27").keySet()).reversed(),
         MiniScan.all(operator.client(2), ScanRange.BACKWARDS, 50, "", "key15", "key27"));
+  }
+
+  @Test
+  void aPresenceTestGetsNoValue() {
+    carts.awaitEqualCopies();
+    MiniClient client = operator.client(2);
+    for (String key : List.of("key7", "none")) {
+      client.send(
+          ClientCommand.IN_KEYSPACE,
+          ClientFrame.FLAG_LENGTH,
+          new MiniClient.Payload().string("carts").u8(ClientCommand.GET).string(key));
+      assertEquals(model.containsKey(key) ? "" : "-", MiniKeyspace.text(client));
+    }
   }
 
   @Test

@@ -297,6 +297,11 @@ final class ColdExpiryTest {
   }
 
   @Test
+  void aTtlClauseReadsNoLengthBelowLevel3() {
+    MiniClient.assertBegins("UNSUPPORTED", MiniTransaction.run(client, "PUT a 1; TTL a #1"));
+  }
+
+  @Test
   void keysThatHaveLostTheirTimeToLiveCauseNoEntries() {
     fill(300, "PUT ? " + "v".repeat(100) + " #8000");
     fill(300, 10, () -> "PERSIST ?");

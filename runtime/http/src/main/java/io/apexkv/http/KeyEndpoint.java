@@ -11,6 +11,7 @@ import io.apexkv.client.core.TransactionResult;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.users.Permission;
 import io.apexkv.kernel.wire.ClauseKind;
+import io.apexkv.kernel.wire.ErrorWord;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
@@ -71,7 +72,19 @@ final class KeyEndpoint {
       throws IOException, HttpRefusal {
     Precondition condition = Precondition.of(call);
     switch (call.method()) {
-      case "GET", "HEAD" -> {
+      case "HEAD" -> {
+        Metadata found = metadata(call, key, readFrom(call));
+        if (found.version() == Precondition.ABSENT) {
+          throw HttpRefusal.of(new Outcome.NotFound());
+        }
+        setTag(call, found.version());
+        if (isModified(call, condition, found.version())) {
+          call.setHeader("Content-Type", VALUE_TYPE);
+          call.setHeader("Content-Length", Long.toString(found.length()));
+          call.send(200);
+        }
+      }
+      case "GET" -> {
         ReadFrom from = readFrom(call);
         Outcome.Item item = read(reads, () -> item(key, from), one -> one.value().length, large);
         setTag(call, item.version());
@@ -155,14 +168,22 @@ final class KeyEndpoint {
 
   private static void send(HttpCall call, Precondition condition, long version, byte[] value)
       throws IOException, HttpRefusal {
+    if (isModified(call, condition, version)) {
+      call.send(200, VALUE_TYPE, value);
+    }
+  }
+
+  /** Checks a read's conditions; false if it has answered with 304. */
+  private static boolean isModified(HttpCall call, Precondition condition, long version)
+      throws IOException, HttpRefusal {
     if (!condition.passesIfMatch(version)) {
       throw HttpRefusal.conditionFailed();
     }
     if (condition.passesIfNoneMatch(version)) {
-      call.send(200, VALUE_TYPE, value);
-    } else {
-      call.send(304);
+      return true;
     }
+    call.send(304);
+    return false;
   }
 
   private static void setTag(HttpCall call, long version) {
@@ -265,7 +286,7 @@ final class KeyEndpoint {
       throws HttpRefusal {
     long beganNanos = System.nanoTime();
     do {
-      long version = version(call, key);
+      long version = metadata(call, key, ReadFrom.LEADER).version();
       if (!condition.passesIfMatch(version) || !condition.passesIfNoneMatch(version)) {
         throw HttpRefusal.conditionFailed();
       }
@@ -282,12 +303,21 @@ final class KeyEndpoint {
         503, "BUSY", "Others changed the key each time that its version was checked. Try again.");
   }
 
-  private long version(HttpCall call, byte[] key) throws HttpRefusal {
+  private record Metadata(long version, long length) {}
+
+  private Metadata metadata(HttpCall call, byte[] key, ReadFrom from) throws HttpRefusal {
     try (Quota.Claim read = reads.claim(call.connection())) {
       read.take();
-      return switch (ask(client.get(), ClientRequest.getItem(key, ReadFrom.LEADER)).join()) {
-        case Outcome.Item item -> item.version();
-        case Outcome.NotFound absent -> Precondition.ABSENT;
+      Outcome outcome = ask(client.get(), ClientRequest.getLength(key, from)).join();
+      if (outcome instanceof Outcome.Failed(String message)
+          && ErrorWord.of(message) == ErrorWord.UNSUPPORTED) {
+        outcome = ask(client.get(), ClientRequest.getItem(key, from)).join(); // an older leader
+      }
+      return switch (outcome) {
+        case TransactionResult result ->
+            new Metadata(result.get(0).version(), result.get(0).number());
+        case Outcome.Item item -> new Metadata(item.version(), item.value().length);
+        case Outcome.NotFound absent -> new Metadata(Precondition.ABSENT, 0);
         case Outcome other -> throw HttpRefusal.of(other);
       };
     }

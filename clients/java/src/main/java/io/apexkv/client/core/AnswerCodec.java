@@ -46,7 +46,9 @@ final class AnswerCodec {
       case ClientAnswer.CAS_FAILED ->
           command == ClientCommand.CAS && length == 0 ? CAS_FAILED : null;
       case ClientAnswer.RESULTS ->
-          command == ClientCommand.TXN ? ResultsCodec.decode(buffer, offset, length) : null;
+          command == ClientCommand.TXN || command == ClientCommand.GET_ITEM
+              ? ResultsCodec.decode(buffer, offset, length)
+              : null;
       case ClientAnswer.PAGE ->
           command == ClientCommand.SCAN ? PageCodec.decode(buffer, offset, length) : null;
       case ClientAnswer.STAMPED ->

@@ -51,6 +51,8 @@ public final class ClientRequest {
 
   private boolean storesHistory;
 
+  private int lengthFlag;
+
   /** Of IN_KEYSPACE. */
   private int keyHash;
 
@@ -90,6 +92,17 @@ public final class ClientRequest {
   /** See {@link #getItem(byte[])} and {@link ReadFrom}. */
   public static ClientRequest getItem(byte[] key, ReadFrom from) {
     return new ClientRequest(ClientCommand.GET_ITEM, null, operation(key, 0), key.length, from);
+  }
+
+  /**
+   * Like {@link #getItem}, but the node may omit the value. It then ends with a {@link
+   * TransactionResult}, whose only result has the version, and the length as its number. Older
+   * releases answer UNSUPPORTED.
+   */
+  public static ClientRequest getLength(byte[] key, ReadFrom from) {
+    ClientRequest request = getItem(key, from);
+    request.lengthFlag = ClientFrame.FLAG_LENGTH;
+    return request;
   }
 
   /** Sets a key to a value of at most {@link #MAX_VALUE_BYTES}. Ends with Done. */
@@ -527,7 +540,13 @@ public final class ClientRequest {
   int finishPlain(int sequence, int flags) {
     int offset = isOperation() ? COMMAND_HEAD_BYTES : 0;
     ClientFrame.header(
-        frame, offset, code, flags | readFrom.flag(), 0, bytes() - offset - HEADER, sequence);
+        frame,
+        offset,
+        code,
+        flags | readFrom.flag() | lengthFlag,
+        0,
+        bytes() - offset - HEADER,
+        sequence);
     return offset;
   }
 

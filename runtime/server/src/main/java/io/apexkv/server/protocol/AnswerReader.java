@@ -168,6 +168,7 @@ final class AnswerReader {
     if (kind == ResultCodes.NUMBER || kind == ResultCodes.ITEM) {
       version = buffer.getLong(at);
       number = buffer.getLong(at + Long.BYTES);
+      valueLength = (int) number; // the NUMBER that replaces an omitted value
       at += 2 * Long.BYTES;
     }
     if (kind == ResultCodes.ITEM) {

@@ -38,6 +38,9 @@ final class ClausePlan {
     RedisWords values = NONE;
     int value;
 
+    /** Of a GET: whether the value's length suffices. */
+    boolean wantsLength;
+
     int keyLength() {
       return keys.length(key);
     }
@@ -52,8 +55,20 @@ final class ClausePlan {
 
     /** Writes it at an offset; returns the offset behind it. */
     int put(ByteBuffer target, int offset) {
+      return put(target, offset, kind, number);
+    }
+
+    /** Writes it as a request for the value's length. */
+    int putLength(ByteBuffer target, int offset) {
+      return put(target, offset, ClauseKind.TTL, ClauseKind.LENGTH);
+    }
+
+    private int put(ByteBuffer target, int offset, ClauseKind sentKind, long sentNumber) {
       int at = keys.putString(key, target, offset);
-      target.put(at, (byte) section).put(at + 1, (byte) kind.code()).putLong(at + 2, number);
+      target
+          .put(at, (byte) section)
+          .put(at + 1, (byte) sentKind.code())
+          .putLong(at + 2, sentNumber);
       if (value == NO_VALUE) {
         target.putInt(at + 2 + Long.BYTES, 0);
       } else {
@@ -116,6 +131,13 @@ final class ClausePlan {
     operations++;
   }
 
+  /** Adds a GET whose reply is the value's length. */
+  ReplyForm thenLength(RedisWords words, int key) {
+    then(ClauseKind.GET, words, key);
+    clauses[count - 1].wantsLength = true;
+    return ReplyForm.LENGTH;
+  }
+
   /** Adds a read that runs if a comparison does not hold. */
   Clause otherwise(ClauseKind kind, RedisWords words, int key) {
     return add(Clauses.ELSE, kind, words, key, 0);
@@ -169,6 +191,7 @@ final class ClausePlan {
     clause.key = key;
     clause.values = words;
     clause.value = NO_VALUE;
+    clause.wantsLength = false;
     return clause;
   }
 

@@ -4,6 +4,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ClauseKind;
 import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.kernel.wire.LongTxn;
 import io.apexkv.server.protocol.ClausePlan.Clause;
@@ -26,6 +27,7 @@ final class GroupRequest implements Errand {
   private final ClusterLevelWait levelWait;
   private final long bytes;
   private boolean isLong;
+  private boolean omitsValues;
   private int attempts;
   private @Nullable LongTxnRequest longRequest;
   private @Nullable ByteBuffer results;
@@ -46,6 +48,9 @@ final class GroupRequest implements Errand {
       sum += clause.bytes();
     }
     bytes = sum;
+    omitsValues =
+        clauses.stream().anyMatch(clause -> clause.wantsLength)
+            && conversation.port.facts().level() >= ClusterLevel.THREE;
     if (bytes > LongTxn.MAX_CLAUSES_BYTES) {
       throw RedisError.failed(
           "TOO_LARGE: one atomic step has at most 16 MiB, this one " + bytes + " bytes; split it");
@@ -78,11 +83,17 @@ final class GroupRequest implements Errand {
     attempts++;
     RequestFrame frame = conversation.port.frame;
     Clause first = clauses.getFirst();
-    if (clauses.size() == 1 && first.kind == ClauseKind.GET) {
+    if (clauses.size() == 1 && first.kind == ClauseKind.GET && !omitsValues) {
       frame.begin(ClientCommand.GET_ITEM).putString(first.keys, first.key);
     } else {
       frame.begin(isReadTxn() ? ClientCommand.READ_TXN : ClientCommand.TXN);
-      clauses.forEach(frame::put);
+      for (Clause clause : clauses) {
+        if (omitsValues && clause.wantsLength) {
+          frame.putLength(clause);
+        } else {
+          frame.put(clause);
+        }
+      }
     }
     conversation.request();
   }
@@ -96,6 +107,8 @@ final class GroupRequest implements Errand {
       results = answer.copyResults();
     } else if (answer.isError(ErrorWord.TOO_LARGE) && mayFitLongTxn()) {
       isLong = true;
+    } else if (answer.isError(ErrorWord.UNSUPPORTED) && omitsValues) {
+      omitsValues = false; // the leader has not learned of level 3 yet
     } else if (answer.isError(ErrorWord.UNSUPPORTED) && isReadTxn()) {
       isLong = true; // the leader runs an older release
     } else if (!answer.isError(ErrorWord.BUSY) || attempts == ATTEMPTS) {

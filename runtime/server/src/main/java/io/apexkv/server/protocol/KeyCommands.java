@@ -60,7 +60,7 @@ final class KeyCommands {
       case SET -> set(words);
       case GETEX -> getAndExpire(words);
       case MGET -> eachKey(ClauseKind.GET, words, ReplyForm.VALUES);
-      case STRLEN -> eachKey(ClauseKind.GET, words, ReplyForm.LENGTH);
+      case STRLEN -> plan.thenLength(words, KEY);
       case DEL, UNLINK -> eachKey(ClauseKind.DEL, words, ReplyForm.COUNT);
       case EXISTS, TOUCH -> eachKey(presenceTest(words), words, ReplyForm.COUNT);
       case TYPE -> eachKey(presenceTest(words), words, ReplyForm.TYPE);

@@ -30,7 +30,7 @@ final class RedisCommands {
         return false;
       }
       port.plan.build(port.frame);
-      if (form != ReplyForm.VALUE) {
+      if (form != ReplyForm.VALUE && !(form == ReplyForm.LENGTH && talk.isInQuorumKeyspace())) {
         port.frame.omitValue();
       }
       // A deletion in a quorum keyspace does not look at the key.

@@ -51,7 +51,10 @@ final class RequestFrame {
     return this;
   }
 
-  /** If the request is a GET, asks only for the length of its value. */
+  /**
+   * If the request is a GET, asks only for the length of its value, or in a quorum keyspace for its
+   * stamp.
+   */
   void omitValue() {
     flags = command == ClientCommand.GET ? ClientFrame.FLAG_LENGTH : 0;
   }
@@ -106,6 +109,10 @@ final class RequestFrame {
     end = clause.put(buffer, end);
   }
 
+  void putLength(ClausePlan.Clause clause) {
+    end = clause.putLength(buffer, end);
+  }
+
   /** Makes the whole request the operation of an IN_KEYSPACE. */
   void wrapIn(String keyspace) {
     start = PAYLOAD - 1 - keyspace.length() - Integer.BYTES;
@@ -115,7 +122,6 @@ final class RequestFrame {
     }
     buffer.put(PAYLOAD - 1, (byte) command);
     command = ClientCommand.IN_KEYSPACE;
-    flags = 0;
   }
 
   void send(int sequence, Codec.RequestSink to) {

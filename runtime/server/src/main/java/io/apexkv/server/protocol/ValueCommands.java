@@ -76,8 +76,7 @@ final class ValueCommands {
       throw RedisError.failed("offset is out of range");
     }
     if (length == 0) {
-      plan.then(ClauseKind.GET, words, KEY);
-      return ReplyForm.LENGTH;
+      return plan.thenLength(words, KEY);
     }
     if (offset > ClausePlan.MOST_VALUE_BYTES - length) {
       throw RedisError.failed("string exceeds maximum allowed size (proto-max-bulk-len)");

@@ -5,11 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.kernel.wire.ClauseKind;
+import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.kernel.wire.Placement;
+import io.apexkv.kernel.wire.ResultCodes;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -378,6 +381,20 @@ class RedisCodecTest {
       client.answer(ClientAnswer.INDEX, ByteBuffer.allocate(Long.BYTES).putLong(7).array());
     }
     assertEquals(":7\r\n:1\r\n+string\r\n", client.replies());
+  }
+
+  @Test
+  void strlenAfterMultiAsksForTheLengthUnlessTheLeaderRefuses() {
+    level = 3;
+    client.receive("MULTI\r\nSTRLEN a\r\nEXEC\r\n".repeat(2));
+    assertEquals(
+        ClauseKind.TTL, Clauses.kindAt(client.requests.getFirst(), ClientFrame.HEADER_BYTES));
+    ByteBuffer results = ByteBuffer.allocate(1 + ResultCodes.NUMBER_BYTES);
+    results.put((byte) ResultCodes.THEN_RAN).put((byte) ResultCodes.NUMBER).putLong(9).putLong(7);
+    client.answer(ClientAnswer.RESULTS, results.array());
+    assertTrue(client.replies().contains("*1\r\n:7\r\n"));
+    client.error("UNSUPPORTED: a transaction reads lengths only from level 3 on");
+    assertEquals(List.of(ClientCommand.GET_ITEM), pending());
   }
 
   @Test
