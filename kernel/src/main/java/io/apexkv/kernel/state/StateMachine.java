@@ -427,6 +427,7 @@ public final class StateMachine implements EntryMachine {
     } else if (askedKind == EntryCodec.NOOP) {
       start(dueKeys.removeSome(buffer, entry));
     }
+    Check.that(ttlReset.isAhead(), "a pending TTL reset is ahead of log time", index);
     if (rest != null) {
       return Outcome.WAITS;
     }

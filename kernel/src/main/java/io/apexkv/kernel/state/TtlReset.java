@@ -64,6 +64,10 @@ public final class TtlReset {
     return !sessions.pendingTtlReset().isEmpty();
   }
 
+  boolean isAhead() {
+    return !isPending() || sessions.pendingTtlReset().doneMillis() >= sessions.logTimeMillis();
+  }
+
   /**
    * Continues the pending reset.
    *
