@@ -203,7 +203,12 @@ final class GrowthBenchCommand extends FigureCommand {
           add(kind, mode, read.atMost(growth, "read", "small", "KiB"));
         }
         double maxWait = kind.scope() == Scope.ATOMIC ? Figure.NO_TARGET : MAX_WAIT_RATIO;
-        Figure.Pair wait = new Figure.Pair(samples.medians(Cost::waitMillis).ours(), usualWait);
+        double baseline = usualWait;
+        if (kind.scope() == Scope.STEPWISE) { // a maximum grows with the duration of its sample
+          long nanos = samples.ours().getFirst().elapsedNanos();
+          baseline = large.repeat(DataSet::ordinaryLoadAfterDeletion, nanos).waitMillis();
+        }
+        Figure.Pair wait = new Figure.Pair(samples.medians(Cost::waitMillis).ours(), baseline);
         add(kind, mode, wait.atMost(maxWait, "wait", "usual", "ms"));
       }
     }

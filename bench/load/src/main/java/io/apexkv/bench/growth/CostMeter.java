@@ -25,7 +25,7 @@ public record CostMeter<D extends DataSet>(D data, List<Long> pids) implements A
   private static final int MAX_QUIET_POLLS = 600;
 
   /** CPU time and disk reads per request, and the bystander's longest wait. */
-  public record Cost(double cpuMillis, double readKib, double waitMillis) {}
+  public record Cost(double cpuMillis, double readKib, double waitMillis, long elapsedNanos) {}
 
   public static boolean isSupported() {
     return Files.isReadable(Path.of("/proc/self/schedstat"))
@@ -69,7 +69,10 @@ public record CostMeter<D extends DataSet>(D data, List<Long> pids) implements A
             .mapToLong(now -> now.getValue() - cpuBefore.getOrDefault(now.getKey(), 0L))
             .sum();
     return new Cost(
-        cpuNanos / 1e6 / requests, (readBytes() - readBefore) / 1024.0 / requests, waitNanos / 1e6);
+        cpuNanos / 1e6 / requests,
+        (readBytes() - readBefore) / 1024.0 / requests,
+        waitNanos / 1e6,
+        System.nanoTime() - beganNanos);
   }
 
   /** Sends a request once, and measures its background work for so much longer. */

@@ -52,6 +52,18 @@ public abstract class DataSet implements AutoCloseable {
         });
   }
 
+  /** Like {@link #ordinaryLoad}, but each key is written first, because it may be deleted. */
+  public final void ordinaryLoadAfterDeletion() throws IOException {
+    ParallelCalls.perSecond(
+        16,
+        256,
+        _ -> {
+          String key = randomKey();
+          put(key);
+          get(key);
+        });
+  }
+
   /** The number of a key that a whole page follows. */
   final int randomNumber() {
     return ThreadLocalRandom.current().nextInt(keys - PAGE_KEYS);

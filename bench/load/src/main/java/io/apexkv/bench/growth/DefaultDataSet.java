@@ -155,9 +155,12 @@ public final class DefaultDataSet extends DataSet {
     client.transact(new Transaction().inLease(name, leaseIds.get(lease)).renew(name, timeToLive));
   }
 
-  /** Adds a leased key for every tenth key, and returns when all leases are about to expire. */
+  /**
+   * Adds a leased key for every fifth key, which exceeds both cold nodes' memtables. It returns
+   * when all leases are about to expire.
+   */
   private void letLeasesEnd() {
-    grant(Math.ceilDiv(keys / 10, LEASE_KEYS));
+    grant(Math.ceilDiv(keys / 5, LEASE_KEYS));
     long marginNanos = TimeUnit.MILLISECONDS.toNanos(50);
     long endNanos = System.nanoTime() + leaseIds.size() * marginNanos;
     for (int lease = 0; lease < leaseIds.size(); lease++) {
