@@ -271,12 +271,9 @@ final class DiskSpaceManager implements SnapshotSpaceBudget, TableSpaceBudget {
   }
 
   private void adjustBallast() {
-    long spareBytes = plan.restBytes() - logBytes();
-    boolean isInTheWay =
-        freeBytes() < (spareBytes < segmentBytes ? 0 : Math.max(segmentBytes, spareBytes / 2));
     if (ballast.dropLost(done)) {
       isBusy = true;
-    } else if (isInTheWay) {
+    } else if (isInTheWay()) {
       isBusy = ballast.release(done) || snapshots.deleteIdle(done);
     } else if (hasGranted && !space.isChanging()) {
       isBusy = !needFluctuates() && heldBytes() > usualBytes() && ballast.release(done);
@@ -286,6 +283,21 @@ final class DiskSpaceManager implements SnapshotSpaceBudget, TableSpaceBudget {
     } else if (mayAddBallast()) {
       addBallast();
     }
+  }
+
+  /**
+   * Whether ballast or idle snapshots take space that the log may use. What {@link #addBallast}
+   * would add again gives way only to the log's minimum size.
+   */
+  private boolean isInTheWay() {
+    long spareBytes = plan.restBytes() - logBytes();
+    long wantedBytes =
+        heldBytes() > usualBytes() ? Math.max(segmentBytes, spareBytes / 2) : missingLogBytes();
+    return freeBytes() < (spareBytes < segmentBytes ? 0 : wantedBytes);
+  }
+
+  private long missingLogBytes() {
+    return Math.max(0, plan.minLogBytes() - logBytes());
   }
 
   private boolean mayAddBallast() {
@@ -299,7 +311,7 @@ final class DiskSpaceManager implements SnapshotSpaceBudget, TableSpaceBudget {
   private void addBallast() {
     long hysteresisBytes = promisedBytes() / 3; // or each write would add a ballast file
     long neededBytes = snapshots.minBytes() + workBytes + promisedBytes() - hysteresisBytes;
-    long freeBytes = freeBytes() - Math.max(0, plan.minLogBytes() - logBytes());
+    long freeBytes = freeBytes() - missingLogBytes();
     long bytes = Math.min(usualBytes() - heldBytes(), freeBytes);
     if (heldBytes() < neededBytes && bytes >= Memory.ALIGNMENT_BYTES) {
       isBusy = true;

@@ -58,7 +58,7 @@ final class DiskSpaceMutants {
               "deletions-unthrottled",
               "Tombstones may outgrow the space for the next snapshot.",
               "Deleting keys ends a full disk (tables.md, Tombstones).",
-              List.of(new Edit(MANAGER, "!canSpare(workBytes)", "false")),
+              List.of(new Edit(MANAGER, "spareBytes() < workBytes", "false")),
               Set.of(FaultFamily.DISK),
               Checker.ROOM)
           .alsoIn("deletions-free-a-shrunken-disk")

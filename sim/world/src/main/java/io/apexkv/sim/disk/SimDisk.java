@@ -62,6 +62,9 @@ public final class SimDisk implements DurableImage {
   /** Nothing completes before this moment: a stalled device. */
   private long stalledUntilNanos;
 
+  private @Nullable FileId lastCreated;
+  private int repeatedCreations;
+
   /** An empty disk. */
   public SimDisk(EventQueue queue, Luck luck, int node, Latency latency) {
     this.queue = queue;
@@ -110,6 +113,11 @@ public final class SimDisk implements DurableImage {
   /** Changes its size; negative if another program takes space. */
   public void grow(long bytes) {
     capacityBytes += bytes;
+  }
+
+  /** How often one file of this kind has been recreated since any other file was created. */
+  public int repeatedCreations(FileId.Kind kind) {
+    return lastCreated != null && lastCreated.kind() == kind ? repeatedCreations : 0;
   }
 
   /** Whether it has a size, so that its host can tell the {@link #freeBytes}. */
@@ -455,6 +463,8 @@ public final class SimDisk implements DurableImage {
       return DiskStatus.NO_SPACE;
     }
     made.fill(operation.content);
+    repeatedCreations = operation.file.equals(lastCreated) ? repeatedCreations + 1 : 0;
+    lastCreated = operation.file;
     return DiskStatus.OK;
   }
 

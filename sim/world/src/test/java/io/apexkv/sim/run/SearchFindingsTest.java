@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SearchFindingsTest {
   @ParameterizedTest
   @ValueSource(
-      strings = {
+      strings = {"ballast-in-a-loop", 
         "scrub-restarted-forever",
         "spare-log-file-on-a-full-disk",
         "ballast-for-a-range-deletion",

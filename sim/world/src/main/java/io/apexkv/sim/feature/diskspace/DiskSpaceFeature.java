@@ -32,6 +32,7 @@ public final class DiskSpaceFeature implements Feature, WorldObserver {
   private static final long FREE_NANOS = 30_000_000_000L;
   private static final long STEP_NANOS = 20_000_000;
   private static final long MAP_STEP_NANOS = 1_000_000_000L;
+  private static final int MAX_RECREATIONS = 100;
   private static final String KEYSPACE = "filler";
 
   public static final FeatureKind KIND =
@@ -59,6 +60,13 @@ public final class DiskSpaceFeature implements Feature, WorldObserver {
       throw new Violation(
           NAME,
           "node " + node.id() + " has " + files + " log files, over " + boundBytes + " bytes");
+    }
+  }
+
+  @Override
+  public void flushed(SimNode node) {
+    if (node.disk().repeatedCreations(FileId.Kind.BALLAST) > MAX_RECREATIONS && context.isOn(NAME)) {
+      throw new Violation(NAME, "node " + node.id() + " keeps creating and deleting its ballast");
     }
   }
 
