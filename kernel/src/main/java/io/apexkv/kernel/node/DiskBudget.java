@@ -23,6 +23,9 @@ final class DiskBudget {
   /** An upper bound on the space amplification of snapshot files. */
   static final int BYTES_PER_VALUE_BYTE = 3;
 
+  /** Less than half of what snapshot files can do without. */
+  private static final int OVERDRAFT_DIVISOR = 16;
+
   private final Limits limits;
   private final long segmentBytes;
 
@@ -111,6 +114,12 @@ final class DiskBudget {
   /** Bytes of values that may be added before the disk {@link #isFull}. */
   long valueHeadroomBytes() {
     return (restBytes - minLogBytes()) / BYTES_PER_VALUE_BYTE;
+  }
+
+  /** Like {@link #valueHeadroomBytes}, plus a little of the headroom of snapshots and SSTables. */
+  long overdraftBytes() {
+    return valueHeadroomBytes()
+        + (capacityBytes - restBytes) / OVERDRAFT_DIVISOR / BYTES_PER_VALUE_BYTE;
   }
 
   long budgetBytes() {

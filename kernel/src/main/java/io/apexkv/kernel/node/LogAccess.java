@@ -173,6 +173,11 @@ final class LogAccess implements LogSink, LogReads, LogView {
   }
 
   @Override
+  public long overdraftBytes() {
+    return diskWatch.plan().overdraftBytes();
+  }
+
+  @Override
   public long valueHeadroomBytes() {
     return diskWatch.plan().valueHeadroomBytes();
   }

@@ -15,7 +15,17 @@ public interface LocalLog {
    *
    * @return its index, or {@link #NO_ROOM}
    */
-  long append(ByteBuffer buffer, int op);
+  default long append(ByteBuffer buffer, int op) {
+    return append(buffer, op, false);
+  }
+
+  /**
+   * @param overdraws whether a full disk takes the value, after {@link #mayOverdraw} allowed it
+   */
+  long append(ByteBuffer buffer, int op, boolean overdraws);
+
+  /** Whether the disk is full, but its reserves can spare a value of this size. */
+  boolean mayOverdraw(int bytes);
 
   /** Bytes of memory that are left for clients' values; 0 if they are refused. */
   long freeBytes();

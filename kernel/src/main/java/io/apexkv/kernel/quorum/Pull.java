@@ -160,7 +160,7 @@ final class Pull {
     return Comparison.areItems(config.limits(), buffer, rest, end, lists.keyspace.id())
         && (step == Comparison.LIST
             ? choose(lists, shelf, number != 0, buffer, rest, end)
-            : store(lists, number, buffer, rest, end));
+            : store(lists, shelf, number, buffer, rest, end));
   }
 
   private boolean compare(
@@ -235,7 +235,9 @@ final class Pull {
       oldestOmitted = time <= omitsUpTo ? oldestOmitted : Math.min(oldestOmitted, time);
       return;
     }
-    if (hasSkipped && !Stamp.isTombstone(RegisterOp.origin(buffer, op))) {
+    if (hasSkipped
+        && !Stamp.isTombstone(RegisterOp.origin(buffer, op))
+        && !overdraws(shelf, buffer, op)) {
       skip(wanted, wantedEnd);
       return;
     }
@@ -248,14 +250,19 @@ final class Pull {
   }
 
   private boolean store(
-      PreferenceLists lists, long answeredBytes, ByteBuffer buffer, int items, int end) {
+      PreferenceLists lists,
+      Shelf shelf,
+      long answeredBytes,
+      ByteBuffer buffer,
+      int items,
+      int end) {
     if (answeredBytes <= 0 || answeredBytes > wantedEnd - wantedFrom) {
       return false;
     }
     for (int op = items; op < end; op += RegisterOp.bytes(buffer, op)) {
       Bytes.copy(buffer, op, scratch, 0, RegisterOp.bytes(buffer, op));
       setKind(lists, scratch, 0);
-      long index = log.append(scratch, 0);
+      long index = log.append(scratch, 0, overdraws(shelf, scratch, 0));
       if (index == LocalLog.NO_ROOM) {
         skip(scratch, 0);
       }
@@ -266,6 +273,18 @@ final class Pull {
     }
     state = State.STORING;
     return true;
+  }
+
+  /**
+   * A full disk takes the values without which it can't drop its tombstones, until one does not
+   * fit.
+   */
+  private boolean overdraws(Shelf shelf, ByteBuffer buffer, int op) {
+    long horizon = shelf.note.horizons().closed();
+    return closed >= horizon
+        && RegisterOp.time(buffer, op) <= horizon
+        && shelf.oldestTombstone() <= horizon
+        && log.mayOverdraw(RegisterOp.bytes(buffer, op));
   }
 
   private void skip(ByteBuffer buffer, int op) {

@@ -64,7 +64,7 @@ final class LocalGroup implements LocalLog, ApplyScheduler.Hosted, Applier.Write
   }
 
   @Override
-  public long append(ByteBuffer buffer, int op) {
+  public long append(ByteBuffer buffer, int op, boolean overdraws) {
     if (!isReady()) {
       return NO_ROOM;
     }
@@ -76,7 +76,7 @@ final class LocalGroup implements LocalLog, ApplyScheduler.Hosted, Applier.Write
         RegisterOp.keyLength(buffer, op),
         RegisterOp.valueLength(buffer, op));
     proposal.set(EntryCodec.REGISTER_OP, buffer, op, RegisterOp.bytes(buffer, op));
-    if (!gate.appendLocal(proposal, growth, hasValue)) {
+    if (!gate.appendLocal(proposal, growth, hasValue && !overdraws)) {
       awaitsMemory(RegisterOp.bytes(buffer, op)); // requests a memtable flush
       return NO_ROOM;
     }
@@ -93,6 +93,11 @@ final class LocalGroup implements LocalLog, ApplyScheduler.Hosted, Applier.Write
   @Override
   public long freeBytes() {
     return Math.max(0, slabs.bytesAboveReserve() + slabs.relief().freeableBytes());
+  }
+
+  @Override
+  public boolean mayOverdraw(int bytes) {
+    return isDiskFull() && gate.mayOverdraw(bytes);
   }
 
   @Override

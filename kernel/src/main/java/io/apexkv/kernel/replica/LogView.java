@@ -43,6 +43,9 @@ public interface LogView {
   /** How many more value bytes fit on disk, in snapshots. */
   long valueHeadroomBytes();
 
+  /** How many value bytes a full disk may still take, if that lets it free more. */
+  long overdraftBytes();
+
   /** Whether the disk has no space for more log, or for more data. */
   boolean isFull();
 }

@@ -194,6 +194,11 @@ public final class ProposalGate {
     return !raft.fullDisks(clock.nowNanos(), true).isEmpty();
   }
 
+  /** See {@link LogView#overdraftBytes}. */
+  boolean mayOverdraw(int bytes) {
+    return budgets.mayOverdraw(bytes);
+  }
+
   /** Releases an entry's reserved growth: it is applied, or never will be by this leader. */
   void settle(int growthBytes) {
     budgets.accepted(-growthBytes);

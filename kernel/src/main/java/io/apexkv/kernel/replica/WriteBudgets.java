@@ -98,6 +98,10 @@ public final class WriteBudgets {
             && (acceptedBytes + requestBytes <= log.valueHeadroomBytes() || log.isFull()));
   }
 
+  boolean mayOverdraw(int bytes) {
+    return acceptedBytes + bytes <= log.overdraftBytes();
+  }
+
   /** Counts accepted value bytes; negative when they are applied or discarded. */
   void accepted(int bytes) {
     acceptedBytes += bytes;

@@ -3,7 +3,9 @@ package io.apexkv.kernel.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.kernel.kit.Configs;
 import io.apexkv.kernel.map.Holding;
+import io.apexkv.kernel.store.wal.Superblock;
 import org.junit.jupiter.api.Test;
 
 /** A quorum copy on a full disk. */
@@ -32,5 +34,26 @@ final class FullCopyTest {
 
     assertEquals(0, full.traced("DISK_HAS_ROOM"));
     assertEquals("-", carts.get(3, "own"));
+  }
+
+  @Test
+  void aFullDiskTakesTheValueThatBlocksForgetting() {
+    MiniCluster cluster = new MiniCluster(3, 1);
+    cluster.raiseLevel(3);
+    cluster.electAll();
+    MiniKeyspace carts = MiniKeyspace.carts(new MiniOperator(cluster), false);
+    assertEquals("-", carts.put(3, "own", "value"));
+    MiniServer full = cluster.server(3);
+    full.diskBytes =
+        2L * (Superblock.FILE_BYTES + Configs.SMALL.walSegmentBytes()) + 4 * 65_536 - 1;
+    cluster.await(() -> full.traced("DISK_FULL") > 0, "the disk is one byte too small");
+
+    assertEquals("-", carts.put(1, "missed", "value"));
+    assertEquals("-", carts.delete(1, "own"));
+    cluster.await(() -> carts.holding(3).tombstones() == 1, "it deletes the key that it has");
+    cluster.await(() -> carts.sum(Holding::tombstones) == 0, "the tombstones are forgotten");
+
+    assertEquals(1, carts.holding(3).keys());
+    assertEquals(0, full.traced("DISK_HAS_ROOM"));
   }
 }

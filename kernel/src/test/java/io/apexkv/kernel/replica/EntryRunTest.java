@@ -56,6 +56,11 @@ class EntryRunTest {
     }
 
     @Override
+    public long overdraftBytes() {
+      return 0;
+    }
+
+    @Override
     public long valueHeadroomBytes() {
       return Long.MAX_VALUE;
     }

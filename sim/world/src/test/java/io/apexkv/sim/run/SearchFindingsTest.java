@@ -12,7 +12,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SearchFindingsTest {
   @ParameterizedTest
   @ValueSource(
-      strings = {"ballast-in-a-loop", 
+      strings = {
+        "tombstones-behind-a-missed-value",
+        "ballast-in-a-loop",
         "scrub-restarted-forever",
         "spare-log-file-on-a-full-disk",
         "ballast-for-a-range-deletion",

@@ -65,7 +65,8 @@ public final class DiskSpaceFeature implements Feature, WorldObserver {
 
   @Override
   public void flushed(SimNode node) {
-    if (node.disk().repeatedCreations(FileId.Kind.BALLAST) > MAX_RECREATIONS && context.isOn(NAME)) {
+    if (node.disk().repeatedCreations(FileId.Kind.BALLAST) > MAX_RECREATIONS
+        && context.isOn(NAME)) {
       throw new Violation(NAME, "node " + node.id() + " keeps creating and deleting its ballast");
     }
   }
