@@ -349,10 +349,7 @@ public final class Kernel implements Inputs {
       repair.logDoubt.flush(nowNanos);
       freeLog(nowNanos);
       followMap(nowNanos);
-      repair.scrubs.flush(nowNanos);
-      repair.ranges.flush(nowNanos);
-      repair.salvages.flush(nowNanos);
-      repair.healing.flush(nowNanos);
+      repair.flush(nowNanos);
     }
     if (wal.idle()) {
       groups.stage(raft.log);
@@ -421,9 +418,7 @@ public final class Kernel implements Inputs {
         Math.min(
             deadline, Math.min(cluster.gossip.nextDeadlineNanos(), clocks.nextDeadlineNanos()));
     if (!cluster.ending.hasBegun()) {
-      deadline = Math.min(deadline, repair.scrubs.nextDeadlineNanos());
-      deadline = Math.min(deadline, repair.ranges.nextDeadlineNanos());
-      deadline = Math.min(deadline, repair.salvages.nextDeadlineNanos());
+      deadline = Math.min(deadline, repair.nextDeadlineNanos());
       deadline = Math.min(deadline, cluster.membership.nextDeadlineNanos());
       deadline = Math.min(deadline, logEnd.nextDeadlineNanos());
     }

@@ -38,6 +38,7 @@ final class RepairSubsystem {
   final Salvages salvages;
   final ScrubScheduler scrubs;
   final LogLossRecovery logDoubt;
+  private final Wal wal;
 
   RepairSubsystem(
       NodeContext node,
@@ -48,7 +49,7 @@ final class RepairSubsystem {
     Config config = node.config();
     KernelClock clock = node.clock();
     RepairTracker repairs = node.repairs();
-    Wal wal = storage.wal;
+    wal = storage.wal;
     Snapshots snapshots = storage.snapshots;
     Outbox outbox = raft.outbox;
     Transfers transfers = raft.transfers;
@@ -73,10 +74,11 @@ final class RepairSubsystem {
             maps,
             replicas.keyspaces,
             epochs,
+            healing,
             repairs);
     ranges =
         new RangeRepair(
-            config, groups, wal, maps, storage.lsm, outbox, healing, copies, transfers, repairs);
+            config, groups, wal, maps, storage.lsm, outbox, healing, transfers, repairs);
     ConsistencyCheckScheduler passes =
         new ConsistencyCheckScheduler(config, clock, replicas.services, maps);
     scrubs =
@@ -103,9 +105,25 @@ final class RepairSubsystem {
     logDoubt = new LogLossRecovery(config, groups, wal, repairs, healing::refill);
   }
 
+  /** Runs after entries are applied and before the log is staged, except during shutdown. */
+  void flush(long nowNanos) {
+    scrubs.flush(nowNanos);
+    copies.flush(nowNanos, wal.notes().level());
+    ranges.flush(nowNanos);
+    salvages.flush(nowNanos);
+    healing.flush(nowNanos);
+  }
+
+  long nextDeadlineNanos() {
+    return Math.min(
+        Math.min(scrubs.nextDeadlineNanos(), copies.nextDeadlineNanos()),
+        Math.min(ranges.nextDeadlineNanos(), salvages.nextDeadlineNanos()));
+  }
+
   /** The corrupt ranges of all local replicas and quorum copies, the lost ranges first. */
   List<CorruptRange> corruptRanges() {
     List<CorruptRange> all = new ArrayList<>(salvages.ranges());
+    all.addAll(copies.gaps());
     all.addAll(copies.ranges());
     all.sort(Comparator.comparing(range -> !range.isLost()));
     return all;

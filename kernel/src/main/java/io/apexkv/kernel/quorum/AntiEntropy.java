@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
@@ -74,6 +75,7 @@ final class AntiEntropy {
   private final Registers registers;
   private final Pull pull;
   private final List<Source> sources = new ArrayList<>();
+  private final TreeMap<Integer, List<Source>> sourcesByKeyspace = new TreeMap<>();
   private @Nullable Source current;
 
   AntiEntropy(
@@ -96,6 +98,7 @@ final class AntiEntropy {
   /** A keyspace has other lists; null if it is gone. */
   void replace(int keyspace, @Nullable PreferenceLists lists) {
     sources.removeIf(source -> source.lists.keyspace.id() == keyspace);
+    sourcesByKeyspace.remove(keyspace);
     if (current != null && current.lists.keyspace.id() == keyspace) {
       current = null;
     }
@@ -108,8 +111,13 @@ final class AntiEntropy {
       long shared = lists.held & lists.keyspace.partitionsHeldBy(server);
       if (shared != 0 && server != config.node()) {
         sources.add(new Source(lists, server, shared, clock.nowNanos()));
+        sourcesByKeyspace.computeIfAbsent(keyspace, _ -> new ArrayList<>()).add(sources.getLast());
       }
     }
+  }
+
+  private List<Source> sourcesOf(PreferenceLists lists) {
+    return sourcesByKeyspace.getOrDefault(lists.keyspace.id(), List.of());
   }
 
   /** Notes who is away, and begins the pull that has been due longest. */
@@ -176,16 +184,16 @@ final class AntiEntropy {
   /** How many of this server's copies of a keyspace may lack writes. */
   int differing(PreferenceLists lists) {
     long stale = 0;
-    for (Source source : sources) {
-      stale |= source.lists == lists ? source.stale : 0;
+    for (Source source : sourcesOf(lists)) {
+      stale |= source.stale;
     }
     return Long.bitCount(stale);
   }
 
   /** Whether this server lacks writes of a keyspace because its memory is full. */
   boolean isFull(PreferenceLists lists) {
-    for (Source source : sources) {
-      if (source.lists == lists && source.foundNoRoom) {
+    for (Source source : sourcesOf(lists)) {
+      if (source.foundNoRoom) {
         return true;
       }
     }
@@ -194,8 +202,8 @@ final class AntiEntropy {
 
   /** Whether this server has pulled from all sources after they had closed a time. */
   boolean isCaughtUp(PreferenceLists lists, long closed) {
-    for (Source source : sources) {
-      if (source.lists == lists && source.closed < closed) {
+    for (Source source : sourcesOf(lists)) {
+      if (source.closed < closed) {
         return false;
       }
     }
@@ -204,8 +212,8 @@ final class AntiEntropy {
 
   /** Whether only omitted tombstones keep this server from being {@link #isCaughtUp}. */
   boolean lacksOnlyTombstones(PreferenceLists lists, long closed) {
-    for (Source source : sources) {
-      if (source.lists == lists && source.valuesClosed < closed) {
+    for (Source source : sourcesOf(lists)) {
+      if (source.valuesClosed < closed) {
         return false;
       }
     }
@@ -221,8 +229,8 @@ final class AntiEntropy {
     for (long left = lists.coming; left != 0; left &= left - 1) {
       int pulled = 0;
       int awaited = 0;
-      for (Source source : sources) {
-        if (source.lists == lists && (source.partitions & Long.lowestOneBit(left)) != 0) {
+      for (Source source : sourcesOf(lists)) {
+        if ((source.partitions & Long.lowestOneBit(left)) != 0) {
           pulled += source.closed >= 0 ? 1 : 0;
           awaited += source.closed < 0 && !isLost(source.server) ? 1 : 0;
         }
@@ -254,8 +262,8 @@ final class AntiEntropy {
 
   /** Whether it has taken all writes of all reachable sources. */
   boolean hasPulledAll(PreferenceLists lists) {
-    for (Source source : sources) {
-      if (source.lists == lists && source.isReachable() && source.damaged == null) {
+    for (Source source : sourcesOf(lists)) {
+      if (source.isReachable() && source.damaged == null) {
         return false;
       }
     }
@@ -272,8 +280,8 @@ final class AntiEntropy {
       int all = 0;
       int helping = 0;
       int awaited = 0;
-      for (Source source : sources) {
-        if (source.lists == lists && (source.partitions & Long.lowestOneBit(left)) != 0) {
+      for (Source source : sourcesOf(lists)) {
+        if ((source.partitions & Long.lowestOneBit(left)) != 0) {
           all++;
           helping += helps.test(source) ? 1 : 0;
           awaited += helps.test(source) || isLost(source.server) ? 0 : 1;

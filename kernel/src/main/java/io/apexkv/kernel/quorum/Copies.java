@@ -41,6 +41,17 @@ final class Copies {
     void answered(int server, long id, CopyAnswer answer, ByteBuffer buffer, int op);
   }
 
+  /** Continues an operation after a disk lookup. Returns the answer that is still to be sent. */
+  private interface LookupHandler {
+    @Nullable
+    CopyAnswer handle(@Nullable ValueRef found);
+  }
+
+  /**
+   * A coordinator's read, with the horizon and {@link DamagedLeaves#untrustedUpTo} at its start.
+   */
+  private record Read(int server, long id, long forgotten, long untrusted) {}
+
   private final Knobs knobs;
   private final Config config;
   private final StampClock stamps;
@@ -178,25 +189,18 @@ final class Copies {
     if (presence == Presence.PRESENT) {
       return write(server, id, buffer, op);
     }
-    if (presence == Presence.ABSENT || !knobs.allows(Knob.QUORUM_DISK_READS, coldReads)) {
+    if (presence == Presence.ABSENT) {
       return CopyAnswer.NO_ROOM;
     }
     ByteBuffer copy = KeySpan.copyOf(buffer, op, RegisterOp.bytes(buffer, op));
-    coldReads++;
-    registers.read(
+    return lookUpCold(
+        server,
+        id,
         copy,
-        0,
-        false,
         found ->
-            endColdRead(
-                server,
-                id,
-                copy,
-                found == null || registers.isRefilling()
-                    ? CopyAnswer.NO_ROOM
-                    : write(server, id, copy, 0)),
-        () -> endColdRead(server, id, copy, CopyAnswer.NOT_READY));
-    return null;
+            found == null || registers.isRefilling()
+                ? CopyAnswer.NO_ROOM
+                : write(server, id, copy, 0));
   }
 
   /** The log is given up, so the writes in it get no answer. */
@@ -222,38 +226,43 @@ final class Copies {
     if (refusal != null) {
       return refusal;
     }
-    long forgotten = note.horizons().forgotten();
-    long untrusted = registers.untrustedUpTo(buffer, op);
+    Read read =
+        new Read(server, id, note.horizons().forgotten(), registers.untrustedUpTo(buffer, op));
     return switch (registers.find(buffer, op, RegisterOp.needsValue(buffer, op), item)) {
-      case PRESENT -> tell(server, id, forgotten, untrusted, buffer, op, item);
-      case ABSENT -> tell(server, id, forgotten, untrusted, buffer, op, null);
-      case UNKNOWN ->
-          readCold(
-              server, id, forgotten, KeySpan.copyOf(buffer, op, RegisterOp.headBytes(buffer, op)));
+      case PRESENT -> tell(read, buffer, op, item);
+      case ABSENT -> tell(read, buffer, op, null);
+      case UNKNOWN -> readCold(read, KeySpan.copyOf(buffer, op, RegisterOp.headBytes(buffer, op)));
     };
   }
 
   /** The answer tells the state of now, like one that the network has delayed. */
-  private @Nullable CopyAnswer readCold(int server, long id, long forgotten, ByteBuffer op) {
+  private @Nullable CopyAnswer readCold(Read read, ByteBuffer op) {
+    return lookUpCold(
+        read.server,
+        read.id,
+        op,
+        found -> {
+          if (read.server == config.node()) {
+            return tell(read, op, 0, found);
+          }
+          out.begin(read.server, PeerFrame.ASK_ANSWER);
+          CopyAnswer refusal = tell(read, op, 0, found);
+          out.end();
+          return refusal;
+        });
+  }
+
+  /** Starts a disk lookup of an operation's key, or returns a refusal. */
+  private @Nullable CopyAnswer lookUpCold(int server, long id, ByteBuffer op, LookupHandler then) {
     if (!knobs.allows(Knob.QUORUM_DISK_READS, coldReads)) {
       return CopyAnswer.NO_ROOM;
     }
     coldReads++;
-    long untrusted = registers.untrustedUpTo(op, 0);
     registers.read(
         op,
         0,
-        RegisterOp.needsValue(op, 0),
-        found -> {
-          if (server != config.node()) {
-            out.begin(server, PeerFrame.ASK_ANSWER);
-          }
-          CopyAnswer refusal = tell(server, id, forgotten, untrusted, op, 0, found);
-          if (server != config.node()) {
-            out.end();
-          }
-          endColdRead(server, id, op, refusal);
-        },
+        RegisterOp.kind(op, 0).isRead() && RegisterOp.needsValue(op, 0),
+        found -> endColdRead(server, id, op, then.handle(found)),
         () -> endColdRead(server, id, op, CopyAnswer.NOT_READY));
     return null;
   }
@@ -265,30 +274,20 @@ final class Copies {
     }
   }
 
-  /**
-   * Answers a read with what was found, or returns a refusal.
-   *
-   * @param untrusted {@link DamagedLeaves#untrustedUpTo} at the start of the read
-   */
+  /** Answers a read with what was found, or returns a refusal. */
   private @Nullable CopyAnswer tell(
-      int server,
-      long id,
-      long forgotten,
-      long untrusted,
-      ByteBuffer buffer,
-      int op,
-      @Nullable ValueRef found) {
-    if ((found == null ? DamagedLeaves.ABSENT : found.changed()) <= untrusted) {
+      Read read, ByteBuffer buffer, int op, @Nullable ValueRef found) {
+    if ((found == null ? DamagedLeaves.ABSENT : found.changed()) <= read.untrusted) {
       return CopyAnswer.CORRUPT;
     }
     RegisterOp.Kind kind = RegisterOp.kind(buffer, op);
     boolean has = found != null;
     item.set(found == null ? item : found);
     boolean isNewer = has && RegisterOp.compare(buffer, op, item) < 0;
-    boolean isOwn = server == config.node();
+    boolean isOwn = read.server == config.node();
     int bytes = isNewer ? RegisterOp.bytes(item, true) : RegisterOp.STAMP_BYTES;
     CopyAnswer answer = has ? CopyAnswer.HAS : CopyAnswer.LACKS;
-    int at = isOwn ? 0 : addRow(id, answer, bytes);
+    int at = isOwn ? 0 : addRow(read.id, answer, bytes);
     if (at < 0) {
       return CopyAnswer.NO_ROOM;
     }
@@ -298,10 +297,10 @@ final class Copies {
     } else if (has) {
       putStamp(target, at, kind, item.changed(), RegisterOp.origin(item));
     } else {
-      putStamp(target, at, kind, forgotten, Stamp.ABSENT);
+      putStamp(target, at, kind, read.forgotten, Stamp.ABSENT);
     }
     if (isOwn) {
-      own.answered(server, id, answer, target, at);
+      own.answered(read.server, read.id, answer, target, at);
     }
     return null;
   }

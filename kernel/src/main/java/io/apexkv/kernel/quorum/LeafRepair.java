@@ -5,7 +5,9 @@ import io.apexkv.kernel.CorruptRange;
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.Holding;
 import io.apexkv.kernel.map.Keyspace;
+import io.apexkv.kernel.map.KeyspaceReport;
 import io.apexkv.kernel.map.KeyspaceTable;
 import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.store.BucketDigests;
@@ -34,6 +36,7 @@ import java.util.function.Predicate;
  */
 public final class LeafRepair {
 
+  private final int node;
   private final Knobs knobs;
   private final PlacementView copyMap;
   private final LocalLog log;
@@ -43,13 +46,14 @@ public final class LeafRepair {
   private final LeafDigests digests;
 
   LeafRepair(
-      Knobs knobs,
+      Config config,
       PlacementView copyMap,
       LocalLog log,
       Registers registers,
       Neighbours neighbours,
       AntiEntropy antiEntropy) {
-    this.knobs = knobs;
+    node = config.node();
+    knobs = config.knobs();
     this.copyMap = copyMap;
     this.log = log;
     this.registers = registers;
@@ -60,6 +64,47 @@ public final class LeafRepair {
 
   public BucketDigests digests() {
     return digests;
+  }
+
+  /** A suspended server is away for the others, so they do not take its copies for intact. */
+  public void setSuspended(boolean isSuspended) {
+    registers.setSuspended(isSuspended);
+  }
+
+  /** Whether each partition of this server has a copy on a reachable, undamaged server. */
+  public boolean hasIntactPeers() {
+    for (long keyspace : registers.keyspaces()) {
+      PreferenceLists lists = copyMap.placed().get(keyspace);
+      if (lists == null
+          ? !copyMap.map().keyspaces().isDropped((int) keyspace)
+          : !hasIntactPeers(lists)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private boolean hasIntactPeers(PreferenceLists lists) {
+    long uncovered = lists.held & ~lists.coming;
+    for (ServerRow server : lists.servers()) {
+      KeyspaceReport report = server.id() == node ? null : neighbours.reportOf(server.id());
+      Holding holding = report == null ? null : report.holding(lists.keyspace.id());
+      // During a move, an undamaged server may be unfilled because it waits for this server.
+      if (holding != null && (holding.steps().isFilled() || lists.keyspace.isMoving())) {
+        uncovered &= ~lists.keyspace.partitionsHeldBy(server.id());
+      }
+    }
+    return uncovered == 0 && !lists.isBeyondRefill();
+  }
+
+  /** Whether a server that was not declared lost is silent. */
+  public boolean isAnyServerAway() {
+    for (ServerRow server : copyMap.map().servers()) {
+      if (server.state() != ServerRow.State.LOST && neighbours.reportOf(server.id()) == null) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Whether any step is left. */
@@ -198,13 +243,8 @@ public final class LeafRepair {
 
   /** Whether no server is away, and all that serve the keyspace have supplied their writes. */
   private boolean hasPulledAll(int keyspace) {
-    for (ServerRow server : copyMap.map().servers()) {
-      if (server.state() != ServerRow.State.LOST && neighbours.reportOf(server.id()) == null) {
-        return false;
-      }
-    }
     PreferenceLists lists = fencedLists(keyspace);
-    return lists != null && antiEntropy.hasPulledAll(lists);
+    return lists != null && !isAnyServerAway() && antiEntropy.hasPulledAll(lists);
   }
 
   private @Nullable PreferenceLists fencedLists(int keyspace) {

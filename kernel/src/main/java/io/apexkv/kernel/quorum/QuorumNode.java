@@ -109,7 +109,7 @@ public final class QuorumNode {
     Pull pull = new Pull(config, clock, stamps, log, tombstones, registers, out, scratch);
     antiEntropy = new AntiEntropy(config, clock, traces, copyMap, log, registers, pull);
     cleaner = new Cleaner(config, clock, traces, copyMap, log, registers, scratch);
-    leafRepair = new LeafRepair(config.knobs(), copyMap, log, registers, neighbours, antiEntropy);
+    leafRepair = new LeafRepair(config, copyMap, log, registers, neighbours, antiEntropy);
     inventory = new Inventory(config, clock, stamps, copyMap, log, registers, scratch, antiEntropy);
   }
 

@@ -45,6 +45,7 @@ final class Registers {
   private long hintBytes;
   private long absentKeyTombstoneBytes;
   private boolean isRefilling;
+  private boolean isSuspended;
 
   /** The count in progress, if any. */
   private @Nullable CopyCount count;
@@ -110,9 +111,13 @@ final class Registers {
     isRefilling = refills;
   }
 
+  void setSuspended(boolean suspended) {
+    isSuspended = suspended;
+  }
+
   /** Whether others may rely on a keyspace here. If not, this server is away for them. */
   boolean counts(int keyspace) {
-    return !note(keyspace).isLost() && isReady.getAsBoolean() && !isRefilling;
+    return !isSuspended && !note(keyspace).isLost() && isReady.getAsBoolean() && !isRefilling;
   }
 
   /** A keyspace's shelf, if it has one and this server {@link #counts}; else null. */

@@ -10,15 +10,19 @@ import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.TimerQueue;
 import io.apexkv.kernel.quorum.LeafRepair;
+import io.apexkv.kernel.quorum.QuorumNode;
 import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.raft.Groups;
 import io.apexkv.kernel.replica.KeyspaceService;
 import io.apexkv.kernel.replica.MapService;
+import io.apexkv.kernel.store.DamagedRange;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.lsm.GroupRepair;
 import io.apexkv.kernel.store.lsm.LsmStore;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.snapshot.Snapshots;
+import io.apexkv.kernel.wire.ClusterLevel;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
@@ -26,6 +30,9 @@ import java.util.Objects;
  * Drives and reports the repair of corrupt table blocks in the local group. The unreadable keys are
  * dropped without any peer, so the log never waits for another server, not even during replay.
  * {@link LeafRepair} then restores them.
+ *
+ * <p>A large loss is the exception: the file may return, and dropping it hides many older values.
+ * The server suspends itself until it sees intact peers, or an operator gives the range up.
  */
 public final class QuorumBlockRepair {
 
@@ -46,6 +53,7 @@ public final class QuorumBlockRepair {
   private final KeyspaceService keyspaces;
   private final EpochAdvancer epochs;
 
+  private final StateRepair states;
   private final RepairTracker repairs;
   private final StallDetector stallDetector;
   private long stepAtNanos = TimerQueue.NONE;
@@ -55,6 +63,8 @@ public final class QuorumBlockRepair {
 
   private boolean isStuck;
   private boolean hasRequestedEpochs;
+  private boolean hasLargeLoss;
+  private boolean mayDropLargeLoss;
 
   /** See {@link LeafRepair#appendBarrier}; 0 until it is appended. */
   private long barrierIndex;
@@ -68,6 +78,7 @@ public final class QuorumBlockRepair {
       MapService maps,
       KeyspaceService keyspaces,
       EpochAdvancer epochs,
+      StateRepair states,
       RepairTracker repairs) {
     this.timing = timing;
     this.life = life;
@@ -77,19 +88,44 @@ public final class QuorumBlockRepair {
     this.maps = maps;
     this.keyspaces = keyspaces;
     this.epochs = epochs;
+    this.states = states;
 
     this.repairs = repairs;
     stallDetector = new StallDetector(timing);
   }
 
-  /** See {@link GroupRepair#dropGaps}. */
-  boolean dropGaps(long nowNanos, GroupRepair repair) {
+  /** Runs after entries are applied and before the log is staged, except during shutdown. */
+  public void flush(long nowNanos, int level) {
+    GroupRepair repair =
+        hasLargeLoss || !lsm.activeRepairs().isEmpty() ? lsm.repairOf(GROUP) : null;
+    if (repair != null && keyspaces.node() != null) {
+      hasLargeLoss = repair.hasLargeLoss();
+      mayDropLargeLoss &= hasLargeLoss;
+      leaves().setSuspended(hasLargeLoss);
+      boolean hasGaps = !repair.openPatches().isEmpty() && !groups.group(GROUP).view().isLoading();
+      if (hasGaps && (level < ClusterLevel.THREE || !dropGaps(nowNanos, repair))) {
+        states.discardState(DamagedPart.TABLE, GROUP, 0);
+      }
+    }
+    repairLeaves(nowNanos);
+  }
 
+  /** Returns false if the local group must be rebuilt instead. */
+  private boolean dropGaps(long nowNanos, GroupRepair repair) {
+    if (hasLargeLoss && !mayDropLargeLoss) {
+      if (maps.version() == 0 || maps.isReplaying()) {
+        return true;
+      }
+      mayDropLargeLoss = leaves().hasIntactPeers();
+      // A keyspace with R or W of 1 waits for an operator, and must not hold up the others.
+      QuorumNode node = Objects.requireNonNull(keyspaces.node());
+      return !node.isAnyBeyondRefill(Integer.MAX_VALUE) || node.isRefillInVain();
+    }
     stepAtNanos = Math.min(stepAtNanos, nowNanos + SCAN_PAUSE_NANOS);
     return repair.dropGaps(leaves().digests());
   }
 
-  void flush(long nowNanos) {
+  private void repairLeaves(long nowNanos) {
     boolean isDue =
         stepAtNanos == TimerQueue.NONE
             ? keyspaces.node() != null && leaves().isActive()
@@ -172,7 +208,7 @@ public final class QuorumBlockRepair {
     isStuck = false;
   }
 
-  long nextDeadlineNanos() {
+  public long nextDeadlineNanos() {
     return stepAtNanos;
   }
 
@@ -181,9 +217,26 @@ public final class QuorumBlockRepair {
     return report == null ? List.of() : leaves().ranges(isStuck);
   }
 
+  /** The gaps that are not dropped yet. */
+  public List<CorruptRange> gaps() {
+    List<CorruptRange> gaps = new ArrayList<>();
+    for (DamagedRange range : lsm.damagedRanges()) {
+      if (range.group() == GROUP) {
+        boolean isLost =
+            range.isStuck() && hasLargeLoss && !mayDropLargeLoss && !leaves().isAnyServerAway();
+        gaps.add(
+            new CorruptRange(GROUP, range.span().lower(), range.span().upper(), isLost, false));
+      }
+    }
+    return gaps;
+  }
+
   /** Accepts the loss in those parts of a range that are reported as lost. */
   public void giveUp(KeySpan span) {
-    if (isStuck) {
+    if (hasLargeLoss) {
+      mayDropLargeLoss |=
+          gaps().contains(new CorruptRange(GROUP, span.lower(), span.upper(), true, false));
+    } else if (isStuck) {
       leaves().giveUp(span);
     }
   }

@@ -76,7 +76,6 @@ public final class RangeRepair implements PeerReceiver, LostStateRecovery.Observ
   private final LsmStore lsm;
   private final Outbox outbox;
   private final StateRepair stateRepair;
-  private final QuorumBlockRepair copies;
   private final Transfers transfers;
   private final RepairTracker repairs;
   private final long timeoutNanos;
@@ -93,7 +92,6 @@ public final class RangeRepair implements PeerReceiver, LostStateRecovery.Observ
       LsmStore lsm,
       Outbox outbox,
       StateRepair stateRepair,
-      QuorumBlockRepair copies,
       Transfers transfers,
       RepairTracker repairs) {
     this.config = config;
@@ -103,7 +101,6 @@ public final class RangeRepair implements PeerReceiver, LostStateRecovery.Observ
     this.lsm = lsm;
     this.outbox = outbox;
     this.stateRepair = stateRepair;
-    this.copies = copies;
     this.transfers = transfers;
     this.repairs = repairs;
     timeoutNanos = config.timing().electionTimeoutNanos();
@@ -111,7 +108,6 @@ public final class RangeRepair implements PeerReceiver, LostStateRecovery.Observ
 
   /** Runs after entries are applied and before the log is staged, except during shutdown. */
   public void flush(long nowNanos) {
-    copies.flush(nowNanos);
     if (watched.isEmpty() && lsm.activeRepairs().isEmpty()) {
       return;
     }
@@ -123,7 +119,9 @@ public final class RangeRepair implements PeerReceiver, LostStateRecovery.Observ
           watched.computeIfAbsent(
               repair.group(), id -> new Watched(repair, groups.group(id), config.timing()));
       if (!groups.isDropped(each.group) && !each.group.view().isLoading()) {
-        request(nowNanos, each);
+        if (repair.group() != Config.LOCAL_GROUP) {
+          request(nowNanos, each);
+        }
         monitor(nowNanos, each, isRound);
       }
     }
@@ -144,12 +142,6 @@ public final class RangeRepair implements PeerReceiver, LostStateRecovery.Observ
     GroupView view = each.group.view();
     List<GapPatch> patches = each.repair.openPatches();
     boolean canFetch = wal.notes().level() >= ClusterLevel.THREE;
-    if (view.group() == Config.LOCAL_GROUP) {
-      if (!patches.isEmpty() && !(canFetch && copies.dropGaps(nowNanos, each.repair))) {
-        stateRepair.discardState(DamagedPart.TABLE, Config.LOCAL_GROUP, 0);
-      }
-      return;
-    }
     each.repair.setPeers(peersOf(view));
     // In a new term, disaster recovery may have replaced the entries that a held page reflects.
     if (each.term != view.term() || (each.repair.isBlocked() && nowNanos >= each.holdsUntilNanos)) {
@@ -190,8 +182,8 @@ public final class RangeRepair implements PeerReceiver, LostStateRecovery.Observ
 
   private boolean needsWholeState(Watched each) {
     return wal.notes().level() < ClusterLevel.THREE
-        && each.repair.group() != Config.LOCAL_GROUP
         && !each.repair.openPatches().isEmpty()
+        && each.repair.group() != Config.LOCAL_GROUP
         && !isAlone(each.group.view());
   }
 
@@ -245,7 +237,7 @@ public final class RangeRepair implements PeerReceiver, LostStateRecovery.Observ
   }
 
   public long nextDeadlineNanos() {
-    return Math.min(copies.nextDeadlineNanos(), watched.isEmpty() ? TimerQueue.NONE : roundAtNanos);
+    return watched.isEmpty() ? TimerQueue.NONE : roundAtNanos;
   }
 
   /** Takes RANGE_WANTED and RANGE_PAGE. */

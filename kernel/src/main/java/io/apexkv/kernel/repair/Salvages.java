@@ -1,5 +1,6 @@
 package io.apexkv.kernel.repair;
 
+import io.apexkv.kernel.Config;
 import io.apexkv.kernel.CorruptRange;
 import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.StallDetector;
@@ -280,6 +281,9 @@ public final class Salvages implements Salvage.Arbiter, LostStateRecovery.Observ
   public List<CorruptRange> ranges() {
     List<CorruptRange> ranges = new ArrayList<>();
     for (DamagedRange range : lsm.damagedRanges()) {
+      if (range.group() == Config.LOCAL_GROUP) {
+        continue; // see QuorumBlockRepair
+      }
       GroupService service = services.find(range.group());
       boolean isBlocked = service != null && service.state().engine().isBlocked();
       ranges.add(

@@ -20,6 +20,7 @@ import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ScanRange;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
@@ -229,17 +230,73 @@ final class LeafRepairTest {
         model.keySet().stream().filter(key -> !carts.get(1, key).equals(model.get(key))).toList();
     assertTrue(lost.size() <= 5, "at most a block: " + lost);
 
-    MiniClient.Payload salvage = new MiniClient.Payload().u64(Config.LOCAL_GROUP);
-    List<KeySpan> spans =
-        ranges.stream().map(range -> new KeySpan(range.from(), range.to(), false)).toList();
-    for (byte each : new Salvage(0, spans).encode().array()) {
-      salvage.u8(each);
-    }
-    operator.client(1).ask(ClientCommand.SALVAGE, salvage);
+    giveUp(1, ranges);
     lost.forEach(model::remove);
     assertHeals();
     cluster.restartAll();
     carts.awaitServed();
     assertEquals("-", carts.get(1, "key1"));
+  }
+
+  private void giveUp(int node, List<CorruptRange> ranges) {
+    List<KeySpan> spans =
+        ranges.stream().map(range -> new KeySpan(range.from(), range.to(), false)).toList();
+    operator
+        .client(node)
+        .ask(
+            ClientCommand.SALVAGE,
+            new MiniClient.Payload().u64(Config.LOCAL_GROUP).raw(new Salvage(0, spans).encode()));
+  }
+
+  /** Writes until both snapshots name all tables, and the log no longer has their keys. */
+  private void truncateLogs() {
+    for (MiniServer server : cluster.servers) {
+      long snapshots = server.traced("SNAPSHOT_WRITTEN");
+      while (server.traced("SNAPSHOT_WRITTEN") < snapshots + 4
+          || server.kernel.view(Config.LOCAL_GROUP).firstIndex() == 1) {
+        put("hot", "v".repeat(3000));
+      }
+    }
+    cluster.run(100);
+  }
+
+  /** Removes the tables that have a key, and returns the action that puts them back. */
+  private Runnable removeTable(int node, String key) {
+    MiniServer server = cluster.server(node);
+    Map<FileId, byte[]> removed = new TreeMap<>(server.files);
+    removed.keySet().retainAll(server.kernel.neededTables());
+    removed
+        .values()
+        .removeIf(
+            bytes -> !new String(bytes, StandardCharsets.ISO_8859_1).contains("<" + key + " "));
+    assertTrue(server.files.keySet().removeAll(removed.keySet()));
+    return () -> server.files.putAll(removed);
+  }
+
+  @Test
+  void twoServersThatLoseATableWaitForTheThirdAndHeal() {
+    start(3, 2, 2);
+    truncateLogs();
+    removeTable(1, "key1");
+    removeTable(2, "key2");
+    cluster.restartAll();
+    cluster.isolate(cluster.server(3));
+    assertEquals(List.of(), awaitStuckRanges(1), "nothing is dropped");
+    cluster.healAll();
+    assertHeals();
+  }
+
+  @Test
+  void withoutAnIntactServerNothingIsDroppedSoTheFilesCanReturn() {
+    start(3, 2, 2);
+    truncateLogs();
+    List<Runnable> undo =
+        List.of(removeTable(1, "key1"), removeTable(2, "key1"), removeTable(3, "key1"));
+    cluster.restartAll();
+    assertEquals(List.of(), awaitStuckRanges(1));
+    undo.forEach(Runnable::run);
+    cluster.restartAll();
+    carts.awaitServed();
+    assertHeals();
   }
 }

@@ -14,13 +14,13 @@ import io.apexkv.kernel.store.ValueRef;
  */
 final class GapDrop {
 
-  /** A larger loss suggests a failing device, whose data may become readable again. */
-  private static final int MAX_TABLE_LOSS_BYTES = 4 << 20;
+  /** The tombstones stay on the heap until the table is rewritten. */
+  private static final int MAX_TOMBSTONE_BYTES = 32 << 20;
 
   private final TableRepair table;
   private final GapPatch patch;
   private final BucketDigests digests;
-  private final GrowingBuffer tombstones = new GrowingBuffer();
+
   private final TombstoneEncoder encoder = new TombstoneEncoder();
   private KeySpan rest;
   private boolean isReading;
@@ -34,6 +34,7 @@ final class GapDrop {
     this.table = table;
     this.patch = patch;
     this.digests = digests;
+    patch.clear();
     rest = patch.gap().span();
     bucket = digests.bucketOf(rest.lower());
   }
@@ -47,9 +48,9 @@ final class GapDrop {
     return patch.equals(other);
   }
 
-  /** Scans the next page, unless one is in flight. Returns false if the loss is too large. */
+  /** Scans the next page, unless one is in flight. Returns false if the patch is too large. */
   boolean step() {
-    if (table.unreadableBytes() + table.patchBytes() + tombstones.length() > MAX_TABLE_LOSS_BYTES) {
+    if (table.patchBytes() > MAX_TOMBSTONE_BYTES) {
       return false;
     }
     if (!isReading) {
@@ -77,7 +78,7 @@ final class GapDrop {
       rest = rest.from(page.rest());
     } else {
       moveTo(rest.upper().capacity() == 0 ? Long.MAX_VALUE : digests.bucketOf(rest.upper()) + 1);
-      patch.complete(KeySpan.copyOf(tombstones.buffer(), 0, tombstones.length()));
+      patch.complete();
     }
   }
 
@@ -94,7 +95,7 @@ final class GapDrop {
       return;
     }
     if (!digests.verify(bucket, digest)) {
-      tombstones.add(candidates.buffer(), 0, candidates.length());
+      patch.append(candidates);
     }
     digests.verifyEmpty(bucket + 1, nextBucket);
     bucket = nextBucket;

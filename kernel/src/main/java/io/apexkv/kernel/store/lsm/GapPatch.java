@@ -202,11 +202,22 @@ public final class GapPatch {
     return upper;
   }
 
-  /** Sets all items at once, in key order. They fill their buffer. */
-  void complete(ByteBuffer items) {
-    pages.add(items);
-    bytes += items.capacity();
+  /** Adds a copy of the next items, which are in key order. */
+  void append(GrowingBuffer items) {
+    if (items.length() > 0) {
+      pages.add(KeySpan.copyOf(items.buffer(), 0, items.length()));
+      bytes += items.length();
+    }
+  }
+
+  void complete() {
     rest = null;
+  }
+
+  /** Discards the items of an interrupted {@link GapDrop}. */
+  void clear() {
+    pages.clear();
+    bytes = 0;
   }
 
   void dropHeldPage() {
@@ -284,10 +295,7 @@ public final class GapPatch {
         items.add(item);
       }
     }
-    if (items.length() > 0) {
-      pages.add(KeySpan.copyOf(items.buffer(), 0, items.length()));
-      bytes += items.length();
-    }
+    append(items);
   }
 
   /**

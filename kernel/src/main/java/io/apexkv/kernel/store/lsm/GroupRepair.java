@@ -327,9 +327,12 @@ public final class GroupRepair {
   /**
    * Does a step of a {@link GapDrop} for the first open gap.
    *
-   * @return false if that would lose too much
+   * @return false if that would take too much heap
    */
   public boolean dropGaps(BucketDigests digests) {
+    if (patched() != null) {
+      return true; // its rewrite frees heap first
+    }
     for (TableRepair table : tables) {
       for (GapPatch patch : table.patches) {
         if (patch.rest() != null && !table.hasEnded()) {
@@ -340,6 +343,16 @@ public final class GroupRepair {
     }
     drop = null;
     return true;
+  }
+
+  /** Whether a table is missing, truncated, or has lost far more than a block. */
+  public boolean hasLargeLoss() {
+    for (TableRepair each : tables) {
+      if (each.isLargeLoss() || versions.isTruncated(each.table)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Reads the first page of a range, in which values may be truncated. */

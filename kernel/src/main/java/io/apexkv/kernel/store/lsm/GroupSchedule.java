@@ -19,7 +19,7 @@ final class GroupSchedule {
   }
 
   /** A repair rewrites a whole table, so tables are larger only to limit the file count. */
-  private static final int USUAL_TABLE_BYTES = 15 << 20;
+  private static final int USUAL_TABLE_BYTES = 12 << 20;
 
   final LsmEngine engine;
   final VersionSet versions;

@@ -3,7 +3,6 @@ package io.apexkv.kernel.store.lsm;
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.snapshot.SnapshotScheduler;
-import io.apexkv.kernel.store.wal.Sectors;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -61,7 +60,7 @@ final class RepairScheduler {
 
   private void beginTable(TableRewrite source) {
     rewrite = source;
-    job = new TableWriteJob(context, source, source.inputFileBytes() + 4L * Sectors.BLOCK_BYTES, 0);
+    job = new TableWriteJob(context, source, source.outputFileBytes(), 0);
   }
 
   private void write(long nowNanos, TableRewrite source, TableWriteJob writing) {

@@ -19,6 +19,8 @@ import java.util.function.Supplier;
  * </ol>
  */
 final class TableRepair {
+  private static final int LARGE_LOSS_BYTES = 4 << 20;
+
   final LsmEngine engine;
   final SsTable table;
   final long run;
@@ -82,9 +84,9 @@ final class TableRepair {
     return isSurveyed && !hasEnded();
   }
 
-  /** The size of the items that the survey has not read. */
-  long unreadableBytes() {
-    return table.itemBytes() - intactBytes;
+  /** Whether the loss suggests a failing device, whose data may become readable again. */
+  boolean isLargeLoss() {
+    return isSurveyed && table.itemBytes() - intactBytes > LARGE_LOSS_BYTES;
   }
 
   long patchBytes() {

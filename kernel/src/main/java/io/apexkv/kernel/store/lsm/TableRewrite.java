@@ -3,6 +3,7 @@ package io.apexkv.kernel.store.lsm;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.store.lsm.sstable.SsTable;
+import io.apexkv.kernel.store.wal.Sectors;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -37,8 +38,10 @@ final class TableRewrite implements TableSource {
     remainingBytes = repair.table.itemBytes() + repair.patchBytes();
   }
 
-  long inputFileBytes() {
-    return repair.table.fileBytes();
+  /** A small table may get a large patch, which must not become thousands of files. */
+  long outputFileBytes() {
+    long patchShare = repair.patchBytes() / 16 & -Sectors.BLOCK_BYTES;
+    return Math.max(repair.table.fileBytes(), patchShare) + 4L * Sectors.BLOCK_BYTES;
   }
 
   @Override

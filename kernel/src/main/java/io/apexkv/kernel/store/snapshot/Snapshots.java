@@ -523,7 +523,7 @@ public final class Snapshots implements SnapshotScheduler {
         load = null;
         hasMore = true;
         if (job.lacksTable()
-            && Config.isPartition(header.group())
+            && header.group() != ClusterMap.GROUP
             && !files.hasFallenBack(header.group())) {
           files.keepAsLastResort(header, tables.hasUnnamedTables(header.group()));
         }

@@ -26,7 +26,8 @@ record LostCopies(Map<Integer, List<CorruptRange>> byServer) {
       boolean isAwaited =
           (report == null || report.holdings().isEmpty())
               && server.state() != ServerRow.State.LOST
-              && !rebuilding.contains(server.id());
+              && !rebuilding.contains(server.id())
+              && !lost.areOn(server.id());
       if (isAwaited && !lost.byServer.isEmpty()) {
         throw new UserMistake(
             "server " + server.id() + " is not serving, and may have intact quorum copies.",

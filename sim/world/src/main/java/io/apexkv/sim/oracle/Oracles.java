@@ -10,6 +10,7 @@ import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.sim.disk.DurableImage;
 import io.apexkv.sim.disk.SectorRange;
+import io.apexkv.sim.plan.CorruptionKind;
 import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.plan.PlannedDamage;
 import io.apexkv.sim.world.AlteredItem;
@@ -527,6 +528,10 @@ public final class Oracles implements WorldObserver {
 
   @Override
   public void damaged(SimNode node, PlannedDamage damage, SectorRange spot) {
+    if (damage.corruption() == CorruptionKind.MISSING
+        || damage.corruption() == CorruptionKind.TRUNCATED) {
+      snapshots.wasShortened(node.id(), spot.file());
+    }
     noteDamage(node);
   }
 

@@ -10,7 +10,9 @@ import io.apexkv.sim.disk.DiskSectors;
 import io.apexkv.sim.disk.DurableImage;
 import io.apexkv.sim.disk.LsmImage;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.zip.CRC32C;
 
@@ -60,6 +62,8 @@ final class SnapshotImage extends Oracle {
   /** By node and group: whether the simulator's damage was in its files since this snapshot. */
   private final boolean[] areDamaged;
 
+  private final List<Map.Entry<Integer, FileId>> shortened = new ArrayList<>();
+
   SnapshotImage(
       ClusterId cluster,
       int groups,
@@ -92,6 +96,11 @@ final class SnapshotImage extends Oracle {
         areDamaged[place(node, (int) (file.id() >>> 37))] = true;
       }
     }
+  }
+
+  /** A fault has deleted or truncated a file. A fetch recreates a table while snapshots name it. */
+  void wasShortened(int node, FileId file) {
+    shortened.add(Map.entry(node, file));
   }
 
   /** A refounding gives up the entries from an index on. Lost servers keep their snapshots. */
@@ -221,7 +230,15 @@ final class SnapshotImage extends Oracle {
     }
     ByteBuffer items = payload.slice(sessionBytes, itemBytes);
     if (LsmImage.hasManifest(items)) {
-      ByteBuffer all = withTables(node, new LsmImage(group, items), snapshot);
+      LsmImage image = new LsmImage(group, items);
+      FileId bad = image.addAll(disk, images[node - 1]);
+      if (bad != null && shortened.contains(Map.entry(node, bad))) {
+        return;
+      }
+      if (bad != null) {
+        throw violation(snapshot + " names a table that is missing, or not whole: " + bad);
+      }
+      ByteBuffer all = image.items();
       digest = 31 * items(all, 0, all.limit()) + sessions(payload, sessionBytes);
     }
     long state = group == ClusterMap.GROUP ? StateDigests.ofMap(newestVersion(items)) : digest;
@@ -257,14 +274,6 @@ final class SnapshotImage extends Oracle {
       version = Math.max(version, items.getLong(at + ITEM_CHANGED_AT));
     }
     return version;
-  }
-
-  private ByteBuffer withTables(int node, LsmImage image, String snapshot) {
-    FileId bad = image.addAll(sectors[node - 1], images[node - 1]);
-    if (bad != null) {
-      throw violation(snapshot + " names a table that is missing, or not whole: " + bad);
-    }
-    return image.items();
   }
 
   private static long items(ByteBuffer payload, int from, int to) {

@@ -108,7 +108,13 @@ final class UnavailabilityRules {
                 open ->
                     open.place().part() == DamagedPart.LOCAL_GROUP
                         || (open.group() == Config.LOCAL_GROUP
-                            && open.place().part() != DamagedPart.TABLE));
+                            && (open.place().part() != DamagedPart.TABLE
+                                || lacksQuorumTable(node))));
+  }
+
+  private static boolean lacksQuorumTable(SimNode node) {
+    return Objects.requireNonNull(node.subject()).tableRepairs().stream()
+        .anyMatch(repair -> repair.group() == Config.LOCAL_GROUP && repair.hasLargeLoss());
   }
 
   private List<KeySpan> damagedCopies(SimNode node) {
