@@ -31,6 +31,9 @@ final class DamagedLeaves {
     /** Whether the leaf has taken a write that may be older than a lost write of its key. */
     boolean mayBeStale;
 
+    /** Whether an operator has accepted the loss. It is not persisted. */
+    boolean isGivenUp;
+
     // Sums of the digests of writes.
     long lost;
     long skipped;
@@ -75,6 +78,7 @@ final class DamagedLeaves {
     Loss loss = losses.computeIfAbsent(leaf, _ -> new Loss());
     loss.newestTime = Math.max(loss.newestTime, newestTime);
     loss.isUnmeasured = true;
+    loss.isGivenUp = false;
     fenceEpoch = NO_FENCE;
   }
 
@@ -95,6 +99,14 @@ final class DamagedLeaves {
     loss.lost += lostDigest;
     loss.restored = lostDigest == 0 ? loss.restored : 0; // restored writes may be lost again
     endIfRestored(leaf);
+  }
+
+  void giveUp(int leaf) {
+    get(leaf).isGivenUp = true;
+  }
+
+  boolean isGivenUp(int leaf) {
+    return get(leaf).isGivenUp;
   }
 
   boolean needsFence() {

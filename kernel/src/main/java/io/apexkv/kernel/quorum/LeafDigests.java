@@ -55,4 +55,12 @@ final class LeafDigests implements BucketDigests {
       }
     }
   }
+
+  @Override
+  public void losing(ByteBuffer key, long version) {
+    Shelf shelf = registers.shelf(StoredKey.keyspace(key, 0));
+    if (shelf != null && shelf.damaged.contains(StoredKey.leaf(key, 0))) {
+      shelf.lostWrites.add(key, version);
+    }
+  }
 }

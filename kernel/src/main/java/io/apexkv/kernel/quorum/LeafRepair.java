@@ -16,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -44,6 +45,9 @@ public final class LeafRepair {
   private final Neighbours neighbours;
   private final AntiEntropy antiEntropy;
   private final LeafDigests digests;
+
+  /** The last tombstone of a salvage in the log. */
+  private long tombstoneIndex;
 
   LeafRepair(
       Config config,
@@ -178,10 +182,32 @@ public final class LeafRepair {
         leaves.clear();
       } else if (lists != null) {
         leaves.removeIf(leaf -> antiEntropy.isRefilled(lists, leaf));
+        if (log.appliedIndex() >= tombstoneIndex) {
+          leaves.removeIf(
+              leaf -> shelf(keyspace).damaged.isGivenUp(leaf) && hideOlderValues(keyspace, leaf));
+        }
         isPulling |= !antiEntropy.hasPulledAll(lists) && !antiEntropy.isFull(lists);
       }
     }
     return isPulling;
+  }
+
+  /** Appends a tombstone for each lost write of a leaf. Returns true once all are applied. */
+  private boolean hideOlderValues(int keyspace, int leaf) {
+    Shelf shelf = shelf(keyspace);
+    Map<ByteBuffer, Long> lost = shelf.lostWrites.in(StoredKey.leaves(keyspace, leaf, leaf + 1));
+    lost.values()
+        .removeIf(time -> time <= shelf.note.horizons().forgotten()); // no copy is that stale
+    lost.forEach(
+        (key, time) -> {
+          ByteBuffer op = ByteBuffer.allocate(RegisterOp.STAMP_BYTES + key.capacity());
+          RegisterOp.putKind(op, 0, RegisterOp.Kind.FILL, shelf.note.epoch());
+          RegisterOp.putLengths(op, 0, key.capacity(), 0);
+          RegisterOp.putStamp(op, 0, time, Stamp.SALVAGED);
+          op.put(RegisterOp.key(0), key, 0, key.capacity());
+          tombstoneIndex = Math.max(tombstoneIndex, log.append(op, 0));
+        });
+    return lost.isEmpty();
   }
 
   /** The runs of adjacent damaged leaves. Only a stuck repair has lost ranges. */
@@ -217,13 +243,13 @@ public final class LeafRepair {
   public void giveUp(KeySpan span) {
     for (int keyspace : damagedKeyspaces()) {
       if (hasPulledAll(keyspace)) {
-        shelf(keyspace)
-            .damaged
-            .leaves()
-            .removeIf(
-                leaf ->
-                    span.contains(
-                        StoredKey.leaves(keyspace, leaf, leaf).lower(), 0, StoredKey.PREFIX_BYTES));
+        DamagedLeaves damaged = shelf(keyspace).damaged;
+        for (int leaf : damaged.leaves()) {
+          if (span.contains(
+              StoredKey.leaves(keyspace, leaf, leaf).lower(), 0, StoredKey.PREFIX_BYTES)) {
+            damaged.giveUp(leaf);
+          }
+        }
       }
     }
   }
@@ -234,6 +260,7 @@ public final class LeafRepair {
    * @return as {@link LocalLog#append}
    */
   public long appendBarrier() {
+    keyspaces(shelf -> shelf.damaged.isEmpty()).forEach(id -> shelf(id).lostWrites.clear());
     ByteBuffer op = ByteBuffer.allocate(RegisterOp.STAMP_BYTES + StoredKey.PREFIX_BYTES);
     RegisterOp.putKind(op, 0, RegisterOp.Kind.REMOVE, 0);
     RegisterOp.putLengths(op, 0, StoredKey.PREFIX_BYTES, 0);

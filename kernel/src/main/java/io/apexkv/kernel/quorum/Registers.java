@@ -331,12 +331,17 @@ final class Registers {
     int leaf = StoredKey.leaf(buffer, key);
     if (!shelf.isFenced() && !engine.get(hash(buffer, op), buffer, key, keyLength, item)) {
       long time = RegisterOp.time(buffer, op);
+      shelf.lostWrites.add(KeySpan.copyOf(buffer, key, keyLength), time);
       shelf.damaged.skipped(
           leaf, Shelf.digestOf(buffer, key, keyLength, time, RegisterOp.origin(buffer, op)));
       return null;
     }
     long before = shelf.leafDigest(leaf);
     CopyAnswer answer = keepNewer(shelf.note, buffer, op);
+    if (shelf.isFenced() && answer == CopyAnswer.HAS) {
+      shelf.lostWrites.supersede(
+          KeySpan.copyOf(buffer, key, keyLength), RegisterOp.time(buffer, op));
+    }
     if (shelf.isFenced() && shelf.leafDigest(leaf) != before) {
       shelf.damaged.restored(leaf, shelf.leafDigest(leaf) - before);
     }

@@ -24,6 +24,7 @@ final class Shelf {
   private static final int LEAVES = 1;
   private static final int STALE_COUNTS = 2;
   private static final int DAMAGED_LEAF = 3;
+  private static final int LOST_WRITE = 4;
 
   private static final int COUNTS_BYTES = (4 + Keyspace.PARTITIONS) * Long.BYTES;
   private static final int LEAF_BYTES = Character.BYTES + Long.BYTES;
@@ -35,6 +36,7 @@ final class Shelf {
   long noteVersion;
 
   final DamagedLeaves damaged = new DamagedLeaves();
+  final LostWrites lostWrites = new LostWrites();
 
   /** Whether the counts still include lost items. */
   private boolean hasStaleCounts;
@@ -214,7 +216,7 @@ final class Shelf {
   // In snapshots. Hints and the note stay in memory, and are counted when they are loaded.
 
   int rows() {
-    return damaged.size() + summaryRows();
+    return damaged.size() + lostWrites.rows() + summaryRows();
   }
 
   private int summaryRows() {
@@ -223,7 +225,10 @@ final class Shelf {
 
   int rowsBytes() {
     int summaryBytes = summaryRows() == 0 ? 0 : COUNTS_BYTES + usedLeaves * LEAF_BYTES;
-    return rows() * Items.HEADER_BYTES + damaged.size() * DamagedLeaves.LEAF_BYTES + summaryBytes;
+    return lostWrites.rowsBytes()
+        + (damaged.size() + summaryRows()) * Items.HEADER_BYTES
+        + damaged.size() * DamagedLeaves.LEAF_BYTES
+        + summaryBytes;
   }
 
   void putRows(ByteBuffer rows, int keyspace) {
@@ -231,6 +236,11 @@ final class Shelf {
       beginRow(rows, keyspace, DAMAGED_LEAF, DamagedLeaves.LEAF_BYTES);
       damaged.encode(leaf, rows);
     }
+    lostWrites.forEach(
+        (key, time) -> {
+          beginRow(rows, keyspace, LOST_WRITE, Long.BYTES + key.capacity());
+          rows.putLong(time).put(key.duplicate().clear());
+        });
     if (summaryRows() == 0) {
       return;
     }
@@ -259,6 +269,11 @@ final class Shelf {
   void loadRow(ByteBuffer buffer, int row) {
     ByteBuffer value = buffer.slice(Items.valueOffset(buffer, row), Items.valueLength(buffer, row));
     long kind = Items.changed(buffer, row);
+    if (kind == LOST_WRITE) {
+      lostWrites.add(
+          KeySpan.copyOf(value, Long.BYTES, value.capacity() - Long.BYTES), value.getLong(0));
+      return;
+    }
     if (kind == DAMAGED_LEAF) {
       damaged.decode(value);
     } else if (kind != LEAVES) {

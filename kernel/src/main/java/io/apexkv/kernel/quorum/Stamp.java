@@ -18,6 +18,9 @@ public final class Stamp {
   /** The origin of a key that is absent: a tombstone that no server has written. */
   static final int ABSENT = 1;
 
+  /** The origin of a tombstone that replaces a lost write. Every write of its time wins. */
+  static final int SALVAGED = origin(0, 1, true);
+
   private static final int COUNT_BITS = 16;
   private static final long MAX_MILLIS = 1L << 46;
 

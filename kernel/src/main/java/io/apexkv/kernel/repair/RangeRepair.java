@@ -219,7 +219,7 @@ public final class RangeRepair implements PeerReceiver, LostStateRecovery.Observ
     }
     if (isRound
         && nowNanos - each.progressNanos >= YIELD_TIMEOUTS * timeoutNanos
-        && each.group.leadsUpToDate()
+        && each.group.isLeader()
         && repair.isBlockedBehindPeer()) {
       each.group.stateLoss().stepDown(nowNanos); // only the most advanced replica may salvage
     }

@@ -19,4 +19,7 @@ public interface BucketDigests {
 
   /** Calls {@link #verify} with the empty digest for all buckets in {@code [from, to)}. */
   void verifyEmpty(long from, long to);
+
+  /** Reports a key that the engine is about to lose, and its version. The key fills its buffer. */
+  void losing(ByteBuffer key, long version);
 }

@@ -299,4 +299,24 @@ final class LeafRepairTest {
     carts.awaitServed();
     assertHeals();
   }
+
+  @Test
+  void aSalvageHidesTheOlderValueOfAStaleCopyAlsoAfterARestart() {
+    start(3, 2, 2);
+    cluster.isolate(cluster.server(3));
+    put("key1", "second");
+    flush();
+    corrupt("key1", "second", 1, 2);
+    scrub(1, 2);
+    awaitStuckRanges(1);
+    cluster.healAll();
+    cluster.restartAll();
+    carts.awaitServed();
+    List<CorruptRange> ranges = awaitStuckRanges(1);
+    MiniClient.assertBegins("NO_QUORUM", carts.get(3, "key1"));
+    giveUp(1, ranges);
+    cluster.await(() -> cluster.server(1).kernel.repairs().isHealthy(), "the salvage");
+    assertEquals("-", carts.get(3, "key1"));
+    assertEquals(model.get("key2"), carts.get(3, "key2"));
+  }
 }

@@ -3,16 +3,21 @@ package io.apexkv.kernel.store.lsm;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.BucketDigests;
 import io.apexkv.kernel.store.CopiedPage;
+import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.GrowingBuffer;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.ValueRef;
+import java.nio.ByteBuffer;
+import java.util.TreeMap;
 
 /**
  * Completes a {@link GapPatch} without peers, so that the unreadable keys become absent. It scans
  * the gap's range in the other runs. In a bucket whose digest differs, it adds a tombstone for each
  * key that the gap may hold. So no older value reappears.
+ *
+ * <p>After a table's last gap, it reads the lost keys and versions from the secondary index.
  */
-final class GapDrop {
+final class GapDrop implements Engine.IndexVisitor {
 
   /** The tombstones stay on the heap until the table is rewritten. */
   private static final int MAX_TOMBSTONE_BYTES = 32 << 20;
@@ -29,6 +34,7 @@ final class GapDrop {
   private long bucket;
   private long digest;
   private final GrowingBuffer candidates = new GrowingBuffer();
+  private final TreeMap<ByteBuffer, Long> candidateVersions = new TreeMap<>();
 
   GapDrop(TableRepair table, GapPatch patch, BucketDigests digests) {
     this.table = table;
@@ -78,8 +84,34 @@ final class GapDrop {
       rest = rest.from(page.rest());
     } else {
       moveTo(rest.upper().capacity() == 0 ? Long.MAX_VALUE : digests.bucketOf(rest.upper()) + 1);
-      patch.complete();
+      if (isOf(table.patches.getLast())) {
+        isReading = true;
+        table.engine.repair().scanIndex(table.table, this);
+      } else {
+        patch.complete();
+      }
     }
+  }
+
+  @Override
+  public int position(ValueRef entry) {
+    return 0; // the index has another order than the table
+  }
+
+  @Override
+  public void take(ValueRef entry) {
+    table.engine.repair().progressed();
+    for (GapPatch each : table.patches) {
+      if (each.gap().mayContain(entry.buffer(), entry.keyOffset(), entry.keyLength())
+          && !hasEnded()) {
+        digests.losing(KeySpan.keyOf(entry), entry.changed());
+      }
+    }
+  }
+
+  @Override
+  public void end(boolean isComplete) {
+    patch.complete();
   }
 
   private void add(ValueRef item) {
@@ -87,6 +119,9 @@ final class GapDrop {
     digest += digests.digestOf(item);
     if (patch.gap().mayContain(item.buffer(), item.keyOffset(), item.keyLength())) {
       candidates.add(encoder.of(item));
+      if (patch.gap().section() != null) {
+        candidateVersions.put(KeySpan.keyOf(item), item.changed()); // may be a false positive
+      }
     }
   }
 
@@ -96,10 +131,12 @@ final class GapDrop {
     }
     if (!digests.verify(bucket, digest)) {
       patch.append(candidates);
+      candidateVersions.forEach(digests::losing);
     }
     digests.verifyEmpty(bucket + 1, nextBucket);
     bucket = nextBucket;
     digest = 0;
     candidates.clear();
+    candidateVersions.clear();
   }
 }

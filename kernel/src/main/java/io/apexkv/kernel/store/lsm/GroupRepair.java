@@ -6,6 +6,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.BucketDigests;
 import io.apexkv.kernel.store.CopiedPage;
 import io.apexkv.kernel.store.DamagedRange;
+import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.lsm.sstable.SsTable;
 import java.nio.ByteBuffer;
@@ -23,7 +24,7 @@ public final class GroupRepair {
   private final LsmDiskTier diskTier;
   private final RangePageReader pages;
   private final VersionSet versions;
-  private final BlockReader reads;
+  private final ReadScheduler scheduler;
   private final Knobs knobs;
   private final int chunkBytes;
 
@@ -48,14 +49,14 @@ public final class GroupRepair {
   private long progress;
   private long peerRepairsUntilNanos = Long.MIN_VALUE;
 
-  GroupRepair(LsmEngine engine, LsmDiskTier diskTier, BlockReader reads, int chunkBytes) {
+  GroupRepair(LsmEngine engine, LsmDiskTier diskTier, ReadScheduler scheduler, int chunkBytes) {
     this.engine = engine;
 
     this.diskTier = diskTier;
-    this.reads = reads;
+    this.scheduler = scheduler;
     this.chunkBytes = chunkBytes;
     versions = engine.versions();
-    knobs = reads.knobs();
+    knobs = scheduler.reads().knobs();
     pages = new RangePageReader(engine, diskTier, tables, knobs, chunkBytes);
   }
 
@@ -111,7 +112,7 @@ public final class GroupRepair {
         if (versions.isDamaged(run.tables().get(i).file())) {
           hasCorruptTables = true;
           if (!hasRepair(run.tables().get(i)) && engine.isSettled(run)) {
-            tables.add(new TableRepair(engine, run, i, reads, chunkBytes));
+            tables.add(new TableRepair(engine, run, i, scheduler.reads(), chunkBytes));
           }
         }
       }
@@ -367,6 +368,14 @@ public final class GroupRepair {
           files.release();
           then.accept(page);
         });
+  }
+
+  /** Visits the secondary index of a table. */
+  @SuppressWarnings("ReferenceEquality") // the indexes of two tables may have equal offsets
+  void scanIndex(SsTable table, Engine.IndexVisitor visitor) {
+    new SecondaryIndexScan(
+            scheduler, versions.current(), index -> index == table.secondaryIndex(), false, visitor)
+        .resume();
   }
 
   boolean hasGivenUp() {

@@ -81,7 +81,7 @@ final class LsmEngine extends ForwardingEngine {
     knobs = scheduler.reads().knobs();
     diskTier = new LsmDiskTier(this, scheduler, tickets, repairs);
     history = new RunHistory(knobs);
-    repair = new GroupRepair(this, diskTier, scheduler.reads(), repairs.chunkBytes());
+    repair = new GroupRepair(this, diskTier, scheduler, repairs.chunkBytes());
   }
 
   @Override

@@ -171,8 +171,8 @@ public final class SalvageCommand extends RecoveryCommand {
             + " history keyspace is compacted.");
     if (ranges.stream().anyMatch(range -> range.group() == Config.LOCAL_GROUP)) {
       sentences.add(
-          "In a quorum keyspace, a lost key takes the newest value that another server has. That"
-              + " may be an older value.");
+          "If a quorum keyspace has lost a whole table or its key index, the lost keys are unknown."
+              + " They then take the newest value of another server, which may be an older value.");
     }
     sentences.add(setAsideNotice());
     return sentences;

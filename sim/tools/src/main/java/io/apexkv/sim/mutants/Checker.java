@@ -47,6 +47,7 @@ public enum Checker {
   LEAKS("leaks", false, Set.of(), Set.of()),
   DECODERS("decoders", false, Set.of(), Set.of()),
   COST("cost", false, Set.of(), Set.of()),
+  SALVAGED("salvaged", false, Set.of(), Set.of()),
   LOG_MOVES("log-moves", false, Set.of(), Set.of()),
   NEW_NUMBERS("new-numbers", true, Set.of(), Set.of()),
   AUTHORIZED("authorized", true, Set.of(), Set.of()),

@@ -179,9 +179,8 @@ final class LsmMutants {
           List.of(
               new Edit(
                   QUORUM + "Copies",
-                  "if (!knobs.allows(Knob.QUORUM_DISK_READS, coldReads)) {",
-                  "if (op != null) { return tell(server, id, forgotten, Long.MIN_VALUE, op, 0,"
-                      + " null); } if (false) {")),
+                  "case UNKNOWN -> readCold(",
+                  "case UNKNOWN -> op >= 0 ? tell(read, buffer, op, null) : readCold(")),
           Set.of(),
           Checker.NEWEST);
 

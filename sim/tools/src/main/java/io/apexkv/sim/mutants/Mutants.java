@@ -28,6 +28,7 @@ public final class Mutants {
               LossMutants.ALL,
               HoleMutants.ALL,
               ScrubMutants.ALL,
+              SalvageMutants.ALL,
               DiskSpaceMutants.ALL,
               LsmMutants.ALL,
               ChecksumMutants.ALL,

@@ -13,6 +13,8 @@ public final class Exclusions {
       case LEVEL_3 -> swarm.has(SwarmOption.LEVEL_2);
       // Entries of level 2 may do unbounded work.
       case COST -> swarm.has(SwarmOption.LEVEL_3);
+      // Level 2 has no such entry.
+      case SALVAGE -> swarm.has(SwarmOption.LEVEL_3);
       // A run has one upgrade.
       case UPGRADE_TO_3 -> swarm.has(SwarmOption.LEVEL_3) && !swarm.has(SwarmOption.UPGRADE);
       // Older releases support neither SSTables, leader leases nor MVCC.

@@ -26,7 +26,9 @@ public enum ExtraWorkload {
   /** Clients use MVCC keyspaces, at level 2. A separate {@link SwarmOption} enables this. */
   HISTORY,
   /** Probes check the cost of requests, at level 3. A separate {@link SwarmOption} enables this. */
-  COST;
+  COST,
+  /** An operator salvages lost keys, at level 3. A separate {@link SwarmOption} enables this. */
+  SALVAGE;
 
   /** The default for a scenario that names no workloads. */
   public static final List<ExtraWorkload> USUAL = List.of(LOCKS, SCANS, WATCHES, HIDDEN_KEYS);

@@ -49,7 +49,9 @@ public enum SwarmOption {
   /** The cluster starts at level 2, and reaches level 3 under load, after a rolling restart. */
   UPGRADE_TO_3(18),
   /** Probes check the cost of requests. */
-  COST(15);
+  COST(15),
+  /** An operator gives up keys that have no intact copy. */
+  SALVAGE(15);
 
   private final int percent;
 

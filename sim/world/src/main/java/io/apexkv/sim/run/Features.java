@@ -18,6 +18,7 @@ import io.apexkv.sim.feature.plain.PlainFeature;
 import io.apexkv.sim.feature.raft.RaftFeature;
 import io.apexkv.sim.feature.restores.RestoreFeature;
 import io.apexkv.sim.feature.revisions.MvccFeature;
+import io.apexkv.sim.feature.salvage.SalvageFeature;
 import io.apexkv.sim.feature.scans.ScanFeature;
 import io.apexkv.sim.feature.tables.LsmFeature;
 import io.apexkv.sim.feature.transactions.TransactionFeature;
@@ -66,6 +67,7 @@ public final class Features {
           MembershipFeature.KIND,
           MemoryCorruptionFeature.KIND,
           CostFeature.KIND,
+          SalvageFeature.KIND,
           ValidationFeature.KIND,
           LeakFeature.KIND,
           DecoderFeature.KIND);

@@ -43,7 +43,7 @@ class SwarmConfigTest {
       assertTrue(plan.changesCluster() && !plan.keyspaces().isEmpty());
       assertTrue(
           Stream.of(ExtraWorkload.values())
-              .filter(work -> work != ExtraWorkload.HISTORY && work != ExtraWorkload.COST)
+              .filter(ExtraWorkload.DRAWN::contains)
               .allMatch(plan.workload()::has));
       assertEquals(Features.plan(seed), Features.plan(seed, false, false, false));
     }

@@ -1,0 +1,34 @@
+package io.apexkv.sim.mutants;
+
+import java.util.List;
+import java.util.Set;
+
+/** Mutants of the salvage of keys without an intact copy. */
+final class SalvageMutants {
+
+  static final List<Mutant> ALL =
+      List.of(
+          mutant(
+              480,
+              "salvage-keeps-older-run",
+              "A key that is given up gets its value from an older run.",
+              new Edit(
+                  "io.apexkv.kernel.store.lsm.GapPatch",
+                  "held = overlay(oldest, span, sources);",
+                  "sources.addFirst(local); held = overlay(oldest, span, sources);")),
+          mutant(
+              481,
+              "salvage-keeps-stale-copy",
+              "A quorum key that is given up gets its value from a stale copy.",
+              new Edit(
+                  "io.apexkv.kernel.quorum.LeafRepair",
+                  "hideOlderValues(keyspace, leaf)",
+                  "true")));
+
+  private SalvageMutants() {}
+
+  private static Mutant mutant(int number, String name, String bug, Edit edit) {
+    String rule = "A salvage hides the older values of lost keys (healing.md).";
+    return new Mutant(number, name, bug, rule, List.of(edit), Set.of(), Checker.SALVAGED);
+  }
+}

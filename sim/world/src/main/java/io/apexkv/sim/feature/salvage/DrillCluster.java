@@ -1,0 +1,216 @@
+package io.apexkv.sim.feature.salvage;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.CorruptRange;
+import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.MemtableFlushPolicy;
+import io.apexkv.kernel.RepairReport;
+import io.apexkv.kernel.Timing;
+import io.apexkv.kernel.base.Prng;
+import io.apexkv.kernel.state.Salvage;
+import io.apexkv.kernel.store.KeySpan;
+import io.apexkv.kernel.store.wal.Sectors;
+import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.sim.disk.SectorRange;
+import io.apexkv.sim.event.Latency;
+import io.apexkv.sim.plan.BatchShape;
+import io.apexkv.sim.plan.Cluster;
+import io.apexkv.sim.plan.CorruptionKind;
+import io.apexkv.sim.plan.LossShape;
+import io.apexkv.sim.plan.Outsiders;
+import io.apexkv.sim.plan.Plan;
+import io.apexkv.sim.plan.Shapes;
+import io.apexkv.sim.world.AdministratorLink;
+import io.apexkv.sim.world.ReplicaView;
+import io.apexkv.sim.world.SimNode;
+import io.apexkv.sim.world.Subject;
+import io.apexkv.sim.world.SubjectFactory;
+import io.apexkv.sim.world.Violation;
+import io.apexkv.sim.world.World;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+
+/** A small cluster with one partition, and the faults and operator's commands of a drill. */
+final class DrillCluster {
+
+  static final long ELECTION_NANOS = 100_000_000;
+
+  private static final long TIMEOUT_NANOS = 1_000 * ELECTION_NANOS;
+  private static final Latency LINK = new Latency(100_000, 400_000, 0, 1);
+  private static final Latency BATCH = new Latency(1_000, 1_000, 0, 1);
+  private static final Limits LIMITS =
+      Limits.DEFAULT
+          .but()
+          .maxValueBytes(8 << 10)
+          .walSegmentBytes(256 << 10)
+          .tailBytes(256 << 10)
+          .appendBytes(16 << 10)
+          .appendWindowBytes(64 << 10)
+          .pendingBytes(256 << 10)
+          .connectionBytes(64 << 10)
+          .build();
+
+  final World world;
+
+  /** The ranges that the operator has tried to give up. */
+  final List<KeySpan> givenUp = new ArrayList<>();
+
+  private final Prng prng;
+
+  DrillCluster(Plan parent, SubjectFactory factory, Prng prng) {
+    this.prng = prng;
+    Timing timing = new Timing(ELECTION_NANOS, ELECTION_NANOS / 5);
+    Cluster cluster =
+        new Cluster(prng.chance(1, 4) ? 1 : 3, 1, timing, LIMITS, 64 << 10, 1024)
+            .withLevel(ClusterLevel.THREE)
+            .with(
+                new MemtableFlushPolicy(
+                    MemtableFlushPolicy.Mode.ALWAYS, (12 + prng.below(20)) << 10));
+    Shapes shapes =
+        new Shapes(
+            LINK, LINK, LINK, BATCH, BATCH, 64, 1 << 20, 0, BatchShape.ALL, LossShape.EVEN, 0);
+    world =
+        new World(
+            new Plan(
+                prng.next(),
+                cluster,
+                shapes,
+                parent.workload(),
+                List.of(),
+                List.of(),
+                Long.MAX_VALUE / 4,
+                0,
+                cluster.everyNode(),
+                Outsiders.DEAD,
+                List.of()),
+            factory);
+    await("the start", () -> world.newestMap().level() == ClusterLevel.THREE);
+  }
+
+  void pause(long nanos) {
+    world.runUntil(world.nowNanos() + nanos);
+  }
+
+  /** Polls a condition, which may itself advance the simulation. */
+  void await(String what, BooleanSupplier isDone) {
+    long deadlineNanos = world.nowNanos() + TIMEOUT_NANOS;
+    while (!isDone.getAsBoolean()) {
+      if (world.nowNanos() > deadlineNanos) {
+        throw new Violation(SalvageFeature.NAME, what + " timed out");
+      }
+      pause(ELECTION_NANOS / 100);
+    }
+  }
+
+  List<SimNode> running() {
+    return IntStream.rangeClosed(1, world.size())
+        .mapToObj(world::node)
+        .filter(node -> node.bootId() != 0)
+        .toList();
+  }
+
+  void startAll() {
+    IntStream.rangeClosed(1, world.size()).forEach(world.operator()::start);
+    await("a restart", () -> running().size() == world.size());
+  }
+
+  /** In each table of the running nodes, flips a bit in the first sector whose text matches. */
+  void corrupt(Predicate<String> matches) {
+    ByteBuffer sector = ByteBuffer.allocate(Sectors.SECTOR_BYTES);
+    for (SimNode node : running()) {
+      for (FileId file : new TreeSet<>(subject(node).neededTables())) {
+        for (long at = 0; at < node.disk().sizeBytes(file); at += sector.capacity()) {
+          node.disk().read(file, at, sector, 0, sector.capacity());
+          if (matches.test(new String(sector.array(), 0, Sectors.PAYLOAD_BYTES, ISO_8859_1))) {
+            node.disk()
+                .damage()
+                .inject(CorruptionKind.FLIPPED, new SectorRange(file, at, sector.capacity()), prng);
+            break;
+          }
+        }
+      }
+    }
+  }
+
+  void scrub() {
+    running().forEach(node -> ask(node, ClientCommand.SCRUB, ByteBuffer.allocate(0), _ -> {}));
+    pause(5 * ELECTION_NANOS);
+  }
+
+  /** Gives up the lost ranges of a group, as {@code apex salvage} does. False if there are none. */
+  boolean salvage(long group) {
+    int before = givenUp.size();
+    for (SimNode node : running()) {
+      if (group != Config.LOCAL_GROUP && !subject(node).replica(1).leads()) {
+        continue;
+      }
+      List<KeySpan> spans = new ArrayList<>();
+      ask(
+          node,
+          ClientCommand.GET_REPAIRS,
+          ByteBuffer.allocate(0),
+          report ->
+              report.ranges().stream()
+                  .filter(CorruptRange::isLost)
+                  .forEach(range -> spans.add(new KeySpan(range.from(), range.to(), false))));
+      if (!spans.isEmpty()) {
+        givenUp.addAll(spans);
+        ByteBuffer salvage = new Salvage(subject(node).replica(1).replica(), spans).encode();
+        ByteBuffer payload = ByteBuffer.allocate(Long.BYTES + salvage.remaining());
+        ask(node, ClientCommand.SALVAGE, payload.putLong(group).put(salvage).flip(), _ -> {});
+      }
+    }
+    return givenUp.size() > before;
+  }
+
+  private void ask(SimNode node, int command, ByteBuffer payload, Consumer<RepairReport> onReport) {
+    boolean[] hasEnded = {false};
+    new AdministratorLink(world)
+        .askOnce(
+            node.id(),
+            command,
+            payload,
+            answer -> {
+              hasEnded[0] = true;
+              if (answer != null && ClientFrame.command(answer, 0) == ClientAnswer.REPAIRS) {
+                onReport.accept(
+                    Objects.requireNonNull(
+                        RepairReport.decode(answer.position(ClientFrame.HEADER_BYTES))));
+              }
+            });
+    await("a command", () -> hasEnded[0]);
+  }
+
+  /** Whether no corruption is left, and all replicas have applied their logs to equal states. */
+  boolean isHealthy() {
+    Set<Long> digests = new TreeSet<>();
+    for (SimNode node : running()) {
+      ReplicaView view = subject(node).replica(1);
+      if (!subject(node).openDamage().isEmpty()
+          || !node.disk().damage().files().isEmpty()
+          || view.appliedIndex() < view.lastIndex()) {
+        return false;
+      }
+      digests.add(view.stateDigest());
+    }
+    return digests.size() == 1;
+  }
+
+  private static Subject subject(SimNode node) {
+    return Objects.requireNonNull(node.subject());
+  }
+}
