@@ -110,7 +110,7 @@ final class SalvageDrill {
     cluster.scrub();
     if (cluster.salvage(keyspace.kind == Kind.QUORUM ? Config.LOCAL_GROUP : 1) && crashesLeft > 0) {
       crashesLeft--;
-      cluster.pause(prng.below(4 * ELECTION_NANOS >> prng.below(5)));
+      cluster.pause(prng.below((4 * ELECTION_NANOS) >> prng.below(5)));
       cluster.world.node(1 + (int) prng.below(cluster.world.size())).crash();
       read(victim);
       cluster.pause(prng.below(20 * ELECTION_NANOS));
