@@ -44,6 +44,8 @@ final class Elections {
         askedTerm > hardState.term()
             && !standing.attendsLeader(nowNanos)
             && LogOrder.upToDate(lastTerm, lastIndex, log.lastTerm(), log.lastIndex());
+    // Its vote would never come, and each failed term resets the timers of better candidates.
+    granted &= !standing.reluctance().diskHangs();
     Ballot ballot = standing.doubt().ballot(granted);
     VoteAnswers.owePreVote(candidate, ballot, askedTerm);
     if (ballot.isGranted()) {
