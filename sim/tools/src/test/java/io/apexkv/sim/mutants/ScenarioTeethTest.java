@@ -91,7 +91,14 @@ class ScenarioTeethTest {
         told("slow-disk-of-a-follower", ofMutant(48), "the logs of nodes 2 and 3 differ"),
         told("slow-disk-of-the-leader", WAITS_FOR_ITS_OWN_DISK, "has committed up to"),
         told("hanging-disk-of-the-leader", ofMutant(49), "node 1 leads"),
-        told("hanging-disk-grants-no-pre-vote", List.of(new Edit("io.apexkv.kernel.raft.Elections", "!standing.reluctance().diskHangs()", "true")), "term"),
+        told(
+            "hanging-disk-grants-no-pre-vote",
+            List.of(
+                new Edit(
+                    "io.apexkv.kernel.raft.Elections",
+                    "!standing.reluctance().diskHangs()",
+                    "true")),
+            "term"),
         told("disk-hangs-before-a-segment", TIMES_ONLY_WRITES, "node 1 leads"),
         checked("torn-write-is-cut", ofMutant(103), "kernel-halt"),
         told("damaged-log-is-not-served", CUTS_WHAT_IS_DAMAGED, "node 3 is not down"),
