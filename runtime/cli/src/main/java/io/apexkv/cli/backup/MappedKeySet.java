@@ -20,7 +20,7 @@ import java.security.SecureRandom;
  * A key set in a memory-mapped temporary file, because a memtable may be larger than the heap. It
  * stores two keyed 64-bit hashes per key: with 2^40 keys, the collision probability is 2^-48.
  */
-final class MappedKeySet implements Closeable {
+public final class MappedKeySet implements Closeable {
   private final KeyHash first;
   private final KeyHash second;
   private final Arena arena = Arena.ofConfined();
@@ -28,7 +28,7 @@ final class MappedKeySet implements Closeable {
   private final MemorySegment table;
 
   /** Creates a set with capacity for {@code keys} keys. The file is unlinked immediately. */
-  MappedKeySet(Path directory, long keys) throws IOException {
+  public MappedKeySet(Path directory, long keys) throws IOException {
     SecureRandom random = new SecureRandom();
     first = SipHash.of(random.nextLong());
     second = SipHash.of(random.nextLong());
@@ -48,11 +48,11 @@ final class MappedKeySet implements Closeable {
     }
   }
 
-  void add(ValueRef item) {
+  public void add(ValueRef item) {
     find(item, true);
   }
 
-  boolean has(ValueRef item) {
+  public boolean has(ValueRef item) {
     return find(item, false);
   }
 

@@ -14,11 +14,14 @@ import io.apexkv.console.text.Amounts;
 import io.apexkv.console.text.Facts;
 import io.apexkv.console.text.ProgressLine;
 import io.apexkv.console.text.Screen;
+import io.apexkv.kernel.Config;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.wire.KeyspaceFrames;
+import io.apexkv.server.node.StartRefused;
+import io.apexkv.server.offline.StoppedFiles;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
@@ -26,6 +29,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -89,6 +93,20 @@ public final class ExportCommand extends ApexCommand {
   private boolean isForEtcd;
 
   @Option(
+      names = "--data-dir",
+      paramLabel = "DIR",
+      description =
+          "Disaster recovery: exports the readable keys of --partition from a stopped node or"
+              + " a checkpoint, even if its snapshot is corrupt. Values may be outdated.")
+  private @Nullable Path dataDirectory;
+
+  @Option(
+      names = "--partition",
+      paramLabel = "NUMBER",
+      description = "The partition for --data-dir.")
+  private int partition;
+
+  @Option(
       names = "--json",
       description =
           "Writes the summary as one JSON object. Without FILE, it goes to standard error.")
@@ -101,13 +119,16 @@ public final class ExportCommand extends ApexCommand {
   private final List<String> warnings = new ArrayList<>();
 
   @Override
-  public Integer call() throws IOException {
+  public Integer call() throws IOException, StartRefused {
     long beganNanos = System.nanoTime();
     Path file = target.equals("-") ? null : FileName.expanded(target);
     if (file != null) {
       ExportOutput.requireNew(file);
     }
     Screen screen = Screen.of(spec);
+    if (dataDirectory != null || partition != 0) {
+      return exportOffline(file, screen);
+    }
     if (isForEtcd) {
       return saveForEtcd(file, screen);
     }
@@ -129,6 +150,37 @@ public final class ExportCommand extends ApexCommand {
       summaryLines(run, System.nanoTime() - beganNanos).forEach(summary::println);
     }
     return warnings.isEmpty() ? ExitCodes.OK : MAYBE_INCOMPLETE;
+  }
+
+  private int exportOffline(@Nullable Path file, Screen screen) throws IOException, StartRefused {
+    boolean isFiltered = isForEtcd || !chosen.isEmpty() || !prefix.isEmpty();
+    if (dataDirectory == null
+        || file == null
+        || partition < 1
+        || !Config.isPartition(partition)
+        || isFiltered) {
+      throw new UserMistake(
+          "--data-dir and --partition write one whole partition into a file.",
+          "Use them like this: apex export --data-dir DIR --partition 1 keys.jsonl");
+    }
+    try (StoppedFiles files = StoppedFiles.open(dataDirectory);
+        ExportOutput output = ExportOutput.to(file)) {
+      long keys =
+          new OfflineExporter(files, partition, output)
+              .run(Objects.requireNonNull(file.toAbsolutePath().getParent()));
+      warnings.add(
+          "Keys may be missing, outdated or already deleted. Review them before an import.");
+      warnings.add(
+          "Left out: writes after the snapshot, locks, leased keys and history keyspaces.");
+      if (json) {
+        screen.say(
+            new Facts().add("file", target).add("keys", keys).add("doubts", warnings).json());
+      } else {
+        screen.say("exported " + Amounts.count(keys, "key") + " to " + target);
+        warnings.forEach(screen::say);
+      }
+    }
+    return MAYBE_INCOMPLETE;
   }
 
   private int saveForEtcd(@Nullable Path file, Screen screen) throws IOException {

@@ -231,6 +231,8 @@ public final class RefoundCommand extends RecoveryCommand {
               + Amounts.numbered("server", stateless)
               + ". Such a replica is dropped with ALL its keys, even if only one is damaged. If"
               + " the files can be read whole again, restart with them instead: it loses nothing.");
+      sentences.add(
+          "Afterwards, 'apex export --data-dir' extracts its readable keys from the checkpoint.");
     }
     if (!damaged.isEmpty() || !stateless.isEmpty()) {
       sentences.add(setAsideNotice());

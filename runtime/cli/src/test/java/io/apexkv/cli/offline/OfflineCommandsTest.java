@@ -163,4 +163,30 @@ class OfflineCommandsTest {
     run.ended(ExitCodes.WRONG_USE).complained(why);
     assertEquals("", run.out());
   }
+
+  @Test
+  void exportReadsACorruptSnapshotUpToItsCorruption() throws Exception {
+    Path copy = temporary.resolve("unloadable");
+    UsedDirectory.copy(data, copy);
+    List<String> all = export(copy, "all.jsonl");
+    flip(copy.resolve(snapshot), 350_000);
+    List<String> withOlder = export(copy, "older.jsonl");
+    long older = UsedDirectory.newestSnapshot(data).id() ^ 1;
+    Files.delete(copy.resolve(FileNames.of(new FileId(FileId.Kind.SNAPSHOT, older))));
+
+    List<String> front = export(copy, "front.jsonl");
+assertTrue(front.size() >= 3 && front.size() < all.size(), "values have 100,000 bytes");
+assertEquals(all.subList(0, front.size()), front);
+assertEquals(front, withOlder.subList(0, front.size()));
+    assertEquals(withOlder.stream().distinct().toList(), withOlder);
+    apex("export", "--data-dir", copy.toString()).ended(64);
+  }
+
+  private static List<String> export(Path directory, String name) throws IOException {
+    Path file = temporary.resolve(name);
+    apex("export", "--data-dir", directory.toString(), "--partition", "1", file.toString())
+        .ended(2)
+        .printed("may be missing, outdated");
+    return Files.readAllLines(file).stream().filter(line -> !line.contains("apexkv")).toList();
+  }
 }
