@@ -175,9 +175,9 @@ class OfflineCommandsTest {
     Files.delete(copy.resolve(FileNames.of(new FileId(FileId.Kind.SNAPSHOT, older))));
 
     List<String> front = export(copy, "front.jsonl");
-assertTrue(front.size() >= 3 && front.size() < all.size(), "values have 100,000 bytes");
-assertEquals(all.subList(0, front.size()), front);
-assertEquals(front, withOlder.subList(0, front.size()));
+    assertTrue(front.size() >= 3 && front.size() < all.size(), "values have 100,000 bytes");
+    assertEquals(all.subList(0, front.size()), front);
+    assertEquals(front, withOlder.subList(0, front.size()));
     assertEquals(withOlder.stream().distinct().toList(), withOlder);
     apex("export", "--data-dir", copy.toString()).ended(64);
   }

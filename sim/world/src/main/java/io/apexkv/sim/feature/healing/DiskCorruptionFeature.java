@@ -5,6 +5,7 @@ import io.apexkv.kernel.DamageLocation;
 import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.lsm.GroupRepair;
 import io.apexkv.sim.disk.SectorRange;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
@@ -24,6 +25,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Tests recovery from disk corruption. After the faults, each corrupted node scrubs its files.
@@ -85,6 +87,8 @@ public final class DiskCorruptionFeature implements Feature, WorldObserver {
 
   private String stopReason = "";
   private long stoppedSinceNanos;
+  private long tableProgress;
+  private long tableProgressNanos;
 
   private DiskCorruptionFeature(RunContext context) {
     this.context = context;
@@ -216,7 +220,23 @@ public final class DiskCorruptionFeature implements Feature, WorldObserver {
     String now = rules.stopReason();
     stoppedSinceNanos = stopReason.isEmpty() ? world.nowNanos() : stoppedSinceNanos;
     stopReason = now;
-    return !now.isEmpty() && world.nowNanos() - stoppedSinceNanos >= STOP_TIMEOUTS * timeoutNanos;
+    // The repair of another gap restarts a node's stall detector, and so delays its report.
+    long progress = tableProgress();
+    if (progress != tableProgress
+        && world.nowNanos() - stoppedSinceNanos < REPAIR_TIMEOUTS * timeoutNanos) {
+      tableProgressNanos = world.nowNanos();
+    }
+    tableProgress = progress;
+    long quietNanos = world.nowNanos() - Math.max(stoppedSinceNanos, tableProgressNanos);
+    return !now.isEmpty() && quietNanos >= STOP_TIMEOUTS * timeoutNanos;
+  }
+
+  private long tableProgress() {
+    return damaged().stream()
+        .flatMap(node -> Stream.ofNullable(node.subject()))
+        .flatMap(subject -> subject.tableRepairs().stream())
+        .mapToLong(GroupRepair::progress)
+        .sum();
   }
 
   private @Nullable Violation firstViolation(Function<SimNode, @Nullable Violation> check) {
