@@ -215,10 +215,11 @@ public final class LeafRepair {
     List<CorruptRange> ranges = new ArrayList<>();
     for (int keyspace : damagedKeyspaces()) {
       BitSet leaves = shelf(keyspace).damaged.toBitSet();
-      boolean isLost = isStuck && hasPulledAll(keyspace);
+      boolean needsOperator = isStuck && hasPulledAll(keyspace);
       for (int from = leaves.nextSetBit(0); from >= 0; ) {
         int to = leaves.nextClearBit(from);
         KeySpan span = StoredKey.leaves(keyspace, from, to);
+        boolean isLost = needsOperator && !shelf(keyspace).damaged.isGivenUp(from);
         ranges.add(new CorruptRange(Config.LOCAL_GROUP, span.lower(), span.upper(), isLost, false));
         from = leaves.nextSetBit(to);
       }
