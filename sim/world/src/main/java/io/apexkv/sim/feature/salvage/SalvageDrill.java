@@ -13,6 +13,7 @@ import io.apexkv.sim.world.SimNode;
 import io.apexkv.sim.world.SubjectFactory;
 import io.apexkv.sim.world.Violation;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -148,8 +149,13 @@ final class SalvageDrill {
         || cluster.givenUp.stream().noneMatch(span -> keyspace.mayBeIn(span, key))) {
       throw new Violation(
           SalvageFeature.NAME,
-          "%s of a %s keyspace is '%.8s', expected '%.8s'"
-              .formatted(key, keyspace.kind, found, expected));
+          String.format(
+              Locale.ROOT,
+              "%s of a %s keyspace is '%.8s', expected '%.8s'",
+              key,
+              keyspace.kind,
+              found,
+              expected));
     }
     hasLostKeys = true;
   }
