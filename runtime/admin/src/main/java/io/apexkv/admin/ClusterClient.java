@@ -82,6 +82,11 @@ public final class ClusterClient implements AutoCloseable {
     return addresses;
   }
 
+  /** The current node. */
+  public String address() {
+    return address;
+  }
+
   /** Also fails over to these members from now on. */
   public void useMembers(ClusterDescription description) {
     Stream<String> members =

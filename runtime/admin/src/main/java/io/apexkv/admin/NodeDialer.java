@@ -74,7 +74,9 @@ public final class NodeDialer {
 
   /** The dialer that a node uses to reach itself and other servers. */
   public static NodeDialer of(ServerTls node) {
-    return node.outboundIdentity().map(NodeDialer::of).orElse(PLAIN);
+    return node.usesPeerCertificates()
+        ? withTls(node::diallingContext)
+        : node.outboundIdentity().map(NodeDialer::of).orElse(PLAIN);
   }
 
   /**

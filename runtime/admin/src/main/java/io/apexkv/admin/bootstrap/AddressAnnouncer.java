@@ -83,7 +83,7 @@ public final class AddressAnnouncer {
   }
 
   /** The address that a node's settings list for it. */
-  static String listed(NodeSettings settings) {
+  public static String listed(NodeSettings settings) {
     return settings.members().stream()
         .filter(member -> member.node() == settings.node())
         .map(Member::address)

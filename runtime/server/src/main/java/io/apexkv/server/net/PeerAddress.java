@@ -67,6 +67,11 @@ final class PeerAddress {
     return usesMoved && moved != null ? moved.current() : resolved;
   }
 
+  /** The name or literal behind {@link #current}. */
+  String host() {
+    return usesMoved && moved != null ? moved.host : host;
+  }
+
   /** The map says that the server has moved to this address. */
   void movedTo(String address) {
     if (address.equals(host + ":" + port)) {

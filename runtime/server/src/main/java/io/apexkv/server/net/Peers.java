@@ -17,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -131,7 +132,7 @@ final class Peers {
   void secure(Link link, Peer dialled) {
     TlsMode mode = transport.tls().peers();
     if (mode == TlsMode.REQUIRE || (mode == TlsMode.PREFER && !dialled.lacksTls)) {
-      link.dialTls(transport.tls().dialling());
+      link.dialTls(transport.tls().dialling(Objects.requireNonNull(dialled.address).host()));
     }
   }
 

@@ -40,8 +40,9 @@ public final class ServerTls {
 
   private static final int MAX_CACHED_SESSIONS = 256;
 
-  /** A certificate, and the context built from it. */
-  private record Current(@Nullable NodeCertificate certificate, SSLContext context) {}
+  /** A certificate, and the inbound and outbound contexts built from it. */
+  private record Current(
+      @Nullable NodeCertificate certificate, SSLContext context, @Nullable SSLContext dialling) {}
 
   private final TlsMode peers;
   private final @Nullable PeerTlsIdentity cluster;
@@ -75,6 +76,31 @@ public final class ServerTls {
     current = cluster == null && certificate == null ? null : currentOf(certificate);
   }
 
+  /**
+   * Mutual TLS without a cluster key, as between etcd's peers: every certificate of the client CAs
+   * identifies a server.
+   */
+  public ServerTls(NodeCertificate peerCertificate) {
+    if (peerCertificate.clientCas().isEmpty()) {
+      throw new IllegalArgumentException("peer certificates need a CA");
+    }
+    peers = TlsMode.REQUIRE;
+    cluster = null;
+    clients = TlsMode.REQUIRE;
+    checksClients = true;
+    current = currentOf(peerCertificate);
+  }
+
+  /** Whether servers authenticate with certificates of a CA, instead of the cluster key. */
+  public boolean usesPeerCertificates() {
+    return peers == TlsMode.REQUIRE && cluster == null;
+  }
+
+  /** The context for connecting to a server. Peer TLS must not be off. */
+  public SSLContext diallingContext() {
+    return Objects.requireNonNull(Objects.requireNonNull(current).dialling());
+  }
+
   private Current currentOf(@Nullable NodeCertificate certificate) {
     SSLContext context =
         TlsContexts.of(
@@ -84,7 +110,14 @@ public final class ServerTls {
             new InboundTrustManager(
                 cluster, certificate == null ? List.of() : certificate.clientCas(), inventory));
     context.getServerSessionContext().setSessionCacheSize(MAX_CACHED_SESSIONS);
-    return new Current(certificate, context);
+    if (certificate != null && usesPeerCertificates()) {
+      return new Current(
+          certificate,
+          context,
+          TlsContexts.of(
+              TlsContexts.presenting(certificate.identity()), new PeerTrustManager(certificate)));
+    }
+    return new Current(certificate, context, cluster == null ? null : cluster.dialling());
   }
 
   /**
@@ -176,10 +209,15 @@ public final class ServerTls {
   }
 
   /** An engine for connecting to another server. Peer TLS must not be off. */
-  public SSLEngine dialling() {
-    SSLContext context = Objects.requireNonNull(cluster).dialling();
-    SSLEngine engine = context.createSSLEngine(PeerTlsIdentity.NAME, -1);
+  public SSLEngine dialling(String host) {
+    SSLEngine engine =
+        diallingContext().createSSLEngine(usesPeerCertificates() ? host : PeerTlsIdentity.NAME, -1);
     engine.setUseClientMode(true);
+    if (usesPeerCertificates()) {
+      SSLParameters parameters = engine.getSSLParameters();
+      parameters.setEndpointIdentificationAlgorithm("HTTPS");
+      engine.setSSLParameters(parameters);
+    }
     engine.setEnabledProtocols(new String[] {TlsContexts.PROTOCOL});
     return engine;
   }
@@ -191,9 +229,12 @@ public final class ServerTls {
           ? Optional.of("this node requires TLS of servers. Start the other one with --peer-tls")
           : Optional.empty();
     }
-    return hasClusterKey(session)
+    return isServer(session)
         ? Optional.empty()
-        : Optional.of("a server must prove the cluster key in its TLS handshake");
+        : Optional.of(
+            usesPeerCertificates()
+                ? "a server must present a valid peer certificate"
+                : "a server must prove the cluster key in its TLS handshake");
   }
 
   /** Why a connection is rejected as a client; empty if it is accepted. */
@@ -203,7 +244,7 @@ public final class ServerTls {
           ? Optional.of(ErrorWord.sentence(ErrorCause.TLS_REQUIRED.message()))
           : Optional.empty();
     }
-    if (!requiresAuthentication() || hasClusterKey(session)) {
+    if (!requiresAuthentication() || isServer(session)) {
       return Optional.empty();
     }
     X509Certificate presented = certificateOf(session);
@@ -228,7 +269,7 @@ public final class ServerTls {
 
   /** Identifies the caller at an address. An unverified certificate yields no name. */
   public RemoteCaller caller(InetAddress address, @Nullable SSLSession session) {
-    if (session != null && hasClusterKey(session)) {
+    if (session != null && isServer(session)) {
       return new RemoteCaller(address, RemoteCaller.CLUSTER_KEY);
     }
     X509Certificate presented = session == null || !checksClients ? null : certificateOf(session);
@@ -245,8 +286,12 @@ public final class ServerTls {
     }
   }
 
-  private boolean hasClusterKey(SSLSession session) {
+  private boolean isServer(SSLSession session) {
     X509Certificate presented = certificateOf(session);
+    if (presented != null
+        && usesPeerCertificates()) { // a resumed session may outlive its certificate
+      return presented.getNotAfter().toInstant().isAfter(Instant.now());
+    }
     return cluster != null && presented != null && cluster.matches(presented);
   }
 
