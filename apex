@@ -114,8 +114,11 @@ else
   esac
 fi
 
+if [ "${program##*/}" = etcd ]; then program=$home/apex; fi
+
 # From here on "$@" grows at its front, since it is the only list that every shell has. What has no quotes is a
 # list of words.
+if [ "${0##*/}" = etcd ]; then set -- as-etcd "$@"; fi # bin/etcd of a release
 command=${1:-}
 main=io.apexkv.cli.Main
 classes=$(class_path "$app")
@@ -138,7 +141,12 @@ set -- ${APEX_JAVA_OPTS:-} -cp "$classes_first$classes" "$main" "$@"
 # classes in front it would not fit. A damaged one would crash the JVM, so that checks its sums first.
 cache=
 case $command in
-node)
+node | as-etcd)
+  case "$command $* ${APEX_NODE_ETCD_PORT:+--etcd-port}" in
+  as-etcd* | *--etcd-port*) # its endpoint sizes its bounds by the heap
+    node_options="-Xmn64m ${node_options#*-Xmx256m} -Xms256m $grpc_options -Dio.netty.leakDetection.level=disabled"
+    ;;
+  esac
   # shellcheck disable=SC2086
   set -- $node_options "$@"
   # Lets large allocations be huge pages, where the system has them (as NodeStarter does for `up`).

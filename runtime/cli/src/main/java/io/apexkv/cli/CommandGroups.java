@@ -19,7 +19,7 @@ final class CommandGroups {
       List.of(
           new Group("Run a local cluster", "up down restart kill logs demo"),
           new Group("Read and write data", "cli keyspace import export"),
-          new Group("Deploy servers", "format node etcd train"),
+          new Group("Deploy servers", "format node etcd as-etcd train"),
           new Group("Operate a cluster", "status explain server ring transfer"),
           new Group("Control access", "certs user role"),
           new Group(

@@ -1,5 +1,6 @@
 package io.apexkv.cli;
 
+import io.apexkv.cli.asetcd.AsEtcdCommand;
 import io.apexkv.cli.backup.BackupCommand;
 import io.apexkv.cli.backup.MigrateCommand;
 import io.apexkv.cli.backup.RestoreCommand;
@@ -165,6 +166,7 @@ public final class Main {
           FormatCommand.class,
           NodeCommand.class,
           EtcdCommand.class,
+          AsEtcdCommand.class,
           CompletionCommand.class,
           Version.class,
           CommandLine.HelpCommand.class);

@@ -6,6 +6,7 @@ import io.apexkv.etcd.copy.EtcdCopier;
 import io.apexkv.etcd.gateway.Gateway;
 import io.apexkv.etcd.link.ClusterLink;
 import io.apexkv.etcd.link.MemberDirectory;
+import io.apexkv.etcd.member.LocalMember;
 import io.apexkv.etcd.port.ClientPort;
 import io.apexkv.etcd.service.EtcdServices;
 import io.apexkv.kernel.base.Nullable;
@@ -16,6 +17,7 @@ import io.netty.util.NetUtil;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -51,6 +53,8 @@ public final class EtcdEndpoint implements AutoCloseable {
   private final MemberDirectory members;
   private final EtcdServices services;
   private final ClientPort port;
+  private final List<ClientPort> ports = new ArrayList<>();
+  private final Semaphore bodyBytes;
   private final CertificateReporter reporter;
   private final @Nullable ClientPort gateway;
 
@@ -60,6 +64,29 @@ public final class EtcdEndpoint implements AutoCloseable {
    * @throws UserMistake if a port can't be bound
    */
   public EtcdEndpoint(ClusterLink link, Settings settings) {
+    this(
+        link,
+        settings.services(),
+        List.of(new Listener("--port or --bind", settings.address(), settings.tls(), true)),
+        settings.gateway(),
+        null);
+  }
+
+  /** Starts serving inside a node. The first listener is the main client port. */
+  EtcdEndpoint(
+      ClusterLink link,
+      EtcdServices.Settings settings,
+      List<Listener> listeners,
+      LocalMember local) {
+    this(link, settings, listeners, null, local);
+  }
+
+  private EtcdEndpoint(
+      ClusterLink link,
+      EtcdServices.Settings settings,
+      List<Listener> listeners,
+      @Nullable GatewayPort second,
+      @Nullable LocalMember local) {
     int count =
         Math.clamp(Runtime.getRuntime().availableProcessors() / CORES_PER_THREAD, 1, MAX_THREADS);
     threads =
@@ -67,37 +94,31 @@ public final class EtcdEndpoint implements AutoCloseable {
             count, new DefaultThreadFactory("etcd", true), NioIoHandler.newFactory());
     members = new MemberDirectory(link);
     services =
-        new EtcdServices(
-            link, threads.next(), settings.services(), members, EtcdCopier::writeSnapshot);
-    Semaphore bodyBytes =
-        new Semaphore(Math.clamp(settings.services().memoryBytes() / 2, 0, Integer.MAX_VALUE));
-    GatewayPort second = settings.gateway();
+        new EtcdServices(link, threads.next(), settings, members, local, EtcdCopier::writeSnapshot);
+    bodyBytes = new Semaphore(Math.clamp(settings.memoryBytes() / 2, 0, Integer.MAX_VALUE));
+    EndpointTls tls = listeners.getFirst().tls();
     gateway =
         second == null
             ? null
             : listen(
-                "--gateway-port",
-                second.address(),
-                settings.tls(),
-                new Gateway(services, second.urls(), bodyBytes));
-    port =
-        listen(
-            "--port", settings.address(), settings.tls(), new Gateway(services, null, bodyBytes));
-    if (settings.services().urls().isEmpty()) {
+                new Listener("--gateway-port or --bind", second.address(), tls, true),
+                second.urls());
+    port = listen(listeners.getFirst(), null);
+    listeners.stream().skip(1).forEach(each -> listen(each, null));
+    if (local == null && settings.urls().isEmpty()) {
       members.join(
-          settings.tls() == null ? "http://" : "https://",
-          port.address(),
-          CertificateReporter.hostName());
+          tls == null ? "http://" : "https://", port.address(), CertificateReporter.hostName());
     }
-    reporter = new CertificateReporter(link.seeds(), port.url(), settings.tls());
+    reporter = new CertificateReporter(link.seeds(), port.url(), tls);
   }
 
-  private ClientPort listen(
-      String option, InetSocketAddress address, @Nullable EndpointTls tls, Gateway json) {
+  private ClientPort listen(Listener listener, @Nullable List<String> gatewayUrls) {
     try {
-      return new ClientPort(address, tls, services, json, threads);
+      Gateway json = new Gateway(services, gatewayUrls, bodyBytes, listener.hasApi());
+      ports.add(new ClientPort(listener.address(), listener.tls(), services, json, threads));
+      return ports.getLast();
     } catch (IOException refused) {
-      throw bindFailure(address, option, refused);
+      throw bindFailure(listener.address(), listener.option(), refused);
     }
   }
 
@@ -109,7 +130,7 @@ public final class EtcdEndpoint implements AutoCloseable {
             + ": "
             + Objects.requireNonNullElse(refused.getCause(), refused).getMessage()
             + ".",
-        "Choose another " + option + " or --bind.");
+        "Choose another " + option + ".");
   }
 
   /** The services, for use by other transports. */
@@ -132,7 +153,7 @@ public final class EtcdEndpoint implements AutoCloseable {
   public void close() throws InterruptedException {
     reporter.close();
     members.close();
-    List<ClientPort> ports = gateway == null ? List.of(port) : List.of(port, gateway);
+
     for (ClientPort each : ports) {
       each.refuseNewCalls();
     }

@@ -39,7 +39,12 @@ class WithoutCommandLineTest {
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
             null,
             new EtcdServices.Settings(
-                List.of(), Duration.ofSeconds(5), 8 << 20, Retention.UNLIMITED),
+                List.of(),
+                Duration.ofSeconds(5),
+                8 << 20,
+                Retention.UNLIMITED,
+                false,
+                EtcdServices.DEFAULT_MAX_TXN_OPS),
             null);
     try (RunningNode _ =
             RunningNode.start(RunningNode.formatted(directory.resolve("data"), 1, members, 1));

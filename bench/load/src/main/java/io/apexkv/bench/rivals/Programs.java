@@ -54,11 +54,20 @@ public final class Programs implements AutoCloseable {
     String path = System.getenv().getOrDefault("PATH", "") + File.pathSeparator + "/usr/sbin";
     for (String place : path.split(File.pathSeparator, -1)) {
       Path program = Path.of(place, name);
-      if (!place.isEmpty() && Files.isExecutable(program)) {
+      if (!place.isEmpty() && Files.isExecutable(program) && !isOwnLauncher(program)) {
         return program;
       }
     }
     return null;
+  }
+
+  /** A release's {@code bin/etcd} is ApexKV, and must not be measured as its rival. */
+  private static boolean isOwnLauncher(Path program) {
+    try {
+      return program.toRealPath().endsWith("apex");
+    } catch (IOException unreadable) {
+      return false;
+    }
   }
 
   public static List<Integer> freePorts(int count) {

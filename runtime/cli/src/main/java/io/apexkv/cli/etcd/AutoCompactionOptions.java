@@ -8,7 +8,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
 /** etcd's options for automatic compaction. */
-final class AutoCompactionOptions {
+public final class AutoCompactionOptions {
 
   @Option(
       names = "--auto-compaction-mode",
@@ -24,7 +24,15 @@ final class AutoCompactionOptions {
               + " Default: 0, which never compacts.")
   private String amount = "0";
 
-  Retention retention() {
+  /** Parses the values of the two options. */
+  public static Retention parse(String mode, String amount) {
+    AutoCompactionOptions options = new AutoCompactionOptions();
+    options.mode = mode;
+    options.amount = amount;
+    return options.retention();
+  }
+
+  public Retention retention() {
     return switch (mode) {
       case "periodic" -> new Retention(period(), 0);
       case "revision" -> new Retention(Duration.ZERO, revisions());

@@ -132,6 +132,13 @@ public final class EtcdCommand extends ApexCommand {
           "Memory limit for in-flight requests and responses. Default: an eighth of Java's heap.")
   private long memoryBytes = MAX_MEMORY_BYTES;
 
+  @Option(
+      names = "--stale-reads",
+      description =
+          "Serves serializable reads from a replica while there is no leader, with the last known"
+              + " permissions.")
+  private boolean allowsStaleReads;
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     Logs.start("info");
@@ -195,7 +202,12 @@ public final class EtcdCommand extends ApexCommand {
         address(tls != null),
         tls,
         new EtcdServices.Settings(
-            advertised, Duration.ofSeconds(progressSeconds), memoryBytes, compaction.retention()),
+            advertised,
+            Duration.ofSeconds(progressSeconds),
+            memoryBytes,
+            compaction.retention(),
+            allowsStaleReads,
+            EtcdServices.DEFAULT_MAX_TXN_OPS),
         gateway());
   }
 

@@ -20,6 +20,7 @@ import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.OptionRange;
 import io.apexkv.console.command.OutputFileCheck;
 import io.apexkv.console.command.UserMistake;
+import io.apexkv.etcd.NodeEndpoint;
 import io.apexkv.http.HttpFront;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.HaltReason;
@@ -43,6 +44,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.MDC;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -184,6 +186,22 @@ public final class NodeCommand extends ApexCommand {
   @Mixin private DowntimeOption skipDowntime;
   @Mixin private RecordOptions recording;
   @Mixin private AuditOption audit;
+  @Mixin private NodeEtcdOptions etcd;
+
+  /** What {@code as-etcd} sets in place of options. */
+  private record EtcdMember(ServerTls peerTls, NodeEndpoint.Settings endpoint) {}
+
+  private @Nullable EtcdMember asEtcd;
+
+  /** Runs a node with these arguments, as a member of a cluster that etcd's flags describe. */
+  public static int runAsEtcd(
+      List<String> arguments, ServerTls peerTls, NodeEndpoint.Settings endpoint)
+      throws IOException, InterruptedException {
+    NodeCommand command = new NodeCommand();
+    command.asEtcd = new EtcdMember(peerTls, endpoint);
+    new CommandLine(command).parseArgs(arguments.toArray(String[]::new));
+    return command.call();
+  }
 
   @Override
   public Integer call() throws IOException, InterruptedException {
@@ -208,11 +226,15 @@ public final class NodeCommand extends ApexCommand {
   }
 
   private int run(NodeConfig config) throws StartRefused, IOException, InterruptedException {
-    // Java would remember a name for 30 s. A container that restarts has a new address at once.
-    Security.setProperty("networkaddress.cache.ttl", "1");
-    Security.setProperty("networkaddress.cache.negative.ttl", "1");
+    shortenDnsCache();
     ClusterKeys keys = key.keys();
-    ServerTls tls = options.requireMet(tlsOptions.open(keys));
+    ServerTls ofOptions = tlsOptions.open(keys);
+    if (asEtcd != null && ofOptions.isOn()) {
+      throw new UserMistake(
+          "as-etcd takes neither --tls-cert nor --peer-tls.",
+          "Use etcd's flags, such as --peer-cert-file.");
+    }
+    ServerTls tls = options.requireMet(asEtcd == null ? ofOptions : asEtcd.peerTls);
     NodeDialer dialer = NodeDialer.of(tls);
     NodeConnector.configure(_ -> dialer);
     if (bootstrap.isOn() && cluster == null && Bootstrap.isNeeded(directory())) {
@@ -226,11 +248,14 @@ public final class NodeCommand extends ApexCommand {
     HttpStart http = new HttpStart(options.http(), settings);
     writePid();
     Optional<MutantInFront> mutant = MutantInFront.find();
-    Node running = Node.open(settings, http.files());
+    NodeEndpoint.Settings ofEndpoint =
+        asEtcd == null ? etcd.settings(settings, tlsOptions) : asEtcd.endpoint;
+    int endpointFiles = ofEndpoint == null ? 0 : Math.clamp(Node.mostFiles() / 4, 0, 65_536);
+    Node running = Node.open(settings, http.files() + endpointFiles);
     startLogs();
     MDC.put("node", Integer.toString(settings.node())); // also in the lines before the node runs
     warnOfClassesInFront(mutant);
-    tlsOptions.watch(tls);
+    tlsOptions.watch(ofOptions);
     MachineMemory.detect().warning(settings.memoryBytes()).ifPresent(LOG::warn);
     if (skipDowntime.isOn()) {
       running.skipDowntime();
@@ -239,18 +264,39 @@ public final class NodeCommand extends ApexCommand {
     }
     running.setAsideWith(() -> LegacyRefound.setAside(settings.localAddress()));
     Optional<HttpFront> front = http.open(running);
-    Shutdown shutdown = Shutdown.install(running, settings.drainMillis());
+    Optional<NodeEndpoint> endpoint =
+        Optional.ofNullable(ofEndpoint)
+            .map(wanted -> new NodeEndpoint(wanted, settings, running::stop));
+    Shutdown shutdown =
+        Shutdown.install(
+            () -> {
+              endpoint.ifPresent(NodeEndpoint::stop);
+              running.stop();
+            },
+            settings.drainMillis());
     // Else the first collection copies all that the start has made, and stops heartbeats for long.
     System.gc();
     boolean isAsJoined = !joinedWith.isEmpty() && settings.members().contains(joinedWith.getLast());
     new AddressAnnouncer(settings, isAsJoined).announce();
     Ending ending = running.run();
+    endpoint.ifPresent(NodeEndpoint::stop);
     front.ifPresent(HttpFront::close);
     audit.close();
+    UserMistake failure = endpoint.flatMap(NodeEndpoint::failure).orElse(null);
+    if (failure != null && ending instanceof Ending.Stopped) {
+      shutdown.ended(failure.exitCode());
+      throw failure;
+    }
     int code = exitCode(ending);
     explain(ending, code);
     shutdown.ended(code);
     return code;
+  }
+
+  /** Java would remember a name for 30 s. A container that restarts has a new address at once. */
+  public static void shortenDnsCache() {
+    Security.setProperty("networkaddress.cache.ttl", "1");
+    Security.setProperty("networkaddress.cache.negative.ttl", "1");
   }
 
   private void writePid() {

@@ -2,7 +2,6 @@ package io.apexkv.cli.node;
 
 import io.apexkv.cli.log.Logs;
 import io.apexkv.console.command.ExitCodes;
-import io.apexkv.server.node.Node;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -17,16 +16,16 @@ final class Shutdown {
   private static final long BEYOND_DRAINING_MILLIS = 5_000;
 
   private final CompletableFuture<Integer> exitCode = new CompletableFuture<>();
-  private final Node node;
+  private final Runnable stopNode;
   private final long patienceMillis;
 
-  private Shutdown(Node node, long drainMillis) {
-    this.node = node;
+  private Shutdown(Runnable stopNode, long drainMillis) {
+    this.stopNode = stopNode;
     this.patienceMillis = drainMillis + BEYOND_DRAINING_MILLIS;
   }
 
-  static Shutdown install(Node node, long drainMillis) {
-    Shutdown shutdown = new Shutdown(node, drainMillis);
+  static Shutdown install(Runnable stopNode, long drainMillis) {
+    Shutdown shutdown = new Shutdown(stopNode, drainMillis);
     Runtime.getRuntime().addShutdownHook(new Thread(shutdown::stop, "shutdown"));
     return shutdown;
   }
@@ -37,7 +36,7 @@ final class Shutdown {
   }
 
   private void stop() {
-    node.stop();
+    stopNode.run();
     int code = ExitCodes.FAILED;
     try {
       code = exitCode.get(patienceMillis, TimeUnit.MILLISECONDS);

@@ -1,6 +1,7 @@
 package io.apexkv.cli.tls;
 
 import io.apexkv.admin.tls.ClusterKeyFile;
+import io.apexkv.admin.tls.EndpointTls;
 import io.apexkv.admin.tls.NodeFiles;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.kernel.base.Nullable;
@@ -79,6 +80,11 @@ public final class NodeTlsOptions {
     if (tls.clients() != TlsMode.OFF) {
       files().watch(tls);
     }
+  }
+
+  /** The same files for the node's etcd endpoint; null without a certificate. */
+  public @Nullable EndpointTls openForEndpoint() {
+    return certificate == null ? null : new EndpointTls(files());
   }
 
   private NodeFiles files() {

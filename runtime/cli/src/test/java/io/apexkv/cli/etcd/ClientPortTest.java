@@ -126,6 +126,9 @@ class ClientPortTest {
         .forEachRemaining(
             chunk -> {
               assertFalse(all.hasHeader(), "only the last chunk has a header");
+              assertTrue(
+                  all.getKvsCount() == 0 || chunk.getResponseRange().getKvsCount() > 0,
+                  "the last key comes with the count");
               all.mergeFrom(chunk.getResponseRange());
             });
     return all.build();

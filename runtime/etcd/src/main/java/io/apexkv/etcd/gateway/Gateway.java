@@ -33,10 +33,19 @@ public final class Gateway {
 
   private final Semaphore channels = new Semaphore(MAX_CHANNELS);
 
-  public Gateway(EtcdServices services, @Nullable List<String> urls, Semaphore bodyBytes) {
+  private final boolean hasApi;
+
+  public Gateway(
+      EtcdServices services, @Nullable List<String> urls, Semaphore bodyBytes, boolean hasApi) {
+    this.hasApi = hasApi;
     this.services = services;
     this.urls = urls;
     this.bodyBytes = bodyBytes;
+  }
+
+  /** False on a port for probes and metrics only. */
+  public boolean hasApi() {
+    return hasApi;
   }
 
   public boolean hasOwnPort() {

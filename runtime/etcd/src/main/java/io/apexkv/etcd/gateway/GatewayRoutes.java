@@ -134,7 +134,7 @@ record GatewayRoutes(Gateway gateway, EtcdCaller caller, GatewayResponse answer)
 
   private MethodDescriptor<? extends Message, ? extends Message> methodAt(String path) {
     Matcher api = API.matcher(path);
-    String rest = api.matches() ? api.group(1) : "";
+    String rest = api.matches() && gateway.hasApi() ? api.group(1) : "";
     String name = nameAt(rest);
     for (var method : gateway.services.methods().values()) {
       if (name.equals(method.getBareMethodName())) {
@@ -167,8 +167,12 @@ record GatewayRoutes(Gateway gateway, EtcdCaller caller, GatewayResponse answer)
       case "election/observe" -> "Observe";
       case "election/resign" -> "Resign";
       case "cluster/member/list" -> "MemberList";
+      case "cluster/member/add" -> "MemberAdd";
+      case "cluster/member/promote" -> "MemberPromote";
       case "cluster/member/remove" -> "MemberRemove";
       case "maintenance/snapshot" -> "Snapshot";
+      case "maintenance/hashkv" -> "HashKV";
+      case "maintenance/transfer-leadership" -> "MoveLeader";
       case "maintenance/status" -> "Status";
       case "maintenance/alarm" -> "Alarm";
       case "maintenance/defragment" -> "Defragment";

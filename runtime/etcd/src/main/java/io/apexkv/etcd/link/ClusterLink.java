@@ -3,6 +3,7 @@ package io.apexkv.etcd.link;
 import io.apexkv.admin.NodeConnector;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.FailedException;
+import io.apexkv.client.HistoryKeyspace;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Completion;
 import io.apexkv.client.core.SubmittedRequest;
@@ -35,9 +36,9 @@ public final class ClusterLink implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterLink.class);
 
   /** etcd's default request timeout. */
-  static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(7);
+  public static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(7);
 
-  static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+  public static final Duration POLL_INTERVAL = Duration.ofMillis(200);
   private static final int MAX_REQUESTS = 65_536;
   private static final long MAX_REQUEST_BYTES = Runtime.getRuntime().maxMemory() / 8;
 
@@ -106,6 +107,16 @@ public final class ClusterLink implements AutoCloseable {
   /** The addresses of the nodes that the endpoint was started with. */
   public List<String> seeds() {
     return seeds;
+  }
+
+  /** The node that is most likely to answer a stale read during an outage. */
+  public String lastResponder() {
+    return poll.lastResponder();
+  }
+
+  /** Another history keyspace of the cluster, for small requests. */
+  public HistoryKeyspace history(String other) {
+    return writes.history(other);
   }
 
   /** Sends the requests of watches. */

@@ -3,10 +3,13 @@ package io.apexkv.etcd.link;
 import io.apexkv.admin.ClusterClient;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ToldIdentity;
+import io.apexkv.console.shell.Deadline;
 import io.apexkv.kernel.base.Mix;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.users.UserReport;
 import io.apexkv.kernel.users.UserTable;
+import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.RevisionKeys;
 import java.io.IOException;
 import java.time.Duration;
@@ -15,14 +18,19 @@ import java.util.function.Predicate;
 
 /**
  * Polls the leader of the keyspaces with history for the user table. So the endpoint's permissions
- * are as fresh as the serving node's, and never come from a long-partitioned node.
+ * are as fresh as the serving node's, and never come from a long-partitioned node. If only the
+ * endpoint is partitioned from the leader, it polls a follower that reaches the leader.
  */
 final class LeaderPoller implements AutoCloseable {
 
   static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(1);
   private static final UserReport NO_USERS = new UserReport(-1, false, UserTable.OPEN);
 
+  private static final Duration LEADER_RETRY_INTERVAL = Duration.ofSeconds(10);
+
   private final ClusterClient nodes;
+  private Deadline nextLeaderAttempt = Deadline.after(Duration.ZERO);
+  private volatile String lastResponder;
 
   /** The cluster that {@link #newest} belongs to. */
   private @Nullable ToldIdentity identity;
@@ -34,6 +42,7 @@ final class LeaderPoller implements AutoCloseable {
    * @param isServed whether the endpoint's requests go to this cluster by now
    */
   LeaderPoller(List<String> seeds, Predicate<ToldIdentity> isServed) {
+    lastResponder = seeds.getFirst();
     nodes =
         new ClusterClient(
             seeds, RESPONSE_TIMEOUT, (own, other) -> !own.excludes(other) || isServed.test(other));
@@ -44,12 +53,11 @@ final class LeaderPoller implements AutoCloseable {
 
     try {
       ClusterDescription description = nodes.describe();
+      lastResponder = nodes.address();
       int leader = groupOf(description).leader();
-      for (ClusterDescription.Member member : description.members()) {
-        if (member.node() == leader && leader != description.node()) {
-          nodes.switchTo(member.address());
-          return statusOf(nodes.describe());
-        }
+      String address = description.addressOf(leader);
+      if (address != null && leader != description.node() && nextLeaderAttempt.hasPassed()) {
+        description = describeLeader(address);
       }
       return statusOf(description);
     } catch (IOException failed) {
@@ -57,9 +65,31 @@ final class LeaderPoller implements AutoCloseable {
     }
   }
 
+  /** The address of the last node that has answered, even if it knew no leader. */
+  String lastResponder() {
+    return lastResponder;
+  }
+
+  private ClusterDescription describeLeader(String address) throws IOException {
+    try {
+      nodes.switchTo(address);
+      return nodes.describe();
+    } catch (IOException unreachable) {
+      nextLeaderAttempt = Deadline.after(LEADER_RETRY_INTERVAL);
+      nodes.switchTo(lastResponder);
+      return nodes.describe();
+    }
+  }
+
+  /** A follower forwards the request, so a read index proves a working leader. */
+  private boolean reachesLeader() throws IOException {
+    return nodes.connection().ask(ClientCommand.READ_INDEX, RevisionKeys.GROUP).code()
+        == ClientAnswer.INDEX;
+  }
+
   private LeaderStatus statusOf(ClusterDescription description) throws IOException {
     ClusterDescription.GroupStatus group = groupOf(description);
-    if (group.leader() != description.node()) {
+    if (group.leader() == 0 || (group.leader() != description.node() && !reachesLeader())) {
       throw new IOException("the node knows no leader");
     }
     UserReport report = nodes.connection().users();

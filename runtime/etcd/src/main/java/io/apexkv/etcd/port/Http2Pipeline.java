@@ -95,7 +95,9 @@ final class Http2Pipeline {
     public void channelRead(ChannelHandlerContext context, Object frame) {
       Channel stream = context.channel();
       stream.config().setWriteBufferWaterMark(STREAM_BUFFER);
-      if (frame instanceof Http2HeadersFrame first && GrpcWire.isGrpc(first.headers())) {
+      if (port.gateway.hasApi()
+          && frame instanceof Http2HeadersFrame first
+          && GrpcWire.isGrpc(first.headers())) {
         GrpcStream.serve(stream, first, port.services, caller);
       } else {
         port.gateway.serve(

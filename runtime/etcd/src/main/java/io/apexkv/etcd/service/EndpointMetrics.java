@@ -5,6 +5,7 @@ import com.google.protobuf.Empty;
 import com.google.protobuf.StringValue;
 import io.apexkv.client.history.HistoryCallback;
 import io.apexkv.client.history.HistoryStatus;
+import io.apexkv.etcd.member.LocalMember;
 import io.apexkv.kernel.base.Nullable;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -71,6 +72,10 @@ final class EndpointMetrics {
         "etcd_server_has_leader",
         "1 if the endpoint reaches a leader.",
         () -> served.hasLeader() ? 1 : 0);
+    LocalMember local = served.local;
+    if (local != null) {
+      gauge("etcd_server_is_leader", "1 if this member leads.", () -> local.isLeader() ? 1 : 0);
+    }
     gauge(
         "apexkv_etcd_call_memory_bytes",
         "The used part of --call-memory.",

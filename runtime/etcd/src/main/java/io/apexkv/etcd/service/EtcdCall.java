@@ -55,6 +55,9 @@ final class EtcdCall<R> {
   /** Whether a write has completed, so that later reads are part of that write's response. */
   private boolean readsForWrite;
 
+  /** Null while the call needs a leader. */
+  private @Nullable SerializableReads staleReads;
+
   private boolean hasEnded;
 
   EtcdCall(ServiceContext served, EtcdCaller caller, OutboundStream<R> replies) {
@@ -115,6 +118,14 @@ final class EtcdCall<R> {
     EtcdErrors.require(outlastsOutages || served.knowsUsers(), EtcdErrors.NO_CLUSTER);
 
     reserve(OVERHEAD_BYTES);
+  }
+
+  /**
+   * Lets a read-only call use a replica and the last known users during an outage, if the endpoint
+   * allows that.
+   */
+  void allowStaleReads(boolean isSerializable) {
+    staleReads = isSerializable ? served.serializableReads : null;
   }
 
   /** Reserves memory until the call is closed, or rejects the call. */
@@ -204,9 +215,14 @@ final class EtcdCall<R> {
 
   private void submit(ClientRequest request, Completion completion) {
     readsForWrite &= !request.isWrite();
-    refuseIf(served.knowsUsers() ? null : EtcdErrors.NO_CLUSTER);
+    refuseIf(staleReads != null || served.knowsUsers() ? null : EtcdErrors.NO_CLUSTER);
     refuseIf(served.authorizerOf(caller).allows(request) ? null : EtcdErrors.PERMISSION_DENIED);
-    served.submit(request, outcome -> run(() -> completion.completed(outcome)), this::hasEnded);
+    Completion guarded = outcome -> run(() -> completion.completed(outcome));
+    if (staleReads == null) {
+      served.submit(request, guarded, this::hasEnded);
+    } else {
+      staleReads.submit(request, guarded);
+    }
   }
 
   private void read(ClientRequest request, Completion then) {
@@ -284,7 +300,7 @@ final class EtcdCall<R> {
     LeaderStatus leaderStatus = served.leaderStatus();
     return ResponseHeader.newBuilder()
         .setClusterId(leaderStatus.cluster())
-        .setMemberId(served.members.ownId())
+        .setMemberId(served.memberId())
         .setRaftTerm(leaderStatus.term())
         .setRevision(revision)
         .build();

@@ -4,6 +4,8 @@ import com.google.protobuf.Message;
 import io.apexkv.etcd.link.ClusterLink;
 import io.apexkv.etcd.link.MemberDirectory;
 import io.apexkv.etcd.link.UserTableWriter;
+import io.apexkv.etcd.member.LocalMember;
+import io.apexkv.kernel.base.Nullable;
 import io.etcd.jetcd.api.ClusterGrpc;
 import io.etcd.jetcd.api.ElectionGrpc;
 import io.etcd.jetcd.api.KVGrpc;
@@ -30,9 +32,18 @@ public final class EtcdServices {
    * @param urls the advertised URLs of all endpoints; if empty, the endpoints discover each other
    * @param progressInterval the interval of progress notifications to an idle watch
    * @param memoryBytes the limit for all in-flight requests and responses
+   * @param allowsStaleReads whether serializable reads are served without a leader
    */
   public record Settings(
-      List<String> urls, Duration progressInterval, long memoryBytes, Retention retention) {}
+      List<String> urls,
+      Duration progressInterval,
+      long memoryBytes,
+      Retention retention,
+      boolean allowsStaleReads,
+      int maxTxnOps) {}
+
+  /** etcd's default limit for each list of a Txn. */
+  public static final int DEFAULT_MAX_TXN_OPS = 128;
 
   /** The etcd release whose protocol is served. kubeadm and clients choose features by it. */
   public static final String VERSION = "3.7.1";
@@ -52,15 +63,18 @@ public final class EtcdServices {
       EventExecutor thread,
       Settings settings,
       MemberDirectory members,
+      @Nullable LocalMember local,
       SnapshotWriter snapshots) {
-    served = new ServiceContext(link, thread, settings, members);
+    served = new ServiceContext(link, thread, settings, members, local);
     metrics = new EndpointMetrics(served);
     WatchEventCache events = new WatchEventCache();
     add(KVGrpc.getRangeMethod(), new RangeService(served)::range);
     addStream(ProtocolExtensions.RANGE_STREAM, call -> new RangeStreamCall(call)::take);
     add(KVGrpc.getPutMethod(), WriteService::put);
     add(KVGrpc.getDeleteRangeMethod(), WriteService::delete);
-    add(KVGrpc.getTxnMethod(), WriteService::transact);
+    add(
+        KVGrpc.getTxnMethod(),
+        (request, call) -> WriteService.transact(request, call, settings.maxTxnOps()));
     add(KVGrpc.getCompactMethod(), WriteService::compact);
     addStream(WatchGrpc.getWatchMethod(), call -> new WatchCall(call, events)::take);
     add(LeaseGrpc.getLeaseGrantMethod(), LeaseService::grant);
@@ -78,12 +92,17 @@ public final class EtcdServices {
     new AuthService(served, new UserTableWriter(link), this).register();
 
     StatusService status = new StatusService(served, settings.urls());
-    add(MaintenanceGrpc.getStatusMethod(), status::status);
-    add(MaintenanceGrpc.getAlarmMethod(), status::alarm);
+    addStream(MaintenanceGrpc.getHashKVMethod(), call -> new HashCall(served, call)::take);
     add(MaintenanceGrpc.getDefragmentMethod(), status::defragment);
     add(MaintenanceGrpc.getSnapshotMethod(), new SnapshotService(link, snapshots)::snapshot);
-    add(ClusterGrpc.getMemberListMethod(), status::members);
-    add(ClusterGrpc.getMemberRemoveMethod(), status::removeMember);
+    if (local == null) {
+      add(MaintenanceGrpc.getStatusMethod(), status::status);
+      add(MaintenanceGrpc.getAlarmMethod(), status::alarm);
+      add(ClusterGrpc.getMemberListMethod(), status::members);
+      add(ClusterGrpc.getMemberRemoveMethod(), status::removeMember);
+    } else {
+      new MemberService(local).register(this);
+    }
     addProbe(ProtocolExtensions.HEALTH, status::health);
     methods.put(ProtocolExtensions.HEALTH.getFullMethodName(), ProtocolExtensions.HEALTH);
     addProbe(ProtocolExtensions.METRICS, metrics::scrape);
@@ -119,7 +138,10 @@ public final class EtcdServices {
       MethodDescriptor<Q, R> method, Opener<Q, R> opener) {
     Consumer<EtcdCall<?>> meter = metrics.meter(method);
     String name = Objects.requireNonNull(method.getBareMethodName());
-    boolean outlastsOutages = List.of("Watch", "MemberList").contains(name);
+    boolean outlastsOutages =
+        List.of("Watch", "MemberList").contains(name)
+            || (served.serializableReads != null
+                && List.of("Range", "RangeStream", "Txn", "Status").contains(name));
     Consumer<CallerAuthorizer> authorize =
         switch (name) {
           case "Authenticate" -> _ -> {};

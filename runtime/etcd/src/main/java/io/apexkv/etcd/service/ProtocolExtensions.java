@@ -25,6 +25,9 @@ public final class ProtocolExtensions {
   /** Field of WatchResponse. */
   public static final int IS_FRAGMENT = 7;
 
+  /** Field of HashKVResponse. */
+  public static final int HASH_REVISION = 4;
+
   /** Field of Compare. */
   public static final int COMPARED_LEASE = 8;
 

@@ -48,6 +48,7 @@ final class RangeService {
   }
 
   void range(RangeRequest request, EtcdCall<RangeResponse> call) {
+    call.allowStaleReads(request.getSerializable());
     RangeQuery query = EtcdRanges.query(request);
     if (EtcdRanges.isSelective(request)) {
       call.restartable(() -> new SelectiveRange(request, query, call).begin());
@@ -63,7 +64,7 @@ final class RangeService {
           if (found.hasMore() && EtcdRanges.isPlain(request)) {
             RangeQuery next = next(query, found);
             cacheCount(new RemainingRange(calls.keyspace(), next), found);
-            if (known != null) {
+            if (known != null && !request.getSerializable()) { // a prefetch needs the leader
               prefetcher.prefetch(
                   new PageKey(calls.keyspace(), next), next, call.caller, call.reservedBytes());
             }

@@ -8,19 +8,26 @@ import io.etcd.jetcd.api.RangeRequest.SortTarget;
 import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.ResponseOp;
 import io.grpc.Status;
+import java.util.ArrayList;
 import java.util.List;
 
-/** etcd's RangeStream RPC: one message for each page of keys, and a last one with the count. */
+/**
+ * etcd's RangeStream RPC: one message for each page of keys, and a last one with the count and the
+ * last key. Kubernetes stops reading once it has its limit of keys, so the count must not come
+ * later.
+ */
 final class RangeStreamCall {
 
   private final EtcdCall<ResponseOp> call;
   private long keys;
+  private List<KeyVersion> lastKey = List.of();
 
   RangeStreamCall(EtcdCall<ResponseOp> call) {
     this.call = call;
   }
 
   void take(RangeRequest request) {
+    call.allowStaleReads(request.getSerializable());
     RangeQuery query =
         EtcdRanges.query(request)
             .counting()
@@ -38,15 +45,23 @@ final class RangeStreamCall {
             found ->
                 chunk(
                     EtcdRanges.summary(
-                        call.header(found.revision()),
-                        found.count(),
-                        !request.getCountOnly() && found.count() > keys))));
+                            call.header(found.revision()),
+                            found.count(),
+                            !request.getCountOnly() && found.count() > keys)
+                        .toBuilder()
+                        .mergeFrom(EtcdRanges.part(lastKey))
+                        .build())));
   }
 
   private void send(List<KeyVersion> page) {
     if (!page.isEmpty()) {
       keys += page.size();
-      call.send(chunk(EtcdRanges.part(page)));
+      List<KeyVersion> earlier = new ArrayList<>(lastKey);
+      earlier.addAll(page);
+      lastKey = List.of(earlier.removeLast());
+      if (!earlier.isEmpty()) {
+        call.send(chunk(EtcdRanges.part(earlier)));
+      }
     }
   }
 

@@ -11,6 +11,7 @@ import io.apexkv.client.history.WatchHub;
 import io.apexkv.etcd.link.ClusterLink;
 import io.apexkv.etcd.link.LeaderStatus;
 import io.apexkv.etcd.link.MemberDirectory;
+import io.apexkv.etcd.member.LocalMember;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.users.Permissions;
 import io.grpc.Status;
@@ -37,6 +38,9 @@ final class ServiceContext {
 
   private static final long TICK_MILLIS = 100;
 
+  /** When serializable reads stop waiting for the leader. */
+  private static final int STALE_READ_TICKS = 10;
+
   /** When the leader counts as lost. etcd waits three election timeouts. */
   private static final int LEADERLESS_TICKS = 30;
 
@@ -54,6 +58,12 @@ final class ServiceContext {
 
   final CallMemoryBudget memory;
   final MemberDirectory members;
+
+  /** Null for a separate endpoint. */
+  final @Nullable LocalMember local;
+
+  /** Null if all reads are linearizable. */
+  final @Nullable SerializableReads serializableReads;
 
   /** The calls that may run indefinitely, each with its last checked permissions. */
   private final Map<EtcdCall<?>, Permissions> longLivedCalls = new LinkedHashMap<>();
@@ -84,7 +94,14 @@ final class ServiceContext {
       ClusterLink link,
       EventExecutor thread,
       EtcdServices.Settings settings,
-      MemberDirectory members) {
+      MemberDirectory members,
+      @Nullable LocalMember local) {
+    this.local = local;
+    serializableReads =
+        settings.allowsStaleReads()
+            ? new SerializableReads(
+                this::send, local == null ? link::lastResponder : local.settings()::address)
+            : null;
     this.members = members;
     retention = settings.retention();
     this.link = link;
@@ -106,6 +123,10 @@ final class ServiceContext {
     ticker =
         thread.scheduleWithFixedDelay(
             () -> later(this::tick), TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  long memberId() {
+    return local == null ? members.ownId() : local.id();
   }
 
   int keyspace() {
@@ -282,6 +303,9 @@ final class ServiceContext {
     }
     while (knowsUsers() && !heldHubResponses.isEmpty()) {
       heldHubResponses.remove().run();
+    }
+    if (serializableReads != null) {
+      serializableReads.tick(silentTicks >= STALE_READ_TICKS);
     }
     memory.tick();
     hub.tick();

@@ -21,7 +21,10 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** etcd's maintenance, member list and health RPCs. The members are the endpoints. */
+/**
+ * etcd's maintenance, member list and health RPCs. The members are the separate endpoints; inside a
+ * node, see {@link MemberService}.
+ */
 final class StatusService {
 
   // Statuses of gRPC's health checking protocol.
@@ -37,6 +40,7 @@ final class StatusService {
   }
 
   void status(StatusRequest request, EtcdCall<StatusResponse> call) {
+    call.allowStaleReads(true);
     call.after(
         served.members.others(),
         others ->
@@ -44,7 +48,13 @@ final class StatusService {
                 .status(
                     call.answering(
                         status ->
-                            reply(call.header(status.revision()), status, leaderAmong(others)))));
+                            reply(
+                                    call.header(status.revision()),
+                                    status,
+                                    served.hasLeader() ? leaderAmong(others) : 0)
+                                .setRaftIndex(served.leaderStatus().index())
+                                .setRaftAppliedIndex(served.leaderStatus().index())
+                                .build())));
   }
 
   /**
@@ -57,7 +67,7 @@ final class StatusService {
         .reduce(served.members.ownId(), Math::min);
   }
 
-  private StatusResponse reply(ResponseHeader header, HistoryStatus status, long leader) {
+  static StatusResponse.Builder reply(ResponseHeader header, HistoryStatus status, long leader) {
     long bytes = Math.max(1, status.bytes()); // etcd's is never 0, so tools may divide by it
     return StatusResponse.newBuilder()
         .setHeader(header)
@@ -65,22 +75,24 @@ final class StatusService {
         .setDbSize(bytes)
         .setDbSizeInUse(bytes)
         .setLeader(leader)
-        .setRaftTerm(header.getRaftTerm())
-        .setRaftIndex(served.leaderStatus().index())
-        .setRaftAppliedIndex(served.leaderStatus().index())
-        .build();
+        .addAllErrors(leader == 0 ? List.of("etcdserver: no leader") : List.of())
+        .setRaftTerm(header.getRaftTerm());
   }
 
   /** There are no alarms: a full store accepts writes again as soon as it has free space. */
   void alarm(AlarmRequest request, EtcdCall<AlarmResponse> call) {
-    EtcdErrors.require(
-        request.getAction() != AlarmRequest.AlarmAction.ACTIVATE,
-        Status.UNIMPLEMENTED.withDescription("apexkv: there are no alarms to activate"));
+    requireNoActivation(request);
     call.keyspace()
         .status(
             call.answering(
                 status ->
                     AlarmResponse.newBuilder().setHeader(call.header(status.revision())).build()));
+  }
+
+  static void requireNoActivation(AlarmRequest request) {
+    EtcdErrors.require(
+        request.getAction() != AlarmRequest.AlarmAction.ACTIVATE,
+        Status.UNIMPLEMENTED.withDescription("apexkv: there are no alarms to activate"));
   }
 
   /** A no-op: the nodes reclaim space automatically. */

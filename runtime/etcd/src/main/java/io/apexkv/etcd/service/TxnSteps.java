@@ -20,9 +20,6 @@ import java.util.List;
  */
 final class TxnSteps {
 
-  /** etcd's default limit per operation list. A nested Txn gets what the longest list leaves. */
-  private static final int MAX_OPERATIONS = 128;
-
   private static final Status UNKNOWN_COMPARISON =
       Status.INVALID_ARGUMENT.withDescription(
           "apexkv: a comparison has an unknown target or result");
@@ -48,8 +45,9 @@ final class TxnSteps {
     return delete.getPrevKv() ? afterRead(keys, step) : List.of(step);
   }
 
-  static List<HistoryStep> of(TxnRequest txn) {
-    return List.of(choice(txn, MAX_OPERATIONS));
+  /** The limit is per operation list. A nested Txn gets what the longest list leaves. */
+  static List<HistoryStep> of(TxnRequest txn, int maxOperations) {
+    return List.of(choice(txn, maxOperations));
   }
 
   private static List<HistoryStep> afterRead(KeyInterval keys, HistoryStep step) {

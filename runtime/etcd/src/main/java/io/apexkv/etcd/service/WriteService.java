@@ -16,6 +16,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** etcd's Put, DeleteRange, Txn and Compact RPCs. */
 final class WriteService {
@@ -50,14 +51,22 @@ final class WriteService {
         (results, header) -> TxnReplies.of(request, results).setHeader(header).build());
   }
 
-  static void transact(TxnRequest request, EtcdCall<TxnResponse> call) {
-    List<HistoryStep> steps = TxnSteps.of(request);
+  static void transact(TxnRequest request, EtcdCall<TxnResponse> call, int maxOperations) {
+    List<HistoryStep> steps = TxnSteps.of(request, maxOperations);
     TxnWriteSet.requireDistinct(request);
+    call.allowStaleReads(isSerializable(request));
     run(
         request,
         steps,
         call,
         (results, header) -> TxnReplies.of(request, results).setHeader(header).build());
+  }
+
+  /** Whether it has Ranges only, all of them serializable. Comparisons alone stay linearizable. */
+  private static boolean isSerializable(TxnRequest txn) {
+    return txn.getSuccessCount() + txn.getFailureCount() > 0
+        && Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
+            .allMatch(each -> each.getRequestRange().getSerializable());
   }
 
   static void compact(CompactionRequest request, EtcdCall<CompactionResponse> call) {

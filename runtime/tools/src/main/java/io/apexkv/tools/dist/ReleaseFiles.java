@@ -24,6 +24,7 @@ import java.util.stream.Stream;
  *     apex                   a link to bin/apex, so that every line of the documentation can be pasted
  *     bin/apex               the repository's launcher, which builds nothing here
  *     bin/apex-maelstrom
+ *     bin/etcd               a link to bin/apex, which then runs as-etcd
  *     deploy/
  *     docs/                  the manual; pages that it links to keep their paths too
  *     lib/*.jar              what the repository's launcher runs
@@ -122,5 +123,6 @@ record ReleaseFiles(String folder, Map<String, Path> sources) implements Artifac
       byte[] content = Files.readAllBytes(source.getValue());
       archive.file(name, content, EXECUTABLE.matcher(source.getKey()).matches());
     }
+    archive.link(top + "bin/etcd", "apex");
   }
 }

@@ -223,6 +223,7 @@ class DistCommandTest {
               "apex",
               "bin/apex",
               "bin/apex-maelstrom",
+              "bin/etcd",
               "clients/js/README.md",
               "deploy/apexkv-etcd.service",
               "deploy/apexkv.yaml",

@@ -1,0 +1,73 @@
+package io.apexkv.cli.asetcd;
+
+import io.apexkv.admin.NodeConnector;
+import io.apexkv.admin.NodeDialer;
+import io.apexkv.cli.node.NodeCommand;
+import io.apexkv.console.command.ApexCommand;
+import io.apexkv.console.command.ExitCodes;
+import io.apexkv.console.text.Paragraph;
+import io.apexkv.etcd.NodeEndpoint;
+import io.apexkv.server.tls.ServerTls;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Stack;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.IParameterPreprocessor;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+
+/** {@code apex as-etcd}, which a release also has as {@code bin/etcd}. */
+@Command(
+    name = "as-etcd",
+    preprocessor = AsEtcdCommand.GoFlags.class,
+    description = {
+      "Runs one server with etcd's flags, in place of etcd.",
+      "It also reads ETCD_* variables and --config-file. Tuning flags are ignored with a warning,"
+          + " and unsupported security flags are refused; see docs/reference/as-etcd.md. It has the"
+          + " exit codes of 'apex node' too."
+    },
+    exitCodeList = {
+      "0:Stopped cleanly.",
+      ExitCodes.REMOVED + ":The member was removed.",
+      ExitCodes.WRONG_USE_TEXT
+    },
+    footer = {"  ./apex as-etcd --data-dir data", "  ./apex as-etcd --config-file etcd.yaml"})
+public final class AsEtcdCommand extends ApexCommand {
+  /** Leaves etcd's flags to {@link EtcdFlags}. */
+  static final class GoFlags implements IParameterPreprocessor {
+    @Override
+    public boolean preprocess(
+        Stack<String> arguments, CommandSpec command, ArgSpec unused, Map<String, Object> info) {
+      if (arguments.stream().noneMatch(command.optionsMap()::containsKey)) {
+        arguments.push(command.parser().endOfOptionsDelimiter());
+      }
+      return false;
+    }
+  }
+
+  @Parameters(
+      paramLabel = "FLAG",
+      description = "etcd's flags, such as --name and --initial-cluster.")
+  private List<String> arguments = new ArrayList<>();
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    EtcdConfig config = new EtcdConfig(new EtcdFlags(arguments, System.getenv()));
+    if (!config.flags().ignored().isEmpty()) {
+      Paragraph.warn(
+          spec.commandLine().getErr(),
+          "ApexKV ignores " + String.join(", ", config.flags().ignored()) + ".");
+    }
+    List<String> node = new ArrayList<>(config.nodeArguments());
+    NodeCommand.shortenDnsCache();
+    NodeEndpoint.Settings endpoint = config.endpoint(SystemdNotifier::ready);
+    ServerTls peerTls = config.peerTls();
+    NodeDialer dialer = NodeDialer.of(peerTls);
+    NodeConnector.configure(_ -> dialer);
+    node.addAll(new MemberDataDirectory(config).prepare());
+    return NodeCommand.runAsEtcd(node, peerTls, endpoint);
+  }
+}

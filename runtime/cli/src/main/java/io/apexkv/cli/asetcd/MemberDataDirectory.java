@@ -1,0 +1,93 @@
+package io.apexkv.cli.asetcd;
+
+import io.apexkv.admin.bootstrap.Bootstrap;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.etcd.member.MemberJoin;
+import io.apexkv.kernel.store.wal.Superblock;
+import io.apexkv.server.disk.ChecksummedTextFile;
+import io.apexkv.server.disk.FileNames;
+import io.apexkv.server.disk.FileWrites;
+import io.apexkv.server.node.JoinFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * etcd's {@code --data-dir}. The node's data is in its folder {@code apexkv}. A founder also saves
+ * its initial cluster, because etcd reads those flags only at the first start.
+ */
+record MemberDataDirectory(EtcdConfig config) {
+  /** Prepares an empty directory, and returns the node's arguments for this directory. */
+  List<String> prepare() throws IOException {
+    requireNoOtherData();
+    Path data = config.directory().resolve("apexkv");
+    Path founders = config.directory().resolve("initial-cluster");
+    List<String> arguments = new ArrayList<>(List.of("--data-dir=" + data));
+    if (Bootstrap.isNeeded(data)) {
+      List<String> cluster = config.initialCluster();
+      if (config.joins()) {
+        join(data, cluster);
+      } else {
+        createPrivately();
+        ChecksummedTextFile.write(founders, founderArguments(cluster));
+        arguments.add("--bootstrap=true");
+      }
+    }
+    if (!JoinFiles.isComplete(data)) {
+      // If the file is lost, the node checks the flags against its superblock.
+      ChecksummedTextFile.read(founders)
+          .orElseGet(() -> founderArguments(config.initialCluster()))
+          .lines()
+          .forEach(arguments::add);
+    }
+    return arguments;
+  }
+
+  private void requireNoOtherData() {
+    if (Files.exists(config.directory().resolve("member"))) {
+      throw new UserMistake(
+          "'" + config.directory() + "' is a data directory of etcd, and was left untouched.",
+          "Give an empty --data-dir. Then copy the keys with 'etcdctl snapshot save' and 'apex"
+              + " import'; see docs/reference/as-etcd.md.");
+    }
+    if (Files.exists(config.directory().resolve(FileNames.of(Superblock.FILE)))) {
+      throw new UserMistake(
+          "'" + config.directory() + "' is a data directory of 'apex node'.",
+          "Start it with 'apex node --etcd-port 2379'.");
+    }
+  }
+
+  private void join(Path data, List<String> cluster) throws IOException {
+    String own = config.advertisedPeer().address();
+    List<String> others = cluster.stream().filter(address -> !address.equals(own)).toList();
+    if (others.isEmpty()) {
+      throw new UserMistake(
+          "--initial-cluster-state is existing, but --initial-cluster has no other member.",
+          "Give the list that 'etcdctl member add' printed.");
+    }
+    createPrivately();
+    MemberJoin.run(data, others, own);
+  }
+
+  private void createPrivately() throws IOException {
+    Files.createDirectories(
+        config.directory(),
+        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    FileWrites.syncDirectory(config.directory().resolve(".."));
+  }
+
+  private String founderArguments(List<String> cluster) {
+    return "--id="
+        + (cluster.indexOf(config.advertisedPeer().address()) + 1)
+        + "\n--peers="
+        + IntStream.range(0, cluster.size())
+            .mapToObj(i -> cluster.get(i) + ":" + (i + 1))
+            .collect(Collectors.joining(","))
+        + "\n";
+  }
+}

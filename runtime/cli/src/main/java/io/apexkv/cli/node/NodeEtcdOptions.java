@@ -1,0 +1,59 @@
+package io.apexkv.cli.node;
+
+import io.apexkv.admin.bootstrap.AddressAnnouncer;
+import io.apexkv.admin.tls.EndpointTls;
+import io.apexkv.cli.etcd.AutoCompactionOptions;
+import io.apexkv.cli.tls.NodeTlsOptions;
+import io.apexkv.console.command.OptionRange;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.etcd.Listener;
+import io.apexkv.etcd.NodeEndpoint;
+import io.apexkv.etcd.service.EtcdServices;
+import io.apexkv.etcd.service.Retention;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.server.node.NodeSettings;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The options of {@code node} for an etcd endpoint in its process. */
+final class NodeEtcdOptions {
+  private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(5);
+
+  @Option(
+      names = "--etcd-port",
+      paramLabel = "PORT",
+      description =
+          "Serves the keyspace 'etcd' in etcd's protocol on this port, with the node's --bind and"
+              + " TLS files. Default: none.")
+  private @Nullable Integer port;
+
+  @Mixin private AutoCompactionOptions compaction = new AutoCompactionOptions();
+
+  /** Null without an endpoint. */
+  NodeEndpoint.@Nullable Settings settings(NodeSettings node, NodeTlsOptions tlsOptions) {
+    if (port == null) {
+      if (!compaction.retention().equals(Retention.UNLIMITED)) {
+        throw new UserMistake(
+            "--auto-compaction-retention needs an etcd endpoint.", "Give --etcd-port too.");
+      }
+      return null;
+    }
+    OptionRange.require("--etcd-port", port, 1, 65_535);
+    EndpointTls tls = tlsOptions.openForEndpoint();
+    String url =
+        (tls == null ? "http://" : "https://")
+            + AddressAnnouncer.listed(node).replaceFirst("\\d+$", port.toString());
+    return new NodeEndpoint.Settings(
+        "node-" + node.node(),
+        List.of(url),
+        List.of(new Listener("--etcd-port", new InetSocketAddress(node.bind(), port), tls, true)),
+        PROGRESS_INTERVAL,
+        compaction.retention(),
+        EtcdServices.DEFAULT_MAX_TXN_OPS,
+        /* ownsCluster= */ false,
+        () -> {});
+  }
+}

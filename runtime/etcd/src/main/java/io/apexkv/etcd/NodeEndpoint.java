@@ -1,0 +1,128 @@
+package io.apexkv.etcd;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.apexkv.console.command.ExitCodes;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.etcd.link.ClusterLink;
+import io.apexkv.etcd.member.LocalMember;
+import io.apexkv.etcd.port.ClientPort;
+import io.apexkv.etcd.service.EtcdServices;
+import io.apexkv.etcd.service.Retention;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.server.node.NodeSettings;
+import io.apexkv.server.tls.TlsMode;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs an endpoint beside the node of this process. As in etcd, its ports open once the cluster has
+ * a leader. If the endpoint can't start, or its member is removed, it stops the node.
+ */
+public final class NodeEndpoint {
+  /**
+   * @param ownsCluster whether etcd's API may add and remove servers
+   * @param onReady runs when the ports are open
+   */
+  public record Settings(
+      String name,
+      List<String> clientUrls,
+      List<Listener> listeners,
+      Duration progressInterval,
+      Retention retention,
+      int maxTxnOps,
+      boolean ownsCluster,
+      Runnable onReady) {}
+
+  private static final String KEYSPACE = "etcd";
+  private static final Logger LOG = LoggerFactory.getLogger(NodeEndpoint.class);
+
+  /** Half of a separate endpoint's limit, because the node needs the heap too. */
+  private static final long CALL_MEMORY_BYTES = Runtime.getRuntime().maxMemory() / 16;
+
+  private static final Duration STOP_TIMEOUT = ClientPort.DRAIN_TIMEOUT.plusSeconds(2);
+
+  private final CountDownLatch stopping = new CountDownLatch(1);
+  private final Thread thread;
+  private volatile boolean isServing;
+  private volatile @Nullable UserMistake failure;
+
+  /** Starts in the background. */
+  public NodeEndpoint(Settings settings, NodeSettings node, Runnable stopNode) {
+    thread =
+        Thread.ofPlatform()
+            .daemon()
+            .name("etcd-endpoint")
+            .start(
+                () -> {
+                  try {
+                    serve(settings, node);
+                  } catch (UserMistake mistake) {
+                    failure = mistake;
+                  } catch (InterruptedException | RuntimeException bug) {
+                    LOG.error("the etcd endpoint has failed", bug);
+                    failure =
+                        new UserMistake(
+                            ExitCodes.BUG,
+                            "the etcd endpoint has failed.",
+                            "This is a bug in ApexKV; please report it with the log.");
+                  } finally {
+                    stopNode.run();
+                  }
+                });
+  }
+
+  private void serve(Settings settings, NodeSettings node) throws InterruptedException {
+    var own =
+        new LocalMember.Settings(
+            node.node(),
+            node.dataDirectory(),
+            node.localAddress(),
+            node.tls().peers() == TlsMode.REQUIRE ? "https://" : "http://",
+            settings.name,
+            settings.clientUrls,
+            settings.ownsCluster);
+    var services =
+        new EtcdServices.Settings(
+            List.of(),
+            settings.progressInterval,
+            CALL_MEMORY_BYTES,
+            settings.retention,
+            /* allowsStaleReads= */ true,
+            settings.maxTxnOps);
+    try (ClusterLink link = ClusterLink.await(List.of(own.address()), KEYSPACE);
+        LocalMember member = LocalMember.start(link, own, this::removed);
+        EtcdEndpoint endpoint = new EtcdEndpoint(link, services, settings.listeners, member)) {
+      isServing = true;
+      LOG.info("serves the keyspace '{}' to etcd's clients at {}", KEYSPACE, endpoint.url());
+      settings.onReady.run();
+      stopping.await();
+    }
+  }
+
+  private void removed() {
+    failure =
+        new UserMistake(
+            ExitCodes.REMOVED,
+            "the member was removed from the cluster.",
+            "To add it again, delete its data directory, and run 'etcdctl member add'.");
+    stopping.countDown();
+  }
+
+  /** Drains the calls in flight, and closes the ports. Thread-safe. */
+  public void stop() {
+    stopping.countDown();
+    if (isServing) {
+      Uninterruptibles.joinUninterruptibly(thread, STOP_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    }
+  }
+
+  /** Why the endpoint has stopped the node, if it has. */
+  public Optional<UserMistake> failure() {
+    return Optional.ofNullable(failure);
+  }
+}

@@ -1,0 +1,245 @@
+package io.apexkv.etcd.member;
+
+import io.apexkv.admin.AdminClient;
+import io.apexkv.admin.ClusterClient;
+import io.apexkv.admin.MapClient;
+import io.apexkv.admin.NodeConnection;
+import io.apexkv.client.ApexException;
+import io.apexkv.client.FailedException;
+import io.apexkv.client.core.ClusterDescription;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.etcd.link.ClusterLink;
+import io.apexkv.etcd.link.OutageLogger;
+import io.apexkv.kernel.map.MapReport;
+import io.apexkv.kernel.map.ServerRow;
+import io.apexkv.kernel.wire.RevisionKeys;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BinaryOperator;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The member that this process runs. It publishes its name and URLs, and polls its node and the
+ * member table. Thread-safe.
+ */
+public final class LocalMember implements AutoCloseable {
+  /**
+   * @param address where this process reaches its node
+   * @param scheme of peer URLs, such as "https://"
+   * @param ownsCluster whether etcd's API may add and remove servers
+   */
+  public record Settings(
+      int server,
+      Path directory,
+      String address,
+      String scheme,
+      String name,
+      List<String> clientUrls,
+      boolean ownsCluster) {}
+
+  static final Duration NODE_TIMEOUT = Duration.ofSeconds(2);
+  private static final Logger LOG = LoggerFactory.getLogger(LocalMember.class);
+
+  private final Settings settings;
+  private final MemberStore store;
+  private final long id;
+  private final ClusterClient node;
+  private final ScheduledExecutorService threads =
+      Executors.newScheduledThreadPool(
+          2, Thread.ofPlatform().daemon().name("etcd-member").factory());
+  private final AtomicReference<MemberStore.Version> stored =
+      new AtomicReference<>(MemberStore.Version.NONE);
+  private volatile MapReport report;
+  private volatile ClusterDescription description;
+
+  private LocalMember(ClusterLink link, Settings settings) throws IOException {
+    this.settings = settings;
+    node = new ClusterClient(List.of(settings.address), NODE_TIMEOUT, (_, _) -> true);
+    try (ClusterClient _ = node) {
+      description = node.describe();
+      report = node.connection().map();
+    }
+    if (report.map().identity().lineage() == 0) {
+      throw new IOException("the node has no cluster map yet");
+    }
+    store = new MemberStore(link.history(MemberStore.KEYSPACE), report.map().identity().lineage());
+    try {
+      store.keyspace().status();
+    } catch (FailedException missing) { // not always, because a full store refuses the write
+      store.keyspace().create();
+    }
+    id =
+        update(this::publish)
+            .ofServer(settings.server)
+            .orElseThrow(() -> new IOException("the map lacks this server"))
+            .id();
+  }
+
+  /**
+   * Waits until the cluster lists this member.
+   *
+   * @param onRemoval called repeatedly once the member must stop
+   */
+  public static LocalMember start(ClusterLink link, Settings settings, Runnable onRemoval)
+      throws InterruptedException {
+    OutageLogger errors = new OutageLogger();
+    while (true) {
+      try {
+        LocalMember member = new LocalMember(link, settings);
+        member.repeat(member::pollNode);
+        member.repeat(() -> member.reconcile(onRemoval));
+        return member;
+      } catch (IOException | ApexException | CompletionException unavailable) {
+        errors.note(String.valueOf(unavailable.getMessage()));
+        Thread.sleep(ClusterLink.POLL_INTERVAL);
+      }
+    }
+  }
+
+  private MemberTable publish(MemberTable table) {
+    return table
+        .ofServer(settings.server)
+        .map(
+            own ->
+                table.with(
+                    new ClusterMember(
+                        own.id(),
+                        own.server(),
+                        own.state(),
+                        settings.name,
+                        own.peerUrl(),
+                        settings.clientUrls)))
+        .orElse(table);
+  }
+
+  public long id() {
+    return id;
+  }
+
+  public Settings settings() {
+    return settings;
+  }
+
+  /** The node's Raft state at the last poll. */
+  public ClusterDescription.GroupStatus raft() {
+    return raftOf(description);
+  }
+
+  static ClusterDescription.GroupStatus raftOf(ClusterDescription node) {
+    return node.groups().stream()
+        .filter(group -> group.group() == RevisionKeys.GROUP)
+        .findAny()
+        .orElseThrow();
+  }
+
+  public boolean isLeader() {
+    return raft().leader() == settings.server;
+  }
+
+  /** The last known table. */
+  public MemberTable table() {
+    return merge(report, settings.server, Objects.requireNonNull(stored.get()));
+  }
+
+  /** The current table; during an outage, the last known table. */
+  public CompletableFuture<MemberTable> currentTable() {
+    return read().orTimeout(1, TimeUnit.SECONDS).handle((_, _) -> table());
+  }
+
+  /** Applies a change to the current table, and repeats it after a conflict. */
+  MemberTable update(UnaryOperator<MemberTable> change) throws IOException {
+    while (true) {
+      MemberStore.Version old = read().join();
+      MemberTable current = mergeWithLeadersMap(old);
+      MemberTable next = change.apply(current);
+      // A restart must not need a write, because the store may be full.
+      if (next.equals(current) || store.replace(old, next.rows())) {
+        read().join();
+        return next;
+      }
+    }
+  }
+
+  /** The local map may be so old that it would bring a removed server back. */
+  private MemberTable mergeWithLeadersMap(MemberStore.Version version) throws IOException {
+    MapReport local = report;
+    ServerRow leader = local.map().server(local.mapLeader());
+    if (leader == null) {
+      throw new IOException("the cluster map has no leader");
+    }
+    return merge(call(leader.id(), leader.address(), NodeConnection::map), leader.id(), version);
+  }
+
+  /** Sends a request to a server, on a new connection. */
+  <T> T call(int server, String address, AdminClient.Request<T> request) throws IOException {
+    return AdminClient.of(server == settings.server ? settings.address : address, NODE_TIMEOUT)
+        .call(request);
+  }
+
+  private MemberTable merge(MapReport map, int reporter, MemberStore.Version version) {
+    Set<Integer> live = new HashSet<>(map.connected());
+    live.add(reporter);
+    return MemberTable.merge(map.map(), live, version.rows(), settings.scheme);
+  }
+
+  private CompletableFuture<MemberStore.Version> read() {
+    return store
+        .read()
+        .thenApply(
+            read ->
+                stored.accumulateAndGet(
+                    read,
+                    BinaryOperator.maxBy(Comparator.comparingLong(MemberStore.Version::revision))));
+  }
+
+  private void repeat(Runnable task) {
+    var _ =
+        threads.scheduleWithFixedDelay(
+            task, 0, ClusterLink.POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  private synchronized void pollNode() {
+    try {
+      description = node.describe();
+      report = node.connection().map();
+    } catch (IOException busyOrStopped) {
+      node.close();
+    }
+  }
+
+  /** The leader completes membership changes, so they survive the member that began them. */
+  private void reconcile(Runnable onRemoval) {
+    try {
+      MemberStore.Version current = read().join();
+      if (table().mustStop(settings.server)) {
+        onRemoval.run();
+      } else if (settings.ownsCluster && isLeader() && !table().pendingChanges().isEmpty()) {
+        mergeWithLeadersMap(current)
+            .pendingChanges()
+            .forEach(new MapClient(List.of(settings.address), NODE_TIMEOUT)::change);
+      }
+    } catch (IOException | CompletionException | UserMistake failed) {
+      LOG.info("will check the membership again: {}", failed.getMessage());
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    threads.shutdownNow();
+    node.close();
+  }
+}

@@ -1,0 +1,178 @@
+package io.apexkv.etcd.member;
+
+import io.apexkv.admin.AdminClient;
+import io.apexkv.admin.NodeConnection;
+import io.apexkv.client.ApexException;
+import io.apexkv.client.core.Address;
+import io.apexkv.client.core.ClusterDescription;
+import io.apexkv.console.shell.Deadline;
+import io.apexkv.etcd.link.ClusterLink;
+import io.apexkv.etcd.member.ClusterMember.State;
+import io.apexkv.kernel.CorruptRange;
+import io.apexkv.kernel.RepairReport;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.Configuration;
+import io.apexkv.kernel.wire.ErrorCause;
+import io.apexkv.kernel.wire.RevisionKeys;
+import io.apexkv.server.node.RemovalMarker;
+import io.etcd.jetcd.api.AlarmMember;
+import io.etcd.jetcd.api.AlarmType;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
+
+/** etcd's cluster operations. All methods block, and throw etcd's errors. */
+public record MemberAdmin(LocalMember local) {
+  /** As in etcd, a learner needs this part of the log for its promotion. */
+  private static final double CAUGHT_UP = 0.9;
+
+  /** The alarm type that jetcd's classes lack. */
+  private static final int CORRUPT = 2;
+
+  /** Announces a member. It gets its server when it {@linkplain MemberJoin joins}. */
+  public ClusterMember add(List<String> peerUrls, boolean isLearner) {
+    String scheme = local.settings().scheme();
+    String url = peerUrls.size() == 1 ? peerUrls.getFirst() : "";
+    if (!url.matches(scheme + "[\\w.:\\[\\]-]{3,255}")
+        || Address.problem(url.substring(scheme.length())) != null) {
+      throw MemberTable.error(Status.INVALID_ARGUMENT, "given member URLs are invalid");
+    }
+    ClusterMember added =
+        new ClusterMember(
+            ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE),
+            0,
+            isLearner ? State.LEARNER : State.VOTER,
+            "",
+            url,
+            List.of());
+    update(table -> table.add(added));
+    return added;
+  }
+
+  /** Returns when the member can be shut down safely. */
+  public void remove(long id) {
+    update(table -> table.remove(id));
+    await(() -> !local.table().stillNeeds(id) || (id == local.id() && hasLeft()));
+  }
+
+  /** A server may halt before it receives the map that drops it. */
+  private boolean hasLeft() {
+    return RemovalMarker.isIn(local.settings().directory());
+  }
+
+  public void promote(long id) {
+    update(
+        table -> {
+          ClusterMember member = table.member(id);
+          if (member.state() != State.LEARNER) {
+            throw MemberTable.error(
+                Status.FAILED_PRECONDITION, "can only promote a learner member");
+          }
+          if (member.server() == 0 || !table.map().isSettled() || !isCaughtUp(member)) {
+            throw MemberTable.error(
+                Status.FAILED_PRECONDITION,
+                "can only promote a learner member which is in sync with leader");
+          }
+          return table.with(member.with(State.VOTER));
+        });
+  }
+
+  private boolean isCaughtUp(ClusterMember member) {
+    try {
+      return LocalMember.raftOf(
+                  local.call(member.server(), member.address(), NodeConnection::describe))
+              .applied()
+          > CAUGHT_UP * local.raft().commit();
+    } catch (IOException unreachable) {
+      return false;
+    }
+  }
+
+  public void moveLeader(long id) {
+    MemberTable table = local.table();
+    int target =
+        table.members().stream()
+            .filter(member -> member.id() == id && member.state() == State.VOTER)
+            .mapToInt(ClusterMember::server)
+            .findAny()
+            .orElse(0);
+    Configuration.Row replica =
+        table.map().assignment(RevisionKeys.GROUP).reported().onServer(target);
+    if (replica == null || !replica.votes()) {
+      throw MemberTable.error(Status.FAILED_PRECONDITION, "bad leader transferee");
+    }
+    AdminClient node = AdminClient.of(local.settings().address(), LocalMember.NODE_TIMEOUT);
+    await(
+        () -> {
+          var _ =
+              node.tryCall(
+                  connection ->
+                      connection.ask(ClientCommand.TRANSFER_LEADER, RevisionKeys.GROUP, target));
+          return local.raft().leader() == target;
+        });
+  }
+
+  /** The conditions of the reachable members for which etcd would raise an alarm. */
+  public List<AlarmMember> alarms() {
+    MemberTable table = local.table();
+    List<ClusterMember> live =
+        table.members().stream().filter(member -> table.live().contains(member.server())).toList();
+    return AdminClient.fanOut(live, this::alarmsOf).stream().flatMap(List::stream).toList();
+  }
+
+  private List<AlarmMember> alarmsOf(ClusterMember member) {
+    try {
+      return local
+          .call(
+              member.server(), member.address(), node -> alarmsOf(node.describe(), node.repairs()))
+          .stream()
+          .map(
+              type -> AlarmMember.newBuilder().setMemberID(member.id()).setAlarmValue(type).build())
+          .toList();
+    } catch (IOException unreachable) {
+      return List.of();
+    }
+  }
+
+  private static List<Integer> alarmsOf(ClusterDescription node, RepairReport repairs) {
+    List<Integer> alarms = new ArrayList<>();
+    if (ErrorCause.DISK_FULL.matches(node.diskMode())) {
+      alarms.add(AlarmType.NOSPACE_VALUE);
+    }
+    if (repairs.damages().stream().anyMatch(RepairReport.OpenDamage::isStuck)
+        || repairs.ranges().stream().anyMatch(CorruptRange::isLost)) {
+      alarms.add(CORRUPT);
+    }
+    return alarms;
+  }
+
+  private void update(UnaryOperator<MemberTable> change) {
+    await(
+        () -> {
+          try {
+            local.update(change);
+            return true;
+          } catch (IOException beforeTheWrite) {
+            return false;
+          } catch (ApexException | CompletionException unavailable) {
+            throw timeout();
+          }
+        });
+  }
+
+  private static void await(BooleanSupplier condition) {
+    if (!Deadline.after(ClusterLink.REQUEST_TIMEOUT).await(ClusterLink.POLL_INTERVAL, condition)) {
+      throw timeout();
+    }
+  }
+
+  private static StatusRuntimeException timeout() {
+    return MemberTable.error(Status.UNAVAILABLE, "request timed out");
+  }
+}

@@ -1,0 +1,171 @@
+package io.apexkv.etcd.member;
+
+import com.google.common.collect.Iterables;
+import io.apexkv.etcd.member.ClusterMember.State;
+import io.apexkv.kernel.base.Mix;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.LostMajority;
+import io.apexkv.kernel.map.MapChange;
+import io.apexkv.kernel.map.ServerRow;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The stored members, merged with a cluster map, and the rules for changing them. Rejections are
+ * thrown as etcd's errors.
+ *
+ * <p>Raft groups here have an odd number of voters. Shrinking three voters to two would leave one
+ * voter, and so one copy of each acknowledged write. So such a member stops instead, and keeps its
+ * place until it has a successor. The quorum is then the same as in etcd.
+ *
+ * @param live the servers that the reporting node is connected to, and that node
+ * @param rows includes removed members whose servers are still in the map
+ */
+public record MemberTable(ClusterMap map, Set<Integer> live, List<ClusterMember> rows) {
+  /**
+   * @param scheme of peer URLs, such as "https://"
+   */
+  static MemberTable merge(
+      ClusterMap map, Set<Integer> live, List<ClusterMember> stored, String scheme) {
+    List<ClusterMember> rows = new ArrayList<>(stored);
+    rows.removeIf(row -> row.server() != 0 && map.isGone(row.server()));
+    for (ServerRow server : map.servers()) {
+      int at = Iterables.indexOf(rows, row -> row.server() == server.id());
+      if (at < 0 && server.isMember()) {
+        at =
+            Iterables.indexOf(
+                rows, row -> row.server() == 0 && row.address().equals(server.address()));
+      }
+      if (at >= 0) {
+        rows.set(at, rows.get(at).on(server, scheme));
+      } else {
+        long id = (Mix.mix64(map.identity().lineage() + server.id()) >>> 1) | 1;
+        rows.add(
+            new ClusterMember(
+                id, server.id(), State.VOTER, "", scheme + server.address(), List.of()));
+      }
+    }
+    return new MemberTable(map, live, List.copyOf(rows));
+  }
+
+  /** etcd's member list. */
+  public List<ClusterMember> members() {
+    return rows.stream().filter(row -> !row.isRemoved() && !isLost(row)).toList();
+  }
+
+  /** The row of a server, even if it was removed. */
+  public Optional<ClusterMember> ofServer(int server) {
+    return rows.stream().filter(row -> server != 0 && row.server() == server).findAny();
+  }
+
+  ClusterMember member(long id) {
+    return members().stream()
+        .filter(row -> row.id() == id)
+        .findAny()
+        .orElseThrow(() -> error(Status.NOT_FOUND, "member not found"));
+  }
+
+  MemberTable add(ClusterMember added) {
+    if (members().stream().anyMatch(row -> row.address().equals(added.address()))) {
+      throw error(Status.FAILED_PRECONDITION, "Peer URLs already exists");
+    }
+    if (members().size() >= ClusterMap.Policy.MAX_COPIES) {
+      throw Status.FAILED_PRECONDITION
+          .withDescription(
+              "apexkv: a cluster has at most " + ClusterMap.Policy.MAX_COPIES + " members")
+          .asRuntimeException();
+    }
+    return with(added);
+  }
+
+  MemberTable remove(long id) {
+    ClusterMember gone = member(id);
+    if (gone.server() == 0) {
+      return new MemberTable(map, live, rows.stream().filter(row -> row.id() != id).toList());
+    }
+    List<Integer> rest = joined().stream().filter(server -> server != gone.server()).toList();
+    if (rest.isEmpty()) {
+      throw error(
+          Status.FAILED_PRECONDITION, "re-configuration failed due to not enough started members");
+    }
+    List<Integer> running = rest.stream().filter(live::contains).toList();
+    boolean stops = rest.size() % 2 == 0;
+    if (live.contains(gone.server())
+        && (2 * running.size() <= rest.size() || (stops && !keepsQuorum(running)))) {
+      throw error(Status.UNAVAILABLE, "unhealthy cluster");
+    }
+    return with(gone.with(stops ? State.STOPPING : State.LEAVING));
+  }
+
+  private boolean keepsQuorum(List<Integer> running) {
+    List<Integer> absent =
+        map.servers().stream().map(ServerRow::id).filter(id -> !running.contains(id)).toList();
+    return map.assignments().stream()
+        .allMatch(
+            group ->
+                LostMajority.survives(group.reported().rows(), absent)
+                    && LostMajority.survives(group.target(), absent));
+  }
+
+  /** Adds a row, or replaces the row with its id. */
+  MemberTable with(ClusterMember changed) {
+    Map<Long, ClusterMember> byId = new LinkedHashMap<>();
+    rows.forEach(row -> byId.put(row.id(), row));
+    byId.put(changed.id(), changed);
+    return new MemberTable(map, live, List.copyOf(byId.values()));
+  }
+
+  /** The changes that the map still needs, so that all members and no others have a replica. */
+  List<MapChange> pendingChanges() {
+    List<MapChange> changes = new ArrayList<>();
+    int size = Math.min(joined().size(), ClusterMap.Policy.MAX_COPIES);
+    int copies = map.policy().copies();
+    if (copies < size
+        || (copies > (size | 1) && rows.stream().anyMatch(ClusterMember::isRemoved))) {
+      changes.add(
+          new MapChange.SetPolicy(new ClusterMap.Policy(size | 1, map.policy().deadAfterMillis())));
+    }
+    for (ClusterMember row : rows) {
+      ServerRow server = map.server(row.server());
+      if (server != null && row.isRemoved() && !isLost(row)) {
+        if (!live.contains(server.id())) {
+          changes.add(new MapChange.Replace(server.id()));
+        } else if (row.state() == State.LEAVING && server.isMember()) {
+          changes.add(new MapChange.Leave(server.id()));
+        }
+      }
+    }
+    return changes;
+  }
+
+  /** Whether the cluster may lose its quorum if this removed member is shut down now. */
+  boolean stillNeeds(long id) {
+    return rows.stream()
+        .anyMatch(row -> row.id() == id && row.state() == State.LEAVING && !keepsQuorum(joined()));
+  }
+
+  boolean mustStop(int server) {
+    return ofServer(server)
+        .filter(row -> row.state() == State.STOPPING || (row.isRemoved() && isLost(row)))
+        .isPresent();
+  }
+
+  private List<Integer> joined() {
+    return members().stream().map(ClusterMember::server).filter(server -> server != 0).toList();
+  }
+
+  boolean isLost(ClusterMember row) {
+    ServerRow server = map.server(row.server());
+    return server != null && server.state() == ServerRow.State.LOST;
+  }
+
+  static StatusRuntimeException error(Status code, String text) {
+    return code.withDescription("etcdserver: " + text).asRuntimeException();
+  }
+}

@@ -1,0 +1,65 @@
+package io.apexkv.etcd.service;
+
+import io.apexkv.client.core.ClientRequest;
+import io.apexkv.client.core.Completion;
+import io.apexkv.client.core.Outcome;
+import io.apexkv.client.history.HistorySender;
+import io.apexkv.kernel.wire.ErrorWord;
+import io.apexkv.kernel.wire.RevisionAnswer;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/**
+ * Sends serializable reads to the leader, and to one replica while the leader is silent. Writes
+ * bypass the local replica, so reading it first would lose etcd's read-your-writes at one member.
+ */
+final class SerializableReads {
+  private final HistorySender sender;
+  private final Supplier<String> replica;
+
+  /** Unsent copies of the reads that wait for the leader. */
+  private final Map<ClientRequest, Completion> pending = new LinkedHashMap<>();
+
+  private boolean isLeaderSilent;
+
+  SerializableReads(HistorySender sender, Supplier<String> replica) {
+    this.sender = sender;
+    this.replica = replica;
+  }
+
+  void submit(ClientRequest request, Completion completion) {
+    if (isLeaderSilent) {
+      readReplica(request, completion);
+      return;
+    }
+    ClientRequest copy = request.copyOfHistory();
+    pending.put(copy, completion);
+    sender.submit(
+        request,
+        outcome -> {
+          if (pending.remove(copy) != null) {
+            completion.completed(outcome);
+          }
+        });
+  }
+
+  void tick(boolean isSilent) {
+    isLeaderSilent = isSilent;
+    if (isSilent) {
+      pending.forEach(this::readReplica);
+      pending.clear();
+    }
+  }
+
+  /** A replica may lack the revision of an earlier page. The client should then retry. */
+  private void readReplica(ClientRequest request, Completion completion) {
+    sender.submit(
+        request.staleCopyOfHistory(replica.get()),
+        outcome ->
+            completion.completed(
+                outcome instanceof Outcome.Value page && page.bytes()[0] == RevisionAnswer.FUTURE
+                    ? new Outcome.Failed(ErrorWord.NO_LEADER + ": the replica is behind")
+                    : outcome));
+  }
+}

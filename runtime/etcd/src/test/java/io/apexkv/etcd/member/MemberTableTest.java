@@ -1,0 +1,104 @@
+package io.apexkv.etcd.member;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.etcd.member.ClusterMember.State;
+import io.apexkv.kernel.Member;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.MapChange;
+import io.apexkv.kernel.map.ServerRow;
+import io.grpc.StatusRuntimeException;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class MemberTableTest {
+  private static MemberTable founded(int size, Integer... live) {
+    List<Member> founders =
+        IntStream.rangeClosed(1, size).mapToObj(id -> new Member(id, "h:" + id)).toList();
+    return MemberTable.merge(
+        ClusterMap.ofFounders(founders, 1), Set.of(live), List.of(), "http://");
+  }
+
+  private static MemberTable without(MemberTable table, int server) {
+    return table.remove(table.ofServer(server).orElseThrow().id());
+  }
+
+  private static ClusterMember unstarted(String address) {
+    return new ClusterMember(42, 0, State.LEARNER, "", "http://" + address, List.of());
+  }
+
+  private static MemberTable joined(MemberTable table, String address) {
+    return MemberTable.merge(
+        table.map().with(new ServerRow(4, address, "", 1, ServerRow.State.MEMBER, 9)),
+        table.live(),
+        table.rows(),
+        "http://");
+  }
+
+  private static MapChange copies(int count) {
+    return new MapChange.SetPolicy(
+        new ClusterMap.Policy(count, ClusterMap.Policy.DEFAULT_DEAD_AFTER_MILLIS));
+  }
+
+  private static void assertRefused(String words, Runnable change) {
+    String message =
+        String.valueOf(assertThrows(StatusRuntimeException.class, change::run).getMessage());
+    assertTrue(message.contains(words), message);
+  }
+
+  @Test
+  void threeMembersNeverShrinkToOneVoter() {
+    MemberTable running = without(founded(3, 1, 2, 3), 3);
+    assertTrue(running.mustStop(3));
+    assertEquals(List.of(), running.pendingChanges());
+    assertEquals(List.of(new MapChange.Replace(3)), without(founded(3, 1, 2), 3).pendingChanges());
+  }
+
+  @Test
+  void theSecondOfTwoMembersRunsUntilItHasLostItsVote() {
+    MemberTable table = without(founded(2, 1, 2), 2);
+    assertFalse(table.mustStop(2));
+    assertTrue(table.stillNeeds(table.ofServer(2).orElseThrow().id()));
+    assertEquals(List.of(copies(1), new MapChange.Leave(2)), table.pendingChanges());
+  }
+
+  @Test
+  void aRemovalMustLeaveAQuorum() {
+    assertRefused("unhealthy cluster", () -> without(founded(3, 1, 2), 2));
+    assertRefused("not enough started members", () -> without(founded(1, 1), 1));
+    MemberTable stillFiveVoters = without(without(founded(5, 1, 2, 3), 5), 4);
+    assertRefused("unhealthy cluster", () -> without(stillFiveVoters, 3));
+  }
+
+  @Test
+  void aSuccessorAtTheSameAddressKeepsTheIdOfItsAddition() {
+    assertRefused("Peer URLs already exists", () -> founded(3, 1, 2).add(unstarted("h:3")));
+    MemberTable table = joined(without(founded(3, 1, 2), 3).add(unstarted("h:3")), "h:3");
+    assertEquals(4, table.member(42).server());
+    assertEquals(3, table.members().size());
+  }
+
+  @Test
+  void aMemberGetsAReplicaOnceItHasJoined() {
+    MemberTable table = founded(3, 1, 2, 3).add(unstarted("h:4"));
+    assertEquals(List.of(), table.pendingChanges());
+    assertEquals(founded(3, 1, 2, 3), table.remove(42));
+    assertEquals(List.of(copies(5)), joined(table, "h:4").pendingChanges());
+  }
+
+  @Test
+  void rowsSurviveTheirEncoding() {
+    for (ClusterMember row :
+        List.of(
+            unstarted("[::1]:1"),
+            new ClusterMember(
+                1, 2, State.VOTER, "a b\n%", "http://h:1", List.of("http://h:2", "http://h:3")))) {
+      assertEquals(row, ClusterMember.decode(row.encode()));
+    }
+  }
+}
