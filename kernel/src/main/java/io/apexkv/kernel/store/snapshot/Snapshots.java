@@ -397,9 +397,6 @@ public final class Snapshots implements SnapshotScheduler {
     tables.lost(group);
     demand.forget(group);
     wal.uncovered(group, firstIndex - 1);
-    for (GroupState state : groups) {
-      if (state.group() == group) {}
-    }
     hasMore = true;
   }
 
