@@ -127,6 +127,20 @@ final class ExpiryMutants {
               Checker.TIME_TO_LIVE)
           .alsoIn("keys-expire-in-a-downtime");
 
+  private static final Mutant RESET_STOPS_EARLY =
+      new Mutant(
+          460,
+          "reset-stops-early",
+          "A TTL reset ends with its first step, and skips the later leases and locks.",
+          "Leases and locks get fresh time after an outage (leases.md).",
+          List.of(
+              new Edit(
+                  "io.apexkv.kernel.state.TtlReset",
+                  "sessions.setPendingTtlReset(reset.doneUntil(item.expiresAtMillis() - 1));",
+                  "")),
+          Set.of(FaultFamily.POWER_LOSS),
+          Checker.TIME_TO_LIVE).alsoIn("ttl-reset-in-steps").rareSince("An outage must end just before a lease or lock would expire.");
+
   static final List<Mutant> ALL =
       List.of(
           READ_WAITS_FOR_NO_TICK,
@@ -137,7 +151,7 @@ final class ExpiryMutants {
           DOWNTIME_STANDS_STILL,
           LOG_TIME_FOLLOWS_WALL,
           FASTEST_CLOCK_DECIDES,
-          OUTAGE_ENDS_LEASES);
+          OUTAGE_ENDS_LEASES, RESET_STOPS_EARLY);
 
   private ExpiryMutants() {}
 }

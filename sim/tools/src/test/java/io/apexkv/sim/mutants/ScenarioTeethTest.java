@@ -154,6 +154,8 @@ class ScenarioTeethTest {
         told("voter-on-its-way-out-campaigns", ONLY_NEW_VOTERS_CAMPAIGN, "nobody leads"),
         told("term-outlives-its-replica", DROPS_WITH_AN_UNSAVED_TERM, "node 3 is in term 1"),
         told("majority-is-lost-for-good", HEARS_GONE_SERVERS, "node 1 is not down"),
+        checked("ttl-reset-in-steps", ofMutant(460), "time-to-live"),
+        checked("deletions-free-a-shrunken-disk", ofMutant(325), "room"),
         checked("keys-expire-in-a-downtime", ofMutant(200), "time-to-live"),
         told("scrub-heals-a-running-node", STAYS_IN_A_SPOILED_FILE, "never reported"),
         checked("pins-and-log-reader-deadlock", KEEPS_PINS_WHILE_WAITING, "convergence"),
