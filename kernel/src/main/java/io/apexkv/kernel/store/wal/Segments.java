@@ -64,8 +64,8 @@ final class Segments {
 
   private long recordingVersion;
 
-  /** A file that may exist without a record: it is being released, or its creation failed. */
-  private @Nullable FileId leftover;
+  /** The spare file that is being given back, if any. */
+  private @Nullable FileId releasing;
 
   /** Whether the disk had no room for the last new file. */
   private boolean cramped;
@@ -223,11 +223,9 @@ final class Segments {
     if (!extending) {
       mayShrink = false;
       FileId spare = isTooMany() ? files.from(begin).releasable(allowsGaps()) : null;
-      extending = spare != null;
-      if (spare != null && leftover != null) {
-        disk.delete(leftover, givenBack); // recovery accepts only one unrecorded file
-      } else if (spare != null) {
-        leftover = spare;
+      if (spare != null) {
+        extending = true;
+        releasing = spare;
         record(files.from(begin).without(spare));
       }
     }
@@ -244,11 +242,11 @@ final class Segments {
 
   private void givenBack(DiskStatus status, @Nullable ByteBuffer ignored, int length) {
     if (status == DiskStatus.OK || status == DiskStatus.NO_SUCH_FILE) {
-      leftover = null;
+      releasing = null;
       extending = false;
       mayShrink = true;
     } else {
-      failed("deleting the spare log file " + leftover().id(), status);
+      failed("deleting the spare log file " + Known.value(releasing, "a file is released").id(), status);
     }
   }
 
@@ -258,21 +256,13 @@ final class Segments {
     soon |= shouldLeave(segment) || (files.last() == 1 && offset > SECOND_FILE_AT_BYTES);
     if (soon && files.last() <= segment && !extending) {
       extending = true;
-      if (cramped && files.files().size() < limit.wantedFiles()) {
-        clear();
-      } else if (files.from(begin).hasSpare()) {
+      boolean wantsFile = cramped && files.files().size() < limit.wantedFiles();
+      if (files.from(begin).hasSpare() && !wantsFile) {
         recordSpare();
-      } else if (cramped) {
-        clear();
       } else {
         create();
       }
     }
-  }
-
-  /** Deletes what the last attempt at a new file has left, and then makes one. */
-  private void clear() {
-    disk.delete(files.unrecorded(), cleared);
   }
 
   private void create() {
@@ -310,7 +300,7 @@ final class Segments {
     } else if (refused && nowNanos >= retryAtNanos) {
       refused = false;
       retryAtNanos = TimerQueue.NONE;
-      clear();
+      create();
     }
   }
 
@@ -322,11 +312,11 @@ final class Segments {
   /** A superblock became durable. */
   void superblockDurable() {
     if (recordingVersion != 0 && superblocks.durableVersion() >= recordingVersion) {
-      extending = recorded.files().size() < files.files().size();
+      extending = releasing != null;
       files = recorded;
       mayShrink = isTooMany();
-      if (extending) {
-        disk.delete(leftover(), givenBack);
+      if (releasing != null) {
+        disk.delete(releasing, givenBack);
       }
       full = false;
       recordingVersion = 0;
@@ -338,8 +328,7 @@ final class Segments {
       cramped = false;
       record(files.from(begin).grown().extended());
     } else if (status == DiskStatus.NO_SPACE) {
-      leftover = files.unrecorded();
-      refuse();
+      disk.delete(files.unrecorded(), cleared); // a part of it may exist
     } else {
       failed(
           "creating log file " + files.unrecorded().id() + " of " + segmentBytes + " bytes",
@@ -349,15 +338,10 @@ final class Segments {
 
   private void cleared(DiskStatus status, @Nullable ByteBuffer ignored, int length) {
     if (status == DiskStatus.OK || status == DiskStatus.NO_SUCH_FILE) {
-      leftover = null;
-      create();
+      refuse();
     } else {
       failed("deleting the beginning of log file " + files.unrecorded().id(), status);
     }
-  }
-
-  private FileId leftover() {
-    return Known.value(leftover, "a file is being released");
   }
 
   private void failed(String what, DiskStatus status) {

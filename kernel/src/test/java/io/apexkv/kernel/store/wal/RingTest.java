@@ -122,12 +122,12 @@ class RingTest {
   }
 
   @Test
-  void aHalfCreatedFileIsDeletedBeforeAnotherIsReleased() {
+  void aHalfCreatedFileIsDeletedAtOnce() {
     riseToLevel3();
     write(1, 7 * SEGMENT_BYTES / 2);
     node.disk.full = true;
     write(1, SEGMENT_BYTES);
-    assertTrue(logIds().contains(6L));
+    assertEquals(List.of(1L, 2L, 3L, 4L, 5L), logIds());
     shrinkToTwoFiles();
     assertEquals(List.of(1L, 5L), logIds());
     assertRestarts();
