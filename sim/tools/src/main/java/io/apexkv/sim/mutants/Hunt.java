@@ -155,7 +155,8 @@ public final class Hunt {
   /** The first seed that the mutant fails without its faults; with assertions and all checks on. */
   private Optional<SeedResult> harm(int harmlessSeeds) throws InterruptedException {
     Set<String> faultsOff = mutant.faultKinds();
-    Set<String> off = mutant.checker().offWithout(mutant.families());
+    Set<String> off = new TreeSet<>(mutant.checker().offWithout(mutant.families()));
+    off.add(Checker.SALVAGED.check()); // its drill injects its own faults
     SeedRunner runner = runner(asserting);
     SeedSearch.Found found =
         SeedSearch.search(
