@@ -246,7 +246,9 @@ final class Segments {
       extending = false;
       mayShrink = true;
     } else {
-      failed("deleting the spare log file " + Known.value(releasing, "a file is released").id(), status);
+      failed(
+          "deleting the spare log file " + Known.value(releasing, "a file is released").id(),
+          status);
     }
   }
 

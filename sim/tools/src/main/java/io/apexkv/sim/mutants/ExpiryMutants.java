@@ -129,17 +129,19 @@ final class ExpiryMutants {
 
   private static final Mutant RESET_STOPS_EARLY =
       new Mutant(
-          460,
-          "reset-stops-early",
-          "A TTL reset ends with its first step, and skips the later leases and locks.",
-          "Leases and locks get fresh time after an outage (leases.md).",
-          List.of(
-              new Edit(
-                  "io.apexkv.kernel.state.TtlReset",
-                  "sessions.setPendingTtlReset(reset.doneUntil(item.expiresAtMillis() - 1));",
-                  "")),
-          Set.of(FaultFamily.POWER_LOSS),
-          Checker.TIME_TO_LIVE).alsoIn("ttl-reset-in-steps").rareSince("An outage must end just before a lease or lock would expire.");
+              460,
+              "reset-stops-early",
+              "A TTL reset ends with its first step, and skips the later leases and locks.",
+              "Leases and locks get fresh time after an outage (leases.md).",
+              List.of(
+                  new Edit(
+                      "io.apexkv.kernel.state.TtlReset",
+                      "sessions.setPendingTtlReset(reset.doneUntil(item.expiresAtMillis() - 1));",
+                      "")),
+              Set.of(FaultFamily.POWER_LOSS),
+              Checker.TIME_TO_LIVE)
+          .alsoIn("ttl-reset-in-steps")
+          .rareSince("An outage must end just before a lease or lock would expire.");
 
   static final List<Mutant> ALL =
       List.of(
@@ -151,7 +153,8 @@ final class ExpiryMutants {
           DOWNTIME_STANDS_STILL,
           LOG_TIME_FOLLOWS_WALL,
           FASTEST_CLOCK_DECIDES,
-          OUTAGE_ENDS_LEASES, RESET_STOPS_EARLY);
+          OUTAGE_ENDS_LEASES,
+          RESET_STOPS_EARLY);
 
   private ExpiryMutants() {}
 }

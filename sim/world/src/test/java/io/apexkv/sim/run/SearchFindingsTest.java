@@ -12,7 +12,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SearchFindingsTest {
   @ParameterizedTest
   @ValueSource(
-      strings = {"half-created-log-file", 
+      strings = {
+        "half-created-log-file",
         "tombstones-behind-a-missed-value",
         "ballast-in-a-loop",
         "scrub-restarted-forever",
