@@ -13,6 +13,8 @@ class SearchFindingsTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
+        "tombstones-of-absent-keys",
+        "repair-with-a-hash-collision",
         "half-created-log-file",
         "tombstones-behind-a-missed-value",
         "ballast-in-a-loop",
