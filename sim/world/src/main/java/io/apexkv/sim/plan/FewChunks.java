@@ -19,14 +19,20 @@ final class FewChunks {
 
   private FewChunks() {}
 
-  /** The same cluster with long values and little memory. */
-  static Cluster cluster(Prng prng, Cluster usual) {
+  /**
+   * The same cluster with long values and little memory.
+   *
+   * @param hasHistory whether MVCC metadata needs slabs too. At the minimum, they would leave no
+   *     block for a value.
+   */
+  static Cluster cluster(Prng prng, Cluster usual, boolean hasHistory) {
     int tailChunks = 2 << prng.below(4);
     int appendWindowBytes = APPEND_BYTES << prng.below(4);
     int pendingBytes = 1 << (18 + prng.below(3));
     int connectionBytes = 1 << (16 + prng.below(3));
     Limits limits = limits(usual, tailChunks, appendWindowBytes, pendingBytes, connectionBytes);
-    return with(usual, limits, tailChunks - 2 + (int) prng.below(MOST_VALUE_CHUNKS));
+    int moreChunks = tailChunks - 2 + (int) prng.below(MOST_VALUE_CHUNKS);
+    return with(usual, limits, Math.max(moreChunks, hasHistory ? 1 : 0));
   }
 
   /**

@@ -93,7 +93,7 @@ public final class Planner {
             .withActivities(ExtraWorkload.of(recipe, section(luck, 19)));
     if (recipe.has(SwarmOption.FULL_MEMORY)) {
       Prng chunks = section(limits, 9);
-      cluster = FewChunks.cluster(chunks, cluster);
+      cluster = FewChunks.cluster(chunks, cluster, recipe.has(SwarmOption.HISTORY));
       workload = FewChunks.workload(chunks, workload);
     }
     boolean isUneven = recipe.has(SwarmOption.UNEVEN_MEMORY);
