@@ -38,7 +38,7 @@ final class DrillKeyspace {
   /** The value of an absent key. Writing it deletes the key. */
   static final String ABSENT = "";
 
-  private static final String NAME = "drill";
+  private static final String KEYSPACE = "drill";
 
   final Kind kind;
 
@@ -59,13 +59,13 @@ final class DrillKeyspace {
       int quorum = world.size() / 2 + 1;
       KeyspaceSettings settings =
           new KeyspaceSettings(
-              NAME, world.size(), quorum, quorum, false, KeyspaceSettings.DEFAULT_GRACE_MILLIS);
+              KEYSPACE, world.size(), quorum, quorum, false, KeyspaceSettings.DEFAULT_GRACE_MILLIS);
       new AdministratorLink(world).change(new MapChange.CreateKeyspace(settings), _ -> {});
     }
     cluster.pause(timeout);
     history =
         kind == Kind.HISTORY
-            ? call(then -> HistoryCalls.create(core::submit, NAME, 50, false, then))
+            ? call(then -> HistoryCalls.create(core::submit, KEYSPACE, 50, false, then))
             : Optional.empty();
     lease =
         history
@@ -85,8 +85,8 @@ final class DrillKeyspace {
           case QUORUM ->
               submit(
                   deletes
-                      ? ClientRequest.deleteIn(NAME, key)
-                      : ClientRequest.putIn(NAME, key, value));
+                      ? ClientRequest.deleteIn(KEYSPACE, key)
+                      : ClientRequest.putIn(KEYSPACE, key, value));
           case HISTORY -> {
             HistoryStep step =
                 deletes
@@ -108,7 +108,7 @@ final class DrillKeyspace {
           .map(
               found -> found.isEmpty() ? ABSENT : new String(found.getFirst().value(), ISO_8859_1));
     }
-    return submit(kind == Kind.QUORUM ? ClientRequest.getIn(NAME, key) : ClientRequest.get(key))
+    return submit(kind == Kind.QUORUM ? ClientRequest.getIn(KEYSPACE, key) : ClientRequest.get(key))
         .map(
             outcome ->
                 switch (outcome) {
