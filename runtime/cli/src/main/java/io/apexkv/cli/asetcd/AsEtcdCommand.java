@@ -2,6 +2,7 @@ package io.apexkv.cli.asetcd;
 
 import io.apexkv.admin.NodeConnector;
 import io.apexkv.admin.NodeDialer;
+import io.apexkv.cli.node.EndpointLauncher;
 import io.apexkv.cli.node.NodeCommand;
 import io.apexkv.console.command.ApexCommand;
 import io.apexkv.console.command.ExitCodes;
@@ -68,6 +69,6 @@ public final class AsEtcdCommand extends ApexCommand {
     NodeDialer dialer = NodeDialer.of(peerTls);
     NodeConnector.configure(_ -> dialer);
     node.addAll(new MemberDataDirectory(config).prepare());
-    return NodeCommand.runAsEtcd(node, peerTls, endpoint);
+    return NodeCommand.runAsEtcd(node, peerTls, new EndpointLauncher(endpoint));
   }
 }

@@ -3,7 +3,7 @@ package io.apexkv.cli.asetcd;
 import io.apexkv.admin.tls.EndpointTls;
 import io.apexkv.admin.tls.NodeFiles;
 import io.apexkv.admin.tls.PemFiles;
-import io.apexkv.cli.etcd.AutoCompactionOptions;
+import io.apexkv.cli.etcd.AutoCompactionFlags;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.shell.Durations;
 import io.apexkv.etcd.Listener;
@@ -122,9 +122,10 @@ record EtcdConfig(EtcdFlags flags) {
             .toList(),
         listeners,
         progressInterval(),
-        AutoCompactionOptions.parse(
-            flags.get("auto-compaction-mode", "periodic"),
-            flags.get("auto-compaction-retention", "0")),
+        new AutoCompactionFlags(
+                flags.get("auto-compaction-mode", "periodic"),
+                flags.get("auto-compaction-retention", "0"))
+            .retention(),
         number("max-txn-ops", EtcdServices.DEFAULT_MAX_TXN_OPS),
         /* ownsCluster= */ true,
         onReady);

@@ -205,7 +205,7 @@ public final class EtcdCommand extends ApexCommand {
             advertised,
             Duration.ofSeconds(progressSeconds),
             memoryBytes,
-            compaction.retention(),
+            compaction.flags().retention(),
             allowsStaleReads,
             EtcdServices.DEFAULT_MAX_TXN_OPS),
         gateway());

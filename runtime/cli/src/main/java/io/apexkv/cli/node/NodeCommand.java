@@ -20,7 +20,6 @@ import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.OptionRange;
 import io.apexkv.console.command.OutputFileCheck;
 import io.apexkv.console.command.UserMistake;
-import io.apexkv.etcd.NodeEndpoint;
 import io.apexkv.http.HttpFront;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.HaltReason;
@@ -189,13 +188,12 @@ public final class NodeCommand extends ApexCommand {
   @Mixin private NodeEtcdOptions etcd;
 
   /** What {@code as-etcd} sets in place of options. */
-  private record EtcdMember(ServerTls peerTls, NodeEndpoint.Settings endpoint) {}
+  private record EtcdMember(ServerTls peerTls, EndpointLauncher endpoint) {}
 
   private @Nullable EtcdMember asEtcd;
 
   /** Runs a node with these arguments, as a member of a cluster that etcd's flags describe. */
-  public static int runAsEtcd(
-      List<String> arguments, ServerTls peerTls, NodeEndpoint.Settings endpoint)
+  public static int runAsEtcd(List<String> arguments, ServerTls peerTls, EndpointLauncher endpoint)
       throws IOException, InterruptedException {
     NodeCommand command = new NodeCommand();
     command.asEtcd = new EtcdMember(peerTls, endpoint);
@@ -248,9 +246,9 @@ public final class NodeCommand extends ApexCommand {
     HttpStart http = new HttpStart(options.http(), settings);
     writePid();
     Optional<MutantInFront> mutant = MutantInFront.find();
-    NodeEndpoint.Settings ofEndpoint =
-        asEtcd == null ? etcd.settings(settings, tlsOptions) : asEtcd.endpoint;
-    int endpointFiles = ofEndpoint == null ? 0 : Math.clamp(Node.mostFiles() / 4, 0, 65_536);
+    Optional<EndpointLauncher> endpoint =
+        Optional.ofNullable(asEtcd == null ? etcd.launcher(settings, tlsOptions) : asEtcd.endpoint);
+    int endpointFiles = endpoint.isEmpty() ? 0 : Math.clamp(Node.mostFiles() / 4, 0, 65_536);
     Node running = Node.open(settings, http.files() + endpointFiles);
     startLogs();
     MDC.put("node", Integer.toString(settings.node())); // also in the lines before the node runs
@@ -264,13 +262,11 @@ public final class NodeCommand extends ApexCommand {
     }
     running.setAsideWith(() -> LegacyRefound.setAside(settings.localAddress()));
     Optional<HttpFront> front = http.open(running);
-    Optional<NodeEndpoint> endpoint =
-        Optional.ofNullable(ofEndpoint)
-            .map(wanted -> new NodeEndpoint(wanted, settings, running::stop));
+    endpoint.ifPresent(launcher -> launcher.start(settings, running::stop));
     Shutdown shutdown =
         Shutdown.install(
             () -> {
-              endpoint.ifPresent(NodeEndpoint::stop);
+              endpoint.ifPresent(EndpointLauncher::stop);
               running.stop();
             },
             settings.drainMillis());
@@ -279,10 +275,10 @@ public final class NodeCommand extends ApexCommand {
     boolean isAsJoined = !joinedWith.isEmpty() && settings.members().contains(joinedWith.getLast());
     new AddressAnnouncer(settings, isAsJoined).announce();
     Ending ending = running.run();
-    endpoint.ifPresent(NodeEndpoint::stop);
+    endpoint.ifPresent(EndpointLauncher::stop);
     front.ifPresent(HttpFront::close);
     audit.close();
-    UserMistake failure = endpoint.flatMap(NodeEndpoint::failure).orElse(null);
+    UserMistake failure = endpoint.flatMap(EndpointLauncher::failure).orElse(null);
     if (failure != null && ending instanceof Ending.Stopped) {
       shutdown.ended(failure.exitCode());
       throw failure;

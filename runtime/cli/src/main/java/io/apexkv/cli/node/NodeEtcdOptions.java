@@ -2,6 +2,7 @@ package io.apexkv.cli.node;
 
 import io.apexkv.admin.bootstrap.AddressAnnouncer;
 import io.apexkv.admin.tls.EndpointTls;
+import io.apexkv.cli.etcd.AutoCompactionFlags;
 import io.apexkv.cli.etcd.AutoCompactionOptions;
 import io.apexkv.cli.tls.NodeTlsOptions;
 import io.apexkv.console.command.OptionRange;
@@ -9,7 +10,6 @@ import io.apexkv.console.command.UserMistake;
 import io.apexkv.etcd.Listener;
 import io.apexkv.etcd.NodeEndpoint;
 import io.apexkv.etcd.service.EtcdServices;
-import io.apexkv.etcd.service.Retention;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.node.NodeSettings;
 import java.net.InetSocketAddress;
@@ -33,11 +33,12 @@ final class NodeEtcdOptions {
   @Mixin private AutoCompactionOptions compaction = new AutoCompactionOptions();
 
   /** Null without an endpoint. */
-  NodeEndpoint.@Nullable Settings settings(NodeSettings node, NodeTlsOptions tlsOptions) {
+  @Nullable
+  EndpointLauncher launcher(NodeSettings node, NodeTlsOptions tlsOptions) {
     if (port == null) {
-      if (!compaction.retention().equals(Retention.UNLIMITED)) {
+      if (!compaction.flags().equals(AutoCompactionFlags.DEFAULT)) {
         throw new UserMistake(
-            "--auto-compaction-retention needs an etcd endpoint.", "Give --etcd-port too.");
+            "automatic compaction needs an etcd endpoint.", "Give --etcd-port too.");
       }
       return null;
     }
@@ -46,14 +47,16 @@ final class NodeEtcdOptions {
     String url =
         (tls == null ? "http://" : "https://")
             + AddressAnnouncer.listed(node).replaceFirst("\\d+$", port.toString());
-    return new NodeEndpoint.Settings(
-        "node-" + node.node(),
-        List.of(url),
-        List.of(new Listener("--etcd-port", new InetSocketAddress(node.bind(), port), tls, true)),
-        PROGRESS_INTERVAL,
-        compaction.retention(),
-        EtcdServices.DEFAULT_MAX_TXN_OPS,
-        /* ownsCluster= */ false,
-        () -> {});
+    return new EndpointLauncher(
+        new NodeEndpoint.Settings(
+            "node-" + node.node(),
+            List.of(url),
+            List.of(
+                new Listener("--etcd-port", new InetSocketAddress(node.bind(), port), tls, true)),
+            PROGRESS_INTERVAL,
+            compaction.flags().retention(),
+            EtcdServices.DEFAULT_MAX_TXN_OPS,
+            /* ownsCluster= */ false,
+            () -> {}));
   }
 }
