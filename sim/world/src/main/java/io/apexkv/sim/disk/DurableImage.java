@@ -14,6 +14,11 @@ public interface DurableImage {
   /** The files that exist for certain, ascending. */
   List<FileId> files();
 
+  /** The {@link #files}, and those that damage has removed since the node last listed them. */
+  default List<FileId> expectedFiles() {
+    return files();
+  }
+
   /** Size of a file in bytes, or -1 if it does not exist. */
   long sizeBytes(FileId file);
 

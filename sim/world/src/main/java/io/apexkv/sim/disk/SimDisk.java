@@ -341,6 +341,13 @@ public final class SimDisk implements DurableImage {
     return present;
   }
 
+  @Override
+  public List<FileId> expectedFiles() {
+    List<FileId> expected = new ArrayList<>(files.keySet());
+    expected.removeIf(id -> named(id) == null && Objects.requireNonNull(files.get(id)).isUnlisted);
+    return expected;
+  }
+
   /** The file that has a name in the directory. */
   private @Nullable SimFile named(FileId id) {
     SimFile file = files.get(id);
@@ -554,6 +561,7 @@ public final class SimDisk implements DurableImage {
     if (rowBytes > operation.length) {
       return DiskStatus.NO_SPACE;
     }
+    files.values().forEach(file -> file.isUnlisted = file.damage.isMissing());
     int row = operation.bufferOffset;
     for (FileId id : files()) {
       buffer.putLong(row, (long) id.kind().code() << 56);

@@ -42,6 +42,9 @@ final class SimFile {
    */
   long formerBytes = -1;
 
+  /** Whether it was missing from the last directory listing. */
+  boolean isUnlisted;
+
   final CorruptionOverlay damage;
 
   SimFile(long sizeBytes) {

@@ -65,7 +65,7 @@ final class ParkedFileImage {
   /** The file of a group's life that has an entry with this index and term, or null. */
   static @Nullable ParkedFileImage find(
       DiskSectors sectors, DurableImage image, int group, long life, long index, long term) {
-    for (FileId file : image.files()) {
+    for (FileId file : image.expectedFiles()) {
       ParkedFileImage parked = group(file) == group ? read(sectors, image, file) : null;
       if (parked != null && parked.life == life && parked.has(index, term)) {
         return parked;

@@ -93,6 +93,15 @@ class DiskDamageTest implements DiskListener {
     assertEquals(DiskStatus.IO_ERROR, status);
   }
 
+  @Test
+  void aMissingFileIsExpectedUntilTheNodeListsItsFiles() {
+    disk.damage().inject(CorruptionKind.MISSING, MIDDLE, new Prng(1));
+    assertEquals(List.of(FILE), disk.expectedFiles());
+    disk.list(queue.nowNanos(), 1, ByteBuffer.allocate(PAGE), 0, PAGE);
+    queue.step();
+    assertEquals(List.of(), disk.expectedFiles());
+  }
+
   private static byte[] page(int number) {
     byte[] page = new byte[PAGE];
     Arrays.fill(page, (byte) (1 + number));
