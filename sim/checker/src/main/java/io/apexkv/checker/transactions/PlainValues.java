@@ -44,7 +44,12 @@ final class PlainValues {
 
   private void noteAsked(Term term) {
     switch (term.kind()) {
-      case ABSENT, PRESENT, VERSION, GET, DEL, TTL -> {}
+      case ABSENT, PRESENT, VERSION, GET, DEL -> {}
+      case TTL -> {
+        if (term.number() != 0) {
+          otherKeys.add(term.key()); // a length does not identify the value that was read
+        }
+      }
       case VALUE -> uses(term.key(), term.value()).isCompared = true;
       case PUT -> {
         uses(term.key(), term.value()).puts++;

@@ -38,6 +38,7 @@ public record Submission(
     APPEND,
     EXPIRE,
     PERSIST,
+    /** With the number 1, it reads the length of the value instead. */
     TTL,
     FENCE,
     LEASE,

@@ -161,7 +161,8 @@ final class TransactionSpecification {
         yield Optional.of(key == null ? NOT_FOUND : FOUND);
       }
       case EXPIRE_IF -> Optional.of(key == null ? NOT_FOUND : expireIf(term, key));
-      case TTL -> Optional.of(key == null ? NOT_FOUND : FOUND);
+      case TTL ->
+          Optional.of(key == null ? NOT_FOUND : new Seen(true, 0, 0, key.value().length(), ""));
       case APPEND -> {
         String value = (key == null ? "" : key.value()) + term.value();
         yield Optional.of(set(term, value, value.length()));
@@ -295,7 +296,7 @@ final class TransactionSpecification {
       return result.found() == told.found();
     }
     boolean numberFits =
-        (term.kind() == Kind.TTL && key != null)
+        (term.kind() == Kind.TTL && term.number() == 0 && key != null)
             ? key.lifetime().mayHaveLeft(told.number())
             : result.number() == told.number();
     if (result.found() != told.found() || !numberFits || !result.value().equals(told.value())) {

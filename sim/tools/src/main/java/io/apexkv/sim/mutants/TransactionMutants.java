@@ -127,6 +127,31 @@ final class TransactionMutants {
           Set.of(),
           Checker.TIME_TO_LIVE);
 
+  private static final Mutant LONG_TXN_REJECTED =
+      new Mutant(
+          461,
+          "long-txn-rejected",
+          "A long transaction rejects plain clauses as unsupported.",
+          "LONG_TXN runs all clauses except those of locks and leases (wire-protocol.md).",
+          List.of(
+              new Edit("io.apexkv.kernel.state.LongTxnEvaluator", "if (!isPlain(", "if (isPlain(")),
+          Set.of(),
+          Checker.VALIDATION);
+
+  private static final Mutant LENGTH_OF_ITEM =
+      new Mutant(
+          462,
+          "length-of-item",
+          "A length clause returns the size of the whole stored item.",
+          "A length clause reads the length of the value (wire-protocol.md).",
+          List.of(
+              new Edit(
+                  "io.apexkv.kernel.state.Draft",
+                  "current.changed(), current.fullLength())",
+                  "current.changed(), current.fullItemBytes())")),
+          Set.of(),
+          Checker.SERIALIZABLE);
+
   static final List<Mutant> ALL =
       List.of(
           HALF_A_TRANSACTION,
@@ -136,7 +161,9 @@ final class TransactionMutants {
           SNAPSHOT_SEES_TRANSACTION,
           READ_OMITS_MEMTABLE,
           PREFETCH_IGNORES_CHANGES,
-          TTL_READ_WITHOUT_TICK);
+          TTL_READ_WITHOUT_TICK,
+          LONG_TXN_REJECTED,
+          LENGTH_OF_ITEM);
 
   private TransactionMutants() {}
 }

@@ -2,6 +2,9 @@ package io.apexkv.sim.client;
 
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Completion;
+import io.apexkv.client.core.Outcome;
+import io.apexkv.kernel.wire.ErrorWord;
+import io.apexkv.sim.world.Violation;
 import io.apexkv.sim.world.World;
 
 /**
@@ -73,6 +76,12 @@ public abstract class SimClient {
         });
   }
 
+  /** Workloads send only valid requests, though some need a higher cluster level. */
+  private static boolean blamesRequest(String error) {
+    return ErrorWord.MALFORMED.matches(error)
+        || (ErrorWord.UNSUPPORTED.matches(error) && !error.contains("level"));
+  }
+
   /** Submits a request, which is pending until its outcome is told. */
   protected final void submit(CoreDriver core, ClientRequest request, Completion then) {
     submitted++;
@@ -81,6 +90,9 @@ public abstract class SimClient {
         outcome -> {
           submitted--;
           completed++;
+          if (outcome instanceof Outcome.Failed(String error) && blamesRequest(error)) {
+            throw new Violation("validation", "a valid request was rejected with " + error);
+          }
           then.completed(outcome);
         });
   }

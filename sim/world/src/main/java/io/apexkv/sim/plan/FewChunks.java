@@ -20,7 +20,7 @@ final class FewChunks {
   private FewChunks() {}
 
   /**
-   * The same cluster with long values and little memory.
+   * A variant of a cluster, with long values and little memory.
    *
    * @param hasHistory whether MVCC metadata needs slabs too. At the minimum, they would leave no
    *     block for a value.

@@ -17,6 +17,7 @@ import io.apexkv.client.history.LeaseState;
 import io.apexkv.client.history.RangeQuery;
 import io.apexkv.client.history.RangeResult;
 import io.apexkv.client.history.StepResult;
+import io.apexkv.kernel.wire.RevisionRequest;
 import io.apexkv.sim.world.Violation;
 import io.apexkv.sim.world.World;
 import java.time.Duration;
@@ -28,6 +29,7 @@ final class MvccProbes {
   private static final byte[] VALUE = new byte[ProbeCluster.VALUE_BYTES];
   private static final KeyInterval ALL = KeyInterval.prefix(new byte[] {'k'});
   private static final int PAGE_KEYS = 10;
+  private static final int LONG_TXN_KEYS = RevisionRequest.MAX_STEPS + 1;
   private static final long GRACE_MILLIS = 50;
 
   private final ProbeCluster cluster;
@@ -96,6 +98,18 @@ final class MvccProbes {
         () -> expect(1, run(new HistoryStep.If(all, put, List.of())).changes()));
     cluster.check.atomic(
         "an MVCC transaction", BATCH_KEYS, () -> () -> put(cluster.randomKeys(BATCH_KEYS), 0));
+    List<HistoryStep> manyPuts =
+        cluster.randomKeys(LONG_TXN_KEYS).stream()
+            .<HistoryStep>map(key -> new HistoryStep.Put(key, key))
+            .toList();
+    cluster.check.atomic(
+        "a long MVCC transaction",
+        LONG_TXN_KEYS,
+        () ->
+            () ->
+                expect(
+                    LONG_TXN_KEYS,
+                    run(new HistoryStep.If(List.of(), manyPuts, List.of())).changes()));
   }
 
   /** Slow disks make the deletion hold the log for longer than the leases live. */

@@ -9,6 +9,7 @@ import io.apexkv.kernel.base.Prng;
 import io.apexkv.kernel.wire.ClauseKind;
 import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.ExpiryCondition;
 import io.apexkv.sim.client.CoreDriver;
 import io.apexkv.sim.client.RawFrames;
@@ -20,8 +21,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Sends the clauses that only a Redis port makes: PUT_KEEP_TTL and EXPIRE_IF. It uses the expiring
- * keys of the {@link TransactionClient}s, and reads what time to live they have afterwards.
+ * Sends the clauses that only a Redis port makes: PUT_KEEP_TTL, EXPIRE_IF and length reads. It uses
+ * the expiring keys of the {@link TransactionClient}s, and reads what time to live they have
+ * afterwards.
  */
 final class RedisClauseClient extends SimClient {
   private static final long MEAN_THINK_NANOS = 40_000_000;
@@ -48,6 +50,13 @@ final class RedisClauseClient extends SimClient {
     int family = 1 + 2 * (int) prng.below(TransactionGenerator.FAMILIES / 2);
     byte[] key = TransactionGenerator.family(family).get((int) prng.below(2)).getBytes(UTF_8);
     List<Clause> clauses = new ArrayList<>();
+    if (world.newestMap().level() >= ClusterLevel.THREE && prng.chance(1, 3)) {
+      clauses.add(new Clause(Clauses.THEN, ClauseKind.TTL, key, ClauseKind.LENGTH, NOTHING));
+      if (prng.chance(1, 2)) {
+        send(key, clauses);
+        return;
+      }
+    }
     if (prng.chance(1, 3)) {
       clauses.add(new Clause(Clauses.THEN, ClauseKind.PUT, key, millis(), newValue()));
     }
@@ -59,6 +68,10 @@ final class RedisClauseClient extends SimClient {
     }
     clauses.add(new Clause(Clauses.THEN, ClauseKind.TTL, key, 0, NOTHING));
 
+    send(key, clauses);
+  }
+
+  private void send(byte[] key, List<Clause> clauses) {
     int number = journal.invoked(clauses);
     core.sendInstead(ClientCommand.TXN, RawFrames.clauses(clauses).array());
     submit(
