@@ -200,24 +200,23 @@ final class AntiEntropy {
     return false;
   }
 
-  /** Whether this server has pulled from all sources after they had closed a time. */
-  boolean isCaughtUp(PreferenceLists lists, long closed) {
+  /** The time, at most a closed one, up to which this server has pulled all sources' writes. */
+  long caughtUp(PreferenceLists lists, long closed) {
+    long time = closed;
     for (Source source : sourcesOf(lists)) {
-      if (source.closed < closed) {
-        return false;
-      }
+      time = Math.min(time, source.closed);
     }
-    return true;
+    return time;
   }
 
-  /** Whether only omitted tombstones keep this server from being {@link #isCaughtUp}. */
+  /** Whether only omitted tombstones keep this server from being {@link #caughtUp}. */
   boolean lacksOnlyTombstones(PreferenceLists lists, long closed) {
     for (Source source : sourcesOf(lists)) {
       if (source.valuesClosed < closed) {
         return false;
       }
     }
-    return !isCaughtUp(lists, closed);
+    return caughtUp(lists, closed) < closed;
   }
 
   /**

@@ -24,6 +24,9 @@ import java.util.function.IntFunction;
  * After the second step the writes up to S are a fixed set. Before the third, every copy has the
  * newest of them. So nobody has a value that a forgotten tombstone had deleted.
  *
+ * <p>A full copy may catch up only to an earlier time than S. The third step is then taken for that
+ * time first, which frees space.
+ *
  * <p>A full copy may omit the tombstones of keys that it lacks. It first notes that it {@linkplain
  * Note#hasAllValues takes no further values} for such keys, and then pulls again.
  */
@@ -66,8 +69,11 @@ final class Forgetting {
           : now;
     }
     if (now.closed() > now.forgotten()) {
-      boolean mayForget = caughtUp >= now.closed() && !keyspace.isMoving();
-      return mayForget ? new Horizons(now.sealed(), now.closed(), now.closed()) : now;
+      boolean mayForget =
+          caughtUp >= Math.min(now.closed(), oldestTombstone) && !keyspace.isMoving();
+      return mayForget
+          ? new Horizons(now.sealed(), now.closed(), Math.min(now.closed(), caughtUp))
+          : now;
     }
     long graceMillis = keyspace.settings().graceMillis();
     long oldEnough = Stamp.time(slowestMillis - graceMillis);

@@ -157,15 +157,15 @@ final class Inventory {
     }
     boolean isCurrent = note.epoch() == lists.keyspace.epoch() && shelf.damaged.isEmpty();
     // What is left of a partition that has moved away must not outlive the tombstones.
-    boolean isCaughtUp =
-        isCurrent
-            && (shelf.copiedPartitions() & ~lists.held) == 0
-            && antiEntropy.isCaughtUp(lists, note.horizons().closed());
+    boolean isSettled = isCurrent && (shelf.copiedPartitions() & ~lists.held) == 0;
+    long closed = note.horizons().closed();
+    long caughtUp = isSettled ? antiEntropy.caughtUp(lists, closed) : 0;
+    boolean isProgress = caughtUp > note.horizons().forgotten();
     return new Holding.Steps(
         isCurrent && antiEntropy.isFilled(lists),
         note.isLeaving() && shelf.hints() == 0,
         antiEntropy.isFull(lists),
         drained.get(keyspace),
-        isCaughtUp ? note.horizons().closed() : 0);
+        caughtUp == closed || isProgress ? caughtUp : 0);
   }
 }

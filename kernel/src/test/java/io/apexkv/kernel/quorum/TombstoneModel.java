@@ -268,6 +268,11 @@ final class TombstoneModel {
       send(
           server,
           () -> {
+            if (server.isFull && !isCalm && !write.isTombstone && random.nextBoolean()) {
+              server.pulled[index] =
+                  Math.max(server.pulled[index], Math.min(closed, write.time - 1));
+              return; // no space for the value
+            }
             boolean isBehind =
                 omits(server, Kind.REPAIR, write)
                     && write.time > Math.max(omitsUpTo, server.note.horizons().forgotten());
@@ -335,15 +340,14 @@ final class TombstoneModel {
     if (hints == 0 || flaw == Flaw.NO_WAIT_FOR_HINTS) {
       server.drained = noted.sealed();
     }
-    boolean isCaughtUp =
-        !copies.contains(server)
-            || flaw == Flaw.NO_WAIT_FOR_COMPARING
-            || Arrays.stream(server.pulled).allMatch(closed -> closed >= noted.closed());
-    if (isCaughtUp && server.note.hasAllValues()) {
+    long caughtUp =
+        !copies.contains(server) || flaw == Flaw.NO_WAIT_FOR_COMPARING
+            ? noted.closed()
+            : Arrays.stream(server.pulled).reduce(noted.closed(), Math::min);
+    if (caughtUp == noted.closed() && server.note.hasAllValues()) {
       apply(server, Kind.REPAIR, any(stored)); // at the worst moment
     }
-    var steps =
-        new Holding.Steps(true, false, false, server.drained, isCaughtUp ? noted.closed() : 0);
+    var steps = new Holding.Steps(true, false, false, server.drained, caughtUp);
     long tombstone = server.copy.isTombstone ? server.copy.time : 0;
     var holding = new Holding(row.id(), EPOCH, steps, 0, 0, tombstone, hints, 0, List.of());
     long wallMillis = nowMillis + server.skewMillis;

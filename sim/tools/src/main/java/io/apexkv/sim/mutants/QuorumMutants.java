@@ -164,7 +164,8 @@ final class QuorumMutants {
           "forgets-without-catching-up",
           "Tombstones are forgotten before each copy has compared with the others.",
           "A tombstone is never removed because of its age alone (keyspaces.md).",
-          List.of(edit("Forgetting", "caughtUp >= now.closed() &&", "")),
+          List.of(
+              edit("Forgetting", "caughtUp = Math.min(caughtUp, holding.steps().caughtUp());", "")),
           ElectionMutants.WHAT_CHANGES_LEADERS,
           Checker.EQUAL_COPIES);
 
@@ -184,7 +185,7 @@ final class QuorumMutants {
                   "Forgetting",
                   "holding.epoch() != keyspace.epoch()) {\n        return now;",
                   "holding.epoch() != keyspace.epoch()) {\n        continue;"),
-              edit("Forgetting", "caughtUp >= now.closed() &&", ""),
+              edit("Forgetting", "caughtUp = Math.min(caughtUp, holding.steps().caughtUp());", ""),
               edit("Registers", "return mayBeGone &&", "return false &&")),
           ElectionMutants.WHAT_CHANGES_LEADERS,
           Checker.NO_RETURN);
