@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * Counts the stored items of a key range while writes continue. A page shows the state at the time
@@ -38,6 +39,11 @@ final class CopyCount {
 
   private final Engine engine;
   private final KeySpan span;
+ private final long listedTime;
+
+  /** The keys that have, or had during the count, a value up to {@link #listedTime}. */
+  final List<ByteBuffer> listedKeys = new ArrayList<>();
+
   private final TreeMap<Integer, Counts> byKeyspace = new TreeMap<>();
 
   /** The changes to unscanned keys since the page in flight was requested. */
@@ -51,10 +57,15 @@ final class CopyCount {
   private long itemBytes;
   private long digest;
 
-  CopyCount(Engine engine, KeySpan span) {
+  CopyCount(Engine engine, KeySpan span, long listedTime) {
+this.listedTime = listedTime;
     this.engine = engine;
     this.span = span;
     rest = span;
+  }
+
+  boolean isOf(KeySpan otherSpan, long otherListedTime) {
+    return span.equals(otherSpan) && listedTime == otherListedTime;
   }
 
   /** Scans the next page, unless one is in flight. Returns whether the count is complete. */
@@ -72,6 +83,7 @@ final class CopyCount {
       ValueRef item = new ValueRef();
       for (boolean hasItem = page.first(item); hasItem; hasItem = page.step(item)) {
         add(Change.of(1, item));
+
       }
       rest = page.rest().capacity() == 0 ? null : span.from(page.rest());
       concurrent.forEach(this::changed);
@@ -97,6 +109,9 @@ final class CopyCount {
     items += sign;
     itemBytes += sign * Items.bytes(key.capacity(), change.valueLength);
     if (StoredKey.area(key, 0) == StoredKey.COPY) {
+      if (change.time <= listedTime && !Stamp.isTombstone(change.origin)) {
+        listedKeys.add(key);
+      }
       Counts counts = of(StoredKey.keyspace(key, 0));
       counts.byPartition[StoredKey.partition(key, 0)] += sign;
       counts.tombstones += Stamp.isTombstone(change.origin) ? sign : 0;

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 final class DamagedLeaves {
 
   /** The encoded size of one leaf. */
-  static final int LEAF_BYTES = Character.BYTES + 4 * Long.BYTES + 2;
+  static final int LEAF_BYTES = Character.BYTES + 5 * Long.BYTES + 3;
 
   /** The time of an absent key, for {@link #untrustedUpTo}. */
   static final long ABSENT = -1;
@@ -30,6 +30,12 @@ final class DamagedLeaves {
 
     /** Whether the leaf has taken a write that may be older than a lost write of its key. */
     boolean mayBeStale;
+
+    /** Whether {@link LostWrites} may lack some of the lost writes. */
+    boolean hasUnknownKeys;
+
+    /** The time of the newest restored value, until a salvage has listed it; else 0. */
+    long restoredTime;
 
     /** Whether an operator has accepted the loss. It is not persisted. */
     boolean isGivenUp;
@@ -109,6 +115,29 @@ final class DamagedLeaves {
     return get(leaf).isGivenUp;
   }
 
+  void losesUnknownKeys(int leaf) {
+    get(leaf).hasUnknownKeys = true;
+  }
+
+  void restoringValue(int leaf, long time) {
+    get(leaf).restoredTime = Math.max(get(leaf).restoredTime, time);
+  }
+
+  /**
+   * A salvage must hide the leaf's values up to this time, because an unknown lost write may have
+   * overwritten any of them. Returns 0 if there are no such values.
+   */
+  long suspectUpTo(int leaf) {
+    return isGivenUp(leaf) && get(leaf).hasUnknownKeys ? get(leaf).restoredTime : 0;
+  }
+
+  /** Records that {@link LostWrites} has a write of this time for each suspect value. */
+  void listedSuspects(int leaf, long time) {
+    Loss loss = get(leaf);
+    loss.newestTime = Math.max(loss.newestTime, time);
+    loss.restoredTime = 0;
+  }
+
   boolean needsFence() {
     return !isEmpty() && fenceEpoch == NO_FENCE;
   }
@@ -162,6 +191,7 @@ final class DamagedLeaves {
     out.putChar((char) leaf).putLong(loss.newestTime);
     out.putLong(loss.lost).putLong(loss.skipped).putLong(loss.restored);
     out.put((byte) (loss.isUnmeasured ? 1 : 0)).put((byte) (loss.mayBeStale ? 1 : 0));
+out.put((byte) (loss.hasUnknownKeys ? 1 : 0)).putLong(loss.restoredTime);
   }
 
   void decode(ByteBuffer in) {
@@ -173,5 +203,7 @@ final class DamagedLeaves {
     loss.restored = in.getLong();
     loss.isUnmeasured = in.get() != 0;
     loss.mayBeStale = in.get() != 0;
+loss.hasUnknownKeys = in.get() != 0;
+loss.restoredTime = in.getLong();
   }
 }

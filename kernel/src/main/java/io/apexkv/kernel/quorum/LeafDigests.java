@@ -3,6 +3,7 @@ package io.apexkv.kernel.quorum;
 import io.apexkv.kernel.store.BucketDigests;
 import io.apexkv.kernel.store.ValueRef;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 
 /**
  * Presents the Merkle leaves to the store as buckets, and adds the leaves that differ to their
@@ -60,7 +61,20 @@ final class LeafDigests implements BucketDigests {
   public void losing(ByteBuffer key, long version) {
     Shelf shelf = registers.shelf(StoredKey.keyspace(key, 0));
     if (shelf != null && shelf.damaged.contains(StoredKey.leaf(key, 0))) {
-      shelf.lostWrites.add(key, version);
+      shelf.recordLostWrite(key, version);
+    }
+  }
+
+  @Override
+  public void losingUnknown(long from, long to) {
+    for (long keyspace : registers.keyspaces()) {
+      DamagedLeaves damaged = Objects.requireNonNull(registers.shelf((int) keyspace)).damaged;
+      for (int leaf : damaged.leaves()) {
+        long bucket = (keyspace << Integer.SIZE) + leaf;
+        if (from <= bucket && bucket < to) {
+          damaged.losesUnknownKeys(leaf);
+        }
+      }
     }
   }
 }

@@ -125,7 +125,7 @@ public final class LeafRepair {
   }
 
   /**
-   * Does a step of a measurement or of the recount. No table may be under repair.
+   * Does a step of a measurement, a salvage or the recount. No table may be under repair.
    *
    * @return false if there is nothing to scan
    */
@@ -135,19 +135,39 @@ public final class LeafRepair {
       if (leaf >= 0) {
         scan(
             StoredKey.leaves(keyspace, leaf, leaf + 1),
-            count -> shelf(keyspace).correctLeaf(leaf, count.digest()));
+            0, count -> shelf(keyspace).correctLeaf(leaf, count.digest()));
         return true;
+      }
+      for (int each : shelf(keyspace).damaged.leaves()) {
+        if (shelf(keyspace).damaged.suspectUpTo(each) > 0) {
+          listSuspects(keyspace, each);
+          return true;
+        }
       }
     }
     boolean needsRecount = !keyspaces(Shelf::hasStaleCounts).isEmpty();
     if (needsRecount) {
-      scan(new KeySpan(KeySpan.OPEN, KeySpan.OPEN, false), registers::correctCounts);
+      scan(new KeySpan(KeySpan.OPEN, KeySpan.OPEN, false), 0, registers::correctCounts);
     }
     return needsRecount;
   }
 
-  private void scan(KeySpan span, Consumer<CopyCount> whenComplete) {
-    CopyCount count = registers.count(span);
+  /** Assumes that each suspect value was overwritten by a lost write. */
+  private void listSuspects(int keyspace, int leaf) {
+    Shelf shelf = shelf(keyspace);
+    long suspectTime = shelf.damaged.suspectUpTo(leaf);
+    long lostTime = Math.max(suspectTime, shelf.note.horizons().forgotten()) + 1;
+    scan(
+        StoredKey.leaves(keyspace, leaf, leaf + 1),
+        suspectTime,
+        count -> {
+          count.listedKeys.forEach(key -> shelf.lostWrites.add(key, lostTime));
+          shelf.damaged.listedSuspects(leaf, lostTime);
+        });
+  }
+
+  private void scan(KeySpan span, long listedTime, Consumer<CopyCount> whenComplete) {
+    CopyCount count = registers.count(span, listedTime);
     if (count.step(knobs.get(Knob.QUORUM_GC_ITEMS))) {
       registers.endCount();
       whenComplete.accept(count);
@@ -207,7 +227,7 @@ public final class LeafRepair {
           op.put(RegisterOp.key(0), key, 0, key.capacity());
           tombstoneIndex = Math.max(tombstoneIndex, log.append(op, 0));
         });
-    return lost.isEmpty();
+    return lost.isEmpty() && shelf.damaged.suspectUpTo(leaf) == 0;
   }
 
   /** The runs of adjacent damaged leaves. Only a stuck repair has lost ranges. */

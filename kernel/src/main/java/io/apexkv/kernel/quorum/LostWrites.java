@@ -19,11 +19,15 @@ final class LostWrites {
   private final TreeMap<ByteBuffer, Long> times = new TreeMap<>(KeySpan::compare);
   private int bytes;
 
+  boolean isFull() {
+    return bytes >= MAX_BYTES;
+  }
+
   /** Takes a stored key that fills its buffer. */
   void add(ByteBuffer key, long time) {
     if (times.containsKey(key)) {
       times.merge(key, time, Math::max);
-    } else if (bytes < MAX_BYTES) {
+    } else {
       times.put(key, time);
       bytes += rowBytes(key);
     }

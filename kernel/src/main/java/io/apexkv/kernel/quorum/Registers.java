@@ -170,11 +170,11 @@ final class Registers {
     return StoredKey.area(buffer, key) == StoredKey.COPY ? StoredKey.leaf(buffer, key) : -1;
   }
 
-  /** Returns the count in progress, or starts a count of this range. */
-  CopyCount count(KeySpan span) {
-    if (count == null) {
+  /** Returns the count of this range. Any other count is abandoned. */
+  CopyCount count(KeySpan span, long listedTime) {
+    if (count == null || !count.isOf(span, listedTime)) {
       engine.unpin(); // a pin may hold a lost item
-      count = new CopyCount(engine, span);
+      count = new CopyCount(engine, span, listedTime);
     }
     return count;
   }
@@ -331,7 +331,7 @@ final class Registers {
     int leaf = StoredKey.leaf(buffer, key);
     if (!shelf.isFenced() && !engine.get(hash(buffer, op), buffer, key, keyLength, item)) {
       long time = RegisterOp.time(buffer, op);
-      shelf.lostWrites.add(KeySpan.copyOf(buffer, key, keyLength), time);
+      shelf.recordLostWrite(KeySpan.copyOf(buffer, key, keyLength), time);
       shelf.damaged.skipped(
           leaf, Shelf.digestOf(buffer, key, keyLength, time, RegisterOp.origin(buffer, op)));
       return null;
@@ -343,6 +343,9 @@ final class Registers {
           KeySpan.copyOf(buffer, key, keyLength), RegisterOp.time(buffer, op));
     }
     if (shelf.isFenced() && shelf.leafDigest(leaf) != before) {
+      if (!Stamp.isTombstone(RegisterOp.origin(buffer, op))) {
+        shelf.damaged.restoringValue(leaf, RegisterOp.time(buffer, op));
+      }
       shelf.damaged.restored(leaf, shelf.leafDigest(leaf) - before);
     }
     return answer;

@@ -194,6 +194,15 @@ final class Shelf {
     return !isFenced() && damaged.mayPrecedeLoss(leaf, time);
   }
 
+  /** Takes a stored key of a damaged leaf. The key fills its buffer. */
+  void recordLostWrite(ByteBuffer key, long time) {
+    if (lostWrites.isFull()) {
+      damaged.losesUnknownKeys(StoredKey.leaf(key, 0));
+    } else {
+      lostWrites.add(key, time);
+    }
+  }
+
   /** Sets the digest of a damaged leaf to the digest of its remaining items. */
   void correctLeaf(int leaf, long digest) {
     long lostDigest = leafDigests[leaf] - digest;

@@ -22,4 +22,7 @@ public interface BucketDigests {
 
   /** Reports a key that the engine is about to lose, and its version. The key fills its buffer. */
   void losing(ByteBuffer key, long version);
+
+  /** Reports that the buckets in {@code [from, to)} may also lose keys that are unknown. */
+  void losingUnknown(long from, long to);
 }

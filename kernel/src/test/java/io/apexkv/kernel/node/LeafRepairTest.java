@@ -25,6 +25,8 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Corrupt table blocks in quorum keyspaces. */
 @Tag("full")
@@ -300,15 +302,25 @@ final class LeafRepairTest {
     assertHeals();
   }
 
-  @Test
-  void aSalvageHidesTheOlderValueOfAStaleCopyAlsoAfterARestart() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aSalvageHidesTheOlderValueOfAStaleCopyAlsoAfterARestart(boolean losesIndex) {
     start(3, 2, 2);
     cluster.isolate(cluster.server(3));
     put("key1", "second");
     flush();
-    corrupt("key1", "second", 1, 2);
+    if (losesIndex) {
+      truncateLogs();
+      removeTable(1, "key1");
+      removeTable(2, "key1");
+      cluster.restartAll();
+      cluster.await(() -> !cluster.server(1).kernel.damagedCopies().isEmpty(), "the drop");
+      cluster.run(3000);
+    } else {
+      corrupt("key1", "second", 1, 2);
     scrub(1, 2);
-    awaitStuckRanges(1);
+}
+awaitStuckRanges(1);
     cluster.healAll();
     cluster.restartAll();
     carts.awaitServed();

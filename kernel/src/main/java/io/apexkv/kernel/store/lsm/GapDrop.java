@@ -83,7 +83,7 @@ final class GapDrop implements Engine.IndexVisitor {
     if (page.rest().capacity() > 0) {
       rest = rest.from(page.rest());
     } else {
-      moveTo(rest.upper().capacity() == 0 ? Long.MAX_VALUE : digests.bucketOf(rest.upper()) + 1);
+      moveTo(endBucket(rest));
       if (isOf(table.patches.getLast())) {
         isReading = true;
         table.engine.repair().scanIndex(table.table, this);
@@ -111,7 +111,17 @@ final class GapDrop implements Engine.IndexVisitor {
 
   @Override
   public void end(boolean isComplete) {
+    if (!isComplete && !hasEnded()) {
+      for (GapPatch each : table.patches) {
+        KeySpan span = each.gap().span();
+        digests.losingUnknown(digests.bucketOf(span.lower()), endBucket(span));
+      }
+    }
     patch.complete();
+  }
+
+  private long endBucket(KeySpan span) {
+    return span.upper().capacity() == 0 ? Long.MAX_VALUE : digests.bucketOf(span.upper()) + 1;
   }
 
   private void add(ValueRef item) {

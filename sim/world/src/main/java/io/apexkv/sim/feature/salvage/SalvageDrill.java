@@ -24,7 +24,7 @@ import java.util.TreeMap;
  * older runs, and sometimes on a stale server.
  *
  * <p>A read returns an error or the last write. It may find a key absent only in a range that was
- * given up. No result is ever taken back. In the end all replicas are equal, and all keys are
+ * given up, and only if it was written before the corruption. A lost key never returns. In the end all replicas are equal, and all keys are
  * served.
  */
 final class SalvageDrill {
@@ -33,6 +33,9 @@ final class SalvageDrill {
 
   /** A value fills at least one whole sector. */
   private static final int VALUE_BYTES = 1_100;
+
+  /** Several blocks. A range that is far too wide must not excuse its losses. */
+  private static final int MAX_LOST_KEYS = KEYS / 3;
 
   private final Prng prng;
   private final DrillCluster cluster;
@@ -46,7 +49,7 @@ final class SalvageDrill {
 
   private final String victim;
   private long crashesLeft;
-  private boolean hasLostKeys;
+  private int lostKeys;
 
   SalvageDrill(Plan parent, SubjectFactory factory, Prng prng) {
     this.prng = prng;
@@ -68,7 +71,7 @@ final class SalvageDrill {
     cluster.startAll();
     readAll();
     cluster.await("the convergence", cluster::isHealthy);
-    return hasLostKeys;
+    return lostKeys > 0;
   }
 
   private void fill() {
@@ -95,6 +98,10 @@ final class SalvageDrill {
       String area =
           ISO_8859_1.decode(RevisionKeys.prefix()).toString() + (char) (1 + prng.below(4));
       cluster.corrupt(sector -> sector.contains(area));
+    }
+    if (keyspace.kind == Kind.QUORUM && prng.chance(1, 2)) {
+      // The secondary index, whose entries have no values.
+      cluster.corrupt(sector -> sector.contains(victim + "\0") && !sector.contains("><k"));
     }
     if (keyspace.kind != Kind.QUORUM && prng.chance(1, 3)) {
       String blocked = value(victim, 3);
@@ -145,7 +152,10 @@ final class SalvageDrill {
     if (found.equals(expected) || pending.remove(key, found)) {
       return;
     }
+    lostKeys++;
     if (!found.equals(ABSENT)
+        || expected.equals(value(victim, 3))
+        || (keyspace.kind != Kind.HISTORY && lostKeys > MAX_LOST_KEYS)
         || cluster.givenUp.stream().noneMatch(span -> keyspace.mayBeIn(span, key))) {
       throw new Violation(
           SalvageFeature.NAME,
@@ -157,7 +167,7 @@ final class SalvageDrill {
               found,
               expected));
     }
-    hasLostKeys = true;
+    
   }
 
   private static String key(long number) {
