@@ -10,6 +10,7 @@ import io.apexkv.kernel.clients.Answers;
 import io.apexkv.kernel.clients.Request;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.LostMajority;
+import io.apexkv.kernel.repair.Salvages;
 import io.apexkv.kernel.replica.GroupService;
 import io.apexkv.kernel.replica.GroupServices;
 import io.apexkv.kernel.replica.LogView;
@@ -40,6 +41,7 @@ public final class RescueRequests implements CommandHandler {
   private final Runnable beginMapGroup;
   private final GroupServices groups;
   private final MapService maps;
+  private final Salvages salvages;
 
   public RescueRequests(
       Config config,
@@ -49,6 +51,7 @@ public final class RescueRequests implements CommandHandler {
       Answers answers,
       GroupServices groups,
       MapService maps,
+      Salvages salvages,
       LogView log,
       Runnable beginMapGroup) {
     this.config = config;
@@ -58,6 +61,7 @@ public final class RescueRequests implements CommandHandler {
     this.answers = answers;
     this.groups = groups;
     this.maps = maps;
+    this.salvages = salvages;
     this.log = log;
     this.beginMapGroup = beginMapGroup;
   }
@@ -91,11 +95,16 @@ public final class RescueRequests implements CommandHandler {
     } else {
       List<Integer> lost = new ArrayList<>();
       List<Integer> damaged = new ArrayList<>();
+      boolean maySalvage = false;
       for (int at = REFOUND_BYTES; at < bytes; at += Long.BYTES) {
         long server = frame.getLong(payload + at);
-        ((server & GroupReport.DAMAGED_SERVER) == 0 ? lost : damaged).add((int) server);
+        if (server == GroupReport.SALVAGE_SNAPSHOT) {
+          maySalvage = true;
+        } else {
+          ((server & GroupReport.DAMAGED_SERVER) == 0 ? lost : damaged).add((int) server);
+        }
       }
-      refound(request, id, frame.getLong(payload + Long.BYTES), lost, damaged);
+      refound(request, id, frame.getLong(payload + Long.BYTES), lost, damaged, maySalvage);
     }
     return true;
   }
@@ -105,13 +114,24 @@ public final class RescueRequests implements CommandHandler {
     if (group == null) {
       answers.empty(request, ClientAnswer.NOT_FOUND); // group 0 has not begun
     } else {
-      GroupReport report = group.raft().rescue().report(clock.nowNanos());
+      GroupReport report = group.raft().rescue().report(clock.nowNanos(), salvageFlags(group));
       answers.encoded(request, ClientAnswer.GROUP, report.bytes(), report::encode);
     }
   }
 
+  private int salvageFlags(GroupService group) {
+    return group.number() != ClusterMap.GROUP && maps.map().level() >= ClusterLevel.THREE
+        ? salvages.snapshotFlags(group)
+        : 0;
+  }
+
   private void refound(
-      Request request, long id, long term, List<Integer> lost, List<Integer> damaged) {
+      Request request,
+      long id,
+      long term,
+      List<Integer> lost,
+      List<Integer> damaged,
+      boolean maySalvage) {
     String refusal =
         id == ClusterMap.GROUP ? problemOfMapGroup(lost, damaged) : problemOfPartition(id);
     if (refusal == null) {
@@ -120,7 +140,12 @@ public final class RescueRequests implements CommandHandler {
       GroupService group = groups.get(id);
       long sure = sureVersion(id, group);
       refusal =
-          group.raft().rescue().refound(clock.nowNanos(), clock.wallMillis(), term, jumps, sure);
+          maySalvage && salvageFlags(group) != 0
+              ? salvages.refound(group, term)
+              : group
+                  .raft()
+                  .rescue()
+                  .refound(clock.nowNanos(), clock.wallMillis(), term, jumps, sure, List.of());
     }
     if (refusal == null) {
       traces.add(Trace.REFOUNDED, id, term, groups.get(id).raft().view().lastIndex());

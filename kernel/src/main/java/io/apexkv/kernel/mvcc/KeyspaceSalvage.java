@@ -143,7 +143,7 @@ final class KeyspaceSalvage {
   private boolean checkChange(ValueRef found) {
     version.read(found);
     boolean isRead = readHead(VersionHeader.keyOfChange(found, key));
-    keeps = head.isLive() && !version.id.isBefore(head.id);
+    keeps = head.isLive() && !version.id.isBefore(head.id) && !head.id.isBefore(version.id);
     return isRead;
   }
 

@@ -11,6 +11,7 @@ import java.util.List;
 final class MvccMaintenance {
 
   private enum Stage {
+    ORPHANS,
     NEXT_KEYSPACE,
     JUMP,
     SALVAGE,
@@ -26,6 +27,7 @@ final class MvccMaintenance {
   private final LeaseRecord lease;
   private final RevisionBump bump;
   private final KeyspaceSalvage salvage;
+  private final OrphanSweep orphans;
   private final LeaseRevocation revocation;
   private final VersionCollector collector;
   private final KeyspacePurge purge;
@@ -52,6 +54,7 @@ final class MvccMaintenance {
     this.lease = lease;
     bump = new RevisionBump(context, metadata, writer);
     salvage = new KeyspaceSalvage(context, metadata);
+    orphans = new OrphanSweep(context, metadata, lease);
     revocation = new LeaseRevocation(context, metadata, writer, lease);
     collector = new VersionCollector(context, metadata);
     purge = new KeyspacePurge(context, metadata);
@@ -76,6 +79,10 @@ final class MvccMaintenance {
   /** The entry that has just begun has given up the unreadable items in these ranges. */
   void salvages(List<KeySpan> spans) {
     lostSpans = spans;
+    if (spans.contains(KeySpan.ALL)) {
+      orphans.begin();
+      stage = Stage.ORPHANS;
+    }
   }
 
   /** Returns true when done. */
@@ -84,6 +91,7 @@ final class MvccMaintenance {
       before = stage;
       stage =
           switch (stage) {
+            case ORPHANS -> orphans.resume() ? Stage.NEXT_KEYSPACE : stage;
             case NEXT_KEYSPACE -> beginKeyspace();
             case JUMP -> bump.resume() ? endKeyspace() : stage;
             case SALVAGE -> salvage.resume() ? endKeyspace() : stage;

@@ -142,7 +142,16 @@ final class RequestSubsystem {
                 beginMap,
                 cluster.refusals::claim),
             new RescueRequests(
-                config, clock, life, traces, answers, services, maps, raft.log, beginMap));
+                config,
+                clock,
+                life,
+                traces,
+                answers,
+                services,
+                maps,
+                repair.salvages,
+                raft.log,
+                beginMap));
     Authorizer guard = new Authorizer(limits, maps, users);
     requests =
         new Requests(clock, life, admission, answers, forwards, replicaReads, guard, keys, others);

@@ -11,7 +11,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 
 /**
  * Counts the stored items of a key range while writes continue. A page shows the state at the time
@@ -39,7 +38,7 @@ final class CopyCount {
 
   private final Engine engine;
   private final KeySpan span;
- private final long listedTime;
+  private final long listedTime;
 
   /** The keys that have, or had during the count, a value up to {@link #listedTime}. */
   final List<ByteBuffer> listedKeys = new ArrayList<>();
@@ -58,7 +57,7 @@ final class CopyCount {
   private long digest;
 
   CopyCount(Engine engine, KeySpan span, long listedTime) {
-this.listedTime = listedTime;
+    this.listedTime = listedTime;
     this.engine = engine;
     this.span = span;
     rest = span;
@@ -83,7 +82,6 @@ this.listedTime = listedTime;
       ValueRef item = new ValueRef();
       for (boolean hasItem = page.first(item); hasItem; hasItem = page.step(item)) {
         add(Change.of(1, item));
-
       }
       rest = page.rest().capacity() == 0 ? null : span.from(page.rest());
       concurrent.forEach(this::changed);

@@ -191,7 +191,7 @@ final class DamagedLeaves {
     out.putChar((char) leaf).putLong(loss.newestTime);
     out.putLong(loss.lost).putLong(loss.skipped).putLong(loss.restored);
     out.put((byte) (loss.isUnmeasured ? 1 : 0)).put((byte) (loss.mayBeStale ? 1 : 0));
-out.put((byte) (loss.hasUnknownKeys ? 1 : 0)).putLong(loss.restoredTime);
+    out.put((byte) (loss.hasUnknownKeys ? 1 : 0)).putLong(loss.restoredTime);
   }
 
   void decode(ByteBuffer in) {
@@ -203,7 +203,7 @@ out.put((byte) (loss.hasUnknownKeys ? 1 : 0)).putLong(loss.restoredTime);
     loss.restored = in.getLong();
     loss.isUnmeasured = in.get() != 0;
     loss.mayBeStale = in.get() != 0;
-loss.hasUnknownKeys = in.get() != 0;
-loss.restoredTime = in.getLong();
+    loss.hasUnknownKeys = in.get() != 0;
+    loss.restoredTime = in.getLong();
   }
 }

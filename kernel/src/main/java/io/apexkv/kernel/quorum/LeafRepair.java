@@ -135,7 +135,8 @@ public final class LeafRepair {
       if (leaf >= 0) {
         scan(
             StoredKey.leaves(keyspace, leaf, leaf + 1),
-            0, count -> shelf(keyspace).correctLeaf(leaf, count.digest()));
+            0,
+            count -> shelf(keyspace).correctLeaf(leaf, count.digest()));
         return true;
       }
       for (int each : shelf(keyspace).damaged.leaves()) {
@@ -147,7 +148,7 @@ public final class LeafRepair {
     }
     boolean needsRecount = !keyspaces(Shelf::hasStaleCounts).isEmpty();
     if (needsRecount) {
-      scan(new KeySpan(KeySpan.OPEN, KeySpan.OPEN, false), 0, registers::correctCounts);
+      scan(KeySpan.ALL, 0, registers::correctCounts);
     }
     return needsRecount;
   }

@@ -98,6 +98,11 @@ public final class GroupRecovery {
     log.configurations().covered(configuration);
   }
 
+  /** Log time has reached this time, even if the log has no entry. */
+  public void logTime(long millis) {
+    log.covers(millis);
+  }
+
   /** No snapshot reaches to the beginning of the log. */
   public void beginningLost() {
     log.doubtBeginning();

@@ -19,13 +19,13 @@ public final class GroupRescue {
     this.disk = disk;
   }
 
-  public GroupReport report(long nowNanos) {
+  public GroupReport report(long nowNanos, int salvageFlags) {
     GroupView view = group.view();
     int troubles =
         (view.isLoading() ? GroupReport.LOADING : 0)
             | (view.isInDoubt() ? GroupReport.IN_DOUBT : 0)
             | (standing.doubt().abstains() || view.firstHole() != 0 ? GroupReport.DAMAGED : 0)
-            | (group.stateLoss().isStuck() ? GroupReport.STATE_LOST : 0)
+            | (group.stateLoss().isStuck() ? GroupReport.STATE_LOST | salvageFlags : 0)
             | (disk.level() != RoomLevel.ENOUGH ? GroupReport.DISK_FULL : 0)
             | (disk.hangs() ? GroupReport.DISK_HANGS : 0);
     LastCampaign last = standing.lastCampaign();
@@ -55,15 +55,21 @@ public final class GroupRescue {
    * @param term above that of every survivor, so that none has another entry of it
    * @param jumps whether versions shall first skip all that the lost entries may have given
    * @param sureVersion up to which this log is known to be committed
+   * @param salvage the entries that must come first if the state is lost; else empty
    * @return null, or why it is refused
    */
   public @Nullable String refound(
-      long nowNanos, long wallMillis, long term, boolean jumps, long sureVersion) {
+      long nowNanos,
+      long wallMillis,
+      long term,
+      boolean jumps,
+      long sureVersion,
+      List<Proposal> salvage) {
     GroupView view = group.view();
     if (view.replica() == Replicas.NONE) {
       return "this server has no replica of group " + view.group();
     }
-    if (view.isStateLost()) {
+    if (view.isStateLost() && salvage.isEmpty()) {
       return "this server has lost its state of group " + view.group() + "; repeat the command";
     }
     if (standing.attendsLeader(nowNanos)) {
@@ -81,8 +87,13 @@ public final class GroupRescue {
       log.truncateFrom(view.firstHole());
     }
     Proposal jump = Proposal.jump(wallMillis, log.owesJump() ? Long.MAX_VALUE : sureVersion);
-    boolean fits =
-        (!(jumps || log.owesJump()) || log.append(term, log.lastLogTimeMillis(), jump))
+    boolean fits = true;
+    for (Proposal each : salvage) {
+      fits = fits && log.append(term, log.lastLogTimeMillis(), each);
+    }
+    fits =
+        fits
+            && (!(jumps || log.owesJump()) || log.append(term, log.lastLogTimeMillis(), jump))
             && log.append(term, log.lastLogTimeMillis(), alone);
     if (fits) {
       standing.doubt().acceptLoss();

@@ -148,6 +148,18 @@ public final class StateLoss {
     return isLost() && (index >= wantedIndex() || term > log.termAt(wantedIndex()));
   }
 
+  /** Whether the log is readable, and nothing after this index was applied. */
+  public boolean canReplayAfter(long index) {
+    return damagedIndex == 0 && log.appliedIndex() <= index && index <= log.lastIndex();
+  }
+
+  /** Ends the loss with a corrupt snapshot, which counts as the state at an index. */
+  public void endBySalvage(long index, long entryIndex) {
+    log.commitToSnapshot(index);
+    standing.reluctance().setStateLost(false);
+    setSalvageIndex(entryIndex);
+  }
+
   /** Ends the loss: a recent enough snapshot is durable, and the log continues from it. */
   void end(long index, long logTimeMillis, Configuration configuration) {
     log.configurations().covered(configuration); // only the lost snapshot may have had it

@@ -2,9 +2,11 @@ package io.apexkv.kernel.repair;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.CorruptRange;
+import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.StallDetector;
 import io.apexkv.kernel.Timing;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.LostMajority;
 import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.raft.Groups;
@@ -23,10 +25,12 @@ import io.apexkv.kernel.store.snapshot.Snapshots;
 import io.apexkv.kernel.transfer.Transfers;
 import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.EntryCodec;
+import io.apexkv.kernel.wire.GroupReport;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -145,10 +149,65 @@ public final class Salvages implements Salvage.Arbiter, LostStateRecovery.Observ
   }
 
   private static boolean append(GroupService group, Salvage salvage) {
+    return group.gate().appendTick(proposal(salvage));
+  }
+
+  private static Proposal proposal(Salvage salvage) {
     ByteBuffer payload = salvage.encode();
-    return group
-        .gate()
-        .appendTick(new Proposal().set(EntryCodec.SALVAGE, payload, 0, payload.capacity()));
+    return new Proposal().set(EntryCodec.SALVAGE, payload, 0, payload.capacity());
+  }
+
+  /**
+   * The {@link GroupReport#SALVAGEABLE} flags of a replica; 0 if {@link #refound} can't help it.
+   */
+  public int snapshotFlags(GroupService group) {
+    SnapshotHeader header = snapshots.files().latest(group.number());
+    StateLoss state = group.raft().stateLoss();
+    if (header == null
+        || !state.isLost()
+        || !state.canReplayAfter(replayIndex(group, header))
+        || snapshots.isWriting(group.number())) {
+      return 0;
+    }
+    boolean isComplete =
+        replayIndex(group, header) == header.index()
+            && snapshots.files().latestPayloadBytes(group.number()) == header.payloadBytes();
+    return GroupReport.SALVAGEABLE | (isComplete ? 0 : GroupReport.INCOMPLETE);
+  }
+
+  private static long replayIndex(GroupService group, SnapshotHeader header) {
+    return Math.max(header.index(), group.raft().view().firstIndex() - 1);
+  }
+
+  /**
+   * Refounds a group on the readable part of a snapshot, with an entry that gives up all ranges.
+   * Replayed entries may get other results, so their versions are invalidated.
+   *
+   * @return null, or why it is refused
+   */
+  public @Nullable String refound(GroupService group, long term) {
+    SnapshotHeader header = Objects.requireNonNull(snapshots.files().latest(group.number()));
+    GroupView view = group.raft().view();
+    Salvage all = new Salvage(view.replica(), List.of(KeySpan.ALL));
+    long index = view.firstHole() != 0 ? view.firstHole() : view.lastIndex() + 1;
+    group.raft().recovery().logTime(header.logTimeMillis());
+    String refusal =
+        group
+            .raft()
+            .rescue()
+            .refound(
+                clock.nowNanos(),
+                clock.wallMillis(),
+                term,
+                /* jumps= */ true,
+                header.index() + header.versionOffset(),
+                List.of(proposal(all), proposal(all.barrier())));
+    if (refusal == null) {
+      group.raft().stateLoss().endBySalvage(replayIndex(group, header), index);
+      snapshots.salvage(group.number(), replayIndex(group, header), index);
+      track(group, index, all).hasGivenUp = true;
+    }
+    return refusal;
   }
 
   private Pending track(GroupService service, long index, Salvage salvage) {
@@ -237,6 +296,12 @@ public final class Salvages implements Salvage.Arbiter, LostStateRecovery.Observ
       if (each.awaitsSnapshot
           && (each.view().isLoading() || each.service.applied() >= each.index)) {
         setAwaitsSnapshot(each, false);
+      }
+      if (each.hasGivenUp
+          && each.index >= each.view().firstIndex()
+          && each.view().termAt(each.index) != each.term) {
+        // Another leader has truncated the entry of a refounding.
+        states.discardState(DamagedPart.STATE, each.view().group(), 0);
       }
       if (!isOver(each) && !each.view().isLoading()) {
         advance(nowNanos, each);

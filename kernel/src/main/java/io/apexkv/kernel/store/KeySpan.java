@@ -11,6 +11,8 @@ public record KeySpan(ByteBuffer lower, ByteBuffer upper, boolean isBackwards) {
   /** No bound. */
   public static final ByteBuffer OPEN = ByteBuffer.allocate(0);
 
+  public static final KeySpan ALL = new KeySpan(OPEN, OPEN, false);
+
   /** A copy of a key that fills its buffer. */
   public static ByteBuffer copyOf(ByteBuffer buffer, int offset, int length) {
     return ByteBuffer.allocate(length).put(0, buffer, offset, length);

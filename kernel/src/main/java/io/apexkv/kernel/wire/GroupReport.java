@@ -46,6 +46,15 @@ public record GroupReport(
   /** The replica has lost its state, and no other server has offered one for long. */
   public static final int STATE_LOST = 64;
 
+  /** With {@link #STATE_LOST}: REFOUND can keep the readable part of the replica's snapshot. */
+  public static final int SALVAGEABLE = 128;
+
+  /** With {@link #SALVAGEABLE}: that snapshot is truncated, or entries after it are missing. */
+  public static final int INCOMPLETE = 256;
+
+  /** In place of a server in REFOUND: a {@link #SALVAGEABLE} replica must salvage its snapshot. */
+  public static final long SALVAGE_SNAPSHOT = 1L << 33;
+
   /** Added to a server's id in REFOUND: it is not lost, but has reported {@link #DAMAGED}. */
   public static final long DAMAGED_SERVER = 1L << 32;
 

@@ -251,8 +251,8 @@ final class LeafRepairTest {
   }
 
   /** Writes until both snapshots name all tables, and the log no longer has their keys. */
-  private void truncateLogs() {
-    for (MiniServer server : cluster.servers) {
+  private void truncateLogs(MiniServer... servers) {
+    for (MiniServer server : servers) {
       long snapshots = server.traced("SNAPSHOT_WRITTEN");
       while (server.traced("SNAPSHOT_WRITTEN") < snapshots + 4
           || server.kernel.view(Config.LOCAL_GROUP).firstIndex() == 1) {
@@ -278,7 +278,7 @@ final class LeafRepairTest {
   @Test
   void twoServersThatLoseATableWaitForTheThirdAndHeal() {
     start(3, 2, 2);
-    truncateLogs();
+    truncateLogs(cluster.servers);
     removeTable(1, "key1");
     removeTable(2, "key2");
     cluster.restartAll();
@@ -291,7 +291,7 @@ final class LeafRepairTest {
   @Test
   void withoutAnIntactServerNothingIsDroppedSoTheFilesCanReturn() {
     start(3, 2, 2);
-    truncateLogs();
+    truncateLogs(cluster.servers);
     List<Runnable> undo =
         List.of(removeTable(1, "key1"), removeTable(2, "key1"), removeTable(3, "key1"));
     cluster.restartAll();
@@ -310,7 +310,7 @@ final class LeafRepairTest {
     put("key1", "second");
     flush();
     if (losesIndex) {
-      truncateLogs();
+      truncateLogs(cluster.server(1), cluster.server(2));
       removeTable(1, "key1");
       removeTable(2, "key1");
       cluster.restartAll();
@@ -318,9 +318,9 @@ final class LeafRepairTest {
       cluster.run(3000);
     } else {
       corrupt("key1", "second", 1, 2);
-    scrub(1, 2);
-}
-awaitStuckRanges(1);
+      scrub(1, 2);
+    }
+    awaitStuckRanges(1);
     cluster.healAll();
     cluster.restartAll();
     carts.awaitServed();

@@ -17,6 +17,7 @@ import io.apexkv.kernel.store.KeySchema;
 import io.apexkv.kernel.store.MemoryEngine;
 import io.apexkv.kernel.store.Slabs;
 import io.apexkv.kernel.store.lsm.sstable.SsTable;
+import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.snapshot.SnapshotListener;
 import io.apexkv.kernel.store.snapshot.SnapshotScheduler;
 import io.apexkv.kernel.store.snapshot.SnapshotWriter;
@@ -326,7 +327,9 @@ public final class LsmStore implements SnapshotListener {
     VersionSet versions = files.of(group);
     versions.loaded();
     for (SsTable table : versions.current().tables()) {
-      if (versions.isTruncated(table)) {
+      if (versions.isDamaged(table.file())) {
+        beginRepair(versions, table);
+      } else if (versions.isTruncated(table)) {
         damaged(table, disk.space().bytes(table.file()));
       }
     }
@@ -335,6 +338,11 @@ public final class LsmStore implements SnapshotListener {
   @Override
   public void tolerateMissingTables(long group) {
     files.of(group).tolerateMissing();
+  }
+
+  @Override
+  public ByteBuffer rebuildManifest(SnapshotHeader header, List<ByteBuffer> rows) {
+    return Manifest.rebuild(header, rows);
   }
 
   @Override
@@ -384,6 +392,11 @@ public final class LsmStore implements SnapshotListener {
       return;
     }
     repairs.found(DamagedPart.TABLE, group, table.file(), fileOffset);
+    beginRepair(tables, table);
+  }
+
+  private void beginRepair(VersionSet tables, SsTable table) {
+    long group = tables.group();
     GroupRepair repair = repairOf(group);
     if (repair != null && tables.current().find(table.sequence()) != null) {
       repair.corruptionFound();

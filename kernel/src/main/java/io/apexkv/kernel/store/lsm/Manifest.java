@@ -5,9 +5,11 @@ import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.ManifestHeader;
 import io.apexkv.kernel.store.lsm.sstable.SecondaryIndex;
 import io.apexkv.kernel.store.lsm.sstable.SsTable;
+import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
@@ -77,6 +79,39 @@ public final class Manifest {
         }
       }
     }
+  }
+
+  /**
+   * Encodes a manifest of the tables that some rows name, with estimated totals. All index entries
+   * count as live again, because the items that made them stale may be lost.
+   */
+  static ByteBuffer rebuild(SnapshotHeader header, List<ByteBuffer> readable) {
+    TreeMap<Long, List<SsTable>> byRun = new TreeMap<>();
+    long keys = header.items();
+    long bytes = header.itemBytes();
+    for (ByteBuffer row : readable) {
+      int valueBytes = Items.valueLength(row, 0);
+      if (row.capacity() == ManifestHeader.BYTES && ManifestHeader.is(row, 0)) {
+        keys = ManifestHeader.keys(row, 0);
+        bytes = ManifestHeader.bytes(row, 0);
+      } else if (Items.created(row, 0) != 0
+          && (valueBytes == VALUE_BYTES || valueBytes == VALUE_BYTES + LIST_BYTES)) {
+        byRun
+            .computeIfAbsent(Items.changed(row, 0), _ -> new ArrayList<>())
+            .add(decode(header.group(), row, 0));
+      }
+    }
+    List<SortedRun> runs = new ArrayList<>();
+    byRun.values().forEach(tables -> runs.add(SortedRun.of(runs.size(), tables)));
+    LsmVersion version = new LsmVersion(runs);
+    ByteBuffer rows = ByteBuffer.allocate(version.manifestBytes());
+    encode(
+        rows,
+        version,
+        keys,
+        bytes,
+        table -> table.secondaryIndex().from(table.secondaryIndex().offset(), 0));
+    return rows;
   }
 
   /** Takes the next bytes of the payload. */

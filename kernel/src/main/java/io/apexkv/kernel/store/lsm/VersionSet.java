@@ -124,7 +124,7 @@ final class VersionSet {
   /** Installs the version of the loaded manifest. Returns an error, or the empty string. */
   String load(LsmVersion version) {
     for (SsTable table : version.tables()) {
-      if ((isTruncated(table) && !toleratesMissing) || damaged.contains(table.file())) {
+      if (!toleratesMissing && (isTruncated(table) || damaged.contains(table.file()))) {
         TreeSet<FileId> named = new TreeSet<>();
         addFiles(version, named);
         hasUnnamedFiles = !named.containsAll(files);
@@ -148,7 +148,7 @@ final class VersionSet {
     return hasUnnamedFiles;
   }
 
-  /** Lets the next load accept tables that are missing or truncated. */
+  /** Lets the next load accept tables that are missing, truncated or corrupt. */
   void tolerateMissing() {
     toleratesMissing = true;
   }

@@ -17,6 +17,7 @@ import io.apexkv.kernel.store.wal.Sectors;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.LongPredicate;
 
 /**
@@ -71,6 +72,9 @@ public final class SnapshotFiles {
     /** The latest snapshot, if it lacks a table, while complete alternatives are tried. */
     @Nullable Candidate lastResort;
 
+    /** The snapshot with the highest sequence, even if it is corrupt. */
+    @Nullable Candidate latest;
+
     /** Whether the next file was made, and has not got a snapshot since. */
     boolean isNextUnused;
 
@@ -78,6 +82,13 @@ public final class SnapshotFiles {
 
     /** Whether the group's state is lost, so that only a peer's snapshot counts. */
     boolean isLost;
+
+    void returnTo(Candidate candidate) {
+      newest = candidate.header;
+      newestPlace = candidate.place;
+      newestSequence = candidate.sequence;
+      abandonedPlace = candidate.place;
+    }
 
     int next() {
       return 1 - newestPlace;
@@ -266,12 +277,31 @@ public final class SnapshotFiles {
     Candidate candidate = pair.lastResort;
     pair.lastResort = null;
     if (candidate != null) {
-      pair.newest = candidate.header;
-      pair.newestPlace = candidate.place;
-      pair.newestSequence = candidate.sequence;
-      pair.abandonedPlace = candidate.place;
+      pair.returnTo(candidate);
     }
     return candidate != null;
+  }
+
+  /** The latest snapshot that has a header, even if it is corrupt; null if there is none. */
+  public @Nullable SnapshotHeader latest(long group) {
+    Candidate latest = pair(group).latest;
+    return latest == null ? null : latest.header;
+  }
+
+  /** The payload of the {@link #latest} snapshot, up to the end of its file. */
+  public long latestPayloadBytes(long group) {
+    Candidate latest = Objects.requireNonNull(pair(group).latest);
+    long blocks =
+        (pair(group).bytes[latest.place] - SnapshotWriter.PAYLOAD_AT) / Sectors.BLOCK_BYTES;
+    return Math.clamp(
+        blocks * Sectors.payloadCapacity(Sectors.BLOCK_BYTES), 0, latest.header.payloadBytes());
+  }
+
+  /** A lost state returns to the {@link #latest} snapshot, which no peer may fetch. */
+  void salvage(long group) {
+    pair(group).returnTo(Objects.requireNonNull(pair(group).latest));
+    spoil(newestFile(group));
+    regain(group);
   }
 
   /** The group has its state, from the snapshot that counts now. */
@@ -429,6 +459,7 @@ public final class SnapshotFiles {
       pair.newest = header;
       pair.newestPlace = place(file);
       pair.newestSequence = sequence;
+      pair.latest = new Candidate(header, place(file), sequence);
     }
   }
 
@@ -658,6 +689,7 @@ public final class SnapshotFiles {
     pair.lastResort = null;
     pair.newest = header;
     pair.newestSequence = sequence;
+    pair.latest = new Candidate(header, pair.newestPlace, sequence);
   }
 
   // Dropping.
@@ -668,6 +700,7 @@ public final class SnapshotFiles {
     found.remove(pair.newest);
     pair.isLost = false;
     pair.isNextUnused = false;
+    pair.latest = null;
     pair.newest = null;
     pair.older = null;
     pair.abandonedPlace = -1;
@@ -692,6 +725,10 @@ public final class SnapshotFiles {
   }
 
   private void delete(FileId file, Runnable then) {
+    Pair pair = pair(group(file));
+    if (pair.latest != null && pair.latest.place == place(file)) {
+      pair.latest = null;
+    }
     disk.delete(
         file,
         (status, ignored, length) -> {

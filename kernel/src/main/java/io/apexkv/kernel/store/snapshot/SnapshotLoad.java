@@ -2,6 +2,7 @@ package io.apexkv.kernel.store.snapshot;
 
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.session.PendingTtlReset;
 import io.apexkv.kernel.session.SavedSession;
 import io.apexkv.kernel.store.DiskTier;
@@ -23,6 +24,7 @@ final class SnapshotLoad {
   private final SnapshotHeader header;
   private final SnapshotReader reader;
   private final SnapshotListener tables;
+  private final @Nullable SnapshotSalvage salvage;
   private long sessionBytesLeft;
   private long itemBytesLeft;
   private long digest;
@@ -48,13 +50,16 @@ final class SnapshotLoad {
    *
    * @param state what it is now is removed
    * @param reader has begun with the snapshot of this header
+   * @param salvage null if corruption must fail the load
    */
   SnapshotLoad(
       GroupState state,
       SnapshotHeader header,
       SnapshotReader reader,
       SnapshotListener tables,
+      @Nullable SnapshotSalvage salvage,
       Knobs knobs) {
+    this.salvage = salvage;
     this.knobs = knobs;
     this.tables = tables;
     this.state = state;
@@ -81,7 +86,7 @@ final class SnapshotLoad {
     DiskTier cold = state.engine().diskTier();
     problem = cold == null || !problem.isEmpty() ? problem : cold.problem();
     isWrong |= !problem.isEmpty();
-    isGivenUp |= reader.isDamaged() || isWrong;
+    isGivenUp |= (reader.isDamaged() && salvage == null) || isWrong;
     awaitsMemory = false;
     for (int left = knobs.get(Knob.SNAPSHOT_LOAD_BYTES);
         knobs.hasLeft(Knob.SNAPSHOT_LOAD_BYTES, left) && !isGivenUp && hasNext(); ) {
@@ -89,7 +94,8 @@ final class SnapshotLoad {
       if (awaitsMemory) {
         break;
       }
-      int bytes = sessionBytesLeft > 0 ? loadSession() : loadItem();
+      int bytes =
+          salvage != null ? salvage.next() : sessionBytesLeft > 0 ? loadSession() : loadItem();
       reader.take(bytes);
       left -= bytes;
     }
@@ -97,11 +103,12 @@ final class SnapshotLoad {
       return isCleared() ? Progress.DAMAGED : Progress.LOADING;
     }
     reader.readOn();
-    if (sessionBytesLeft + itemBytesLeft > 0 || reader.isReading()) {
+    if (reader.isReading()
+        || (salvage != null ? !salvage.finish() : sessionBytesLeft + itemBytesLeft > 0)) {
       return Progress.LOADING;
     }
     state.sessions().expire(header.logTimeMillis());
-    if (!isWhole()) {
+    if (salvage == null && !isWhole()) {
       isWrong = true;
       isGivenUp = true;
       return Progress.LOADING;
@@ -142,6 +149,9 @@ final class SnapshotLoad {
   }
 
   private boolean hasNext() {
+    if (salvage != null) {
+      return salvage.hasNext();
+    }
     return sessionBytesLeft > 0 ? reader.hasSession() : itemBytesLeft > 0 && reader.hasItem();
   }
 

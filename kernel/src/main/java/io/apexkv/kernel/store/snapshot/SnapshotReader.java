@@ -42,6 +42,7 @@ public final class SnapshotReader {
   private FileId file = new FileId(FileId.Kind.SNAPSHOT, 0);
   private long sequence;
   private long fileOffset;
+  private long totalBytes;
   private long payloadEnd;
   private long fileBytes;
 
@@ -78,6 +79,7 @@ public final class SnapshotReader {
     file = newFile;
     sequence = newSequence;
     fileOffset = SnapshotWriter.PAYLOAD_AT;
+    totalBytes = payloadBytes;
     leftBytes = payloadBytes;
     from = 0;
     to = 0;
@@ -127,6 +129,26 @@ public final class SnapshotReader {
   /** Takes bytes from the front. */
   public void take(int bytes) {
     from += bytes;
+  }
+
+  /** The offset of the front in the payload. */
+  long position() {
+    return totalBytes - leftBytes - length();
+  }
+
+  /** Whether all payload was read or skipped. */
+  boolean isAtEnd() {
+    return leftBytes == 0;
+  }
+
+  /** Drops the window and the corrupt block after it, and returns their payload bytes. */
+  int skipDamage() {
+    int bytes = length() + nextBlockBytes();
+    from = to;
+    leftBytes -= nextBlockBytes();
+    fileOffset += Sectors.BLOCK_BYTES;
+    damage = "";
+    return bytes;
   }
 
   /** Whether more will come without a call. */

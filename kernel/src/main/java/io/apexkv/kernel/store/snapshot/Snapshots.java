@@ -22,6 +22,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.TreeMap;
 
 /**
  * The snapshots of a node's groups. After a boot the newest one of each group is loaded, while the
@@ -68,6 +69,12 @@ public final class Snapshots implements SnapshotScheduler {
 
   /** Those whose state is still to be loaded, in the order in which that is tried. */
   private final ArrayDeque<GroupState> unloaded = new ArrayDeque<>();
+
+  /** See {@link #salvage}. */
+  private record SalvageOrder(long appliedIndex, long entryIndex) {}
+
+  /** By group, until it is loaded. */
+  private final TreeMap<Long, SalvageOrder> salvages = new TreeMap<>();
 
   private SnapshotListener tables = SnapshotListener.NONE;
   private long nextSequence;
@@ -242,6 +249,7 @@ public final class Snapshots implements SnapshotScheduler {
   }
 
   private void stopLoading(long group) {
+    salvages.remove(group);
     unloaded.removeIf(each -> each.group() == group);
     if (load != null && load.header().group() == group) {
       load = null;
@@ -356,8 +364,13 @@ public final class Snapshots implements SnapshotScheduler {
       return;
     }
     files.regain(header.group());
+    salvages.remove(header.group());
+    queueLoad(header.group());
+  }
+
+  private void queueLoad(long group) {
     for (GroupState state : groups) {
-      if (state.group() == header.group()) {
+      if (state.group() == group) {
         unloaded.remove(state); // it may wait for an older one
         unloaded.add(state);
       }
@@ -398,6 +411,23 @@ public final class Snapshots implements SnapshotScheduler {
     demand.forget(group);
     wal.uncovered(group, firstIndex - 1);
     hasMore = true;
+  }
+
+  /** Whether a file of a group may be receiving a snapshot. */
+  public boolean isWriting(long group) {
+    return group == reservedGroup || (group == savedGroup && isSaving());
+  }
+
+  /**
+   * Replaces a lost state by the readable part of its latest snapshot.
+   *
+   * @param appliedIndex the log is replayed after this index
+   * @param entryIndex the index of the SALVAGE entry that makes the state consistent
+   */
+  public void salvage(long group, long appliedIndex, long entryIndex) {
+    files.salvage(group);
+    salvages.put(group, new SalvageOrder(appliedIndex, entryIndex));
+    queueLoad(group);
   }
 
   /** A group is saved next, unless its newest snapshot covers this applied entry. */
@@ -482,7 +512,9 @@ public final class Snapshots implements SnapshotScheduler {
       SnapshotHeader header = files.newest(state.group());
       if (header != null) {
         long group = state.group();
-        if (files.newestBytes(group) < SnapshotWriter.fileBytes(header.payloadBytes())) {
+        SalvageOrder order = salvages.get(group);
+        if (order == null
+            && files.newestBytes(group) < SnapshotWriter.fileBytes(header.payloadBytes())) {
           String name = Long.toHexString(files.newestFile(group).id());
           hasMore = true;
           unloadable(state, files.newestBytes(group), "snapshot file " + name + " is cut short");
@@ -491,9 +523,14 @@ public final class Snapshots implements SnapshotScheduler {
         reader.begin(
             files.newestFile(group),
             files.newestSequence(group),
-            header.payloadBytes(),
+            order == null ? header.payloadBytes() : files.latestPayloadBytes(group),
             files.newestBytes(group));
-        load = new SnapshotLoad(state, header, reader, tables, knobs);
+        SnapshotSalvage salvage =
+            order == null
+                ? null
+                : new SnapshotSalvage(
+                    state, header, reader, tables, longestItemBytes, order.entryIndex);
+        load = new SnapshotLoad(state, header, reader, tables, salvage, knobs);
         return;
       }
     }
@@ -514,7 +551,8 @@ public final class Snapshots implements SnapshotScheduler {
         if (reader.damagedAt() >= 0) { // parity has covered it; a new snapshot replaces the file
           files.damaged(files.newestFile(header.group()), reader.damagedAt());
         }
-        loaded(job.state(), header.index());
+        SalvageOrder order = salvages.remove(header.group());
+        loaded(job.state(), order == null ? header.index() : order.appliedIndex);
       }
       case DAMAGED -> {
         load = null;

@@ -21,8 +21,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -71,6 +73,9 @@ public final class RefoundCommand extends RecoveryCommand {
   /** The groups that this run has refounded. */
   private final Set<Long> done = new HashSet<>();
 
+  /** By group: the server that salvages its snapshot. */
+  private final Map<Long, Integer> salvagers = new TreeMap<>();
+
   private String lastRefusal = "";
 
   @Override
@@ -91,6 +96,7 @@ public final class RefoundCommand extends RecoveryCommand {
       return;
     }
     refuseLostMap(stuck.getFirst());
+    stuck.forEach(said -> said.salvager(map).ifPresent(id -> salvagers.put(said.group(), id)));
     if (!acceptsLoss || !isNamed(map)) {
       List<String> warning = warning(stuck, map, canJump(census));
       warning.addAll(lostRanges(census));
@@ -105,12 +111,7 @@ public final class RefoundCommand extends RecoveryCommand {
               : "nothing was changed.",
           "If you are sure: " + pasted("refound" + option + " --accept-loss"));
     }
-    setFilesAside(
-        census,
-        server ->
-            stuck.stream()
-                .anyMatch(
-                    said -> said.damaged().contains(server) || said.stateless().contains(server)));
+    setFilesAside(census, server -> stuck.stream().anyMatch(said -> losesFiles(said, server)));
     census.voices().forEach(voice -> AdminClient.of(voice.address(), ANSWER_TIME).allowRefound());
     Census now =
         await(
@@ -120,7 +121,7 @@ public final class RefoundCommand extends RecoveryCommand {
             TIMEOUT_SECONDS);
     List<Integer> ids = stuck.stream().map(said -> (int) said.group()).toList();
     List<MapChange.Stateless> stateless =
-        stuck.stream().flatMap(said -> said.statelessReplicas().stream()).toList();
+        stuck.stream().flatMap(said -> said.statelessReplicas(map).stream()).toList();
     now =
         change(
             now,
@@ -135,6 +136,7 @@ public final class RefoundCommand extends RecoveryCommand {
     result.add(
         lost.isEmpty()
                 && (!stateless.isEmpty()
+                    || !salvagers.isEmpty()
                     || stuck.stream().anyMatch(said -> !said.damaged().isEmpty()))
             ? "Every group has a leader again."
             : "Every group has a leader again. The cluster has fewer copies than before. "
@@ -148,6 +150,13 @@ public final class RefoundCommand extends RecoveryCommand {
       result.add("Now EMPTY: " + Amounts.numbered("partition", emptied) + ".");
     }
     say(facts(stuck, map), result);
+  }
+
+  /** A salvaged snapshot also replaces the state of an intact replica that lags. */
+  private boolean losesFiles(Testimony said, int server) {
+    return salvagers.containsKey(said.group())
+        ? said.servers(report -> report.replica() != 0).contains(server)
+        : said.damaged().contains(server) || said.stateless().contains(server);
   }
 
   /** A survivor that was down for long has an old map. A later server may have better logs. */
@@ -229,10 +238,22 @@ public final class RefoundCommand extends RecoveryCommand {
       sentences.add(
           "A snapshot or table is damaged on "
               + Amounts.numbered("server", stateless)
-              + ". Such a replica is dropped with ALL its keys, even if only one is damaged. If"
-              + " the files can be read whole again, restart with them instead: it loses nothing.");
+              + ". If the files can be read whole again, restart with them instead: it loses"
+              + " nothing.");
+    }
+    if (!salvagers.isEmpty()) {
       sentences.add(
-          "Afterwards, 'apex export --data-dir' extracts its readable keys from the checkpoint.");
+          "A salvage keeps the readable keys of a snapshot and its tables, and replays the log."
+              + " Keys in corrupt blocks become absent or get an older value, and replayed writes"
+              + " that depend on them may get other results. A table, session or history keyspace"
+              + " whose record is in such a block is lost with its writes.");
+    }
+    if (stuck.stream()
+        .anyMatch(said -> !said.stateless().isEmpty() && said.salvager(map).isEmpty())) {
+      sentences.add(
+          "Without a salvage, a damaged replica is dropped with ALL its keys. A salvage needs level"
+              + " 3, a snapshot with an intact header, and a restart after the damage was found."
+              + " 'apex export --data-dir' extracts readable keys from the checkpoint.");
     }
     if (!damaged.isEmpty() || !stateless.isEmpty()) {
       sentences.add(setAsideNotice());
@@ -257,7 +278,8 @@ public final class RefoundCommand extends RecoveryCommand {
                                         + best
                                         + ", up to entry "
                                         + said.of(best).lastIndex()
-                                        + ".")
+                                        + "."
+                                        + salvageNotice(said.of(best)))
                             .orElse(" has no survivor: ALL its keys are lost.")));
     if (partitions.size() > MOST_LINES) {
       sentences.add("And " + (partitions.size() - MOST_LINES) + " more: --json.");
@@ -273,6 +295,13 @@ public final class RefoundCommand extends RecoveryCommand {
               + " could serve clients with other data.");
     }
     return sentences;
+  }
+
+  private static String salvageNotice(GroupReport survivor) {
+    if (survivor.has(GroupReport.INCOMPLETE)) {
+      return " It salvages a truncated or outdated snapshot, so MANY keys may be lost.";
+    }
+    return survivor.has(GroupReport.SALVAGEABLE) ? " It salvages that server's snapshot." : "";
   }
 
   private static List<String> lostRanges(Census census) {
@@ -300,6 +329,7 @@ public final class RefoundCommand extends RecoveryCommand {
     return new Facts()
         .add("group", said.group())
         .add("survivor", best.orElse(0))
+        .add("salvagesSnapshot", said.salvager(map).isPresent())
         .add("lastIndex", best.map(server -> said.of(server).lastIndex()).orElse(0L));
   }
 
@@ -357,7 +387,10 @@ public final class RefoundCommand extends RecoveryCommand {
     }
     long[] fields =
         LongStream.concat(
-                LongStream.of(said.group(), said.highestTerm() + 1),
+                salvagers.getOrDefault(said.group(), 0) == server
+                    ? LongStream.of(
+                        said.group(), said.highestTerm() + 1, GroupReport.SALVAGE_SNAPSHOT)
+                    : LongStream.of(said.group(), said.highestTerm() + 1),
                 LongStream.concat(
                     lost.stream().mapToLong(id -> id),
                     said.damaged().stream().mapToLong(id -> id | GroupReport.DAMAGED_SERVER)))

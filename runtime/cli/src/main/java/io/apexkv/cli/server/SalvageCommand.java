@@ -172,7 +172,7 @@ public final class SalvageCommand extends RecoveryCommand {
     if (ranges.stream().anyMatch(range -> range.group() == Config.LOCAL_GROUP)) {
       sentences.add(
           "If a quorum keyspace has lost a whole table or its key index, the lost keys are unknown."
-              + " They then take the newest value of another server, which may be an older value.");
+              + " Every key of these hash slots whose value may be outdated is then deleted.");
     }
     sentences.add(setAsideNotice());
     return sentences;

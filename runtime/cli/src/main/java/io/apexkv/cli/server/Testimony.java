@@ -57,9 +57,9 @@ record Testimony(long group, Map<Integer, GroupReport> reports) {
   }
 
   /** The server whose replica has the most up-to-date log (Raft, 5.4.1), among some replicas. */
-  Optional<Integer> mostUpToDate(Predicate<Long> replicas) {
+  Optional<Integer> mostUpToDate(Predicate<GroupReport> replicas) {
     return reports.keySet().stream()
-        .filter(server -> of(server).replica() != 0 && replicas.test(of(server).replica()))
+        .filter(server -> of(server).replica() != 0 && replicas.test(of(server)))
         .max(
             Comparator.<Integer>comparingLong(server -> of(server).lastTerm())
                 .thenComparingLong(server -> of(server).lastIndex()));
@@ -67,14 +67,20 @@ record Testimony(long group, Map<Integer, GroupReport> reports) {
 
   /**
    * The server whose log goes on if the group is refounded; its replica must be in the map, and
-   * have a state.
+   * have a state or a salvageable snapshot. An incomplete snapshot is the last resort.
    */
   Optional<Integer> bestSurvivor(ClusterMap map) {
-    List<Stateless> ending = statelessReplicas();
-    return mostUpToDate(
-        replica ->
-            map.assignment(group).hasReplica(replica)
-                && !ending.contains(new Stateless(group, replica)));
+    Predicate<GroupReport> isUsable =
+        report ->
+            map.assignment(group).hasReplica(report.replica())
+                && (!report.has(GroupReport.STATE_LOST) || report.has(GroupReport.SALVAGEABLE));
+    return mostUpToDate(isUsable.and(report -> !report.has(GroupReport.INCOMPLETE)))
+        .or(() -> mostUpToDate(isUsable));
+  }
+
+  /** The best survivor, if it must salvage its snapshot. */
+  Optional<Integer> salvager(ClusterMap map) {
+    return bestSurvivor(map).filter(stateless()::contains);
   }
 
   /**
@@ -82,7 +88,7 @@ record Testimony(long group, Map<Integer, GroupReport> reports) {
    * map has a replica that has committed more.
    */
   Optional<Integer> bestInMap(ClusterMap map) {
-    return mostUpToDate(map.assignment(group)::hasReplica);
+    return mostUpToDate(report -> map.assignment(group).hasReplica(report.replica()));
   }
 
   /** The servers whose votes do not count toward a majority after a crash. */
@@ -102,9 +108,12 @@ record Testimony(long group, Map<Integer, GroupReport> reports) {
     return servers(report -> report.has(GroupReport.STATE_LOST));
   }
 
-  /** Their replicas. */
-  List<Stateless> statelessReplicas() {
-    return stateless().stream().map(server -> new Stateless(group, of(server).replica())).toList();
+  /** Their replicas, which a refounding drops, except that of the {@link #salvager}. */
+  List<Stateless> statelessReplicas(ClusterMap map) {
+    return stateless().stream()
+        .filter(server -> !salvager(map).equals(Optional.of(server)))
+        .map(server -> new Stateless(group, of(server).replica()))
+        .toList();
   }
 
   /** Whether the others can elect a leader: as a majority without doubt, or as all voters. */

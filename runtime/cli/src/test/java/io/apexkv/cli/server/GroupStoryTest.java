@@ -81,6 +81,21 @@ final class GroupStoryTest {
     assertEquals(Optional.of(1), said.bestInMap(MAP));
   }
 
+  @Test
+  void aSalvageableSnapshotBeatsALaggingReplicaUnlessItIsIncomplete() {
+    GroupReport behind =
+        new GroupReport(2, 0, 5, 0, 3, 5, 3, 0, CAMPAIGN, MAP.assignment(1).reported());
+    int corrupt = GroupReport.STATE_LOST | GroupReport.SALVAGEABLE;
+    Testimony said = new Testimony(1, Map.of(1, report(1, 0, 0, corrupt), 2, behind));
+    assertEquals(Optional.of(1), said.salvager(MAP));
+    assertEquals(List.of(), said.statelessReplicas(MAP));
+
+    GroupReport truncated = report(1, 0, 0, corrupt | GroupReport.INCOMPLETE);
+    assertEquals(
+        Optional.of(2), new Testimony(1, Map.of(1, truncated, 2, behind)).bestSurvivor(MAP));
+    assertEquals(Optional.of(1), new Testimony(1, Map.of(1, truncated)).salvager(MAP));
+  }
+
   private static Testimony twoOfThreeHave(int troubles) {
     return new Testimony(
         1,

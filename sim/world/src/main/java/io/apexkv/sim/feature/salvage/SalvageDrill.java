@@ -24,8 +24,8 @@ import java.util.TreeMap;
  * older runs, and sometimes on a stale server.
  *
  * <p>A read returns an error or the last write. It may find a key absent only in a range that was
- * given up, and only if it was written before the corruption. A lost key never returns. In the end all replicas are equal, and all keys are
- * served.
+ * given up, and only if it was written before the corruption. A lost key never returns. In the end
+ * all replicas are equal, and all keys are served.
  */
 final class SalvageDrill {
 
@@ -167,7 +167,6 @@ final class SalvageDrill {
               found,
               expected));
     }
-    
   }
 
   private static String key(long number) {

@@ -1,0 +1,235 @@
+package io.apexkv.kernel.node;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.kernel.MemtableFlushPolicy;
+import io.apexkv.kernel.map.MapChange;
+import io.apexkv.kernel.raft.GroupView;
+import io.apexkv.kernel.store.KeySpan;
+import io.apexkv.kernel.store.MemoryEngine;
+import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.store.snapshot.SnapshotFiles;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.GroupReport;
+import io.apexkv.kernel.wire.RevisionClause;
+import io.apexkv.kernel.wire.RevisionKeys;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.ToIntFunction;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Refounding on a corrupt snapshot, when no replica has an intact one. */
+@Tag("full")
+@SuppressWarnings("NullAway.Init")
+final class SnapshotSalvageTest {
+  private static final int KEYS = 200;
+  private static final int BLOCK = 4096;
+
+  private MiniCluster cluster;
+  private MiniOperator operator;
+  private final Map<String, String> model = new TreeMap<>();
+
+  private void start(int size, boolean hasTables) {
+    cluster = new MiniCluster(size, 1, LostStateTest.LIMITS);
+    operator = new MiniOperator(cluster);
+    if (hasTables) {
+      cluster.spill(new MemtableFlushPolicy(MemtableFlushPolicy.Mode.ALWAYS, 128 << 10));
+    }
+    cluster.raiseLevel(3);
+    cluster.electAll();
+  }
+
+  private MiniServer leader() {
+    cluster.await(() -> cluster.leader(1) != null, "a leader");
+    return Objects.requireNonNull(cluster.leader(1));
+  }
+
+  private void fill(String prefix, int keys) {
+    MiniClient client = operator.client(leader().node);
+    for (int i = 0; i < keys; i++) {
+      String value = prefix + i + "v".repeat(1000);
+      client.write(prefix + i, value);
+      model.put(prefix + i, value);
+    }
+    cluster.run(50);
+  }
+
+  /** Saves a snapshot without parity or an older one, and zeroes a block of it. */
+  private void corrupt(int node, ToIntFunction<String> offset) {
+    MiniServer server = cluster.server(node);
+    LostStateTest.save(cluster, server, 1);
+    SnapshotFiles files = server.kernel.snapshots().files();
+    server.files.remove(files.next(1));
+    byte[] bytes = Objects.requireNonNull(server.files.get(files.newestFile(1)));
+    int end = (int) files.usedBytes(files.newestFile(1));
+    Arrays.fill(bytes, end, bytes.length, (byte) 0);
+    int block = offset.applyAsInt(new String(bytes, 0, end, ISO_8859_1)) & -BLOCK;
+    Arrays.fill(bytes, block, block + BLOCK, (byte) 0);
+  }
+
+  private GroupReport report() {
+    MiniClient client = operator.client(1);
+    client.send(ClientCommand.GET_GROUP, new MiniClient.Payload().u64(1));
+    ByteBuffer frame = client.frame();
+    return Objects.requireNonNull(
+        GroupReport.decode(frame, ClientFrame.HEADER_BYTES, ClientFrame.payloadBytes(frame, 0)));
+  }
+
+  /** Restarts all servers, and refounds on server 1 once it reports a flag. */
+  private void refound(int flag, MapChange.Stateless... dropped) {
+    cluster.restartAll();
+    cluster.run(100);
+    cluster.await(() -> report().has(flag), "the snapshot is salvageable");
+    int mapLeader = Objects.requireNonNull(cluster.leader(0)).node;
+    assertEquals(
+        "OK",
+        operator.ask(mapLeader, new MapChange.GiveUp(List.of(), List.of(1), List.of(dropped))));
+    cluster.run(100);
+    long term = report().term() + 10;
+    MiniClient.assertBegins("REFUSED: this server has lost", operator.refound(1, 1, term));
+    MiniClient.Payload request =
+        new MiniClient.Payload().u64(1).u64(term).u64(GroupReport.SALVAGE_SNAPSHOT);
+    assertEquals("OK", operator.client(1).ask(ClientCommand.REFOUND, request));
+  }
+
+  /** Waits for equal replicas that survive a restart, and returns the absent keys. */
+  private List<String> lostKeys() {
+    leader();
+    operator.settle(1);
+    for (MiniServer server : cluster.servers) {
+      cluster.await(() -> server.kernel.repairs().isHealthy(), "the repair on " + server.node);
+    }
+    cluster.restartAll();
+    MiniClient client = operator.client(leader().node);
+    cluster.assertEqualReplicas(1);
+    cluster.assertNobodyHalted();
+    List<String> lost =
+        model.keySet().stream().filter(key -> !client.read(key).equals(model.get(key))).toList();
+    lost.forEach(key -> assertEquals("NOT_FOUND", client.read(key)));
+    return lost;
+  }
+
+  private long items() {
+    return leader().kernel.services().get(1).state().engine().size();
+  }
+
+  private void assertLosesOneBlock() {
+    List<String> lost = lostKeys();
+    assertTrue(!lost.isEmpty() && lost.size() <= 5, lost::toString);
+    assertEquals(model.size() - lost.size(), items());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aBlockCostsOnlyItsKeysAndTheLogIsReplayed(boolean hasTables) {
+    start(1, hasTables);
+    fill("key", KEYS);
+    corrupt(1, file -> file.length() / 2);
+    fill("logged", 10);
+    refound(GroupReport.SALVAGEABLE);
+    assertLosesOneBlock();
+  }
+
+  @Test
+  void laggingAndDroppedReplicasFetchTheResult() {
+    start(3, true);
+    cluster.kill(cluster.server(3));
+    fill("key", KEYS);
+    corrupt(1, file -> file.length() / 2);
+    corrupt(2, file -> file.length() / 3);
+    refound(GroupReport.SALVAGEABLE, new MapChange.Stateless(1, 2));
+    assertLosesOneBlock();
+  }
+
+  @Test
+  void aCrashBeforeTheNewSnapshotUndoesTheSalvage() {
+    start(1, true);
+    fill("key", KEYS);
+    corrupt(1, file -> file.length() / 2);
+    refound(GroupReport.SALVAGEABLE);
+    GroupView view = cluster.server(1).kernel.view(1);
+    cluster.await(() -> view.durableIndex() == view.lastIndex() && !view.isLoading(), "the load");
+    refound(GroupReport.SALVAGEABLE);
+    assertLosesOneBlock();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"TRUNCATED", "HEADER_FLIPPED", "MISSING"})
+  void anIncompleteSnapshotKeepsItsTables(SnapshotHarm harm) {
+    start(1, true);
+    fill("key", KEYS);
+    MiniServer server = cluster.server(1);
+    LostStateTest.save(cluster, server, 1);
+    for (int i = 0; i < 70; i++) {
+      fill("hot", 1);
+    }
+    LostStateTest.save(cluster, server, 1);
+    cluster.restartAll(); // the superblock forgets the log's segments
+    fill("logged", 1);
+    harm.strike(server, 1);
+    refound(GroupReport.INCOMPLETE);
+    List<String> lost = lostKeys();
+    assertTrue(lost.size() < KEYS / 3 && !lost.contains("logged0"), lost::toString);
+  }
+
+  /** Heads, changes, values, lease members, leases, their expiries, and the keyspace's metadata. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4, 16, 17, 18})
+  void aHistoryKeyspaceIsConsistentAfterALossInAnyArea(int area) {
+    start(1, true);
+    MiniHistory history = new MiniHistory(cluster, 0);
+    long lease = 0;
+    for (int i = 0; i < 340; i++) {
+      lease =
+          i % 10 > 0
+              ? lease
+              : history.ok(MiniHistory.clause(RevisionClause.GRANT, 0, 600_000)).number();
+      history.write(MiniHistory.put("key" + i % 100, "key" + i % 100 + "v".repeat(600), lease));
+    }
+    cluster.run(50);
+    corrupt(1, file -> file.lastIndexOf(prefix(area)));
+    refound(GroupReport.SALVAGEABLE);
+    lostKeys();
+    if (area == 18) {
+      assertEquals(0, items(), "no item outlives its keyspace");
+      return;
+    }
+    history.connect(leader());
+    List<MiniHistory.Row> rows = history.all(0);
+    assertTrue(rows.size() >= 60, rows.size() + " keys");
+    rows.forEach(row -> assertEquals(row.key() + "v".repeat(600), row.value()));
+    MiniHistory.Row counts =
+        history.ok(MiniHistory.clause(RevisionClause.STATUS, 0, 0)).rows().getFirst();
+    assertEquals(rows.size(), counts.writes());
+    long leases = residentItems(16);
+    assertEquals(leases, residentItems(17), "each lease has one expiry");
+    assertEquals(4L * rows.size() + 2 * leases + 1, items());
+  }
+
+  private static String prefix(int area) {
+    return ISO_8859_1.decode(RevisionKeys.prefix()).toString() + (char) area;
+  }
+
+  private long residentItems(int area) {
+    MemoryEngine memtable = leader().kernel.services().get(1).state().engine().memtable();
+    ByteBuffer from = ISO_8859_1.encode(prefix(area));
+    ValueRef item = new ValueRef();
+    memtable.firstFrom(from, 0, from.limit(), item);
+    long count = 0;
+    for (; KeySpan.keyOf(item).get(RevisionKeys.PREFIX_BYTES) == area; count++) {
+      memtable.step(false, item);
+    }
+    return count;
+  }
+}
