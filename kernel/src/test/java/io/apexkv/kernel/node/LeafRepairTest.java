@@ -314,6 +314,7 @@ final class LeafRepairTest {
       removeTable(1, "key1");
       removeTable(2, "key1");
       cluster.restartAll();
+      cluster.healAll();
       cluster.await(() -> !cluster.server(1).kernel.damagedCopies().isEmpty(), "the drop");
       cluster.run(3000);
     } else {

@@ -166,7 +166,7 @@ record GroupStory(
     return "A majority is there, so an election is in progress. Ask again in a moment.";
   }
 
-  /** Refounding drops a replica with a damaged state, however few of its keys are damaged. */
+  /** Refounding can't salvage every damaged state, so the manual has to be read first. */
   private String lastResort(String refound) {
     return hasDamagedState || !said.stateless().isEmpty()
         ? RepairStatus.KEEP_FILES + "; see docs/guides/repair.md."

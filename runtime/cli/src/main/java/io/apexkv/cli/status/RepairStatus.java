@@ -84,7 +84,7 @@ public record RepairStatus(SortedMap<Integer, RepairReport> reports) {
         .toList();
   }
 
-  /** Whether {@code refound} would drop the whole replica, and not only the end of its log. */
+  /** Whether {@code refound} may lose any key of the replica, and not only the end of its log. */
   public static boolean losesReplica(OpenDamage damage) {
     return switch (damage.place().part()) {
       case SNAPSHOT, TABLE, STATE, PARKED -> true;

@@ -34,9 +34,6 @@ final class SalvageDrill {
   /** A value fills at least one whole sector. */
   private static final int VALUE_BYTES = 1_100;
 
-  /** Several blocks. A range that is far too wide must not excuse its losses. */
-  private static final int MAX_LOST_KEYS = KEYS / 3;
-
   private final Prng prng;
   private final DrillCluster cluster;
   private final DrillKeyspace keyspace;
@@ -50,6 +47,9 @@ final class SalvageDrill {
   private final String victim;
   private long crashesLeft;
   private int lostKeys;
+
+  /** Several blocks of values. A range that is far too wide must not excuse its losses. */
+  private int maxLostKeys = KEYS / 3;
 
   SalvageDrill(Plan parent, SubjectFactory factory, Prng prng) {
     this.prng = prng;
@@ -98,10 +98,12 @@ final class SalvageDrill {
       String area =
           ISO_8859_1.decode(RevisionKeys.prefix()).toString() + (char) (1 + prng.below(4));
       cluster.corrupt(sector -> sector.contains(area));
+      maxLostKeys = Integer.MAX_VALUE;
     }
     if (keyspace.kind == Kind.QUORUM && prng.chance(1, 2)) {
       // The secondary index, whose entries have no values.
       cluster.corrupt(sector -> sector.contains(victim + "\0") && !sector.contains("><k"));
+      maxLostKeys = Integer.MAX_VALUE; // the block index may share that sector
     }
     if (keyspace.kind != Kind.QUORUM && prng.chance(1, 3)) {
       String blocked = value(victim, 3);
@@ -155,7 +157,7 @@ final class SalvageDrill {
     lostKeys++;
     if (!found.equals(ABSENT)
         || expected.equals(value(victim, 3))
-        || (keyspace.kind != Kind.HISTORY && lostKeys > MAX_LOST_KEYS)
+        || lostKeys > maxLostKeys
         || cluster.givenUp.stream().noneMatch(span -> keyspace.mayBeIn(span, key))) {
       throw new Violation(
           SalvageFeature.NAME,
