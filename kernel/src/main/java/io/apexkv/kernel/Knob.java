@@ -128,6 +128,8 @@ public enum Knob {
   MVCC_CONCURRENT_READS(16),
   /** Rows in a response page, unless the page has only one row. */
   MVCC_PAGE_BYTES(1 << 20),
+  /** Results of a transaction, including the pages of its inline READs. */
+  MVCC_INLINE_BYTES(32 << 10),
   /** Items that one response page examines: about a millisecond in memory. */
   MVCC_PAGE_VISITS(4096),
   /** Items that a cursor copies from the memtable at once. */

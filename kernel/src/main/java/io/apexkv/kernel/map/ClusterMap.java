@@ -34,8 +34,10 @@ public record ClusterMap(
    *
    * @param copies replicas of each partition, as far as there are servers
    * @param deadAfterMillis how long a server may be dead before its replicas are rebuilt elsewhere
+   * @param minVoters in a group of up to this size all replicas vote, even if their number is even.
+   *     A value above 0 needs level 3
    */
-  public record Policy(int copies, long deadAfterMillis) {
+  public record Policy(int copies, long deadAfterMillis, int minVoters) {
 
     public static final int DEFAULT_COPIES = 3;
     public static final int MAX_COPIES = 9;
@@ -44,6 +46,11 @@ public record ClusterMap(
 
     /** A year. */
     public static final long MAX_DEAD_AFTER_MILLIS = 365L * 24 * 3_600_000;
+
+    /** A policy under which a group has an odd number of voters. */
+    public Policy(int copies, long deadAfterMillis) {
+      this(copies, deadAfterMillis, 0);
+    }
   }
 
   /** The group that holds the map. */

@@ -159,7 +159,8 @@ public final class MapCodec {
   }
 
   private static FieldWriter fieldsOf(Policy policy) {
-    return new FieldWriter().number(policy.copies()).number(policy.deadAfterMillis());
+    FieldWriter fields = new FieldWriter().number(policy.copies()).number(policy.deadAfterMillis());
+    return policy.minVoters() == 0 ? fields : fields.number(policy.minVoters());
   }
 
   private static FieldWriter fieldsOf(ServerRow server) {
@@ -308,7 +309,7 @@ public final class MapCodec {
   }
 
   private static Policy policy(FieldReader in) {
-    return new Policy(in.intUpTo(Integer.MAX_VALUE), in.longUpTo(Long.MAX_VALUE));
+    return new Policy(in.intUpTo(Integer.MAX_VALUE), in.longUpTo(Long.MAX_VALUE), in.optionalInt());
   }
 
   private static ServerRow server(FieldReader in) {

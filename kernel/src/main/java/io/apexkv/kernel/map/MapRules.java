@@ -261,6 +261,9 @@ public final class MapRules {
       return new Verdict(
           map, "expected 1 to " + Policy.MAX_COPIES + " copies, but got " + policy.copies());
     }
+    if (policy.minVoters() > 0 && map.level() < ClusterLevel.THREE) {
+      return new Verdict(map, "a minimum of voters needs level 3; upgrade all servers");
+    }
     long millis = policy.deadAfterMillis();
     if (millis < Policy.MIN_DEAD_AFTER_MILLIS || millis > Policy.MAX_DEAD_AFTER_MILLIS) {
       return new Verdict(

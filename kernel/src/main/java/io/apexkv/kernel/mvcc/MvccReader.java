@@ -2,6 +2,7 @@ package io.apexkv.kernel.mvcc;
 
 import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Check;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.Cursor.State;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.wire.RevisionAnswer;
@@ -88,6 +89,13 @@ public final class MvccReader {
   /** The payload of ROWS, or of a transaction's RESULTS, from 0 to the position. */
   public ByteBuffer answer() {
     return page.payload();
+  }
+
+  /** After END: the inline READs of a read-only transaction, if it has any. */
+  public @Nullable TxnReads inlineReads() {
+    return clause.kind() == RevisionClause.TRANSACT
+        ? TxnReads.of(request, transaction, answer())
+        : null;
   }
 
   /** Its work so far, in bytes of entries that would take as long. */

@@ -3,6 +3,7 @@ package io.apexkv.kernel.mvcc;
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Check;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.Ahead;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
@@ -211,6 +212,12 @@ public final class MvccStore {
   /** The results of a write, from 0 to the position. */
   public ByteBuffer results() {
     return write.results();
+  }
+
+  /** The inline READs of the write that has just been applied, if it has any. */
+  public @Nullable TxnReads inlineReads(ByteBuffer buffer, int payload, int length) {
+    request.set(buffer, payload, length);
+    return write.inlineReads(request);
   }
 
   /** The entry is applied. */

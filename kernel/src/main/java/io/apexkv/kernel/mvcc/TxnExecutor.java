@@ -65,6 +65,10 @@ final class TxnExecutor {
     return statusOfPuts != RevisionAnswer.OK ? statusOfPuts : plan.status();
   }
 
+  TxnPlanner plan() {
+    return plan;
+  }
+
   void putMarks(ByteBuffer results) {
     if (applied > 0) {
       plan.putMarks(results);

@@ -28,6 +28,7 @@ final class TxnPlanner {
   private int seenBytes;
   private int chosen;
   private boolean isComparing;
+  private boolean hasInlineReads;
   private int status;
 
   TxnPlanner(ItemSource source, KeyspaceMetadata metadata, StepPrefetcher prefetcher) {
@@ -42,6 +43,7 @@ final class TxnPlanner {
     seenBytes = 0;
     chosen = 0;
     isComparing = false;
+    hasInlineReads = false;
     status = RevisionAnswer.OK;
     prefetcher.reset();
   }
@@ -75,6 +77,10 @@ final class TxnPlanner {
     return chosen;
   }
 
+  boolean hasInlineReads() {
+    return hasInlineReads;
+  }
+
   int offsetOf(int operation) {
     return starts[operation];
   }
@@ -94,6 +100,7 @@ final class TxnPlanner {
       starts = Arrays.copyOf(starts, 2 * chosen);
       marks = Arrays.copyOf(marks, 2 * chosen);
     }
+    hasInlineReads |= step.isInlineRead();
     starts[chosen] = seenBytes;
     marks[chosen++] = step.kind() == RevisionClause.IF ? 1 : 0;
     if (step.kind() == RevisionClause.READ && step.number() != 0 && status == RevisionAnswer.OK) {

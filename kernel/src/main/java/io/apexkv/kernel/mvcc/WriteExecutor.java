@@ -1,6 +1,7 @@
 package io.apexkv.kernel.mvcc;
 
 import io.apexkv.kernel.base.Mix;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ByteRange;
 import io.apexkv.kernel.wire.RevisionAnswer;
 import io.apexkv.kernel.wire.RevisionClause;
@@ -78,6 +79,11 @@ final class WriteExecutor {
   /** From 0 to the position. */
   ByteBuffer results() {
     return results;
+  }
+
+  @Nullable
+  TxnReads inlineReads(RevisionRequest request) {
+    return TxnReads.of(request, transaction.plan(), results);
   }
 
   private int create(RevisionClause clause) {

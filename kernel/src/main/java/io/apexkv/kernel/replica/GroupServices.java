@@ -109,7 +109,16 @@ public final class GroupServices {
     NewSessions newSessions = new NewSessions(config, clock, traces, raft, sessions, slabs);
     ExpiryTicks ticks = new ExpiryTicks(clock, traces, raft, machine, gate, appliers.timers());
     GroupWrites writes =
-        new GroupWrites(raft, machine, gate, newSessions, history, traces, admission, answers);
+        new GroupWrites(
+            raft,
+            machine,
+            gate,
+            newSessions,
+            history,
+            traces,
+            admission,
+            answers,
+            (request, inline) -> revisionReads().addAfterWrite(request, inline, applier));
     GroupReads ofGroup =
         new GroupReads(
             applier, clock, ticks, writes.pending(), reads, readAnswers, admission, answers);

@@ -5,6 +5,7 @@ import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.clients.Admission;
 import io.apexkv.kernel.clients.Answers;
 import io.apexkv.kernel.clients.Request;
+import io.apexkv.kernel.mvcc.TxnReads;
 import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.raft.Proposal;
 import io.apexkv.kernel.state.EntryMachine.Outcome;
@@ -15,6 +16,7 @@ import io.apexkv.kernel.watch.GroupHistory;
 import io.apexkv.kernel.wire.EntryCodec;
 import io.apexkv.kernel.wire.ErrorCause;
 import java.nio.ByteBuffer;
+import java.util.function.BiConsumer;
 
 /** A leader's pending writes, from the {@link ProposalGate} until their entries are applied. */
 public final class GroupWrites implements Applier.Writes {
@@ -31,6 +33,7 @@ public final class GroupWrites implements Applier.Writes {
   private final TraceQueue traces;
   private final Admission admission;
   private final Answers answers;
+  private final BiConsumer<Request, TxnReads> inlineReads;
   private final long number;
   private final PendingWrites writes = new PendingWrites();
   private final Request answering = new Request();
@@ -43,7 +46,8 @@ public final class GroupWrites implements Applier.Writes {
       GroupHistory history,
       TraceQueue traces,
       Admission admission,
-      Answers answers) {
+      Answers answers,
+      BiConsumer<Request, TxnReads> inlineReads) {
     this.raft = raft;
     this.machine = machine;
     this.gate = gate;
@@ -52,6 +56,7 @@ public final class GroupWrites implements Applier.Writes {
     this.traces = traces;
     this.admission = admission;
     this.answers = answers;
+    this.inlineReads = inlineReads;
     number = raft.view().group();
   }
 
@@ -103,13 +108,18 @@ public final class GroupWrites implements Applier.Writes {
     if (writes.firstIndex() == index) {
       gate.settle(writes.firstGrowthBytes());
       writes.removeFirst(answering);
-      admission.finish(answering);
       if (EntryCodec.kind(buffer, entry) == EntryCodec.COMMAND) {
         admission.metrics().put(answering);
       } else if (EntryCodec.kind(buffer, entry) == EntryCodec.OPEN_SESSION) {
         newSessions.applied();
       }
-      answer(answering, index, outcome, buffer, entry);
+      TxnReads reads = outcome == Outcome.RESULTS ? machine.inlineReads(buffer, entry) : null;
+      if (reads == null) {
+        admission.finish(answering);
+        answer(answering, index, outcome, buffer, entry);
+      } else {
+        inlineReads.accept(answering, reads);
+      }
     }
   }
 

@@ -13,20 +13,25 @@ import io.apexkv.kernel.clients.PendingReads;
 import io.apexkv.kernel.clients.Request;
 import io.apexkv.kernel.mvcc.MvccReader;
 import io.apexkv.kernel.mvcc.MvccStore;
+import io.apexkv.kernel.mvcc.TxnReads;
 import io.apexkv.kernel.store.Cursor.State;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.RevisionRequest;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 
 /**
  * Executes the confirmed reads of MVCC keyspaces on their group's leader, and stale reads on any
  * replica. Only a few run at a time, because each builds its answer on the heap. A read of changes
  * that finds none is <i>parked</i> (a long poll), until an entry may have added some or it times
- * out. So is a read of leases that must not see a partial entry.
+ * out. So is a read of leases that must not see a partial entry. A transaction's {@link TxnReads}
+ * run here too.
  */
 public final class RevisionReads {
 
@@ -48,8 +53,12 @@ public final class RevisionReads {
   private final Answers answers;
   private final DamagedReads damaged;
   private final int pageBytes;
+  private final int maxValueBytes;
   private final ArrayDeque<Active> active = new ArrayDeque<>();
   private final ArrayDeque<Active> unused = new ArrayDeque<>();
+
+  /** By slot: the finished transactions whose responses wait for their inline READs. */
+  private final Map<Integer, TxnReads> transactions = new TreeMap<>();
 
   // Slots that wait for a reader. The two kinds take turns, so that neither starves the other.
   private final LongQueue fresh = new LongQueue();
@@ -84,7 +93,8 @@ public final class RevisionReads {
     this.reads = reads;
     this.admission = admission;
     this.answers = answers;
-    pageBytes = Math.min(knobs.get(Knob.MVCC_PAGE_BYTES), limits.maxValueBytes());
+    maxValueBytes = limits.maxValueBytes();
+    pageBytes = Math.min(knobs.get(Knob.MVCC_PAGE_BYTES), maxValueBytes);
   }
 
   /** Takes a read that has no entry left to wait for. */
@@ -95,6 +105,14 @@ public final class RevisionReads {
       Objects.requireNonNull(from.machine().revisions())
           .pinRevision(reads.key(slot), reads.keyLength(slot));
     }
+    fresh.addLast(slot);
+  }
+
+  /** Takes an admitted write that was applied, and answers it after its inline READs. */
+  void addAfterWrite(Request request, TxnReads inline, Applier from) {
+    source = from;
+    int slot = reads.add(request, 0, inline.results(), 0, 0);
+    transactions.put(slot, inline);
     fresh.addLast(slot);
   }
 
@@ -121,7 +139,12 @@ public final class RevisionReads {
           unused.isEmpty() ? new Active(revisions.newReader(pageBytes)) : unused.removeLast();
       isTurnOfWoken = fresh.isEmpty() || (!isTurnOfWoken && !woken.isEmpty());
       next.slot = (int) (isTurnOfWoken ? woken : fresh).removeFirst();
-      next.reader.start(reads.key(next.slot), reads.keyLength(next.slot));
+      TxnReads inline = transactions.get(next.slot);
+      if (inline == null) {
+        next.reader.start(reads.key(next.slot), reads.keyLength(next.slot));
+      } else {
+        inline.startNext(next.reader);
+      }
       leftBytes -= Engine.LOOKUP_WORK_BYTES;
       resume(next, nowMillis);
     }
@@ -147,7 +170,11 @@ public final class RevisionReads {
     unused.clear();
     while (!fresh.isEmpty() || !woken.isEmpty()) {
       int slot = (int) (fresh.isEmpty() ? woken : fresh).removeFirst();
-      fail(slot, reads.request(slot).leadershipLostError());
+      if (transactions.containsKey(slot)) {
+        answerTransaction(slot);
+      } else {
+        fail(slot, reads.request(slot).leadershipLostError());
+      }
     }
   }
 
@@ -181,9 +208,15 @@ public final class RevisionReads {
   }
 
   private void resume(Active read, long nowMillis) {
-    int doneBytes = read.reader.workBytes();
-    State state = read.reader.resume(nowMillis);
-    leftBytes -= read.reader.workBytes() - doneBytes;
+    State state = step(read.reader, nowMillis);
+    while (state == State.END && startsInlineRead(read)) {
+      if (leftBytes <= 0) {
+        clock.requestFlush();
+        active.addLast(read);
+        return;
+      }
+      state = step(read.reader, nowMillis);
+    }
     if (state == State.WAIT && !read.reader.awaitsEntry()) {
       if (read.reader.hasYielded()) {
         clock.requestFlush();
@@ -193,6 +226,8 @@ public final class RevisionReads {
     }
     if (state == State.WAIT) {
       park(read.slot, Long.MAX_VALUE);
+    } else if (transactions.containsKey(read.slot)) {
+      answerTransaction(read.slot);
     } else if (state == State.FAILED) {
       damaged.failed(read.slot);
     } else {
@@ -200,6 +235,40 @@ public final class RevisionReads {
     }
     read.reader.clear();
     unused.addLast(read);
+  }
+
+  private State step(MvccReader reader, long nowMillis) {
+    int doneBytes = reader.workBytes();
+    State state = reader.resume(nowMillis);
+    leftBytes -= reader.workBytes() - doneBytes;
+    return state;
+  }
+
+  /** Takes the reader's answer for a transaction, and starts the next inline READ if it has one. */
+  private boolean startsInlineRead(Active read) {
+    TxnReads inline = transactions.get(read.slot);
+    if (inline != null) {
+      int bytes = inline.results().position() + Integer.BYTES + read.reader.answer().position();
+      return knobs.allows(Knob.MVCC_INLINE_BYTES, bytes)
+          && bytes <= maxValueBytes
+          && inline.add(read.reader.answer())
+          && inline.startNext(read.reader);
+    }
+    inline = read.reader.inlineReads();
+    if (inline == null) {
+      return false;
+    }
+    admission.metrics().got(reads.request(read.slot));
+    transactions.put(read.slot, inline);
+    return inline.startNext(read.reader);
+  }
+
+  /** The transaction has run, so it succeeds even if its READs have failed. */
+  private void answerTransaction(int slot) {
+    ByteBuffer results = Objects.requireNonNull(transactions.remove(slot)).results();
+    admission.finish(reads.request(slot));
+    answers.results(reads.request(slot), results, 0, results.position());
+    reads.remove(slot);
   }
 
   private void answerOrPark(int slot, MvccReader reader) {

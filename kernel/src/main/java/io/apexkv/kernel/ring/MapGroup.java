@@ -12,7 +12,8 @@ import java.util.List;
 
 /**
  * Plans group 0. Every member has a replica of it, and so has every other server until no partition
- * needs that one. An odd number of them vote, at most five, spread over the zones.
+ * needs that one. An odd number of them vote, at most five, spread over the zones. The policy's
+ * minimum of voters may make the number even.
  *
  * <p>A voter that is going keeps its vote until another server can take it. So the death of one of
  * three servers does not leave the map to a single voter.
@@ -67,8 +68,9 @@ final class MapGroup {
     candidates.removeIf(
         row -> !hasVote(row) && !survey.isOn(survey.ready, row) && (!row.votes() || isGoing(row)));
     int count = Math.min(MOST_VOTERS, candidates.size());
+    int wanted = count <= survey.map.policy().minVoters() ? count : count - (1 - count % 2);
     List<Row> voters = new ArrayList<>();
-    while (voters.size() < count - (1 - count % 2)) {
+    while (voters.size() < wanted) {
       long chosen = survey.serversOf(voters);
       Row best =
           Collections.min(

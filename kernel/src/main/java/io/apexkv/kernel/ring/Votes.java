@@ -7,7 +7,8 @@ import java.util.List;
 
 /**
  * Says which replicas of a partition vote. Of an odd number, all do. Of an even number the last one
- * learns, because its vote would not let the group survive one more failure.
+ * learns, because its vote would not let the group survive one more failure. The policy's minimum
+ * of voters overrides that.
  */
 final class Votes {
 
@@ -19,11 +20,16 @@ final class Votes {
     for (Row row : rows) {
       target.add(row.with(true, false));
     }
-    if (rows.size() % 2 == 0) {
+    if (rows.size() % 2 == 0 && !needsAllVotes(rows, survey)) {
       Row learner = target.remove(learner(rows, survey));
       target.add(learner.with(false, false));
     }
     return target;
+  }
+
+  private static boolean needsAllVotes(List<Row> rows, Survey survey) {
+    return rows.size() <= survey.map.policy().minVoters()
+        && rows.stream().allMatch(row -> row.votes() || survey.isOn(survey.ready, row));
   }
 
   /** The index of the replica whose vote is worth the least. */

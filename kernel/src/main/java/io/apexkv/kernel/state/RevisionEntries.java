@@ -1,6 +1,8 @@
 package io.apexkv.kernel.state;
 
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.mvcc.MvccStore;
+import io.apexkv.kernel.mvcc.TxnReads;
 import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.store.Ahead;
 import io.apexkv.kernel.wire.EntryCodec;
@@ -62,6 +64,11 @@ final class RevisionEntries {
               : sessions.admit(session, LogEntry.number(buffer, payload), lowest);
     }
     return admission == SessionTable.NEW;
+  }
+
+  @Nullable
+  TxnReads inlineReads(ByteBuffer buffer, int entry) {
+    return revisions.inlineReads(buffer, entry + PARTS, partsBytes(buffer, entry));
   }
 
   /** Caches a write's results. Returns its result from {@link SessionTable#admit}. */

@@ -6,6 +6,7 @@ import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.mvcc.MvccStore;
+import io.apexkv.kernel.mvcc.TxnReads;
 import io.apexkv.kernel.session.KeptResults;
 import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.store.Ahead;
@@ -390,6 +391,11 @@ public final class StateMachine implements EntryMachine {
       running.end();
       running = null;
     }
+  }
+
+  /** The inline READs of the entry that has just ended with RESULTS, if it has any. */
+  public @Nullable TxnReads inlineReads(ByteBuffer buffer, int entry) {
+    return history != null && isHistoryWrite ? history.inlineReads(buffer, entry) : null;
   }
 
   // Applying.

@@ -4,8 +4,10 @@ package io.apexkv.kernel.wire;
  * The wire format of an MVCC keyspace's answers. With any status but {@link #OK}, nothing changed.
  *
  * <pre>
- *   RESULTS   status u8 · revision u64 · compact revision u64 · number i64 · marks (u32 each)
+ *   RESULTS   status u8 · revision u64 · compact revision u64 · number i64 · marks · pages
  *   ROWS      status u8 · revision u64 · compact revision u64 · number i64 · position u32 · rows
+ *   mark      u32
+ *   page      length u32 · the ROWS of an inline READ
  * </pre>
  */
 public final class RevisionAnswer {

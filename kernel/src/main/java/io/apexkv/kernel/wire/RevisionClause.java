@@ -71,6 +71,11 @@ public final class RevisionClause {
   /** Option of CHANGES: the last page ended with the previous version of this first change. */
   public static final int HAS_PREVIOUS = 4;
 
+  /**
+   * Option of READ: the results may include its first page. It also takes RANGE's other options.
+   */
+  public static final int INLINE = 1;
+
   /** Option of CREATE: the keyspace takes only LOAD and GRANT, until OPEN. */
   public static final int FOR_LOADING = 1;
 
@@ -93,7 +98,7 @@ public final class RevisionClause {
   public static final int POSITION_AT = 10;
 
   private static final int NUMBER_AT = 2;
-  private static final int AMOUNT_AT = 14;
+  static final int AMOUNT_AT = 14;
   private static final int KEY_AT = 22;
 
   private final ByteRange key = new ByteRange();
@@ -156,6 +161,16 @@ public final class RevisionClause {
   public void resumeAt(long revision) {
     key.buffer().put(at + 1, (byte) ((options() & DETAILS) | BEGUN));
     key.buffer().putLong(at + NUMBER_AT, revision).putInt(at + POSITION_AT, 0);
+  }
+
+  public boolean isInlineRead() {
+    return kind() == READ && has(INLINE);
+  }
+
+  /** Writes the RANGE that answers this READ, at a buffer's position. */
+  public void putAsRange(ByteBuffer out, long revision, int position) {
+    out.put(out.position(), key.buffer(), at, bytes());
+    out.put((byte) RANGE).put((byte) (options() | BEGUN)).putLong(revision).putInt(position);
   }
 
   public ByteRange key() {

@@ -73,7 +73,8 @@ public final class RevisionRequest {
    */
   public static boolean needsLeader(ByteBuffer buffer, int offset) {
     int kind = buffer.get(offset + CLAUSE_AT);
-    return kind == RevisionClause.CHANGES
+    return (kind == RevisionClause.CHANGES
+            && buffer.getLong(offset + CLAUSE_AT + RevisionClause.AMOUNT_AT) > 0)
         || kind == RevisionClause.LEASE
         || kind == RevisionClause.LEASES;
   }

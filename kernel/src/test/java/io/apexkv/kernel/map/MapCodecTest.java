@@ -32,7 +32,8 @@ class MapCodecTest {
           new MapChange.Relabel(2, "", 1500),
           new MapChange.SetPolicy(new Policy(5, 300_000)),
           new MapChange.Stay(4),
-          new MapChange.Move(2, "h:9"));
+          new MapChange.Move(2, "h:9"),
+          new MapChange.SetPolicy(new Policy(3, 300_000, 2)));
 
   private static final List<Opinion> OPINIONS =
       List.of(
@@ -89,7 +90,7 @@ class MapCodecTest {
             .replace(" ", ""),
         HexFormat.of().formatHex(MapCodec.encode(map).array()));
     assertEquals(
-        List.of(1, 2, 3, 4, 5, 6, 10),
+        List.of(1, 2, 3, 4, 5, 6, 10, 5),
         CHANGES.stream().map(change -> (int) MapCodec.encode(change).get(0)).toList());
     assertEquals("[ALIVE, SUSPECT, DEAD]", Arrays.toString(Opinion.State.values()));
     assertEquals("[MEMBER, LEAVING, LOST]", Arrays.toString(ServerRow.State.values()));
@@ -103,7 +104,7 @@ class MapCodecTest {
     assertEquals(
         ClusterMap.ofFounders(List.of(new Member(1, "a:1")), 0),
         mapOf(
-            "01 01 ffff03 0503e0a71277 0d 0c0103613a3100960100000077 0a 09000205010002050177 00"
+            "01 01 ffff03 0603e0a7120077 0d 0c0103613a3100960100000077 0a 09000205010002050177 00"
                 + " 0100 0400000077 03000077 0177"));
     assertNull(MapCodec.decodeChange(ByteBuffer.wrap(new byte[] {2, 4, 0}), 0, 3));
   }

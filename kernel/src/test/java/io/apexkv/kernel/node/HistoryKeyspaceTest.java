@@ -119,13 +119,15 @@ final class HistoryKeyspaceTest {
 
     sendStale(MiniHistory.range("a", "", 0, 0));
     assertEquals("old", history.reply().rows().getFirst().value());
+    sendStale(MiniHistory.changes("a", 1, 0));
+    assertEquals("old", history.reply().rows().getLast().value());
     sendStale(transact(when("", "", "")));
     assertEquals(2, history.reply().revision());
     for (String request :
         List.of(
             transact(put("a", "", 0)),
             clause(RevisionClause.LEASES, 0, 0),
-            MiniHistory.changes("a", 1, 0))) {
+            MiniHistory.changes("a", 1, 100))) {
       sendStale(request);
       assertBegins("NO_LEADER", history.client.text());
     }
@@ -154,6 +156,35 @@ final class HistoryKeyspaceTest {
       cluster.restartAll();
       history.connect(cluster.elect(1));
     }
+  }
+
+  @Test
+  void smallResultsOfReadsComeWithTheTransactionEvenFromDisk() {
+    history.write(put("a", "old", 0), put("large", "v".repeat(600), 0));
+    fill(400, 0);
+    restartWith(Knobs.DEFAULT.with(Knob.MVCC_INLINE_BYTES, 512));
+    assertEquals(
+        List.of("old", "new"), inlineValues(read("a", "b"), put("a", "new", 0), read("a", "")));
+    assertEquals(List.of("new"), inlineValues(read("a", ""), read("large", ""), read("a", "")));
+    assertEquals(List.of(), inlineValues(clause(RevisionClause.READ, 0, 0, 0, 0, "a", "", "")));
+  }
+
+  private static String read(String key, String end) {
+    return clause(
+        RevisionClause.READ, RevisionClause.INLINE | RevisionClause.DETAILS, 0, 0, 9, key, end, "");
+  }
+
+  private List<String> inlineValues(String... steps) {
+    ByteBuffer results = history.ok(transact(steps)).payload();
+    List<String> values = new ArrayList<>();
+    int at = RevisionAnswer.MARKS_AT + steps.length * Integer.BYTES;
+    for (; at < results.limit(); at += Integer.BYTES + results.getInt(at)) {
+      ByteBuffer page = results.slice(at + Integer.BYTES, results.getInt(at));
+      MiniHistory.Reply.copyOf(page.position(page.limit()))
+          .rows()
+          .forEach(row -> values.add(row.value()));
+    }
+    return values;
   }
 
   @Test

@@ -146,7 +146,8 @@ final class MapModel implements Liveness.Seen {
     if (before.group() == ClusterMap.GROUP) {
       assertEquals(List.of(), come);
       left.forEach(row -> assertFalse(old.hasPartitionOn(row.server())));
-      assertTrue(List.of(1, 3, 5).contains(voters(0).size()));
+      int voters = voters(0).size();
+      assertTrue(voters <= 5 && (voters % 2 == 1 || voters <= map.policy().minVoters()));
       return;
     }
     assertTrue(come.size() <= 1 && left.size() <= 1);

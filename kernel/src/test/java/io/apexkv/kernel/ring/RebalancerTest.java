@@ -10,6 +10,7 @@ import io.apexkv.kernel.map.Assignment.Reason;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Liveness;
 import io.apexkv.kernel.map.MapChange;
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.Configuration.Row;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -79,6 +80,24 @@ class RebalancerTest {
     assertEquals(4, single.rest());
     assertEquals(List.of(1, 2, 3), single.voters(1));
     assertEquals(List.of(1, 2, 3), single.voters(0));
+  }
+
+  @Test
+  void aMinimumOfVotersPromotesTheSecondServerOnceItIsReady() {
+    MapModel single = new MapModel(1, 1);
+    single.join();
+    single.rest();
+    MapChange twoVoters = new MapChange.SetPolicy(new ClusterMap.Policy(3, 1000, 2));
+    assertFalse(single.ask(twoVoters), "below level 3");
+    single.map = single.map.withLevel(ClusterLevel.THREE);
+    assertTrue(single.ask(twoVoters));
+    single.seems(2, Liveness.FULL);
+    single.rest();
+    assertEquals(List.of(1), single.voters(1));
+    single.seems(2, Liveness.READY);
+    single.rest();
+    assertEquals(List.of(1, 2), single.voters(0));
+    assertEquals(List.of(1, 2), single.voters(1));
   }
 
   @Test

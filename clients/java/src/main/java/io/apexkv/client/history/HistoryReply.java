@@ -35,6 +35,20 @@ record HistoryReply(ByteBuffer payload) {
     return payload.getInt(RevisionAnswer.MARKS_AT + step * Integer.BYTES);
   }
 
+  /** The first pages of a transaction's first reads, which follow its marks. */
+  List<HistoryReply> inlinePages(int marks) {
+    List<HistoryReply> pages = new ArrayList<>();
+    int at = RevisionAnswer.MARKS_AT + marks * Integer.BYTES;
+    for (; at < payload.capacity(); at += Integer.BYTES + payload.getInt(at)) {
+      pages.add(new HistoryReply(payload.slice(at + Integer.BYTES, payload.getInt(at))));
+    }
+    return pages;
+  }
+
+  boolean isLastPage() {
+    return rows().stream().noneMatch(row -> row.kind() == RevisionRow.REST);
+  }
+
   List<RevisionRow> rows() {
     int bytes = payload.capacity() - RevisionAnswer.ROWS_AT;
     ByteRange all = new ByteRange().set(payload, RevisionAnswer.ROWS_AT, bytes);

@@ -28,13 +28,18 @@ final class RangePaginator {
     this.calls = calls;
     this.query = query;
     this.then = then;
-    clause =
-        new ClauseBuilder(RevisionClause.RANGE)
-            .keys(query.keys())
-            .number(query.revision())
-            .position(RevisionClause.WHOLE)
-            .option(RevisionClause.DETAILS, query.withValues())
-            .option(RevisionClause.COUNTS, query.counts() || query.limit() == 0);
+    clause = encode(RevisionClause.RANGE, query);
+  }
+
+  /** A RANGE, or a transaction's READ. */
+  static ClauseBuilder encode(int kind, RangeQuery query) {
+    return new ClauseBuilder(kind)
+        .amount(query.limit())
+        .keys(query.keys())
+        .number(query.revision())
+        .position(RevisionClause.WHOLE)
+        .option(RevisionClause.DETAILS, query.withValues())
+        .option(RevisionClause.COUNTS, query.counts() || query.limit() == 0);
   }
 
   void begin() {
@@ -47,12 +52,7 @@ final class RangePaginator {
     begin();
   }
 
-  /** Reads for a transaction step, which sees the first {@code position} changes of a revision. */
-  void beginWithin(long newest, int position) {
-    pinRevision(newest, position);
-    begin();
-  }
-
+  /** Makes the read see the first {@code position} changes of a revision. */
   void pinRevision(long newest, int position) {
     revision = newest;
     clause.option(RevisionClause.BEGUN, true);
@@ -61,7 +61,8 @@ final class RangePaginator {
     }
   }
 
-  private void take(HistoryReply page) {
+  /** Takes a page, and requests the next page if there is one. */
+  void take(HistoryReply page) {
     if (revision == 0) {
       pinRevision(page.revision(), RevisionClause.WHOLE);
     }

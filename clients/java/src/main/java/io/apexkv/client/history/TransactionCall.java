@@ -9,8 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Runs one MVCC transaction. The response has only the branches taken and the change count after
- * each step. The transaction's reads are sent afterwards, each at its position within the revision.
+ * Runs one MVCC transaction. The response has the branches taken, the change count after each step,
+ * and small read results. Other reads are sent afterwards, each at its position within the
+ * revision.
  */
 final class TransactionCall {
 
@@ -23,6 +24,8 @@ final class TransactionCall {
 
   /** The key and value bytes read so far. They count against the size limit of each later read. */
   private long foundBytes;
+
+  private List<HistoryReply> inlinePages = List.of();
 
   // The position of the current pass over the response.
   private int marks;
@@ -55,7 +58,10 @@ final class TransactionCall {
             .option(RevisionClause.HAS_TALLIES, hasTallies || isLong)
             .body(steps),
         HistoryCallback.of(
-            this::resume,
+            reply -> {
+              inlinePages = reply.inlinePages(skipMarks(root, reply, 0));
+              resume(reply);
+            },
             failure -> {
               if (hasTallies && RangeTallies.areRefused(failure)) {
                 submit(withoutTallies, withoutTallies);
@@ -83,9 +89,9 @@ final class TransactionCall {
     } else if (step instanceof HistoryStep.Delete delete) {
       clauses.add(new ClauseBuilder(RevisionClause.DELETE).keys(delete.keys()));
     } else if (step instanceof HistoryStep.Read read) {
-      RangeQuery query = read.query();
       clauses.add(
-          new ClauseBuilder(RevisionClause.READ).keys(query.keys()).number(query.revision()));
+          RangePaginator.encode(RevisionClause.READ, read.query())
+              .option(RevisionClause.INLINE, true));
     } else if (step instanceof HistoryStep.If choice) {
       clauses.add(new ClauseBuilder(RevisionClause.IF));
       choice.comparisons().forEach(comparison -> clauses.add(encode(comparison)));
@@ -102,6 +108,17 @@ final class TransactionCall {
         .keys(comparison.keys())
         .number(comparison.number())
         .body(comparison.value());
+  }
+
+  /** Returns the index of the first mark after those of a step. */
+  private static int skipMarks(HistoryStep step, HistoryReply reply, int mark) {
+    int next = mark + 1;
+    if (step instanceof HistoryStep.If choice) {
+      for (HistoryStep inner : reply.mark(mark) != 0 ? choice.then() : choice.otherwise()) {
+        next = skipMarks(inner, reply, next);
+      }
+    }
+    return next;
   }
 
   private void resume(HistoryReply reply) {
@@ -133,8 +150,7 @@ final class TransactionCall {
     if (!(step instanceof HistoryStep.Read read)) {
       return new StepResult(revision(reply), changes - before, null, true, List.of());
     }
-    if (reads == found.size()) {
-      send(read.query(), reply);
+    if (reads == found.size() && !read(read.query(), reply)) {
       return null;
     }
     return new StepResult(revision(reply), 0, found.get(reads++), true, List.of());
@@ -145,7 +161,10 @@ final class TransactionCall {
     return changes == 0 && reply.number() > 0 ? reply.revision() - 1 : reply.revision();
   }
 
-  private void send(RangeQuery query, HistoryReply reply) {
+  /** Returns true if an inline page has completed the read. */
+  private boolean read(RangeQuery query, HistoryReply reply) {
+    HistoryReply first = reads < inlinePages.size() ? inlinePages.get(reads) : null;
+    boolean isInline = first != null && first.isLastPage();
     HistoryCallback<RangeResult> next =
         HistoryCallback.of(
             result -> {
@@ -153,12 +172,21 @@ final class TransactionCall {
               result
                   .versions()
                   .forEach(each -> foundBytes += each.key().length + each.value().length);
-              resume(reply);
+              if (!isInline) {
+                resume(reply);
+              }
             },
             failure -> then.failed(reply.number() == 0 ? failure : applied(reply, failure)));
     boolean isWhole = changes == 0 || changes == reply.number();
-    new RangePaginator(calls, query.mostBytes(query.mostBytes() - foundBytes), next)
-        .beginWithin(revision(reply), isWhole ? RevisionClause.WHOLE : changes);
+    RangePaginator pages =
+        new RangePaginator(calls, query.mostBytes(query.mostBytes() - foundBytes), next);
+    pages.pinRevision(revision(reply), isWhole ? RevisionClause.WHOLE : changes);
+    if (first == null) {
+      pages.begin();
+    } else {
+      pages.take(first);
+    }
+    return isInline && reads < found.size();
   }
 
   private static HistoryFailure applied(HistoryReply reply, HistoryFailure ofRead) {

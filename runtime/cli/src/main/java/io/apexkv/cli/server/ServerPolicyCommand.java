@@ -57,14 +57,15 @@ final class ServerPolicyCommand extends MapCommand {
     Policy policy =
         new Policy(
             copies == null ? old.copies() : copies,
-            deadAfterMillis == null ? old.deadAfterMillis() : deadAfterMillis);
+            deadAfterMillis == null ? old.deadAfterMillis() : deadAfterMillis,
+            old.minVoters());
     if (copies != null || deadAfterMillis != null) {
       change(census, new MapChange.SetPolicy(policy), map -> map.policy().equals(policy));
     }
     List<String> sentences = new ArrayList<>(List.of(ServerTable.sentence(policy)));
     if (census.map().servers().stream().filter(ServerRow::isMember).count() < policy.copies()) {
       sentences.add("The cluster has too few servers for that. " + howToAddServer());
-    } else if (policy.copies() <= 2) {
+    } else if (policy.copies() <= (policy.minVoters() < 2 ? 2 : 1)) {
       sentences.add("Each partition has only one voter, and stops when that server fails.");
     }
     say(ServerTable.facts(policy), sentences);

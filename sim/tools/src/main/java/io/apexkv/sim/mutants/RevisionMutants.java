@@ -295,6 +295,30 @@ final class RevisionMutants {
           Set.of(),
           Checker.DURABLE_WATCHES);
 
+  private static final Mutant STALE_READ_MISLABELLED =
+      new Mutant(
+          490,
+          "stale-read-mislabelled",
+          "A follower labels a stale read with the revision before the one that it has read.",
+          "A stale read has exactly the keys of its revision (history-format.md).",
+          List.of(
+              new Edit(
+                  KERNEL + "mvcc.MvccReader",
+                  "long revision = metadata.revision;",
+                  "long revision = metadata.revision - (nowMillis == 0 ? 1 : 0);")),
+          Set.of(),
+          Checker.PAST_READS);
+
+  private static final Mutant INLINE_READ_SEES_LATER_STEPS =
+      new Mutant(
+          491,
+          "inline-read-sees-later-steps",
+          "A transaction's inline READ sees the changes of its later steps.",
+          "A READ sees only the changes before it (history-format.md).",
+          List.of(new Edit(KERNEL + "mvcc.TxnReads", "position = changesBefore;", "")),
+          Set.of(),
+          Checker.PAST_READS);
+
   static final List<Mutant> ALL =
       List.of(
           FAILED_COMPARISON_COUNTS,
@@ -319,7 +343,9 @@ final class RevisionMutants {
           TALLY_MISSES_CHANGES,
           COUNT_OF_A_LATER_REVISION,
           CACHED_COUNT_MISSES_DELETION,
-          WATCH_SEEKS_TOO_FAR);
+          WATCH_SEEKS_TOO_FAR,
+          STALE_READ_MISLABELLED,
+          INLINE_READ_SEES_LATER_STEPS);
 
   private RevisionMutants() {}
 }

@@ -118,6 +118,7 @@ public record KnobMark(Knob knob) implements Mark {
           Needs.TABLES.and(Needs.TRANSACTIONS);
       case MVCC_CONCURRENT_READS,
           MVCC_PAGE_BYTES,
+          MVCC_INLINE_BYTES,
           MVCC_PAGE_VISITS,
           MVCC_CURSOR_BYTES,
           MVCC_SEGMENT_KEYS,

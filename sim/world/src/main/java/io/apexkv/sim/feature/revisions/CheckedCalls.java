@@ -1,5 +1,6 @@
 package io.apexkv.sim.feature.revisions;
 
+import io.apexkv.client.history.ChangeBatch;
 import io.apexkv.client.history.HistoryCallback;
 import io.apexkv.client.history.HistoryCalls;
 import io.apexkv.client.history.HistoryFailure;
@@ -7,6 +8,8 @@ import io.apexkv.client.history.HistoryFailure.Reason;
 import io.apexkv.client.history.HistorySender;
 import io.apexkv.client.history.HistoryStatus;
 import io.apexkv.client.history.HistoryStep;
+import io.apexkv.client.history.KeyChange;
+import io.apexkv.client.history.KeyInterval;
 import io.apexkv.client.history.RangeQuery;
 import io.apexkv.client.history.RangeResult;
 import io.apexkv.client.history.StepResult;
@@ -153,11 +156,10 @@ record CheckedCalls(RunContext context, MvccChecker ledger, HistoryCalls calls, 
   }
 
   /**
-   * A stale read may fail, or find any revision. Its keys must be exactly those of that revision.
+   * A stale read may fail, or find any revision. Its keys and changes must be exactly those of that
+   * revision.
    */
   void staleRange(RangeQuery query) {
-    HistorySender stale =
-        (request, done) -> calls.sender().submit(request.staleCopyOfHistory(null), done);
     Consumer<RangeResult> check =
         result ->
             checkKeys(
@@ -165,11 +167,33 @@ record CheckedCalls(RunContext context, MvccChecker ledger, HistoryCalls calls, 
                 result,
                 ledger.model().keysAt(result.revision()),
                 "a stale read at revision " + result.revision());
-    new HistoryCalls(stale, calls.keyspace())
+    staleCalls()
         .range(
             query,
             callback(
                 result -> ledger.defer(result.revision(), () -> check.accept(result)), _ -> {}));
+  }
+
+  void staleChanges(KeyInterval keys, long after) {
+    Consumer<ChangeBatch> check =
+        batch -> {
+          if (ledger.model().endAfter(after) >= batch.complete()) {
+            MvccCheck.DURABLE_WATCHES.requireEqual(
+                context,
+                ModelVersion.of(batch.changes().stream().map(KeyChange::version).toList()),
+                ModelChange.versions(ledger.model().changes(keys, after, batch.complete())),
+                "a stale read of the changes after revision " + after);
+          }
+        };
+    staleCalls()
+        .changes(keys, after + 1, false)
+        .next(0, callback(batch -> ledger.defer(after, () -> check.accept(batch)), _ -> {}));
+  }
+
+  private HistoryCalls staleCalls() {
+    HistorySender stale =
+        (request, done) -> calls.sender().submit(request.staleCopyOfHistory(null), done);
+    return new HistoryCalls(stale, calls.keyspace());
   }
 
   private void checkRead(MvccChecker.Baseline baseline, RangeQuery query, RangeResult result) {

@@ -45,7 +45,8 @@ final class MvccWorkloadClient extends MvccSimClient {
       case 0 -> checked.status();
       case 1 -> checked.range(generator.query(0));
       case 2 -> checked.staleRange(generator.query(0));
-      case 3, 4, 5, 6 -> checked.range(generator.query(generator.revision(ledger)));
+      case 3 -> checked.staleChanges(generator.query(0).keys(), generator.revision(ledger));
+      case 4, 5, 6 -> checked.range(generator.query(generator.revision(ledger)));
       case 7, 8, 9, 10 -> useLease(ledger, new CheckedLeaseCalls(checked));
       default -> checked.run(generator.transaction(ledger));
     }
