@@ -1,7 +1,7 @@
 package io.apexkv.bench;
 
 import io.apexkv.bench.etcd.ConfigMaps;
-import io.apexkv.bench.rivals.ApexEtcdEndpoint;
+import io.apexkv.bench.etcd.GoClient;
 import io.apexkv.bench.rivals.KubeApiServer;
 import io.apexkv.bench.rivals.Rival;
 import io.apexkv.console.command.ByteSize;
@@ -10,6 +10,7 @@ import io.apexkv.console.command.OptionRange;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.shell.Durations;
 import io.apexkv.console.text.Amounts;
+import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +26,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "etcd",
     description = {
-      "Compares the etcd endpoint in front of three nodes with three nodes of etcd,"
+      "Compares three members of 'apex as-etcd' with three members of etcd,"
           + " through the same clients.",
       "It starts its own servers and removes them afterwards. The part 'history' needs no etcd: it"
           + " writes a history beyond memory, kills all nodes, reads the past, and compacts it."
@@ -43,14 +44,14 @@ final class EtcdBenchCommand extends FigureCommand {
 
   /** The parts, in execution order. Puts come late, because they leave a long history. */
   private static final List<String> COMPARED =
-      List.of("get", "watch", "list", KUBERNETES, "put", TXN);
+      List.of("idle", "get", "watch", "list", KUBERNETES, "put", TXN);
 
   @Parameters(
       paramLabel = "PART",
       arity = "0..*",
       description =
-          "get, watch, list, kubernetes, put, txn or history. Default: all but history; kubernetes"
-              + " only if kube-apiserver is on the PATH.")
+          "idle, get, watch, list, kubernetes, put, txn or history. Default: all but history;"
+              + " kubernetes only if kube-apiserver is on the PATH.")
   private List<String> parts = new ArrayList<>();
 
   @Option(
@@ -106,6 +107,14 @@ final class EtcdBenchCommand extends FigureCommand {
           "Nodes for the part 'history'. Each stores all data. Default: ${DEFAULT-VALUE}.")
   private int historyNodes;
 
+  @Option(
+      names = "--go-client",
+      paramLabel = "FILE",
+      description =
+          "Sends the load through etcd's Go client: the program that 'go build' makes in"
+              + " runtime/etcd/conformance/load. Default: the built-in clients.")
+  private @Nullable Path goClient;
+
   @Override
   void measure(Path dataDir, Consumer<String> progress) throws IOException, InterruptedException {
     OptionRange.require("--seconds", seconds, 1, 600);
@@ -113,6 +122,11 @@ final class EtcdBenchCommand extends FigureCommand {
     OptionRange.require("--watchers", watchers, 1, 100_000);
     OptionRange.require("--objects", objects, 1, 1_000_000);
     OptionRange.require("--history-nodes", historyNodes, 1, 9);
+    if (goClient != null && !Files.isExecutable(goClient)) {
+      throw new UserMistake(
+          "--go-client '" + goClient + "' is no program.",
+          "Run 'go build' in runtime/etcd/conformance/load.");
+    }
     List<String> compared = compared();
     if (parts.contains(HISTORY)) {
       requireFreeSpace(dataDir);
@@ -176,14 +190,20 @@ final class EtcdBenchCommand extends FigureCommand {
   private void compare(List<String> chosen, Path dataDir, Consumer<String> progress)
       throws IOException {
     ConfigMaps.keepConnections();
-    try (BenchmarkCluster cluster = new BenchmarkCluster(dataDir, 3, memoryBytes, progress);
-        Rival ours = new ApexEtcdEndpoint(dataDir, cluster.nodes().addresses());
+    try (Rival ours = Rival.apexAsEtcd(dataDir, memoryBytes);
         Rival etcd = Rival.etcd().start(dataDir)) {
       EtcdComparison both =
-          new EtcdComparison(ours, etcd, rounds, TimeUnit.SECONDS.toNanos(seconds), progress);
+          new EtcdComparison(
+              ours,
+              etcd,
+              rounds,
+              TimeUnit.SECONDS.toNanos(seconds),
+              goClient == null ? null : new GoClient(goClient),
+              progress);
       for (String part : chosen) {
         figures.addAll(
             switch (part) {
+              case "idle" -> both.idle();
               case "get" -> both.gets();
               case "watch" -> both.watchers(watchers);
               case "list" -> both.lists(keys);
@@ -191,7 +211,7 @@ final class EtcdBenchCommand extends FigureCommand {
               case TXN -> both.transactions();
               default -> both.kubernetes(dataDir, objects);
             });
-        cluster.requireRunning();
+        ours.requireRunning(0);
         etcd.requireRunning(0);
       }
     }

@@ -1,6 +1,7 @@
 package io.apexkv.bench;
 
 import io.apexkv.bench.etcd.ConfigMaps;
+import io.apexkv.bench.etcd.GoClient;
 import io.apexkv.bench.etcd.PagedListWorkload;
 import io.apexkv.bench.etcd.WatchFanOut;
 import io.apexkv.bench.load.Load;
@@ -10,22 +11,32 @@ import io.apexkv.bench.load.Target;
 import io.apexkv.bench.rivals.ConditionalWrites;
 import io.apexkv.bench.rivals.KubeApiServer;
 import io.apexkv.bench.rivals.Rival;
+import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.DoubleStream;
 
 /**
  * Benchmarks ApexKV's etcd endpoint against etcd, alternating the same workloads between them.
  *
  * @param turnNanos the duration of one load or watch measurement
+ * @param go null for the built-in clients
  */
 record EtcdComparison(
-    Rival ours, Rival etcd, int rounds, long turnNanos, Consumer<String> progress) {
+    Rival ours,
+    Rival etcd,
+    int rounds,
+    long turnNanos,
+    @Nullable GoClient go,
+    Consumer<String> progress) {
 
   private static final String ETCD = "etcd";
   private static final int TARGET_SPEEDUP = 3;
@@ -34,15 +45,76 @@ record EtcdComparison(
   private static final int WARM_UP_TURNS = 5;
 
   private static final int LOAD_KEYS = 10_000;
+  private static final int TARGET_RSS_RATIO = 3;
+  private static final int IDLE_TURNS = 10;
 
   /** The page sizes of kube-apiserver's cache fill and of kubectl. */
   private static final List<Integer> PAGE_KEYS = List.of(10_000, 500);
 
+  /** The resident memory of the median member, after both new clusters have idled. */
+  List<Figure> idle() throws IOException {
+    progress.accept("idling");
+    ours.requireRunning(IDLE_TURNS * turnNanos);
+    return List.of(
+        new Figure.Pair(residentMib(ours), residentMib(etcd))
+            .atMost(TARGET_RSS_RATIO, "idle member's RSS", ETCD, "MiB"));
+  }
+
+  private static double residentMib(Target store) throws IOException {
+    DoubleStream.Builder all = DoubleStream.builder();
+    for (Target.Server server : store.servers()) {
+      String status = Files.readString(Path.of("/proc/" + server.pid() + "/status"));
+      all.add(Long.parseLong(status.replaceFirst("(?s).*VmRSS:\\s*(\\d+).*", "$1")) / 1024.0);
+    }
+    return Figure.Pair.median(all.build().toArray());
+  }
+
+  /** The turns of both stores with the Go client. */
+  private record GoTurns(List<GoClient.Turn> ours, List<GoClient.Turn> etcd) {
+    Figure.Pair medians(ToDoubleFunction<GoClient.Turn> field) {
+      return new Figure.Pair(
+          Figure.Pair.median(ours.stream().mapToDouble(field).toArray()),
+          Figure.Pair.median(etcd.stream().mapToDouble(field).toArray()));
+    }
+  }
+
+  private GoTurns goTurns(String workload, int size, int pageKeys, int warmUpTurns)
+      throws IOException {
+    GoClient client = Objects.requireNonNull(go);
+    client.run(ours, workload, size, pageKeys, warmUpTurns * turnNanos);
+    GoTurns turns = new GoTurns(new ArrayList<>(), new ArrayList<>());
+    for (int round = 0; round < rounds; round++) {
+      turns.ours.add(client.run(ours, workload, size, pageKeys, turnNanos));
+      turns.etcd.add(client.run(etcd, workload, size, pageKeys, turnNanos));
+    }
+    return turns;
+  }
+
+  private List<Figure> goRates(String name, String workload) throws IOException {
+    progress.accept(name);
+    GoTurns turns = goTurns(workload, LOAD_KEYS, 0, 2 * WARM_UP_TURNS);
+    return List.of(
+        turns.medians(GoClient.Turn::perSecond).atLeast(TARGET_SPEEDUP, name, ETCD, "/s"),
+        turns.medians(GoClient.Turn::p99Millis).atMost(1, name + ", p99", ETCD, "ms"),
+        turns
+            .medians(GoClient.Turn::serverMicros)
+            .atMost(Figure.NO_TARGET, name + ", members' CPU", ETCD, "us"),
+        turns
+            .medians(GoClient.Turn::clientMicros)
+            .atMost(Figure.NO_TARGET, name + ", client's CPU", ETCD, "us"));
+  }
+
   List<Figure> puts() throws IOException {
+    if (go != null) {
+      return goRates("put", "put");
+    }
     return rateAndP99("put", load(256, 0), ours, etcd);
   }
 
   List<Figure> transactions() throws IOException {
+    if (go != null) {
+      return goRates("txn of 4 KiB", "txn");
+    }
     return rateAndP99(
         "txn of 4 KiB",
         load(4096, 0),
@@ -51,6 +123,9 @@ record EtcdComparison(
   }
 
   List<Figure> gets() throws IOException {
+    if (go != null) {
+      return goRates("get", "get");
+    }
     Load gets = load(256, 100);
     for (Target store : List.of(ours, etcd)) {
       String failed = LoadRun.fill(store, gets, progress);
@@ -101,9 +176,11 @@ record EtcdComparison(
       for (int pageKeys : PAGE_KEYS) {
         String name = "list, pages of " + Figure.amount(pageKeys);
         progress.accept(name);
-        figures.add(
-            afterWarmUp(() -> our.millis(pageKeys), () -> their.millis(pageKeys))
-                .atMost(1, name, ETCD, "ms"));
+        Figure.Pair millis =
+            go == null
+                ? afterWarmUp(() -> our.millis(pageKeys), () -> their.millis(pageKeys))
+                : goTurns("list", keys, pageKeys, 2).medians(GoClient.Turn::medianMillis);
+        figures.add(millis.atMost(1, name, ETCD, "ms"));
       }
     }
     return figures;
@@ -112,6 +189,12 @@ record EtcdComparison(
   List<Figure> watchers(int count) throws IOException {
     String name = String.format(Locale.ROOT, "event to %,d watchers", count);
     progress.accept(name);
+    if (go != null) {
+      return List.of(
+          goTurns("watch", count, 0, WARM_UP_TURNS)
+              .medians(GoClient.Turn::medianMillis)
+              .atMost(1, name, ETCD, "ms"));
+    }
     try (WatchFanOut our = new WatchFanOut(ours, count);
         WatchFanOut their = new WatchFanOut(etcd, count)) {
       return List.of(

@@ -12,9 +12,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 
-/** Three nodes of etcd; the load goes to the leader. */
+/** Three members with etcd's flags; the load goes to the leader. */
 final class Etcd extends ReplicatedRival {
 
   static final String PROGRAM = "etcd";
@@ -22,8 +21,11 @@ final class Etcd extends ReplicatedRival {
   /** Null without TLS. */
   private final @Nullable CertFolder certificates;
 
-  private Etcd(Path parent, boolean hasTls) throws IOException {
+  private final List<String> program;
+
+  Etcd(Path parent, List<String> program, boolean hasTls) throws IOException {
     super(parent, PROGRAM);
+    this.program = program;
 
     certificates = hasTls ? new CertFolder(programs.directory().resolve("tls")) : null;
     if (certificates != null) {
@@ -45,7 +47,6 @@ final class Etcd extends ReplicatedRival {
     List<String> words =
         new ArrayList<>(
             List.of(
-                Objects.requireNonNull(Programs.find(PROGRAM)).toString(),
                 "--name=n" + node,
                 "--data-dir=" + programs.directory().resolve("n" + node),
                 "--listen-client-urls=" + url(clientPorts.get(node)),
@@ -63,6 +64,7 @@ final class Etcd extends ReplicatedRival {
       words.add("--key-file=" + certificates.key(CertFolder.NODE));
       words.add("--peer-auto-tls");
     }
+    words.addAll(0, program);
     return words;
   }
 
@@ -99,7 +101,7 @@ final class Etcd extends ReplicatedRival {
         PROGRAM,
         "three nodes, synced, linearizable reads, gRPC to the leader" + (hasTls ? ", TLS" : ""),
         Programs.find(PROGRAM) == null ? PROGRAM + " (apt install etcd-server)" : null,
-        directory -> new Etcd(directory, hasTls).started());
+        directory -> new Etcd(directory, List.of("" + Programs.find(PROGRAM)), hasTls).started());
   }
 
   static @Nullable String unfit(Load load) {

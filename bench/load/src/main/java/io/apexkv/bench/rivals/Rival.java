@@ -2,9 +2,11 @@ package io.apexkv.bench.rivals;
 
 import io.apexkv.bench.load.Load;
 import io.apexkv.bench.load.Target;
+import io.apexkv.console.shell.Subprocess;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Another system, started for a comparison and ended after it. */
@@ -51,6 +53,19 @@ public interface Rival extends Target, AutoCloseable {
   /** Three nodes. */
   static Kind etcd() {
     return Etcd.kind(false);
+  }
+
+  /** Starts three members of {@code apex as-etcd}, with the flags that {@link #etcd} gets. */
+  static Rival apexAsEtcd(Path parent, long memoryBytes) throws IOException {
+    List<String> program = new ArrayList<>(List.of("env", "APEX_NODE_MEMORY=" + memoryBytes));
+    String launcher = System.getProperty("apex.program");
+    program.addAll(
+        launcher == null
+            ? List.of(
+                Subprocess.JAVA, "-cp", System.getProperty("java.class.path"), "io.apexkv.cli.Main")
+            : List.of(Path.of(launcher).toAbsolutePath().toString()));
+    program.add("as-etcd");
+    return new Etcd(parent, program, false).started();
   }
 
   /** For clients, and between its nodes. */

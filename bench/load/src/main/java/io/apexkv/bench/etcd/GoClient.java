@@ -1,0 +1,47 @@
+package io.apexkv.bench.etcd;
+
+import io.apexkv.bench.load.Target;
+import io.apexkv.console.shell.Subprocess;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Runs workloads through etcd's Go client: the program in {@code runtime/etcd/conformance/load}.
+ */
+public record GoClient(Path program) {
+  /** One timed run. The CPU times are per operation. */
+  public record Turn(
+      double perSecond,
+      double medianMillis,
+      double p99Millis,
+      double clientMicros,
+      double serverMicros) {}
+
+  /**
+   * @param size the number of keys or watchers
+   * @param pageKeys the page size of a list
+   */
+  public Turn run(Target store, String workload, int size, int pageKeys, long nanos)
+      throws IOException {
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                program.toAbsolutePath().toString(),
+                "-endpoint=127.0.0.1:" + store.address(0).getPort(),
+                "-workload=" + workload,
+                "-size=" + size,
+                "-page=" + pageKeys,
+                "-time=" + nanos + "ns"));
+    store.servers().forEach(server -> command.add(Long.toString(server.pid())));
+    Subprocess run = Subprocess.run(command);
+    if (!run.succeeded() || !run.output().matches("([\\d.]+ ){4}[\\d.]+")) {
+      throw new IOException("the Go client has failed: " + run.output());
+    }
+    double[] numbers =
+        Stream.of(run.output().split(" ")).mapToDouble(Double::parseDouble).toArray();
+    return new Turn(numbers[0], numbers[1], numbers[2], numbers[3], numbers[4]);
+  }
+}
