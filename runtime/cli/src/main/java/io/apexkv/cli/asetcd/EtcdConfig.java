@@ -88,7 +88,7 @@ record EtcdConfig(EtcdFlags flags) {
     if (files == null) {
       return ServerTls.NONE;
     }
-    ServerTls tls = new ServerTls(files.read());
+    ServerTls tls = new ServerTls(files.read(), !flags.isSet("peer-skip-client-san-verification"));
     files.watch(tls);
     return tls;
   }
@@ -123,8 +123,8 @@ record EtcdConfig(EtcdFlags flags) {
         listeners,
         progressInterval(),
         new AutoCompactionFlags(
-                flags.get("auto-compaction-mode", "periodic"),
-                flags.get("auto-compaction-retention", "0"))
+                flags.get("auto-compaction-mode", AutoCompactionFlags.DEFAULT.mode()),
+                flags.get("auto-compaction-retention", AutoCompactionFlags.DEFAULT.amount()))
             .retention(),
         number("max-txn-ops", EtcdServices.DEFAULT_MAX_TXN_OPS),
         /* ownsCluster= */ true,

@@ -25,6 +25,7 @@ final class EtcdFlags {
           initial-cluster-state cert-file key-file trusted-ca-file client-cert-auth peer-cert-file
           peer-key-file peer-trusted-ca-file peer-client-cert-auth election-timeout log-level
           auto-compaction-mode auto-compaction-retention watch-progress-notify-interval max-txn-ops
+          peer-skip-client-san-verification
           """);
 
   /** Ignoring these weakens no protection. */

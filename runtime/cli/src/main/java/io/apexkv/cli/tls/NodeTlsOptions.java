@@ -82,7 +82,7 @@ public final class NodeTlsOptions {
     }
   }
 
-  /** The same files for the node's etcd endpoint; null without a certificate. */
+  /** The TLS settings of the node's etcd endpoint; null without a certificate. */
   public @Nullable EndpointTls openForEndpoint() {
     return certificate == null ? null : new EndpointTls(files());
   }

@@ -34,7 +34,7 @@ final class Newcomer implements ConnectionRole {
   public void deliver(Inputs kernel, long nowNanos) {
     if (tls.isOn() && !link.hasTls() && link.in.size() > 0 && firstByte() == ServerTls.FIRST_BYTE) {
       sinceNanos = nowNanos;
-      link.acceptTls(tls.accepting());
+      link.acceptTls(tls.accepting(link.caller().address()));
     }
     if (link.session() != null) {
       link.identify();

@@ -48,6 +48,7 @@ public final class ServerTls {
   private final @Nullable PeerTlsIdentity cluster;
   private final TlsMode clients;
   private final boolean checksClients;
+  private final boolean checksPeerAddresses;
   private final LongAdder plainClients = new LongAdder();
   private final CertificateInventory inventory = new CertificateInventory();
 
@@ -72,15 +73,16 @@ public final class ServerTls {
     this.peers = peers;
     this.cluster = cluster;
     this.clients = clients;
+    checksPeerAddresses = false;
     checksClients = certificate != null && !certificate.clientCas().isEmpty();
     current = cluster == null && certificate == null ? null : currentOf(certificate);
   }
 
   /**
-   * Mutual TLS without a cluster key, as between etcd's peers: every certificate of the client CAs
-   * identifies a server.
+   * Mutual TLS without a cluster key, as between etcd's peers. It admits only servers: see {@link
+   * PeerTrustManager}.
    */
-  public ServerTls(NodeCertificate peerCertificate) {
+  public ServerTls(NodeCertificate peerCertificate, boolean checksPeerAddresses) {
     if (peerCertificate.clientCas().isEmpty()) {
       throw new IllegalArgumentException("peer certificates need a CA");
     }
@@ -88,6 +90,7 @@ public final class ServerTls {
     cluster = null;
     clients = TlsMode.REQUIRE;
     checksClients = true;
+    this.checksPeerAddresses = checksPeerAddresses;
     current = currentOf(peerCertificate);
   }
 
@@ -102,20 +105,25 @@ public final class ServerTls {
   }
 
   private Current currentOf(@Nullable NodeCertificate certificate) {
+    PeerTrustManager peerTrust =
+        certificate != null && usesPeerCertificates()
+            ? new PeerTrustManager(certificate, checksPeerAddresses)
+            : null;
     SSLContext context =
         TlsContexts.of(
             new SniKeyManager(
                 certificate == null ? null : certificate.identity(),
                 cluster == null ? null : cluster.presented()),
-            new InboundTrustManager(
-                cluster, certificate == null ? List.of() : certificate.clientCas(), inventory));
+            peerTrust != null
+                ? peerTrust
+                : new InboundTrustManager(
+                    cluster, certificate == null ? List.of() : certificate.clientCas(), inventory));
     context.getServerSessionContext().setSessionCacheSize(MAX_CACHED_SESSIONS);
-    if (certificate != null && usesPeerCertificates()) {
+    if (certificate != null && peerTrust != null) {
       return new Current(
           certificate,
           context,
-          TlsContexts.of(
-              TlsContexts.presenting(certificate.identity()), new PeerTrustManager(certificate)));
+          TlsContexts.of(TlsContexts.presenting(certificate.identity()), peerTrust));
     }
     return new Current(certificate, context, cluster == null ? null : cluster.dialling());
   }
@@ -186,8 +194,8 @@ public final class ServerTls {
   }
 
   /** A server engine for a connection that began with {@link #FIRST_BYTE}. */
-  public SSLEngine accepting() {
-    SSLEngine engine = Objects.requireNonNull(current).context().createSSLEngine();
+  public SSLEngine accepting(InetAddress caller) {
+    SSLEngine engine = context().createSSLEngine(caller.getHostAddress(), -1);
     engine.setUseClientMode(false);
     engine.setSSLParameters(ofServer(engine.getSSLParameters()));
     return engine;
@@ -243,6 +251,9 @@ public final class ServerTls {
       return clients == TlsMode.REQUIRE
           ? Optional.of(ErrorWord.sentence(ErrorCause.TLS_REQUIRED.message()))
           : Optional.empty();
+    }
+    if (usesPeerCertificates()) {
+      return peerRejection(session);
     }
     if (!requiresAuthentication() || isServer(session)) {
       return Optional.empty();
