@@ -44,7 +44,12 @@ class TlsPulseTest {
       SendQueue out = new SendQueue(holder, pool);
       ByteBuffer[] gathered = new ByteBuffer[16];
       TlsStream tls =
-          new TlsStream(keys.ofNode().accepting(), channel, new TlsScratch(), holder, pool);
+          new TlsStream(
+              keys.ofNode().accepting(InetAddress.getLoopbackAddress()),
+              channel,
+              new TlsScratch(),
+              holder,
+              pool);
       while (!tls.isEstablished()) {
         if (tls.isComputing()) {
           tls.compute();

@@ -169,6 +169,7 @@ record GatewayRoutes(Gateway gateway, EtcdCaller caller, GatewayResponse answer)
       case "cluster/member/list" -> "MemberList";
       case "cluster/member/add" -> "MemberAdd";
       case "cluster/member/promote" -> "MemberPromote";
+      case "cluster/member/update" -> "MemberUpdate";
       case "cluster/member/remove" -> "MemberRemove";
       case "maintenance/snapshot" -> "Snapshot";
       case "maintenance/hashkv" -> "HashKV";

@@ -37,6 +37,10 @@ public record ClusterMember(
     return new ClusterMember(id, server, next, name, peerUrl, clientUrls);
   }
 
+  ClusterMember at(String url) {
+    return new ClusterMember(id, server, state, name, url, clientUrls);
+  }
+
   ClusterMember on(ServerRow row, String scheme) {
     return new ClusterMember(id, row.id(), state, name, scheme + row.address(), clientUrls);
   }

@@ -10,6 +10,7 @@ import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.etcd.link.ClusterLink;
 import io.apexkv.etcd.link.OutageLogger;
+import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.map.MapReport;
 import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.wire.RevisionKeys;
@@ -82,6 +83,7 @@ public final class LocalMember implements AutoCloseable {
     } catch (FailedException missing) { // not always, because a full store refuses the write
       store.keyspace().create();
     }
+    requireVoteAtFirstStart();
     id =
         update(this::publish)
             .ofServer(settings.server)
@@ -107,6 +109,19 @@ public final class LocalMember implements AutoCloseable {
         errors.note(String.valueOf(unavailable.getMessage()));
         Thread.sleep(ClusterLink.POLL_INTERVAL);
       }
+    }
+  }
+
+  /** A new voter stays "unstarted", with its ports closed, until writes count on its disk. */
+  private void requireVoteAtFirstStart() throws IOException {
+    MemberTable table = mergeWithLeadersMap(read().join());
+    boolean isNewVoter =
+        table
+            .ofServer(settings.server)
+            .filter(own -> own.name().isEmpty() && own.state() == ClusterMember.State.VOTER)
+            .isPresent();
+    if (settings.ownsCluster && isNewVoter && !table.votes(settings.server)) {
+      throw new IOException("this member is catching up, and has no vote yet");
     }
   }
 
@@ -184,6 +199,10 @@ public final class LocalMember implements AutoCloseable {
     return merge(call(leader.id(), leader.address(), NodeConnection::map), leader.id(), version);
   }
 
+  void changeMap(MapChange change) {
+    new MapClient(List.of(settings.address), NODE_TIMEOUT).change(change);
+  }
+
   /** Sends a request to a server, on a new connection. */
   <T> T call(int server, String address, AdminClient.Request<T> request) throws IOException {
     return AdminClient.of(server == settings.server ? settings.address : address, NODE_TIMEOUT)
@@ -206,10 +225,19 @@ public final class LocalMember implements AutoCloseable {
                     BinaryOperator.maxBy(Comparator.comparingLong(MemberStore.Version::revision))));
   }
 
+  /** An exception must not end the repetitions. */
   private void repeat(Runnable task) {
+    Runnable guarded =
+        () -> {
+          try {
+            task.run();
+          } catch (RuntimeException failed) {
+            LOG.warn("the member's poll has failed, and is repeated: {}", failed.toString());
+          }
+        };
     var _ =
         threads.scheduleWithFixedDelay(
-            task, 0, ClusterLink.POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+            guarded, 0, ClusterLink.POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   private synchronized void pollNode() {
@@ -228,9 +256,7 @@ public final class LocalMember implements AutoCloseable {
       if (table().mustStop(settings.server)) {
         onRemoval.run();
       } else if (settings.ownsCluster && isLeader() && !table().pendingChanges().isEmpty()) {
-        mergeWithLeadersMap(current)
-            .pendingChanges()
-            .forEach(new MapClient(List.of(settings.address), NODE_TIMEOUT)::change);
+        mergeWithLeadersMap(current).pendingChanges().forEach(this::changeMap);
       }
     } catch (IOException | CompletionException | UserMistake failed) {
       LOG.info("will check the membership again: {}", failed.getMessage());

@@ -5,13 +5,14 @@ import io.apexkv.admin.NodeConnection;
 import io.apexkv.client.ApexException;
 import io.apexkv.client.core.Address;
 import io.apexkv.client.core.ClusterDescription;
+import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.shell.Deadline;
 import io.apexkv.etcd.link.ClusterLink;
 import io.apexkv.etcd.member.ClusterMember.State;
 import io.apexkv.kernel.CorruptRange;
 import io.apexkv.kernel.RepairReport;
+import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.wire.ClientCommand;
-import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.RevisionKeys;
 import io.apexkv.server.node.RemovalMarker;
@@ -37,12 +38,7 @@ public record MemberAdmin(LocalMember local) {
 
   /** Announces a member. It gets its server when it {@linkplain MemberJoin joins}. */
   public ClusterMember add(List<String> peerUrls, boolean isLearner) {
-    String scheme = local.settings().scheme();
-    String url = peerUrls.size() == 1 ? peerUrls.getFirst() : "";
-    if (!url.matches(scheme + "[\\w.:\\[\\]-]{3,255}")
-        || Address.problem(url.substring(scheme.length())) != null) {
-      throw MemberTable.error(Status.INVALID_ARGUMENT, "given member URLs are invalid");
-    }
+    String url = validUrl(peerUrls);
     ClusterMember added =
         new ClusterMember(
             ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE),
@@ -53,6 +49,38 @@ public record MemberAdmin(LocalMember local) {
             List.of());
     update(table -> table.add(added));
     return added;
+  }
+
+  private String validUrl(List<String> peerUrls) {
+    String scheme = local.settings().scheme();
+    String url = peerUrls.size() == 1 ? peerUrls.getFirst() : "";
+    if (!url.matches(scheme + "[\\w.:\\[\\]-]{3,255}")
+        || Address.problem(url.substring(scheme.length())) != null) {
+      throw MemberTable.error(Status.INVALID_ARGUMENT, "given member URLs are invalid");
+    }
+    return url;
+  }
+
+  /** Changes a member's peer URL. Once the member has joined, that URL is in the cluster map. */
+  public void move(long id, List<String> peerUrls) {
+    String url = validUrl(peerUrls);
+    update(
+        table -> {
+          ClusterMember moved = table.member(id).at(url);
+          table.requireOwnAddress(moved);
+          if (moved.server() == 0) {
+            return table.with(moved);
+          }
+          try {
+            local.changeMap(new MapChange.Move(moved.server(), moved.address()));
+          } catch (UserMistake failed) {
+            throw Status.FAILED_PRECONDITION
+                .withDescription("apexkv: " + failed.getMessage())
+                .asRuntimeException();
+          }
+          return table;
+        });
+    await(() -> local.table().member(id).peerUrl().equals(url));
   }
 
   /** Returns when the member can be shut down safely. */
@@ -66,6 +94,7 @@ public record MemberAdmin(LocalMember local) {
     return RemovalMarker.isIn(local.settings().directory());
   }
 
+  /** Returns when the member counts in the quorum. */
   public void promote(long id) {
     update(
         table -> {
@@ -81,6 +110,7 @@ public record MemberAdmin(LocalMember local) {
           }
           return table.with(member.with(State.VOTER));
         });
+    await(() -> local.table().votes(local.table().member(id).server()));
   }
 
   private boolean isCaughtUp(ClusterMember member) {
@@ -102,9 +132,7 @@ public record MemberAdmin(LocalMember local) {
             .mapToInt(ClusterMember::server)
             .findAny()
             .orElse(0);
-    Configuration.Row replica =
-        table.map().assignment(RevisionKeys.GROUP).reported().onServer(target);
-    if (replica == null || !replica.votes()) {
+    if (!table.votes(target)) {
       throw MemberTable.error(Status.FAILED_PRECONDITION, "bad leader transferee");
     }
     AdminClient node = AdminClient.of(local.settings().address(), LocalMember.NODE_TIMEOUT);

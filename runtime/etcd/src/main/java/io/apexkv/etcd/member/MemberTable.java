@@ -7,6 +7,9 @@ import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.LostMajority;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.map.ServerRow;
+import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.Configuration;
+import io.apexkv.kernel.wire.RevisionKeys;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.ArrayList;
@@ -20,9 +23,9 @@ import java.util.Set;
  * The stored members, merged with a cluster map, and the rules for changing them. Rejections are
  * thrown as etcd's errors.
  *
- * <p>Raft groups here have an odd number of voters. Shrinking three voters to two would leave one
- * voter, and so one copy of each acknowledged write. So such a member stops instead, and keeps its
- * place until it has a successor. The quorum is then the same as in etcd.
+ * <p>The quorum is always etcd's. When a cluster grows to an even size, the policy's minimum of
+ * voters gives the last member a vote. When it shrinks to an even size, the removed member stops,
+ * and keeps its place until it has a successor.
  *
  * @param live the servers that the reporting node is connected to, and that node
  * @param rows includes removed members whose servers are still in the map
@@ -71,10 +74,15 @@ public record MemberTable(ClusterMap map, Set<Integer> live, List<ClusterMember>
         .orElseThrow(() -> error(Status.NOT_FOUND, "member not found"));
   }
 
-  MemberTable add(ClusterMember added) {
-    if (members().stream().anyMatch(row -> row.address().equals(added.address()))) {
+  void requireOwnAddress(ClusterMember member) {
+    if (members().stream()
+        .anyMatch(row -> row.id() != member.id() && row.address().equals(member.address()))) {
       throw error(Status.FAILED_PRECONDITION, "Peer URLs already exists");
     }
+  }
+
+  MemberTable add(ClusterMember added) {
+    requireOwnAddress(added);
     if (members().size() >= ClusterMap.Policy.MAX_COPIES) {
       throw Status.FAILED_PRECONDITION
           .withDescription(
@@ -124,12 +132,9 @@ public record MemberTable(ClusterMap map, Set<Integer> live, List<ClusterMember>
   /** The changes that the map still needs, so that all members and no others have a replica. */
   List<MapChange> pendingChanges() {
     List<MapChange> changes = new ArrayList<>();
-    int size = Math.min(joined().size(), ClusterMap.Policy.MAX_COPIES);
-    int copies = map.policy().copies();
-    if (copies < size
-        || (copies > (size | 1) && rows.stream().anyMatch(ClusterMember::isRemoved))) {
-      changes.add(
-          new MapChange.SetPolicy(new ClusterMap.Policy(size | 1, map.policy().deadAfterMillis())));
+    ClusterMap.Policy policy = wantedPolicy();
+    if (!policy.equals(map.policy())) {
+      changes.add(new MapChange.SetPolicy(policy));
     }
     for (ClusterMember row : rows) {
       ServerRow server = map.server(row.server());
@@ -142,6 +147,29 @@ public record MemberTable(ClusterMap map, Set<Integer> live, List<ClusterMember>
       }
     }
     return changes;
+  }
+
+  private ClusterMap.Policy wantedPolicy() {
+    int size = Math.min(joined().size(), ClusterMap.Policy.MAX_COPIES);
+    int copies = map.policy().copies();
+    if (copies < size
+        || (copies > (size | 1) && rows.stream().anyMatch(ClusterMember::isRemoved))) {
+      copies = size | 1;
+    }
+    int voters =
+        (int)
+            members().stream()
+                .filter(row -> row.server() != 0 && row.state() == State.VOTER)
+                .count();
+    // All founders vote anyway, and a changed map would start to move leaders.
+    boolean setsVoters = map.level() >= ClusterLevel.THREE && !map.isAsFounded();
+    return new ClusterMap.Policy(copies, map.policy().deadAfterMillis(), setsVoters ? voters : 0);
+  }
+
+  /** Whether a server counts in the quorum of etcd's keys. */
+  public boolean votes(int server) {
+    Configuration.Row replica = map.assignment(RevisionKeys.GROUP).reported().onServer(server);
+    return replica != null && replica.votes();
   }
 
   /** Whether the cluster may lose its quorum if this removed member is shut down now. */

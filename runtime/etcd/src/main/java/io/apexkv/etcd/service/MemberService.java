@@ -21,6 +21,8 @@ import io.etcd.jetcd.api.MemberPromoteRequest;
 import io.etcd.jetcd.api.MemberPromoteResponse;
 import io.etcd.jetcd.api.MemberRemoveRequest;
 import io.etcd.jetcd.api.MemberRemoveResponse;
+import io.etcd.jetcd.api.MemberUpdateRequest;
+import io.etcd.jetcd.api.MemberUpdateResponse;
 import io.etcd.jetcd.api.MoveLeaderRequest;
 import io.etcd.jetcd.api.MoveLeaderResponse;
 import io.etcd.jetcd.api.StatusRequest;
@@ -52,6 +54,7 @@ final class MemberService {
     services.add(ClusterGrpc.getMemberListMethod(), this::list);
     services.add(ClusterGrpc.getMemberAddMethod(), this::add);
     services.add(ClusterGrpc.getMemberPromoteMethod(), this::promote);
+    services.add(ClusterGrpc.getMemberUpdateMethod(), this::update);
     services.add(ClusterGrpc.getMemberRemoveMethod(), this::remove);
   }
 
@@ -71,7 +74,7 @@ final class MemberService {
                       .setIsLearner(
                           table
                               .ofServer(local.settings().server())
-                              .filter(MemberService::isLearner)
+                              .filter(this::isLearner)
                               .isPresent())
                       .build();
                 }));
@@ -148,6 +151,19 @@ final class MemberService {
                     .build()));
   }
 
+  private void update(MemberUpdateRequest request, EtcdCall<MemberUpdateResponse> call) {
+    requireOwner(call);
+    call.after(
+        CompletableFuture.runAsync(
+            () -> admin.move(request.getID(), request.getPeerURLsList()), changes),
+        _ ->
+            call.answer(
+                MemberUpdateResponse.newBuilder()
+                    .setHeader(call.header(0))
+                    .addAllMembers(messages(local.table()))
+                    .build()));
+  }
+
   private void remove(MemberRemoveRequest request, EtcdCall<MemberRemoveResponse> call) {
     requireOwner(call);
     call.after(
@@ -168,11 +184,11 @@ final class MemberService {
             "apexkv: change this cluster's members with 'apex server'"));
   }
 
-  private static List<Member> messages(MemberTable table) {
-    return table.members().stream().map(MemberService::message).toList();
+  private List<Member> messages(MemberTable table) {
+    return table.members().stream().map(this::message).toList();
   }
 
-  private static Member message(ClusterMember member) {
+  private Member message(ClusterMember member) {
     return Member.newBuilder()
         .setID(member.id())
         .setName(member.name())
@@ -182,7 +198,11 @@ final class MemberService {
         .build();
   }
 
-  private static boolean isLearner(ClusterMember member) {
-    return member.state() == ClusterMember.State.LEARNER;
+  /** A promoted member stays a learner until it has its vote. */
+  private boolean isLearner(ClusterMember member) {
+    return member.state() == ClusterMember.State.LEARNER
+        || (local.settings().ownsCluster()
+            && !member.name().isEmpty()
+            && !local.table().votes(member.server()));
   }
 }

@@ -6,6 +6,9 @@ import io.apexkv.client.core.Outcome;
 import io.apexkv.client.history.HistorySender;
 import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.kernel.wire.RevisionAnswer;
+import io.apexkv.kernel.wire.RevisionClause;
+import io.apexkv.kernel.wire.RevisionRequest;
+import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -29,6 +32,10 @@ final class SerializableReads {
   }
 
   void submit(ClientRequest request, Completion completion) {
+    if (RevisionRequest.needsLeader(request.historyPayload(), 0)) {
+      sender.submit(request, completion);
+      return;
+    }
     if (isLeaderSilent) {
       readReplica(request, completion);
       return;
@@ -52,14 +59,24 @@ final class SerializableReads {
     }
   }
 
-  /** A replica may lack the revision of an earlier page. The client should then retry. */
+  /** A replica may lack the revision of an earlier page or event. The caller should then retry. */
   private void readReplica(ClientRequest request, Completion completion) {
     sender.submit(
         request.staleCopyOfHistory(replica.get()),
         outcome ->
             completion.completed(
-                outcome instanceof Outcome.Value page && page.bytes()[0] == RevisionAnswer.FUTURE
+                outcome instanceof Outcome.Value page
+                        && isBehind(request, ByteBuffer.wrap(page.bytes()))
                     ? new Outcome.Failed(ErrorWord.NO_LEADER + ": the replica is behind")
                     : outcome));
+  }
+
+  private static boolean isBehind(ClientRequest request, ByteBuffer page) {
+    ByteBuffer payload = request.historyPayload();
+    RevisionRequest read = new RevisionRequest();
+    return page.get(0) == RevisionAnswer.FUTURE
+        || (read.set(payload, 0, payload.capacity())
+            && read.clause().kind() == RevisionClause.CHANGES
+            && page.getLong(RevisionAnswer.REVISION_AT) < read.clause().number());
   }
 }

@@ -4,6 +4,7 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Completion;
 import io.apexkv.client.core.Outcome;
+import io.apexkv.client.core.ReadFrom;
 import io.apexkv.client.core.SubmittedRequest;
 import io.apexkv.client.history.HistoryCalls;
 import io.apexkv.client.history.HistorySender;
@@ -29,6 +30,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * The state that all etcd RPCs share: memory budget, watch hub, authorizers and leader status. Each
@@ -65,6 +67,9 @@ final class ServiceContext {
   /** Null if all reads are linearizable. */
   final @Nullable SerializableReads serializableReads;
 
+  /** Lets watches start and catch up without a leader; null if all reads are linearizable. */
+  private final @Nullable SerializableReads watchReads;
+
   /** The calls that may run indefinitely, each with its last checked permissions. */
   private final Map<EtcdCall<?>, Permissions> longLivedCalls = new LinkedHashMap<>();
 
@@ -97,11 +102,11 @@ final class ServiceContext {
       MemberDirectory members,
       @Nullable LocalMember local) {
     this.local = local;
+    Supplier<String> replica = local == null ? link::lastResponder : local.settings()::address;
     serializableReads =
-        settings.allowsStaleReads()
-            ? new SerializableReads(
-                this::send, local == null ? link::lastResponder : local.settings()::address)
-            : null;
+        settings.allowsStaleReads() ? new SerializableReads(this::send, replica) : null;
+    watchReads =
+        settings.allowsStaleReads() ? new SerializableReads(this::sendForHub, replica) : null;
     this.members = members;
     retention = settings.retention();
     this.link = link;
@@ -269,15 +274,17 @@ final class ServiceContext {
   }
 
   private WatchHub newHub() {
-    HistorySender sender =
-        (request, completion) ->
-            link.watchSender()
-                .submit(request, outcome -> later(() -> completeHubRequest(completion, outcome)));
+    HistorySender sender = watchReads == null ? this::sendForHub : watchReads::submit;
     return new WatchHub(new HistoryCalls(sender, keyspace), hubSettings);
   }
 
-  private void completeHubRequest(Completion completion, Outcome outcome) {
-    if (knowsUsers()) {
+  private void sendForHub(ClientRequest request, Completion completion) {
+    link.watchSender()
+        .submit(request, outcome -> later(() -> completeHubRequest(request, completion, outcome)));
+  }
+
+  private void completeHubRequest(ClientRequest request, Completion completion, Outcome outcome) {
+    if (knowsUsers() || request.readFrom() == ReadFrom.STALE) {
       completion.completed(outcome);
       writeThrottle.drain();
     } else {
@@ -304,7 +311,8 @@ final class ServiceContext {
     while (knowsUsers() && !heldHubResponses.isEmpty()) {
       heldHubResponses.remove().run();
     }
-    if (serializableReads != null) {
+    if (serializableReads != null && watchReads != null) {
+      watchReads.tick(silentTicks >= STALE_READ_TICKS);
       serializableReads.tick(silentTicks >= STALE_READ_TICKS);
     }
     memory.tick();

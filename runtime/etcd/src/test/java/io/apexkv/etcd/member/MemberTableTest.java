@@ -10,6 +10,7 @@ import io.apexkv.kernel.Member;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.map.ServerRow;
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.grpc.StatusRuntimeException;
 import java.util.List;
 import java.util.Set;
@@ -89,6 +90,19 @@ class MemberTableTest {
     assertEquals(List.of(), table.pendingChanges());
     assertEquals(founded(3, 1, 2, 3), table.remove(42));
     assertEquals(List.of(copies(5)), joined(table, "h:4").pendingChanges());
+  }
+
+  @Test
+  void theSecondMemberGetsAVoteWhenItIsPromoted() {
+    MemberTable two = joined(founded(1, 1).add(unstarted("h:4")), "h:4");
+    MemberTable table =
+        new MemberTable(two.map().withLevel(ClusterLevel.THREE), two.live(), two.rows());
+    assertEquals(1, minVoters(table));
+    assertEquals(2, minVoters(table.with(table.member(42).with(State.VOTER))));
+  }
+
+  private static int minVoters(MemberTable table) {
+    return ((MapChange.SetPolicy) table.pendingChanges().getFirst()).policy().minVoters();
   }
 
   @Test
