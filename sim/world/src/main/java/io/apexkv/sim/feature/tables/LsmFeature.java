@@ -35,7 +35,10 @@ public final class LsmFeature implements Feature, WorldObserver {
   private static final int SECTION = 91;
   private static final long STEP_NANOS = 50_000_000;
 
-  /** In election timeouts. An abandoned snapshot transfer pins its SSTables for 32. */
+  /**
+   * In election timeouts, from the last completed snapshot transfer. Each transfer pins its
+   * SSTables for 32, and a full follower may fetch late.
+   */
   private static final int CLEANUP_TIMEOUTS = 80;
 
   public static final FeatureKind KIND =
@@ -124,7 +127,19 @@ public final class LsmFeature implements Feature, WorldObserver {
           NAME, "a node that can spill held " + overflowChunks + " chunks beyond its memory");
     }
     long timeoutNanos = context.plan().cluster().timing().electionTimeoutNanos();
-    context.await(CLEANUP_TIMEOUTS * timeoutNanos, STEP_NANOS, this::leakedTables);
+    long transfers = -1;
+    while (transfers != world.traced(Trace.SNAPSHOT_FETCHED)) {
+      transfers = world.traced(Trace.SNAPSHOT_FETCHED);
+      awaitCleanup(CLEANUP_TIMEOUTS * timeoutNanos, transfers);
+    }
+  }
+
+  /** Returns early if another snapshot transfer completes. */
+  private void awaitCleanup(long maxNanos, long transfers) {
+    context.await(
+        maxNanos,
+        STEP_NANOS,
+        () -> world.traced(Trace.SNAPSHOT_FETCHED) == transfers ? leakedTables() : null);
   }
 
   /** Below level 2 or on a full disk, a node can't flush, and must exceed its memory limit. */
