@@ -2,6 +2,7 @@ package io.apexkv.sim.feature;
 
 import io.apexkv.kernel.FileId;
 import io.apexkv.sim.disk.SimDisk;
+import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.plan.Planner;
 import io.apexkv.sim.world.Subject;
@@ -27,8 +28,18 @@ public final class ForeignFiles {
     takenBytes = new long[world.size() + 1];
     for (int id = 1; id <= world.size(); id++) {
       Subject subject = world.node(id).subject();
-      maxBytes[id] = subject == null ? 0 : Math.max(0, subject.writableBytes() / 4 * 3);
+      long spareBytes = subject == null ? 0 : subject.writableBytes() - firstTableBytes(id);
+      maxBytes[id] = Math.max(0, spareBytes / 4 * 3);
     }
+  }
+
+  /** With its first table, a node permanently reserves three tables of an eighth of a segment. */
+  private long firstTableBytes(int id) {
+    boolean hasTables =
+        world.node(id).disk().files().stream().anyMatch(file -> file.kind() == FileId.Kind.TABLE);
+    return hasTables || !Needs.TABLES.test(world.plan())
+        ? 0
+        : 3L * world.plan().cluster().limits().walSegmentBytes() / 8;
   }
 
   /** Whether a plan with small disks has such files. */
