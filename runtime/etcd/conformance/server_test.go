@@ -1,4 +1,4 @@
-// Package conformance runs Kubernetes' storage suite on ApexKV, or on etcd as the control.
+// Package conformance runs Kubernetes' storage suite and etcd's robustness validator on ApexKV, or on etcd as the control.
 package conformance
 
 import (
@@ -11,6 +11,9 @@ import (
 	"math/rand/v2"
 	"net"
 	"os/exec"
+	"slices"
+	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -25,47 +28,87 @@ var (
 	etcdProgram = flag.String("etcd", "", "an etcd program to test instead")
 )
 
-// server is a cluster of one member on loopback.
-type server struct{ client, peer string }
+// server is one member on loopback.
+type server struct {
+	client, peer, data string
+	command            []string
+	process            *exec.Cmd
+	log                bytes.Buffer
+}
 
 // emptyServers returns a source of empty stores. A JVM starts slowly, so ApexKV is reused.
-func emptyServers(t *testing.T) func(*testing.T) server {
-	if *etcdProgram != "" {
-		return func(t *testing.T) server { return start(t, *etcdProgram) }
+func emptyServers(t *testing.T) func(*testing.T) *server {
+	start := func(t *testing.T) *server {
+		return startCluster(t, 1, "--election-timeout=150", "--heartbeat-interval=30")[0]
 	}
-	shared := start(t, *apexProgram, "as-etcd")
-	return func(t *testing.T) server {
+	if *etcdProgram != "" {
+		return start
+	}
+	shared := start(t)
+	return func(t *testing.T) *server {
 		shared.recreateKeyspace(t)
 		return shared
 	}
 }
 
-func start(t *testing.T, program string, arguments ...string) server {
-	client, peer := listen(t), listen(t)
-	s := server{client.Addr().String(), peer.Addr().String()}
-	client.Close()
-	peer.Close()
-	process := exec.Command(program, append(arguments,
-		"--data-dir="+t.TempDir(), "--watch-progress-notify-interval=1s",
-		"--election-timeout=150", "--heartbeat-interval=30",
-		"--listen-client-urls=http://"+s.client, "--advertise-client-urls=http://"+s.client,
-		"--listen-peer-urls=http://"+s.peer, "--initial-advertise-peer-urls=http://"+s.peer,
-		"--initial-cluster=default=http://"+s.peer)...)
-	var log bytes.Buffer
-	process.Stdout, process.Stderr = &log, &log
-	require.NoError(t, process.Start())
-	t.Cleanup(func() {
-		process.Process.Kill()
-		process.Wait()
-		if t.Failed() {
-			t.Log(log.String())
-		}
-	})
+func startCluster(t *testing.T, size int, flags ...string) (members []*server) {
+	program := []string{*apexProgram, "as-etcd"}
+	if *etcdProgram != "" {
+		program = []string{*etcdProgram}
+	}
+	var peers []string
+	addresses := freeAddresses(t, 2*size)
+	for i := range size {
+		members = append(members, &server{client: addresses[i], peer: addresses[size+i], data: t.TempDir()})
+		peers = append(peers, fmt.Sprintf("m%d=http://%s", i, members[i].peer))
+	}
+	for i, s := range members {
+		s.command = slices.Concat(program, flags, []string{
+			fmt.Sprint("--name=m", i), "--data-dir=" + s.data, "--watch-progress-notify-interval=1s",
+			"--listen-client-urls=http://" + s.client, "--advertise-client-urls=http://" + s.client,
+			"--listen-peer-urls=http://" + s.peer, "--initial-advertise-peer-urls=http://" + s.peer,
+			"--initial-cluster=" + strings.Join(peers, ","),
+		})
+		s.start(t)
+		t.Cleanup(func() {
+			s.kill()
+			if t.Failed() {
+				t.Log(s.log.String())
+			}
+		})
+	}
+	for _, s := range members {
+		s.awaitPort(t)
+	}
+	return members
+}
+
+func (s *server) start(t *testing.T) {
+	s.process = exec.Command(s.command[0], s.command[1:]...)
+	s.process.Stdout, s.process.Stderr = &s.log, &s.log
+	s.process.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL} // a panic skips the cleanup
+	require.NoError(t, s.process.Start())
+}
+
+func (s *server) kill() {
+	s.process.Process.Kill()
+	s.process.Wait()
+}
+
+func (s *server) awaitPort(t *testing.T) {
 	await(t, func() bool {
 		connection, err := net.Dial("tcp", s.client)
 		return err == nil && connection.Close() == nil
 	})
-	return s
+}
+
+func freeAddresses(t *testing.T, count int) (addresses []string) {
+	for range count {
+		listener := listen(t)
+		defer listener.Close()
+		addresses = append(addresses, listener.Addr().String())
+	}
+	return addresses
 }
 
 // listen avoids ephemeral ports, which the system may give away before the server binds them.
@@ -82,7 +125,7 @@ func await(t *testing.T, holds func() bool) {
 	require.Eventually(t, holds, 2*time.Minute, 20*time.Millisecond)
 }
 
-func (s server) connect(t *testing.T) *kubernetes.Client {
+func (s *server) connect(t *testing.T) *kubernetes.Client {
 	client, err := kubernetes.New(clientv3.Config{Endpoints: []string{s.client}, Logger: zap.NewNop()})
 	require.NoError(t, err)
 	t.Cleanup(func() { client.Close() })
@@ -105,7 +148,7 @@ const (
 	idBeforeName   = 32
 )
 
-func (s server) recreateKeyspace(t *testing.T) {
+func (s *server) recreateKeyspace(t *testing.T) {
 	rows := s.send(t, historyRead, listKeyspaces, 0, "")
 	name := bytes.Index(rows, []byte("\x00\x00\x00\x04etcd"))
 	s.send(t, historyWrite, dropKeyspace, uint32(binary.BigEndian.Uint64(rows[name-idBeforeName:])), "")
@@ -113,7 +156,7 @@ func (s server) recreateKeyspace(t *testing.T) {
 }
 
 // send sends one clause to the node, and returns the payload of the answer.
-func (s server) send(t *testing.T, command, kind byte, keyspace uint32, key string) []byte {
+func (s *server) send(t *testing.T, command, kind byte, keyspace uint32, key string) []byte {
 	type header struct {
 		Magic            uint32
 		Command          byte
