@@ -2,6 +2,7 @@
 # The parts of .ci/etcd that run `apex as-etcd`. Member N has the address 127.0.0.1N, and the flags that kubeadm gives etcd.
 pki=$place/pki
 pids=()
+read -ra member_program <<<"${MEMBER_PROGRAM:-./apex as-etcd}"
 
 client_url() { echo "https://127.0.0.1$1:$first"; }
 peer_url() { echo "https://127.0.0.1$1:$((first + 1))"; }
@@ -18,8 +19,8 @@ certificate() {
 start_member() {
   certificate ca
   certificate "m$1" -CA "$pki/ca.crt" -CAkey "$pki/ca.key" \
-    -addext "subjectAltName=IP:127.0.0.1$1" -addext basicConstraints=CA:FALSE
-  ./apex as-etcd --name "m$1" --data-dir "$place/m$1" --snapshot-count=10000 --max-txn-ops 200 --listen-metrics-urls "$(metrics_url "$1")" \
+    -addext "subjectAltName=IP:127.0.0.1$1,IP:127.0.0.1" -addext basicConstraints=CA:FALSE
+  "${member_program[@]}" --name "m$1" --data-dir "$place/m$1" --snapshot-count=10000 --max-txn-ops 200 --listen-metrics-urls "$(metrics_url "$1")" \
     --listen-client-urls "$(client_url "$1")" --advertise-client-urls "$(client_url "$1")" \
     --listen-peer-urls "$(peer_url "$1")" --initial-advertise-peer-urls "$(peer_url "$1")" \
     --client-cert-auth=true --trusted-ca-file "$pki/ca.crt" --cert-file "$pki/m$1.crt" --key-file "$pki/m$1.key" \
@@ -55,12 +56,18 @@ add_member() {
   ETCD_INITIAL_CLUSTER=$cluster ETCD_INITIAL_CLUSTER_STATE=existing start_member "$2"
 }
 
-part_members() {
-  local -x ETCDCTL_CACERT=$pki/ca.crt ETCDCTL_CERT=$pki/m1.crt ETCDCTL_KEY=$pki/m1.key
-  local n lease founders
+start_founders() {
+  local n
+  rm -rf "$place"/m[123]
   founders="m1=$(peer_url 1),m2=$(peer_url 2),m3=$(peer_url 3)"
   for n in 1 2 3; do start_member $n --initial-cluster "$founders"; done
   for n in 1 2 3; do await_member $n; done
+}
+
+part_members() {
+  local -x ETCDCTL_CACERT=$pki/ca.crt ETCDCTL_CERT=$pki/m1.crt ETCDCTL_KEY=$pki/m1.key
+  local lease
+  start_founders
   same 'the members' 'm1 m2 m3' "$(names 1)"
   same 'the probe' ok "$(curl -s "$(metrics_url 1)/livez")"
   refused 'no such path' curl -s "$(metrics_url 1)/v3/kv/range" -d '{"key":"YQ=="}'
