@@ -1,4 +1,4 @@
-# Looks for rare bugs every night: with new seeds, and with Jepsen and Maelstrom.
+# Looks for rare bugs every night: with new seeds, and with Kubernetes, Jepsen and Maelstrom.
 name: Nightly
 
 on:
@@ -39,6 +39,16 @@ jobs:
       - uses: actions/setup-java@v4
         with: {distribution: temurin, java-version: "25", cache: maven}
       - run: exec ./apex mutants
+
+  kubernetes:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-java@v4
+        with: {distribution: temurin, java-version: "25", cache: maven}
+      - uses: mamba-org/setup-micromamba@v2
+      - run: .ci/long soak
 
   spark:
     runs-on: ubuntu-24.04

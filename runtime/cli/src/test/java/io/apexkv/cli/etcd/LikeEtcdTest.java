@@ -44,8 +44,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Seeded requests go to a real etcd and to the endpoint, and the answers must be equal. To search
  * further: {@code -Detcd.rounds=300 -Detcd.seed=2}.
  *
- * <p>It leaves out what depends on time, and two things that etcd 3.4.23 gets wrong: progress, and
- * a watch that starts exactly at the last compaction. The simulator judges these.
+ * <p>It leaves out what depends on time, and progress. With an etcd before 3.7 it also leaves out a
+ * watch that starts exactly at the last compaction, which 3.4.23 gets wrong.
  */
 @Tag("full")
 @Timeout(1800)
@@ -99,7 +99,7 @@ class LikeEtcdTest {
         WatchTranscript ours = new WatchTranscript(both.ours)) {
       for (int i = 0; i < WATCHES_A_ROUND; i++) {
         WatchCreateRequest.Builder watch = draw.watch();
-        if (watch.getStartRevision() == floor) {
+        if (watch.getStartRevision() == floor && !both.isEtcd37) {
           watch.setStartRevision(floor + 1);
         }
         theirs.create(watch, floor);

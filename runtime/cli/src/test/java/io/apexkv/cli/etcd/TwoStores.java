@@ -6,10 +6,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.LeaseTimeToLiveResponse;
+import io.etcd.jetcd.api.MaintenanceGrpc;
 import io.etcd.jetcd.api.Member;
 import io.etcd.jetcd.api.MemberListResponse;
+import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.ResponseHeader;
+import io.etcd.jetcd.api.StatusRequest;
+import io.etcd.jetcd.api.TxnRequest;
+import io.etcd.jetcd.api.TxnResponse;
 import io.grpc.MethodDescriptor;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -28,9 +35,17 @@ final class TwoStores {
   final RawEtcd theirs;
   final RawEtcd ours;
 
+  /** Whether etcd has version 3.7 or later. */
+  final boolean isEtcd37;
+
   TwoStores(RawEtcd theirs, RawEtcd ours) {
     this.theirs = theirs;
     this.ours = ours;
+    String version =
+        theirs
+            .call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance())
+            .getVersion();
+    isEtcd37 = Integer.parseInt(version.split("\\.", -1)[1]) >= 7;
   }
 
   /** Empty after an error. */
@@ -43,8 +58,31 @@ final class TwoStores {
       errors.add(status);
       return Optional.empty();
     }
-    assertEquals(comparable(replies.getFirst()), comparable(replies.getLast()), what);
+    Message.Builder ourReply = replies.getLast().toBuilder();
+    if (isEtcd37) {
+      clearKeysOnlyLeases(request, ourReply);
+    }
+    assertEquals(comparable(replies.getFirst()), comparable(ourReply.build()), what);
     return Optional.of(replies.getFirst());
+  }
+
+  /** A documented difference: etcd 3.7 serves {@code keys_only} from an index without leases. */
+  private static void clearKeysOnlyLeases(Object request, Message.Builder reply) {
+    if (request instanceof RangeRequest range && reply instanceof RangeResponse.Builder keys) {
+      if (range.getKeysOnly() && range.getSortTarget() != RangeRequest.SortTarget.VALUE) {
+        keys.getKvsBuilderList().forEach(KeyValue.Builder::clearLease);
+      }
+    } else if (request instanceof TxnRequest txn && reply instanceof TxnResponse.Builder results) {
+      var branch = results.getSucceeded() ? txn.getSuccessList() : txn.getFailureList();
+      for (int i = 0; i < branch.size(); i++) {
+        var result = results.getResponsesBuilder(i);
+        if (result.hasResponseRange()) {
+          clearKeysOnlyLeases(branch.get(i).getRequestRange(), result.getResponseRangeBuilder());
+        } else if (result.hasResponseTxn()) {
+          clearKeysOnlyLeases(branch.get(i).getRequestTxn(), result.getResponseTxnBuilder());
+        }
+      }
+    }
   }
 
   /** Without ids and terms, the time that a lease has left, and the order of Go's maps. */

@@ -45,7 +45,8 @@ final class LoneEtcd implements AutoCloseable {
     String client = "http://127.0.0.1:" + port;
     String peer = "http://127.0.0.1:" + ports.getLast();
     if (snapshot != null) {
-      int code = start(data, peer, "etcdctl", "snapshot", "restore", snapshot.toString()).waitFor();
+      String tool = isOnPath("etcdutl") ? "etcdutl" : "etcdctl";
+      int code = start(data, peer, tool, "snapshot", "restore", snapshot.toString()).waitFor();
       assertEquals(0, code, Files.readString(Path.of(data + ".log")));
     }
     process =
