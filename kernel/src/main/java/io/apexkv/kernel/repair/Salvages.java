@@ -171,6 +171,7 @@ public final class Salvages implements Salvage.Arbiter, LostStateRecovery.Observ
     }
     boolean isComplete =
         replayIndex(group, header) == header.index()
+            && !snapshots.files().lacksBoundaries(group.number())
             && snapshots.files().latestPayloadBytes(group.number()) == header.payloadBytes();
     return GroupReport.SALVAGEABLE | (isComplete ? 0 : GroupReport.INCOMPLETE);
   }

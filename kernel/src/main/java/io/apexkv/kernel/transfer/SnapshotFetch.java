@@ -89,6 +89,7 @@ final class SnapshotFetch {
     rows = new Manifest(group, offered.sessionBytes());
     if (files.fits(group, offered.payloadBytes())) {
       writer.begin(files.next(group), sequence, owner.level());
+      writer.setSessionBytes(offered.sessionBytes());
     } else {
       isMakingFile = true;
       files.make(group, offered.payloadBytes(), this::made);
@@ -120,6 +121,7 @@ final class SnapshotFetch {
     isMakingFile = false;
     if (exists && header != null) {
       writer.begin(files.next(header.group()), sequence, owner.level());
+      writer.setSessionBytes(header.sessionBytes());
     } else {
       drop();
     }

@@ -49,7 +49,10 @@ public record GroupReport(
   /** With {@link #STATE_LOST}: REFOUND can keep the readable part of the replica's snapshot. */
   public static final int SALVAGEABLE = 128;
 
-  /** With {@link #SALVAGEABLE}: that snapshot is truncated, or entries after it are missing. */
+  /**
+   * With {@link #SALVAGEABLE}: that snapshot is truncated or has no item boundaries, or entries
+   * after it are missing.
+   */
   public static final int INCOMPLETE = 256;
 
   /** In place of a server in REFOUND: a {@link #SALVAGEABLE} replica must salvage its snapshot. */

@@ -1,9 +1,11 @@
 package io.apexkv.kernel.node;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.MemtableFlushPolicy;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.raft.GroupView;
@@ -36,17 +38,25 @@ final class SnapshotSalvageTest {
   private static final int KEYS = 200;
   private static final int BLOCK = 4096;
 
+  /** An encoded item with the key "forged", at version 1. Values consist of it. */
+  private static final String FORGED_ITEM =
+      "\0\6\0\0\0\1" + "\0\0\0\0\0\0\0\1".repeat(2) + "forgedv";
+
   private MiniCluster cluster;
   private MiniOperator operator;
   private final Map<String, String> model = new TreeMap<>();
 
   private void start(int size, boolean hasTables) {
+    start(size, hasTables, 3);
+  }
+
+  private void start(int size, boolean hasTables, int level) {
     cluster = new MiniCluster(size, 1, LostStateTest.LIMITS);
     operator = new MiniOperator(cluster);
     if (hasTables) {
       cluster.spill(new MemtableFlushPolicy(MemtableFlushPolicy.Mode.ALWAYS, 128 << 10));
     }
-    cluster.raiseLevel(3);
+    cluster.raiseLevel(level);
     cluster.electAll();
   }
 
@@ -58,7 +68,7 @@ final class SnapshotSalvageTest {
   private void fill(String prefix, int keys) {
     MiniClient client = operator.client(leader().node);
     for (int i = 0; i < keys; i++) {
-      String value = prefix + i + "v".repeat(1000);
+      String value = prefix + i + FORGED_ITEM.repeat(35);
       client.write(prefix + i, value);
       model.put(prefix + i, value);
     }
@@ -114,6 +124,7 @@ final class SnapshotSalvageTest {
     MiniClient client = operator.client(leader().node);
     cluster.assertEqualReplicas(1);
     cluster.assertNobodyHalted();
+    assertEquals("NOT_FOUND", client.read("forged"));
     List<String> lost =
         model.keySet().stream().filter(key -> !client.read(key).equals(model.get(key))).toList();
     lost.forEach(key -> assertEquals("NOT_FOUND", client.read(key)));
@@ -139,6 +150,36 @@ final class SnapshotSalvageTest {
     fill("logged", 10);
     refound(GroupReport.SALVAGEABLE);
     assertLosesOneBlock();
+  }
+
+  @Test
+  void aSnapshotWithoutBoundariesIsAnnouncedAsIncompleteAndEndsAtTheCorruption() {
+    start(1, false, 2);
+    fill("key", KEYS);
+    corrupt(1, file -> file.length() / 2);
+    cluster.raiseLevel(3);
+    refound(GroupReport.INCOMPLETE);
+    assertEquals(KEYS / 2.0, lostKeys().size(), 10);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void withoutAnyHeaderAllFilesStayForTheCheckpoint(int level) {
+    start(1, true, level);
+    fill("key", KEYS);
+    corrupt(1, _ -> 0);
+    Map<FileId, byte[]> before = cluster.server(1).copyOfFiles();
+    before
+        .keySet()
+        .removeIf(
+            file ->
+                file.kind() != FileId.Kind.TABLE
+                    && !(file.kind() == FileId.Kind.SNAPSHOT && file.id() >> 8 == 1));
+    cluster.restartAll();
+    cluster.run(100);
+    cluster.await(() -> report().has(GroupReport.STATE_LOST), "the loss");
+    assertTrue(before.size() > 1 && !report().has(GroupReport.SALVAGEABLE));
+    before.forEach((file, bytes) -> assertArrayEquals(bytes, cluster.server(1).files.get(file)));
   }
 
   @Test

@@ -75,6 +75,9 @@ public final class SnapshotFiles {
     /** The snapshot with the highest sequence, even if it is corrupt. */
     @Nullable Candidate latest;
 
+    /** Whether the boot found that snapshot without {@link ItemBoundaries}. */
+    boolean lacksBoundaries;
+
     /** Whether the next file was made, and has not got a snapshot since. */
     boolean isNextUnused;
 
@@ -297,6 +300,11 @@ public final class SnapshotFiles {
         blocks * Sectors.payloadCapacity(Sectors.BLOCK_BYTES), 0, latest.header.payloadBytes());
   }
 
+  /** Whether a salvage of the {@link #latest} snapshot may end at its first corrupt block. */
+  public boolean lacksBoundaries(long group) {
+    return pair(group).lacksBoundaries;
+  }
+
   /** A lost state returns to the {@link #latest} snapshot, which no peer may fetch. */
   void salvage(long group) {
     pair(group).returnTo(Objects.requireNonNull(pair(group).latest));
@@ -460,6 +468,7 @@ public final class SnapshotFiles {
       pair.newestPlace = place(file);
       pair.newestSequence = sequence;
       pair.latest = new Candidate(header, place(file), sequence);
+      pair.lacksBoundaries = buffer.get(ItemBoundaries.FLAG_AT) == 0;
     }
   }
 
@@ -690,6 +699,7 @@ public final class SnapshotFiles {
     pair.newest = header;
     pair.newestSequence = sequence;
     pair.latest = new Candidate(header, pair.newestPlace, sequence);
+    pair.lacksBoundaries = false;
   }
 
   // Dropping.

@@ -54,6 +54,7 @@ public final class SnapshotReader {
 
   private int askedBytes;
   private boolean isReading;
+  private boolean seeksItem;
 
   /** Where in the file the latest damage is; -1 if none was found. */
   private long damagedAt = -1;
@@ -86,6 +87,7 @@ public final class SnapshotReader {
     payloadEnd = SnapshotWriter.fileBytes(payloadBytes);
     fileBytes = newFileBytes;
     singleBlocksUntil = 0;
+    seeksItem = false;
     damagedAt = -1;
     damage = "";
     crc.begin();
@@ -151,6 +153,11 @@ public final class SnapshotReader {
     return bytes;
   }
 
+  /** After {@link #skipDamage}: drops all payload before the next recorded item boundary. */
+  void seekItem() {
+    seeksItem = true;
+  }
+
   /** Whether more will come without a call. */
   public boolean isReading() {
     return isReading;
@@ -207,7 +214,7 @@ public final class SnapshotReader {
       int used = Math.ceilDiv(nextBlockBytes(), Sectors.PAYLOAD_BYTES);
       int corrupt = corruptSectors(status, fileOffset, at, (1 << used) - 1);
       if (corrupt == 0) {
-        appendBlock(raw, at);
+        appendBlock(raw, at, ItemBoundaries.firstItem(Sectors.number(raw, at), fileOffset));
       } else if (bytes > Sectors.BLOCK_BYTES) {
         singleBlocksUntil = fileOffset + bytes - at;
         break;
@@ -231,7 +238,7 @@ public final class SnapshotReader {
           if (corruptSectors(status, job.nextOffset(), 0, job.corruptSectors()) != 0) {
             damaged(cause);
           } else if (job.add(raw)) {
-            appendBlock(job.block(), 0);
+            appendBlock(job.block(), 0, ItemBoundaries.NONE);
             isReading = false;
           } else {
             reconstruct(job, cause);
@@ -257,8 +264,12 @@ public final class SnapshotReader {
     return (int) Math.min(leftBytes, BLOCK_PAYLOAD_BYTES);
   }
 
-  private void appendBlock(ByteBuffer source, int offset) {
+  private void appendBlock(ByteBuffer source, int offset, int firstItem) {
     int bytes = nextBlockBytes();
+    if (seeksItem) {
+      seeksItem = firstItem == ItemBoundaries.NONE;
+      from += seeksItem ? bytes : Math.min(bytes, firstItem);
+    }
     for (int done = 0, at = offset; done < bytes; at += Sectors.SECTOR_BYTES) {
       int piece = Math.min(bytes - done, Sectors.PAYLOAD_BYTES);
       crc.add(source, at, piece);
@@ -273,7 +284,7 @@ public final class SnapshotReader {
   private boolean belongs(long offset, int at) {
     return sectors.classify(file, offset, raw, at) == Sectors.Kind.VALID
         && Sectors.sequence(raw, at) == sequence
-        && Sectors.number(raw, at) == (int) (offset / Sectors.SECTOR_BYTES);
+        && ItemBoundaries.isNumberOf(Sectors.number(raw, at), offset);
   }
 
   private void damaged(DiskStatus status) {

@@ -2,11 +2,8 @@ package io.apexkv.kernel.store.snapshot;
 
 import io.apexkv.kernel.session.PendingTtlReset;
 import io.apexkv.kernel.session.SavedSession;
-import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.KeySpan;
-import io.apexkv.kernel.store.ValueRef;
-import io.apexkv.kernel.wire.RevisionKeys;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,26 +12,21 @@ import java.util.List;
  * Loads the readable records of a corrupt snapshot, for disaster recovery. The result has wrong
  * totals, and lacks arbitrary keys, until the group applies a SALVAGE entry.
  *
- * <p>If a corrupt block had the header of an item, the next item's offset is unknown. From there on
- * an item counts only if both its header and the following header are plausible.
+ * <p>If a corrupt block had the header of an item, the load resumes at the next of the {@link
+ * ItemBoundaries}. A file without boundaries ends there.
  */
 final class SnapshotSalvage {
-  /** The bytes that decide whether an item is plausible. */
-  private static final int LOOKAHEAD_BYTES = Items.HEADER_BYTES + RevisionKeys.PREFIX_BYTES;
 
   private final GroupState state;
   private final SnapshotHeader header;
   private final SnapshotReader reader;
   private final SnapshotListener tables;
-  private final int longestItemBytes;
   private final long entryIndex;
   private final List<ByteBuffer> manifestRows = new ArrayList<>();
-  private final ValueRef item = new ValueRef();
 
   /** The rest of a record that began before a corrupt block. */
   private long skipBytes;
 
-  private boolean isAligned = true;
   private boolean hasManifest;
 
   /**
@@ -45,13 +37,11 @@ final class SnapshotSalvage {
       SnapshotHeader header,
       SnapshotReader reader,
       SnapshotListener tables,
-      int longestItemBytes,
       long entryIndex) {
     this.state = state;
     this.header = header;
     this.reader = reader;
     this.tables = tables;
-    this.longestItemBytes = longestItemBytes;
     this.entryIndex = entryIndex;
   }
 
@@ -70,18 +60,17 @@ final class SnapshotSalvage {
       skipBytes -= bytes;
       return bytes;
     }
-    if (!isAligned && length > 0) {
-      return isAtItem() ? loadItem() : 1;
-    }
     if (length >= wantedBytes()) {
       return sessionBytesLeft() > 0 ? loadSession() : loadItem();
     }
     if (!reader.isDamaged()) {
       return length; // the file is truncated
     }
-    skipBytes = Math.max(skipBytes, sessionBytesLeft() > 0 ? sessionBytesLeft() : itemBytesAt(0));
+    skipBytes = Math.max(skipBytes, sessionBytesLeft() > 0 ? sessionBytesLeft() : itemBytes());
     skipBytes -= reader.skipDamage();
-    isAligned &= skipBytes >= 0;
+    if (skipBytes < 0) {
+      reader.seekItem();
+    }
     return 0;
   }
 
@@ -96,51 +85,12 @@ final class SnapshotSalvage {
     if (sessionBytesLeft() > 0) {
       return reader.hasSession() ? 1 : Integer.MAX_VALUE;
     }
-    return isAligned
-        ? Math.max(itemBytesAt(0), Items.HEADER_BYTES)
-        : itemBytesAt(0) + LOOKAHEAD_BYTES;
+    return Math.max(itemBytes(), Items.HEADER_BYTES);
   }
 
-  private boolean isAtItem() {
-    int bytes = itemBytesAt(0);
-    int rest = reader.length() - bytes;
-    return bytes > 0 && rest >= 0 && (rest < LOOKAHEAD_BYTES || itemBytesAt(bytes) > 0);
-  }
-
-  /**
-   * The size of the item at a distance from the front; 0 if its header is unread or implausible.
-   */
-  private int itemBytesAt(int distance) {
-    int at = reader.offset() + distance;
-    boolean hasHeader = reader.length() >= distance + Items.HEADER_BYTES;
-    return hasHeader && (isAligned || isPlausible(reader.buffer(), at))
-        ? Items.bytes(reader.buffer(), at)
-        : 0;
-  }
-
-  private boolean isPlausible(ByteBuffer buffer, int at) {
-    int keyLength = Items.keyLength(buffer, at);
-    if (Items.hasUnknownFlags(buffer, at)
-        || keyLength > Items.MAX_KEY_BYTES
-        || Integer.compareUnsigned(
-                Items.valueLength(buffer, at), longestItemBytes - Items.longestBytes(0))
-            > 0) {
-      return false;
-    }
-    long created = Items.created(buffer, at);
-    long changed = Items.changed(buffer, at);
-    if (Items.isRow(buffer, at)) {
-      return !hasManifest && changed >>> Short.SIZE == 0; // the position of a run
-    }
-    int key = at + Items.HEADER_BYTES;
-    int keyBytesRead = Math.min(keyLength, reader.offset() + reader.length() - key);
-    if (Items.isTombstone(buffer, at) || RevisionKeys.isReserved(buffer, key, keyBytesRead)) {
-      return keyLength > 0 && (created | changed) == 0;
-    }
-    return keyLength > 0
-        && 0 < created
-        && created <= changed
-        && changed <= header.index() + header.versionOffset();
+  /** The size of the item at the front; 0 if its header is unread. */
+  private int itemBytes() {
+    return reader.length() < Items.HEADER_BYTES ? 0 : Items.bytes(reader.buffer(), reader.offset());
   }
 
   private int loadSession() {
@@ -157,11 +107,7 @@ final class SnapshotSalvage {
       return bytes;
     }
     loadManifest();
-    item.set(buffer, at);
-    Engine memtable = state.engine().memtable();
-    if (!memtable.get(memtable.hash(item), buffer, item.keyOffset(), item.keyLength(), item)) {
-      state.engine().load(buffer, at, bytes);
-    }
+    state.engine().load(buffer, at, bytes);
     return bytes;
   }
 

@@ -145,6 +145,7 @@ final class SnapshotSave implements ItemSink, SessionSweep.Output {
     if (!hasSessions) {
       hasSessions = sessions.sweep(this);
       if (hasSessions) {
+        writer.setSessionBytes(sessionBytes);
         state.engine().beginSweep(this);
       }
     } else if (hasMore()) {

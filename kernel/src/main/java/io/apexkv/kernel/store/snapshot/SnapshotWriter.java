@@ -78,6 +78,8 @@ public final class SnapshotWriter {
   /** Null for a table, and below level 3. */
   private @Nullable SnapshotParity parity;
 
+  private ItemBoundaries boundaries = new ItemBoundaries();
+
   /**
    * A writer that is idle.
    *
@@ -114,6 +116,7 @@ public final class SnapshotWriter {
   /** Begins a snapshot in the format of this cluster level. */
   public void begin(FileId newFile, long newSequence, int level) {
     begin(newFile, newSequence);
+    boundaries = new ItemBoundaries();
     parity = level >= ClusterLevel.THREE ? new SnapshotParity(disk.space().bytes(newFile)) : null;
   }
 
@@ -134,6 +137,11 @@ public final class SnapshotWriter {
     crc.begin();
     lacksRoom = false;
     parity = null;
+  }
+
+  /** Says where a snapshot's items start, before any item is added. */
+  public void setSessionBytes(long bytes) {
+    boundaries.setFirstItem(bytes);
   }
 
   /** Bytes that wait for the disk. */
@@ -253,8 +261,13 @@ public final class SnapshotWriter {
   }
 
   private int writeBlocks(long fileOffset, ByteBuffer buffer, int offset, int bytes) {
-    int firstNumber = (int) (fileOffset / Sectors.SECTOR_BYTES);
-    sectors.stamp(file, fileOffset, buffer, offset, bytes, sequence, firstNumber);
+    boolean hasBoundaries = parity != null && writtenSlices < slice;
+    for (int at = 0; at < bytes; at += Sectors.BLOCK_BYTES) {
+      int number = (int) ((fileOffset + at) / Sectors.SECTOR_BYTES);
+      number += hasBoundaries ? boundaries.scan(buffer, offset + at) : 0;
+      sectors.stamp(
+          file, fileOffset + at, buffer, offset + at, Sectors.BLOCK_BYTES, sequence, number);
+    }
     disk.write(file, fileOffset, buffer, offset, bytes, false, sliceWritten);
     return bytes;
   }
@@ -293,6 +306,7 @@ public final class SnapshotWriter {
       Sectors.pad(block, 0, Sectors.BLOCK_BYTES, 0);
       header = header.withCrc(crc.value());
       header.encodeSector(block, 0);
+      block.put(ItemBoundaries.FLAG_AT, (byte) (parity == null ? 0 : 1));
       sectors.stamp(file, 0, block, 0, Sectors.BLOCK_BYTES, sequence, 0);
       disk.write(file, 0, block, 0, Sectors.BLOCK_BYTES, true, headerWritten);
     }

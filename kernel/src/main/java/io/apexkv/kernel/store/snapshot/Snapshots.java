@@ -528,8 +528,7 @@ public final class Snapshots implements SnapshotScheduler {
         SnapshotSalvage salvage =
             order == null
                 ? null
-                : new SnapshotSalvage(
-                    state, header, reader, tables, longestItemBytes, order.entryIndex);
+                : new SnapshotSalvage(state, header, reader, tables, order.entryIndex);
         load = new SnapshotLoad(state, header, reader, tables, salvage, knobs);
         return;
       }

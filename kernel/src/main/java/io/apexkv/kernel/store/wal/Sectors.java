@@ -204,7 +204,7 @@ public final class Sectors {
   }
 
   /** Where in a run of sectors a byte of its payload is. */
-  private static int placeOf(int payloadPosition) {
+  public static int placeOf(int payloadPosition) {
     return payloadPosition / PAYLOAD_BYTES * SECTOR_BYTES + payloadPosition % PAYLOAD_BYTES;
   }
 

@@ -159,6 +159,7 @@ public final class DiskSectors {
   private boolean verifies(
       FileId file, long offset, byte[][] pages, long sectors, long sequence, int firstNumber) {
     long id = file.kind() == FileId.Kind.SUPERBLOCK ? 0 : file.id(); // both files are identical
+    int numberMask = file.kind() == FileId.Kind.SNAPSHOT ? 0xF_FFFF : -1; // without item boundaries
     context.putLong(24, (long) file.kind().code() << 56 | id);
     for (int sector = 0; sector < sectors; sector++) {
       int position = sector * SECTOR_BYTES;
@@ -171,7 +172,7 @@ public final class DiskSectors {
       boolean belongs =
           (int) crc.getValue() == page.getInt(at + SECTOR_BYTES - 4)
               && page.getLong(at + PAYLOAD_BYTES) == sequence
-              && page.getInt(at + PAYLOAD_BYTES + 8) == firstNumber + sector;
+              && ((page.getInt(at + PAYLOAD_BYTES + 8) - firstNumber - sector) & numberMask) == 0;
       if (!belongs) {
         return false;
       }
