@@ -37,6 +37,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
@@ -71,15 +72,17 @@ final class DrillCluster {
 
   private final Prng prng;
 
-  DrillCluster(Plan parent, SubjectFactory factory, Prng prng) {
+  DrillCluster(Plan parent, SubjectFactory factory, Prng prng, boolean hasTables) {
     this.prng = prng;
     Timing timing = new Timing(ELECTION_NANOS, ELECTION_NANOS / 5);
+    Limits limits = hasTables ? LIMITS : LIMITS.but().keptLogBytes(256 << 10).build();
     Cluster cluster =
-        new Cluster(prng.chance(1, 4) ? 1 : 3, 1, timing, LIMITS, 64 << 10, 1024)
+        new Cluster(prng.chance(1, 4) ? 1 : 3, 1, timing, limits, 64 << 10, 1024)
             .withLevel(ClusterLevel.THREE)
             .with(
                 new MemtableFlushPolicy(
-                    MemtableFlushPolicy.Mode.ALWAYS, (12 + prng.below(20)) << 10));
+                    MemtableFlushPolicy.Mode.ALWAYS,
+                    hasTables ? (12 + prng.below(20)) << 10 : 4 << 20));
     Shapes shapes =
         new Shapes(
             LINK, LINK, LINK, BATCH, BATCH, 64, 1 << 20, 0, BatchShape.ALL, LossShape.EVEN, 0);
@@ -178,21 +181,21 @@ final class DrillCluster {
   }
 
   private void ask(SimNode node, int command, ByteBuffer payload, Consumer<RepairReport> onReport) {
-    boolean[] hasEnded = {false};
+    ask(node, command, payload, ClientAnswer.REPAIRS)
+        .map(report -> Objects.requireNonNull(RepairReport.decode(report)))
+        .ifPresent(onReport);
+  }
+
+  /** Returns the answer, positioned at its payload, if it has the expected code. */
+  Optional<ByteBuffer> ask(SimNode node, int command, ByteBuffer payload, int expected) {
+    List<Optional<ByteBuffer>> answers = new ArrayList<>();
     new AdministratorLink(world)
-        .askOnce(
-            node.id(),
-            command,
-            payload,
-            answer -> {
-              hasEnded[0] = true;
-              if (answer != null && ClientFrame.command(answer, 0) == ClientAnswer.REPAIRS) {
-                onReport.accept(
-                    Objects.requireNonNull(
-                        RepairReport.decode(answer.position(ClientFrame.HEADER_BYTES))));
-              }
-            });
-    await("a command", () -> hasEnded[0]);
+        .askOnce(node.id(), command, payload, answer -> answers.add(Optional.ofNullable(answer)));
+    await("a command", () -> !answers.isEmpty());
+    return answers
+        .getFirst()
+        .filter(answer -> ClientFrame.command(answer, 0) == expected)
+        .map(answer -> answer.position(ClientFrame.HEADER_BYTES));
   }
 
   /** Whether no corruption is left, and all replicas have applied their logs to equal states. */
@@ -201,7 +204,9 @@ final class DrillCluster {
     for (SimNode node : running()) {
       ReplicaView view = subject(node).replica(1);
       if (!subject(node).openDamage().isEmpty()
-          || !node.disk().damage().files().isEmpty()
+          // Zeros in the unused end of a snapshot file are valid, so they stay.
+          || node.disk().damage().files().stream()
+              .anyMatch(file -> file.kind() != FileId.Kind.SNAPSHOT)
           || view.appliedIndex() < view.lastIndex()) {
         return false;
       }

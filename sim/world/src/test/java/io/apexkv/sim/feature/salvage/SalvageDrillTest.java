@@ -21,4 +21,9 @@ final class SalvageDrillTest {
     }
     assertTrue(hasLostKeys);
   }
+
+  @Test
+  void aSnapshotDrillLosesTheKeysOfOneBlock() {
+    assertTrue(new SnapshotDrill(Features.plan(1), KernelSubject.FACTORY, new Prng(1)).run());
+  }
 }

@@ -1,0 +1,171 @@
+package io.apexkv.sim.feature.salvage;
+
+import static io.apexkv.kernel.store.wal.Sectors.BLOCK_BYTES;
+import static io.apexkv.sim.feature.salvage.DrillCluster.ELECTION_NANOS;
+import static io.apexkv.sim.feature.salvage.DrillKeyspace.ABSENT;
+
+import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.base.Prng;
+import io.apexkv.kernel.map.MapChange;
+import io.apexkv.kernel.store.snapshot.SnapshotFiles;
+import io.apexkv.kernel.store.snapshot.SnapshotHeader;
+import io.apexkv.kernel.store.snapshot.SnapshotWriter;
+import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.GroupReport;
+import io.apexkv.sim.disk.SectorRange;
+import io.apexkv.sim.plan.CorruptionKind;
+import io.apexkv.sim.plan.Plan;
+import io.apexkv.sim.world.AdministratorLink;
+import io.apexkv.sim.world.SimNode;
+import io.apexkv.sim.world.SubjectFactory;
+import io.apexkv.sim.world.Violation;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * Erases a block and the parity of all snapshots of a partition, and refounds it. Only the keys of
+ * that block may be lost, and the encoded items inside the values must not become keys.
+ */
+final class SnapshotDrill {
+  private static final int KEYS = 60;
+
+  /** Each value has over 1,000 bytes. */
+  private static final int MAX_KEYS_IN_BLOCK = 5;
+
+  private static final String FORGED_ITEM =
+      "\0\6\0\0\0\1" + "\0\0\0\0\0\0\0\1".repeat(2) + "forgedv";
+
+  private final Prng prng;
+  private final DrillCluster cluster;
+  private final DrillKeyspace keyspace;
+  private final Map<String, String> model = new TreeMap<>(Map.of("forged", ABSENT));
+
+  SnapshotDrill(Plan parent, SubjectFactory factory, Prng prng) {
+    this.prng = prng;
+    cluster = new DrillCluster(parent, factory, prng, /* hasTables= */ false);
+    keyspace = new DrillKeyspace(cluster, DrillKeyspace.Kind.PLAIN);
+  }
+
+  /** Returns whether a key was lost. */
+  boolean run() {
+    fill();
+    restart(this::corrupt);
+    refound();
+    cluster.await("the salvage of a snapshot", cluster::isHealthy);
+    int lostKeys = readAll(MAX_KEYS_IN_BLOCK);
+    restart(_ -> {});
+    readAll(0);
+    cluster.await("the convergence", cluster::isHealthy);
+    return lostKeys > 0;
+  }
+
+  private void fill() {
+    if (cluster.world.size() > 1 && prng.chance(1, 2)) {
+      cluster.world.node(1).crash(); // it will salvage a fetched snapshot
+    }
+    for (int i = 0; i < KEYS; i++) {
+      write("k" + i, i + FORGED_ITEM.repeat(35 + (int) prng.below(150)));
+    }
+    for (int i = 0; i < 2 * KEYS; i++) {
+      write("hot", i + "v".repeat(8_000)); // the log drops its first entries
+    }
+    cluster.startAll();
+    cluster.pause(10 * ELECTION_NANOS);
+  }
+
+  private void write(String key, String value) {
+    cluster.await("a write of " + key, () -> keyspace.write(key, value));
+    model.put(key, value);
+  }
+
+  private void restart(Consumer<SimNode> whileDown) {
+    for (SimNode node : cluster.running()) {
+      node.crash();
+      whileDown.accept(node);
+    }
+    cluster.startAll();
+  }
+
+  private void corrupt(SimNode node) {
+    for (FileId file : List.of(SnapshotFiles.file(1, 0), SnapshotFiles.file(1, 1))) {
+      long size = node.disk().sizeBytes(file);
+      SnapshotHeader header =
+          size <= 0 ? null : SnapshotHeader.decode(ByteBuffer.wrap(node.disk().page(file, 0)), 0);
+      if (header != null) {
+        long start = SnapshotWriter.fileBytes(header.sessionBytes());
+        long end = SnapshotWriter.fileBytes(header.payloadBytes());
+        erase(
+            node,
+            new SectorRange(file, (start + prng.below(end - start)) & -BLOCK_BYTES, BLOCK_BYTES));
+        erase(node, new SectorRange(file, end, size - end));
+      }
+    }
+  }
+
+  private void erase(SimNode node, SectorRange range) {
+    if (range.bytes() > 0) {
+      node.disk().damage().inject(CorruptionKind.ERASED, range, prng);
+    }
+  }
+
+  /** As {@code apex refound} does. The cluster was idle, so all logs are equal. */
+  private void refound() {
+    List<MapChange.Stateless> dropped = new ArrayList<>();
+    for (SimNode node : cluster.running()) {
+      cluster.await("the loss of a state", () -> report(node).has(GroupReport.SALVAGEABLE));
+      if (node.id() != 1) {
+        dropped.add(new MapChange.Stateless(1, report(node).replica()));
+      }
+    }
+    SimNode survivor = cluster.world.node(1);
+    long term = report(survivor).term() + 1;
+    new AdministratorLink(cluster.world)
+        .change(new MapChange.GiveUp(List.of(), List.of(1), dropped), _ -> {});
+    cluster.await(
+        "the refounding",
+        () ->
+            cluster
+                .ask(
+                    survivor,
+                    ClientCommand.REFOUND,
+                    fields(1, term, GroupReport.SALVAGE_SNAPSHOT),
+                    ClientAnswer.OK)
+                .isPresent());
+  }
+
+  private GroupReport report(SimNode node) {
+    ByteBuffer answer =
+        cluster.ask(node, ClientCommand.GET_GROUP, fields(1), ClientAnswer.GROUP).orElseThrow();
+    return Objects.requireNonNull(
+        GroupReport.decode(answer, answer.position(), answer.remaining()));
+  }
+
+  private static ByteBuffer fields(long... values) {
+    ByteBuffer payload = ByteBuffer.allocate(values.length * Long.BYTES);
+    payload.asLongBuffer().put(values);
+    return payload;
+  }
+
+  /** Returns how many keys are newly absent. */
+  private int readAll(int maxLostKeys) {
+    int lostKeys = 0;
+    for (Map.Entry<String, String> entry : model.entrySet()) {
+      String key = entry.getKey();
+      String expected = entry.getValue();
+      cluster.await("a read of " + key, () -> keyspace.read(key).map(entry::setValue).isPresent());
+      if (!entry.getValue().equals(expected)
+          && (!entry.getValue().equals(ABSENT) || ++lostKeys > maxLostKeys)) {
+        throw new Violation(
+            SalvageFeature.NAME,
+            key + " is wrong after a snapshot salvage, which lost " + lostKeys + " keys");
+      }
+    }
+    return lostKeys;
+  }
+}
