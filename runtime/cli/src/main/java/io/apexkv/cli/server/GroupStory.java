@@ -168,6 +168,9 @@ record GroupStory(
 
   /** Refounding can't salvage every damaged state, so the manual has to be read first. */
   private String lastResort(String refound) {
+    if (said.group() != ClusterMap.GROUP && !said.stateless().isEmpty()) {
+      return RepairStatus.SALVAGE_SNAPSHOT + ".";
+    }
     return hasDamagedState || !said.stateless().isEmpty()
         ? RepairStatus.KEEP_FILES + "; see docs/guides/repair.md."
         : refound;

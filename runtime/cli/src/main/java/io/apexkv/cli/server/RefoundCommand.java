@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -241,20 +242,7 @@ public final class RefoundCommand extends RecoveryCommand {
               + ". If the files can be read whole again, restart with them instead: it loses"
               + " nothing.");
     }
-    if (!salvagers.isEmpty()) {
-      sentences.add(
-          "A salvage keeps the readable keys of a snapshot and its tables, and replays the log."
-              + " Keys in corrupt blocks become absent or get an older value, and replayed writes"
-              + " that depend on them may get other results. A table, session or history keyspace"
-              + " whose record is in such a block is lost with its writes.");
-    }
-    if (stuck.stream()
-        .anyMatch(said -> !said.stateless().isEmpty() && said.salvager(map).isEmpty())) {
-      sentences.add(
-          "Without a salvage, a damaged replica is dropped with ALL its keys. A salvage needs level"
-              + " 3, a snapshot with an intact header, and a restart after the damage was found."
-              + " 'apex export --data-dir' extracts readable keys from the checkpoint.");
-    }
+    sentences.addAll(snapshotWarnings(stuck, map));
     if (!damaged.isEmpty() || !stateless.isEmpty()) {
       sentences.add(setAsideNotice());
     }
@@ -278,8 +266,7 @@ public final class RefoundCommand extends RecoveryCommand {
                                         + best
                                         + ", up to entry "
                                         + said.of(best).lastIndex()
-                                        + "."
-                                        + salvageNotice(said.of(best)))
+                                        + ".")
                             .orElse(" has no survivor: ALL its keys are lost.")));
     if (partitions.size() > MOST_LINES) {
       sentences.add("And " + (partitions.size() - MOST_LINES) + " more: --json.");
@@ -297,11 +284,49 @@ public final class RefoundCommand extends RecoveryCommand {
     return sentences;
   }
 
-  private static String salvageNotice(GroupReport survivor) {
-    if (survivor.has(GroupReport.INCOMPLETE)) {
-      return " It salvages a truncated or outdated snapshot, so MANY keys may be lost.";
-    }
-    return survivor.has(GroupReport.SALVAGEABLE) ? " It salvages that server's snapshot." : "";
+  /** What corrupt snapshots cost. No affected partition is left out, however many there are. */
+  static List<String> snapshotWarnings(List<Testimony> stuck, ClusterMap map) {
+    List<String> sentences = new ArrayList<>();
+    partitions(stuck, said -> said.salvager(map).isPresent())
+        .ifPresent(
+            names ->
+                sentences.add(
+                    "A salvage of "
+                        + names
+                        + " keeps the readable keys of one snapshot and its tables, and replays the"
+                        + " log. Keys in corrupt blocks become absent or get an OLDER value, even"
+                        + " if they were deleted. Replayed writes may get other results. If such a"
+                        + " block has the record of a table, history keyspace or lease, all its"
+                        + " keys are affected. If it has sessions, any write after the snapshot may"
+                        + " be lost."));
+    partitions(stuck, said -> isIncomplete(said, map))
+        .ifPresent(
+            names ->
+                sentences.add(
+                    "MANY keys of "
+                        + names
+                        + " may be affected: the snapshot is truncated, outdated, or in a format"
+                        + " that is unreadable after a corrupt block."));
+    partitions(stuck, said -> !said.statelessReplicas(map).isEmpty())
+        .ifPresent(
+            names ->
+                sentences.add(
+                    "A damaged replica of "
+                        + names
+                        + " is dropped with ALL its keys, which the survivor may lack. Only one"
+                        + " replica is salvaged, and that needs level 3, an intact snapshot header,"
+                        + " and a restart after the damage was found. If a header is intact, 'apex"
+                        + " export --data-dir' extracts keys from the checkpoint."));
+    return sentences;
+  }
+
+  private static Optional<String> partitions(List<Testimony> stuck, Predicate<Testimony> test) {
+    List<Long> groups = stuck.stream().filter(test).map(Testimony::group).toList();
+    return groups.isEmpty() ? Optional.empty() : Optional.of(Amounts.numbered("partition", groups));
+  }
+
+  private static boolean isIncomplete(Testimony said, ClusterMap map) {
+    return said.salvager(map).filter(id -> said.of(id).has(GroupReport.INCOMPLETE)).isPresent();
   }
 
   private static List<String> lostRanges(Census census) {
@@ -330,6 +355,8 @@ public final class RefoundCommand extends RecoveryCommand {
         .add("group", said.group())
         .add("survivor", best.orElse(0))
         .add("salvagesSnapshot", said.salvager(map).isPresent())
+        .add("incompleteSnapshot", isIncomplete(said, map))
+        .add("droppedReplicas", said.statelessReplicas(map).size())
         .add("lastIndex", best.map(server -> said.of(server).lastIndex()).orElse(0L));
   }
 

@@ -44,7 +44,11 @@ public record RepairStatus(SortedMap<Integer, RepairReport> reports) {
 
   private static final int MAX_RANGE_LINES = 8;
 
-  /** The advice if all replicas of a group have lost their state. */
+  /** The advice if a partition has no intact snapshot. */
+  public static final String SALVAGE_SNAPSHOT =
+      "run 'apex refound': its dry run says which data it can salvage, and what would be lost";
+
+  /** The advice for any other lost state, such as the cluster's map. */
   public static final String KEEP_FILES =
       "keep all data directories, which still hold the undamaged keys, and restore a backup into a"
           + " new cluster";
@@ -251,9 +255,18 @@ public record RepairStatus(SortedMap<Integer, RepairReport> reports) {
     String lastResort;
     if (onlyCopies) {
       lastResort =
-          "stop it, keep its data directory, and run 'apex server replace', which may lose writes";
+          "free disk space and restart it if it has logged a failed CHECKPOINT, or stop it, keep"
+              + " its data directory, and run 'apex server replace', which may lose writes";
     } else if (nodesWith(RepairStatus::losesReplica).isEmpty()) {
       lastResort = "'apex refound' restores service, and may lose writes";
+    } else if (!nodesWith(
+                damage ->
+                    damage.place().part() == DamagedPart.SNAPSHOT
+                        && Config.isPartition(damage.group()))
+            .isEmpty()
+        && nodesWith(damage -> losesReplica(damage) && damage.group() == ClusterMap.GROUP)
+            .isEmpty()) {
+      lastResort = SALVAGE_SNAPSHOT;
     } else {
       lastResort = KEEP_FILES;
     }

@@ -136,4 +136,21 @@ final class GroupStoryTest {
       assertFalse(story.contains("refound"), story);
     }
   }
+
+  @Test
+  void theDryRunNamesEachLossOfACorruptSnapshot() {
+    String dropped = "replica of partition 1 is dropped with ALL its keys";
+    int salvageable = GroupReport.STATE_LOST | GroupReport.SALVAGEABLE;
+    assertTrue(dryRun(GroupReport.STATE_LOST).contains(dropped));
+    assertTrue(dryRun(salvageable).contains(dropped), "the second replica");
+    assertTrue(dryRun(salvageable).contains("OLDER value"));
+    assertFalse(dryRun(salvageable).contains("MANY"));
+    assertTrue(dryRun(salvageable | GroupReport.INCOMPLETE).contains("MANY keys of partition 1"));
+  }
+
+  private static String dryRun(int troubles) {
+    Testimony said =
+        new Testimony(1, Map.of(1, report(1, 0, 0, troubles), 2, report(2, 0, 0, troubles)));
+    return RefoundCommand.snapshotWarnings(List.of(said), MAP).toString();
+  }
 }

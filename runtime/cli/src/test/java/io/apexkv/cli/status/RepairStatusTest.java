@@ -1,7 +1,6 @@
 package io.apexkv.cli.status;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.admin.NodeProbe;
@@ -181,13 +180,13 @@ class RepairStatusTest {
   }
 
   @Test
-  void refoundIsNotAdvisedWhileItWouldDropAReplica() {
+  void refoundIsAdvisedForSnapshotsButNotForTables() {
     for (DamagedPart part : List.of(DamagedPart.TABLE, DamagedPart.SNAPSHOT)) {
       OpenDamage damage = new OpenDamage(new DamageLocation(part, null), 1, 0, 3_000, true);
       RepairReport report = new RepairReport(1, 0, List.of(damage), NEVER, List.of(), false);
       String text = remarks(cluster(0), report, report, damaged(true)).toString();
-      assertTrue(text.contains("keep all data directories"), text);
-      assertFalse(text.contains("refound"), text);
+      assertEquals(part == DamagedPart.TABLE, text.contains("keep all data directories"), text);
+      assertEquals(part == DamagedPart.SNAPSHOT, text.contains("refound"), text);
       assertEquals(
           part == DamagedPart.TABLE, remarks(cluster(1), report).getFirst().endsWith("unreadable"));
     }

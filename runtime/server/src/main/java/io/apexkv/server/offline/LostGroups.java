@@ -96,7 +96,10 @@ public final class LostGroups {
     if (!lost.isEmpty() && isAlone) {
       sentences.add(
           "It knows no other server, so only the rest would be served. Keep this directory,"
-              + " and restore a backup into a new one.");
+              + (lost.stream().allMatch(Config::isPartition)
+                  ? " start the node, and see what 'apex refound' can salvage. Or"
+                  : " and")
+              + " restore a backup into a new one.");
     } else if (!lost.isEmpty()) {
       sentences.add("It would get the data from intact servers, and wait if there are too few.");
       if (lost.contains(Config.LOCAL_GROUP)) {
