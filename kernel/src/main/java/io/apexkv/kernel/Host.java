@@ -73,6 +73,11 @@ public interface Host {
   /** Deletes a file; complete when the removal is durable. */
   void diskDelete(long ticket, FileId file);
 
+  /** Sets a durable copy of all files aside, for an operator. The kernel never sees that copy. */
+  default void diskCheckpoint(long ticket) {
+    throw new UnsupportedOperationException("this host creates no checkpoints");
+  }
+
   /**
    * Lists all files: the host fills the buffer with rows of {@link #LIST_ROW_BYTES} bytes (kind u8,
    * 7 zero bytes, id u64, size u64), in ascending order of kind and id, and completes with their

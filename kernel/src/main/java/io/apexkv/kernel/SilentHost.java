@@ -47,6 +47,9 @@ public abstract class SilentHost implements Host {
   public void diskDelete(long ticket, FileId file) {}
 
   @Override
+  public void diskCheckpoint(long ticket) {}
+
+  @Override
   public void diskList(long ticket, ByteBuffer buffer, int offset, int length) {}
 
   @Override

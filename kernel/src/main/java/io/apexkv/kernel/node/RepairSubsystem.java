@@ -60,7 +60,16 @@ final class RepairSubsystem {
     EpochAdvancer epochs = new EpochAdvancer(config, groups, maps, outbox);
     QuorumRebuild refill =
         new QuorumRebuild(
-            config, clock, node.life(), wal, transfers, maps, replicas.keyspaces, epochs, repairs);
+            config,
+            clock,
+            node.life(),
+            storage.disk,
+            wal,
+            transfers,
+            maps,
+            replicas.keyspaces,
+            epochs,
+            repairs);
     LogHoleMonitor holes =
         new LogHoleMonitor(config.timing(), groups, wal, transfers, lostStates, repairs);
     healing = new StateRepair(clock, groups, wal, snapshots, lostStates, refill, holes);

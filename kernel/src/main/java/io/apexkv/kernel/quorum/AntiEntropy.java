@@ -246,6 +246,16 @@ final class AntiEntropy {
     return !isFull(lists) && areEnoughToRefill(lists, lists.held, Source::isReachable);
   }
 
+  /** Whether a refill does without a source, because an operator has replaced that server. */
+  boolean hasLostSource(PreferenceLists lists) {
+    for (Source source : sourcesOf(lists)) {
+      if (isLost(source.server)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Whether it has pulled from so many. */
   boolean isRefilled(PreferenceLists lists) {
     return areEnoughToRefill(lists, lists.held, source -> source.closed >= 0);

@@ -193,6 +193,12 @@ public final class QuorumNode {
     return !areAll(lastKeyspace, lists -> !lists.isBeyondRefill());
   }
 
+  /** Whether this server's files may have acknowledged writes that no refill restores. */
+  public boolean mayHaveLastCopies() {
+    return !areAll(
+        Integer.MAX_VALUE, lists -> !lists.isBeyondRefill() && !antiEntropy.hasLostSource(lists));
+  }
+
   /** Whether enough other copies answer, in all keyspaces up to an id that have so many. */
   public boolean canRefill(int lastKeyspace) {
     return areAll(lastKeyspace, lists -> lists.isBeyondRefill() || antiEntropy.canRefill(lists));

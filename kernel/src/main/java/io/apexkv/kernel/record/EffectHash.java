@@ -31,6 +31,7 @@ public final class EffectHash implements Host {
   private static final int TRACE = 13;
   private static final int HALT = 14;
   private static final int DEADLINE = 15;
+  private static final int DISK_CHECKPOINT = 16;
 
   private static final long NO_DATA = -1;
   private static final int MAX_HEAD_BYTES = 64;
@@ -143,6 +144,12 @@ public final class EffectHash implements Host {
   public void diskDelete(long ticket, FileId file) {
     begin(DISK_DELETE).u64(ticket).file(file).end();
     target.diskDelete(ticket, file);
+  }
+
+  @Override
+  public void diskCheckpoint(long ticket) {
+    begin(DISK_CHECKPOINT).u64(ticket).end();
+    target.diskCheckpoint(ticket);
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.apexkv.kernel.repair;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DamagedPart;
+import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Lifecycle;
 import io.apexkv.kernel.RepairTracker;
@@ -14,6 +15,7 @@ import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.replica.KeyspaceService;
 import io.apexkv.kernel.replica.MapService;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
+import io.apexkv.kernel.store.wal.Disk;
 import io.apexkv.kernel.store.wal.Wal;
 import io.apexkv.kernel.transfer.Transfers;
 import io.apexkv.kernel.wire.FrameError;
@@ -33,7 +35,8 @@ import java.util.Objects;
  *
  * <p>The remaining data is discarded, because it may hold values whose tombstones are gone. A write
  * that this server had acknowledged may still be collecting its quorum, but not in a new epoch.
- * After a crash all steps restart.
+ * After a crash all steps restart. If the data may be the last copy of a write, a checkpoint first
+ * sets the files aside.
  *
  * <p>A keyspace with R or W of 1 has too few other copies. The local group records it as lost, so
  * this server stays down for that keyspace only, and reports corruption until it is dropped.
@@ -48,9 +51,17 @@ public final class QuorumRebuild implements PeerReceiver {
     ENDS
   }
 
+  private enum Checkpoint {
+    NONE,
+    RUNNING,
+    DURABLE,
+    FAILED
+  }
+
   private final Config config;
   private final KernelClock clock;
   private final Lifecycle life;
+  private final Disk disk;
   private final Wal wal;
   private final Transfers transfers;
   private final MapService maps;
@@ -60,6 +71,7 @@ public final class QuorumRebuild implements PeerReceiver {
   private final StallDetector stallDetector;
 
   private Step step = Step.NONE;
+  private Checkpoint checkpoint = Checkpoint.NONE;
   private @Nullable Group local;
 
   /** The index of the last snapshot that a boot could find. */
@@ -79,6 +91,7 @@ public final class QuorumRebuild implements PeerReceiver {
       Config config,
       KernelClock clock,
       Lifecycle life,
+      Disk disk,
       Wal wal,
       Transfers transfers,
       MapService maps,
@@ -88,6 +101,7 @@ public final class QuorumRebuild implements PeerReceiver {
     this.config = config;
     this.clock = clock;
     this.life = life;
+    this.disk = disk;
     this.wal = wal;
     this.transfers = transfers;
     this.maps = maps;
@@ -109,6 +123,7 @@ public final class QuorumRebuild implements PeerReceiver {
     local = group;
     savedIndex = snapshotIndex;
     step = Step.WAITS;
+    checkpoint = Checkpoint.NONE;
     lastKeyspace = Integer.MAX_VALUE;
     stepAtNanos = clock.nowNanos();
     stallDetector.reset(clock.nowNanos());
@@ -133,6 +148,9 @@ public final class QuorumRebuild implements PeerReceiver {
         maps.version() > 0
             && !maps.isReplaying()
             && !(step == Step.WAITS && node().isRefillInVain())
+            && !(checkpoint == Checkpoint.FAILED
+                && step == Step.WAITS
+                && node().mayHaveLastCopies())
             && node().canRefill(lastKeyspace);
     boolean isStuck =
         stallDetector.isStuck(nowNanos, isPossible && !node().isAnyBeyondRefill(lastKeyspace));
@@ -142,7 +160,10 @@ public final class QuorumRebuild implements PeerReceiver {
       repairs.resumed(Config.LOCAL_GROUP);
     }
     wasStuck = isStuck;
-    if (step == Step.WAITS && isPossible && epochs.await(nowNanos, life.bootId())) {
+    if (step == Step.WAITS
+        && isPossible
+        && awaitCheckpoint()
+        && epochs.await(nowNanos, life.bootId())) {
       lastKeyspace = maps.map().keyspaces().highest();
       node().willBeEmptied(lastKeyspace);
       step = Step.EMPTIES;
@@ -159,6 +180,17 @@ public final class QuorumRebuild implements PeerReceiver {
       node().endRefill();
       report(node().hasLostKeyspace());
     }
+  }
+
+  /** Returns whether the files may be discarded. An attempt pauses the disk, so none is retried. */
+  private boolean awaitCheckpoint() {
+    if (checkpoint == Checkpoint.NONE && node().mayHaveLastCopies()) {
+      checkpoint = Checkpoint.RUNNING;
+      disk.checkpoint(
+          (status, _, _) ->
+              checkpoint = status == DiskStatus.OK ? Checkpoint.DURABLE : Checkpoint.FAILED);
+    }
+    return checkpoint != Checkpoint.RUNNING;
   }
 
   private void reportLostKeyspaces() {

@@ -26,6 +26,8 @@ final class MiniServer extends BareHost {
   final int node;
   Config config;
   final TreeMap<FileId, byte[]> files = new TreeMap<>();
+  final List<Map<FileId, byte[]>> checkpoints = new ArrayList<>();
+  boolean refusesCheckpoints;
 
   /** By connection: answers that its client has not looked at. */
   final Map<Long, ArrayDeque<ByteBuffer>> answers = new TreeMap<>();
@@ -280,6 +282,15 @@ final class MiniServer extends BareHost {
   @Override
   public void diskDelete(long ticket, FileId file) {
     done(ticket, null, 0, () -> files.remove(file));
+  }
+
+  @Override
+  public void diskCheckpoint(long ticket) {
+    if (refusesCheckpoints) {
+      refuse(ticket);
+    } else {
+      done(ticket, null, 0, () -> checkpoints.add(copyOfFiles()));
+    }
   }
 
   @Override

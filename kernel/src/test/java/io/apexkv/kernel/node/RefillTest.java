@@ -68,6 +68,7 @@ final class RefillTest {
     damage();
     awaitRefilled(carts);
     assertEquals(19, carts.holding(1).keys());
+    assertEquals(0, damaged.checkpoints.size(), "the other copies have every write");
     assertEquals(epoch + 1, carts.row().epoch());
   }
 
@@ -121,6 +122,12 @@ final class RefillTest {
     cluster.await(() -> damaged.traced("REPAIR_STUCK " + Config.LOCAL_GROUP) == 2, "both parts");
 
     assertTrue(damaged.kernel.repairs().open().stream().allMatch(RepairTracker.Open::isStuck));
+
+    cluster.kill(second);
+    cluster.run(400);
+    assertEquals("OK", operator.ask(3, new MapChange.Replace(2)));
+    awaitEmptied(1);
+    assertEquals(1, damaged.checkpoints.size(), "the third copy may lack writes");
   }
 
   /** Server 1 has refilled "carts", and has lost its copies of the returned keyspace. */
@@ -131,8 +138,10 @@ final class RefillTest {
     assertEquals("-", seen.put(2, "k", "v"));
     seen.awaitEqualCopies();
     LostStateTest.save(cluster, damaged, Config.LOCAL_GROUP);
-    damage();
+    FileId file = damage();
+    byte[] corrupt = damaged.copyOfFiles().get(file);
     carts.awaitEqualCopies();
+    assertArrayEquals(corrupt, damaged.checkpoints.getFirst().get(file));
     assertEquals(20, carts.holding(1).keys());
     assertEquals(1, damaged.traced("REPAIR_STUCK " + Config.LOCAL_GROUP));
     return seen;
@@ -178,5 +187,25 @@ final class RefillTest {
         operator
             .client(1)
             .ask(ClientCommand.PUT, new MiniClient.Payload().string("k").string("v")));
+  }
+
+  @Test
+  void withoutItsCheckpointItDeletesNothingAndServesNoRead() {
+    filled(2, 2);
+    MiniKeyspace seen =
+        new MiniKeyspace(operator, new KeyspaceSettings("seen", 3, 3, 1, false, 100));
+    assertEquals("-", seen.put(1, "k", "v"));
+    damaged.refusesCheckpoints = true;
+    FileId file = damage();
+    byte[] corrupt = damaged.copyOfFiles().get(file);
+    cluster.await(() -> damaged.traced("REPAIR_STUCK " + Config.LOCAL_GROUP) > 0, "it says so");
+    MiniClient.assertBegins("NO_QUORUM", seen.get(1, "k"));
+    assertArrayEquals(corrupt, damaged.files.get(file));
+
+    damaged.refusesCheckpoints = false;
+    cluster.restart(damaged);
+    awaitEmptied(1);
+    assertArrayEquals(corrupt, damaged.checkpoints.getFirst().get(file));
+    MiniClient.assertBegins("NO_QUORUM", seen.get(1, "k"));
   }
 }

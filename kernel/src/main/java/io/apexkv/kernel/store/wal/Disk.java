@@ -56,6 +56,7 @@ public final class Disk {
     READ,
     SYNC,
     DELETE,
+    CHECKPOINT,
     LIST
   }
 
@@ -138,6 +139,11 @@ public final class Disk {
   /** Deletes a file; done when the removal is durable. */
   public void delete(FileId file, Handler handler) {
     add(Kind.DELETE, file, 0, null, 0, space.deleting(file), false, handler);
+  }
+
+  /** See {@link Host#diskCheckpoint}. */
+  public void checkpoint(Handler handler) {
+    add(Kind.CHECKPOINT, null, 0, null, 0, 0, false, handler);
   }
 
   /** Lists all files, in rows as {@link Host#diskList} describes them. */
@@ -267,6 +273,7 @@ public final class Disk {
           host.diskRead(op.ticket, file(op), op.fileOffset, buffer(op), op.offset, (int) op.length);
       case SYNC -> host.diskSync(op.ticket, file(op));
       case DELETE -> host.diskDelete(op.ticket, file(op));
+      case CHECKPOINT -> host.diskCheckpoint(op.ticket);
       case LIST -> host.diskList(op.ticket, buffer(op), op.offset, (int) op.length);
     }
   }

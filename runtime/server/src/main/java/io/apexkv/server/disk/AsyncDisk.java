@@ -36,6 +36,11 @@ public interface AsyncDisk extends AutoCloseable {
   /** Deletes a file durably. */
   void delete(long ticket, FileId file);
 
+  /** Creates a {@link Checkpoint} after all earlier operations, and before all later ones. */
+  default void checkpoint(long ticket) {
+    throw new UnsupportedOperationException("this disk creates no checkpoints");
+  }
+
   /** Lists all files into the buffer. */
   void list(long ticket, ByteBuffer buffer, int offset, int length);
 

@@ -13,6 +13,8 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A point-in-time copy of a data directory, in its subdirectory {@code set-aside}. Like a RocksDB
@@ -21,6 +23,7 @@ import java.util.stream.Stream;
  */
 public final class Checkpoint {
 
+  private static final Logger LOG = LoggerFactory.getLogger(Checkpoint.class);
   private static final DateTimeFormatter NAME =
       DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
@@ -49,6 +52,9 @@ public final class Checkpoint {
     }
     FileWrites.syncDirectory(parent);
     FileWrites.syncDirectory(data);
+    LOG.atWarn()
+        .addKeyValue("directory", target.toString())
+        .log("a copy of the data files was set aside; the node never deletes it");
     return target;
   }
 

@@ -63,6 +63,11 @@ public abstract class DiskHost implements Host {
   }
 
   @Override
+  public void diskCheckpoint(long ticket) {
+    disk.checkpoint(ticket);
+  }
+
+  @Override
   public void diskList(long ticket, ByteBuffer buffer, int offset, int length) {
     disk.list(ticket, buffer, offset, length);
   }

@@ -19,13 +19,14 @@ final class DiskOperation {
     READ,
     SYNC,
     DELETE,
+    CHECKPOINT,
     LIST
   }
 
   Kind kind = Kind.LIST;
   long ticket;
 
-  /** Null for a list. */
+  /** Null for a list or a checkpoint. */
   @Nullable FileId file;
 
   /** Size of the file to create, or where in the file to write or read, in bytes. */

@@ -54,6 +54,7 @@ public final class FileDisk implements AsyncDisk {
   private final ArrayDeque<DiskOperation> asked = new ArrayDeque<>();
 
   private int atThread;
+  private boolean lastWasCheckpoint;
   private boolean hangs;
 
   private final Runnable wakeLoop;
@@ -166,6 +167,11 @@ public final class FileDisk implements AsyncDisk {
   }
 
   @Override
+  public void checkpoint(long ticket) {
+    ask(DiskOperation.Kind.CHECKPOINT, ticket, null, 0);
+  }
+
+  @Override
   public void list(long ticket, ByteBuffer buffer, int offset, int length) {
     ask(DiskOperation.Kind.LIST, ticket, null, 0).range(buffer, offset, length);
   }
@@ -207,6 +213,11 @@ public final class FileDisk implements AsyncDisk {
       exclusive = null;
     }
     while (!asked.isEmpty() && atThread < OPERATIONS) {
+      boolean isCheckpoint = asked.getFirst().kind == DiskOperation.Kind.CHECKPOINT;
+      if (atThread > 0 && (isCheckpoint || lastWasCheckpoint)) {
+        return; // a checkpoint runs alone
+      }
+      lastWasCheckpoint = isCheckpoint;
       DiskOperation operation = asked.removeFirst();
       atThread++;
       FileId file = operation.file;

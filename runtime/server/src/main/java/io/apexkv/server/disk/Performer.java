@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Objects;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,6 +61,7 @@ class Performer {
           operation.rest = files.delete(file(operation));
           return operation.rest == null;
         }
+        case CHECKPOINT -> Checkpoint.create(directory, Instant.now());
         case LIST ->
             operation.transferred =
                 files.list(buffer(operation), operation.offset, operation.length);

@@ -17,13 +17,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Future;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The {@link NodeAdmin} of a running node. */
 final class AdminService implements NodeAdmin {
-
-  private static final Logger LOG = LoggerFactory.getLogger(AdminService.class);
 
   private final NodeSettings settings;
   private final FileDisk disk;
@@ -59,17 +55,9 @@ final class AdminService implements NodeAdmin {
 
   private Future<Path> startOrJoin(Instant time) {
     if (latest == null || latest.isDone()) {
-      latest = disk.runExclusively(() -> createCheckpoint(time));
+      latest = disk.runExclusively(() -> Checkpoint.create(settings.dataDirectory(), time));
     }
     return latest;
-  }
-
-  private Path createCheckpoint(Instant time) throws IOException {
-    Path path = Checkpoint.create(settings.dataDirectory(), time);
-    LOG.atWarn()
-        .addKeyValue("directory", path.toString())
-        .log("a copy of the data files was set aside; the node never deletes it");
-    return path;
   }
 
   @Override

@@ -61,6 +61,21 @@ class FileDiskTest {
   }
 
   @Test
+  void aCheckpointHasEarlierOperationsButNoLaterOnes() throws Exception {
+    FileId snapshot = new FileId(FileId.Kind.SNAPSHOT, 1);
+    disk.create(1, snapshot, 1 << 20, FileContent.ZEROS);
+    disk.checkpoint(2);
+    disk.delete(3, snapshot);
+    for (int i = 0; i < 3; i++) {
+      assertEquals(DiskStatus.OK, bench.await(disk).status());
+    }
+    try (var checkpoints = Files.list(directory.resolve("set-aside"))) {
+      assertEquals(
+          1 << 20, Files.size(checkpoints.findAny().orElseThrow().resolve(FileNames.of(snapshot))));
+    }
+  }
+
+  @Test
   void aTransferLeavesPositionAndLimitAlone() throws Exception {
     create(SEGMENT, 8 * BLOCK);
     buffer.limit(100).position(7);

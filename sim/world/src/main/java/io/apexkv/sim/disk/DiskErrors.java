@@ -62,7 +62,7 @@ public final class DiskErrors {
         switch (kind) {
           case WRITE, WRITE_DURABLE -> failsWrite;
           case SYNC -> failsSync;
-          case CREATE, READ, DELETE, LIST -> false;
+          case CREATE, READ, DELETE, CHECKPOINT, LIST -> false;
         };
     if (strikes) {
       hasFailed = true;

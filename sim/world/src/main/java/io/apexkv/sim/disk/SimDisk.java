@@ -244,6 +244,11 @@ public final class SimDisk implements DurableImage {
     submit(startNanos, Kind.DELETE, ticket, file, 0, null, 0, 0, NO_BYTES);
   }
 
+  /** See {@link Host#diskCheckpoint}. Only its latency is simulated, because no node reads it. */
+  public void checkpoint(long startNanos, long ticket) {
+    submit(startNanos, Kind.CHECKPOINT, ticket, SimDiskOperation.NO_FILE, 0, null, 0, 0, NO_BYTES);
+  }
+
   /** See {@link Host#diskList}. */
   public void list(long startNanos, long ticket, ByteBuffer buffer, int offset, int length) {
     FileId none = SimDiskOperation.NO_FILE;
@@ -428,6 +433,7 @@ public final class SimDisk implements DurableImage {
           case READ -> haveRead(operation);
           case SYNC -> synced(operation);
           case DELETE -> deleted(operation);
+          case CHECKPOINT -> DiskStatus.OK;
           case LIST -> {
             length = files().size() * Host.LIST_ROW_BYTES;
             yield listed(operation, length);
@@ -613,7 +619,7 @@ public final class SimDisk implements DurableImage {
           file.synced(operation.toSync);
         }
       }
-      case READ, LIST -> {}
+      case READ, LIST, CHECKPOINT -> {}
     }
   }
 

@@ -17,6 +17,7 @@ final class SimDiskOperation extends Event {
     READ,
     SYNC,
     DELETE,
+    CHECKPOINT,
     LIST
   }
 

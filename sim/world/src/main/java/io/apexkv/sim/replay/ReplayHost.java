@@ -85,6 +85,11 @@ final class ReplayHost extends SilentHost implements InputDecoder.DiskData {
   }
 
   @Override
+  public void diskCheckpoint(long ticket) {
+    operations.put(ticket, WITHOUT_BUFFER);
+  }
+
+  @Override
   public void diskList(long ticket, ByteBuffer buffer, int offset, int length) {
     operations.put(ticket, new Operation(buffer, offset));
   }

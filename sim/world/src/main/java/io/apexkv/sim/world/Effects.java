@@ -241,6 +241,13 @@ final class Effects implements Host {
   }
 
   @Override
+  public void diskCheckpoint(long ticket) {
+    if (happens(16, ticket, 0)) {
+      node.disk().checkpoint(startNanos, ticket);
+    }
+  }
+
+  @Override
   public void diskList(long ticket, ByteBuffer buffer, int offset, int length) {
     if (happens(12, ticket, length)) {
       node.disk().list(startNanos, ticket, buffer, offset, length);
