@@ -21,14 +21,20 @@ final class SalvageMutants {
               "salvage-keeps-stale-copy",
               "A quorum key that is given up gets its value from a stale copy.",
               new Edit(
-                  "io.apexkv.kernel.quorum.LeafRepair",
-                  "hideOlderValues(keyspace, leaf)",
-                  "true")));
+                  "io.apexkv.kernel.quorum.LeafRepair", "hideOlderValues(keyspace, leaf)", "true")),
+          mutant(
+              482,
+              "salvage-ends-at-corrupt-block",
+              "The salvage of a snapshot drops the readable keys after a corrupt block.",
+              new Edit(
+                  "io.apexkv.kernel.store.snapshot.SnapshotReader",
+                  "seeksItem = firstItem == ItemBoundaries.NONE;",
+                  "seeksItem = true;")));
 
   private SalvageMutants() {}
 
   private static Mutant mutant(int number, String name, String bug, Edit edit) {
-    String rule = "A salvage hides the older values of lost keys (healing.md).";
+    String rule = "A salvage keeps readable keys, and hides older values (healing.md).";
     return new Mutant(number, name, bug, rule, List.of(edit), Set.of(), Checker.SALVAGED);
   }
 }
