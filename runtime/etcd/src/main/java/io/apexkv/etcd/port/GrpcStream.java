@@ -20,6 +20,7 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http2.DefaultHttp2DataFrame;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersFrame;
 import io.netty.handler.codec.http2.DefaultHttp2ResetFrame;
+import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2DataFrame;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Headers;
@@ -27,6 +28,8 @@ import io.netty.handler.codec.http2.Http2HeadersFrame;
 import io.netty.handler.codec.http2.Http2StreamChannel;
 import io.netty.handler.codec.http2.Http2StreamChannelOption;
 import io.netty.util.ReferenceCountUtil;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -49,8 +52,10 @@ final class GrpcStream<Q extends Message, R extends Message> extends ChannelInbo
   private boolean isDoneReading;
   private @Nullable Future<?> deadline;
 
-  /** Belongs to the services' thread. */
+  // The state of the services' thread.
   private boolean hasSentHeaders;
+  private final List<R> batch = new ArrayList<>();
+  private int batchBytes;
 
   private GrpcStream(
       Channel stream, MethodDescriptor<Q, R> method, EtcdServices services, EtcdCaller caller) {
@@ -207,34 +212,55 @@ final class GrpcStream<Q extends Message, R extends Message> extends ChannelInbo
     return stream.isWritable();
   }
 
+  /**
+   * A stream's small messages share a DATA frame, because a frame costs more than a watch event.
+   */
   @Override
   public void send(R reply) {
-    write(reply, reply.getSerializedSize());
-    if (!method.getType().serverSendsOneMessage()) { // else the trailers follow at once
+    if (method.getType().serverSendsOneMessage()) {
+      write(
+          GrpcWire.encode(stream.alloc(), reply, reply.getSerializedSize())); // the trailers flush
+      return;
+    }
+    batch.add(reply);
+    batchBytes += reply.getSerializedSize();
+    if (batchBytes >= Http2CodecUtil.DEFAULT_MAX_FRAME_SIZE) {
+      flushBatch();
+    } else if (batch.size() == 1) {
+      inbound.later(this::flushBatch);
+    }
+  }
+
+  private void flushBatch() {
+    if (!batch.isEmpty()) {
+      ByteBuf messages = GrpcWire.encodeAll(stream.alloc(), batch, batchBytes);
+      batch.clear();
+      batchBytes = 0;
+      write(messages);
       stream.flush();
     }
   }
 
   @Override
   public Consumer<R> sendInParts(R first, int totalBytes) {
-    write(first, totalBytes);
+    write(GrpcWire.encode(stream.alloc(), first, totalBytes));
     return part -> {
       ByteBuf bytes = GrpcWire.append(stream.alloc().ioBuffer(part.getSerializedSize()), part);
       var _ = stream.writeAndFlush(new DefaultHttp2DataFrame(bytes));
     };
   }
 
-  private void write(R first, int totalBytes) {
+  private void write(ByteBuf data) {
     if (!hasSentHeaders) {
       hasSentHeaders = true;
       var _ = stream.write(new DefaultHttp2HeadersFrame(GrpcWire.responseHeaders()));
     }
-    var _ =
-        stream.write(new DefaultHttp2DataFrame(GrpcWire.encode(stream.alloc(), first, totalBytes)));
+    var _ = stream.write(new DefaultHttp2DataFrame(data));
   }
 
   @Override
   public void end(Status status) {
+    flushBatch();
     finish(stream, GrpcWire.trailers(status, hasSentHeaders));
   }
 }

@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -101,6 +102,16 @@ final class GrpcWire {
             .writeByte(0)
             .writeInt(totalBytes),
         first);
+  }
+
+  /** Encodes several messages, whose sizes add up to {@code totalBytes}. */
+  static ByteBuf encodeAll(
+      ByteBufAllocator buffers, List<? extends Message> messages, int totalBytes) {
+    ByteBuf out = buffers.ioBuffer(messages.size() * PREFIX_BYTES + totalBytes);
+    for (Message each : messages) {
+      append(out.writeByte(0).writeInt(each.getSerializedSize()), each);
+    }
+    return out;
   }
 
   /** Appends a message without a prefix. The buffer must have the capacity. */

@@ -55,6 +55,11 @@ public final class InboundStream<Q extends Message> implements AutoCloseable {
     call.enter(() -> call.end(status));
   }
 
+  /** Queues an action of the transport on the services' thread. */
+  public void later(Runnable action) {
+    call.later(action);
+  }
+
   /** Signals that the transport is writable again. */
   public void ready() {
     call.enter(call::resume);
