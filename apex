@@ -144,7 +144,8 @@ case $command in
 node | as-etcd)
   case "$command $* ${APEX_NODE_ETCD_PORT:+--etcd-port}" in
   as-etcd* | *--etcd-port*) # its endpoint sizes its bounds by the heap
-    node_options="-Xmn64m ${node_options#*-Xmx256m} -Xms256m $grpc_options -Dio.netty.leakDetection.level=disabled"
+    node_options="-Xmn64m ${node_options#*-Xmx256m} -Xms256m $grpc_options -Dio.netty.leakDetection.level=disabled
+      -XX:InlineSmallCode=1000 -XX:TrimNativeHeapInterval=10000" # the trim returns the compiler's memory
     ;;
   esac
   # shellcheck disable=SC2086

@@ -132,6 +132,42 @@ part_members() {
   stop "${pids[3]}" && stop "${pids[4]}"
 }
 
+part_pair() {
+  local -x ETCDCTL_CACERT=$pki/ca.crt ETCDCTL_CERT=$pki/m6.crt ETCDCTL_KEY=$pki/m6.key
+  local n moved_to
+  start_member 6
+  await_member 6
+  at 6 put colour red >/dev/null
+  add_member 6 7 --learner
+  await_member 7
+  kill -STOP "${pids[7]}"
+  at 6 put learner paused >/dev/null
+  kill -CONT "${pids[7]}"
+  await at 6 member promote "$(id_of 6 7)"
+
+  echo "   [$SECONDS s] a write needs both members"
+  kill -STOP "${pids[7]}"
+  if at 6 put voter paused; then fail 'one member has acknowledged a write'; fi
+  await prints '{"health":"false"}' curl -s "$(metrics_url 6)/health"
+  # Unlike etcdctl, this client does not ask for a leader.
+  refused '"value":"cmVk"' curl -sN --max-time 5 --cacert "$ETCDCTL_CACERT" --cert "$ETCDCTL_CERT" --key "$ETCDCTL_KEY" \
+    "$(client_url 6)/v3/watch" -d '{"create_request":{"key":"Y29sb3Vy","start_revision":1}}'
+  kill -CONT "${pids[7]}"
+
+  echo "   [$SECONDS s] both get new peer URLs"
+  for n in 6 7; do
+    moved_to=https://127.0.0.1$n:$((first + 6))
+    await_member $n
+    at $n member update "$(id_of $n $n)" --peer-urls "$moved_to" >/dev/null
+    stop "${pids[$n]}"
+    start_member $n --listen-peer-urls "$moved_to" --initial-advertise-peer-urls "$moved_to"
+    await_member $n
+    await at $n put moved $n
+  done
+  same 'the new URLs' 2 "$(at 6 member list | grep -c ":$((first + 6)),")"
+  stop "${pids[6]}" && stop "${pids[7]}"
+}
+
 # This machine need not be fit for a kubelet, so all findings are warnings. The advertised address is never dialled.
 preflight() {
   cat >"$place/kubeadm.yaml" <<EOF

@@ -9,6 +9,7 @@ import io.apexkv.etcd.port.ClientPort;
 import io.apexkv.etcd.service.EtcdServices;
 import io.apexkv.etcd.service.Retention;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.server.meter.DiskTimes;
 import io.apexkv.server.node.NodeSettings;
 import io.apexkv.server.tls.TlsMode;
 import java.time.Duration;
@@ -52,7 +53,7 @@ public final class NodeEndpoint {
   private volatile @Nullable UserMistake failure;
 
   /** Starts in the background. */
-  public NodeEndpoint(Settings settings, NodeSettings node, Runnable stopNode) {
+  public NodeEndpoint(Settings settings, NodeSettings node, DiskTimes disk, Runnable stopNode) {
     thread =
         Thread.ofPlatform()
             .daemon()
@@ -60,7 +61,7 @@ public final class NodeEndpoint {
             .start(
                 () -> {
                   try {
-                    serve(settings, node);
+                    serve(settings, node, disk);
                   } catch (UserMistake mistake) {
                     failure = mistake;
                   } catch (InterruptedException | RuntimeException bug) {
@@ -76,11 +77,13 @@ public final class NodeEndpoint {
                 });
   }
 
-  private void serve(Settings settings, NodeSettings node) throws InterruptedException {
+  private void serve(Settings settings, NodeSettings node, DiskTimes disk)
+      throws InterruptedException {
     var own =
         new LocalMember.Settings(
             node.node(),
             node.dataDirectory(),
+            disk,
             node.localAddress(),
             node.tls().peers() == TlsMode.REQUIRE ? "https://" : "http://",
             settings.name,

@@ -2,6 +2,7 @@ package io.apexkv.cli.node;
 
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.etcd.NodeEndpoint;
+import io.apexkv.server.meter.DiskTimes;
 import io.apexkv.server.node.NodeSettings;
 import java.util.Optional;
 
@@ -17,8 +18,8 @@ public final class EndpointLauncher {
     this.settings = settings;
   }
 
-  void start(NodeSettings node, Runnable stopNode) {
-    started = Optional.of(new NodeEndpoint(settings, node, stopNode));
+  void start(NodeSettings node, DiskTimes disk, Runnable stopNode) {
+    started = Optional.of(new NodeEndpoint(settings, node, disk, stopNode));
   }
 
   void stop() {

@@ -262,7 +262,8 @@ public final class NodeCommand extends ApexCommand {
     }
     running.setAsideWith(() -> LegacyRefound.setAside(settings.localAddress()));
     Optional<HttpFront> front = http.open(running);
-    endpoint.ifPresent(launcher -> launcher.start(settings, running::stop));
+    endpoint.ifPresent(
+        launcher -> launcher.start(settings, running.meters().disk(), running::stop));
     Shutdown shutdown =
         Shutdown.install(
             () -> {

@@ -55,6 +55,9 @@ class EndpointInNodeTest {
       assertTrue(RawEtcd.post(url + "/v3/cluster/member/add", "{}").contains("apex server"));
 
       long revision = client.put("a", "1");
+      assertTrue(
+          RawEtcd.get(url + "/metrics")
+              .matches("(?s).*\\netcd_disk_wal_fsync_duration_seconds_count [1-9].*"));
       int hash = hash(client, 0);
       client.put("a", "2");
       assertNotEquals(hash, hash(client, 0));

@@ -14,6 +14,7 @@ import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.map.MapReport;
 import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.wire.RevisionKeys;
+import io.apexkv.server.meter.DiskTimes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -46,6 +47,7 @@ public final class LocalMember implements AutoCloseable {
   public record Settings(
       int server,
       Path directory,
+      DiskTimes disk,
       String address,
       String scheme,
       String name,

@@ -159,7 +159,8 @@ public record MemberTable(ClusterMap map, Set<Integer> live, List<ClusterMember>
     int voters =
         (int)
             members().stream()
-                .filter(row -> row.server() != 0 && row.state() == State.VOTER)
+                .filter(
+                    row -> row.server() != 0 && (row.state() == State.VOTER || votes(row.server())))
                 .count();
     // All founders vote anyway, and a changed map would start to move leaders.
     boolean setsVoters = map.level() >= ClusterLevel.THREE && !map.isAsFounded();

@@ -48,6 +48,7 @@ final class Http2Pipeline {
         .pipeline()
         .addLast(
             new IdleStateHandler(PING_SECONDS, 0, 0),
+            new WriteCoalescer(),
             new FlushConsolidationHandler(MAX_MERGED_FLUSHES, true),
             new CodecBuilder().build(),
             new Http2MultiplexHandler(new StreamRouter(port, port.callerOf(connection))),

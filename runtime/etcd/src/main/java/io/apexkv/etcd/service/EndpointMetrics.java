@@ -6,7 +6,10 @@ import com.google.protobuf.StringValue;
 import io.apexkv.client.history.HistoryCallback;
 import io.apexkv.client.history.HistoryStatus;
 import io.apexkv.etcd.member.LocalMember;
+import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.server.meter.DiskTimes;
+import io.apexkv.server.meter.DurationCounts;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.prometheus.metrics.core.metrics.Counter;
@@ -15,7 +18,11 @@ import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.prometheus.metrics.instrumentation.jvm.ProcessMetrics;
+import io.prometheus.metrics.model.registry.Collector;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
+import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
+import java.util.Arrays;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -75,6 +82,8 @@ final class EndpointMetrics {
     LocalMember local = served.local;
     if (local != null) {
       gauge("etcd_server_is_leader", "1 if this member leads.", () -> local.isLeader() ? 1 : 0);
+      Collector wal = () -> walDurations(local.settings().disk());
+      registry.register(wal);
     }
     gauge(
         "apexkv_etcd_call_memory_bytes",
@@ -91,6 +100,25 @@ final class EndpointMetrics {
         "etcd_debugging_mvcc_current_revision", "The current revision.", HistoryStatus::revision);
     keyspaceGauge(
         "etcd_debugging_mvcc_compact_revision", "The compact revision.", HistoryStatus::floor);
+  }
+
+  /** Writes count too, because a synchronous write needs no separate sync. */
+  private static HistogramSnapshot walDurations(DiskTimes disk) {
+    DurationCounts writes = disk.of(FileId.Kind.WAL, DiskTimes.Access.WRITE);
+    DurationCounts syncs = disk.of(FileId.Kind.WAL, DiskTimes.Access.SYNC);
+    long[] counts = writes.counts();
+    long[] syncCounts = syncs.counts();
+    Arrays.setAll(counts, bucket -> counts[bucket] + syncCounts[bucket]);
+    return HistogramSnapshot.builder()
+        .name("etcd_disk_wal_fsync_duration_seconds")
+        .help("The duration of the WAL's writes and syncs.")
+        .dataPoint(
+            HistogramSnapshot.HistogramDataPointSnapshot.builder()
+                .classicHistogramBuckets(
+                    ClassicHistogramBuckets.of(DurationCounts.boundsSeconds(), counts))
+                .sum(writes.sumSeconds() + syncs.sumSeconds())
+                .build())
+        .build();
   }
 
   /** Returns an action that starts measuring a call of this method. */
