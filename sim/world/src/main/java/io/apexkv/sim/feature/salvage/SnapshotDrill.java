@@ -44,12 +44,13 @@ final class SnapshotDrill {
   private final Prng prng;
   private final DrillCluster cluster;
   private final DrillKeyspace keyspace;
-  private final Map<String, String> model = new TreeMap<>(Map.of("forged", ABSENT));
+  private final Map<String, String> model = new TreeMap<>();
 
   SnapshotDrill(Plan parent, SubjectFactory factory, Prng prng) {
     this.prng = prng;
     cluster = new DrillCluster(parent, factory, prng, /* hasTables= */ false);
     keyspace = new DrillKeyspace(cluster, DrillKeyspace.Kind.PLAIN);
+    model.put("forged", ABSENT);
   }
 
   /** Returns whether a key was lost. */
