@@ -78,6 +78,7 @@ final class Link implements Codec.ByteSink {
     this.in = new ReceiveBuffer(holder, pool);
     this.out = new SendQueue(holder, pool);
     this.receivedNanos = now;
+    this.takesSinceNanos = now; // a TLS handshake queues records without calling send
   }
 
   ConnectionRole role() {
