@@ -3,9 +3,11 @@ package io.apexkv.cli.etcd;
 import static io.apexkv.cli.etcd.RawEtcd.statusOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.LeaseTimeToLiveResponse;
 import io.etcd.jetcd.api.MaintenanceGrpc;
@@ -53,7 +55,18 @@ final class TwoStores {
     List<R> replies = new ArrayList<>();
     Supplier<String> what = () -> method.getBareMethodName() + " " + request;
     String status = statusOf(() -> replies.add(theirs.call(method, request)));
-    assertEquals(status, statusOf(() -> replies.add(ours.call(method, request))), what);
+    String ourStatus = statusOf(() -> replies.add(ours.call(method, request)));
+    if (isEtcd37
+        && request instanceof TxnRequest txn
+        && status.startsWith("OUT_OF_RANGE")
+        && ourStatus.endsWith("not found")) {
+      // A documented difference: etcd 3.7 reports the first error, and we report a put's error
+      // first. So etcd must agree once the revisions are valid.
+      status =
+          statusOf(
+              () -> theirs.call(KVGrpc.getTxnMethod(), clearRevisions(txn.toBuilder()).build()));
+    }
+    assertEquals(status, ourStatus, what);
     if (replies.isEmpty()) {
       errors.add(status);
       return Optional.empty();
@@ -64,6 +77,18 @@ final class TwoStores {
     }
     assertEquals(comparable(replies.getFirst()), comparable(ourReply.build()), what);
     return Optional.of(replies.getFirst());
+  }
+
+  private static TxnRequest.Builder clearRevisions(TxnRequest.Builder txn) {
+    for (var operation :
+        Iterables.concat(txn.getSuccessBuilderList(), txn.getFailureBuilderList())) {
+      if (operation.hasRequestRange()) {
+        operation.getRequestRangeBuilder().clearRevision();
+      } else if (operation.hasRequestTxn()) {
+        clearRevisions(operation.getRequestTxnBuilder());
+      }
+    }
+    return txn;
   }
 
   /** A documented difference: etcd 3.7 serves {@code keys_only} from an index without leases. */
