@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 /** Finds programs of other systems, starts each in its own directory, and ends them. */
 public final class Programs implements AutoCloseable {
 
-  private static final long START_NANOS = TimeUnit.SECONDS.toNanos(20);
+  private static final long START_NANOS = TimeUnit.SECONDS.toNanos(120);
   private static final long POLL_MILLIS = 20;
   private static final int LAST_LINES = 3;
 
@@ -122,7 +122,7 @@ public final class Programs implements AutoCloseable {
       } catch (IOException notYet) {
         requireRunning();
         if (System.nanoTime() - end > 0) {
-          throw new IOException("nobody listens at port " + port + " after 20 s");
+          throw new IOException("nobody listens at port " + port + " after 120 s");
         }
         pause();
       }
