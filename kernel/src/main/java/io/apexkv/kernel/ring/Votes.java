@@ -28,8 +28,11 @@ final class Votes {
   }
 
   private static boolean needsAllVotes(List<Row> rows, Survey survey) {
-    return rows.size() <= survey.map.policy().minVoters()
-        && rows.stream().allMatch(row -> row.votes() || survey.isOn(survey.ready, row));
+    boolean needsAll = rows.size() <= survey.map.policy().minVoters();
+    for (Row row : rows) {
+      needsAll &= row.votes() || survey.isOn(survey.ready, row);
+    }
+    return needsAll;
   }
 
   /** The index of the replica whose vote is worth the least. */
