@@ -76,7 +76,7 @@ final class EtcdCopyRunner {
         copied,
         new Facts().add("file", file.toString()).add("keys", copied.keys()),
         "exported",
-        "Give the file to 'etcdctl snapshot restore'.",
+        "Give the file to 'etcdctl snapshot restore'. From etcd 3.6 on, use etcdutl.",
         "and export again.");
   }
 

@@ -89,7 +89,7 @@ public final class ExportCommand extends ApexCommand {
       names = "--etcd-snapshot",
       description =
           "Writes one revision of a history keyspace, by default 'etcd', as a file for"
-              + " 'etcdctl snapshot restore'. Keys keep their revisions and leases.")
+              + " 'etcdutl snapshot restore'. Keys keep their revisions and leases.")
   private boolean isForEtcd;
 
   @Option(

@@ -58,13 +58,14 @@ final class TwoStores {
     String ourStatus = statusOf(() -> replies.add(ours.call(method, request)));
     if (isEtcd37
         && request instanceof TxnRequest txn
-        && status.startsWith("OUT_OF_RANGE")
+        && replies.isEmpty()
+        && !status.equals(ourStatus)
         && ourStatus.endsWith("not found")) {
-      // A documented difference: etcd 3.7 reports the first error, and we report a put's error
-      // first. So etcd must agree once the revisions are valid.
-      status =
-          statusOf(
-              () -> theirs.call(KVGrpc.getTxnMethod(), clearRevisions(txn.toBuilder()).build()));
+      // A documented difference: of several errors, etcd 3.7 may report another. It must agree once
+      // those are removed.
+      TxnRequest.Builder repaired = txn.toBuilder();
+      removeOtherErrors(repaired, ourStatus);
+      status = statusOf(() -> theirs.call(KVGrpc.getTxnMethod(), repaired.build()));
     }
     assertEquals(status, ourStatus, what);
     if (replies.isEmpty()) {
@@ -79,16 +80,17 @@ final class TwoStores {
     return Optional.of(replies.getFirst());
   }
 
-  private static TxnRequest.Builder clearRevisions(TxnRequest.Builder txn) {
+  private static void removeOtherErrors(TxnRequest.Builder txn, String kept) {
     for (var operation :
         Iterables.concat(txn.getSuccessBuilderList(), txn.getFailureBuilderList())) {
       if (operation.hasRequestRange()) {
         operation.getRequestRangeBuilder().clearRevision();
       } else if (operation.hasRequestTxn()) {
-        clearRevisions(operation.getRequestTxnBuilder());
+        removeOtherErrors(operation.getRequestTxnBuilder(), kept);
+      } else if (operation.hasRequestPut() && kept.endsWith("key not found")) {
+        operation.getRequestPutBuilder().clearLease();
       }
     }
-    return txn;
   }
 
   /** A documented difference: etcd 3.7 serves {@code keys_only} from an index without leases. */
