@@ -46,6 +46,9 @@ final class FlushScheduler implements MemoryReclaimer {
   /** Whether the flush prepares a full compaction. */
   private boolean isFullCompaction;
 
+  /** The last flush lacked disk space, so a flush that begins a full compaction goes next. */
+  private boolean prefersGarbage;
+
   private @Nullable LegacyBackup backup;
 
   private long flushBytes;
@@ -119,6 +122,7 @@ final class FlushScheduler implements MemoryReclaimer {
       beginTable(group, flush);
     } else {
       retryAtNanos = end == TableWriteJob.Result.NO_SPACE ? nowNanos + RETRY_NANOS : retryAtNanos;
+      prefersGarbage = end == TableWriteJob.Result.NO_SPACE && !isFullCompaction;
       end(group, flush, end == TableWriteJob.Result.LAST);
     }
     return true;
@@ -220,6 +224,12 @@ final class FlushScheduler implements MemoryReclaimer {
     }
     GroupSchedule next = wasWanted || isDue() ? largest() : null;
     boolean isForMemory = next != null;
+    for (int i = 0; prefersGarbage && i < groups.size(); i++) {
+      GroupSchedule each = groups.get(i);
+      if (each.fullCompaction == GroupSchedule.FullCompaction.FLUSH && mayBegin(each)) {
+        next = each;
+      }
+    }
     for (int i = 0; next == null && i < groups.size(); i++) {
       next = groups.get(i).wantsFlush() ? groups.get(i) : null;
       next = next != null && mayBegin(next) ? next : null;

@@ -13,6 +13,7 @@ class SearchFindingsTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
+        "flush-starves-compactions",
         "tombstones-before-a-missed-value",
         "parked-file-vanishes-unnoticed",
         "tombstones-of-absent-keys",
