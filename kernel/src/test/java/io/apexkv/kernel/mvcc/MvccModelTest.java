@@ -102,7 +102,9 @@ final class MvccModelTest {
     Driver driver = new Driver(setup);
     actions.forEach(driver::run);
     driver.finish();
-    driver.lsm.requireReached(Knob.MVCC_PAGE_BYTES, Knob.MVCC_EXPIRED_LEASES);
+    // MVCC_INLINE_BYTES limits a replica's responses, which this model does not include.
+    driver.lsm.requireReached(Knob.MVCC_PAGE_BYTES, Knob.MVCC_PAGE_BYTES);
+    driver.lsm.requireReached(Knob.MVCC_PAGE_VISITS, Knob.MVCC_EXPIRED_LEASES);
   }
 
   /** More keys, versions and leases than one page or one tick takes. */
