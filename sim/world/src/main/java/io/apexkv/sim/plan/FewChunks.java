@@ -17,6 +17,9 @@ final class FewChunks {
   private static final int APPEND_BYTES = 16 << 10;
   private static final int MOST_VALUE_CHUNKS = 6;
 
+  /** The keys that no check deletes keep a slab of each size class, however few they are. */
+  private static final int HISTORY_CHUNKS = 5;
+
   private FewChunks() {}
 
   /**
@@ -32,7 +35,7 @@ final class FewChunks {
     int connectionBytes = 1 << (16 + prng.below(3));
     Limits limits = limits(usual, tailChunks, appendWindowBytes, pendingBytes, connectionBytes);
     int moreChunks = tailChunks - 2 + (int) prng.below(MOST_VALUE_CHUNKS);
-    return with(usual, limits, Math.max(moreChunks, hasHistory ? 1 : 0));
+    return with(usual, limits, Math.max(moreChunks, hasHistory ? HISTORY_CHUNKS : 0));
   }
 
   /**
