@@ -13,13 +13,22 @@ import io.apexkv.sim.world.World;
  */
 public abstract class SimClient {
 
+  /** The check that nodes reject invalid requests, and no others. */
+  public static final String VALIDATION = "validation";
+
   protected final World world;
   private int submitted;
   private int completed;
   private boolean isStopped;
+  private boolean checksRejections = true;
 
   protected SimClient(World world) {
     this.world = world;
+  }
+
+  /** Sets whether the rejection of a request fails {@link #VALIDATION}. */
+  public final void checkRejections(boolean isOn) {
+    checksRejections = isOn;
   }
 
   /** Begins to work. */
@@ -90,8 +99,10 @@ public abstract class SimClient {
         outcome -> {
           submitted--;
           completed++;
-          if (outcome instanceof Outcome.Failed(String error) && blamesRequest(error)) {
-            throw new Violation("validation", "a valid request was rejected with " + error);
+          if (checksRejections
+              && outcome instanceof Outcome.Failed(String error)
+              && blamesRequest(error)) {
+            throw new Violation(VALIDATION, "a valid request was rejected with " + error);
           }
           then.completed(outcome);
         });

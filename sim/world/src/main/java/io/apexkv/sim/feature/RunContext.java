@@ -95,6 +95,7 @@ public final class RunContext {
   /** The run will start and stop this client, and wait for its answers. */
   public <C extends SimClient> C add(C client) {
     clients.add(client);
+    client.checkRejections(isOn(SimClient.VALIDATION));
     track(client::isUnderWay);
     return client;
   }

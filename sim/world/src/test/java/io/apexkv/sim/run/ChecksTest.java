@@ -17,7 +17,7 @@ class ChecksTest {
 
   private static final Pattern NAME =
       Pattern.compile(
-          "(?:String (?:NAME|AUTHORIZED|REVOKED|NO_LEAK) ="
+          "(?:String (?:NAME|VALIDATION|AUTHORIZED|REVOKED|NO_LEAK) ="
               + " |super\\(|(?:REVISIONS|PAST_READS|DURABLE_WATCHES|PROGRESS|LEASE_ENDS)\\()\"([a-z-]+)\"");
   private static final Pattern QUOTED = Pattern.compile("`([^`]+)`");
 

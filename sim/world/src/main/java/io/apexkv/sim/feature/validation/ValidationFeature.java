@@ -10,6 +10,7 @@ import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.sim.client.RawFrames;
+import io.apexkv.sim.client.SimClient;
 import io.apexkv.sim.event.Purpose;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
@@ -29,7 +30,7 @@ import java.util.function.Predicate;
  * protocol specifies.
  */
 public final class ValidationFeature implements Feature {
-  private static final String NAME = "validation";
+  private static final String NAME = SimClient.VALIDATION;
   private static final int PAYLOAD = ClientFrame.HEADER_BYTES;
   private static final int ATTEMPTS = 3;
 
