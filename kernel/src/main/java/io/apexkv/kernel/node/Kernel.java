@@ -25,6 +25,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.KeyspaceReport;
 import io.apexkv.kernel.peer.PeerRouter;
+import io.apexkv.kernel.quorum.QuorumNode;
 import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.raft.Groups;
@@ -520,6 +521,12 @@ public final class Kernel implements Inputs {
   /** The ranges of quorum copies that have lost writes in corrupt table blocks. */
   public List<CorruptRange> damagedCopies() {
     return repair.copies.ranges();
+  }
+
+  /** Whether a loss of quorum copies in an earlier boot may still be unreported. */
+  public boolean isReplayingCopies() {
+    QuorumNode quorum = replicas.keyspaces.node();
+    return quorum != null && !quorum.hasReplayed();
   }
 
   /** Whether any replica still needs entries that were lost to corruption. */

@@ -69,6 +69,8 @@ public final class QuorumNode {
   /** As of the last tick. */
   private boolean hasLostKeyspace;
 
+  private boolean hasReplayed;
+
   /**
    * A node whose registers are empty.
    *
@@ -221,7 +223,13 @@ public final class QuorumNode {
     return hasLostKeyspace;
   }
 
+  /** Whether the map and the local log are replayed, so that earlier boots' losses are known. */
+  public boolean hasReplayed() {
+    return hasReplayed;
+  }
+
   private void findLostKeyspaces() {
+    hasReplayed |= mapVersion > 0 && registers.isReady();
     hasLostKeyspace = false;
     LongMap<PreferenceLists> all = copyMap.placed();
     for (int i = all.first(); i >= 0; i = all.next(i)) {

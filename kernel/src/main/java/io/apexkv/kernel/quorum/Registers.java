@@ -111,6 +111,10 @@ final class Registers {
     isRefilling = refills;
   }
 
+  boolean isReady() {
+    return isReady.getAsBoolean();
+  }
+
   void setSuspended(boolean suspended) {
     isSuspended = suspended;
   }

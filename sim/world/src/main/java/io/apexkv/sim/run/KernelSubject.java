@@ -224,6 +224,11 @@ public final class KernelSubject implements Subject {
   }
 
   @Override
+  public boolean isReplayingCopies() {
+    return kernel.isReplayingCopies();
+  }
+
+  @Override
   public List<FileId> neededTables() {
     return kernel.neededTables();
   }

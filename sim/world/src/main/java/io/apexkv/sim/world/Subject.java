@@ -79,6 +79,11 @@ public interface Subject {
     return List.of();
   }
 
+  /** Whether a loss of quorum copies in an earlier boot may still be unreported. */
+  default boolean isReplayingCopies() {
+    return false;
+  }
+
   /** The groups in which it has found corrupt tables. */
   default List<GroupRepair> tableRepairs() {
     return List.of();

@@ -25,6 +25,7 @@ class SearchFindingsTest {
         "progress-beside-a-lost-key",
         "spare-log-file-on-a-full-disk",
         "ballast-for-a-range-deletion",
+        "lost-keyspace-after-a-restart",
       })
   void passes(String name) {
     assertNull(new Run(SavedPlans.read(name), KernelSubject.FACTORY, Set.of()).run().failure());

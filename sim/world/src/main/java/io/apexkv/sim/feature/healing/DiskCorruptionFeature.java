@@ -14,14 +14,12 @@ import io.apexkv.sim.marks.Mark;
 import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.PlannedDamage;
-import io.apexkv.sim.plan.PlannedKeyspace;
 import io.apexkv.sim.plan.SwarmOption;
 import io.apexkv.sim.world.SimNode;
 import io.apexkv.sim.world.Subject;
 import io.apexkv.sim.world.Violation;
 import io.apexkv.sim.world.World;
 import io.apexkv.sim.world.WorldObserver;
-import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
@@ -80,11 +78,6 @@ public final class DiskCorruptionFeature implements Feature, WorldObserver {
   /** Whether all repairs are reported done, and the corrupted nodes' final restart has begun. */
   private boolean isFinalRestart;
 
-  /**
-   * Nodes that permanently lost a keyspace. After a restart, a scrub may end before they say so.
-   */
-  private final BitSet lackKeyspace = new BitSet();
-
   private String stopReason = "";
   private long stoppedSinceNanos;
   private long tableProgress;
@@ -120,11 +113,6 @@ public final class DiskCorruptionFeature implements Feature, WorldObserver {
 
   @Override
   public void traced(SimNode node, Trace event, long group, long first, long second) {
-    if (event == Trace.REPAIR_STUCK
-        && group == Config.LOCAL_GROUP
-        && context.plan().keyspaces().stream().anyMatch(PlannedKeyspace::hasQuorumOfOne)) {
-      lackKeyspace.set(node.id());
-    }
     if (event == Trace.DAMAGE_REPAIRED
         && group == Config.LOCAL_GROUP
         && DamageLocation.of(first).equals(new DamageLocation(DamagedPart.TABLE, null))) {
@@ -132,7 +120,7 @@ public final class DiskCorruptionFeature implements Feature, WorldObserver {
     }
     if (event == Trace.SCRUBBED) {
       scrubs.ended(node.id());
-      if (!isRepairing(node) && !node.isOutdated() && !lackKeyspace.get(node.id())) {
+      if (!isRepairing(node) && !node.isOutdated() && !isReplaying(node)) {
         tracker.healed(node);
       }
     }
@@ -160,6 +148,12 @@ public final class DiskCorruptionFeature implements Feature, WorldObserver {
 
   private static boolean isRepairing(SimNode node) {
     return !UnavailabilityRules.open(node).isEmpty();
+  }
+
+  /** After a restart, a scrub may end before the node reports its lost quorum copies again. */
+  private static boolean isReplaying(SimNode node) {
+    Subject subject = node.subject();
+    return subject != null && subject.isReplayingCopies();
   }
 
   /** A peer's snapshot may not fit into a full memory until the keys are deleted. */
@@ -203,7 +197,8 @@ public final class DiskCorruptionFeature implements Feature, WorldObserver {
   private @Nullable Violation awaitRepairs(int timeouts) {
     long bound = world.nowNanos() + timeouts * timeoutNanos;
     Violation found = firstViolation(this::unrepaired);
-    while (found != null && (world.nowNanos() < bound || !stopReason.isEmpty())) {
+    while ((found != null || damaged().stream().anyMatch(DiskCorruptionFeature::isReplaying))
+        && (world.nowNanos() < bound || !stopReason.isEmpty())) {
       world.runUntil(world.nowNanos() + STEP_NANOS);
       if (hasStopped()) {
         failOn(oracle.unreported(rules.servers(), stopReason));
