@@ -13,6 +13,7 @@ class SearchFindingsTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
+        "compact-revision-fills-small-disk",
         "flush-starves-compactions",
         "tombstones-before-a-missed-value",
         "parked-file-vanishes-unnoticed",

@@ -45,7 +45,13 @@ final class SpaceReclamationCheck {
       if (name.isLoading()) {
         client.<Long>retry("to drop a keyspace", calls::drop);
       } else {
-        items += maxItems(empty(calls), client.get("a list of leases", calls::leases));
+        List<KeyVersion> kept = empty(calls);
+        // The changes kept for watches can fill a disk that is smaller than the majority's.
+        if (hasSmallDisks()) {
+          tryPut(calls, new HistoryStep.Put(new byte[1], new byte[1]));
+          kept = empty(calls);
+        }
+        items += maxItems(kept, client.get("a list of leases", calls::leases));
       }
     }
     long maxItems = items;
@@ -116,7 +122,7 @@ final class SpaceReclamationCheck {
 
   /** Fills a small store with versions, empties it, and checks that it accepts a write again. */
   void fillAndFree() {
-    boolean hasSmallDisks = context.world().node(1).disk().hasSize();
+    boolean hasSmallDisks = hasSmallDisks();
     Cluster cluster = context.plan().cluster();
     boolean fillsMemory =
         context.isMemoryFull() && cluster.spilling().mode() != MemtableFlushPolicy.Mode.ALWAYS;
@@ -148,10 +154,18 @@ final class SpaceReclamationCheck {
     foreign.delete();
   }
 
+  private boolean hasSmallDisks() {
+    return context.world().node(1).disk().hasSize();
+  }
+
+  private boolean tryPut(HistoryCalls calls, HistoryStep put) {
+    return client.<StepResult>once(callback -> calls.run(put, callback)).result() != null;
+  }
+
   private void fill(HistoryCalls calls, byte[] value, IntFunction<String> keys) {
     for (int count = 0; count < MAX_FILLED_BYTES / value.length; count++) {
       HistoryStep put = new HistoryStep.Put(ModelVersion.bytes(keys.apply(count)), value);
-      if (client.<StepResult>once(callback -> calls.run(put, callback)).result() == null) {
+      if (!tryPut(calls, put)) {
         context.world().mark(MvccFeature.FILLED);
         return;
       }
