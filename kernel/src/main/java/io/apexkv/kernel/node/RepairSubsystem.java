@@ -111,7 +111,7 @@ final class RepairSubsystem {
     replicas.services.onSalvage(salvages);
     lostStates.observe(ranges);
     lostStates.observe(salvages);
-    logDoubt = new LogLossRecovery(config, groups, wal, repairs, healing::refill);
+    logDoubt = new LogLossRecovery(config, groups, wal, repairs, healing, maps);
   }
 
   /** Runs after entries are applied and before the log is staged, except during shutdown. */

@@ -10,6 +10,7 @@ import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.raft.GroupSet;
 import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.raft.Groups;
+import io.apexkv.kernel.replica.MapService;
 import io.apexkv.kernel.store.wal.LogLoss;
 import io.apexkv.kernel.store.wal.RecoveredGroups;
 import io.apexkv.kernel.store.wal.SuperblockNotes;
@@ -30,7 +31,10 @@ public final class LogLossRecovery {
   private final Groups groups;
   private final Wal wal;
   private final RepairTracker repairs;
-  private final Runnable refillCopies;
+  private final StateRepair states;
+  private final MapService maps;
+  private final long mapTimeoutNanos;
+  private long recoveredAtNanos;
 
   /** The repair can progress while each replica in doubt has a leader. */
   private final StallDetector stallDetector;
@@ -44,21 +48,26 @@ public final class LogLossRecovery {
   /** The groups that this boot has saved as free of doubt. */
   private final BitSet saved = new BitSet();
 
-  /**
-   * @param refillCopies runs before the local group loses entries
-   */
   public LogLossRecovery(
-      Config config, Groups groups, Wal wal, RepairTracker repairs, Runnable refillCopies) {
+      Config config,
+      Groups groups,
+      Wal wal,
+      RepairTracker repairs,
+      StateRepair states,
+      MapService maps) {
     this.groups = groups;
     this.wal = wal;
     this.repairs = repairs;
-    this.refillCopies = refillCopies;
+    this.states = states;
+    this.maps = maps;
+    mapTimeoutNanos = config.timing().electionTimeoutNanos();
     stallDetector = new StallDetector(config.timing());
   }
 
   /** Called when the groups have recovered from disk, before they take part in Raft. */
   public void recovered(long nowNanos) {
     stallDetector.reset(nowNanos);
+    recoveredAtNanos = nowNanos;
     Group ofMap = groups.find(ClusterMap.GROUP);
     if (ofMap != null) {
       mapCommitIndex = mapCommitIndex(ofMap.view());
@@ -99,8 +108,12 @@ public final class LogLossRecovery {
       return;
     }
     if (wal.awaitsCut() && (!isAnyInDoubt || groups.isAny(LogLossRecovery::canBeRefilled))) {
-      refillCopies.run();
-      wal.cut(mapCommitIndex);
+      if (areQuorumWritesPreserved(nowNanos)) {
+        states.refill();
+        wal.cut(mapCommitIndex);
+      } else if (stallDetector.isStuck(nowNanos, false)) {
+        damage.stuck();
+      }
     } else if (!isAnyInDoubt && isAllDurable) {
       if (wal.notes().endDamage()) {
         damage.repaired();
@@ -109,6 +122,16 @@ public final class LogLossRecovery {
     } else if (stallDetector.isStuck(nowNanos, !groups.isAny(LogLossRecovery::lacksLeader))) {
       damage.stuck();
     }
+  }
+
+  /** The map decides whether a checkpoint is needed, so it gets a moment to load. */
+  private boolean areQuorumWritesPreserved(long nowNanos) {
+    if (groups.find(Config.LOCAL_GROUP) == null) {
+      return true;
+    }
+    boolean isMapCurrent = maps.version() > 0 && maps.hasApplied(wal.notes().mapCommitIndex());
+    return (isMapCurrent || nowNanos - recoveredAtNanos >= mapTimeoutNanos)
+        && states.prepareLogTruncation(isMapCurrent);
   }
 
   /** Without this, one group that is stuck would put all others in doubt at each boot. */

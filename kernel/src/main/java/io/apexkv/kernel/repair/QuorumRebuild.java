@@ -9,6 +9,9 @@ import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.StallDetector;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.TimerQueue;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.Keyspace;
+import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.peer.PeerReceiver;
 import io.apexkv.kernel.quorum.QuorumNode;
 import io.apexkv.kernel.raft.Group;
@@ -58,6 +61,9 @@ public final class QuorumRebuild implements PeerReceiver {
     FAILED
   }
 
+  /** Election timeouts between attempts, each of which pauses the disk. */
+  private static final int CHECKPOINT_RETRY_TIMEOUTS = 64;
+
   private final Config config;
   private final KernelClock clock;
   private final Lifecycle life;
@@ -72,6 +78,7 @@ public final class QuorumRebuild implements PeerReceiver {
 
   private Step step = Step.NONE;
   private Checkpoint checkpoint = Checkpoint.NONE;
+  private long checkpointRetryAtNanos;
   private @Nullable Group local;
 
   /** The index of the last snapshot that a boot could find. */
@@ -123,7 +130,6 @@ public final class QuorumRebuild implements PeerReceiver {
     local = group;
     savedIndex = snapshotIndex;
     step = Step.WAITS;
-    checkpoint = Checkpoint.NONE;
     lastKeyspace = Integer.MAX_VALUE;
     stepAtNanos = clock.nowNanos();
     stallDetector.reset(clock.nowNanos());
@@ -148,10 +154,10 @@ public final class QuorumRebuild implements PeerReceiver {
         maps.version() > 0
             && !maps.isReplaying()
             && !(step == Step.WAITS && node().isRefillInVain())
-            && !(checkpoint == Checkpoint.FAILED
-                && step == Step.WAITS
-                && node().mayHaveLastCopies())
             && node().canRefill(lastKeyspace);
+    if (isPossible && step == Step.WAITS && node().mayHaveLastCopies()) {
+      isPossible = awaitCheckpoint();
+    }
     boolean isStuck =
         stallDetector.isStuck(nowNanos, isPossible && !node().isAnyBeyondRefill(lastKeyspace));
     if (isStuck) {
@@ -162,10 +168,11 @@ public final class QuorumRebuild implements PeerReceiver {
     wasStuck = isStuck;
     if (step == Step.WAITS
         && isPossible
-        && awaitCheckpoint()
+        && checkpoint != Checkpoint.RUNNING
         && epochs.await(nowNanos, life.bootId())) {
       lastKeyspace = maps.map().keyspaces().highest();
       node().willBeEmptied(lastKeyspace);
+      checkpoint = Checkpoint.NONE;
       step = Step.EMPTIES;
     }
     if (step == Step.EMPTIES && wal.notes().saveLostCopies(true) && isEmptied(nowNanos)) {
@@ -182,15 +189,47 @@ public final class QuorumRebuild implements PeerReceiver {
     }
   }
 
-  /** Returns whether the files may be discarded. An attempt pauses the disk, so none is retried. */
-  private boolean awaitCheckpoint() {
-    if (checkpoint == Checkpoint.NONE && node().mayHaveLastCopies()) {
-      checkpoint = Checkpoint.RUNNING;
-      disk.checkpoint(
-          (status, _, _) ->
-              checkpoint = status == DiskStatus.OK ? Checkpoint.DURABLE : Checkpoint.FAILED);
+  /**
+   * Returns whether a corrupt log may be truncated. If its readable rest may have the only copy of
+   * a write, a checkpoint comes first.
+   *
+   * @param isMapCurrent false if the corruption may hide new keyspaces. That alone is worth one
+   *     attempt, but must not keep a node with a full disk down
+   */
+  boolean prepareLogTruncation(boolean isMapCurrent) {
+
+    if (mayHaveSingleCopies(maps.map())) {
+      return awaitCheckpoint();
     }
-    return checkpoint != Checkpoint.RUNNING;
+    return isMapCurrent || checkpoint == Checkpoint.FAILED || awaitCheckpoint();
+  }
+
+  private static boolean mayHaveSingleCopies(ClusterMap map) {
+    boolean isAny = false;
+    for (Keyspace keyspace : map.keyspaces().rows()) {
+      isAny |= keyspace.settings().write() == 1;
+      for (ServerRow server : map.servers()) {
+        isAny |=
+            server.state() == ServerRow.State.LOST && keyspace.partitionsHeldBy(server.id()) != 0;
+      }
+    }
+    return isAny;
+  }
+
+  /** Starts or retries the checkpoint, and returns whether it is durable. */
+  private boolean awaitCheckpoint() {
+    if (checkpoint == Checkpoint.NONE
+        || (checkpoint == Checkpoint.FAILED && clock.nowNanos() >= checkpointRetryAtNanos)) {
+      checkpoint = Checkpoint.RUNNING;
+      disk.checkpoint((status, _, _) -> checkpointEnded(status));
+    }
+    return checkpoint == Checkpoint.DURABLE;
+  }
+
+  private void checkpointEnded(DiskStatus status) {
+    checkpoint = status == DiskStatus.OK ? Checkpoint.DURABLE : Checkpoint.FAILED;
+    checkpointRetryAtNanos =
+        clock.nowNanos() + CHECKPOINT_RETRY_TIMEOUTS * config.timing().electionTimeoutNanos();
   }
 
   private void reportLostKeyspaces() {

@@ -130,6 +130,11 @@ public final class StateRepair implements PeerReceiver {
     states.ask(view, new StateWanted(view.group(), index, view.termAt(index), false));
   }
 
+  /** See {@link QuorumRebuild#prepareLogTruncation}. */
+  boolean prepareLogTruncation(boolean isMapCurrent) {
+    return refill.prepareLogTruncation(isMapCurrent);
+  }
+
   /**
    * Rebuilds the local group after it lost writes, which a later boot might not detect.
    *

@@ -167,6 +167,11 @@ public final class MapService {
     return seenIndex < committedAtBoot || wasInDoubt;
   }
 
+  /** Whether {@link #map} reflects the entries of group 0 up to an index. */
+  public boolean hasApplied(long index) {
+    return seenIndex >= index;
+  }
+
   /** Whether this node's log has entries that may be a newer map. */
   public boolean isBehind() {
     GroupService group = group();

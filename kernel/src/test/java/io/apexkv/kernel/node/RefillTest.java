@@ -12,6 +12,9 @@ import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.PeerFrame;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -203,9 +206,50 @@ final class RefillTest {
     assertArrayEquals(corrupt, damaged.files.get(file));
 
     damaged.refusesCheckpoints = false;
-    cluster.restart(damaged);
     awaitEmptied(1);
     assertArrayEquals(corrupt, damaged.checkpoints.getFirst().get(file));
     MiniClient.assertBegins("NO_QUORUM", seen.get(1, "k"));
+  }
+
+  /** Erases the batch of a write that other writes follow, and returns its file. */
+  private FileId corruptLog(MiniKeyspace carts) {
+    assertEquals("-", carts.put(1, "erased", "v"));
+    for (int i = 0; i < 4; i++) {
+      assertEquals("-", carts.put(1, "readable" + i, "v"));
+    }
+    cluster.run(10);
+    cluster.kill(damaged);
+    for (Map.Entry<FileId, byte[]> file : damaged.files.entrySet()) {
+      int block =
+          new String(file.getValue(), StandardCharsets.ISO_8859_1).indexOf("erased") & -4096;
+      if (file.getKey().kind() == FileId.Kind.WAL && block >= 0) {
+        Arrays.fill(file.getValue(), block, block + 2 * 4096, (byte) -1);
+        return file.getKey();
+      }
+    }
+    throw new AssertionError("the log lacks the write");
+  }
+
+  @Test
+  void withWOfOneACorruptLogIsTruncatedOnlyAfterItsCheckpoint() {
+    FileId file = corruptLog(filled(3, 1));
+    byte[] corrupt = damaged.copyOfFiles().get(file);
+    damaged.refusesCheckpoints = true;
+    cluster.restart(damaged);
+    cluster.await(() -> damaged.traced("REPAIR_STUCK 0") > 0, "it says so");
+    assertArrayEquals(corrupt, damaged.files.get(file));
+    damaged.refusesCheckpoints = false;
+    cluster.await(() -> damaged.traced("DAMAGE_REPAIRED 0") > 0, "the truncation");
+    assertArrayEquals(corrupt, damaged.checkpoints.getFirst().get(file));
+  }
+
+  @Test
+  void withWOfTwoACorruptLogNeedsNoCheckpoint() {
+    MiniKeyspace carts = filled(2, 2);
+    corruptLog(carts);
+    cluster.restart(damaged);
+    awaitEmptied(1);
+    awaitRefilled(carts);
+    assertEquals(0, damaged.checkpoints.size());
   }
 }

@@ -2,6 +2,8 @@ package io.apexkv.server.disk;
 
 import io.apexkv.kernel.FileId;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.io.RandomAccessFile;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,9 +12,11 @@ import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,6 +28,7 @@ import org.slf4j.LoggerFactory;
 public final class Checkpoint {
 
   private static final Logger LOG = LoggerFactory.getLogger(Checkpoint.class);
+  private static final int BLOCK_BYTES = 4096;
   private static final DateTimeFormatter NAME =
       DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
@@ -39,6 +44,7 @@ public final class Checkpoint {
     if (!Files.exists(target)) {
       Path partial = parent.resolve("incomplete");
       deletePartial(partial);
+      requireSpace(data);
       try {
         Files.createDirectories(partial);
         for (Path file : filesIn(data)) {
@@ -58,20 +64,58 @@ public final class Checkpoint {
     return target;
   }
 
+  /** Fails early, so that a futile attempt neither pauses the node nor fills its disk. */
+  private static void requireSpace(Path data) throws IOException {
+    long bytes = 0;
+    for (Path file : filesIn(data)) {
+      FileId.Kind kind = kindOf(file);
+      bytes += kind == FileId.Kind.TABLE || kind == FileId.Kind.BALLAST ? 0 : Files.size(file);
+    }
+    if (bytes > Files.getFileStore(data).getUsableSpace()) {
+      throw new IOException("No space left on device: a checkpoint needs " + bytes + " free bytes");
+    }
+  }
+
+  private static FileId.@Nullable Kind kindOf(Path file) {
+    FileId id = FileNames.parse(String.valueOf(file.getFileName()));
+    return id == null ? null : id.kind();
+  }
+
   private static void preserve(Path source, Path directory) throws IOException {
     String name = String.valueOf(source.getFileName());
-    FileId id = FileNames.parse(name);
-    FileId.Kind kind = id == null ? null : id.kind();
+    FileId.Kind kind = kindOf(source);
     // Closing any descriptor of the lock file would release this process's POSIX lock.
     if (kind == FileId.Kind.BALLAST || name.equals(DirectoryLock.FILE_NAME)) {
       return;
     }
     Path target = directory.resolve(name);
     if (kind != FileId.Kind.TABLE || !tryLink(source, target)) {
-      Files.copy(source, target);
+      try {
+        Files.copy(source, target);
+      } catch (IOException maybeBadSector) {
+        copyReadableBlocks(source, target);
+      }
     }
     try (FileChannel channel = FileChannel.open(target, StandardOpenOption.READ)) {
       channel.force(true);
+    }
+  }
+
+  /** Fills unreadable blocks with bytes that fail their checksums. Zeros would look unwritten. */
+  private static void copyReadableBlocks(Path source, Path target) throws IOException {
+    try (RandomAccessFile in = new RandomAccessFile(source.toFile(), "r");
+        OutputStream out = Files.newOutputStream(target)) {
+      byte[] block = new byte[BLOCK_BYTES];
+      for (long at = 0, size = in.length(); at < size; at += BLOCK_BYTES) {
+        int length = (int) Math.min(BLOCK_BYTES, size - at);
+        try {
+          in.seek(at);
+          in.readFully(block, 0, length);
+        } catch (IOException unreadable) {
+          Arrays.fill(block, (byte) -1);
+        }
+        out.write(block, 0, length);
+      }
     }
   }
 
