@@ -95,16 +95,16 @@ public final class RescueRequests implements CommandHandler {
     } else {
       List<Integer> lost = new ArrayList<>();
       List<Integer> damaged = new ArrayList<>();
-      boolean maySalvage = false;
+      long salvageMode = 0;
       for (int at = REFOUND_BYTES; at < bytes; at += Long.BYTES) {
         long server = frame.getLong(payload + at);
-        if (server == GroupReport.SALVAGE_SNAPSHOT) {
-          maySalvage = true;
+        if ((server & ~GroupReport.KEEP_OLDER_VALUES) == GroupReport.SALVAGE_SNAPSHOT) {
+          salvageMode = server;
         } else {
           ((server & GroupReport.DAMAGED_SERVER) == 0 ? lost : damaged).add((int) server);
         }
       }
-      refound(request, id, frame.getLong(payload + Long.BYTES), lost, damaged, maySalvage);
+      refound(request, id, frame.getLong(payload + Long.BYTES), lost, damaged, salvageMode);
     }
     return true;
   }
@@ -131,7 +131,7 @@ public final class RescueRequests implements CommandHandler {
       long term,
       List<Integer> lost,
       List<Integer> damaged,
-      boolean maySalvage) {
+      long salvageMode) {
     String refusal =
         id == ClusterMap.GROUP ? problemOfMapGroup(lost, damaged) : problemOfPartition(id);
     if (refusal == null) {
@@ -140,8 +140,8 @@ public final class RescueRequests implements CommandHandler {
       GroupService group = groups.get(id);
       long sure = sureVersion(id, group);
       refusal =
-          maySalvage && salvageFlags(group) != 0
-              ? salvages.refound(group, term)
+          salvageMode != 0 && salvageFlags(group) != 0
+              ? salvages.refound(group, term, (salvageMode & GroupReport.KEEP_OLDER_VALUES) != 0)
               : group
                   .raft()
                   .rescue()

@@ -171,7 +171,7 @@ public final class Salvages implements Salvage.Arbiter, LostStateRecovery.Observ
     }
     boolean isComplete =
         replayIndex(group, header) == header.index()
-            && !snapshots.files().lacksBoundaries(group.number())
+            && snapshots.files().hasSalvageMetadata(group.number())
             && snapshots.files().latestPayloadBytes(group.number()) == header.payloadBytes();
     return GroupReport.SALVAGEABLE | (isComplete ? 0 : GroupReport.INCOMPLETE);
   }
@@ -186,7 +186,7 @@ public final class Salvages implements Salvage.Arbiter, LostStateRecovery.Observ
    *
    * @return null, or why it is refused
    */
-  public @Nullable String refound(GroupService group, long term) {
+  public @Nullable String refound(GroupService group, long term, boolean keepsOlderValues) {
     SnapshotHeader header = Objects.requireNonNull(snapshots.files().latest(group.number()));
     GroupView view = group.raft().view();
     Salvage all = new Salvage(view.replica(), List.of(KeySpan.ALL));
@@ -205,7 +205,7 @@ public final class Salvages implements Salvage.Arbiter, LostStateRecovery.Observ
                 List.of(proposal(all), proposal(all.barrier())));
     if (refusal == null) {
       group.raft().stateLoss().endBySalvage(replayIndex(group, header), index);
-      snapshots.salvage(group.number(), replayIndex(group, header), index);
+      snapshots.salvage(group.number(), replayIndex(group, header), index, keepsOlderValues);
       track(group, index, all).hasGivenUp = true;
     }
     return refusal;

@@ -25,6 +25,7 @@ import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 
 /**
  * A group's replicated state machine: keys, values and sessions. It depends only on the log entries
@@ -58,6 +59,8 @@ public final class StateMachine implements EntryMachine {
 
   /** The next entry, if it is a SALVAGE. */
   private @Nullable SalvageEntry salvage;
+
+  private @Nullable StaleValuePurge purge;
 
   private Salvage.Arbiter arbiter = (_, _, _) -> Salvage.Decision.WAIT;
 
@@ -160,6 +163,11 @@ public final class StateMachine implements EntryMachine {
     arbiter = newArbiter;
   }
 
+  @Override
+  public void purgeStaleValues(Predicate<ValueRef> mayBeLost) {
+    purge = new StaleValuePurge(engine, mayBeLost, knobs);
+  }
+
   public DueKeys dueKeys() {
     return dueKeys;
   }
@@ -215,6 +223,13 @@ public final class StateMachine implements EntryMachine {
     int payload = entry + EntryCodec.HEADER_BYTES;
     ticket = Engine.READY;
     workBytes = 0;
+    if (purge != null) {
+      if (!purge.resume(budgetBytes, snapshot)) {
+        ticket = purge.ticket();
+        return Outcome.WAITS;
+      }
+      purge = null;
+    }
     if (rest != null) {
       return resume(rest, budgetBytes, snapshot);
     }
@@ -386,6 +401,7 @@ public final class StateMachine implements EntryMachine {
     rest = null;
     hasher = null;
     salvage = null;
+    purge = null;
     invalidator = null;
     if (running != null) {
       running.end();

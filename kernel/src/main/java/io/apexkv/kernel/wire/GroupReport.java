@@ -58,6 +58,9 @@ public record GroupReport(
   /** In place of a server in REFOUND: a {@link #SALVAGEABLE} replica must salvage its snapshot. */
   public static final long SALVAGE_SNAPSHOT = 1L << 33;
 
+  /** Added to {@link #SALVAGE_SNAPSHOT}: lost keys may fall back to their values in the tables. */
+  public static final long KEEP_OLDER_VALUES = 1L << 34;
+
   /** Added to a server's id in REFOUND: it is not lost, but has reported {@link #DAMAGED}. */
   public static final long DAMAGED_SERVER = 1L << 32;
 

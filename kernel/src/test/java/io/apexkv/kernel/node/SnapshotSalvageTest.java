@@ -44,6 +44,8 @@ final class SnapshotSalvageTest {
 
   private MiniCluster cluster;
   private MiniOperator operator;
+  private long salvageMode = GroupReport.SALVAGE_SNAPSHOT;
+  private int writes;
   private final Map<String, String> model = new TreeMap<>();
 
   private void start(int size, boolean hasTables) {
@@ -68,7 +70,8 @@ final class SnapshotSalvageTest {
   private void fill(String prefix, int keys) {
     MiniClient client = operator.client(leader().node);
     for (int i = 0; i < keys; i++) {
-      String value = prefix + i + FORGED_ITEM.repeat(35);
+      String value =
+          prefix + i + (prefix.equals("key") ? "@" + writes++ : "") + FORGED_ITEM.repeat(35);
       client.write(prefix + i, value);
       model.put(prefix + i, value);
     }
@@ -108,8 +111,7 @@ final class SnapshotSalvageTest {
     cluster.run(100);
     long term = report().term() + 10;
     MiniClient.assertBegins("REFUSED: this server has lost", operator.refound(1, 1, term));
-    MiniClient.Payload request =
-        new MiniClient.Payload().u64(1).u64(term).u64(GroupReport.SALVAGE_SNAPSHOT);
+    MiniClient.Payload request = new MiniClient.Payload().u64(1).u64(term).u64(salvageMode);
     assertEquals("OK", operator.client(1).ask(ClientCommand.REFOUND, request));
   }
 
@@ -150,6 +152,43 @@ final class SnapshotSalvageTest {
     fill("logged", 10);
     refound(GroupReport.SALVAGEABLE);
     assertLosesOneBlock();
+  }
+
+  /** The memtable shadows values of the tables, and loses the block with a tombstone. */
+  private void loseShadowingItems(int level) {
+    start(1, true, level);
+    fill("key", KEYS);
+    fill("key", 30);
+    assertEquals(
+        "OK", operator.client(1).ask(ClientCommand.DEL, new MiniClient.Payload().string("key77")));
+    model.put("key77", "NOT_FOUND");
+    corrupt(1, file -> file.lastIndexOf("key77"));
+  }
+
+  @Test
+  void lostKeysDoNotFallBackToTheTables() {
+    loseShadowingItems(3);
+    refound(GroupReport.SALVAGEABLE);
+    assertTrue(lostKeys().size() <= 5);
+  }
+
+  @Test
+  void withoutAKeyFilterOnlyTheReadableItemsStay() {
+    loseShadowingItems(2);
+    cluster.raiseLevel(3);
+    refound(GroupReport.INCOMPLETE);
+    int lost = lostKeys().size();
+    assertTrue(lost > KEYS / 2 && items() > 0, lost + " lost");
+  }
+
+  @Test
+  void anOperatorMayKeepOlderValues() {
+    loseShadowingItems(3);
+    salvageMode |= GroupReport.KEEP_OLDER_VALUES;
+    refound(GroupReport.SALVAGEABLE);
+    leader();
+    operator.settle(1);
+    MiniClient.assertBegins("key77@77", operator.client(1).read("key77"));
   }
 
   @Test

@@ -11,6 +11,7 @@ import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.wal.Disk;
 import io.apexkv.kernel.store.wal.Halt;
 import io.apexkv.kernel.store.wal.Sectors;
@@ -75,8 +76,8 @@ public final class SnapshotFiles {
     /** The snapshot with the highest sequence, even if it is corrupt. */
     @Nullable Candidate latest;
 
-    /** Whether the boot found that snapshot without {@link ItemBoundaries}. */
-    boolean lacksBoundaries;
+    /** Its header block, if the boot found it intact and with {@link ItemBoundaries}. */
+    @Nullable ByteBuffer headerBlock;
 
     /** Whether the next file was made, and has not got a snapshot since. */
     boolean isNextUnused;
@@ -300,9 +301,15 @@ public final class SnapshotFiles {
         blocks * Sectors.payloadCapacity(Sectors.BLOCK_BYTES), 0, latest.header.payloadBytes());
   }
 
-  /** Whether a salvage of the {@link #latest} snapshot may end at its first corrupt block. */
-  public boolean lacksBoundaries(long group) {
-    return pair(group).lacksBoundaries;
+  /** Whether the {@link #latest} snapshot is known to have item boundaries and a key filter. */
+  public boolean hasSalvageMetadata(long group) {
+    return pair(group).headerBlock != null;
+  }
+
+  /** A copy of that filter; empty if there is none. */
+  CountingKeyFilter keyFilter(long group) {
+    ByteBuffer block = pair(group).headerBlock;
+    return block == null ? new CountingKeyFilter() : CountingKeyFilter.decode(block);
   }
 
   /** A lost state returns to the {@link #latest} snapshot, which no peer may fetch. */
@@ -468,8 +475,20 @@ public final class SnapshotFiles {
       pair.newestPlace = place(file);
       pair.newestSequence = sequence;
       pair.latest = new Candidate(header, place(file), sequence);
-      pair.lacksBoundaries = buffer.get(ItemBoundaries.FLAG_AT) == 0;
+      pair.headerBlock =
+          buffer.get(ItemBoundaries.FLAG_AT) == 0 ? null : copyIfIntact(file, sequence);
     }
+  }
+
+  /** A crash may have torn the header block. */
+  private @Nullable ByteBuffer copyIfIntact(FileId file, long sequence) {
+    for (int at = 0; at < Sectors.BLOCK_BYTES; at += Sectors.SECTOR_BYTES) {
+      if (sectors.classify(file, at, buffer, at) != Sectors.Kind.VALID
+          || Sectors.sequence(buffer, at) != sequence) {
+        return null;
+      }
+    }
+    return KeySpan.copyOf(buffer, 0, Sectors.BLOCK_BYTES);
   }
 
   /** A broken creation leaves no sector that verifies. */
@@ -699,7 +718,7 @@ public final class SnapshotFiles {
     pair.newest = header;
     pair.newestSequence = sequence;
     pair.latest = new Candidate(header, pair.newestPlace, sequence);
-    pair.lacksBoundaries = false;
+    pair.headerBlock = null;
   }
 
   // Dropping.

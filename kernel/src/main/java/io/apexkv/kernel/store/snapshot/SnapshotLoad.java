@@ -118,6 +118,13 @@ final class SnapshotLoad {
     return Progress.LOADED;
   }
 
+  /** Called once the loaded state is in use. */
+  void purgeStaleValues() {
+    if (salvage != null) {
+      salvage.purgeStaleValues();
+    }
+  }
+
   /** Whether the load has failed on a table that the snapshot names. */
   boolean lacksTable() {
     return !problem.isEmpty();

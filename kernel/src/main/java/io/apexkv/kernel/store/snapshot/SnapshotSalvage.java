@@ -1,5 +1,6 @@
 package io.apexkv.kernel.store.snapshot;
 
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.session.PendingTtlReset;
 import io.apexkv.kernel.session.SavedSession;
 import io.apexkv.kernel.store.Items;
@@ -22,22 +23,27 @@ final class SnapshotSalvage {
   private final SnapshotReader reader;
   private final SnapshotListener tables;
   private final long entryIndex;
+  private final @Nullable UnreadKeys unread;
   private final List<ByteBuffer> manifestRows = new ArrayList<>();
 
   /** The rest of a record that began before a corrupt block. */
   private long skipBytes;
 
   private boolean hasManifest;
+  private boolean hasLostItems;
 
   /**
    * @param entryIndex the index of the SALVAGE entry
+   * @param unread null if lost keys may keep their older values
    */
   SnapshotSalvage(
       GroupState state,
       SnapshotHeader header,
       SnapshotReader reader,
       SnapshotListener tables,
-      long entryIndex) {
+      long entryIndex,
+      @Nullable UnreadKeys unread) {
+    this.unread = unread;
     this.state = state;
     this.header = header;
     this.reader = reader;
@@ -68,6 +74,7 @@ final class SnapshotSalvage {
     }
     skipBytes = Math.max(skipBytes, sessionBytesLeft() > 0 ? sessionBytesLeft() : itemBytes());
     skipBytes -= reader.skipDamage();
+    hasLostItems |= sessionBytesLeft() < 0;
     if (skipBytes < 0) {
       reader.seekItem();
     }
@@ -102,8 +109,14 @@ final class SnapshotSalvage {
     ByteBuffer buffer = reader.buffer();
     int at = reader.offset();
     int bytes = Items.bytes(buffer, at);
+    if (unread != null) {
+      unread.markRead(buffer, at);
+    }
     if (Items.isRow(buffer, at)) {
-      manifestRows.add(KeySpan.copyOf(buffer, at, bytes));
+      // The newest run comes first, so a lost row's table may shadow the tables of later rows.
+      if (unread == null || !hasLostItems) {
+        manifestRows.add(KeySpan.copyOf(buffer, at, bytes));
+      }
       return bytes;
     }
     loadManifest();
@@ -131,5 +144,11 @@ final class SnapshotSalvage {
     loadManifest();
     state.sessions().setPendingTtlReset(PendingTtlReset.NONE); // the log may lack its next steps
     return true;
+  }
+
+  void purgeStaleValues() {
+    if (unread != null && !unread.isEmpty() && !manifestRows.isEmpty()) {
+      state.purgeStaleValues(unread.matcher());
+    }
   }
 }

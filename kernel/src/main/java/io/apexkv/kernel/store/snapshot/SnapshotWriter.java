@@ -80,6 +80,9 @@ public final class SnapshotWriter {
 
   private ItemBoundaries boundaries = new ItemBoundaries();
 
+  /** Null without parity. */
+  private @Nullable KeyFilterBuilder keys;
+
   /**
    * A writer that is idle.
    *
@@ -118,6 +121,7 @@ public final class SnapshotWriter {
     begin(newFile, newSequence);
     boundaries = new ItemBoundaries();
     parity = level >= ClusterLevel.THREE ? new SnapshotParity(disk.space().bytes(newFile)) : null;
+    keys = parity == null ? null : new KeyFilterBuilder();
   }
 
   /**
@@ -137,11 +141,15 @@ public final class SnapshotWriter {
     crc.begin();
     lacksRoom = false;
     parity = null;
+    keys = null;
   }
 
   /** Says where a snapshot's items start, before any item is added. */
   public void setSessionBytes(long bytes) {
     boundaries.setFirstItem(bytes);
+    if (keys != null) {
+      keys.setFirstItem(bytes);
+    }
   }
 
   /** Bytes that wait for the disk. */
@@ -162,6 +170,9 @@ public final class SnapshotWriter {
   /** Adds payload, for which there is room. */
   public void add(ByteBuffer buffer, int offset, int length) {
     Check.that(length <= roomBytes(), "payload has room", length);
+    if (keys != null) {
+      keys.scan(buffer, offset, length);
+    }
     int done = 0;
     while (done < length) {
       int piece = Math.min(length - done, slicePayloadBytes - filledBytes);
@@ -307,6 +318,9 @@ public final class SnapshotWriter {
       header = header.withCrc(crc.value());
       header.encodeSector(block, 0);
       block.put(ItemBoundaries.FLAG_AT, (byte) (parity == null ? 0 : 1));
+      if (keys != null) {
+        keys.filter.encode(block);
+      }
       sectors.stamp(file, 0, block, 0, Sectors.BLOCK_BYTES, sequence, 0);
       disk.write(file, 0, block, 0, Sectors.BLOCK_BYTES, true, headerWritten);
     }

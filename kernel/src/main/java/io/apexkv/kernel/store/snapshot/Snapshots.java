@@ -71,7 +71,7 @@ public final class Snapshots implements SnapshotScheduler {
   private final ArrayDeque<GroupState> unloaded = new ArrayDeque<>();
 
   /** See {@link #salvage}. */
-  private record SalvageOrder(long appliedIndex, long entryIndex) {}
+  private record SalvageOrder(long appliedIndex, long entryIndex, boolean keepsOlderValues) {}
 
   /** By group, until it is loaded. */
   private final TreeMap<Long, SalvageOrder> salvages = new TreeMap<>();
@@ -423,10 +423,11 @@ public final class Snapshots implements SnapshotScheduler {
    *
    * @param appliedIndex the log is replayed after this index
    * @param entryIndex the index of the SALVAGE entry that makes the state consistent
+   * @param keepsOlderValues whether lost keys may fall back to their values in the tables
    */
-  public void salvage(long group, long appliedIndex, long entryIndex) {
+  public void salvage(long group, long appliedIndex, long entryIndex, boolean keepsOlderValues) {
     files.salvage(group);
-    salvages.put(group, new SalvageOrder(appliedIndex, entryIndex));
+    salvages.put(group, new SalvageOrder(appliedIndex, entryIndex, keepsOlderValues));
     queueLoad(group);
   }
 
@@ -525,10 +526,14 @@ public final class Snapshots implements SnapshotScheduler {
             files.newestSequence(group),
             order == null ? header.payloadBytes() : files.latestPayloadBytes(group),
             files.newestBytes(group));
+        UnreadKeys unread =
+            order == null || order.keepsOlderValues
+                ? null
+                : new UnreadKeys(files.keyFilter(group), header.items());
         SnapshotSalvage salvage =
             order == null
                 ? null
-                : new SnapshotSalvage(state, header, reader, tables, order.entryIndex);
+                : new SnapshotSalvage(state, header, reader, tables, order.entryIndex, unread);
         load = new SnapshotLoad(state, header, reader, tables, salvage, knobs);
         return;
       }
@@ -552,6 +557,7 @@ public final class Snapshots implements SnapshotScheduler {
         }
         SalvageOrder order = salvages.remove(header.group());
         loaded(job.state(), order == null ? header.index() : order.appliedIndex);
+        job.purgeStaleValues();
       }
       case DAMAGED -> {
         load = null;

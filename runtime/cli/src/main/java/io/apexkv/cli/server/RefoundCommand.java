@@ -69,6 +69,13 @@ public final class RefoundCommand extends RecoveryCommand {
               + " unreachable.")
   private boolean acceptsLoss;
 
+  @Option(
+      names = "--keep-older-values",
+      description =
+          "With a corrupt snapshot, keeps SSTable values that may be outdated or deleted."
+              + " Default: deletes them.")
+  private boolean keepsOlderValues;
+
   private List<Integer> lost = List.of();
 
   /** The groups that this run has refounded. */
@@ -110,7 +117,12 @@ public final class RefoundCommand extends RecoveryCommand {
           acceptsLoss
               ? "nothing was changed, because --lost must name all servers that do not answer."
               : "nothing was changed.",
-          "If you are sure: " + pasted("refound" + option + " --accept-loss"));
+          "If you are sure: "
+              + pasted(
+                  "refound"
+                      + option
+                      + (keepsOlderValues ? " --keep-older-values" : "")
+                      + " --accept-loss"));
     }
     setFilesAside(census, server -> stuck.stream().anyMatch(said -> losesFiles(said, server)));
     census.voices().forEach(voice -> AdminClient.of(voice.address(), ANSWER_TIME).allowRefound());
@@ -243,6 +255,14 @@ public final class RefoundCommand extends RecoveryCommand {
               + " nothing.");
     }
     sentences.addAll(snapshotWarnings(stuck, map));
+    if (!salvagers.isEmpty()) {
+      sentences.add(
+          keepsOlderValues
+              ? "Lost keys may get an OLDER value from a table, even if they were deleted."
+              : "Values in tables are deleted if they may be older than a lost write. If a snapshot"
+                  + " has lost more than about 500 keys or a table's record, or is in an older"
+                  + " format, that can be ALL keys in its tables. --keep-older-values keeps them.");
+    }
     if (!damaged.isEmpty() || !stateless.isEmpty()) {
       sentences.add(setAsideNotice());
     }
@@ -294,11 +314,10 @@ public final class RefoundCommand extends RecoveryCommand {
                     "A salvage of "
                         + names
                         + " keeps the readable keys of one snapshot and its tables, and replays the"
-                        + " log. Keys in corrupt blocks become absent or get an OLDER value, even"
-                        + " if they were deleted. Replayed writes may get other results. If such a"
-                        + " block has the record of a table, history keyspace or lease, all its"
-                        + " keys are affected. If it has sessions, any write after the snapshot may"
-                        + " be lost."));
+                        + " log. Keys in corrupt blocks are lost, and replayed writes may get other"
+                        + " results. If such a block has the record of a table, history keyspace or"
+                        + " lease, all its keys are affected. If it has sessions, any write after"
+                        + " the snapshot may be lost."));
     partitions(stuck, said -> isIncomplete(said, map))
         .ifPresent(
             names ->
@@ -306,7 +325,8 @@ public final class RefoundCommand extends RecoveryCommand {
                     "MANY keys of "
                         + names
                         + " may be affected: the snapshot is truncated, outdated, or in a format"
-                        + " that is unreadable after a corrupt block."));
+                        + " that is unreadable after a corrupt block. An outdated snapshot rolls"
+                        + " keys back to OLDER values."));
     partitions(stuck, said -> !said.statelessReplicas(map).isEmpty())
         .ifPresent(
             names ->
@@ -412,11 +432,12 @@ public final class RefoundCommand extends RecoveryCommand {
         && voice.report().map().level() < ClusterLevel.TWO) {
       return; // the level rises in a moment
     }
+    long salvageMode =
+        GroupReport.SALVAGE_SNAPSHOT | (keepsOlderValues ? GroupReport.KEEP_OLDER_VALUES : 0);
     long[] fields =
         LongStream.concat(
                 salvagers.getOrDefault(said.group(), 0) == server
-                    ? LongStream.of(
-                        said.group(), said.highestTerm() + 1, GroupReport.SALVAGE_SNAPSHOT)
+                    ? LongStream.of(said.group(), said.highestTerm() + 1, salvageMode)
                     : LongStream.of(said.group(), said.highestTerm() + 1),
                 LongStream.concat(
                     lost.stream().mapToLong(id -> id),

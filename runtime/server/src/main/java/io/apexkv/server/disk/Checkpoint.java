@@ -1,6 +1,7 @@
 package io.apexkv.server.disk;
 
 import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.RandomAccessFile;
@@ -16,7 +17,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

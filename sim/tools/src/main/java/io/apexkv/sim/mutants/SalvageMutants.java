@@ -29,7 +29,15 @@ final class SalvageMutants {
               new Edit(
                   "io.apexkv.kernel.store.snapshot.SnapshotReader",
                   "seeksItem = firstItem == ItemBoundaries.NONE;",
-                  "seeksItem = true;")));
+                  "seeksItem = true;")),
+          mutant(
+              483,
+              "salvage-unshadows-tables",
+              "A key that is lost with a snapshot's block gets its older value from a table.",
+              new Edit(
+                  "io.apexkv.kernel.store.snapshot.SnapshotSalvage",
+                  "state.purgeStaleValues(unread.matcher());",
+                  "unread.matcher();")));
 
   private SalvageMutants() {}
 

@@ -72,17 +72,20 @@ final class DrillCluster {
 
   private final Prng prng;
 
-  DrillCluster(Plan parent, SubjectFactory factory, Prng prng, boolean hasTables) {
+  /**
+   * @param losesSnapshots whether the log is short, and the memtable has many keys or all
+   */
+  DrillCluster(Plan parent, SubjectFactory factory, Prng prng, boolean losesSnapshots) {
     this.prng = prng;
     Timing timing = new Timing(ELECTION_NANOS, ELECTION_NANOS / 5);
-    Limits limits = hasTables ? LIMITS : LIMITS.but().keptLogBytes(256 << 10).build();
+    Limits limits = losesSnapshots ? LIMITS.but().keptLogBytes(256 << 10).build() : LIMITS;
     Cluster cluster =
         new Cluster(prng.chance(1, 4) ? 1 : 3, 1, timing, limits, 64 << 10, 1024)
             .withLevel(ClusterLevel.THREE)
             .with(
                 new MemtableFlushPolicy(
                     MemtableFlushPolicy.Mode.ALWAYS,
-                    hasTables ? (12 + prng.below(20)) << 10 : 4 << 20));
+                    (losesSnapshots ? 100 + prng.below(150) : 12 + prng.below(20)) << 10));
     Shapes shapes =
         new Shapes(
             LINK, LINK, LINK, BATCH, BATCH, 64, 1 << 20, 0, BatchShape.ALL, LossShape.EVEN, 0);

@@ -53,7 +53,7 @@ final class SalvageDrill {
 
   SalvageDrill(Plan parent, SubjectFactory factory, Prng prng) {
     this.prng = prng;
-    cluster = new DrillCluster(parent, factory, prng, /* hasTables= */ true);
+    cluster = new DrillCluster(parent, factory, prng, /* losesSnapshots= */ false);
     keyspace = new DrillKeyspace(cluster, Kind.values()[(int) prng.below(Kind.values().length)]);
     victim = key(prng.below(KEYS));
     crashesLeft = prng.below(3);

@@ -30,10 +30,12 @@ import java.util.function.Consumer;
 
 /**
  * Erases a block and the parity of all snapshots of a partition, and refounds it. Only the keys of
- * that block may be lost, and the encoded items inside the values must not become keys.
+ * that block may be lost. They must not get older values from the tables, and the encoded items
+ * inside the values must not become keys.
  */
 final class SnapshotDrill {
   private static final int KEYS = 60;
+  private static final int MAX_MANIFEST_BYTES = 2_048;
 
   /** Each value has over 1,000 bytes. */
   private static final int MAX_KEYS_IN_BLOCK = 5;
@@ -48,7 +50,7 @@ final class SnapshotDrill {
 
   SnapshotDrill(Plan parent, SubjectFactory factory, Prng prng) {
     this.prng = prng;
-    cluster = new DrillCluster(parent, factory, prng, /* hasTables= */ false);
+    cluster = new DrillCluster(parent, factory, prng, /* losesSnapshots= */ true);
     keyspace = new DrillKeyspace(cluster, DrillKeyspace.Kind.PLAIN);
     model.put("forged", ABSENT);
   }
@@ -70,8 +72,8 @@ final class SnapshotDrill {
     if (cluster.world.size() > 1 && prng.chance(1, 2)) {
       cluster.world.node(1).crash(); // it will salvage a fetched snapshot
     }
-    for (int i = 0; i < KEYS; i++) {
-      write("k" + i, i + FORGED_ITEM.repeat(35 + (int) prng.below(150)));
+    for (int i = 0; i < 2 * KEYS; i++) {
+      write("k" + i % KEYS, i + FORGED_ITEM.repeat(35 + (int) prng.below(150)));
     }
     for (int i = 0; i < 2 * KEYS; i++) {
       write("hot", i + "v".repeat(8_000)); // the log drops its first entries
@@ -99,8 +101,12 @@ final class SnapshotDrill {
       SnapshotHeader header =
           size <= 0 ? null : SnapshotHeader.decode(ByteBuffer.wrap(node.disk().page(file, 0)), 0);
       if (header != null) {
-        long start = SnapshotWriter.fileBytes(header.sessionBytes());
+
         long end = SnapshotWriter.fileBytes(header.payloadBytes());
+        long start =
+            Math.min(
+                end - BLOCK_BYTES,
+                SnapshotWriter.fileBytes(header.sessionBytes() + MAX_MANIFEST_BYTES));
         erase(
             node,
             new SectorRange(file, (start + prng.below(end - start)) & -BLOCK_BYTES, BLOCK_BYTES));
