@@ -255,10 +255,12 @@ public record RepairStatus(SortedMap<Integer, RepairReport> reports) {
     String lastResort;
     if (onlyCopies) {
       lastResort =
-          "free disk space and restart it if it has logged a failed CHECKPOINT, or stop it, keep"
+          "free disk space if it has logged a failed CHECKPOINT, or stop it, keep"
               + " its data directory, and run 'apex server replace', which may lose writes";
     } else if (nodesWith(RepairStatus::losesReplica).isEmpty()) {
-      lastResort = "'apex refound' restores service, and may lose writes";
+      lastResort =
+          "'apex refound' restores service, and may lose writes"
+              + " (but if the node has logged a failed CHECKPOINT, only free disk space)";
     } else if (!nodesWith(
                 damage ->
                     damage.place().part() == DamagedPart.SNAPSHOT
