@@ -143,7 +143,7 @@ final class GroupStoryTest {
     int salvageable = GroupReport.STATE_LOST | GroupReport.SALVAGEABLE;
     assertTrue(dryRun(GroupReport.STATE_LOST).contains(dropped));
     assertTrue(dryRun(salvageable).contains(dropped), "the second replica");
-    assertTrue(dryRun(salvageable).contains("OLDER value"));
+    assertTrue(dryRun(salvageable).contains("Keys in corrupt blocks are lost"));
     assertFalse(dryRun(salvageable).contains("MANY"));
     assertTrue(dryRun(salvageable | GroupReport.INCOMPLETE).contains("MANY keys of partition 1"));
   }
