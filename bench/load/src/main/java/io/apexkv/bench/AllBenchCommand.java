@@ -1,5 +1,6 @@
 package io.apexkv.bench;
 
+import io.apexkv.bench.rivals.ProgramVersion;
 import io.apexkv.console.command.ApexCommand;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
@@ -60,6 +61,12 @@ final class AllBenchCommand extends ApexCommand {
       commands.forEach(command -> screen.sayUnchanged("./apex " + command));
       return ExitCodes.OK;
     }
+    ProgramVersion etcd = ProgramVersion.of("etcd");
+    if (updates && etcd.isAtLeast(1, 0) && !etcd.isAtLeast(3, 7)) {
+      throw new UserMistake(
+          "the etcd on the PATH is " + etcd + ", but published figures need 3.7 or newer.",
+          "See \"Other systems\" in bench/README.md for how to build it.");
+    }
     List<String> failed = new ArrayList<>();
     for (int i = 0; i < commands.size(); i++) {
       String command = commands.get(i);
@@ -75,8 +82,9 @@ final class AllBenchCommand extends ApexCommand {
       }
       ReportTables.figures(figures).lines(screen.colour()).forEach(screen::sayUnchanged);
       if (updates) {
-        page.update(command, figures);
-        new BenchmarkPage(home.resolve("README.md")).updateExcerpt(command, figures);
+        List<Figure> rows = FigureTable.readable(figures);
+        page.update(command, rows);
+        new BenchmarkPage(home.resolve("README.md")).updateExcerpt(command, rows);
       }
     }
     failed.forEach(

@@ -2,6 +2,7 @@ package io.apexkv.bench;
 
 import io.apexkv.bench.load.Load;
 import io.apexkv.bench.load.LoadRun;
+import io.apexkv.bench.rivals.ReplicationFloor;
 import io.apexkv.bench.rivals.Rival;
 import io.apexkv.bench.rivals.SingleNodeRival;
 import io.apexkv.console.command.ApexCommand;
@@ -30,7 +31,9 @@ import picocli.CommandLine.Parameters;
       "Known systems: etcd (three nodes), redis and valkey (one process without consensus,"
           + " appendfsync always), sofajraft and ratis (three JVMs each, built by './mvnw -f"
           + " bench/rivals/pom.xml -Dfast package'). Missing systems are skipped with a message. A"
-          + " system that fails drops out of the rest."
+          + " system that fails drops out of the rest.",
+      "Also known: redis-waitaof (two replicas, and a majority syncs each write), one-node (ApexKV"
+          + " without replication), and floor (three processes that only forward and sync)."
     },
     exitCodeList = {
       "0:Every request was answered correctly.",
@@ -100,10 +103,14 @@ final class CompareCommand extends ApexCommand {
     List<Rival.Kind> known =
         new ArrayList<>(
             isSecure
-                ? List.of(PlaintextBaseline.kind(nodes, memory), Rival.etcdWithTls())
+                ? List.of(ApexBaseline.plaintext(nodes, memory), Rival.etcdWithTls())
                 : Rival.all());
     if (memoryBytes > 0 && !isSecure) {
       known.add(SingleNodeRival.rocksDb(memoryBytes));
+    }
+    if (nodes == 3 && !isSecure) {
+      known.add(ApexBaseline.oneNode(memory));
+      known.add(ReplicationFloor.kind(loads.values()));
     }
     others.choose(screen, known, loads.values());
     Path directory = options.directory();
@@ -112,7 +119,8 @@ final class CompareCommand extends ApexCommand {
     try (ProgressLine progress = new ProgressLine(screen)) {
       results = measure(progress, directory, loads, memory);
     }
-    return report.printComparison(screen, machine, "APEXKV", results, others.absent());
+    return report.printComparison(
+        screen, machine, "APEXKV", results, others.absent(), others.guarantees(nodes));
   }
 
   private List<BenchResult> measure(

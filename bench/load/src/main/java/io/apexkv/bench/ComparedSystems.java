@@ -1,6 +1,7 @@
 package io.apexkv.bench;
 
 import io.apexkv.bench.load.Load;
+import io.apexkv.bench.rivals.ReplicationFloor;
 import io.apexkv.bench.rivals.Rival;
 import io.apexkv.console.command.OptionRange;
 import io.apexkv.console.command.UserMistake;
@@ -12,9 +13,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
@@ -117,7 +120,9 @@ final class ComparedSystems {
         try {
           Rival rival = kind.start(directory);
           running.put(kind.name(), rival);
-          turns.add(kind.name(), whileRunning(rival, preparer.prepare(kind.name(), rival)));
+          Turns.Contender contender = whileRunning(rival, preparer.prepare(kind.name(), rival));
+          boolean isOwnJvm = rival instanceof ApexBaseline || rival instanceof ReplicationFloor;
+          turns.add(kind.name(), isOwnJvm ? warmedUp(contender) : contender);
         } catch (IOException failed) {
           drop(progress, kind.name(), failed);
         }
@@ -129,6 +134,20 @@ final class ComparedSystems {
         rival.close();
       }
     }
+  }
+
+  /** Gives a baseline the JIT warm-up that ApexKV gets, before its first round of each load. */
+  private Turns.Contender warmedUp(Turns.Contender contender) {
+    Set<String> warm = new HashSet<>();
+    return (name, load) -> {
+      if (compileSeconds > 0 && warm.add(name)) {
+        contender
+            .run(name, load.during(0, TimeUnit.SECONDS.toNanos(compileSeconds)))
+            .measured()
+            .requireClean();
+      }
+      return contender.run(name, load);
+    };
   }
 
   /** A system drops out if one of its processes has died, and that round does not count. */
@@ -160,5 +179,13 @@ final class ComparedSystems {
   /** By system name: why some or all of its results are missing. */
   Map<String, String> absent() {
     return absent;
+  }
+
+  /** By system name, ApexKV first: what its writes and reads promise. */
+  Map<String, String> guarantees(int apexNodes) {
+    Map<String, String> guarantees = new LinkedHashMap<>();
+    guarantees.put(BenchRun.NAME, ApexBaseline.guarantee(apexNodes));
+    chosen.forEach(kind -> guarantees.put(kind.name(), kind.guarantee()));
+    return guarantees;
   }
 }

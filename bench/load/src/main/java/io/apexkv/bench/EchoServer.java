@@ -13,6 +13,9 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 
 /**
  * A server that stores nothing and answers at once: OK to a PUT, and a value that begins with the
@@ -27,6 +30,12 @@ final class EchoServer {
   private final int valueBytes;
   private final Selector selector;
   private final ServerSocketChannel server;
+
+  /** Null unless this server leads the replication floor. */
+  private @Nullable FloorLog log;
+
+  /** Connections whose answers wait until so many bytes of the log are committed. */
+  private final Map<SelectionKey, Long> held = new HashMap<>();
 
   /** A connection: what came and is not whole yet, and what could not be sent yet. */
   private record Peer(SocketChannel channel, ByteBuffer in, ByteBuffer out) {}
@@ -44,10 +53,18 @@ final class EchoServer {
    * Prints its port, and serves until its standard input ends. If it can't go on serving, the
    * process ends, so that its clients see at once that nobody answers any more.
    *
-   * @param arguments length of a value in bytes
+   * @param arguments length of a value in bytes; for the replication floor, also two replicas'
+   *     ports
    */
   public static void main(String[] arguments) throws IOException {
     EchoServer echo = new EchoServer(Integer.parseInt(arguments[0]));
+    if (arguments.length > 1) {
+      echo.replicateTo(
+          List.of(
+              FloorReplica.start(),
+              Integer.parseInt(arguments[1]),
+              Integer.parseInt(arguments[2])));
+    }
     Thread serving = new Thread(echo::serve, "echo");
     serving.setDaemon(true);
     serving.setUncaughtExceptionHandler(
@@ -60,6 +77,12 @@ final class EchoServer {
     while (System.in.read() >= 0) {
       // whoever started this lives
     }
+    System.exit(0); // a replica's thread is no daemon
+  }
+
+  /** Before {@link #serve}: a PUT is answered only when two of these three have synced it. */
+  void replicateTo(List<Integer> ports) throws IOException {
+    log = new FloorLog(selector, ports);
   }
 
   int port() throws IOException {
@@ -71,13 +94,36 @@ final class EchoServer {
     try {
       while (true) {
         selector.select(this::ready);
+        if (log != null) {
+          log.forward();
+          release(log.committedBytes());
+        }
       }
     } catch (IOException broken) {
       throw new IllegalStateException(broken);
     }
   }
 
+  private void release(long committedBytes) {
+    for (var entries = held.entrySet().iterator(); entries.hasNext(); ) {
+      var entry = entries.next();
+      SelectionKey key = entry.getKey();
+      if (entry.getValue() <= committedBytes) {
+        entries.remove();
+        try {
+          send(key, (Peer) key.attachment());
+        } catch (IOException gone) {
+          end(key);
+        }
+      }
+    }
+  }
+
   private void ready(SelectionKey key) {
+    if (key.attachment() instanceof Runnable replica) {
+      replica.run();
+      return;
+    }
     @Nullable Peer peer = (Peer) key.attachment();
     try {
       if (peer == null) {
@@ -123,14 +169,25 @@ final class EchoServer {
     }
     peer.in.flip();
     ByteBuffer in = peer.in;
-    boolean asked = hasFrame(in);
-    while (asked && peer.out.remaining() >= answerBytes()) {
+    long logBytes = 0;
+    while (hasFrame(in) && peer.out.remaining() >= answerBytes()) {
       int at = in.position();
       answer(in, at, peer.out);
       in.position(at + ClientFrame.lengthOf(in, at, in.remaining()));
-      asked = hasFrame(in);
+      if (log != null && ClientFrame.command(in, at) != ClientCommand.GET) {
+        logBytes = log.append(in, at, in.position() - at);
+      }
     }
     in.compact();
+    if (logBytes > 0) {
+      held.put(key, logBytes);
+    } else if (!held.containsKey(key)) {
+      send(key, peer);
+    }
+  }
+
+  private static void send(SelectionKey key, Peer peer) throws IOException {
+    boolean asked = peer.in.position() > 0 && hasFrame(peer.in.duplicate().flip());
     peer.out.flip();
     peer.channel.write(peer.out);
     peer.out.compact();

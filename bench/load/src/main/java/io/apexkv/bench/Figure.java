@@ -58,6 +58,11 @@ record Figure(
     }
   }
 
+  /** Another result against the same baseline. */
+  Figure with(String otherName, double value) {
+    return new Figure(otherName, value, against, other, unit, target, isLowerBetter);
+  }
+
   double ratio() {
     return ours / other;
   }

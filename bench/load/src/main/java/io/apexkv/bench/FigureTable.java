@@ -32,6 +32,39 @@ final class FigureTable {
     return lines;
   }
 
+  /**
+   * Prepares a comparison for a page: loads get readable names, and a single ApexKV node becomes
+   * rows of its own instead of a column.
+   */
+  static List<Figure> readable(List<Figure> figures) {
+    List<Figure> rows = new ArrayList<>();
+    List<Figure> oneNodeRows = new ArrayList<>();
+    for (List<Figure> row : byName(figures).values()) {
+      String name = readableName(row.getFirst().name());
+      var isOneNode =
+          row.stream()
+              .collect(
+                  Collectors.partitioningBy(one -> one.against().equals(ApexBaseline.ONE_NODE)));
+      for (Figure peer : isOneNode.getOrDefault(false, List.of())) {
+        rows.add(peer.with(name, peer.ours()));
+        for (Figure single : isOneNode.getOrDefault(true, List.of())) {
+          oneNodeRows.add(peer.with("one node: " + name, single.other()));
+        }
+      }
+    }
+    rows.addAll(oneNodeRows);
+    return rows;
+  }
+
+  private static String readableName(String name) {
+    for (Preset load : Preset.usual()) {
+      if (name.equals(load.word()) || name.equals(load.word() + ", p99")) {
+        return name.replace(load.word(), load.during(0, 0).description());
+      }
+    }
+    return name;
+  }
+
   static Map<String, List<Figure>> byName(List<Figure> figures) {
     return figures.stream()
         .collect(Collectors.groupingBy(Figure::name, LinkedHashMap::new, Collectors.toList()));

@@ -71,7 +71,7 @@ final class QuorumBenchCommand extends ApexCommand {
                 new BenchCommand.Said(progress))) {
       results = turns(run, run.speaking(LoadProtocol.QUORUM)).run(loads, rounds);
     }
-    return report.printComparison(screen, machine, "QUORUM", results, Map.of());
+    return report.printComparison(screen, machine, "QUORUM", results, Map.of(), Map.of());
   }
 
   private static Turns turns(BenchRun linearizable, BenchRun quorum) {

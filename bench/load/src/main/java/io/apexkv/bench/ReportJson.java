@@ -30,7 +30,11 @@ final class ReportJson {
     return addFigures(new Facts(), figures).json();
   }
 
-  static String of(Machine machine, List<BenchResult> results, Map<String, String> absent) {
+  static String of(
+      Machine machine,
+      List<BenchResult> results,
+      Map<String, String> absent,
+      Map<String, String> guarantees) {
     Facts json = new Facts();
     json.object("machine")
         .add("cpu", machine.cpu())
@@ -41,6 +45,9 @@ final class ReportJson {
         .add("quiet", machine.isQuiet());
     json.add("results", results.stream().map(ReportJson::result).toList());
     addFigures(json, Figure.ofComparison(results));
+    if (!guarantees.isEmpty()) {
+      guarantees.forEach(json.object("guarantees")::add);
+    }
     if (!absent.isEmpty()) {
       absent.forEach(json.object(ABSENT)::add);
     }

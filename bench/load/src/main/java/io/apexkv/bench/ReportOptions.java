@@ -37,7 +37,7 @@ final class ReportOptions {
 
   /** Shows results as the options say. */
   void print(Screen screen, Machine machine, List<BenchResult> results) throws IOException {
-    print(screen, machine, results, Map.of(), ReportTables.floors(results));
+    print(screen, machine, results, Map.of(), Map.of(), ReportTables.floors(results));
   }
 
   /**
@@ -45,15 +45,17 @@ final class ReportOptions {
    *
    * @param ours what the others are compared with, for a headline
    * @param absent why a system is not, or not everywhere, in the results; said already
+   * @param guarantees what each system promises; empty to omit the legend
    */
   int printComparison(
       Screen screen,
       Machine machine,
       String ours,
       List<BenchResult> results,
-      Map<String, String> absent)
+      Map<String, String> absent,
+      Map<String, String> guarantees)
       throws IOException {
-    print(screen, machine, results, absent, ReportTables.ratios(ours, results));
+    print(screen, machine, results, absent, guarantees, ReportTables.ratios(ours, results));
     return results.stream().allMatch(BenchResult::isClean) ? ExitCodes.OK : ExitCodes.FAILED;
   }
 
@@ -62,12 +64,17 @@ final class ReportOptions {
       Machine machine,
       List<BenchResult> results,
       Map<String, String> absent,
+      Map<String, String> guarantees,
       Table second)
       throws IOException {
     if (json) {
-      screen.say(ReportJson.of(machine, results, absent));
+      screen.say(ReportJson.of(machine, results, absent, guarantees));
     } else {
       printText(screen, machine, results, second);
+      if (!guarantees.isEmpty()) {
+        screen.say("");
+        ReportTables.legend(results, guarantees).lines(screen.colour()).forEach(screen::say);
+      }
     }
     if (png != null) {
       ReportPng.write(png, machine, results);

@@ -30,10 +30,10 @@ final class ReportPng {
   private static final int LINE = 18;
   private static final int SWATCH = 10;
 
-  private static final int BARS_WIDTH = 760;
+  private static final int BARS_WIDTH = 900;
   private static final int BARS_MARGIN = 16;
-  private static final int SYSTEMS_AT = 130;
-  private static final int BARS_AT = 210;
+  private static final int SYSTEMS_AT = 245;
+  private static final int BARS_AT = 350;
   private static final int LONGEST_BAR = 440;
 
   private ReportPng() {}

@@ -2,8 +2,10 @@ package io.apexkv.bench;
 
 import io.apexkv.bench.load.Measurement;
 import io.apexkv.console.text.Table;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.stream.Collectors;
 import org.HdrHistogram.Histogram;
 
@@ -41,6 +43,17 @@ final class ReportTables {
           measured.errors(),
           cpu(measured));
     }
+    return table;
+  }
+
+  /** Explains the names of a comparison's loads and systems. */
+  static Table legend(List<BenchResult> results, Map<String, String> guarantees) {
+    Map<String, String> meanings = new LinkedHashMap<>();
+    results.forEach(
+        row -> meanings.put(row.measured().name(), row.measured().load().description()));
+    meanings.putAll(guarantees);
+    Table table = new Table().left("NAME").left("REQUESTS OR GUARANTEE");
+    meanings.forEach(table::row);
     return table;
   }
 

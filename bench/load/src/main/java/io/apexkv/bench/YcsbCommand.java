@@ -130,7 +130,7 @@ final class YcsbCommand extends ApexCommand {
     try (ProgressLine progress = new ProgressLine(screen)) {
       results = measure(progress, module, dataDir, loads);
     }
-    return report.printComparison(screen, machine, "APEXKV", results, others.absent());
+    return report.printComparison(screen, machine, "APEXKV", results, others.absent(), Map.of());
   }
 
   private Map<String, Load> loads() {

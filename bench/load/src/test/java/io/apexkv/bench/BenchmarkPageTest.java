@@ -102,4 +102,16 @@ class BenchmarkPageTest {
     }
     assertEquals(commands.subList(0, 1), new BenchmarkPage(Path.of("../../README.md")).commands());
   }
+
+  @Test
+  void loadsGetReadableNamesAndOneNodeGetsItsOwnRow() {
+    Figure single =
+        new Figure.Pair(2000, 5000).atLeast(Figure.NO_TARGET, "put-1", "one-node", "/s");
+    List<Figure> rows = FigureTable.readable(List.of(RESULTS.get(0), RESULTS.get(1), single));
+    assertEquals(
+        List.of(
+            "| writes, one at a time | 2,000/s | 4.00 | 0.50 |",
+            "| one node: writes, one at a time | 5,000/s | 10 | 1.25 |"),
+        FigureTable.of(rows).subList(2, 4));
+  }
 }

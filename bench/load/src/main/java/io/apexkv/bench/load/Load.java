@@ -42,6 +42,12 @@ public record Load(
     return connections * depth;
   }
 
+  /** A readable name, such as {@code writes, 512 in flight}. */
+  public String description() {
+    String requests = readPercent == 0 ? "writes" : writes() ? readPercent + " % reads" : "reads";
+    return requests + (inFlight() == 1 ? ", one at a time" : ", " + inFlight() + " in flight");
+  }
+
   /** Whether it writes at all. */
   public boolean writes() {
     return readPercent < 100;

@@ -136,6 +136,7 @@ final class LoadConnection implements Wire.Answers, AutoCloseable {
    * @return whether all of it went
    */
   boolean send() throws IOException {
+    wire.endPipeline(out);
     if (isSent()) {
       return true;
     }

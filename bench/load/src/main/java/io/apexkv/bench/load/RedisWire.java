@@ -1,6 +1,7 @@
 package io.apexkv.bench.load;
 
 import io.apexkv.admin.NodeDialer;
+import io.apexkv.kernel.base.LongQueue;
 import io.apexkv.kernel.clients.Answers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -14,6 +15,21 @@ public final class RedisWire implements Wire {
   private static final byte[] GET = ascii("*2\r\n$3\r\nGET\r\n$8\r\n");
   private static final byte[] END = ascii("\r\n");
 
+  /**
+   * A replica reports its offsets when asked, which is before its fsync, and otherwise once a
+   * second. So WAITAOF alone can take a second. After WAIT, it asks a replica that has synced.
+   */
+  private static final byte[] AWAIT_MAJORITY =
+      ascii((Boolean.getBoolean("nowait") ? "" : "WAIT 1 2000\r\n") + "WAITAOF 1 1 2000\r\n");
+
+  private final boolean awaitsMajority;
+
+  /** Slots of SETs that Redis has executed, and the next reply to WAITAOF covers. */
+  private final LongQueue unconfirmed = new LongQueue();
+
+  private boolean needsWait;
+  private boolean isWaitInFlight;
+
   private final byte[] filler;
   private final byte[] valueHead;
 
@@ -24,6 +40,14 @@ public final class RedisWire implements Wire {
   private int count;
 
   public RedisWire(Load load) {
+    this(load, false);
+  }
+
+  /**
+   * @param awaitsMajority whether a PUT is done only when the primary and a replica have synced it
+   */
+  public RedisWire(Load load, boolean awaitsMajority) {
+    this.awaitsMajority = awaitsMajority;
     filler = new byte[load.valueBytes() - Load.KEY_BYTES];
     valueHead = ascii("\r\n$" + load.valueBytes() + "\r\n");
     waiting = new int[load.depth()];
@@ -70,6 +94,17 @@ public final class RedisWire implements Wire {
   public void put(ByteBuffer out, int slot, long key) {
     out.put(SET).putLong(key).put(valueHead).putLong(key).put(filler).put(END);
     add(slot);
+    needsWait = awaitsMajority;
+  }
+
+  /** At most one wait is in flight, because Redis would serve several one after the other. */
+  @Override
+  public void endPipeline(ByteBuffer out) {
+    if (needsWait && !isWaitInFlight) {
+      out.put(AWAIT_MAJORITY);
+      needsWait = false;
+      isWaitInFlight = true;
+    }
   }
 
   @Override
@@ -100,6 +135,12 @@ public final class RedisWire implements Wire {
       if (line < 0) {
         return;
       }
+      if (awaitsMajority && in.get(at) != '$') {
+        if (!readWriteReply(in, line, answers)) {
+          return;
+        }
+        continue;
+      }
       switch (in.get(at)) {
         case '+' -> answers.done(take());
         case '-' -> answers.failed(take(), text(in, at + 1, line));
@@ -117,6 +158,38 @@ public final class RedisWire implements Wire {
         default -> throw new IOException("the server sent bytes that are not RESP");
       }
       in.position(line + 2);
+    }
+  }
+
+  /** Consumes the reply to a SET, WAIT or WAITAOF; false if it is incomplete. */
+  private boolean readWriteReply(ByteBuffer in, int line, Answers answers) throws IOException {
+    int end = line;
+    switch (in.get(in.position())) {
+      case '+' -> unconfirmed.addLast(take());
+      case ':' -> {} // WAIT proves no fsync
+      case '*' -> {
+        int local = lineEnd(in, line + 2);
+        end = local < 0 ? -1 : lineEnd(in, local + 2);
+        if (end < 0) {
+          return false;
+        }
+        confirm(in.get(line + 3) != '0' && in.get(local + 3) != '0', answers);
+      }
+      default -> throw new IOException("Redis answered " + text(in, in.position(), line));
+    }
+    in.position(end + 2);
+    return true;
+  }
+
+  private void confirm(boolean hasMajority, Answers answers) {
+    isWaitInFlight = false;
+    while (!unconfirmed.isEmpty()) {
+      int slot = (int) unconfirmed.removeFirst();
+      if (hasMajority) {
+        answers.done(slot);
+      } else {
+        answers.failed(slot, "WAITAOF timed out before a majority had synced");
+      }
     }
   }
 

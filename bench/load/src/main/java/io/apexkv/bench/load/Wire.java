@@ -59,6 +59,9 @@ public interface Wire {
   /** Appends a linearizable GET. */
   void get(ByteBuffer out, int slot, long key);
 
+  /** Appends what must follow a pipeline of requests. Called before each send. */
+  default void endPipeline(ByteBuffer out) {}
+
   /**
    * Takes all whole answers from {@code in}, from its position on, and leaves the rest.
    *

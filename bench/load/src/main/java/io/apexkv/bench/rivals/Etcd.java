@@ -99,7 +99,11 @@ final class Etcd extends ReplicatedRival {
   static Kind kind(boolean hasTls) {
     return new Kind(
         PROGRAM,
-        "three nodes, synced, linearizable reads, gRPC to the leader" + (hasTls ? ", TLS" : ""),
+        "version "
+            + ProgramVersion.of(PROGRAM)
+            + ", three nodes, synced, linearizable reads, gRPC to the leader"
+            + (hasTls ? ", TLS" : ""),
+        Kind.CONSENSUS,
         Programs.find(PROGRAM) == null ? PROGRAM + " (apt install etcd-server)" : null,
         directory -> new Etcd(directory, List.of("" + Programs.find(PROGRAM)), hasTls).started());
   }

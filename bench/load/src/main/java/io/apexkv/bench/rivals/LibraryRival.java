@@ -89,6 +89,7 @@ final class LibraryRival extends ReplicatedRival {
     return new Rival.Kind(
         name,
         setting,
+        Kind.CONSENSUS,
         missingBuild(),
         directory -> new LibraryRival(name, main, directory).started());
   }

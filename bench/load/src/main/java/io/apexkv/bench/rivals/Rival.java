@@ -37,9 +37,15 @@ public interface Rival extends Target, AutoCloseable {
    *
    * @param name as the user writes it, and as tables show it
    * @param setting what it is and how it is run, for a person
+   * @param guarantee what an acknowledged write and a read promise
    * @param missing what has to be installed; null if nothing
    */
-  record Kind(String name, String setting, @Nullable String missing, Launcher launcher) {
+  record Kind(
+      String name, String setting, String guarantee, @Nullable String missing, Launcher launcher) {
+
+    public static final String CONSENSUS = "synced on 2 of 3 nodes; linearizable reads";
+    public static final String UNREPLICATED = "synced on 1 node; no replica";
+
     public Rival start(Path directory) throws IOException {
       return launcher.start(directory);
     }
@@ -83,6 +89,7 @@ public interface Rival extends Target, AutoCloseable {
     return List.of(
         etcd(),
         redis(),
+        ReplicatedRedis.kind(),
         SingleNodeRival.redis("valkey"),
         LibraryRival.kind(
             "sofajraft",

@@ -52,19 +52,24 @@ public class SingleNodeRival extends ProgramRival {
   static Rival.Kind redis(String name) {
     String program = name + "-server";
     Path path = Programs.find(program);
-    CommandBuilder start =
-        (port, directory) -> {
-          List<String> words = new ArrayList<>(List.of("" + path, "--dir", "" + directory));
-          words.addAll(List.of("--port", "" + port, "--bind", "127.0.0.1", "--save", ""));
-          words.addAll(List.of("--appendonly", "yes", "--appendfsync", "always"));
-          return words;
-        };
+    CommandBuilder start = (port, directory) -> redisCommand(program, port, directory);
     return new Rival.Kind(
         name,
-        "one process without consensus, appendonly yes, appendfsync always",
+        "version "
+            + ProgramVersion.of(program)
+            + ", one process without consensus, appendonly yes, appendfsync always",
+        Kind.UNREPLICATED,
         path == null ? program + " (a package of Debian and conda-forge)" : null,
         parent ->
             new SingleNodeRival(parent, name, program, (load, _) -> new RedisWire(load), start));
+  }
+
+  static List<String> redisCommand(String program, int port, Path directory) {
+    List<String> words =
+        new ArrayList<>(List.of("" + Programs.find(program), "--dir", "" + directory));
+    words.addAll(List.of("--port", "" + port, "--bind", "127.0.0.1", "--save", ""));
+    words.addAll(List.of("--appendonly", "yes", "--appendfsync", "always"));
+    return words;
   }
 
   /** One JVM with RocksDB behind ApexKV's protocol: the baseline for data larger than memory. */
@@ -78,6 +83,7 @@ public class SingleNodeRival extends ProgramRival {
         name,
         "one JVM without consensus, equal memory, direct reads, synced batches; a PUT reads its key"
             + " first",
+        Kind.UNREPLICATED,
         LibraryRival.missingBuild(),
         parent ->
             new SingleNodeRival(

@@ -1,6 +1,7 @@
 package io.apexkv.bench.rivals;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.apexkv.bench.load.Loads;
 import io.apexkv.bench.load.RedisWire;
@@ -11,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class RedisWireTest {
 
-  private final RedisWire wire = new RedisWire(Loads.of(1, 4, 10));
+  private RedisWire wire = new RedisWire(Loads.of(1, 4, 10));
   private final ByteBuffer out = ByteBuffer.allocate(1000);
   private final Heard heard = new Heard();
 
@@ -46,6 +47,38 @@ class RedisWireTest {
     wire.read(in, out, heard);
     assertEquals(0, in.position());
     assertEquals(List.of(), heard.said);
+  }
+
+  @Test
+  void oneWaitConfirmsOnlyTheSetsBeforeIt() throws Exception {
+    wire = new RedisWire(Loads.of(1, 4, 10), true);
+    wire.put(out, 0, 1);
+    wire.put(out, 1, 2);
+    assertEquals("WAIT 1 2000\r\nWAITAOF 1 1 2000\r\n", pipelineEnd());
+    wire.put(out, 2, 3);
+    assertEquals("", pipelineEnd());
+    read("+OK\r\n+OK\r\n:2\r\n*2\r\n:1\r\n");
+    assertEquals(List.of(), heard.said);
+    read("*2\r\n:1\r\n:1\r\n+OK\r\n");
+    assertEquals(List.of("done 0", "done 1"), heard.said);
+    assertNotEquals("", pipelineEnd());
+  }
+
+  @Test
+  void aSetFailsUnlessThePrimaryAndAReplicaHaveSyncedIt() throws Exception {
+    wire = new RedisWire(Loads.of(1, 4, 10), true);
+    for (String counts : List.of(":1\r\n:0\r\n", ":0\r\n:1\r\n")) {
+      wire.put(out, 0, 1);
+      wire.endPipeline(out);
+      read("+OK\r\n:2\r\n*2\r\n" + counts);
+      assertEquals(
+          "failed 0 WAITAOF timed out before a majority had synced", heard.said.removeLast());
+    }
+  }
+
+  private String pipelineEnd() {
+    wire.endPipeline(out.clear());
+    return new String(out.array(), 0, out.position(), StandardCharsets.US_ASCII);
   }
 
   private void read(String text) throws Exception {

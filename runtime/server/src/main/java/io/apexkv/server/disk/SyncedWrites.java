@@ -5,8 +5,10 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 
 /**
  * A loop of durable writes, one after the other, into a file that was filled before, like the log's
@@ -47,18 +49,39 @@ public final class SyncedWrites {
     DiskCounters counters = new DiskCounters();
     DiskMode mode = DiskMode.of(directory);
     DiskMode.Opener opener = DiskMode.Opener.SYSTEM;
-    Path path = directory.resolve(FILE_NAME);
-    Files.deleteIfExists(path);
-    Creation creation =
-        new Creation(directory, FILE_NAME, FILE_BYTES, FileContent.ZEROS, mode, opener, counters);
-    while (!creation.step()) {
-      // slice by slice
-    }
+    Path path = create(directory, mode, counters);
     try (OpenFile file = new OpenFile(path, mode, opener, counters)) {
       return loop(file, mode, DirectMemory.allocate(batchBytes), nanos);
     } finally {
       Files.deleteIfExists(path); // a run that is ended deletes its directory at the same time
     }
+  }
+
+  /** Creates a filled file in a directory, and opens it for durable writes of aligned blocks. */
+  public static FileChannel open(Path directory) throws IOException {
+    DiskMode mode = DiskMode.of(directory);
+    return DiskMode.Opener.SYSTEM.open(
+        create(directory, mode, new DiskCounters()),
+        mode.options(StandardOpenOption.WRITE, StandardOpenOption.DSYNC));
+  }
+
+  private static Path create(Path directory, DiskMode mode, DiskCounters counters)
+      throws IOException {
+    Path path = directory.resolve(FILE_NAME);
+    Files.deleteIfExists(path);
+    Creation creation =
+        new Creation(
+            directory,
+            FILE_NAME,
+            FILE_BYTES,
+            FileContent.ZEROS,
+            mode,
+            DiskMode.Opener.SYSTEM,
+            counters);
+    while (!creation.step()) {
+      // slice by slice
+    }
+    return path;
   }
 
   private static Result loop(OpenFile file, DiskMode mode, ByteBuffer batch, long nanos)

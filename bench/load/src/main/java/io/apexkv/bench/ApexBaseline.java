@@ -7,8 +7,11 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 
-/** ApexKV without TLS and authentication, as the baseline for measuring their overhead. */
-record PlaintextBaseline(BenchRun run) implements Rival {
+/** A simpler ApexKV cluster, as the baseline for the cost of replication or of security. */
+record ApexBaseline(BenchRun run) implements Rival {
+
+  static final String ONE_NODE = "one-node";
+
   @Override
   public InetSocketAddress address(int index) {
     return run.target().address(index);
@@ -40,11 +43,23 @@ record PlaintextBaseline(BenchRun run) implements Rival {
   }
 
   /** Starts a baseline cluster of the same size as the secure cluster. */
-  static Rival.Kind kind(int nodes, long memoryBytes) {
+  static Rival.Kind plaintext(int nodes, long memoryBytes) {
+    return kind("plain", "ApexKV without TLS and users", nodes, memoryBytes);
+  }
+
+  static Rival.Kind oneNode(long memoryBytes) {
+    return kind(ONE_NODE, "one ApexKV node", 1, memoryBytes);
+  }
+
+  static String guarantee(int nodes) {
+    return nodes == 1 ? Kind.UNREPLICATED : Kind.CONSENSUS;
+  }
+
+  private static Rival.Kind kind(String name, String setting, int nodes, long memoryBytes) {
     Rival.Launcher launcher =
         directory ->
-            new PlaintextBaseline(
+            new ApexBaseline(
                 BenchRun.onNewCluster(directory, nodes, memoryBytes, LoadProtocol.BINARY, _ -> {}));
-    return new Rival.Kind("plain", "ApexKV without TLS and users", null, launcher);
+    return new Rival.Kind(name, setting, guarantee(nodes), null, launcher);
   }
 }
