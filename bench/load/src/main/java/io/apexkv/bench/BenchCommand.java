@@ -51,6 +51,7 @@ import picocli.CommandLine.Parameters;
       GrowthBenchCommand.class,
       RecoveryBenchCommand.class,
       RedisBenchCommand.class,
+      RestartBenchCommand.class,
       QuorumBenchCommand.class,
       PartsCommand.class,
       WatchBenchCommand.class,

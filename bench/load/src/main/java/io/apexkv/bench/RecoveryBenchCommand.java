@@ -5,12 +5,13 @@ import io.apexkv.bench.load.Target;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.ApexException;
 import io.apexkv.kernel.Timing;
+import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.tools.trial.TrialChanges;
 import io.apexkv.tools.trial.TrialCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
 import org.HdrHistogram.Histogram;
@@ -21,7 +22,7 @@ import picocli.CommandLine.Command;
     name = "recovery",
     description = {
       "Measures the Java client's failover time after a leader is killed or paused,"
-          + " throughput after a restart, and p99 while a server joins.",
+          + " throughput after a restart, and p99 while a server joins or replicas move.",
       "It starts its own nodes and removes them afterwards."
     },
     footer = {"  ./apex bench recovery", "  ./apex bench recovery --rounds 5 --json"})
@@ -41,7 +42,7 @@ final class RecoveryBenchCommand extends FigureCommand {
   }
 
   @Override
-  void measure(Path dataDir, Consumer<String> progress) throws IOException, InterruptedException {
+  void measure(Path dataDir, Consumer<String> progress) throws IOException {
     try (BenchmarkCluster cluster = new BenchmarkCluster(dataDir, NODES, MEMORY_BYTES, progress)) {
       cluster.fill(Preset.GET_32.during(0, 1));
       measureFailover(cluster, progress);
@@ -107,7 +108,7 @@ final class RecoveryBenchCommand extends FigureCommand {
   }
 
   /** Runs only once, as it needs a new cluster. The fourth JVM shares the others' CPU cores. */
-  private void measureJoin(BenchmarkCluster cluster) throws IOException, InterruptedException {
+  private void measureJoin(BenchmarkCluster cluster) throws IOException {
     cluster.fill(JOIN_PUTS);
     Target founders = cluster.forwarding();
     Load usual = Preset.PUT_32.during(15, 10).at(JOIN_PUTS_PER_SECOND);
@@ -119,21 +120,39 @@ final class RecoveryBenchCommand extends FigureCommand {
     figures.add(
         new Figure.Pair(p99MillisDuring(changes::awaitRest, cluster, founders), usualMillis)
             .atMost(2, "p99, replicas move", "before", "ms"));
+    measureWarmMoves(cluster, changes, founders);
+  }
+
+  /** Moves replicas between running JVMs. The first cycle is the JIT warm-up. */
+  private void measureWarmMoves(BenchmarkCluster cluster, TrialChanges changes, Target founders)
+      throws IOException {
+    Callable<?> awayAndBack =
+        () -> {
+          long kept = changes.reweigh(NODES + 1, 1);
+          if (changes.reweigh(NODES + 1, ServerRow.DEFAULT_VIRTUAL_NODES) <= kept) {
+            throw new IOException("changing a server's weight moved no replica");
+          }
+          return null;
+        };
+    Figure.Sampler moving = () -> p99MillisDuring(awayAndBack, cluster, founders);
+    moving.take();
+    Load usual = Preset.PUT_32.during(2, 5).at(JOIN_PUTS_PER_SECOND);
+    figures.add(
+        Figure.Pair.alternate(
+                rounds, moving, () -> cluster.measure("usual", usual, founders).p99Millis())
+            .atMost(3, "p99, moves on warm JVMs", "at rest", "ms"));
   }
 
   private static double p99MillisDuring(
-      Callable<?> change, BenchmarkCluster cluster, Target founders)
-      throws IOException, InterruptedException {
+      Callable<?> change, BenchmarkCluster cluster, Target founders) throws IOException {
     FutureTask<?> task = new FutureTask<>(change);
     Thread.ofPlatform().daemon().start(task);
     Histogram nanos = cluster.measure("join", JOIN_PUTS, founders).corrected();
     while (!task.isDone()) {
       nanos.add(cluster.measure("join", JOIN_PUTS, founders).corrected());
     }
-    try {
-      task.get();
-    } catch (ExecutionException failed) {
-      throw new IOException(failed.getCause());
+    if (task.state() == Future.State.FAILED) {
+      throw new IOException(task.exceptionNow());
     }
     return nanos.getValueAtPercentile(99) / 1e6;
   }

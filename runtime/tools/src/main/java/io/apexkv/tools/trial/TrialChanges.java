@@ -83,6 +83,19 @@ public final class TrialChanges {
     }
   }
 
+  /** Sets a server's weight, waits for the moves, and returns the number of its partitions. */
+  public long reweigh(int node, int virtualNodes) throws IOException, InterruptedException {
+    new MapClient(cluster.presentAddresses(), LIMIT)
+        .change(new MapChange.Relabel(node, "", virtualNodes));
+    await(
+        "server " + node + " did not get its weight",
+        view ->
+            view.map() != null
+                && view.map().servers().stream()
+                    .anyMatch(row -> row.id() == node && row.virtualNodes() == virtualNodes));
+    return awaitRest().partitions().stream().filter(group -> group.hasServer(node)).count();
+  }
+
   /** Stops a server cleanly, starts it, and waits until it has caught up. */
   public void restart(int node) throws IOException, InterruptedException {
     cluster.stop(node);
