@@ -15,6 +15,7 @@ import io.apexkv.server.meter.NodeMeters;
 import io.apexkv.server.meter.RequestKind;
 import io.apexkv.server.meter.RequestTimes;
 import io.apexkv.server.meter.SnapshotTimes;
+import io.apexkv.server.meter.StageTimes;
 import io.apexkv.server.tls.CertificateExpiry;
 import io.apexkv.server.tls.ServerTls;
 import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
@@ -49,6 +50,7 @@ final class NodeScrape {
     NodeScrape scrape = new NodeScrape();
     scrape.requests(node.meters().requests());
     scrape.disk(node.meters().disk());
+    scrape.stages(node.meters().stages());
     scrape.snapshots(node.meters().snapshots());
     scrape.events(node.meters());
     scrape.resources(node);
@@ -153,6 +155,17 @@ final class NodeScrape {
             Labels.of("file", file.label(), "operation", label(access)),
             disk.of(file, access));
       }
+    }
+  }
+
+  private void stages(StageTimes stages) {
+    var times =
+        metrics.add(
+            HistogramSnapshot.builder(),
+            "stage_duration_seconds",
+            "Time of a batch in each stage of the event loop, the WAL and replication.");
+    for (StageTimes.Stage stage : StageTimes.Stage.values()) {
+      addIfUsed(times, Labels.of("stage", label(stage)), stages.of(stage));
     }
   }
 

@@ -198,6 +198,16 @@ class MetricsPageTest {
   }
 
   @Test
+  void aSingleNodeTimesTheStagesOfItsLoopAndItsLog() {
+    for (String stage :
+        List.of(
+            "loop_input", "loop_flush", "loop_output", "wal_queue", "wal_sync", "wal_completion")) {
+      assertTrue(value("stage_duration_seconds_count{stage='" + stage + "'}") >= fillers, stage);
+    }
+    assertFalse(text.contains("stage=\"replication\""));
+  }
+
+  @Test
   void grafanaTheAlertsAndTheDocsNameOnlyMetricsThatExist() throws IOException {
     for (String file :
         List.of("deploy/grafana-dashboard.json", "deploy/alerts.yml", "docs/reference/http.md")) {

@@ -44,11 +44,17 @@ final class DiskOperation {
   /** What is left to do of a CREATE or a DELETE. */
   @Nullable SlicedWork rest;
 
+  // By System.nanoTime: when it was queued, and when a DiskThread began and ended it.
+  long queuedNanos;
+  long beganNanos;
+  long endedNanos;
+
   // The outcome.
   DiskStatus status = DiskStatus.OK;
   int transferred;
 
   void ask(Kind asked, long withTicket, @Nullable FileId ofFile, long atByte) {
+    queuedNanos = System.nanoTime();
     kind = asked;
     ticket = withTicket;
     file = ofFile;

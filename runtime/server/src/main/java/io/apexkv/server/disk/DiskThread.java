@@ -152,6 +152,7 @@ final class DiskThread {
   }
 
   private void perform(DiskOperation operation) {
+    operation.beganNanos = System.nanoTime();
     if (performer.perform(operation)) {
       pace.transferred(operation.length);
       end(operation);
@@ -185,6 +186,7 @@ final class DiskThread {
   }
 
   private void end(DiskOperation operation) {
+    operation.endedNanos = System.nanoTime();
     if (!ended.offer(operation)) {
       throw new IllegalStateException("the queue of completions has room for every operation");
     }

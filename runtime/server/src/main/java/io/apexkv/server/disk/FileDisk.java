@@ -7,6 +7,8 @@ import io.apexkv.kernel.Memory;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.wal.Superblock;
+import io.apexkv.server.meter.StageTimes;
+import io.apexkv.server.meter.StageTimes.Stage;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -53,6 +55,7 @@ public final class FileDisk implements AsyncDisk {
   /** Asked in this flush, or before while too much was under way. */
   private final ArrayDeque<DiskOperation> asked = new ArrayDeque<>();
 
+  private StageTimes stages = new StageTimes();
   private int atThread;
   private boolean lastWasCheckpoint;
   private boolean hangs;
@@ -127,6 +130,11 @@ public final class FileDisk implements AsyncDisk {
     tableReads = new SsTableReadPool(openTables, threadName + "-read", OPERATIONS, wakeLoop);
     secondSuperblock =
         new DiskThread(threadName + "-superblock", OPERATIONS, performers.get(), wakeLoop);
+  }
+
+  /** Records the stages of WAL writes there. Call it before the loop runs. */
+  public void useStages(StageTimes times) {
+    stages = times;
   }
 
   @Override
@@ -312,6 +320,11 @@ public final class FileDisk implements AsyncDisk {
   }
 
   private void tell(DiskOperation operation, Inputs kernel, long nowNanos) {
+    if (operation.durable && operation.file != null && operation.file.kind() == FileId.Kind.WAL) {
+      stages.record(Stage.WAL_QUEUE, operation.beganNanos - operation.queuedNanos);
+      stages.record(Stage.WAL_SYNC, operation.endedNanos - operation.beganNanos);
+      stages.record(Stage.WAL_COMPLETION, System.nanoTime() - operation.endedNanos);
+    }
     kernel.diskDone(
         nowNanos, operation.ticket, operation.status, operation.buffer, operation.transferred);
     operation.buffer = null;

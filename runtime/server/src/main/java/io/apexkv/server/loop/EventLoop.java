@@ -6,6 +6,7 @@ import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.disk.AsyncDisk;
 import io.apexkv.server.disk.FreeSpaceMonitor;
+import io.apexkv.server.meter.StageTimes.Stage;
 import io.apexkv.server.net.ServerTransport;
 import java.io.IOException;
 import java.util.function.BooleanSupplier;
@@ -148,12 +149,22 @@ public final class EventLoop {
 
   private void flush(long now) {
     batchNanos = now;
+    long deliveredNanos = endStage(Stage.LOOP_INPUT, now);
     kernel.flush(now);
+    long flushedNanos = endStage(Stage.LOOP_FLUSH, deliveredNanos);
     if (host.halted() != null) {
       return;
     }
     disk.begin();
     transport.transmit(kernel);
+    endStage(Stage.LOOP_OUTPUT, flushedNanos);
+  }
+
+  /** Returns the time at which the next stage begins. */
+  private long endStage(Stage stage, long beganNanos) {
+    long endedNanos = clock.nowNanos();
+    host.stages().record(stage, endedNanos - beganNanos);
+    return endedNanos;
   }
 
   private void drain(long now) throws IOException {

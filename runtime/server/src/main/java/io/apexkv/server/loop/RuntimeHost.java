@@ -10,6 +10,7 @@ import io.apexkv.server.disk.AsyncDisk;
 import io.apexkv.server.disk.DiskHost;
 import io.apexkv.server.meter.DiskTimes;
 import io.apexkv.server.meter.NodeMeters;
+import io.apexkv.server.meter.StageTimes;
 import io.apexkv.server.net.ServerTransport;
 import java.nio.ByteBuffer;
 import java.util.function.Supplier;
@@ -44,6 +45,10 @@ public final class RuntimeHost extends DiskHost {
     map = kernelsMap;
   }
 
+  StageTimes stages() {
+    return meters.stages();
+  }
+
   /** What the kernel halted with, or null. */
   Ending.@Nullable Halted halted() {
     return halted;
@@ -57,6 +62,7 @@ public final class RuntimeHost extends DiskHost {
   @Override
   public void send(int peer, ByteBuffer frames, int offset, int length) {
     disk().begin(); // it writes the log while the frames go to the socket
+    meters.sent(peer, frames, offset, length);
     transport.send(peer, frames, offset, length);
   }
 

@@ -57,6 +57,7 @@ public final class MeteredInputs implements Inputs {
 
   @Override
   public void peerDown(long nowNanos, int peer) {
+    meters.peerDown(peer);
     kernel.peerDown(nowNanos, peer);
   }
 
@@ -67,6 +68,7 @@ public final class MeteredInputs implements Inputs {
 
   @Override
   public void message(long nowNanos, int peer, ByteBuffer buffer, int offset, int length) {
+    meters.received(nowNanos, peer, buffer, offset, length);
     kernel.message(nowNanos, peer, buffer, offset, length);
   }
 

@@ -2,6 +2,8 @@ package io.apexkv.server.meter;
 
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.wire.PeerFrame;
+import io.apexkv.server.meter.StageTimes.Stage;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -14,6 +16,9 @@ public final class NodeMeters {
   private final LongSupplier nanoClock;
   private final RequestTimes requests = new RequestTimes();
   private final DiskTimes disk = new DiskTimes();
+  private final StageTimes stages = new StageTimes();
+  private final AppendSampler sentAppends = new AppendSampler(stages.of(Stage.REPLICATION));
+  private final AppendSampler receivedAppends = new AppendSampler(stages.of(Stage.FOLLOWER_APPEND));
   private final SnapshotTimes snapshots = new SnapshotTimes();
   private final EndpointCertificates endpoints = new EndpointCertificates();
   private final AtomicLongArray events = new AtomicLongArray(Trace.values().length);
@@ -52,6 +57,11 @@ public final class NodeMeters {
   /** Operations on this node's files. */
   public DiskTimes disk() {
     return disk;
+  }
+
+  /** Where batches spend their time. */
+  public StageTimes stages() {
+    return stages;
   }
 
   /** Snapshots that this node has saved or fetched. */
@@ -108,6 +118,30 @@ public final class NodeMeters {
       snapshots.ended(nanoClock.getAsLong(), group, SnapshotTimes.Origin.FETCHED);
     }
     events.setOpaque(event.ordinal(), events.getPlain(event.ordinal()) + 1);
+  }
+
+  /** For the host: the kernel sends these frames to a peer. */
+  public void sent(int peer, ByteBuffer frames, int offset, int length) {
+    long nowNanos = nanoClock.getAsLong();
+    for (int at = offset, end = offset + length; at < end; ) {
+      int bytes = PeerFrame.lengthOf(frames, at, end - at);
+      if (bytes <= 0) {
+        return;
+      }
+      sentAppends.toFollower(nowNanos, peer, frames, at, bytes);
+      receivedAppends.toLeader(nowNanos, peer, frames, at, bytes);
+      at += bytes;
+    }
+  }
+
+  void received(long nowNanos, int peer, ByteBuffer frame, int offset, int length) {
+    receivedAppends.toFollower(nowNanos, peer, frame, offset, length);
+    sentAppends.toLeader(nowNanos, peer, frame, offset, length);
+  }
+
+  void peerDown(int peer) {
+    sentAppends.disconnected(peer);
+    receivedAppends.disconnected(peer);
   }
 
   void diskEnded(long ticket) {

@@ -227,6 +227,7 @@ public final class Node {
             transport::makeRoom);
     AsyncDisk disk = between.apply(files);
     NodeMeters meters = new NodeMeters(clock::nowNanos);
+    files.useStages(meters.stages());
     RuntimeHost host = new RuntimeHost(transport, disk, new TraceLog(), meters);
     long seed = new SecureRandom().nextLong();
     Recorder recorder = null;
