@@ -15,14 +15,8 @@ public final class RedisWire implements Wire {
   private static final byte[] GET = ascii("*2\r\n$3\r\nGET\r\n$8\r\n");
   private static final byte[] END = ascii("\r\n");
 
-  /**
-   * A replica reports its offsets when asked, which is before its fsync, and otherwise once a
-   * second. So WAITAOF alone can take a second. After WAIT, it asks a replica that has synced.
-   */
-  private static final byte[] AWAIT_MAJORITY =
-      ascii((Boolean.getBoolean("nowait") ? "" : "WAIT 1 2000\r\n") + "WAITAOF 1 1 2000\r\n");
-
-  private final boolean awaitsMajority;
+  /** The commands after each pipeline with a SET; empty if a SET's own reply is enough. */
+  private final byte[] waitCommands;
 
   /** Slots of SETs that Redis has executed, and the next reply to WAITAOF covers. */
   private final LongQueue unconfirmed = new LongQueue();
@@ -40,14 +34,15 @@ public final class RedisWire implements Wire {
   private int count;
 
   public RedisWire(Load load) {
-    this(load, false);
+    this(load, "");
   }
 
   /**
-   * @param awaitsMajority whether a PUT is done only when the primary and a replica have synced it
+   * @param waitCommands inline commands that end with a WAITAOF. A PUT is then done only when the
+   *     primary and a replica have synced it
    */
-  public RedisWire(Load load, boolean awaitsMajority) {
-    this.awaitsMajority = awaitsMajority;
+  public RedisWire(Load load, String waitCommands) {
+    this.waitCommands = ascii(waitCommands);
     filler = new byte[load.valueBytes() - Load.KEY_BYTES];
     valueHead = ascii("\r\n$" + load.valueBytes() + "\r\n");
     waiting = new int[load.depth()];
@@ -94,14 +89,14 @@ public final class RedisWire implements Wire {
   public void put(ByteBuffer out, int slot, long key) {
     out.put(SET).putLong(key).put(valueHead).putLong(key).put(filler).put(END);
     add(slot);
-    needsWait = awaitsMajority;
+    needsWait = waitCommands.length > 0;
   }
 
   /** At most one wait is in flight, because Redis would serve several one after the other. */
   @Override
   public void endPipeline(ByteBuffer out) {
     if (needsWait && !isWaitInFlight) {
-      out.put(AWAIT_MAJORITY);
+      out.put(waitCommands);
       needsWait = false;
       isWaitInFlight = true;
     }
@@ -135,7 +130,7 @@ public final class RedisWire implements Wire {
       if (line < 0) {
         return;
       }
-      if (awaitsMajority && in.get(at) != '$') {
+      if (waitCommands.length > 0 && in.get(at) != '$') {
         if (!readWriteReply(in, line, answers)) {
           return;
         }

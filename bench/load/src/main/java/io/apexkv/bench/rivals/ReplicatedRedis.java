@@ -16,6 +16,8 @@ final class ReplicatedRedis extends ReplicatedRival {
   private static final String NAME = "redis-waitaof";
   private static final String PROGRAM = "redis-server";
 
+  private int connections;
+
   private ReplicatedRedis(Path parent) throws IOException {
     super(parent, NAME);
   }
@@ -55,8 +57,14 @@ final class ReplicatedRedis extends ReplicatedRival {
     }
   }
 
+  /**
+   * A replica reports its offsets when asked, which is before its fsync, and otherwise once a
+   * second. So WAITAOF stalls unless somebody asks again. One connection of each load does, by
+   * sending WAIT first. On all connections, that round trip would cost Redis throughput.
+   */
   @Override
   public Wire wire(Load load) {
-    return new RedisWire(load, true);
+    boolean asksTwice = connections++ % load.connections() == 0;
+    return new RedisWire(load, (asksTwice ? "WAIT 1 1500\r\n" : "") + "WAITAOF 1 1 3000\r\n");
   }
 }

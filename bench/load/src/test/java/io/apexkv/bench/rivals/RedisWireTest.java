@@ -12,6 +12,8 @@ import org.junit.jupiter.api.Test;
 
 class RedisWireTest {
 
+  private static final String WAIT = "WAIT 1 9\r\nWAITAOF 1 1 9\r\n";
+
   private RedisWire wire = new RedisWire(Loads.of(1, 4, 10));
   private final ByteBuffer out = ByteBuffer.allocate(1000);
   private final Heard heard = new Heard();
@@ -51,10 +53,10 @@ class RedisWireTest {
 
   @Test
   void oneWaitConfirmsOnlyTheSetsBeforeIt() throws Exception {
-    wire = new RedisWire(Loads.of(1, 4, 10), true);
+    wire = new RedisWire(Loads.of(1, 4, 10), WAIT);
     wire.put(out, 0, 1);
     wire.put(out, 1, 2);
-    assertEquals("WAIT 1 2000\r\nWAITAOF 1 1 2000\r\n", pipelineEnd());
+    assertEquals(WAIT, pipelineEnd());
     wire.put(out, 2, 3);
     assertEquals("", pipelineEnd());
     read("+OK\r\n+OK\r\n:2\r\n*2\r\n:1\r\n");
@@ -66,7 +68,7 @@ class RedisWireTest {
 
   @Test
   void aSetFailsUnlessThePrimaryAndAReplicaHaveSyncedIt() throws Exception {
-    wire = new RedisWire(Loads.of(1, 4, 10), true);
+    wire = new RedisWire(Loads.of(1, 4, 10), WAIT);
     for (String counts : List.of(":1\r\n:0\r\n", ":0\r\n:1\r\n")) {
       wire.put(out, 0, 1);
       wire.endPipeline(out);
