@@ -83,6 +83,7 @@ import picocli.CommandLine.Parameters;
       "  ./apex bench cold",
       "  ./apex bench groups",
       "  ./apex bench recovery",
+      "  ./apex bench restart",
       "  ./apex bench quorum",
       "  ./apex bench parts",
       "  ./apex bench watch",

@@ -89,7 +89,6 @@ public interface Rival extends Target, AutoCloseable {
     return List.of(
         etcd(),
         redis(),
-        ReplicatedRedis.kind(),
         SingleNodeRival.redis("valkey"),
         LibraryRival.kind(
             "sofajraft",
@@ -99,6 +98,7 @@ public interface Rival extends Target, AutoCloseable {
             "ratis",
             "io.apexkv.rivals.RatisServer",
             "three JVMs of Apache Ratis, synced, linearizable reads, ApexKV's frames to the"
-                + " leader"));
+                + " leader"),
+        ReplicatedRedis.kind());
   }
 }
