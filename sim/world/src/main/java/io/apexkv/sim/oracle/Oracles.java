@@ -512,6 +512,9 @@ public final class Oracles implements WorldObserver {
 
   @Override
   public void traced(SimNode node, Trace event, long group, long first, long second) {
+    if (event == Trace.SNAPSHOT_DAMAGED && group != Config.LOCAL_GROUP) {
+      snapshots.wasRejected(node.id(), (int) group, node.disk().files());
+    }
     if (event == Trace.REFOUNDED) {
       replica(node.id(), (int) group).isRefounded = true;
       replica(node.id(), (int) group).refoundedTerm = first;

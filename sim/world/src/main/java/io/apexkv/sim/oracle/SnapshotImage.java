@@ -1,5 +1,6 @@
 package io.apexkv.sim.oracle;
 
+import java.util.Collection;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.Streams;
@@ -101,6 +102,20 @@ final class SnapshotImage extends Oracle {
   /** A fault has deleted or truncated a file. A fetch recreates a table while snapshots name it. */
   void wasShortened(int node, FileId file) {
     shortened.add(Map.entry(node, file));
+  }
+
+  /**
+   * A node has rejected a snapshot with damage, and may delete its tables. If the log is corrupt at
+   * a later boot, the node loads that snapshot after all, and repairs the missing tables.
+   */
+  void wasRejected(int node, int group, Collection<FileId> files) {
+    for (FileId file : files) {
+      if (areDamaged[place(node, group)]
+          && file.kind() == FileId.Kind.TABLE
+          && file.id() >>> 37 == group) {
+        wasShortened(node, file);
+      }
+    }
   }
 
   /** A refounding gives up the entries from an index on. Lost servers keep their snapshots. */
