@@ -444,6 +444,8 @@ public final class Snapshots implements SnapshotScheduler {
   public void wantAgain(long group) {
     if (!files.isLost(group)) {
       demand.wantAgain(group);
+      // A snapshot that releases tables may take more space. Deletions enlarge it while it waits.
+      retryAtNanos = TimerQueue.NONE;
       hasMore = true;
     }
   }
