@@ -162,7 +162,7 @@ final class CompactionScheduler {
     for (int i = 0; i < groups.size(); i++) {
       GroupSchedule each = groups.get(i);
       Compaction next = !each.engine.mayWait() && each.compactions.isEmpty() ? null : next(each);
-      if (next != null && next.remainingBytes() < minBytes && !takesLastSpace(each)) {
+      if (next != null && next.remainingBytes() < minBytes && !takesLastSpace(each, next)) {
         best = each;
         minBytes = next.remainingBytes();
       }
@@ -181,12 +181,20 @@ final class CompactionScheduler {
 
   /**
    * Inside an entry no snapshot can release the input tables, and the entry may need space to
-   * flush.
+   * flush. Runs that were flushed since the last snapshot need no release.
    */
-  private boolean takesLastSpace(GroupSchedule target) {
-    return context.files().space().isLow()
-        && !stallsFlush(target)
-        && snapshots.isChanging(target.versions.group());
+  private boolean takesLastSpace(GroupSchedule target, Compaction next) {
+    if (!context.files().space().isLow()
+        || stallsFlush(target)
+        || !snapshots.isChanging(target.versions.group())) {
+      return false;
+    }
+    for (SortedRun run : next.inputs()) {
+      if (target.versions.isSaved(run)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** A group's next compaction; null if there is none. */

@@ -185,6 +185,11 @@ final class VersionSet {
     return isSavedKnown ? saved : null;
   }
 
+  /** Whether a snapshot keeps this run's tables alive. */
+  boolean isSaved(SortedRun run) {
+    return saved.positionOf(run.number()) >= 0 || saving.positionOf(run.number()) >= 0;
+  }
+
   /** The size of the tables that only the newest snapshot keeps alive. */
   long obsoleteBytes() {
     TreeSet<FileId> live = new TreeSet<>();
