@@ -1,6 +1,5 @@
 package io.apexkv.sim.oracle;
 
-import java.util.Collection;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.Streams;
@@ -12,6 +11,7 @@ import io.apexkv.sim.disk.DurableImage;
 import io.apexkv.sim.disk.LsmImage;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

@@ -12,7 +12,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SearchFindingsTest {
   @ParameterizedTest
   @ValueSource(
-      strings = {"runs-pile-up-inside-an-entry", "snapshot-retry-after-compaction", "last-resort-snapshot-without-tables", 
+      strings = {
+        "runs-pile-up-inside-an-entry",
+        "snapshot-retry-after-compaction",
+        "last-resort-snapshot-without-tables",
         "compact-revision-fills-small-disk",
         "flush-starves-compactions",
         "tombstones-before-a-missed-value",
