@@ -13,6 +13,7 @@ class SearchFindingsTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
+        "compactions-after-the-last-write",
         "runs-pile-up-inside-an-entry",
         "snapshot-retry-after-compaction",
         "last-resort-snapshot-without-tables",

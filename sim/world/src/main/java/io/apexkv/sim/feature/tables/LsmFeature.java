@@ -127,19 +127,21 @@ public final class LsmFeature implements Feature, WorldObserver {
           NAME, "a node that can spill held " + overflowChunks + " chunks beyond its memory");
     }
     long timeoutNanos = context.plan().cluster().timing().electionTimeoutNanos();
-    long transfers = -1;
-    while (transfers != world.traced(Trace.SNAPSHOT_FETCHED)) {
-      transfers = world.traced(Trace.SNAPSHOT_FETCHED);
-      awaitCleanup(CLEANUP_TIMEOUTS * timeoutNanos, transfers);
+    long jobs = -1;
+    while (jobs != completedJobs()) {
+      jobs = completedJobs();
+      awaitCleanup(CLEANUP_TIMEOUTS * timeoutNanos, jobs);
     }
   }
 
-  /** Returns early if another snapshot transfer completes. */
-  private void awaitCleanup(long maxNanos, long transfers) {
-    context.await(
-        maxNanos,
-        STEP_NANOS,
-        () -> world.traced(Trace.SNAPSHOT_FETCHED) == transfers ? leakedTables() : null);
+  /** Returns early if another job completes. */
+  private void awaitCleanup(long maxNanos, long jobs) {
+    context.await(maxNanos, STEP_NANOS, () -> completedJobs() == jobs ? leakedTables() : null);
+  }
+
+  /** Transfers and compactions have unnamed tables. An endless series hits the event limit. */
+  private long completedJobs() {
+    return world.traced(Trace.SNAPSHOT_FETCHED) + world.traced(Trace.MERGED);
   }
 
   /** Below level 2 or on a full disk, a node can't flush, and must exceed its memory limit. */
