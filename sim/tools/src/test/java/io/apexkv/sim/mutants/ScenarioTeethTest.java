@@ -160,6 +160,19 @@ class ScenarioTeethTest {
         told("scrub-heals-a-running-node", STAYS_IN_A_SPOILED_FILE, "never reported"),
         checked("pins-and-log-reader-deadlock", KEEPS_PINS_WHILE_WAITING, "convergence"),
         checked("scans-wait-for-a-slow-disk", BLOCKED_SCAN_STOPS_ALL_READS, "convergence"),
+        checked(
+            "idle-node-serves-legacy-backup",
+            List.of(
+                new Edit("io.apexkv.kernel.store.lsm.LegacyBackups", "clock.requestFlush();", "")),
+            "convergence"),
+        told(
+            "parity-repairs-all-snapshots",
+            List.of(
+                new Edit(
+                    "io.apexkv.kernel.store.snapshot.SnapshotWriter",
+                    "level >= ClusterLevel.THREE",
+                    "false")),
+            "never reported"),
         checked("everything-at-once", ofMutant(101), "durability"));
   }
 
@@ -192,6 +205,9 @@ class ScenarioTeethTest {
     Set<String> off = new TreeSet<>(Features.CHECKS);
     off.add(Scenarios.EXPECTATIONS);
     off.remove(check);
+    if (check.equals("convergence")) {
+      off.remove("new-numbers"); // which waits for the backup
+    }
     if (!check.equals(Scenarios.EXPECTATIONS)) {
       off.remove("canonical-history"); // which tells others what is committed
     }
