@@ -51,6 +51,7 @@ final class Compaction implements TableSource {
   /** An upper bound for the size of the output. */
   private long maxBytes = Long.MAX_VALUE;
 
+  private long outputBytes;
   private boolean consultsMemtable;
   private final ValueRef newer = new ValueRef();
 
@@ -151,7 +152,9 @@ final class Compaction implements TableSource {
     for (SortedRun run : inputs()) {
       bytes += run.itemBytes();
     }
-    return Math.min(bytes, consultsMemtable ? engine.itemBytes() : maxBytes);
+    // Garbage must not size the files. If newer runs shadow much of the output, they double.
+    long liveBytes = Math.max(engine.itemBytes(), consultsMemtable ? 0 : outputBytes);
+    return Math.min(bytes, hasOldestRun() ? liveBytes : maxBytes);
   }
 
   @Override
@@ -172,6 +175,7 @@ final class Compaction implements TableSource {
 
   @Override
   public void take(ValueRef item) {
+    outputBytes += item.itemBytes();
     lastKey.set(item.buffer(), item.keyOffset(), item.keyLength());
     Objects.requireNonNull(items).advance();
   }

@@ -450,19 +450,19 @@ public final class LsmStore implements SnapshotListener {
     return flushes.memoryBytes();
   }
 
-  /** The unwritten tails of their sparse files, beyond the size of a small table. */
+  /**
+   * The unwritten tails of their sparse files, less a small table, which {@link #workBytes} covers.
+   */
   public long holeBytes() {
     long bytes = 0;
-    long minBytes = GroupSchedule.minTableBytes(config.limits());
     for (int i = 0; i < groups.size(); i++) {
       List<SsTable> tables = groups.get(i).versions.current().tables();
       for (int position = 0; position < tables.size(); position++) {
         SsTable table = tables.get(position);
-        bytes +=
-            Math.max(0, disk.space().bytes(table.file()) - Math.max(minBytes, table.fileBytes()));
+        bytes += Math.max(0, disk.space().bytes(table.file()) - table.fileBytes());
       }
     }
-    return bytes;
+    return Math.max(0, bytes - GroupSchedule.minTableBytes(config.limits()));
   }
 
   /** The table bytes of the largest group. A peer's snapshot may have to fit beside them. */

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SearchFindingsTest {
   @ParameterizedTest
   @ValueSource(
-      strings = {
+      strings = {"sparse-tails-take-the-working-space", 
         "compactions-after-the-last-write",
         "runs-pile-up-inside-an-entry",
         "snapshot-retry-after-compaction",
