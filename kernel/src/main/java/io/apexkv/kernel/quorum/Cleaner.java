@@ -136,7 +136,9 @@ final class Cleaner {
       long partition = 1L << StoredKey.partition(item.buffer(), item.keyOffset());
       if (isForgotten || (keptPartitions & partition) == 0) {
         if (!remove()) {
-          stepAtNanos = clock.nowNanos() + timing.electionTimeoutNanos();
+          if (lastIndex <= log.appliedIndex()) { // else its own entries may fill the window
+            stepAtNanos = clock.nowNanos() + timing.electionTimeoutNanos();
+          }
           return;
         }
         forgotten += isForgotten ? 1 : 0;

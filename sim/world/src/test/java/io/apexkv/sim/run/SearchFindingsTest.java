@@ -12,7 +12,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SearchFindingsTest {
   @ParameterizedTest
   @ValueSource(
-      strings = {"sparse-tails-take-the-working-space", 
+      strings = {
+        "purge-with-a-small-window",
+        "sparse-tails-take-the-working-space",
         "compactions-after-the-last-write",
         "runs-pile-up-inside-an-entry",
         "snapshot-retry-after-compaction",
