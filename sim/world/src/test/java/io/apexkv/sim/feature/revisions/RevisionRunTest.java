@@ -17,17 +17,20 @@ import org.junit.jupiter.api.Test;
 
 class RevisionRunTest {
   @Test
-  void historyChangesNothingElseInAPlan() {
+  void historyChangesOnlyClientsAndTheMinimumMemory() {
     for (long seed = 1; seed <= 20; seed++) {
       SwarmConfig recipe =
           SwarmConfig.drawn(seed).with(SwarmOption.LEVEL_2).without(SwarmOption.TINY_KNOBS);
       Plan with = Features.plan(recipe.with(SwarmOption.HISTORY));
       Plan without = Features.plan(recipe.without(SwarmOption.HISTORY));
       assertTrue(MvccFeature.KIND.isIn(with) && !MvccFeature.KIND.isIn(without));
+      assertEquals(without.cluster().withLargeMemory(), with.cluster().withLargeMemory());
+      int moreChunks = with.cluster().memoryChunks() - without.cluster().memoryChunks();
+      assertTrue(moreChunks >= 0 && moreChunks <= 5, moreChunks + " more chunks");
       assertEquals(
           without,
           with.with(
-              with.cluster(), with.workload().withActivities(without.workload().activities())));
+              without.cluster(), with.workload().withActivities(without.workload().activities())));
     }
   }
 
