@@ -55,7 +55,9 @@ USER_COMMANDS = (
 )  # fmt: skip
 
 # These run for minutes, so only their flags are compared.
-LONG_BENCHMARKS = {f"bench {name}" for name in ("cold", "etcd", "features", "groups", "recovery", "redis", "ycsb")}
+LONG_BENCHMARKS = {
+    f"bench {name}" for name in ("cold", "etcd", "features", "groups", "recovery", "redis", "restart", "ycsb")
+}
 FORMAT_1 = Path(__file__).resolve().parents[2] / "runtime/cli/src/test/releases/cadcf2c8/nodes-diverged.tar.gz"
 
 
