@@ -13,6 +13,7 @@ class SearchFindingsTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
+        "two-long-scrubs",
         "purge-with-a-small-window",
         "sparse-tails-take-the-working-space",
         "compactions-after-the-last-write",

@@ -198,7 +198,7 @@ public final class DiskCorruptionFeature implements Feature, WorldObserver {
     long bound = world.nowNanos() + timeouts * timeoutNanos;
     Violation found = firstViolation(this::unrepaired);
     while ((found != null || damaged().stream().anyMatch(DiskCorruptionFeature::isReplaying))
-        && (world.nowNanos() < bound || !stopReason.isEmpty())) {
+        && (world.nowNanos() < bound || !stopReason.isEmpty() || isOnlyScrubbing(timeouts))) {
       world.runUntil(world.nowNanos() + STEP_NANOS);
       if (hasStopped()) {
         failOn(oracle.unreported(rules.servers(), stopReason));
@@ -209,6 +209,12 @@ public final class DiskCorruptionFeature implements Feature, WorldObserver {
       found = firstViolation(this::unrepaired);
     }
     return found;
+  }
+
+  /** Each requested scrub has its own timeout: with tiny pages, it takes a hundred log entries. */
+  private boolean isOnlyScrubbing(int timeouts) {
+    return world.nowNanos() < scrubs.lastStartNanos() + timeouts * timeoutNanos
+        && firstViolation(node -> oracle.unrepaired(node, true)) == null;
   }
 
   private boolean hasStopped() {

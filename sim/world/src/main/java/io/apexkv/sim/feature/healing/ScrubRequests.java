@@ -19,6 +19,8 @@ final class ScrubRequests {
   /** By node: how many scrubs must still end. */
   private final int[] remaining;
 
+  private long lastStartNanos;
+
   ScrubRequests(World world) {
     this.world = world;
     remaining = new int[world.size() + 1];
@@ -26,14 +28,20 @@ final class ScrubRequests {
 
   void request(int node) {
     remaining[node] = SCRUBS;
+    lastStartNanos = world.nowNanos();
     ask(node);
   }
 
   /** A scrub of a node has ended. */
   void ended(int node) {
     if (remaining[node] > 0 && --remaining[node] > 0) {
+      lastStartNanos = world.nowNanos();
       ask(node);
     }
+  }
+
+  long lastStartNanos() {
+    return lastStartNanos;
   }
 
   boolean isDone(int node) {
