@@ -36,8 +36,10 @@ public record ClusterMap(
    * @param deadAfterMillis how long a server may be dead before its replicas are rebuilt elsewhere
    * @param minVoters in a group of up to this size all replicas vote, even if their number is even.
    *     A value above 0 needs level 3
+   * @param flags a bit set, which needs level 3. {@link MapChange.SetPolicy} does not change it,
+   *     because older clients do not know it
    */
-  public record Policy(int copies, long deadAfterMillis, int minVoters) {
+  public record Policy(int copies, long deadAfterMillis, int minVoters, int flags) {
 
     public static final int DEFAULT_COPIES = 3;
     public static final int MAX_COPIES = 9;
@@ -50,6 +52,15 @@ public record ClusterMap(
     /** A policy under which a group has an odd number of voters. */
     public Policy(int copies, long deadAfterMillis) {
       this(copies, deadAfterMillis, 0);
+    }
+
+    /** A policy without flags. */
+    public Policy(int copies, long deadAfterMillis, int minVoters) {
+      this(copies, deadAfterMillis, minVoters, 0);
+    }
+
+    public Policy withFlags(int newFlags) {
+      return new Policy(copies, deadAfterMillis, minVoters, newFlags);
     }
   }
 
@@ -220,15 +231,15 @@ public record ClusterMap(
   }
 
   /**
-   * Whether nothing but level, identity and addresses has changed since the cluster was founded.
-   * Then the cluster moves neither replicas nor leaders by itself.
+   * Whether nothing but level, identity, flags and addresses has changed since the cluster was
+   * founded. Then the cluster moves neither replicas nor leaders by itself.
    */
   public boolean isAsFounded() {
     if (servers.isEmpty() || servers.size() != assignment(GROUP).target().size()) {
       return false;
     }
     List<Member> founders = new ArrayList<>();
-    ClusterMap unmoved = this;
+    ClusterMap unmoved = with(policy.withFlags(0));
     for (ServerRow server : servers) {
       founders.add(new Member(server.id(), server.address()));
       unmoved = server.hasMoved() ? unmoved.with(server.at(server.address(), false)) : unmoved;

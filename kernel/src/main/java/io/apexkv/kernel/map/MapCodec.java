@@ -160,7 +160,9 @@ public final class MapCodec {
 
   private static FieldWriter fieldsOf(Policy policy) {
     FieldWriter fields = new FieldWriter().number(policy.copies()).number(policy.deadAfterMillis());
-    return policy.minVoters() == 0 ? fields : fields.number(policy.minVoters());
+    return policy.flags() == 0
+        ? fields.lastNumber(policy.minVoters())
+        : fields.number(policy.minVoters()).number(policy.flags());
   }
 
   private static FieldWriter fieldsOf(ServerRow server) {
@@ -309,7 +311,11 @@ public final class MapCodec {
   }
 
   private static Policy policy(FieldReader in) {
-    return new Policy(in.intUpTo(Integer.MAX_VALUE), in.longUpTo(Long.MAX_VALUE), in.optionalInt());
+    return new Policy(
+        in.intUpTo(Integer.MAX_VALUE),
+        in.longUpTo(Long.MAX_VALUE),
+        in.optionalInt(),
+        in.optionalInt());
   }
 
   private static ServerRow server(FieldReader in) {

@@ -50,7 +50,7 @@ public final class MapRules {
       case MapChange.GiveUp giveUp -> giveUp(map, giveUp, seen);
       case MapChange.Relabel relabel -> relabel(map, relabel);
       case MapChange.Move move -> move(map, move);
-      case MapChange.SetPolicy set -> setPolicy(map, set.policy());
+      case MapChange.SetPolicy set -> setPolicy(map, set.policy().withFlags(map.policy().flags()));
       case MapChange.CreateKeyspace create -> KeyspaceRules.create(map, create.settings(), seen);
       case MapChange.DropKeyspace drop -> KeyspaceRules.drop(map, drop.id());
     };

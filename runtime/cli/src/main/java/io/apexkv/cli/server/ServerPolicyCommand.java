@@ -58,9 +58,13 @@ final class ServerPolicyCommand extends MapCommand {
         new Policy(
             copies == null ? old.copies() : copies,
             deadAfterMillis == null ? old.deadAfterMillis() : deadAfterMillis,
-            old.minVoters());
+            old.minVoters(),
+            old.flags());
     if (copies != null || deadAfterMillis != null) {
-      change(census, new MapChange.SetPolicy(policy), map -> map.policy().equals(policy));
+      change(
+          census,
+          new MapChange.SetPolicy(policy),
+          map -> map.policy().withFlags(old.flags()).equals(policy));
     }
     List<String> sentences = new ArrayList<>(List.of(ServerTable.sentence(policy)));
     if (census.map().servers().stream().filter(ServerRow::isMember).count() < policy.copies()) {

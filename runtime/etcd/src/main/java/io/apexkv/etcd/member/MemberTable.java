@@ -164,7 +164,8 @@ public record MemberTable(ClusterMap map, Set<Integer> live, List<ClusterMember>
                 .count();
     // All founders vote anyway, and a changed map would start to move leaders.
     boolean setsVoters = map.level() >= ClusterLevel.THREE && !map.isAsFounded();
-    return new ClusterMap.Policy(copies, map.policy().deadAfterMillis(), setsVoters ? voters : 0);
+    return new ClusterMap.Policy(
+        copies, map.policy().deadAfterMillis(), setsVoters ? voters : 0, map.policy().flags());
   }
 
   /** Whether a server counts in the quorum of etcd's keys. */
