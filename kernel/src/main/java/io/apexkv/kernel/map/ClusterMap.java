@@ -49,6 +49,8 @@ public record ClusterMap(
     /** A year. */
     public static final long MAX_DEAD_AFTER_MILLIS = 365L * 24 * 3_600_000;
 
+    static final int CROSS_PARTITION_TRANSACTIONS = 1;
+
     /** A policy under which a group has an odd number of voters. */
     public Policy(int copies, long deadAfterMillis) {
       this(copies, deadAfterMillis, 0);
@@ -57,6 +59,15 @@ public record ClusterMap(
     /** A policy without flags. */
     public Policy(int copies, long deadAfterMillis, int minVoters) {
       this(copies, deadAfterMillis, minVoters, 0);
+    }
+
+    /** Whether a transaction may span partitions. Once true, it stays true. */
+    public boolean crossPartitionTransactions() {
+      return (flags & CROSS_PARTITION_TRANSACTIONS) != 0;
+    }
+
+    public Policy withCrossPartitionTransactions() {
+      return withFlags(flags | CROSS_PARTITION_TRANSACTIONS);
     }
 
     public Policy withFlags(int newFlags) {

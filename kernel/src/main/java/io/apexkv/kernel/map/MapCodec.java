@@ -35,6 +35,7 @@ public final class MapCodec {
   private static final int CREATE_KEYSPACE = 8;
   private static final int DROP_KEYSPACE = 9;
   private static final int MOVE = 10;
+  private static final int ENABLE_TRANSACTIONS = 11;
 
   /** By their codes, which MapCodecTest holds fixed. */
   private static final ServerRow.State[] STATES = ServerRow.State.values();
@@ -70,6 +71,7 @@ public final class MapCodec {
                   .number(relabel.virtualNodes());
           case MapChange.Move move -> out.number(MOVE).number(move.server()).text(move.address());
           case MapChange.SetPolicy set -> out.number(SET_POLICY).row(fieldsOf(set.policy()));
+          case MapChange.EnableCrossPartitionTransactions _ -> out.number(ENABLE_TRANSACTIONS);
           case MapChange.CreateKeyspace create ->
               out.number(CREATE_KEYSPACE).row(KeyspaceCodec.fieldsOf(create.settings()));
           case MapChange.DropKeyspace drop -> out.number(DROP_KEYSPACE).number(drop.id());
@@ -254,6 +256,7 @@ public final class MapCodec {
       case RELABEL -> new MapChange.Relabel(in.intUpTo(any), in.text(), in.intUpTo(any));
       case MOVE -> new MapChange.Move(in.intUpTo(any), in.text());
       case SET_POLICY -> new MapChange.SetPolicy(policy(in.row()));
+      case ENABLE_TRANSACTIONS -> new MapChange.EnableCrossPartitionTransactions();
       case CREATE_KEYSPACE -> new MapChange.CreateKeyspace(KeyspaceCodec.settings(in.row()));
       case DROP_KEYSPACE -> new MapChange.DropKeyspace(in.intUpTo(any));
       default -> throw new FieldReader.Malformed();

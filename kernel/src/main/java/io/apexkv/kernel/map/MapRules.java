@@ -51,6 +51,7 @@ public final class MapRules {
       case MapChange.Relabel relabel -> relabel(map, relabel);
       case MapChange.Move move -> move(map, move);
       case MapChange.SetPolicy set -> setPolicy(map, set.policy().withFlags(map.policy().flags()));
+      case MapChange.EnableCrossPartitionTransactions _ -> enableTransactions(map);
       case MapChange.CreateKeyspace create -> KeyspaceRules.create(map, create.settings(), seen);
       case MapChange.DropKeyspace drop -> KeyspaceRules.drop(map, drop.id());
     };
@@ -254,6 +255,15 @@ public final class MapRules {
             old.token(),
             old.hasMoved());
     return granted(server.equals(old) ? map : map.with(server));
+  }
+
+  private static Verdict enableTransactions(ClusterMap map) {
+    if (map.level() < ClusterLevel.THREE) {
+      return new Verdict(
+          map, "cross-partition transactions need level 3; start and upgrade all servers");
+    }
+    Policy policy = map.policy().withCrossPartitionTransactions();
+    return granted(policy.equals(map.policy()) ? map : map.with(policy));
   }
 
   private static Verdict setPolicy(ClusterMap map, Policy policy) {

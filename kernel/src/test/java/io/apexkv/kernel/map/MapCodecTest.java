@@ -33,7 +33,8 @@ class MapCodecTest {
           new MapChange.SetPolicy(new Policy(5, 300_000)),
           new MapChange.Stay(4),
           new MapChange.Move(2, "h:9"),
-          new MapChange.SetPolicy(new Policy(3, 300_000, 2)));
+          new MapChange.SetPolicy(new Policy(3, 300_000, 2)),
+          new MapChange.EnableCrossPartitionTransactions());
 
   private static final List<Opinion> OPINIONS =
       List.of(

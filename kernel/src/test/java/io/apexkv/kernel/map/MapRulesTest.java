@@ -1,6 +1,7 @@
 package io.apexkv.kernel.map;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -16,6 +17,7 @@ import io.apexkv.kernel.map.MapChange.Stay;
 import io.apexkv.kernel.map.ServerRow.State;
 import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.Configuration.Row;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -209,5 +211,20 @@ class MapRulesTest {
     refused(new SetPolicy(new Policy(3, 99)), "from 100 ms to a year");
     refused(new SetPolicy(new Policy(3, Long.MAX_VALUE)), "from 100 ms to a year");
     granted(new SetPolicy(new Policy(9, Policy.MAX_DEAD_AFTER_MILLIS)));
+  }
+
+  @Test
+  void crossPartitionTransactionsNeedLevelThreeAndStayEnabled() {
+    MapChange enable = new MapChange.EnableCrossPartitionTransactions();
+    refused(enable, "need level 3");
+    granted(new SetPolicy(map.policy().withCrossPartitionTransactions()));
+    assertFalse(map.policy().crossPartitionTransactions());
+    map = map.withLevel(3);
+    granted(enable);
+    assertTrue(map.isAsFounded());
+    granted(new SetPolicy(new Policy(5, 100)));
+    assertTrue(map.policy().crossPartitionTransactions());
+    ByteBuffer bytes = MapCodec.encode(map);
+    assertEquals(map, MapCodec.decodeMap(bytes, 0, bytes.capacity()));
   }
 }
