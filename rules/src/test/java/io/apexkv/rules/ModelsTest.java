@@ -33,6 +33,7 @@ class ModelsTest {
   private static final Model DOUBT = new Model("Doubt", "auto", 4);
   private static final Model MEMBERSHIP = new Model("Membership", "1", 1);
   private static final Model RANGE_REPAIR = new Model("RangeRepair", "1", 1);
+  private static final Model TWO_PHASE_COMMIT = new Model("TwoPhaseCommit", "1", 1);
 
   @TempDir private Path folder;
 
@@ -101,6 +102,30 @@ class ModelsTest {
       })
   void eachBugOfRangeRepairIsFound(String name) throws Exception {
     check(RANGE_REPAIR, VIOLATED, "ReadsAreRightOrFail is violated", bug(name));
+  }
+
+  @Test
+  void twoPhaseCommitIsSerializableAndAppliesOnce() throws Exception {
+    check(TWO_PHASE_COMMIT, 0, "No error has been found", bug("none"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "ReadIgnoresIntent, Serializable",
+    "WriteIgnoresIntent, Serializable",
+    "LockedKeyExpires, Serializable",
+    "IntentTimesOut, Serializable",
+    "PrepareIsResent, Serializable",
+    "DecidesInLaterTerm, Serializable",
+    "ReleasesInDoubt, Serializable",
+    "ResolvesWhileRunning, Serializable",
+    "DeposedLeaderResolves, Serializable",
+    "ResolvesFromAppliedState, Serializable",
+    "CompletesEarly, Serializable",
+    "RetryDecidesAgain, AtMostOnce"
+  })
+  void eachBugOfTwoPhaseCommitIsFound(String name, String invariant) throws Exception {
+    check(TWO_PHASE_COMMIT, VIOLATED, invariant + " is violated", bug(name));
   }
 
   private static String bug(String name) {

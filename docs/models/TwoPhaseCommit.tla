@@ -1,0 +1,157 @@
+--------------------------- MODULE TwoPhaseCommit ---------------------------
+(***************************************************************************)
+(* Cross-partition transactions. One client command increments two keys,   *)
+(* each in its own participant group. Its retries are separate attempts.   *)
+(* Plain writes and expiry change the keys too.                            *)
+(*                                                                         *)
+(* A participant's entry is one step. The coordinator group has a tail of  *)
+(* unapplied entries, of which an election keeps any prefix. A deposed     *)
+(* leader does not notice, and continues its attempts. Messages are late   *)
+(* or lost, and all but PREPARE may arrive repeatedly.                     *)
+(***************************************************************************)
+EXTENDS Integers, Sequences
+
+CONSTANTS MaxAttempts, MaxTerm, MaxChanges, Bug
+
+Key == {"a", "b"}
+Attempt == 1..MaxAttempts
+None == -1
+Absent == 0
+
+VARIABLES
+  term, tail, decisions, isAnswered,  \* the coordinator group and its session
+  phase, begunIn,                     \* in the memory of an attempt's leader
+  vote, released, committed,          \* the messages that were sent
+  value, intent, receipts,            \* the participants
+  serial, changes, isStale            \* a serial execution, for comparison
+
+coordinator == <<term, tail, decisions, isAnswered>>
+leader == <<phase, begunIn>>
+messages == <<vote, released, committed>>
+participants == <<value, intent, receipts>>
+ghost == <<serial, changes, isStale>>
+
+Init ==
+  /\ term = 1 /\ tail = <<>> /\ decisions = {} /\ isAnswered = FALSE
+  /\ phase = [t \in Attempt |-> "new"] /\ begunIn = [t \in Attempt |-> 0]
+  /\ vote = [t \in Attempt |-> [k \in Key |-> None]]
+  /\ released = {} /\ committed = {}
+  /\ value = [k \in Key |-> 1] /\ intent = [k \in Key |-> None]
+  /\ receipts = [k \in Key |-> {}]
+  /\ serial = value /\ changes = 0 /\ isStale = FALSE
+
+IsRunning(t) == phase[t] \in {"preparing", "deciding"} /\ begunIn[t] = term
+HasRecord(t, k) == intent[k] = t \/ t \in receipts[k]
+
+Elect ==
+  /\ term < MaxTerm /\ term' = term + 1
+  /\ \E n \in 0..Len(tail) : tail' = SubSeq(tail, 1, n)
+  /\ UNCHANGED <<decisions, isAnswered, leader, messages, participants, ghost>>
+
+(* Any leader, also a deposed one, sends PREPARE to both participants. *)
+Begin(t) ==
+  /\ phase[t] = "new" /\ \A u \in 1..(t - 1) : phase[u] # "new"
+  /\ phase' = [phase EXCEPT ![t] = "preparing"]
+  /\ \E n \in 1..term : begunIn' = [begunIn EXCEPT ![t] = n]
+  /\ UNCHANGED <<coordinator, messages, participants, ghost>>
+
+Prepare(t, k) ==
+  /\ phase[t] # "new" /\ intent[k] = None
+  /\ vote[t][k] = None \/ Bug = "PrepareIsResent"
+  /\ intent' = [intent EXCEPT ![k] = t]
+  /\ vote' = [vote EXCEPT ![t][k] = value[k]]
+  /\ UNCHANGED <<coordinator, leader, released, committed, value, receipts, ghost>>
+
+AppendDecide(t) ==
+  /\ phase[t] = "preparing" /\ \A k \in Key : vote[t][k] # None
+  /\ IsRunning(t) \/ Bug = "DecidesInLaterTerm"
+  /\ phase' = [phase EXCEPT ![t] = "deciding"]
+  /\ tail' = Append(tail, <<"DECIDE", t>>)
+  /\ UNCHANGED <<term, decisions, isAnswered, begunIn, messages, participants, ghost>>
+
+(* A timeout. Once DECIDE may be in the log, the leader sends no RELEASE. *)
+GiveUp(t) ==
+  /\ phase[t] \in {"preparing", "deciding"}
+  /\ phase' = [phase EXCEPT ![t] = "ended"]
+  /\ released' = IF phase[t] = "preparing" \/ Bug = "ReleasesInDoubt"
+                 THEN released \union {t} ELSE released
+  /\ UNCHANGED <<coordinator, begunIn, vote, committed, participants, ghost>>
+
+(* A participant asks about an old record. Only the log may say "release". *)
+AppendResolve(t) ==
+  /\ t \notin released /\ \E k \in Key : HasRecord(t, k)
+  /\ ~IsRunning(t) \/ Bug = "ResolvesWhileRunning"
+  /\ \A i \in 1..Len(tail) : tail[i] # <<"RESOLVE", t>>
+  /\ tail' = Append(tail, <<"RESOLVE", t>>)
+  /\ UNCHANGED <<term, decisions, isAnswered, leader, messages, participants, ghost>>
+
+ResolveWithoutLog(t) ==
+  /\ \E k \in Key : HasRecord(t, k)
+  /\ \/ Bug = "DeposedLeaderResolves" /\ begunIn[t] > 1
+     \/ Bug = "ResolvesFromAppliedState" /\ ~IsRunning(t) /\ t \notin decisions
+  /\ released' = released \union {t}
+  /\ UNCHANGED <<coordinator, leader, vote, committed, participants, ghost>>
+
+(* Applying DECIDE is the serialization point. *)
+ApplyNext ==
+  /\ tail # <<>> /\ tail' = Tail(tail)
+  /\ LET t == Head(tail)[2]
+         isNew == ~isAnswered /\ (decisions = {} \/ Bug = "RetryDecidesAgain")
+     IN IF Head(tail)[1] = "DECIDE" /\ isNew
+        THEN /\ decisions' = decisions \union {t}
+             /\ committed' = committed \union {t}
+             /\ serial' = [k \in Key |-> serial[k] + 1]
+             /\ isStale' = (isStale \/ vote[t] # serial)
+             /\ UNCHANGED released
+        ELSE /\ released' = released \union ({t} \ decisions)
+             /\ UNCHANGED <<decisions, committed, serial, isStale>>
+  /\ UNCHANGED <<term, isAnswered, leader, vote, participants, changes>>
+
+Commit(t, k) ==
+  /\ t \in committed /\ intent[k] = t
+  /\ value' = [value EXCEPT ![k] = @ + 1]
+  /\ intent' = [intent EXCEPT ![k] = None]
+  /\ receipts' = [receipts EXCEPT ![k] = @ \union {t}]
+  /\ UNCHANGED <<coordinator, leader, messages, ghost>>
+
+Complete(t) ==
+  /\ t \in decisions
+  /\ (\A k \in Key : t \in receipts[k]) \/ Bug = "CompletesEarly"
+  /\ decisions' = decisions \ {t} /\ isAnswered' = TRUE
+  /\ released' = released \union {t}
+  /\ UNCHANGED <<term, tail, leader, vote, committed, participants, ghost>>
+
+Release(t, k) ==
+  /\ HasRecord(t, k) /\ (t \in released \/ Bug = "IntentTimesOut")
+  /\ intent' = [intent EXCEPT ![k] = IF @ = t THEN None ELSE @]
+  /\ receipts' = [receipts EXCEPT ![k] = @ \ {t}]
+  /\ UNCHANGED <<coordinator, leader, messages, value, ghost>>
+
+Change(k, new, bug) ==
+  /\ changes < MaxChanges /\ changes' = changes + 1
+  /\ intent[k] = None \/ Bug = bug
+  /\ value' = [value EXCEPT ![k] = new] /\ serial' = [serial EXCEPT ![k] = new]
+  /\ UNCHANGED <<coordinator, leader, messages, intent, receipts, isStale>>
+
+Put(k) == Change(k, 5, "WriteIgnoresIntent")
+Expire(k) == Change(k, Absent, "LockedKeyExpires")
+
+Next ==
+  \/ Elect \/ ApplyNext \/ Put("a") \/ Expire("b")
+  \/ \E t \in Attempt :
+       \/ Begin(t) \/ AppendDecide(t) \/ GiveUp(t) \/ Complete(t)
+       \/ AppendResolve(t) \/ ResolveWithoutLog(t)
+       \/ \E k \in Key : Prepare(t, k) \/ Commit(t, k) \/ Release(t, k)
+
+Spec == Init /\ [][Next]_<<coordinator, leader, messages, participants, ghost>>
+
+(* The transaction and every plain read see the serial execution. *)
+Serializable ==
+  /\ ~isStale
+  /\ \A k \in Key : (intent[k] = None \/ Bug = "ReadIgnoresIntent") => value[k] = serial[k]
+
+AtMostOnce == \A t, u \in committed : t = u
+
+(* Any later leader can finish a decision, and collect its results. *)
+Recoverable == \A t \in decisions, k \in Key : HasRecord(t, k)
+=============================================================================
