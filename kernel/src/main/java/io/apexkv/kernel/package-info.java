@@ -28,6 +28,7 @@
  *   clients                      connections and answers
  *   replica                      one group: admit, append, apply, read
  *   route                        find the leader, or wait for one
+ *   txn                          two-phase commit across partitions
  *   commands                     understand requests
  *   node                         joins the parts, and orders a flush
  * </pre>

@@ -14,17 +14,31 @@ public final class ForwardAnswers {
   /** How long after a flush in which something was left another one is wanted. */
   private static final long RETRY_NANOS = 1_000_000;
 
+  /** Receives the answers to requests that this node has sent to itself. */
+  public interface Loopback {
+    void answered(int node, long number, ByteBuffer frame, int offset, int length);
+  }
+
   private final ForwardLink link;
   private final Memory memory;
   private final LongMap<AnswerBacklog> backlogs = new LongMap<>();
+  private Loopback loopback = (_, _, _, _, _) -> {};
 
   public ForwardAnswers(ForwardLink link, Memory memory) {
     this.link = link;
     this.memory = memory;
   }
 
+  public void onLoopback(Loopback receiver) {
+    loopback = receiver;
+  }
+
   /** Sends an answer now or later; lost if the peer is gone, or if its backlog is full. */
   void send(int peer, long forward, ByteBuffer frame, int offset, int length) {
+    if (peer == link.node()) {
+      loopback.answered(peer, forward, frame, offset, length);
+      return;
+    }
     AnswerBacklog backlog = backlogs.get(peer);
     boolean waits = backlog != null && !backlog.isEmpty();
     if (!waits && link.forwardAnswer(peer, forward, frame, offset, length)) {
@@ -46,7 +60,9 @@ public final class ForwardAnswers {
   boolean hasRoom(int peer, int bytes) {
     AnswerBacklog backlog = backlogs.get(peer);
     if (backlog == null || backlog.isEmpty()) {
-      return link.hasRoom(peer, bytes) || bytes <= memory.chunkBytes() / 4 * 3;
+      return peer == link.node()
+          || link.hasRoom(peer, bytes)
+          || bytes <= memory.chunkBytes() / 4 * 3;
     }
     return backlog.usedBytes() + bytes <= memory.chunkBytes() / 4 * 3;
   }

@@ -28,6 +28,11 @@ public final class ForwardLink {
     this.outbox = outbox;
   }
 
+  /** This node's id. */
+  public int node() {
+    return node;
+  }
+
   /** The numbers of forwards go up from here: above those of every earlier boot. */
   public void booted(long bootCounter) {
     lastNumber = bootCounter << 40;

@@ -33,6 +33,9 @@ public final class Request {
   /** Of a GET: whether the length of the value is enough. */
   public boolean wantsLength;
 
+  /** Of a GET: whether an old value is enough, so that it ignores intents. */
+  public boolean allowsStale;
+
   /** Bytes that the request counts for in the bounds of what is pending. */
   public int bytes;
 
@@ -96,6 +99,7 @@ public final class Request {
     target.sequence = sequence;
     target.command = command;
     target.wantsLength = wantsLength;
+    target.allowsStale = allowsStale;
     target.bytes = bytes;
     target.startedNanos = startedNanos;
     target.arrival = arrival;

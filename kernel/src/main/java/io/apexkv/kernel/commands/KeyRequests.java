@@ -22,16 +22,19 @@ import io.apexkv.kernel.state.TransactionEntry;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.MemoryDemand;
+import io.apexkv.kernel.txn.TxnCoordinator;
 import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.EntryCodec;
+import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.LongTxn;
 import io.apexkv.kernel.wire.Operation;
 import io.apexkv.kernel.wire.Placement;
 import io.apexkv.kernel.wire.ScanRange;
+import io.apexkv.kernel.wire.TxnDecision;
 import java.nio.ByteBuffer;
 
 /** Handles the commands that read and write a partition's keys. Each is parsed here once. */
@@ -48,6 +51,7 @@ public final class KeyRequests implements CommandHandler {
   private final GroupServices services;
   private final Routes routes;
   private final ReplicaReads replicaReads;
+  private final TxnCoordinator coordinator;
   private final int maxValueBytes;
   private final Placement placement;
 
@@ -55,6 +59,7 @@ public final class KeyRequests implements CommandHandler {
   private final Operation operation = new Operation();
   private final TransactionEntry transaction;
   private final ScanRange range = new ScanRange();
+  private boolean spansPartitions;
 
   /** The part of an entry's payload that is not in the client's frame. */
   private final ByteBuffer head = ByteBuffer.allocate(LogEntry.OPERATION_PARTS);
@@ -69,7 +74,9 @@ public final class KeyRequests implements CommandHandler {
       MapService maps,
       GroupServices services,
       Routes routes,
-      ReplicaReads replicaReads) {
+      ReplicaReads replicaReads,
+      TxnCoordinator coordinator) {
+    this.coordinator = coordinator;
     this.traces = traces;
     this.answers = answers;
     this.maps = maps;
@@ -107,6 +114,7 @@ public final class KeyRequests implements CommandHandler {
   }
 
   private void read(Request request, ByteBuffer frame, int offset, int length) {
+    request.allowsStale = (ClientFrame.flags(frame, offset) & ClientFrame.FLAG_STALE) != 0;
     request.wantsLength = (ClientFrame.flags(frame, offset) & ClientFrame.FLAG_LENGTH) != 0;
     if (request.wantsLength && maps.map().level() < ClusterLevel.THREE) {
       ByteBuffer plain =
@@ -134,6 +142,10 @@ public final class KeyRequests implements CommandHandler {
     if (answers.refuses(request, parse(code, frame, offset + PAYLOAD, length - PAYLOAD))) {
       return;
     }
+    if (code == ClientCommand.TXN && spansPartitions) {
+      coordinate(request, transaction.clauses(), offset, length);
+      return;
+    }
     if (code == ClientCommand.TXN && transaction.clauses().isReadOnly()) {
       readKeys(request, transaction.clauses(), offset, length);
       return;
@@ -159,10 +171,12 @@ public final class KeyRequests implements CommandHandler {
             request, clauses.parse(frame, offset + PAYLOAD, length - PAYLOAD, maxValueBytes))
         || answers.refuses(request, sizeProblem("READ_TXN", length - PAYLOAD))
         || answers.refuses(request, levelProblem(clauses))
-        || answers.refuses(request, clauses.groupsProblem(placement))) {
+        || answers.refuses(request, partitionsProblem(clauses))) {
       return;
     }
-    if (clauses.isReadOnly()) {
+    if (clauses.isReadOnly() && spansPartitions) {
+      coordinate(request, clauses, offset, length);
+    } else if (clauses.isReadOnly()) {
       readKeys(request, clauses, offset, length);
     } else {
       answers.error(request, "MALFORMED: READ_TXN takes no writes, FENCE or LEASE; use TXN");
@@ -177,6 +191,17 @@ public final class KeyRequests implements CommandHandler {
     GroupService leader = routes.lead(request, number, true, frame, offset, length);
     if (leader != null) {
       leader.reads().add(request, frame, offset + PAYLOAD, length - PAYLOAD);
+    }
+  }
+
+  /** A cross-partition transaction without a session. Even a read takes log entries. */
+  private void coordinate(Request request, Clauses clauses, int offset, int length) {
+    request.keyHash = Placement.hash(clauses.buffer(), clauses.keyOffset(0), clauses.keyLength(0));
+    GroupService group =
+        routes.lead(
+            request, placement.groupOf(request.keyHash), false, clauses.buffer(), offset, length);
+    if (group != null) {
+      coordinator.begin(request, group, TxnDecision.Command.SESSIONLESS, clauses);
     }
   }
 
@@ -204,7 +229,7 @@ public final class KeyRequests implements CommandHandler {
     int entry = payload + Long.BYTES; // the frame has the entry's payload behind the group
     if (group == null
         || isAnswered(request, group, frame, entry)
-        || needsLostKey(request, group, code, frame)) {
+        || (!spansPartitions && needsLostKey(request, group, code, frame))) {
       return;
     }
     long session = LogEntry.session(frame, entry);
@@ -214,6 +239,9 @@ public final class KeyRequests implements CommandHandler {
     if (code != ClientCommand.TXN) {
       proposal.set(EntryCodec.COMMAND, frame, entry, offset + length - entry);
       group.writes().add(request, proposal, growthOfOperation().andSession(sessionBytes));
+    } else if (spansPartitions) {
+      coordinator.begin(
+          request, group, new TxnDecision.Command(session, number, lowest), transaction.clauses());
     } else if (!answers.refuses(request, transaction.bound(group.state().engine(), true))
         && !answers.refuses(
             request,
@@ -345,10 +373,27 @@ public final class KeyRequests implements CommandHandler {
   /** Returns the error for the client, or null. */
   private @Nullable String parse(int code, ByteBuffer frame, int offset, int length) {
     if (code != ClientCommand.TXN) {
+      spansPartitions = false;
       return operation.parse(code, frame, offset, length, maxValueBytes);
     }
-    String problem = transaction.parse(frame, offset, length, placement);
+    String problem = transaction.parse(frame, offset, length);
+    problem = problem == null ? partitionsProblem(transaction.clauses()) : problem;
     return problem == null ? levelProblem(transaction.clauses()) : problem;
+  }
+
+  /** Sets {@link #spansPartitions}; returns the error for the client, or null. */
+  private @Nullable String partitionsProblem(Clauses clauses) {
+    String problem = clauses.groupsProblem(placement);
+    spansPartitions = problem != null;
+    if (!spansPartitions || clauses.count() > Clauses.MOST) {
+      return problem;
+    }
+    if (!maps.map().policy().crossPartitionTransactions()) {
+      return maps.mayBeOutdated()
+          ? "BUSY: this node still reads the cluster's settings; try again"
+          : problem;
+    }
+    return clauses.needsOnePartition() ? ErrorCause.LEASE_ACROSS_PARTITIONS.message() : null;
   }
 
   private @Nullable String levelProblem(Clauses clauses) {

@@ -13,6 +13,7 @@ import io.apexkv.kernel.route.Forwards;
 import io.apexkv.kernel.route.ReplicaReads;
 import io.apexkv.kernel.route.Retry;
 import io.apexkv.kernel.store.KeySpan;
+import io.apexkv.kernel.txn.StepCalls;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.Forward;
 import io.apexkv.kernel.wire.FrameError;
@@ -32,6 +33,7 @@ public final class Requests implements PeerReceiver, Retry {
   private final Answers answers;
   private final Forwards forwards;
   private final ReplicaReads replicaReads;
+  private final StepCalls steps;
   private final Authorizer authorizer;
   private final KeyRequests keys;
   private final List<CommandHandler> others;
@@ -50,6 +52,7 @@ public final class Requests implements PeerReceiver, Retry {
       Answers answers,
       Forwards forwards,
       ReplicaReads replicaReads,
+      StepCalls steps,
       Authorizer authorizer,
       KeyRequests keys,
       List<CommandHandler> others) {
@@ -59,6 +62,7 @@ public final class Requests implements PeerReceiver, Retry {
     this.answers = answers;
     this.forwards = forwards;
     this.replicaReads = replicaReads;
+    this.steps = steps;
     this.authorizer = authorizer;
     this.keys = keys;
     this.others = others;
@@ -110,7 +114,8 @@ public final class Requests implements PeerReceiver, Retry {
     if (ClientFrame.lengthOf(buffer, frame, frameBytes) == frameBytes) {
       long forward = Forward.forward(buffer, body);
       if (PeerFrame.kind(buffer, offset) == PeerFrame.FORWARD_ANSWER) {
-        if (!replicaReads.answered(peer, forward, buffer, frame, frameBytes)) {
+        if (!replicaReads.answered(peer, forward, buffer, frame, frameBytes)
+            && !steps.answered(peer, forward, buffer, frame, frameBytes)) {
           forwards.answered(peer, forward, buffer, frame, frameBytes);
         }
       } else if (isNew(peer, forward, Forward.receiverBoot(buffer, body))

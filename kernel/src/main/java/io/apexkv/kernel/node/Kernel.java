@@ -227,6 +227,7 @@ public final class Kernel implements Inputs {
     raft.outbox.peerDown(peer);
     groups.peerDown(nowNanos, peer);
     clients.peerDown(peer);
+    frontend.steps.peerDown(peer);
     replicas.keyspaces.peerDown(peer);
   }
 
@@ -554,6 +555,7 @@ public final class Kernel implements Inputs {
     clients.admission.forEachHeldResource(visitor);
     storage.lsm.forEachHeldResource(visitor);
     visitor.accept("buffered blocks", clients.kept.usedBlocks());
+    visitor.accept("bytes of cross-partition transactions", frontend.coordinator.reservedBytes());
     visitor.accept("pending reads", replicas.services.reads().size());
     visitor.accept("bytes of accepted entries", storage.slabs.acceptedBytes());
   }

@@ -25,6 +25,7 @@ import io.apexkv.kernel.commands.RescueRequests;
 import io.apexkv.kernel.commands.RevisionRequests;
 import io.apexkv.kernel.commands.SalvageRequests;
 import io.apexkv.kernel.commands.SessionRequests;
+import io.apexkv.kernel.commands.TxnStepRequests;
 import io.apexkv.kernel.commands.UserRequests;
 import io.apexkv.kernel.commands.WatchService;
 import io.apexkv.kernel.map.ClusterMap;
@@ -37,6 +38,9 @@ import io.apexkv.kernel.route.HeldRequests;
 import io.apexkv.kernel.route.ReplicaReads;
 import io.apexkv.kernel.route.Routes;
 import io.apexkv.kernel.store.lsm.LsmStore;
+import io.apexkv.kernel.txn.StepCalls;
+import io.apexkv.kernel.txn.TxnCoordinator;
+import io.apexkv.kernel.txn.TxnRecovery;
 import java.util.List;
 
 /** Parses and routes requests, and serves them in each flush. */
@@ -48,6 +52,9 @@ final class RequestSubsystem {
   final WatchService watches;
   final ConnectionPermissions entitlements;
   final Requests requests;
+  final StepCalls steps;
+  final TxnCoordinator coordinator;
+  private final TxnRecovery txnRecovery;
   private final NodeContext node;
   private final StorageSubsystem storage;
   private final ClientSubsystem clients;
@@ -99,12 +106,17 @@ final class RequestSubsystem {
         new WatchService(
             config, clock, life, admission, answers, clients.replies, routes, replicas.histories);
     entitlements = new ConnectionPermissions(users, admission, clients.order, watches);
+    steps = new StepCalls(config.timing(), clock, services, clients.link);
+    clients.forwardAnswers.onLoopback(steps::answered);
+    coordinator = new TxnCoordinator(config, node.seed(), clock, life, steps, admission, answers);
+    txnRecovery = new TxnRecovery(config, clock, life, services, coordinator);
     KeyRequests keys =
-        new KeyRequests(config, traces, answers, maps, services, routes, replicaReads);
+        new KeyRequests(config, traces, answers, maps, services, routes, replicaReads, coordinator);
     List<CommandHandler> others =
         List.of(
             new RevisionRequests(limits, answers, maps, routes, keys, replicaReads),
             new KeyspaceRequests(config, life, admission, answers, maps, replicas.keyspaces),
+            new TxnStepRequests(config, answers, routes, coordinator),
             new SessionRequests(limits, node.seed(), life, admission, answers, routes, users),
             new UserRequests(limits, life, answers, routes, maps, users),
             watches,
@@ -154,7 +166,8 @@ final class RequestSubsystem {
                 beginMap));
     Authorizer guard = new Authorizer(limits, maps, users);
     requests =
-        new Requests(clock, life, admission, answers, forwards, replicaReads, guard, keys, others);
+        new Requests(
+            clock, life, admission, answers, forwards, replicaReads, steps, guard, keys, others);
   }
 
   /** Applies, answers and gives up what is due. */
@@ -172,6 +185,9 @@ final class RequestSubsystem {
     if (replicaReads.release()) {
       usedBytes += replicas.appliers.run(budgetBytes - usedBytes);
     }
+    txnRecovery.flush();
+    coordinator.flush();
+    boolean hadSteps = steps.flush(requests);
     storage.diskKeeper.applied(usedBytes);
     storage.lsm.served(usedBytes);
     refreshGroupZero();
@@ -184,7 +200,7 @@ final class RequestSubsystem {
     }
     replicas.keyspaces.flush();
     replicas.appliers.endFlush();
-    boolean madeRoom = usedBytes > 0 && !held.isEmpty();
+    boolean madeRoom = (usedBytes > 0 || hadSteps) && !held.isEmpty();
     if (!node.config().knobs().allows(Knob.APPLY_BYTES, usedBytes) || madeRoom) {
       node.clock().requestFlush();
     }
@@ -208,6 +224,9 @@ final class RequestSubsystem {
     long deadline =
         Math.min(clients.forwards.nextDeadlineNanos(nowNanos), held.nextDeadlineNanos());
     deadline = Math.min(deadline, replicaReads.nextDeadlineNanos());
+    deadline =
+        Math.min(
+            deadline, Math.min(coordinator.nextDeadlineNanos(), txnRecovery.nextDeadlineNanos()));
     deadline = Math.min(deadline, clients.forwardAnswers.nextDeadlineNanos(nowNanos));
     deadline = Math.min(deadline, replicas.pace.nextDeadlineNanos(nowNanos));
     deadline = Math.min(deadline, replicas.appliers.nextDeadlineNanos());

@@ -28,11 +28,13 @@ final class CommitRule {
    *
    * <p>Even where memory counts, the first entry of a term must be on disk. It commits entries of
    * older terms. If a crash took it and left those, they could be overwritten (figure 8 again),
-   * though a replica has applied them. So must a configuration, because the next one relies on it.
+   * though a replica has applied them. So must a configuration, because the next one relies on it,
+   * and a step of two-phase commit, because other groups do.
    */
   static long heldIndex(DurabilityMode durability, RaftLog log) {
     boolean memoryCounts =
         durability == DurabilityMode.UNSAFE
+            && !log.awaitsSync()
             && log.termAt(log.durableIndex()) == log.lastTerm()
             && log.configurations().newest().index() <= log.durableIndex();
     return memoryCounts ? log.lastIndex() : log.durableIndex();

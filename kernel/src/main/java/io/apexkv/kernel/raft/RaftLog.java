@@ -53,6 +53,9 @@ final class RaftLog {
   /** No JUMP stands behind this index. */
   private long lastJumpIndex;
 
+  /** No entry after this one has the flag {@link EntryCodec#NEEDS_SYNC}. */
+  private long lastSyncIndex;
+
   private long lastCheckIndex;
   private long firstCheckIndex = Long.MAX_VALUE;
 
@@ -104,6 +107,10 @@ final class RaftLog {
 
   long durableIndex() {
     return durableIndex;
+  }
+
+  boolean awaitsSync() {
+    return lastSyncIndex > durableIndex;
   }
 
   /** The last index that counts as stored here: see {@link CommitRule#heldIndex}. */
@@ -279,6 +286,7 @@ final class RaftLog {
     lastIndex = fromIndex - 1;
     lastCheckIndex = lastCheckIndex > lastIndex ? 0 : lastCheckIndex;
     lastJumpIndex = Math.min(lastJumpIndex, lastIndex);
+    lastSyncIndex = Math.min(lastSyncIndex, lastIndex);
     terms.truncateFrom(fromIndex);
     index.truncateFrom(fromIndex);
     configurations.truncateFrom(fromIndex);
@@ -502,6 +510,7 @@ final class RaftLog {
     commitIndex = lastIndex;
     holes.close(1, Long.MAX_VALUE);
     lastJumpIndex = 0;
+    lastSyncIndex = 0;
     lastCheckIndex = 0;
     lastLogTimeMillis = 0;
     configurations.clear();
@@ -579,6 +588,8 @@ final class RaftLog {
       firstCheckIndex = Math.min(firstCheckIndex, lastIndex);
     } else if (EntryCodec.kind(buffer, at) == EntryCodec.CONFIGURATION) {
       configurations.appended(configuration(lastIndex, buffer, at));
+    } else if ((EntryCodec.flags(buffer, at) & EntryCodec.NEEDS_SYNC) != 0) {
+      lastSyncIndex = lastIndex;
     }
   }
 

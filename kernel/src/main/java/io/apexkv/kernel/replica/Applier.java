@@ -103,6 +103,7 @@ final class Applier implements WriteBackpressure {
 
   /** Resumes applying after {@code index}, which the state already includes. */
   void beginBehind(long index) {
+    machine.loaded();
     machine.forgetBegun();
     machine.engine().applied(index);
     applied = index;

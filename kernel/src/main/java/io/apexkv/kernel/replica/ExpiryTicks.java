@@ -211,6 +211,9 @@ final class ExpiryTicks {
     long gapMillis =
         Math.clamp((firstMillis - lastMillis) / 10, SHORTEST_GAP_MILLIS, LONGEST_GAP_MILLIS);
     atMillis = Math.min(atMillis, lastMillis + gapMillis);
+    if (atMillis <= nowMillis && machine.txnRecords().firstExpiryMillis() <= lastMillis) {
+      atMillis = tickMillis + RETRY_MILLIS; // no tick can remove a locked key
+    }
     if (atMillis > nowMillis) {
       sleep(atMillis - nowMillis);
     } else if (!append(nowMillis)) {

@@ -86,6 +86,10 @@ public final class GroupReads implements Applier.Reads {
     raft.visitAgain();
   }
 
+  public boolean meetsIntent(int slot) {
+    return readAnswers.meetsIntent(slot, applier.machine());
+  }
+
   /** Takes the reads that Raft has confirmed. */
   void takeConfirmed() {
     while (raft.pollRead(confirmed)) {

@@ -20,6 +20,7 @@ public final class GroupService implements ApplyScheduler.Hosted {
   private final ExpiryTicks ticks;
   private final GroupHistory history;
   private final RequestRerouter rerouter;
+  private final KeyLocks locks;
   private long loadedIndex = -1;
   private boolean deposed;
   private boolean dropped;
@@ -41,6 +42,7 @@ public final class GroupService implements ApplyScheduler.Hosted {
     this.ticks = ticks;
     this.history = history;
     this.rerouter = rerouter;
+    locks = new KeyLocks(applier, gate.timeoutNanos());
   }
 
   public long number() {
@@ -66,6 +68,10 @@ public final class GroupService implements ApplyScheduler.Hosted {
 
   public ProposalGate gate() {
     return gate;
+  }
+
+  public KeyLocks locks() {
+    return locks;
   }
 
   public NewSessions newSessions() {

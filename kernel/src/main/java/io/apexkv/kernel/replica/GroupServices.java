@@ -140,6 +140,10 @@ public final class GroupServices {
     get(raft.view().group()).drop();
   }
 
+  public TransactionWorkspace workspace() {
+    return drafts;
+  }
+
   /** The reads that wait, of all groups. */
   public PendingReads reads() {
     return reads;

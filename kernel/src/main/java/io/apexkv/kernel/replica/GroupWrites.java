@@ -108,7 +108,8 @@ public final class GroupWrites implements Applier.Writes {
     if (writes.firstIndex() == index) {
       gate.settle(writes.firstGrowthBytes());
       writes.removeFirst(answering);
-      if (EntryCodec.kind(buffer, entry) == EntryCodec.COMMAND) {
+      if (EntryCodec.kind(buffer, entry) == EntryCodec.COMMAND
+          && !LogEntry.isTxnStep(buffer, payload)) {
         admission.metrics().put(answering);
       } else if (EntryCodec.kind(buffer, entry) == EntryCodec.OPEN_SESSION) {
         newSessions.applied();

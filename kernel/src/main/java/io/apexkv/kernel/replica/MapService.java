@@ -178,6 +178,11 @@ public final class MapService {
     return group != null && group.raft().view().lastIndex() > seenIndex;
   }
 
+  /** Whether this node has a reason to expect a newer map. */
+  public boolean mayBeOutdated() {
+    return !life.isRecovered() || !knowsThisServer() || isReplaying() || isBehind();
+  }
+
   /** Reads the map again, if entries were applied or a snapshot was loaded. */
   public void refresh() {
     if (wasInDoubt) {

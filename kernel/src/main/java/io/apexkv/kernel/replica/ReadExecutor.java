@@ -9,6 +9,8 @@ import io.apexkv.kernel.clients.Answers;
 import io.apexkv.kernel.clients.PendingReads;
 import io.apexkv.kernel.clients.Request;
 import io.apexkv.kernel.state.EntryMachine;
+import io.apexkv.kernel.state.KeySet;
+import io.apexkv.kernel.state.TxnRecords;
 import io.apexkv.kernel.store.Cursor;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.KeyCounter;
@@ -16,6 +18,8 @@ import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.ErrorCause;
+import java.nio.ByteBuffer;
 
 /** Executes {@link PendingReads} against a group's current state, and sends the answers. */
 final class ReadExecutor {
@@ -77,7 +81,9 @@ final class ReadExecutor {
   /** Answers a read whose key is resident, and frees its slot; returns the answer's bytes. */
   int answer(int slot, Applier applier) {
     if (reads.request(slot).isGet() && !mayWait(slot, applier.machine().engine())) {
-      return getFromMemory(slot, applier.machine());
+      return rejectIfLocked(slot, applier.machine())
+          ? ClientFrame.HEADER_BYTES
+          : getFromMemory(slot, applier.machine());
     }
     damaged.begin(slot, applier);
     return execute(slot, applier);
@@ -87,6 +93,9 @@ final class ReadExecutor {
   int execute(int slot, Applier applier) {
     EntryMachine state = applier.machine();
     int command = reads.request(slot).command;
+    if (rejectIfLocked(slot, state)) {
+      return ClientFrame.HEADER_BYTES;
+    }
     if (reads.request(slot).isMvcc()) {
       revisionReads.add(slot, applier);
       return ClientFrame.HEADER_BYTES;
@@ -109,6 +118,31 @@ final class ReadExecutor {
     answers.index(answering, answering.isQuestion() ? applier.applied() : applier.version());
     reads.remove(slot);
     return ClientFrame.HEADER_BYTES;
+  }
+
+  /** Whether a read needs a key whose transaction may have committed in other partitions. */
+  boolean meetsIntent(int slot, EntryMachine state) {
+    TxnRecords records = state.txnRecords();
+    if (records == null || !records.hasIntents()) {
+      return false;
+    }
+    Request request = reads.request(slot);
+    ByteBuffer key = reads.key(slot);
+    int length = reads.keyLength(slot);
+    return request.isGet()
+        ? !request.allowsStale && records.intentOn(KeySet.ofKey(key, 0, length)) != null
+        : records.intentOn(KeySet.of(request.command, key, 0, length)) != null;
+  }
+
+  /** Reads wait for intents before they are admitted, so this is rare. */
+  private boolean rejectIfLocked(int slot, EntryMachine state) {
+    if (!meetsIntent(slot, state)) {
+      return false;
+    }
+    admission.finish(reads.request(slot));
+    answers.error(reads.request(slot), ErrorCause.TXN_CONFLICT.message());
+    reads.remove(slot);
+    return true;
   }
 
   private int getFromMemory(int slot, EntryMachine state) {

@@ -1,7 +1,9 @@
 package io.apexkv.kernel.route;
 
 import io.apexkv.kernel.KeptFrames;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.clients.Request;
+import io.apexkv.kernel.state.KeySet;
 
 /** A client's request to a group that another node leads, or none; reused. */
 final class ForwardedRequest {
@@ -31,6 +33,12 @@ final class ForwardedRequest {
 
   /** It has its answer, and another one before it has not. */
   boolean answered;
+
+  /** Of a held request: its keys, once they were needed. */
+  @Nullable KeySet keys;
+
+  /** Of a held request: false if it fails when it meets a locked key. */
+  boolean waitsForKeys;
 
   /** Begins anew. */
   void begin(Request from, long itsGroup, boolean isRead, int keptFrame) {

@@ -16,6 +16,7 @@ import io.apexkv.kernel.raft.Groups;
 import io.apexkv.kernel.replica.RequestRerouter;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.ErrorWord;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -142,7 +143,10 @@ public final class Forwards implements RequestRerouter {
     ForwardLine line = line(forward.group);
     ErrorWord error = forward.frame == KeptFrames.NONE ? null : error(frame, offset, length);
     boolean leadsNot = error == ErrorWord.NO_LEADER || error == ErrorWord.STOPPING;
-    if (leadsNot || (forward.read && error == ErrorWord.BUSY)) {
+    if (leadsNot
+        || (forward.read
+            && error == ErrorWord.BUSY
+            && !ErrorCause.KEY_BLOCKED.matches(ClientFrame.textOf(frame, offset, length)))) {
       forward.refused = true;
       forward.hadNoRoom = !leadsNot;
       line.refuses |= leadsNot;

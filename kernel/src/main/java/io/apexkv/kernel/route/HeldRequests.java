@@ -13,17 +13,23 @@ import io.apexkv.kernel.replica.GroupService;
 import io.apexkv.kernel.replica.GroupServices;
 import io.apexkv.kernel.replica.LogThrottle;
 import io.apexkv.kernel.replica.ProposalGate;
+import io.apexkv.kernel.state.KeySet;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ErrorCause;
+import io.apexkv.kernel.wire.TxnStep;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 
 /**
  * Queues requests at a group's leader, and later handles them in arrival order. They wait for one
- * of two things:
+ * of three things:
  *
  * <ul>
  *   <li><b>Log capacity</b> ({@link ProposalGate#holds}). A write waits, with all later requests of
  *       its connection. After most of the request timeout it is released, and rejected if there is
  *       still no capacity.
+ *   <li><b>Keys that a cross-partition transaction locks.</b> Other connections pass such a
+ *       request: see {@link LockWaits}.
  *   <li><b>The end of a leadership transfer.</b> Then they learn of the next leader, or this node
  *       serves them after all. A rejection would promise a peer that this node accepts nothing more
  *       in this term ({@link ForwardLine}), but a transfer may fail. Requests without flags wait in
@@ -59,6 +65,7 @@ public final class HeldRequests {
   private final LongMap<Line> lines = new LongMap<>();
 
   private final ArrayDeque<ForwardedRequest> free = new ArrayDeque<>();
+  private final LockWaits lockWaits = new LockWaits();
 
   /** Whether the request that is being handled has had its turn here. */
   private boolean releasing;
@@ -97,7 +104,7 @@ public final class HeldRequests {
   /** Whether an earlier request of the same lane waits, so that this one must. */
   boolean hasEarlier(Request request, long group) {
     Line line = lines.isEmpty() || releasing ? null : lines.get(group);
-    return line != null && line.ofLane.containsKey(lane(request));
+    return line != null && !isStep(request) && line.ofLane.containsKey(lane(request));
   }
 
   /**
@@ -105,7 +112,19 @@ public final class HeldRequests {
    * overtake its predecessors, which wait in {@link Forwards} during a leadership transfer.
    */
   private static long lane(Request request) {
-    return 2L * request.origin + (request.ordered() ? 1 : 0);
+    return isStep(request) ? 0 : 2L * request.origin + (request.ordered() ? 1 : 0);
+  }
+
+  /** The steps of two-phase commit have no order: a COMMIT must pass those who wait for it. */
+  private static boolean isStep(Request request) {
+    return request.command == ClientCommand.TXN_STEP;
+  }
+
+  /** Whether a request must wait for a key that a cross-partition transaction locks. */
+  boolean meetsLock(GroupService group, ByteBuffer frame, int offset, int length) {
+    return !releasing
+        && !group.locks().isEmpty()
+        && group.locks().isLocked(KeySet.ofFrame(frame, offset, length));
   }
 
   /** Whether a write must wait at this leader: for capacity, or behind other held requests. */
@@ -128,12 +147,14 @@ public final class HeldRequests {
     if (line == null) {
       line = new Line();
       lines.put(group, line);
-      if (!isTransferringLeadership(groups.get(group))) {
+      if (!isTransferringLeadership(groups.get(group))
+          && !meetsLock(groups.get(group), frame, offset, length)) {
         traces.add(Trace.WRITES_WAIT, group, request.origin, length);
       }
     }
     ForwardedRequest held = free.isEmpty() ? new ForwardedRequest() : free.removeLast();
     held.begin(request, group, read, copy);
+    held.waitsForKeys = !isStep(request) || TxnStep.waits(frame, offset + TxnStep.ENTRY);
     line.requests.addLast(held);
     line.ofLane.put(lane(request), line.ofLane.get(lane(request)) + 1);
     admission.admit(request);
@@ -146,8 +167,9 @@ public final class HeldRequests {
       GroupService group = groups.get(lines.keyAt(i));
       Line line = lines.valueAt(i);
       while (!line.requests.isEmpty() && mayGo(group, line.requests.getFirst())) {
-        release(line, here);
+        takeFirst(group, line, here);
       }
+      lockWaits.returnTo(line.requests);
       if (line.requests.isEmpty()) {
         lines.remove(lines.keyAt(i));
       }
@@ -173,12 +195,10 @@ public final class HeldRequests {
       return false;
     }
     long waitedNanos = clock.nowNanos() - first.request.startedNanos;
-    boolean isOfLibrary = !first.request.ordered() && !first.request.forwarded();
-    long maxNanos = group.gate().timeoutNanos();
-    maxNanos = isOfLibrary ? Math.min(maxNanos, LIBRARY_NANOS) : maxNanos;
+    long maxNanos = timeoutNanos(group, first.request);
     // Writes that arrived together leave the throttle together, and need time to find capacity.
     boolean isPaced = waitedNanos < Math.min(maxNanos, LIBRARY_NANOS) / 4 * 3;
-    if (!isPaced && isOfLibrary && admission.isCrowded(first.request.origin)) {
+    if (!isPaced && isOfLibrary(first.request) && admission.isCrowded(first.request.origin)) {
       pace.suspend(clock.nowNanos()); // the writes in its socket have waited as long
     }
     return first.read
@@ -186,8 +206,54 @@ public final class HeldRequests {
         || waitedNanos >= maxNanos;
   }
 
-  private void release(Line line, Retry here) {
+  private static boolean isOfLibrary(Request request) {
+    return !request.ordered() && !request.forwarded();
+  }
+
+  private static long timeoutNanos(GroupService group, Request request) {
+    long nanos = group.gate().timeoutNanos();
+    return isOfLibrary(request) ? Math.min(nanos, LIBRARY_NANOS) : nanos;
+  }
+
+  /** Releases, skips or rejects the first request, for which the log has capacity. */
+  private void takeFirst(GroupService group, Line line, Retry here) {
     ForwardedRequest held = line.requests.removeFirst();
+    Request request = held.request;
+    if (!isStep(request) && lockWaits.hasLane(lane(request))) {
+      lockWaits.skip(held, lane(request));
+    } else if (!hasConflict(group, held)) {
+      release(line, held, here);
+    } else {
+      String blocked = group.locks().errorIfBlocked(keysOf(held));
+      if (blocked == null
+          && held.waitsForKeys
+          && clock.nowNanos() - request.startedNanos < timeoutNanos(group, request)) {
+        lockWaits.want(keysOf(held));
+        lockWaits.skip(held, lane(request));
+      } else {
+        String error = blocked == null ? ErrorCause.TXN_CONFLICT.message() : blocked;
+        release(line, held, (waited, _, _) -> answers.error(waited, error));
+      }
+    }
+  }
+
+  private boolean hasConflict(GroupService group, ForwardedRequest held) {
+    return group.raft().isLeader()
+        && !group.locks().isEmpty()
+        && (group.locks().isLocked(keysOf(held))
+            || (isStep(held.request) && lockWaits.isWanted(keysOf(held))));
+  }
+
+  private KeySet keysOf(ForwardedRequest held) {
+    if (held.keys == null) {
+      kept.copy(held.frame, scratch, 0);
+      held.keys = KeySet.ofFrame(scratch, 0, kept.length(held.frame));
+    }
+    return held.keys;
+  }
+
+  private void release(Line line, ForwardedRequest held, Retry here) {
+    held.keys = null;
     long lane = lane(held.request);
     long left = line.ofLane.remove(lane) - 1;
     if (left > 0) {

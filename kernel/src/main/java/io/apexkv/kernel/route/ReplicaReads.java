@@ -205,6 +205,11 @@ public final class ReplicaReads {
       ReplicaReadLine line = busy.valueAt(i);
       GroupService group = groups.get(line.group);
       while (line.firstIndex() <= group.applied()) {
+        if (group.reads().meetsIntent(line.firstSlot())) {
+          line.refused = true; // it waits at the leader instead
+          clock.requestFlush();
+          break;
+        }
         group.reads().serveNext(line.removeFirst());
         any = true;
       }

@@ -119,7 +119,7 @@ public final class Routes {
     return null;
   }
 
-  /** The group, unless the request has to wait for log capacity. */
+  /** The group, unless the request has to wait for log capacity or a locked key. */
   private @Nullable GroupService inTurn(
       Request request,
       GroupService group,
@@ -127,8 +127,9 @@ public final class Routes {
       ByteBuffer frame,
       int offset,
       int length) {
-    if (needsRoom && held.mustWait(group, length)) {
-      held.add(request, group.number(), false, frame, offset, length);
+    if ((needsRoom && held.mustWait(group, length))
+        || held.meetsLock(group, frame, offset, length)) {
+      held.add(request, group.number(), !needsRoom, frame, offset, length);
       return null;
     }
     return group;

@@ -115,10 +115,29 @@ final class Draft {
    * Runs the parsed transaction as the entry with this version and log time. Its keys are resident.
    */
   void make(Engine engine, long entryVersion, long entryMillis, PendingTtlReset reset) {
+    makeSection(engine, Clauses.IF, entryVersion, entryMillis, reset);
+    int status = results.buffer().get(0);
+    if (!ResultCodes.isAbort(status)) {
+      runBranch(engine, ResultCodes.branchOf(status));
+    }
+  }
+
+  /** Like {@link #make}, but evaluates only the comparisons, or only one branch. */
+  void makeSection(
+      Engine engine, int section, long entryVersion, long entryMillis, PendingTtlReset reset) {
     pendingReset = reset;
     version = entryVersion;
     logTimeMillis = entryMillis;
     begin(engine);
+    if (section == Clauses.IF) {
+      compare(engine);
+    } else {
+      results.setBranch(section == Clauses.THEN);
+      runBranch(engine, section);
+    }
+  }
+
+  private void compare(Engine engine) {
     for (int i = 0; i < clauses.count() && clauses.section(i) == Clauses.IF; i++) {
       if (clauses.kind(i).guards() && !guard(i, find(engine, i))) {
         return;
@@ -129,7 +148,9 @@ final class Draft {
       holds = holds(i, find(engine, i));
     }
     results.setBranch(holds);
-    int branch = holds ? Clauses.THEN : Clauses.ELSE;
+  }
+
+  private void runBranch(Engine engine, int branch) {
     for (int i = 0; i < clauses.count(); i++) {
       if (clauses.section(i) == branch && !run(engine, i, find(engine, i))) {
         forgetChanges();

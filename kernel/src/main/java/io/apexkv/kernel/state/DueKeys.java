@@ -34,6 +34,7 @@ public final class DueKeys {
 
   private final IncrementalKeyTask steps;
   private final Engine engine;
+  private final TxnRecords records;
   private final ValueRef item = new ValueRef();
 
   // The last tick that removed keys, and the expiry times that it covered.
@@ -46,7 +47,8 @@ public final class DueKeys {
   /** The keys that were created between the last two such ticks, if due keys were left. */
   private long createdKeys;
 
-  DueKeys(Engine engine, Knobs knobs) {
+  DueKeys(Engine engine, TxnRecords records, Knobs knobs) {
+    this.records = records;
     steps =
         new IncrementalKeyTask(
             engine,
@@ -98,6 +100,7 @@ public final class DueKeys {
             : Integer.MAX_VALUE;
     leftBytes = hasHorizon(buffer, entry) ? knobs.get(Knob.EXPIRY_BATCH_BYTES) : Long.MAX_VALUE;
     toMillis = Math.min(horizonMillis(buffer, entry), EntryCodec.logTimeMillis(buffer, entry));
+    toMillis = Math.min(toMillis, records.firstExpiryMillis() - 1); // a locked key must stay
     fromMillis = Math.min(engine.firstExpiryMillis(), toMillis);
     steps.cursor.openDue(toMillis);
     return steps.begin(delete);

@@ -33,7 +33,7 @@ public interface EntryMachine {
     RESULTS,
     /** A transaction had run before; its session has the results. */
     KEPT_RESULTS,
-    /** A {@link LongTransaction} has changed nothing; see {@link StateMachine#refusal}. */
+    /** The entry has changed nothing; see {@link StateMachine#refusal}. */
     REFUSED,
     /** A transaction did not run, because it would exceed the bounds of its entry. */
     OUTGROWN,
@@ -63,6 +63,14 @@ public interface EntryMachine {
     MvccStore revisions = revisions();
     return revisions != null && revisions.hasAny();
   }
+
+  /** The state of cross-partition transactions; null in the local group. */
+  default @Nullable TxnRecords txnRecords() {
+    return null;
+  }
+
+  /** A snapshot has replaced the engine's contents. */
+  default void loaded() {}
 
   /** Adds an upcoming entry's key, if any, to a prefetch batch. */
   void addKey(Ahead ahead, ByteBuffer buffer, int entry);

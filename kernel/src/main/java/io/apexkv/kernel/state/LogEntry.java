@@ -5,6 +5,7 @@ import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.EntryCodec;
 import io.apexkv.kernel.wire.RevisionRequest;
+import io.apexkv.kernel.wire.TxnStep;
 import java.nio.ByteBuffer;
 
 /**
@@ -52,6 +53,17 @@ public final class LogEntry {
     return payload.get(offset + OPERATION) & 0xFF;
   }
 
+  public static boolean isTxnStep(ByteBuffer payload, int offset) {
+    return operation(payload, offset) == ClientCommand.TXN_STEP;
+  }
+
+  /** Whether a COMMAND is a transaction, or the PREPARE of a part of one. */
+  static boolean hasClauses(ByteBuffer payload, int offset) {
+    int code = operation(payload, offset);
+    return code == ClientCommand.TXN
+        || (code == ClientCommand.TXN_STEP && TxnStep.step(payload, offset) == TxnStep.PREPARE);
+  }
+
   public static int window(ByteBuffer payload, int offset) {
     return payload.getInt(offset);
   }
@@ -96,7 +108,9 @@ public final class LogEntry {
   }
 
   private static int levelOf(ByteBuffer entries, int at) {
-    if (DueKeys.hasHorizon(entries, at) || EntryCodec.kind(entries, at) == EntryCodec.SALVAGE) {
+    if (DueKeys.hasHorizon(entries, at)
+        || EntryCodec.kind(entries, at) == EntryCodec.SALVAGE
+        || (EntryCodec.flags(entries, at) & EntryCodec.NEEDS_SYNC) != 0) {
       return ClusterLevel.THREE;
     }
     int kind = EntryCodec.kind(entries, at);

@@ -20,6 +20,7 @@ import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.EntryCodec;
+import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.Operation;
 import java.nio.ByteBuffer;
 import java.util.Objects;
@@ -43,6 +44,8 @@ public final class StateMachine implements EntryMachine {
   private LongPredicate isReplayed = index -> false;
   private final TransactionWorkspace drafts;
   private final Transactions transactions;
+  private final TxnRecords records;
+  private final TxnStepEntries txnSteps;
   private final LongTransaction.Target target;
   private final Versions versions = new Versions();
   private @Nullable RevisionEntries history;
@@ -79,6 +82,8 @@ public final class StateMachine implements EntryMachine {
   // The last prepared entry; its key and value are in the operation.
   private boolean isTransaction;
   private boolean isHistoryWrite;
+  private boolean isStep;
+  private boolean meetsIntent;
   private int askedKind;
   private long askedSession;
   private long askedNumber;
@@ -93,10 +98,12 @@ public final class StateMachine implements EntryMachine {
     this.knobs = knobs;
     this.engine = engine;
     this.sessions = sessions;
-    dueKeys = new DueKeys(engine, knobs);
+    records = new TxnRecords(engine, () -> drafts.mayHaveTxnRecords = true);
+    dueKeys = new DueKeys(engine, records, knobs);
     ttlReset = new TtlReset(engine, sessions, knobs);
     this.drafts = drafts;
     transactions = new Transactions(engine, sessions, drafts.draft);
+    txnSteps = new TxnStepEntries(engine, sessions, transactions, records, drafts);
     target = new LongTransaction.Target(group, engine, sessions, drafts);
   }
 
@@ -113,6 +120,16 @@ public final class StateMachine implements EntryMachine {
   @Override
   public Versions versions() {
     return versions;
+  }
+
+  @Override
+  public TxnRecords txnRecords() {
+    return records;
+  }
+
+  @Override
+  public void loaded() {
+    records.reload();
   }
 
   /** Attaches the MVCC keyspaces to this group. */
@@ -146,7 +163,7 @@ public final class StateMachine implements EntryMachine {
     return drafts.results;
   }
 
-  /** The error for the client of a long transaction. */
+  /** The error for the client of a refused entry. */
   public String refusal() {
     return refusal;
   }
@@ -200,8 +217,10 @@ public final class StateMachine implements EntryMachine {
     }
     int key = payload + LogEntry.OPERATION_PARTS;
     int code = LogEntry.operation(buffer, payload);
-    if (code != ClientCommand.TXN) {
-      ahead.add(buffer, key + 4, buffer.getInt(key), needsValue(code));
+    if (!LogEntry.hasClauses(buffer, payload)) {
+      if (code != ClientCommand.TXN_STEP) {
+        ahead.add(buffer, key + 4, buffer.getInt(key), needsValue(code));
+      }
       return;
     }
     int end = key + TransactionEntry.clausesBytes(buffer, entry + EntryCodec.bytes(buffer, entry));
@@ -238,6 +257,22 @@ public final class StateMachine implements EntryMachine {
     int code = askedKind == EntryCodec.COMMAND ? LogEntry.operation(buffer, payload) : 0;
     isTransaction = code == ClientCommand.TXN;
     isHistoryWrite = code == ClientCommand.HISTORY_WRITE;
+    isStep = code == ClientCommand.TXN_STEP;
+    meetsIntent =
+        code != 0
+            && records.hasIntents()
+            && records.intentOn(
+                    KeySet.ofEntry(buffer, payload, EntryCodec.payloadBytes(buffer, entry)))
+                != null;
+    if (meetsIntent) {
+      return Outcome.READY; // it cannot wait, because the COMMIT is behind it
+    }
+    if (isStep) {
+      boolean isReady =
+          txnSteps.prepare(index, versions.at(index), payloadOf(buffer, entry), snapshot);
+      ticket = txnSteps.ticket();
+      return isReady ? Outcome.READY : Outcome.WAITS;
+    }
     if (isHistoryWrite) {
       return runHistory(index, buffer, entry, budgetBytes, snapshot)
           ? Outcome.READY
@@ -461,10 +496,18 @@ public final class StateMachine implements EntryMachine {
         salvage = null;
         yield Outcome.JUMPED; // watches get no events for the lost keys, so they must end
       }
-      case EntryCodec.COMMAND ->
-          isTransaction
-              ? applyTransaction(buffer, payload)
-              : applyCommand(versions.at(index), buffer);
+      case EntryCodec.COMMAND -> {
+        if (meetsIntent) {
+          refusal = ErrorCause.TXN_CONFLICT.message();
+          yield Outcome.REFUSED;
+        }
+        if (isStep) {
+          yield applyStep(versions.at(index), payloadOf(buffer, entry));
+        }
+        yield isTransaction
+            ? applyTransaction(buffer, payload)
+            : applyCommand(versions.at(index), buffer);
+      }
       case EntryCodec.OPEN_SESSION ->
           sessions.open(
                   LogEntry.sessionOpened(index, buffer, entry),
@@ -477,6 +520,20 @@ public final class StateMachine implements EntryMachine {
           sessions.close(LogEntry.session(buffer, payload)) ? Outcome.OK : Outcome.SESSION_EXPIRED;
       default -> throw new IllegalStateException("entry " + index + " has no kind: " + askedKind);
     };
+  }
+
+  private static ByteBuffer payloadOf(ByteBuffer buffer, int entry) {
+    return buffer.slice(entry + EntryCodec.HEADER_BYTES, EntryCodec.payloadBytes(buffer, entry));
+  }
+
+  private Outcome applyStep(long version, ByteBuffer payload) {
+    refusal = ErrorCause.LEASE_ACROSS_PARTITIONS.message();
+    Outcome outcome = txnSteps.apply(version, payload);
+    workBytes +=
+        outcome == Outcome.RESULTS
+            ? Math.max(transactions.workBytes(), drafts.results.position())
+            : 0;
+    return outcome;
   }
 
   private Outcome check() {
@@ -584,14 +641,19 @@ public final class StateMachine implements EntryMachine {
   }
 
   private Outcome notApplied(int admission) {
+    if (admission < SessionTable.NEW) {
+      return rejection(admission);
+    }
+    duplicate = true;
+    return KeptResults.areIn(admission) ? Outcome.KEPT_RESULTS : outcome(admission);
+  }
+
+  /** The outcome of a command that its session does not admit. */
+  static Outcome rejection(int admission) {
     return switch (admission) {
       case SessionTable.EXPIRED -> Outcome.SESSION_EXPIRED;
       case SessionTable.FORGOTTEN -> Outcome.ALREADY_ANSWERED;
-      case SessionTable.BEYOND_WINDOW -> Outcome.BEYOND_WINDOW;
-      default -> {
-        duplicate = true;
-        yield KeptResults.areIn(admission) ? Outcome.KEPT_RESULTS : outcome(admission);
-      }
+      default -> Outcome.BEYOND_WINDOW;
     };
   }
 

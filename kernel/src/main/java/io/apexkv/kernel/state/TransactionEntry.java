@@ -14,7 +14,6 @@ import io.apexkv.kernel.wire.ClauseKind;
 import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.EntryCodec;
 import io.apexkv.kernel.wire.LockQueue;
-import io.apexkv.kernel.wire.Placement;
 import io.apexkv.kernel.wire.ResultCodes;
 import java.nio.ByteBuffer;
 
@@ -100,12 +99,22 @@ public final class TransactionEntry {
     return entry.getInt(boundAt(end, clause));
   }
 
+  /** A copy of a payload without its padding, after some free bytes. */
+  static ByteBuffer withoutPadding(ByteBuffer payload, int clauseCount, int freeBytes) {
+    int end = payload.capacity();
+    int headBytes = LogEntry.OPERATION_PARTS + clausesBytes(payload, end);
+    int tail = boundAt(end, clauseCount - 1);
+    return ByteBuffer.allocate(freeBytes + headBytes + end - tail)
+        .put(freeBytes, payload, 0, headBytes)
+        .put(freeBytes + headBytes, payload, tail, end - tail);
+  }
+
   private static int boundAt(int end, int clause) {
     return end - LAST_FIELDS_BYTES - 4 * (clause + 1);
   }
 
   /** Takes up a client's transaction; returns the error for the client, or null. */
-  public @Nullable String parse(ByteBuffer frame, int offset, int length, Placement placement) {
+  public @Nullable String parse(ByteBuffer frame, int offset, int length) {
     clausesOffset = offset;
     clausesBytes = length;
     String refusal = clauses.parse(frame, offset, length, maxValueBytes);
@@ -120,7 +129,7 @@ public final class TransactionEntry {
           + length
           + "; split it";
     }
-    return clauses.groupsProblem(placement);
+    return null;
   }
 
   /** The most bytes that the results of the transaction may have, after {@link #bound}. */
@@ -131,6 +140,11 @@ public final class TransactionEntry {
   /** The clauses that were parsed last. */
   public Clauses clauses() {
     return clauses;
+  }
+
+  /** The size of the intent that would store the parsed clauses. */
+  public int intentBytes() {
+    return TxnRecords.INTENT_HEAD_BYTES + unpaddedBytes();
   }
 
   private int unpaddedBytes() {

@@ -26,6 +26,9 @@ public final class TransactionWorkspace {
 
   boolean isWanted;
 
+  /** Set when any group gets one of its {@link TxnRecords}, so that an idle node scans none. */
+  public boolean mayHaveTxnRecords;
+
   public TransactionWorkspace(Placement placement, Knobs knobs) {
     prefetcher = new TxnPrefetcher(placement, knobs);
     this.placement = placement;

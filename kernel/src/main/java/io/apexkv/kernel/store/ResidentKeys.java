@@ -2,6 +2,7 @@ package io.apexkv.kernel.store;
 
 import io.apexkv.kernel.wire.HiddenKeys;
 import java.nio.ByteBuffer;
+import java.util.function.Consumer;
 
 /**
  * Iterates over the visible keys that need no disk read. That is a complete iteration only for keys
@@ -30,6 +31,18 @@ public final class ResidentKeys {
   public static boolean step(Engine engine, boolean backwards, ValueRef item) {
     MemoryEngine memtable = engine.memtable();
     return memtable.step(backwards, item) && skipInvisible(memtable, backwards, item);
+  }
+
+  /** Visits the hidden records of two-phase commit. The visitor must not change the engine. */
+  public static void forEachTxnRecord(Engine engine, Consumer<ValueRef> visitor) {
+    MemoryEngine memtable = engine.memtable();
+    ValueRef item = new ValueRef();
+    boolean hasItem = memtable.firstFrom(HiddenKeys.txnRecord(0, 0), 0, HiddenKeys.BYTES, item);
+    for (; hasItem && item.isHidden(); hasItem = memtable.step(false, item)) {
+      if (HiddenKeys.isTxnRecord(item.buffer(), item.keyOffset(), item.keyLength())) {
+        visitor.accept(item);
+      }
+    }
   }
 
   /** Finds the first key of a lease. */

@@ -96,6 +96,14 @@ public enum ClauseKind {
     return this == GRANT || this == RENEW || this == REVOKE;
   }
 
+  /** Whether it uses a lease or changes a lock, which a cross-partition transaction cannot do. */
+  public boolean needsOnePartition() {
+    return switch (this) {
+      case LEASE, GRANT, PUT_LEASED, RENEW, REVOKE, LOCK, RENEW_LOCK, UNLOCK -> true;
+      default -> false;
+    };
+  }
+
   /** Whether it may need memory for its key. */
   public boolean stores() {
     return switch (this) {

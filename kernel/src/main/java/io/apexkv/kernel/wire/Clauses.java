@@ -126,6 +126,9 @@ public final class Clauses {
     if (RevisionKeys.isReserved(buffer, keyOffset(count), keyLength(count))) {
       return RevisionKeys.REFUSAL;
     }
+    if (HiddenKeys.isTxnRecord(buffer, keyOffset(count), keyLength(count))) {
+      return HiddenKeys.TXN_RECORD_REFUSAL;
+    }
     return valueLength(count) <= maxValueBytes
         ? null
         : "TOO_LARGE: a value has at most "
@@ -181,6 +184,16 @@ public final class Clauses {
       }
     }
     return true;
+  }
+
+  /** Whether any clause {@linkplain ClauseKind#needsOnePartition needs one partition}. */
+  public boolean needsOnePartition() {
+    for (int i = 0; i < count; i++) {
+      if (kinds[i].needsOnePartition()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Whether any clause asks for a {@link ClauseKind#LENGTH}, which older releases reject. */

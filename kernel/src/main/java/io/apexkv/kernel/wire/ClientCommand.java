@@ -106,5 +106,8 @@ public final class ClientCommand {
   /** Asks a partition's leader to give up key ranges that have no intact copy. */
   public static final int SALVAGE = 0x53;
 
+  /** A step of two-phase commit, only between servers: see {@link TxnStep}. */
+  public static final int TXN_STEP = 0x58;
+
   private ClientCommand() {}
 }

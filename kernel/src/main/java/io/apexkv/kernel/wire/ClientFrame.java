@@ -208,4 +208,11 @@ public final class ClientFrame {
     }
     return HEADER_BYTES + 4 + length;
   }
+
+  /** The text of an ERROR frame of this length. */
+  public static String textOf(ByteBuffer frame, int offset, int length) {
+    byte[] text = new byte[Math.max(0, length - HEADER_BYTES - Integer.BYTES)];
+    frame.get(offset + length - text.length, text);
+    return new String(text, StandardCharsets.US_ASCII);
+  }
 }

@@ -76,6 +76,9 @@ public final class EntryCodec {
    */
   public static final int NAMES_LEASES = 4;
 
+  /** A flag of a command: it counts only on disk, even with unsafe durability. It needs level 3. */
+  public static final int NEEDS_SYNC = 8;
+
   private EntryCodec() {}
 
   /** Writes the header of an entry. */
@@ -152,7 +155,7 @@ public final class EntryCodec {
 
   private static int allowedFlags(int kind) {
     return kind == COMMAND
-        ? KEEPS_LEASE_TIME | NAMES_LEASES
+        ? KEEPS_LEASE_TIME | NAMES_LEASES | NEEDS_SYNC
         : kind == NOOP || kind == JUMP ? ENDS_OUTAGE : 0;
   }
 

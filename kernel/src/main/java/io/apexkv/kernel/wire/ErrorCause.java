@@ -27,6 +27,14 @@ public enum ErrorCause {
       "BUSY: most nodes have no memory left for values of group ",
       " delete some, or restart these nodes with more --memory"),
   VALUES_GREW("BUSY: values grew while the transaction waited", "; send it again"),
+  TXN_CONFLICT("BUSY: a key is in use by a cross-partition transaction", "; try again"),
+  /** The detail is a group. Unlike a {@link #TXN_CONFLICT}, an immediate retry is futile. */
+  KEY_BLOCKED(
+      "BUSY: a key stays locked by a transaction that is coordinated by partition ",
+      "; see 'apex status'"),
+  LEASE_ACROSS_PARTITIONS(
+      "REFUSED: a cross-partition transaction cannot use leases or leased keys, or change locks",
+      "; give its keys the same hash tag"),
   BEYOND_SESSION_WINDOW("BUSY: the number is beyond the session's window"),
   SESSION_QUOTA(
       "BUSY: this caller has its share of the group's sessions",

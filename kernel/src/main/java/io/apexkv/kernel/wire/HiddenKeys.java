@@ -31,6 +31,13 @@ public final class HiddenKeys {
   /** Bytes of a hidden key. */
   public static final int BYTES = PREFIX_BYTES + 6 + 1 + Long.BYTES;
 
+  /** The error for a request that names a {@link #txnRecord}. */
+  static final String TXN_RECORD_REFUSAL =
+      "MALFORMED: this key is reserved for two-phase commit; choose another";
+
+  /** "-2pc-\\0", in the place of the hash tag. */
+  private static final long TXN_RECORD_TAG = 0x2D32_7063_2D00L;
+
   private static final long PREFIX_HEAD = 0xFFFF_6170_6578_6B76L;
   private static final int PREFIX_TAIL = 0xFF00_FF00;
   private static final int ID = BYTES - Long.BYTES;
@@ -84,5 +91,24 @@ public final class HiddenKeys {
   /** The mark of a key of this group. Keys with equal hashes share one, which does no harm. */
   public ByteBuffer markOf(ByteBuffer buffer, int offset, int length) {
     return name(MARK, Bytes.hash64(buffer, offset, length, MARK_SEED));
+  }
+
+  /** The key of a two-phase commit record, in a new buffer. No client may name such a key. */
+  public static ByteBuffer txnRecord(int kind, long id) {
+    ByteBuffer name = ByteBuffer.allocate(BYTES).putLong(0, PREFIX_HEAD).putInt(8, PREFIX_TAIL);
+    return name.putLong(PREFIX_BYTES, TXN_RECORD_TAG << 16)
+        .put(ID - 1, (byte) kind)
+        .putLong(ID, id);
+  }
+
+  public static boolean isTxnRecord(ByteBuffer buffer, int offset, int length) {
+    return length == BYTES
+        && isHidden(buffer, offset, length)
+        && buffer.getLong(offset + PREFIX_BYTES) >>> 16 == TXN_RECORD_TAG;
+  }
+
+  /** The kind of the hidden key that begins at an offset. */
+  public static int kind(ByteBuffer buffer, int offset) {
+    return buffer.get(offset + ID - 1);
   }
 }

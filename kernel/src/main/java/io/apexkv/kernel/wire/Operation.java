@@ -70,6 +70,9 @@ public final class Operation {
     if (RevisionKeys.isReserved(buffer, keyOffset, keyLength)) {
       return RevisionKeys.REFUSAL;
     }
+    if (HiddenKeys.isTxnRecord(buffer, keyOffset, keyLength)) {
+      return HiddenKeys.TXN_RECORD_REFUSAL;
+    }
     if (code == ClientCommand.CAS) {
       String refusal = parseExpected(buffer, maxValueBytes);
       if (refusal != null) {

@@ -1,5 +1,7 @@
 package io.apexkv.kernel.wire;
 
+import java.nio.ByteBuffer;
+
 /**
  * The payload of RESULTS: a status u8, and then one result for each operation that ran. After an
  * abort, the number of the clause follows instead, u8, from 0.
@@ -64,4 +66,23 @@ public final class ResultCodes {
   public static final long NO_EXPIRY = -1;
 
   private ResultCodes() {}
+
+  /** Whether a status means that neither branch has run. */
+  public static boolean isAbort(int status) {
+    return status != THEN_RAN && status != ELSE_RAN;
+  }
+
+  /** The section of {@link Clauses} that runs with a status that is no abort. */
+  public static int branchOf(int status) {
+    return status == THEN_RAN ? Clauses.THEN : Clauses.ELSE;
+  }
+
+  /** The size of the result that begins at an offset. */
+  static int bytesAt(ByteBuffer results, int offset) {
+    return switch (results.get(offset)) {
+      case NUMBER -> NUMBER_BYTES;
+      case ITEM -> ITEM_BYTES + results.getInt(offset + ITEM_BYTES - Integer.BYTES);
+      default -> 1;
+    };
+  }
 }

@@ -49,6 +49,14 @@ class ErrorCauseTest {
               "BUSY: most nodes have no memory left for values of group * delete some, or restart"
                   + " these nodes with more --memory";
           case VALUES_GREW -> "BUSY: values grew while the transaction waited; send it again";
+          case TXN_CONFLICT -> // these three since version 0.2.0
+              "BUSY: a key is in use by a cross-partition transaction; try again";
+          case KEY_BLOCKED ->
+              "BUSY: a key stays locked by a transaction that is coordinated by partition *; see"
+                  + " 'apex status'";
+          case LEASE_ACROSS_PARTITIONS ->
+              "REFUSED: a cross-partition transaction cannot use leases or leased keys, or change"
+                  + " locks; give its keys the same hash tag";
           case BEYOND_SESSION_WINDOW -> "BUSY: the number is beyond the session's window";
           case SESSION_QUOTA ->
               "BUSY: this caller has its share of the group's sessions, and they are in use; close"

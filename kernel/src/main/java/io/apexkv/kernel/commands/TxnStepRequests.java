@@ -1,0 +1,156 @@
+package io.apexkv.kernel.commands;
+
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.clients.Answers;
+import io.apexkv.kernel.clients.Request;
+import io.apexkv.kernel.raft.Proposal;
+import io.apexkv.kernel.replica.GroupService;
+import io.apexkv.kernel.replica.LostKeys;
+import io.apexkv.kernel.route.Routes;
+import io.apexkv.kernel.session.KeptResults;
+import io.apexkv.kernel.state.KeySet;
+import io.apexkv.kernel.state.LogEntry;
+import io.apexkv.kernel.state.TransactionEntry;
+import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.Items;
+import io.apexkv.kernel.store.MemoryDemand;
+import io.apexkv.kernel.txn.TxnCoordinator;
+import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.EntryCodec;
+import io.apexkv.kernel.wire.HiddenKeys;
+import io.apexkv.kernel.wire.TxnDecision;
+import io.apexkv.kernel.wire.TxnStep;
+import java.nio.ByteBuffer;
+
+/**
+ * Admits the steps of two-phase commit to a leader's log. Only PREPARE and DECIDE need free memory.
+ * The others count as deletions, so that a full node still unlocks keys.
+ */
+public final class TxnStepRequests implements CommandHandler {
+
+  private final int node;
+  private final int maxValueBytes;
+  private final Answers answers;
+  private final Routes routes;
+  private final TxnCoordinator coordinator;
+  private final TransactionEntry part;
+  private final Proposal proposal = new Proposal();
+  private final MemoryDemand growth = new MemoryDemand();
+
+  public TxnStepRequests(
+      Config config, Answers answers, Routes routes, TxnCoordinator coordinator) {
+    this.answers = answers;
+    this.routes = routes;
+    this.coordinator = coordinator;
+    node = config.node();
+    maxValueBytes = config.limits().maxValueBytes();
+    part = new TransactionEntry(config.limits());
+  }
+
+  @Override
+  public boolean handle(Request request, ByteBuffer frame, int offset, int length) {
+    if (request.command != ClientCommand.TXN_STEP || !request.forwarded()) {
+      return false;
+    }
+    int entry = offset + TxnStep.ENTRY;
+    int bodyBytes = length - TxnStep.ENTRY - TxnStep.BODY;
+    if (!isWellFormed(request, frame, entry, bodyBytes)) {
+      answers.error(request, "MALFORMED: this is no step of two-phase commit");
+      return true;
+    }
+    GroupService group = routes.leadNamed(request, false, frame, offset, length);
+    if (group == null) {
+      return true;
+    }
+    int step = TxnStep.step(frame, entry);
+    boolean isRunning = coordinator.isRunning(TxnStep.id(frame, entry));
+    proposal.set(EntryCodec.COMMAND, frame, entry, TxnStep.BODY + bodyBytes);
+    if (step == TxnStep.PREPARE) {
+      if (prepare(request, group, frame, entry)) {
+        group.locks().appended(KeySet.ofFrame(frame, offset, length));
+      }
+    } else if (step == TxnStep.DECIDE && !isRunning) {
+      answers.error(request, "NO_LEADER: the attempt has ended");
+    } else if (step == TxnStep.DECIDE) {
+      decide(request, group, TxnDecision.decode(frame, entry + TxnStep.BODY, bodyBytes));
+    } else if (step == TxnStep.RESOLVE && isRunning) {
+      answers.empty(request, ClientAnswer.OK);
+    } else {
+      append(request, group, growth.none());
+    }
+    return true;
+  }
+
+  private boolean isWellFormed(Request request, ByteBuffer frame, int entry, int bodyBytes) {
+    if (bodyBytes < 0
+        || LogEntry.session(frame, entry) != 0
+        || !LogEntry.isTxnStep(frame, entry)
+        || routes.group(TxnStep.coordinator(frame, entry)) == null) {
+      return false;
+    }
+    return switch (TxnStep.step(frame, entry)) {
+      case TxnStep.PREPARE ->
+          part.parse(frame, entry + TxnStep.BODY, bodyBytes) == null
+              && !part.clauses().needsOnePartition();
+      case TxnStep.DECIDE, TxnStep.COMPLETE -> request.origin == -node;
+      case TxnStep.COMMIT -> bodyBytes == 1;
+      case TxnStep.RELEASE, TxnStep.RESOLVE -> bodyBytes == 0;
+      default -> false;
+    };
+  }
+
+  private boolean prepare(Request request, GroupService group, ByteBuffer frame, int entry) {
+    Engine engine = group.state().engine();
+    if (part.intentBytes() > maxValueBytes) {
+      answers.error(
+          request,
+          "TOO_LARGE: a cross-partition transaction has at most "
+              + maxValueBytes
+              + " bytes in each partition, this one "
+              + part.intentBytes()
+              + "; split it");
+      return false;
+    }
+    if (answers.refuses(request, LostKeys.errorOf(engine, part.clauses()))
+        || answers.refuses(request, part.bound(engine, true))) {
+      return false;
+    }
+    part.propose(frame, entry, proposal);
+    part.growth(growth);
+    int intentBytes = Items.bytes(HiddenKeys.BYTES, part.intentBytes());
+    // A read leaves nothing behind, so it works in a full memory.
+    MemoryDemand.Kind kind = part.clauses().isReadOnly() ? MemoryDemand.Kind.UPKEEP : growth.kind();
+    return append(
+        request,
+        group,
+        growth.set(
+            kind,
+            Math.max(growth.bytes(), intentBytes),
+            Math.max(growth.slotBytes(), intentBytes)));
+  }
+
+  private void decide(Request request, GroupService group, TxnDecision decision) {
+    long session = decision.command().session();
+    long number = decision.command().number();
+    long lowest = decision.command().lowestUnanswered();
+    int slotBytes = session == 0 ? 0 : KeptResults.slotBytes(decision.resultBytes());
+    growth.set(
+        slotBytes == 0 ? MemoryDemand.Kind.UPKEEP : MemoryDemand.Kind.VALUE, slotBytes, slotBytes);
+    if (session == 0
+        || !answers.refuses(
+            request,
+            group
+                .newSessions()
+                .resultsRejectionReason(session, number, lowest, decision.resultBytes()))) {
+      append(
+          request,
+          group,
+          growth.andSession(group.state().sessions().growthBytes(session, number, lowest)));
+    }
+  }
+
+  private boolean append(Request request, GroupService group, MemoryDemand demand) {
+    return group.writes().add(request, proposal.flags(EntryCodec.NEEDS_SYNC), demand);
+  }
+}

@@ -1,0 +1,77 @@
+package io.apexkv.kernel.replica;
+
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.raft.GroupView;
+import io.apexkv.kernel.state.KeySet;
+import io.apexkv.kernel.state.LockTable;
+import io.apexkv.kernel.state.TxnRecords;
+import io.apexkv.kernel.wire.ErrorCause;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * The keys that cross-partition transactions lock, as a leader sees them: those of applied intents,
+ * and those of the PREPARE entries that it has appended. Requests wait for both, so that they do
+ * not fail when they are applied.
+ */
+public final class KeyLocks {
+
+  private record Appended(long index, long term, List<ByteBuffer> keys) {}
+
+  private final Applier applier;
+  private final TxnRecords records;
+  private final long timeoutNanos;
+  private final ArrayDeque<Appended> appended = new ArrayDeque<>();
+  private final LockTable<Appended> unapplied = new LockTable<>();
+
+  KeyLocks(Applier applier, long timeoutNanos) {
+    this.applier = applier;
+    this.timeoutNanos = timeoutNanos;
+    records = Objects.requireNonNull(applier.machine().txnRecords());
+  }
+
+  public TxnRecords records() {
+    return records;
+  }
+
+  /** The last entry of the log is a PREPARE of these keys. */
+  public void appended(KeySet keys) {
+    prune();
+    GroupView view = applier.raft().view();
+    appended.addLast(new Appended(view.lastIndex(), view.term(), keys.keys()));
+    unapplied.lock(keys.keys(), appended.getLast());
+  }
+
+  public boolean isEmpty() {
+    prune();
+    return appended.isEmpty() && !records.hasIntents();
+  }
+
+  public boolean isLocked(KeySet keys) {
+    prune();
+    return unapplied.ownerOf(keys) != null || records.intentOn(keys) != null;
+  }
+
+  /** Whether an intent is so old that requests fail instead of waiting for it. */
+  public boolean isBlocked(TxnRecords.Part intent) {
+    return intent.ageNanos >= timeoutNanos;
+  }
+
+  /** The error for a request that meets a blocked intent, or null. */
+  public @Nullable String errorIfBlocked(KeySet keys) {
+    TxnRecords.Part intent = records.intentOn(keys);
+    return intent != null && isBlocked(intent)
+        ? ErrorCause.KEY_BLOCKED.message(Long.toString(intent.coordinator))
+        : null;
+  }
+
+  private void prune() {
+    while (!appended.isEmpty()
+        && (appended.getFirst().index <= applier.applied()
+            || appended.getFirst().term != applier.raft().view().term())) {
+      unapplied.unlock(appended.removeFirst().keys);
+    }
+  }
+}

@@ -1,0 +1,62 @@
+package io.apexkv.kernel.route;
+
+import io.apexkv.kernel.base.LongLongMap;
+import io.apexkv.kernel.state.KeySet;
+import io.apexkv.kernel.state.LockTable;
+import io.apexkv.kernel.store.KeySpan;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The requests that one pass over a group's {@link HeldRequests} skips, because they wait for
+ * locked keys. Later requests of their lanes wait behind them. So does a PREPARE of one of their
+ * keys, or a stream of transactions could starve a request that needs several keys.
+ */
+final class LockWaits {
+
+  private final ArrayDeque<ForwardedRequest> skipped = new ArrayDeque<>();
+  private final LongLongMap lanes = new LongLongMap(0);
+  private final List<KeySpan> spans = new ArrayList<>();
+  private LockTable<Boolean> wanted = new LockTable<>();
+
+  void skip(ForwardedRequest held, long lane) {
+    skipped.addLast(held);
+    lanes.put(lane, 1);
+  }
+
+  boolean hasLane(long lane) {
+    return lanes.containsKey(lane);
+  }
+
+  void want(KeySet keys) {
+    wanted.lock(keys.keys(), true);
+    if (keys.span() != null) {
+      spans.add(keys.span());
+    }
+  }
+
+  /** Whether a skipped request waits for one of a PREPARE's keys. */
+  boolean isWanted(KeySet keys) {
+    for (KeySpan span : spans) {
+      for (ByteBuffer key : keys.keys()) {
+        if (span.contains(key, 0, key.capacity())) {
+          return true;
+        }
+      }
+    }
+    return wanted.ownerOf(keys) != null;
+  }
+
+  /** Ends the pass, and returns the skipped requests to the front of their queue. */
+  void returnTo(ArrayDeque<ForwardedRequest> queue) {
+    if (!skipped.isEmpty()) {
+      skipped.reversed().forEach(queue::addFirst);
+      skipped.clear();
+      lanes.clear();
+      spans.clear();
+      wanted = new LockTable<>();
+    }
+  }
+}

@@ -1,0 +1,84 @@
+package io.apexkv.kernel.state;
+
+import io.apexkv.kernel.base.Check;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.KeySpan;
+import io.apexkv.kernel.wire.Clauses;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.ScanRange;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The keys or the key range that a request reads or writes, for conflict checks. It copies the
+ * keys, so callers build one only while a group has locked keys.
+ */
+public record KeySet(List<ByteBuffer> keys, @Nullable KeySpan span) {
+
+  private static final KeySet NONE = new KeySet(List.of(), null);
+  private static final KeySet ALL = new KeySet(List.of(), KeySpan.ALL);
+
+  public static KeySet ofKey(ByteBuffer buffer, int offset, int length) {
+    return new KeySet(List.of(KeySpan.copyOf(buffer, offset, length)), null);
+  }
+
+  /** The keys of a valid request frame. */
+  public static KeySet ofFrame(ByteBuffer frame, int offset, int length) {
+    int header = ClientFrame.HEADER_BYTES;
+    return of(ClientFrame.command(frame, offset), frame, offset + header, length - header);
+  }
+
+  /** The keys of a command's valid payload. */
+  public static KeySet of(int command, ByteBuffer buffer, int offset, int length) {
+    return switch (command) {
+      case ClientCommand.GET,
+          ClientCommand.GET_ITEM,
+          ClientCommand.PUT,
+          ClientCommand.DEL,
+          ClientCommand.CAS ->
+          ofKey(buffer, offset + Integer.BYTES, buffer.getInt(offset));
+      case ClientCommand.TXN, ClientCommand.READ_TXN -> ofClauses(buffer, offset, length);
+      case ClientCommand.COMMAND, ClientCommand.TXN_STEP ->
+          ofCommand(buffer, offset + Long.BYTES, length - Long.BYTES - LogEntry.OPERATION_PARTS);
+      case ClientCommand.SCAN -> ofScan(buffer, offset, length);
+      case ClientCommand.LONG_TXN, ClientCommand.COUNT_KEYS -> ALL;
+      default -> NONE;
+    };
+  }
+
+  /** The keys of a COMMAND entry's payload. */
+  static KeySet ofEntry(ByteBuffer buffer, int payload, int length) {
+    return ofCommand(
+        buffer,
+        payload,
+        LogEntry.hasClauses(buffer, payload)
+            ? TransactionEntry.clausesBytes(buffer, payload + length)
+            : length - LogEntry.OPERATION_PARTS);
+  }
+
+  private static KeySet ofCommand(ByteBuffer buffer, int head, int partsBytes) {
+    int code =
+        LogEntry.hasClauses(buffer, head) ? ClientCommand.TXN : LogEntry.operation(buffer, head);
+    return code == ClientCommand.TXN_STEP
+        ? NONE
+        : of(code, buffer, head + LogEntry.OPERATION_PARTS, partsBytes);
+  }
+
+  private static KeySet ofClauses(ByteBuffer buffer, int offset, int length) {
+    List<ByteBuffer> keys = new ArrayList<>();
+    for (int at = offset; at < offset + length; at = Clauses.after(buffer, at)) {
+      keys.add(KeySpan.copyOf(buffer, at + Integer.BYTES, buffer.getInt(at)));
+    }
+    return new KeySet(keys, null);
+  }
+
+  private static KeySet ofScan(ByteBuffer buffer, int offset, int length) {
+    ScanRange range = new ScanRange();
+    Check.that(range.parse(buffer, offset, length) == null, "a routed SCAN is well formed");
+    ByteBuffer lower = KeySpan.copyOf(range.lower(), 0, range.lowerLength());
+    ByteBuffer upper = KeySpan.copyOf(range.upper(), 0, range.upperLength());
+    return new KeySet(List.of(), new KeySpan(lower, upper, false));
+  }
+}

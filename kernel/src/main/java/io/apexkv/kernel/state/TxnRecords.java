@@ -1,0 +1,202 @@
+package io.apexkv.kernel.state;
+
+import io.apexkv.kernel.base.LongMap;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.Items;
+import io.apexkv.kernel.store.KeySpan;
+import io.apexkv.kernel.store.ResidentKeys;
+import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.store.WriteBackpressure;
+import io.apexkv.kernel.wire.HiddenKeys;
+import io.apexkv.kernel.wire.TxnDecision;
+import io.apexkv.kernel.wire.TxnStep;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/**
+ * A group's durable state of two-phase commit, and its index on the heap. The records are hidden
+ * items, so snapshots and repairs carry them.
+ *
+ * <pre>
+ *   INTENT     preparedMillis u64 · firstExpiryMillis u64 · the PREPARE's payload without padding
+ *   RECEIPT    coordinator u64 · RESULTS
+ *   DECISION   see {@link TxnDecision}
+ * </pre>
+ */
+public final class TxnRecords {
+
+  /** Bytes of a receipt before its results. */
+  public static final int RECEIPT_HEAD_BYTES = Long.BYTES;
+
+  static final int INTENT_HEAD_BYTES = 2 * Long.BYTES;
+
+  static final int INTENT = 1;
+  static final int RECEIPT = 2;
+  static final int DECISION = 3;
+
+  /** A participant's intent, or its receipt, which has no keys. */
+  public static final class Part {
+    public final long id;
+    public final long coordinator;
+    public final List<ByteBuffer> keys;
+    private final long firstExpiryMillis;
+
+    /** About how long this node has had it. Not replicated. */
+    public long ageNanos;
+
+    /** Whether this node awaits an answer about it. Not replicated. */
+    public boolean isResolving;
+
+    private Part(long id, long coordinator, List<ByteBuffer> keys, long firstExpiryMillis) {
+      this.id = id;
+      this.coordinator = coordinator;
+      this.keys = keys;
+      this.firstExpiryMillis = firstExpiryMillis;
+    }
+  }
+
+  private final Engine engine;
+  private final Runnable onRecord;
+  private final ValueRef item = new ValueRef();
+  private final LongMap<Part> parts = new LongMap<>();
+  private final LongMap<TxnDecision> decisions = new LongMap<>();
+  private final LongMap<TxnDecision> byCommand = new LongMap<>();
+  private LockTable<Part> locks = new LockTable<>();
+
+  TxnRecords(Engine engine, Runnable onRecord) {
+    this.engine = engine;
+    this.onRecord = onRecord;
+  }
+
+  public boolean isEmpty() {
+    return parts.isEmpty() && decisions.isEmpty();
+  }
+
+  public boolean hasIntents() {
+    return locks.size() > 0;
+  }
+
+  /** The intent on any of these keys, or null. */
+  public @Nullable Part intentOn(KeySet keys) {
+    return locks.ownerOf(keys);
+  }
+
+  public void forEachPart(Consumer<Part> visitor) {
+    for (int i = parts.first(); i >= 0; i = parts.next(i)) {
+      visitor.accept(parts.valueAt(i));
+    }
+  }
+
+  /** Visits the decisions with their ids. */
+  public void forEachDecision(BiConsumer<Long, TxnDecision> visitor) {
+    for (int i = decisions.first(); i >= 0; i = decisions.next(i)) {
+      visitor.accept(decisions.keyAt(i), decisions.valueAt(i));
+    }
+  }
+
+  /** The earliest expiry time that a locked key has or may get; else {@link Items#NEVER}. */
+  public long firstExpiryMillis() {
+    long millis = Items.NEVER;
+    for (int i = parts.first(); i >= 0; i = parts.next(i)) {
+      millis = Math.min(millis, parts.valueAt(i).firstExpiryMillis);
+    }
+    return millis;
+  }
+
+  @Nullable
+  TxnDecision decision(long id) {
+    return decisions.get(id);
+  }
+
+  boolean isDecided(TxnDecision.Command command) {
+    return byCommand.containsKey(command.hash());
+  }
+
+  /** A copy of a record's value, or null. */
+  @Nullable
+  ByteBuffer get(int kind, long id) {
+    ByteBuffer key = HiddenKeys.txnRecord(kind, id);
+    return engine.get(hash(key), key, 0, HiddenKeys.BYTES, item)
+        ? KeySpan.copyOf(item.buffer(), item.offset(), item.length())
+        : null;
+  }
+
+  void put(int kind, long id, ByteBuffer value, long version) {
+    ByteBuffer key = HiddenKeys.txnRecord(kind, id);
+    engine.put(hash(key), key, 0, HiddenKeys.BYTES, value, 0, value.capacity(), version);
+    index(kind, id, value);
+  }
+
+  /** Removes an attempt's intent or receipt, if it has one. */
+  void removePart(long id) {
+    Part part = parts.remove(id);
+    if (part != null) {
+      locks.unlock(part.keys);
+      delete(part.keys.isEmpty() ? RECEIPT : INTENT, id);
+    }
+  }
+
+  void removeDecision(long id) {
+    byCommand.remove(Objects.requireNonNull(decisions.remove(id)).command().hash());
+    delete(DECISION, id);
+  }
+
+  /** Passes an attempt's records to a snapshot in progress; false if its buffer is full. */
+  boolean giveToSnapshot(long id, WriteBackpressure snapshot) {
+    for (int kind = INTENT; engine.isSweeping() && kind <= DECISION; kind++) {
+      if (!snapshot.mayChange()) {
+        return false;
+      }
+      ByteBuffer key = HiddenKeys.txnRecord(kind, id);
+      engine.giveToSweep(hash(key), key, 0, HiddenKeys.BYTES);
+    }
+    return true;
+  }
+
+  /** Rebuilds the index after the engine's contents were replaced. */
+  void reload() {
+    parts.clear();
+    decisions.clear();
+    byCommand.clear();
+    locks = new LockTable<>();
+    ResidentKeys.forEachTxnRecord(
+        engine,
+        each ->
+            index(
+                HiddenKeys.kind(each.buffer(), each.keyOffset()),
+                HiddenKeys.id(each.buffer(), each.keyOffset()),
+                each.buffer().slice(each.offset(), each.length())));
+  }
+
+  private void index(int kind, long id, ByteBuffer value) {
+    if (kind == INTENT) {
+      List<ByteBuffer> keys =
+          KeySet.ofEntry(value, INTENT_HEAD_BYTES, value.capacity() - INTENT_HEAD_BYTES).keys();
+      Part intent =
+          new Part(
+              id, TxnStep.coordinator(value, INTENT_HEAD_BYTES), keys, value.getLong(Long.BYTES));
+      parts.put(id, intent);
+      locks.lock(keys, intent);
+    } else if (kind == RECEIPT) {
+      parts.put(id, new Part(id, value.getLong(0), List.of(), Items.NEVER));
+    } else {
+      TxnDecision decision = TxnDecision.decode(value, 0, value.capacity());
+      decisions.put(id, decision);
+      byCommand.put(decision.command().hash(), decision);
+    }
+    onRecord.run();
+  }
+
+  private void delete(int kind, long id) {
+    ByteBuffer key = HiddenKeys.txnRecord(kind, id);
+    engine.delete(hash(key), key, 0, HiddenKeys.BYTES);
+  }
+
+  private long hash(ByteBuffer key) {
+    return engine.hash(key, 0, HiddenKeys.BYTES);
+  }
+}

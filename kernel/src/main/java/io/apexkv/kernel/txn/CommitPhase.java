@@ -1,0 +1,106 @@
+package io.apexkv.kernel.txn;
+
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.KeySpan;
+import io.apexkv.kernel.txn.StepCalls.Reply;
+import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.TxnDecision;
+import io.apexkv.kernel.wire.TxnStep;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+
+/**
+ * Finishes a decided transaction: commits each participant, answers the client, and removes the
+ * records. All steps are idempotent, so any leader of the coordinator may run this, even two at
+ * once.
+ */
+final class CommitPhase implements PendingTxn.Phase {
+
+  private final TxnCoordinator coordinator;
+  private final StepCalls calls;
+  private final PendingTxn txn;
+  private final TxnDecision decision;
+  private final ByteBuffer[] receipts;
+
+  /** The steps to send at the next tick. */
+  private final ArrayDeque<Runnable> unsent = new ArrayDeque<>();
+
+  private int receiptCount;
+
+  /** Null until all receipts are in, and if one was lost. */
+  private @Nullable ByteBuffer results;
+
+  CommitPhase(TxnCoordinator coordinator, PendingTxn txn, TxnDecision decision) {
+    this.coordinator = coordinator;
+    this.txn = txn;
+    this.decision = decision;
+    calls = coordinator.calls;
+    receipts = new ByteBuffer[decision.groups().length];
+    for (int i = 0; i < receipts.length; i++) {
+      int participant = i;
+      unsent.add(() -> commit(participant));
+    }
+  }
+
+  @Override
+  public void tick() {
+    answerIfDone();
+    if (!txn.isLedHere() && txn.waiters.isEmpty()) {
+      coordinator.end(txn, TxnCoordinator.IN_DOUBT);
+      return;
+    }
+    while (!unsent.isEmpty()) {
+      unsent.remove().run();
+    }
+  }
+
+  private void commit(int participant) {
+    ByteBuffer status = ByteBuffer.allocate(1).put(0, (byte) decision.status());
+    calls.send(
+        txn.frame(TxnStep.COMMIT, decision.groups()[participant], status),
+        reply -> committed(participant, reply));
+  }
+
+  private void committed(int participant, Reply reply) {
+    if (reply.code() == ClientAnswer.ERROR) {
+      unsent.add(() -> commit(participant));
+      return;
+    }
+    receipts[participant] = reply.payload();
+    if (++receiptCount == receipts.length) {
+      results = decision.merge(receipts);
+      answerIfDone();
+      complete();
+    }
+  }
+
+  /** The receipts keep the results until COMPLETE, so the client need not wait for that. */
+  private void answerIfDone() {
+    if (results != null) {
+      coordinator.answer(txn, results);
+    }
+  }
+
+  private void complete() {
+    if (!txn.isLedHere()) {
+      coordinator.end(txn, TxnCoordinator.IN_DOUBT);
+      return;
+    }
+    ByteBuffer body = results != null && txn.command.hasSession() ? results : KeySpan.OPEN;
+    calls.send(txn.frame(TxnStep.COMPLETE, txn.group, body), this::completed);
+  }
+
+  private void completed(Reply reply) {
+    if (reply.code() != ClientAnswer.OK) {
+      unsent.add(this::complete);
+      return;
+    }
+    for (long group : decision.groups()) {
+      if (group != txn.group) {
+        calls.release(group, txn.group, txn.id);
+      }
+    }
+    answerIfDone();
+    coordinator.end(txn, TxnCoordinator.IN_DOUBT);
+  }
+}

@@ -1,0 +1,218 @@
+package io.apexkv.kernel.txn;
+
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.Lifecycle;
+import io.apexkv.kernel.base.LongMap;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.base.Streams;
+import io.apexkv.kernel.clients.Admission;
+import io.apexkv.kernel.clients.Answers;
+import io.apexkv.kernel.clients.Request;
+import io.apexkv.kernel.replica.GroupService;
+import io.apexkv.kernel.state.TxnRecords;
+import io.apexkv.kernel.wire.Clauses;
+import io.apexkv.kernel.wire.Placement;
+import io.apexkv.kernel.wire.TxnDecision;
+import java.nio.ByteBuffer;
+
+/**
+ * The cross-partition transactions that this node coordinates: their clients, timeouts and memory.
+ * {@link PreparePhase} and {@link CommitPhase} have the protocol.
+ */
+public final class TxnCoordinator {
+
+  static final String NOT_RUN =
+      "BUSY: the transaction did not run, because a partition has no stable leader or its keys"
+          + " stayed locked; try again";
+  static final String IN_DOUBT =
+      "UNKNOWN: the transaction may have committed; under a session, send it again";
+
+  private static final String OVERLOADED =
+      "BUSY: too many cross-partition transactions are in flight";
+  private static final long TICK_NANOS = 10_000_000;
+  private static final int PURPOSE_ID = 0x2FC1;
+
+  /** The limit on clauses and results, which are on the heap up to three times. */
+  private static final long MAX_BYTES = 16 << 20;
+
+  /** What each participant adds to that. */
+  private static final int PARTICIPANT_BYTES = 512;
+
+  final StepCalls calls;
+
+  private final Config config;
+  private final Placement placement;
+  private final KernelClock clock;
+  private final Lifecycle life;
+  private final Admission admission;
+  private final Answers answers;
+  private final long seed;
+
+  private final LongMap<PendingTxn> byAttempt = new LongMap<>();
+  private final LongMap<PendingTxn> byCommand = new LongMap<>();
+  private long reservedBytes;
+  private long attempts;
+  private long nextTickNanos = Long.MIN_VALUE;
+
+  public TxnCoordinator(
+      Config config,
+      long seed,
+      KernelClock clock,
+      Lifecycle life,
+      StepCalls calls,
+      Admission admission,
+      Answers answers) {
+    this.config = config;
+    this.seed = seed;
+    this.clock = clock;
+    this.life = life;
+    this.calls = calls;
+    this.admission = admission;
+    this.answers = answers;
+    placement = config.placement();
+  }
+
+  /** Runs a client's transaction, whose first key is in a group that this node leads. */
+  public void begin(
+      Request request, GroupService group, TxnDecision.Command command, Clauses clauses) {
+    PendingTxn earlier = byCommand.get(command.hash());
+    if (earlier != null
+        && earlier.command.session() == command.session()
+        && earlier.group == group.number()) {
+      addWaiter(earlier, request);
+      return;
+    }
+    PendingTxn txn = new PendingTxn(group, command);
+    TxnPlan plan = new TxnPlan(clauses, placement);
+    // Half is left for results, so that admitted transactions can finish.
+    if (!reserve(txn, request.bytes + PARTICIPANT_BYTES * plan.groups.length, MAX_BYTES / 2)) {
+      answers.error(request, OVERLOADED);
+      return;
+    }
+    addWaiter(txn, request);
+    txn.phase = new PreparePhase(this, txn, plan, /* isOrdered= */ false);
+    txn.phase.tick();
+  }
+
+  /** Finishes a stored decision, unless that is in progress. */
+  void resume(GroupService group, long id, TxnDecision decision) {
+    PendingTxn txn = new PendingTxn(group, decision.command());
+    int bytes = decision.resultBytes() + PARTICIPANT_BYTES * decision.groups().length;
+    if (!byAttempt.containsKey(id) && reserve(txn, bytes, MAX_BYTES)) {
+      register(txn, id);
+      txn.mayCommit = true;
+      txn.phase = new CommitPhase(this, txn, decision);
+      txn.phase.tick();
+    }
+  }
+
+  /** Whether an attempt may still append its DECIDE, or is being finished. */
+  public boolean isRunning(long id) {
+    PendingTxn txn = byAttempt.get(id);
+    return txn != null && txn.isLedHere();
+  }
+
+  /** Ends a transaction's current attempt, and returns the id of its next one. */
+  long beginAttempt(PendingTxn txn) {
+    remove(byAttempt, txn.id, txn);
+    register(txn, Streams.draw(seed, PURPOSE_ID, life.bootId(), config.node(), ++attempts));
+    return txn.id;
+  }
+
+  private void register(PendingTxn txn, long id) {
+    txn.id = id;
+    byAttempt.put(id, txn);
+    if (txn.command.hasSession()) {
+      byCommand.put(txn.command.hash(), txn);
+    }
+  }
+
+  /** Returns the error for the client, or null. */
+  @Nullable
+  String reserveResults(PendingTxn txn, TxnDecision decision) {
+    int maxBytes = config.limits().maxValueBytes() - TxnRecords.RECEIPT_HEAD_BYTES;
+    if (decision.resultBytes() > maxBytes) {
+      return "TOO_LARGE: a cross-partition transaction returns at most "
+          + maxBytes
+          + " bytes, this one "
+          + decision.resultBytes()
+          + "; split it";
+    }
+    return reserve(txn, decision.resultBytes(), MAX_BYTES) ? null : OVERLOADED;
+  }
+
+  private boolean reserve(PendingTxn txn, int bytes, long limitBytes) {
+    if (reservedBytes + bytes > limitBytes) {
+      return false;
+    }
+    reservedBytes += bytes;
+    txn.reservedBytes += bytes;
+    return true;
+  }
+
+  private void addWaiter(PendingTxn txn, Request request) {
+    Request waiter = new Request();
+    request.copyTo(waiter);
+    admission.admit(waiter);
+    txn.waiters.addLast(waiter);
+  }
+
+  private Request removeWaiter(PendingTxn txn) {
+    Request waiter = txn.waiters.removeFirst();
+    admission.finish(waiter);
+    return waiter;
+  }
+
+  void answer(PendingTxn txn, ByteBuffer results) {
+    while (!txn.waiters.isEmpty()) {
+      admission.metrics().put(txn.waiters.getFirst());
+      answers.results(removeWaiter(txn), results, 0, results.capacity());
+    }
+  }
+
+  /** Forgets a transaction. Requests that still wait get the error. It may be called again. */
+  void end(PendingTxn txn, String error) {
+    while (!txn.waiters.isEmpty()) {
+      answers.error(removeWaiter(txn), error);
+    }
+    remove(byAttempt, txn.id, txn);
+    remove(byCommand, txn.command.hash(), txn);
+    reservedBytes -= txn.reservedBytes;
+    txn.reservedBytes = 0;
+  }
+
+  private static void remove(LongMap<PendingTxn> map, long key, PendingTxn txn) {
+    if (txn.equals(map.get(key))) {
+      map.remove(key);
+    }
+  }
+
+  /** Retries and times out what is due. */
+  public void flush() {
+    if (clock.nowNanos() < nextDeadlineNanos()) {
+      return;
+    }
+    nextTickNanos = clock.nowNanos() + TICK_NANOS;
+    calls.expire();
+    long oldestNanos = clock.nowNanos() - config.timing().leaderWaitNanos();
+    for (int i = byAttempt.first(); i >= 0; i = byAttempt.next(i)) {
+      PendingTxn txn = byAttempt.valueAt(i);
+      while (!txn.waiters.isEmpty() && txn.waiters.getFirst().startedNanos <= oldestNanos) {
+        boolean mayRun = txn.mayCommit || txn.waiters.size() > 1;
+        answers.error(removeWaiter(txn), mayRun ? IN_DOUBT : NOT_RUN);
+      }
+      txn.phase.tick();
+    }
+  }
+
+  public long nextDeadlineNanos() {
+    return byAttempt.isEmpty() && calls.isIdle()
+        ? Long.MAX_VALUE
+        : Math.max(nextTickNanos, clock.nowNanos());
+  }
+
+  public long reservedBytes() {
+    return reservedBytes;
+  }
+}

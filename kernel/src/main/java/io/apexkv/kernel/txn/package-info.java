@@ -1,0 +1,8 @@
+/**
+ * The coordinator's side of two-phase commit across partitions: see {@code
+ * docs/internals/two-phase-commit.md}. {@link io.apexkv.kernel.txn.TxnCoordinator} takes clients'
+ * transactions, {@link io.apexkv.kernel.txn.StepCalls} reaches the participants, and {@link
+ * io.apexkv.kernel.txn.TxnRecovery} finishes what a failure has interrupted. Nothing here is
+ * durable; the records are in package {@code state}.
+ */
+package io.apexkv.kernel.txn;

@@ -1,0 +1,81 @@
+package io.apexkv.kernel.wire;
+
+import java.nio.ByteBuffer;
+
+/**
+ * Encodes the steps of two-phase commit. A step is a request between servers and, without its
+ * group, the payload of a log entry. Its head has the layout of a command without a session.
+ *
+ * <pre>
+ *   group u64 · zero u64 · id u64 · coordinator u32 · step u8 · waits u8 · zero u16 · TXN_STEP u8 · body
+ * </pre>
+ */
+public final class TxnStep {
+
+  /** To a participant: lock the keys of the body's clauses, and vote. */
+  public static final int PREPARE = 1;
+
+  /** To the coordinator: store the body, a {@link TxnDecision}. This is the commit point. */
+  public static final int DECIDE = 2;
+
+  /** To a participant: run the branch of the body's status u8, unlock, and keep a receipt. */
+  public static final int COMMIT = 3;
+
+  /** To the coordinator: remove the decision, and cache the body's results in the session. */
+  public static final int COMPLETE = 4;
+
+  /** To a participant: remove the intent or the receipt. */
+  public static final int RELEASE = 5;
+
+  /** To the coordinator: OK if the attempt is running or decided, else NOT_FOUND. */
+  public static final int RESOLVE = 6;
+
+  /** Where the entry's payload begins in a frame. */
+  public static final int ENTRY = ClientFrame.HEADER_BYTES + Long.BYTES;
+
+  /** Where the body begins in the entry's payload. */
+  public static final int BODY = 25;
+
+  /** A vote has one row for each section: status u8 · failed clause u8 · result bytes u32. */
+  public static final int VOTE_ROW_BYTES = 6;
+
+  private static final int ID = 8;
+  private static final int COORDINATOR = 16;
+  private static final int STEP = 20;
+  private static final int WAITS = 21;
+
+  private TxnStep() {}
+
+  /** A request frame. The body and the result fill their buffers. */
+  public static ByteBuffer frame(int step, long group, long coordinator, long id, ByteBuffer body) {
+    ByteBuffer frame = ByteBuffer.allocate(ENTRY + BODY + body.capacity());
+    int payloadBytes = frame.capacity() - ClientFrame.HEADER_BYTES;
+    ClientFrame.header(frame, 0, ClientCommand.TXN_STEP, 0, 0, payloadBytes, 0);
+    frame.putLong(ClientFrame.HEADER_BYTES, group).putLong(ENTRY + ID, id);
+    frame.putInt(ENTRY + COORDINATOR, (int) coordinator).put(ENTRY + STEP, (byte) step);
+    frame.put(ENTRY + BODY - 1, (byte) ClientCommand.TXN_STEP);
+    return frame.put(ENTRY + BODY, body, 0, body.capacity());
+  }
+
+  /** Lets a PREPARE wait for locked keys, instead of failing. */
+  public static ByteBuffer waiting(ByteBuffer frame) {
+    return frame.put(ENTRY + WAITS, (byte) 1);
+  }
+
+  public static boolean waits(ByteBuffer buffer, int entry) {
+    return buffer.get(entry + WAITS) != 0;
+  }
+
+  /** The random id of the attempt. */
+  public static long id(ByteBuffer buffer, int entry) {
+    return buffer.getLong(entry + ID);
+  }
+
+  public static long coordinator(ByteBuffer buffer, int entry) {
+    return buffer.getInt(entry + COORDINATOR);
+  }
+
+  public static int step(ByteBuffer buffer, int entry) {
+    return buffer.get(entry + STEP);
+  }
+}
