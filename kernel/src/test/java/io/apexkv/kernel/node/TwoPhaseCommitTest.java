@@ -1,0 +1,254 @@
+package io.apexkv.kernel.node;
+
+import static io.apexkv.kernel.node.MiniClient.assertBegins;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.kernel.map.MapChange;
+import io.apexkv.kernel.node.MiniClient.Payload;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.ErrorCause;
+import io.apexkv.kernel.wire.HiddenKeys;
+import io.apexkv.kernel.wire.PeerFrame;
+import io.apexkv.kernel.wire.TxnStep;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Cross-partition transactions. In their text, $2 stands for a key of group 2. */
+final class TwoPhaseCommitTest {
+
+  private static final Pattern KEY = Pattern.compile("\\$(\\d)");
+
+  private final MiniCluster cluster = new MiniCluster(3, 3);
+  private final MiniOperator operator = new MiniOperator(cluster);
+
+  @BeforeEach
+  void enable() {
+    cluster.raiseLevel(3);
+    cluster.electAll();
+    assertBegins("REFUSED: all keys", run("PUT $1 a; PUT $2 b"));
+    assertEquals("OK", operator.ask(1, new MapChange.EnableCrossPartitionTransactions()));
+    cluster.run(100);
+  }
+
+  private String keys(String text) {
+    return KEY.matcher(text)
+        .replaceAll(found -> cluster.keyOf(Integer.parseInt(found.group(1)), "k"));
+  }
+
+  private String run(String text) {
+    return MiniTransaction.run(operator.client(1), keys(text));
+  }
+
+  private MiniClient send(MiniServer server, String text) {
+    MiniClient client = operator.client(server.node);
+    MiniTransaction.send(client, keys(text));
+    return client;
+  }
+
+  /** Leaves group 1 without a quorum, after a transaction has locked its key of group 2. */
+  private void stall(String text) {
+    send(cluster.elect(1), text);
+    cluster.fate = (_, _, frame) -> PeerFrame.group(frame, 0) == 1 ? 0 : 1;
+    cluster.run(20);
+  }
+
+  private void assertOnlyKeysAreLeft(long keys) {
+    for (MiniServer server : cluster.servers) {
+      cluster.await(
+          () -> server.keys(1) + server.keys(2) + server.keys(3) == keys, "no record is left");
+    }
+    for (int group = 1; group <= 3; group++) {
+      cluster.assertEqualReplicas(group);
+    }
+  }
+
+  @Test
+  void answersAsOnePartitionDoes() {
+    String[] comparisons = {"ABSENT ?", "PRESENT ?", "PRESENT ?", "VALUE ? 1", "FENCE ? #1"};
+    String[] operations = {
+      "GET ?", "PUT ? 1", "PUT ? x", "DEL ?", "INCR ? #2", "APPEND ? 0", "PERSIST ?"
+    };
+    Random random = new Random(1);
+    TreeSet<String> statuses = new TreeSet<>();
+    for (int i = 0; i < 300; i++) {
+      String text =
+          draw(random, comparisons, 3)
+              + draw(random, operations, 6)
+              + "ELSE; "
+              + draw(random, operations, 4)
+              + "GET $1";
+      String expected = run(text.replace("$", "{one}"));
+      assertEquals(expected, run(text), text);
+      statuses.add(expected.split(" ")[0]);
+    }
+    assertEquals("[ELSE, FENCED, NOT_A_NUMBER, THEN]", statuses.toString());
+    run("DEL $1; DEL $2; DEL $3; DEL {one}1; DEL {one}2; DEL {one}3");
+    assertOnlyKeysAreLeft(0);
+  }
+
+  private static String draw(Random random, String[] clauses, int bound) {
+    StringBuilder text = new StringBuilder();
+    for (int left = random.nextInt(bound); left > 0; left--) {
+      text.append(clauses[random.nextInt(clauses.length)].replace("?", "$" + random.nextInt(1, 4)))
+          .append("; ");
+    }
+    return text.toString();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void appliesOnceWheneverALeaderCrashes(int group) {
+    long session = operator.client(1).newSession();
+    String text = keys("INCR $1 #1; INCR $2 #1; INCR $3 #1");
+    for (int number = 1; number <= 25; number++) {
+      cluster.electAll();
+      MiniTransaction.send(operator.client(cluster.elect(1).node), session, number, number, text);
+      cluster.run(number);
+      cluster.restart(cluster.elect(group));
+      String answer = "BUSY";
+      for (int i = 0; i < 10 && answer.matches("(BUSY|UNKNOWN).*"); i++) {
+        MiniClient retry = operator.client(cluster.elect(1).node);
+        MiniTransaction.send(retry, session, number, number, text);
+        answer = MiniTransaction.answer(retry);
+      }
+      assertEquals("THEN" + (" #" + number).repeat(3), answer);
+    }
+    assertOnlyKeysAreLeft(3);
+  }
+
+  @Test
+  void recoversWithoutItsClient() {
+    run("PUT $1 0; PUT $2 0");
+    for (int millis = 1; millis <= 20; millis++) {
+      send(cluster.elect(1), "INCR $1 #1; INCR $2 #1");
+      cluster.run(millis);
+      cluster.restartAll();
+      cluster.electAll();
+      assertOnlyKeysAreLeft(2);
+      assertEquals(run("GET $1"), run("GET $2"));
+    }
+    int committed = Integer.parseInt(operator.client(1).read(keys("$1")));
+    assertTrue(committed > 0 && committed < 20, committed + " have committed");
+  }
+
+  @Test
+  void noClientStarvesOnTwoHotKeys() {
+    List<String> texts = List.of("INCR $1 #1; INCR $2 #-1", "INCR $2 #1; INCR $1 #-1");
+    List<MiniClient> clients = new ArrayList<>();
+    for (int i = 0; i < 16; i++) {
+      clients.add(send(cluster.server(1 + i % 3), texts.get(i % 2)));
+    }
+    int[] commits = new int[16];
+    for (int millis = 0; millis < 4000; millis++) {
+      cluster.step();
+      for (int i = 0; i < 16; i++) {
+        if (clients.get(i).hasAnswer()) {
+          assertBegins("THEN", MiniTransaction.answer(clients.get(i)));
+          commits[i]++;
+          MiniTransaction.send(clients.get(i), keys(texts.get(i % 2)));
+        }
+      }
+    }
+    Arrays.sort(commits);
+    assertTrue(commits[0] >= 5 && commits[15] <= 3 * commits[0], Arrays.toString(commits));
+  }
+
+  @Test
+  void aPipelineWaitsInOrderWhileOtherConnectionsPass() {
+    String other = cluster.keyOf(2, "other");
+    int leader = cluster.elect(2).node;
+    stall("PUT $1 a; PUT $2 b");
+    MiniClient pipeline = operator.client(leader);
+    pipeline.get(keys("$2"));
+    pipeline.put(other, "second");
+    operator.client(leader).write(other, "first");
+    assertFalse(pipeline.hasAnswer());
+    cluster.healAll();
+    assertEquals("b OK", pipeline.text() + " " + pipeline.text());
+    assertEquals("second", pipeline.read(other));
+  }
+
+  @Test
+  void aLockedKeyExpiresOnlyAfterItsTransaction() {
+    run("PUT $2 7 #40");
+    stall("PUT $1 a; INCR $2 #1; PERSIST $2");
+    cluster.run(60);
+    cluster.healAll();
+    assertEquals("THEN 8", run("GET $2"));
+    assertOnlyKeysAreLeft(2);
+  }
+
+  @Test
+  void aBlockedKeyNamesItsCoordinator() {
+    MiniServer participant = cluster.elect(2);
+    MiniServer coordinator = cluster.elect(1);
+    long first = coordinator.kernel.view(1).lastIndex();
+    send(coordinator, "PUT $1 a; PUT $2 b");
+    cluster.fate =
+        (_, _, frame) ->
+            PeerFrame.group(frame, 0) == 1 && coordinator.kernel.view(1).lastIndex() > first + 1
+                ? 0
+                : 1;
+    cluster.run(3000);
+    assertEquals(
+        ErrorCause.KEY_BLOCKED.message("1"),
+        operator.client(participant.node % 3 + 1).read(keys("$2")));
+    cluster.healAll();
+    cluster.run(3000);
+    assertTrue(run("GET $1; GET $2").matches("THEN (a b|absent absent)"));
+  }
+
+  @Test
+  void fencesAWriteInAnotherPartition() {
+    run("LOCK $1 #9000");
+    long token = cluster.elect(1).kernel.view(1).lastIndex();
+    assertEquals("THEN #1", run("FENCE $1 #" + token + "; INCR $2 #1"));
+    run("UNLOCK $1 #" + token);
+    assertEquals("FENCED 0", run("FENCE $1 #" + token + "; INCR $2 #1"));
+    assertEquals("THEN 1", run("GET $2"));
+  }
+
+  @Test
+  void refusesLeasesAndLockChanges() {
+    run("GRANT $2 x #9000");
+    assertEquals(ErrorCause.LEASE_ACROSS_PARTITIONS.message(), run("PUT $1 a; GET $2"));
+    assertEquals(ErrorCause.LEASE_ACROSS_PARTITIONS.message(), run("PUT $1 a; LOCK $3 #100"));
+    assertOnlyKeysAreLeft(1);
+  }
+
+  @Test
+  void refusesWhatItsRecordsCannotHold() {
+    String half = "x".repeat(cluster.server(1).config.limits().maxValueBytes() / 2);
+    assertBegins("TOO_LARGE", run("PUT $1 a; PUT $2 " + half + half));
+    assertBegins("THEN", run("PUT $1 " + half + "; PUT $2 " + half));
+    assertBegins("TOO_LARGE", run("GET $1; GET $2; PUT $3 a"));
+    assertOnlyKeysAreLeft(2);
+  }
+
+  @Test
+  void clientsReachNeitherStepsNorRecords() {
+    MiniClient client = operator.client(1);
+    ByteBuffer release = TxnStep.frame(TxnStep.RELEASE, 1, 1, 7, ByteBuffer.allocate(0));
+    assertBegins(
+        "UNSUPPORTED",
+        client.ask(
+            ClientCommand.TXN_STEP, new Payload().raw(release.position(ClientFrame.HEADER_BYTES))));
+    assertBegins(
+        "MALFORMED",
+        client.ask(
+            ClientCommand.DEL,
+            new Payload().u32(HiddenKeys.BYTES).raw(HiddenKeys.txnRecord(1, 7))));
+  }
+}
