@@ -34,6 +34,8 @@ class StoreBoundaryTest {
         .and()
         .doNotHaveSimpleName("KeyCursor") // nor are hints
         .and()
+        .doNotHaveSimpleName("TxnRecords") // nor hidden keys, which cursors skip
+        .and()
         .doNotHaveSimpleName("SortedKeyCache") // continues with the secondary index
         .and()
         .doNotHaveSimpleName("LeaseKeys") // only estimates work
