@@ -16,8 +16,8 @@ import java.util.TreeSet;
 
 /**
  * Searches an order of transactions that explains all results, as Wing and Gong (1993) and Lowe
- * (2017) do for single objects. In that order, versions must grow. Keys that no transactions
- * connect are checked apart.
+ * (2017) do for single objects. In that order, {@linkplain VersionOrder versions must grow}. Keys
+ * that no transactions connect are checked apart.
  *
  * <p>The search goes on where it has come furthest, and tries the order of the answers first. It
  * places a submission with an unknown outcome only after it has tried other orders of the last few
@@ -48,12 +48,7 @@ public final class SerializabilityChecker {
   private final List<Submission> answered;
   private final List<Submission> unknown;
 
-  /** Those of the answered ones that were told a version, by their versions. */
-  private final List<Integer> writes = new ArrayList<>();
-
-  /** By answered submission: the one that was told the next lower version, or -1. */
-  private final int[] previousWrite;
-
+  private final VersionOrder versions;
   private final PlainValues values;
 
   /** By their hash codes. */
@@ -75,17 +70,7 @@ public final class SerializabilityChecker {
     answered = sorted.stream().filter(submission -> submission.ending() != Ending.UNKNOWN).toList();
     unknown = sorted.stream().filter(submission -> submission.ending() == Ending.UNKNOWN).toList();
     values = new PlainValues(answered, unknown);
-    previousWrite = new int[answered.size()];
-    for (int i = 0; i < answered.size(); i++) {
-      previousWrite[i] = -1;
-      if (answered.get(i).version() != 0) {
-        writes.add(i);
-      }
-    }
-    writes.sort(Comparator.comparingLong(i -> answered.get(i).version()));
-    for (int i = 1; i < writes.size(); i++) {
-      previousWrite[writes.get(i)] = writes.get(i - 1);
-    }
+    versions = new VersionOrder(answered);
   }
 
   /**
@@ -131,10 +116,8 @@ public final class SerializabilityChecker {
   }
 
   private Finding search(int mostPositions) {
-    for (int i = 1; i < writes.size(); i++) {
-      if (answered.get(writes.get(i)).version() == answered.get(writes.get(i - 1)).version()) {
-        return new Finding(Verdict.NOT_LINEARIZABLE, Optional.of(answered.get(writes.get(i))));
-      }
+    if (versions.duplicate().isPresent()) {
+      return new Finding(Verdict.NOT_LINEARIZABLE, versions.duplicate());
     }
     reach(new Position(new BitSet(), new BitSet(), new TreeMap<>()));
     while (!open.isEmpty()) {
@@ -188,7 +171,7 @@ public final class SerializabilityChecker {
       if (values.isUnseenPut(next) && !keysWithUnseenPut.add(next.keys().getFirst())) {
         continue; // one with an earlier answer does the same here, and this one can wait longer
       }
-      if (previousWrite[i] < 0 || placed.get(previousWrite[i])) {
+      if (versions.allows(i, placed)) {
         place(from, next, now, with(placed, i), from.unknown());
       }
     }

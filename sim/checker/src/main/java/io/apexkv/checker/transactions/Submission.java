@@ -72,8 +72,18 @@ public record Submission(
     UNKNOWN
   }
 
-  /** A comparison or an operation. The number of PUT and EXPIRE is a time to live in ms, or 0. */
-  public record Term(Kind kind, String key, long number, String value) {
+  /**
+   * A comparison or an operation. The number of PUT and EXPIRE is a time to live in ms, or 0.
+   *
+   * @param partition that of the key; each partition counts its own versions
+   */
+  public record Term(Kind kind, String key, long number, String value, long partition) {
+
+    /** A term of a store with one partition. */
+    public Term(Kind kind, String key, long number, String value) {
+      this(kind, key, number, value, 0);
+    }
+
     @Override
     public String toString() {
       String shown = value.length() > 24 ? value.substring(0, 24) + "..." : value;
@@ -132,11 +142,26 @@ public record Submission(
     };
   }
 
-  /** The version that it gave to the values that it set; 0 if none was told. */
+  /** Whether its keys are in several partitions. */
+  public boolean spansPartitions() {
+    return terms().mapToLong(Term::partition).distinct().count() > 1;
+  }
+
+  /** The version of the first value that it set; 0 if none was told. */
   long version() {
+    for (Term term : ran()) {
+      if (term.kind().tellsVersion()) {
+        return version(term.partition());
+      }
+    }
+    return 0;
+  }
+
+  /** The version that it gave to the values that it set in a partition; 0 if none was told. */
+  long version(long partition) {
     List<Term> ran = ran();
     for (int i = 0; i < Math.min(ran.size(), results.size()); i++) {
-      if (ran.get(i).kind().tellsVersion()) {
+      if (ran.get(i).kind().tellsVersion() && ran.get(i).partition() == partition) {
         return results.get(i).version();
       }
     }

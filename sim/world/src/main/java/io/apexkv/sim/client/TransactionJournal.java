@@ -14,7 +14,9 @@ import io.apexkv.client.core.TransactionResult;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.Clauses;
+import io.apexkv.kernel.wire.Placement;
 import io.apexkv.sim.world.World;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -43,11 +45,13 @@ public final class TransactionJournal {
   private final List<@Nullable Submission> submissions = new ArrayList<>();
 
   private final World world;
+  private final Placement placement;
   private long events;
 
   /** An empty journal. */
   public TransactionJournal(World world) {
     this.world = world;
+    placement = world.plan().cluster().placement();
   }
 
   /** All that did not certainly fail. */
@@ -126,7 +130,7 @@ public final class TransactionJournal {
         world.stalls().count());
   }
 
-  private static List<Term> terms(List<Transaction.Clause> clauses, int section) {
+  private List<Term> terms(List<Transaction.Clause> clauses, int section) {
     return clauses.stream()
         .filter(clause -> clause.section() == section)
         .map(
@@ -135,7 +139,8 @@ public final class TransactionJournal {
                     Submission.Kind.valueOf(clause.kind().name()),
                     text(clause.key()),
                     clause.number(),
-                    text(clause.value())))
+                    text(clause.value()),
+                    placement.groupOf(ByteBuffer.wrap(clause.key()), 0, clause.key().length)))
         .toList();
   }
 

@@ -77,7 +77,9 @@ public enum Purpose {
   /** What users with few rights do, and their admin. */
   USERS,
   /** What the clients of keyspaces with history do. */
-  REVISIONS;
+  REVISIONS,
+  /** What the clients of cross-partition transactions do. */
+  CROSS_PARTITION;
 
   /** A number that is this purpose's alone; which one does not matter. */
   @SuppressWarnings("EnumOrdinal")

@@ -14,7 +14,7 @@ public final class Exclusions {
       // Entries of level 2 may do unbounded work.
       case COST -> swarm.has(SwarmOption.LEVEL_3);
       // Level 2 has no such entry.
-      case SALVAGE -> swarm.has(SwarmOption.LEVEL_3);
+      case SALVAGE, CROSS_PARTITION -> swarm.has(SwarmOption.LEVEL_3);
       // A run has one upgrade.
       case UPGRADE_TO_3 -> swarm.has(SwarmOption.LEVEL_3) && !swarm.has(SwarmOption.UPGRADE);
       // Older releases support neither SSTables, leader leases nor MVCC.

@@ -28,7 +28,9 @@ public enum ExtraWorkload {
   /** Probes check the cost of requests, at level 3. A separate {@link SwarmOption} enables this. */
   COST,
   /** An operator salvages lost keys, at level 3. A separate {@link SwarmOption} enables this. */
-  SALVAGE;
+  SALVAGE,
+  /** Transactions span partitions, at level 3. A separate {@link SwarmOption} enables this. */
+  CROSS_PARTITION;
 
   /** The default for a scenario that names no workloads. */
   public static final List<ExtraWorkload> USUAL = List.of(LOCKS, SCANS, WATCHES, HIDDEN_KEYS);

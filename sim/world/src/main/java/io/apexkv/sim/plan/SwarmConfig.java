@@ -26,8 +26,13 @@ public record SwarmConfig(long seed, List<SwarmOption> wanted, PlanOverrides ove
     Prng prng = Planner.section(new Luck(seed), 78);
     List<SwarmOption> drawn = new ArrayList<>();
     for (SwarmOption option : SwarmOption.values()) {
-      // This section leaves history out of the first seeds, which tests and the manual quote.
-      Prng source = option == SwarmOption.HISTORY ? Planner.section(new Luck(seed), 609) : prng;
+      // These sections leave their options out of the seeds that tests and the manual quote.
+      Prng source =
+          switch (option) {
+            case HISTORY -> Planner.section(new Luck(seed), 609);
+            case CROSS_PARTITION -> Planner.section(new Luck(seed), 1114);
+            default -> prng;
+          };
       if (source.chance(option.percent(), 100)) {
         drawn.add(option);
       }

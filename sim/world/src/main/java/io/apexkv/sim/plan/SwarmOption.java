@@ -51,7 +51,9 @@ public enum SwarmOption {
   /** Probes check the cost of requests. */
   COST(15),
   /** An operator gives up keys that have no intact copy. */
-  SALVAGE(15);
+  SALVAGE(15),
+  /** Transactions across partitions, if the plan has several groups. */
+  CROSS_PARTITION(30);
 
   private final int percent;
 

@@ -4,6 +4,7 @@ import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
 import io.apexkv.sim.feature.RunContext;
 import io.apexkv.sim.feature.cost.CostFeature;
+import io.apexkv.sim.feature.crosspartition.CrossPartitionFeature;
 import io.apexkv.sim.feature.diskspace.DiskSpaceFeature;
 import io.apexkv.sim.feature.downtimes.DowntimeFeature;
 import io.apexkv.sim.feature.healing.DiskCorruptionFeature;
@@ -59,6 +60,7 @@ public final class Features {
           LsmFeature.KIND,
           InspectionFeature.KIND,
           UserFeature.KIND,
+          CrossPartitionFeature.KIND,
           ParkingFeature.KIND,
           DiskCorruptionFeature.KIND,
           RaftFeature.KIND,

@@ -184,6 +184,15 @@ public final class KernelSubject implements Subject {
     return count;
   }
 
+  @Override
+  public int txnRecords(int group) {
+    int[] count = {0};
+    if (!kernel.view(group).isLoading()) {
+      ResidentKeys.forEachTxnRecord(engines.engine(group), _ -> count[0]++);
+    }
+    return count[0];
+  }
+
   private static long hash(ValueRef item) {
     return Items.digest(item.buffer(), item.keyOffset() - Items.HEADER_BYTES);
   }

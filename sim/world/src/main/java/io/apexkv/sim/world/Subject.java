@@ -69,6 +69,11 @@ public interface Subject {
     return 0;
   }
 
+  /** How many intents, receipts and decisions of two-phase commit a partition's engine has. */
+  default int txnRecords(int group) {
+    return 0;
+  }
+
   /** The damage that it has found and not repaired. */
   default List<RepairTracker.Open> openDamage() {
     return List.of();

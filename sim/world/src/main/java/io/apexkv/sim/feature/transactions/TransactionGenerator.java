@@ -31,7 +31,7 @@ public final class TransactionGenerator {
 
   /** A request, and the transaction that it is or that it is a short form of. */
   public record Drawn(ClientRequest request, Transaction meaning) {
-    static Drawn of(Transaction transaction) {
+    public static Drawn of(Transaction transaction) {
       return new Drawn(ClientRequest.transact(transaction), transaction);
     }
   }
@@ -56,14 +56,19 @@ public final class TransactionGenerator {
     return List.of("t{" + family + "}a", "t{" + family + "}b", "t{" + family + "}n");
   }
 
-  static Drawn read(String key, ReadFrom from) {
+  public static Drawn read(String key, ReadFrom from) {
     return new Drawn(ClientRequest.getItem(key.getBytes(UTF_8), from), new Transaction().get(key));
   }
 
   Drawn next() {
     int family = below(FAMILIES);
-    keys = family(family);
-    expires = family % 2 == 1;
+    return next(family(family), family % 2 == 1);
+  }
+
+  /** A request on any two text keys and a counter. */
+  public Drawn next(List<String> family, boolean mayExpire) {
+    keys = family;
+    expires = mayExpire;
     if (prng.chance(1, 3)) {
       return plain(keys.get(below(2)), below(8));
     }
@@ -151,7 +156,7 @@ public final class TransactionGenerator {
   }
 
   /** No two are equal. Some are so long that they outgrow what a leader expects. */
-  private byte[] newValue() {
+  public byte[] newValue() {
     int padding = prng.chance(1, 8) ? below(maxValueBytes / 3) : 0;
     return ("c" + client + "-" + ++written + ".".repeat(padding)).getBytes(UTF_8);
   }
@@ -161,7 +166,7 @@ public final class TransactionGenerator {
   }
 
   /** Notes the values and versions in an outcome. */
-  void saw(Transaction asked, Outcome outcome) {
+  public void saw(Transaction asked, Outcome outcome) {
     if (outcome instanceof Outcome.Item item) {
       saw(
           asked.clauses().getFirst(),

@@ -1,0 +1,100 @@
+package io.apexkv.sim.feature.crosspartition;
+
+import io.apexkv.client.core.ClientRequest;
+import io.apexkv.client.core.Outcome;
+import io.apexkv.client.core.Transaction;
+import io.apexkv.client.core.TransactionResult;
+import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.sim.client.CoreDriver;
+import io.apexkv.sim.client.TransactionJournal;
+import io.apexkv.sim.feature.RunContext;
+import io.apexkv.sim.oracle.Oracle;
+import io.apexkv.sim.world.World;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Accounts in several partitions, and the check that their total is 0 in every read. Any set of
+ * whole transfers keeps the total. So the check also holds after unsafe durability has lost writes.
+ */
+final class Bank extends Oracle {
+
+  static final String NAME = "bank-total";
+
+  static final int ACCOUNTS = 5;
+
+  private final RunContext context;
+  private final List<String> accounts;
+
+  Bank(RunContext context) {
+    super(NAME);
+    this.context = context;
+    accounts = SpreadKeys.of(context.plan().cluster(), 0, List.of("$a", "$b", "$c", "$d", "$e"));
+  }
+
+  Transaction transfer(int source, int target, long amount) {
+    return new Transaction()
+        .increment(accounts.get(source), -amount)
+        .increment(accounts.get(target), amount);
+  }
+
+  /** Reads all accounts. The first account decides the coordinator. */
+  Transaction audit(int first) {
+    Transaction reads = new Transaction();
+    for (int i = 0; i < ACCOUNTS; i++) {
+      reads.get(accounts.get((first + i) % ACCOUNTS));
+    }
+    return reads;
+  }
+
+  /** Checks the outcome of an {@link #audit}. */
+  void check(String where, Outcome outcome) {
+    if (outcome instanceof TransactionResult result) {
+      check(where, result.results().stream().map(each -> balance(each.value())).toList());
+    }
+  }
+
+  private void check(String where, List<Long> balances) {
+    long total = balances.stream().mapToLong(Long::longValue).sum();
+    boolean mayBeTorn = context.world().traced(Trace.REFOUNDED) > 0;
+    if (total != 0 && !mayBeTorn && context.isOn(NAME)) {
+      throw violation(where + ", the balances " + balances + " add up to " + total + ", not 0");
+    }
+  }
+
+  /** Reads the accounts one by one, in a cluster in which nobody starts a transfer. */
+  void checkAtRest(String where, World world) {
+    CoreDriver core = CoreDriver.withoutSessions(world, 0);
+    List<Long> balances = new ArrayList<>();
+    accounts.forEach(account -> read(world, core, account, balances));
+    long deadlineNanos = world.nowNanos() + CrossPartitionFeature.TIMEOUT_NANOS;
+    while (balances.size() < ACCOUNTS) {
+      if (!world.queue().stepUntil(deadlineNanos)) {
+        context.convergence().failIf(true, where + ", the bank's accounts cannot be read");
+        return;
+      }
+    }
+    core.close();
+    check(where, balances);
+  }
+
+  private static void read(World world, CoreDriver core, String account, List<Long> balances) {
+    core.submit(
+        ClientRequest.get(account.getBytes(StandardCharsets.UTF_8)),
+        outcome -> {
+          switch (outcome) {
+            case Outcome.Value found -> balances.add(balance(found.bytes()));
+            case Outcome.NotFound() -> balances.add(0L);
+            default ->
+                world.after(
+                    CrossPartitionFeature.STEP_NANOS, () -> read(world, core, account, balances));
+          }
+        });
+  }
+
+  private static long balance(byte @Nullable [] value) {
+    return value == null ? 0 : Long.parseLong(TransactionJournal.text(value));
+  }
+}

@@ -1,0 +1,235 @@
+package io.apexkv.sim.feature.crosspartition;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.apexkv.client.core.ClientRequest;
+import io.apexkv.client.core.Completion;
+import io.apexkv.client.core.Outcome;
+import io.apexkv.client.core.Page;
+import io.apexkv.client.core.ReadFrom;
+import io.apexkv.client.core.Scan;
+import io.apexkv.client.core.Transaction;
+import io.apexkv.client.core.TransactionResult;
+import io.apexkv.kernel.base.Prng;
+import io.apexkv.kernel.wire.Placement;
+import io.apexkv.sim.client.CoreDriver;
+import io.apexkv.sim.client.SimClient;
+import io.apexkv.sim.client.TransactionJournal;
+import io.apexkv.sim.event.Purpose;
+import io.apexkv.sim.feature.RunContext;
+import io.apexkv.sim.feature.transactions.TransactionGenerator;
+import io.apexkv.sim.feature.transactions.TransactionGenerator.Drawn;
+import io.apexkv.sim.plan.Cluster;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Sends random transactions whose keys are in several partitions, and plain operations on the same
+ * keys. It loses some answers, and sometimes dies with a request in flight.
+ */
+final class CrossPartitionClient extends SimClient {
+
+  private static final int FAMILIES = 3;
+  private static final int WINDOW = 2;
+  private static final int MAX_DEATHS = 2;
+  private static final long MEAN_THINK_NANOS = 40_000_000;
+
+  private final RunContext context;
+  private final TransactionJournal journal;
+  private final int number;
+  private final Prng prng;
+  private final TransactionGenerator generator;
+  private final Placement placement;
+
+  /** Each has two text keys and a counter. Only the keys of the first family never expire. */
+  private final List<List<String>> families = new ArrayList<>();
+
+  private final String lock;
+  private final String lease;
+  private CoreDriver core;
+  private long token;
+  private int deaths;
+  private int unread;
+
+  /**
+   * @param number from 0; client 0 has no session
+   */
+  CrossPartitionClient(RunContext context, TransactionJournal journal, int number) {
+    super(context.world());
+    this.context = context;
+    this.journal = journal;
+    this.number = number;
+    Cluster cluster = context.plan().cluster();
+    placement = cluster.placement();
+    prng = new Prng(world.luck().draw(Purpose.CROSS_PARTITION, number, 0, 0));
+    generator = new TransactionGenerator(prng, number, cluster.limits().maxValueBytes());
+    for (int i = 0; i < FAMILIES; i++) {
+      families.add(SpreadKeys.of(cluster, i, List.of(i + "a", i + "b", i + "n")));
+    }
+    lock = SpreadKeys.of(cluster, 1, List.of("lock")).getFirst();
+    lease = SpreadKeys.of(cluster, 1, List.of("lease")).getFirst();
+    core = connect();
+  }
+
+  private CoreDriver connect() {
+    return number == 0
+        ? CoreDriver.withoutSessions(world, 0)
+        : new CoreDriver(world, context.oracles().sessions(), context.endpoint(number), WINDOW);
+  }
+
+  @Override
+  public void start() {
+    for (int slot = 0; slot < (number == 0 ? 1 : WINDOW); slot++) {
+      think();
+    }
+  }
+
+  @Override
+  public int sessions() {
+    return number == 0 ? 0 : 1 + MAX_DEATHS;
+  }
+
+  @Override
+  public void readAll() {
+    for (String key : families.get(number % FAMILIES)) {
+      unread++;
+      invoke(
+          TransactionGenerator.read(key, ReadFrom.LEADER),
+          outcome -> unread -= outcome instanceof Outcome.Failed ? 0 : 1);
+    }
+  }
+
+  @Override
+  public int unserved() {
+    return unread;
+  }
+
+  @Override
+  public void deleteAll() {
+    for (String key : families.get(number % FAMILIES)) {
+      invoke(Drawn.of(new Transaction().delete(key)), _ -> {});
+    }
+  }
+
+  private void think() {
+    later(
+        1 + prng.below(2 * MEAN_THINK_NANOS),
+        CrossPartitionFeature.isEnabled(world) ? this::act : this::think);
+  }
+
+  private void act() {
+    if (number > 0 && prng.chance(1, 20)) {
+      core.loseNextAnswer();
+    }
+    if (deaths < MAX_DEATHS && prng.chance(1, 80)) {
+      deaths++;
+      later(1 + prng.below(MEAN_THINK_NANOS / 8), this::die);
+    }
+    int family = (int) prng.below(FAMILIES);
+    switch ((int) prng.below(16)) {
+      case 0, 1 -> useLock();
+      case 2 -> useLease();
+      case 3, 4 -> raceReads(families.get(family));
+      case 5 -> raceExpiry(families.getLast());
+      default -> invoke(generator.next(families.get(family), family > 0), _ -> think());
+    }
+  }
+
+  private void die() {
+    CoreDriver dead = core;
+    core = connect();
+    dead.close();
+  }
+
+  private void useLock() {
+    if (token == 0) {
+      invoke(
+          Drawn.of(new Transaction().takeTicket(lock, millisBelow(600))),
+          outcome -> {
+            token = outcome instanceof TransactionResult result ? result.get(0).version() : 0;
+            think();
+          });
+      return;
+    }
+    List<String> keys = families.getFirst();
+    Transaction fenced = new Transaction().ifPresent(keys.getFirst()).whileHolding(lock, token);
+    token = prng.chance(1, 2) ? 0 : token;
+    fenced.increment(keys.getLast(), 1).otherwise().delete(keys.getLast());
+    invoke(Drawn.of(fenced), _ -> think());
+  }
+
+  /** A transaction is refused while one of its keys has a lease. */
+  private void useLease() {
+    Transaction next =
+        prng.chance(1, 2)
+            ? new Transaction().grant(lease, millisBelow(300))
+            : new Transaction().get(families.getFirst().getFirst()).get(lease);
+    invoke(Drawn.of(next), _ -> think());
+  }
+
+  /** Reads two keys in turn during their transaction. No old value may follow a new one. */
+  private void raceReads(List<String> keys) {
+    Transaction both = new Transaction();
+    keys.subList(0, 2).forEach(key -> both.put(key.getBytes(UTF_8), generator.newValue()));
+    invoke(Drawn.of(both), _ -> {});
+    readInTurn(keys, 8);
+  }
+
+  private void readInTurn(List<String> keys, int left) {
+    String key = keys.get(left % 2);
+    Completion then =
+        outcome ->
+            later(
+                1,
+                left == 1 || outcome instanceof Outcome.Failed
+                    ? this::think
+                    : () -> readInTurn(keys, left - 1));
+    switch ((int) prng.below(4)) {
+      case 0 -> scan(key, then);
+      case 1 -> invoke(TransactionGenerator.read(key, ReadFrom.ANY_REPLICA), then);
+      default -> invoke(TransactionGenerator.read(key, ReadFrom.LEADER), then);
+    }
+  }
+
+  /** A page with the key counts as a read of that key. */
+  private void scan(String key, Completion then) {
+    int submission = journal.invoked(new Transaction().get(key));
+    submit(
+        core,
+        ClientRequest.scan(SpreadKeys.groupOf(placement, key), Scan.prefix(key)),
+        outcome -> {
+          journal.ended(
+              submission,
+              outcome instanceof Page page && !page.items().isEmpty()
+                  ? new Outcome.Value(page.items().getFirst().value())
+                  : new Outcome.Failed("CLOSED: no page with the key came"));
+          then.completed(outcome);
+        });
+  }
+
+  /** Compares and reads a key that may expire between PREPARE and COMMIT. */
+  private void raceExpiry(List<String> keys) {
+    String key = keys.getFirst();
+    Transaction bait =
+        new Transaction().put(key.getBytes(UTF_8), generator.newValue(), millisBelow(20));
+    Transaction bite = new Transaction().ifPresent(key).get(key).delete(keys.get(1));
+    invoke(Drawn.of(bait), _ -> later(1, () -> invoke(Drawn.of(bite), _ -> think())));
+  }
+
+  private Duration millisBelow(int bound) {
+    return Duration.ofMillis(1 + prng.below(bound));
+  }
+
+  private void invoke(Drawn drawn, Completion then) {
+    int submission = journal.invoked(drawn.meaning());
+    submit(
+        core,
+        drawn.request(),
+        outcome -> {
+          journal.ended(submission, outcome);
+          generator.saw(drawn.meaning(), outcome);
+          then.completed(outcome);
+        });
+  }
+}

@@ -1,0 +1,203 @@
+package io.apexkv.sim.feature.crosspartition;
+
+import io.apexkv.checker.transactions.Submission;
+import io.apexkv.client.core.Transaction;
+import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.MapChange;
+import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.sim.client.SimClient;
+import io.apexkv.sim.client.TransactionJournal;
+import io.apexkv.sim.feature.Feature;
+import io.apexkv.sim.feature.FeatureKind;
+import io.apexkv.sim.feature.RunContext;
+import io.apexkv.sim.marks.Mark;
+import io.apexkv.sim.marks.Needs;
+import io.apexkv.sim.plan.ExtraWorkload;
+import io.apexkv.sim.plan.Plan;
+import io.apexkv.sim.plan.SwarmOption;
+import io.apexkv.sim.world.AdministratorLink;
+import io.apexkv.sim.world.SimNode;
+import io.apexkv.sim.world.Subject;
+import io.apexkv.sim.world.Violation;
+import io.apexkv.sim.world.World;
+import io.apexkv.sim.world.WorldObserver;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * Tests transactions across partitions. A refounding may tear a transaction, so only {@code
+ * nothing-left} and {@code hot-keys} judge a run after it.
+ */
+public final class CrossPartitionFeature implements Feature, WorldObserver {
+
+  static final long TIMEOUT_NANOS = 20_000_000_000L;
+  static final long STEP_NANOS = 20_000_000;
+
+  private static final String NOTHING_LEFT = "nothing-left";
+  private static final String HOT_KEYS = "hot-keys";
+  private static final int CLIENTS = 3;
+  private static final int HOT_CLIENTS = 6;
+  private static final int HOT_SUCCESSES = 4;
+  private static final long HOT_NANOS = 10_000_000_000L;
+
+  public static final FeatureKind KIND =
+      new FeatureKind(
+              Needs.LEVEL_3
+                  .and(Needs.clients(ExtraWorkload.CROSS_PARTITION))
+                  .and(plan -> plan.cluster().groups() > 1),
+              CrossPartitionFeature::new,
+              "serializable",
+              Bank.NAME,
+              NOTHING_LEFT,
+              HOT_KEYS)
+          .drawing(SwarmOption.CROSS_PARTITION, CrossPartitionFeature::addTo);
+
+  private static final Mark THEN =
+      KIND.mark("cross-partition then", "the comparisons of a cross-partition transaction held");
+  private static final Mark ELSE =
+      KIND.mark("cross-partition else", "a cross-partition transaction ran its else branch");
+  private static final Mark ABORTED =
+      KIND.mark("cross-partition abort", "a guard or an operation failed in one of the partitions");
+  private static final Mark INHERITED =
+      KIND.mark(
+          "transaction inherited",
+          "a new leader found an intent, a receipt or a decision",
+          Needs.CHANGES);
+
+  private final RunContext context;
+  private final World world;
+  private final TransactionJournal journal;
+  private final Bank bank;
+  private boolean isResting;
+
+  private CrossPartitionFeature(RunContext context) {
+    this.context = context;
+    world = context.world();
+    journal = new TransactionJournal(world);
+    bank = new Bank(context);
+    for (int i = 0; i < CLIENTS; i++) {
+      context.add(new CrossPartitionClient(context, journal, i));
+    }
+    context.add(new BankClient(context, bank));
+    world.observe(this);
+  }
+
+  /** Adds the workload to a plan with several groups, and halves the rate of its plain clients. */
+  private static Plan addTo(Plan plan) {
+    List<ExtraWorkload> activities = new ArrayList<>(plan.workload().activities());
+    activities.add(ExtraWorkload.CROSS_PARTITION);
+    return plan.cluster().groups() == 1
+        ? plan
+        : plan.with(plan.cluster(), plan.workload().withActivities(activities).slower(2));
+  }
+
+  static boolean isEnabled(World world) {
+    return world.newestMap().policy().crossPartitionTransactions();
+  }
+
+  @Override
+  public void prepare() {
+    enable(new AdministratorLink(world));
+  }
+
+  private void enable(AdministratorLink link) {
+    if (isResting || isEnabled(world)) {
+      return;
+    }
+    if (world.newestMap().level() < ClusterLevel.THREE) {
+      world.after(STEP_NANOS, () -> enable(link));
+    } else {
+      link.change(new MapChange.EnableCrossPartitionTransactions(), _ -> enable(link));
+    }
+  }
+
+  @Override
+  public void traced(SimNode node, Trace event, long group, long first, long second) {
+    if (event == Trace.LEADER && records(node, (int) group) > 0) {
+      world.mark(INHERITED);
+    }
+  }
+
+  /** Transactions must end in a full memory too, so this check precedes the deletion of keys. */
+  @Override
+  public void steady() {
+    isResting = true;
+    context.await(TIMEOUT_NANOS, STEP_NANOS, this::leftover);
+  }
+
+  @Override
+  public void settle() {
+    if (isEnabled(world)) {
+      contend();
+    }
+    context.await(TIMEOUT_NANOS, STEP_NANOS, this::leftover);
+    bank.checkAtRest("in the end", world);
+  }
+
+  /** All clients continue until the slowest is done. A full store owes only reads. */
+  private void contend() {
+    boolean isFull = context.plan().cluster().hasFewChunks() || context.isSomeDiskFull();
+    List<HotKeyClient> clients = new ArrayList<>();
+    for (int i = 0; i < HOT_CLIENTS; i++) {
+      Transaction each = isFull ? bank.audit(i) : bank.transfer(i % 2, 1 - i % 2, 1L + i);
+      clients.add(new HotKeyClient(world, context.endpoint(i), each));
+    }
+    clients.forEach(HotKeyClient::start);
+    context.await(HOT_NANOS, STEP_NANOS, () -> starved(clients));
+    clients.forEach(HotKeyClient::stop);
+    context.await(
+        TIMEOUT_NANOS,
+        STEP_NANOS,
+        () ->
+            context.convergence().unanswered(clients.stream().mapToInt(SimClient::pending).sum()));
+    clients.forEach(HotKeyClient::close);
+  }
+
+  private static @Nullable Violation starved(List<HotKeyClient> clients) {
+    List<Integer> counts = clients.stream().map(HotKeyClient::successes).toList();
+    return Collections.min(counts) >= HOT_SUCCESSES
+        ? null
+        : new Violation(HOT_KEYS, "clients on the same keys finished " + counts + " transactions");
+  }
+
+  /** Looks only at leaders, because other checks compare the followers with them. */
+  private @Nullable Violation leftover() {
+    for (SimNode node : context.coreNodes()) {
+      for (int group = 1; group <= context.plan().cluster().groups(); group++) {
+        int count = records(node, group);
+        if (count > 0 && Objects.requireNonNull(node.subject()).replica(group).leads()) {
+          return new Violation(
+              NOTHING_LEFT,
+              "idle group " + group + " still has " + count + " intents, receipts or decisions");
+        }
+      }
+    }
+    return null;
+  }
+
+  private int records(SimNode node, int group) {
+    Subject subject = node.subject();
+    boolean isPartition = group >= 1 && group <= context.plan().cluster().groups();
+    return subject == null || !isPartition ? 0 : subject.txnRecords(group);
+  }
+
+  @Override
+  public void verify() {
+    for (Submission each : journal.submissions()) {
+      if (each.spansPartitions()) {
+        switch (each.ending()) {
+          case THEN_RAN -> world.mark(THEN);
+          case ELSE_RAN -> world.mark(ELSE);
+          case ABORTED -> world.mark(ABORTED);
+          case UNKNOWN -> {}
+        }
+      }
+    }
+    if (world.traced(Trace.REFOUNDED) == 0) {
+      context.checkTransactions(journal);
+    }
+  }
+}

@@ -1,0 +1,41 @@
+package io.apexkv.sim.feature.crosspartition;
+
+import io.apexkv.client.core.ClientRequest;
+import io.apexkv.client.core.Transaction;
+import io.apexkv.client.core.TransactionResult;
+import io.apexkv.sim.client.CoreDriver;
+import io.apexkv.sim.client.SimClient;
+import io.apexkv.sim.world.World;
+
+/** Repeats one transaction without a pause, and counts its successes. */
+final class HotKeyClient extends SimClient {
+
+  private final CoreDriver core;
+  private final Transaction transaction;
+  private int successes;
+
+  HotKeyClient(World world, int endpoint, Transaction transaction) {
+    super(world);
+    this.transaction = transaction;
+    core = CoreDriver.withoutSessions(world, endpoint);
+  }
+
+  @Override
+  public void start() {
+    submit(
+        core,
+        ClientRequest.transact(transaction),
+        outcome -> {
+          successes += outcome instanceof TransactionResult ? 1 : 0;
+          later(1, this::start);
+        });
+  }
+
+  int successes() {
+    return successes;
+  }
+
+  void close() {
+    core.close();
+  }
+}
