@@ -21,18 +21,22 @@ final class Log implements RuntimeHost.Traces {
         millis / 1000 + "." + Long.toString(1000 + millis % 1000).substring(1) + " " + line);
   }
 
+  private void say(long group, String line) {
+ say(line + " (group " + group + ")");
+}
+
   /** What the kernel reports of itself, without what may happen once a request. */
   @Override
   public void trace(Trace event, long group, long first, long second) {
     switch (event) {
       case RECOVERED -> say("recovered, boot " + first);
       case FOLLOWER ->
-          say("follower of " + (second == 0 ? "nobody yet" : "node " + second) + ", term " + first);
-      case PRE_CANDIDATE -> say("asks for pre-votes for term " + first);
-      case CANDIDATE -> say("candidate, term " + first);
-      case LEADER -> say("leader, term " + first + ", last index " + second);
-      case QUORUM_LOST -> say("heard no quorum, leads no more, term " + first);
-      case TRUNCATED -> say("cut the log from index " + first + ", last was " + second);
+          say(group, "follower of " + (second == 0 ? "nobody yet" : "node " + second) + ", term " + first);
+      case PRE_CANDIDATE -> say(group, "asks for pre-votes for term " + first);
+      case CANDIDATE -> say(group, "candidate, term " + first);
+      case LEADER -> say(group, "leader, term " + first + ", last index " + second);
+      case QUORUM_LOST -> say(group, "heard no quorum, leads no more, term " + first);
+      case TRUNCATED -> say(group, "cut the log from index " + first + ", last was " + second);
       case LOG_FULL -> say("the log is full: " + first + " of " + second + " bytes");
       default -> {}
     }

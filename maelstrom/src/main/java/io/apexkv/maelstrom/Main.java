@@ -47,6 +47,8 @@ public final class Main implements Callable<Integer> {
   private static final int WRONG_USE = 64;
   private static final int BUG = 70;
 
+  private static final int MAX_GROUPS = 16;
+
   private static final FileOutputStream STDOUT = new FileOutputStream(FileDescriptor.out);
 
   @Option(
@@ -57,6 +59,14 @@ public final class Main implements Callable<Integer> {
           "Raft election timeout, randomized up to twice this value. Use at least four"
               + " times Maelstrom's mean --latency, better ten times. Default: ${DEFAULT-VALUE}.")
   private int electionTimeoutMillis;
+
+  @Option(
+      names = "--groups",
+      paramLabel = "N",
+      defaultValue = "1",
+      description =
+          "Number of partitions, 1 to " + MAX_GROUPS + ". Transactions across partitions use two-phase commit. Default: ${DEFAULT-VALUE}.")
+  private int groups;
 
   @Option(
       names = "--directory",
@@ -102,7 +112,11 @@ public final class Main implements Callable<Integer> {
           spec.commandLine(),
           "--election-timeout is 30 to 60000 milliseconds, not " + electionTimeoutMillis);
     }
-    return run(new MaelstromOptions(electionTimeoutMillis, directory));
+    if (groups < 1 || groups > MAX_GROUPS) {
+      throw new ParameterException(
+          spec.commandLine(), "--groups is 1 to " + MAX_GROUPS + ", not " + groups);
+    }
+    return run(new MaelstromOptions(electionTimeoutMillis, groups, directory));
   }
 
   private static int run(MaelstromOptions settings) {

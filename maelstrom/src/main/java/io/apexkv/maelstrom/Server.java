@@ -55,6 +55,7 @@ final class Server extends DiskHost implements Closeable {
   private final DataDirectory directory;
   private final OrderedLinks peers;
   private final OpenRequests clients = new OpenRequests();
+  private final TransactionSetup setup;
   private final Clock clock;
   private final Log log;
   private boolean halted;
@@ -76,14 +77,15 @@ final class Server extends DiskHost implements Closeable {
         new ClusterId(0, names.size()),
         1 + names.indexOf(self),
         members,
-        1,
+        settings.groups(),
         new Timing(electionTimeoutNanos, electionTimeoutNanos / 10),
         LIMITS,
         new DirectMemory(CHUNK_BYTES, MEMORY_BYTES),
         DurabilityMode.DURABLE,
         "a temporary directory",
         false,
-        new Compatibility(0, false)); // nothing here needs the map, so group 0 does not begin
+        // One partition needs no map, so group 0 does not begin.
+ settings.groups() == 1 ? new Compatibility(0, false) : Compatibility.DEFAULT);
   }
 
   /**
@@ -95,7 +97,7 @@ final class Server extends DiskHost implements Closeable {
    */
   static Server boot(Config config, Path parent, Clock clock, long nowNanos, Log log, Runnable wake)
       throws IOException, StartRefused {
-    DataDirectory directory = TemporaryDirectory.open(parent, config.cluster(), config.node());
+    DataDirectory directory = TemporaryDirectory.open(parent, config.cluster(), config.node(), config.groups());
     AsyncDisk disk =
         new FileDisk(directory.path(), directory.mode(), new DiskCounters(), "disk", wake);
     log.say("node " + config.node() + " of " + config.members().size() + ", " + directory.path());
@@ -111,12 +113,14 @@ final class Server extends DiskHost implements Closeable {
     this.directory = directory;
     this.peers = new OrderedLinks(config, config.timing().electionTimeoutNanos() / 2, log);
     this.kernel = new Kernel(config, new SecureRandom().nextLong(), this, EngineFactory.MEMORY);
+    this.setup = new TransactionSetup(config, kernel, clients.newConnection());
   }
 
   /** Begins a batch. */
   void begin(long nowNanos) {
     kernel.time(nowNanos, clock.wallMillis());
     clients.goOn(kernel, nowNanos);
+    setup.tick(nowNanos);
   }
 
   /** Takes a message of another node. */
@@ -152,6 +156,10 @@ final class Server extends DiskHost implements Closeable {
       directory.close();
     }
   }
+
+  boolean isReady() {
+ return setup.isDone();
+}
 
   boolean isPeer(String name) {
     return peers.isPeer(name);

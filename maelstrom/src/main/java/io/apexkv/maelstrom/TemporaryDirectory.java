@@ -22,11 +22,11 @@ final class TemporaryDirectory {
   private TemporaryDirectory() {}
 
   /**
-   * Makes and opens a formatted directory of one Raft group.
+   * Makes and opens a formatted directory.
    *
    * @param parent where; those of dead nodes there are removed
    */
-  static DataDirectory open(Path parent, ClusterId cluster, int node)
+  static DataDirectory open(Path parent, ClusterId cluster, int node, int groups)
       throws IOException, StartRefused {
     Path all = parent.resolve("apexkv-maelstrom-" + System.getProperty("user.name"));
     Files.createDirectories(all);
@@ -37,7 +37,7 @@ final class TemporaryDirectory {
       turn.lock();
       removeDead(all);
       Path mine = all.resolve("node-" + ProcessHandle.current().pid());
-      DataDirectory.format(mine, cluster, node, 1);
+      DataDirectory.format(mine, cluster, node, groups);
       Runtime.getRuntime().addShutdownHook(new Thread(() -> remove(mine), "tidy"));
       return DataDirectory.open(mine, node, cluster);
     }

@@ -194,6 +194,20 @@ class DialogueTest {
   }
 
   @Test
+  void aTransactionSpansPartitions() throws Exception {
+    node.close();
+    node = MaelstromProcess.start(directory, this::said, this::logged, "--groups", "16");
+    initAndLead();
+    String appends = txn("[['append',1,7],['append',2,8],['append',3,9]]");
+    while ("11".equals(ask(appends).body().get("code"))) {
+      Thread.onSpinWait(); // a partition has no leader yet
+    }
+    expectCompleted(
+        "[['r',3,[9]],['r',2,[8]],['r',1,[7]]]", "[['r',3,null],['r',2,null],['r',1,null]]");
+    assertTrue(hasLogged("(group 16)"));
+  }
+
+  @Test
   void aTransactionThatIsRefusedChangesNothing() throws Exception {
     initAndLead();
     String half = "['append',2,'" + "v".repeat(40_000) + "']";
@@ -325,6 +339,11 @@ class DialogueTest {
       assertEquals(64, wrong.awaitExit());
     }
     assertTrue(hasLogged("--election-timeout is 30 to 60000 milliseconds, not 3"));
+    try (MaelstromProcess wrong =
+        MaelstromProcess.start(directory, answers::add, this::logged, "--groups", "0")) {
+      assertEquals(64, wrong.awaitExit());
+    }
+    assertTrue(hasLogged("--groups is 1 to 16, not 0"));
     assertTrue(answers.isEmpty(), answers::toString);
   }
 
