@@ -22,8 +22,8 @@ final class Log implements RuntimeHost.Traces {
   }
 
   private void say(long group, String line) {
- say(line + " (group " + group + ")");
-}
+    say(line + " (group " + group + ")");
+  }
 
   /** What the kernel reports of itself, without what may happen once a request. */
   @Override
@@ -31,7 +31,9 @@ final class Log implements RuntimeHost.Traces {
     switch (event) {
       case RECOVERED -> say("recovered, boot " + first);
       case FOLLOWER ->
-          say(group, "follower of " + (second == 0 ? "nobody yet" : "node " + second) + ", term " + first);
+          say(
+              group,
+              "follower of " + (second == 0 ? "nobody yet" : "node " + second) + ", term " + first);
       case PRE_CANDIDATE -> say(group, "asks for pre-votes for term " + first);
       case CANDIDATE -> say(group, "candidate, term " + first);
       case LEADER -> say(group, "leader, term " + first + ", last index " + second);

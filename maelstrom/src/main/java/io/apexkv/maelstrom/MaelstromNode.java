@@ -139,7 +139,10 @@ final class MaelstromNode {
     } else if (server == null) {
       fail(message, ErrorCode.TEMPORARILY_UNAVAILABLE, "no init message has come yet");
     } else if (!server.isReady()) {
-      fail(message, ErrorCode.TEMPORARILY_UNAVAILABLE, "cross-partition transactions are not enabled yet");
+      fail(
+          message,
+          ErrorCode.TEMPORARILY_UNAVAILABLE,
+          "cross-partition transactions are not enabled yet");
     } else {
       server.fromClient(message, now);
     }

@@ -14,5 +14,6 @@ record MaelstromOptions(int electionTimeoutMillis, int groups, Path directory) {
   static final int ELECTION_TIMEOUT_MILLIS = 500;
 
   static final MaelstromOptions DEFAULT =
-      new MaelstromOptions(ELECTION_TIMEOUT_MILLIS, 1, Path.of(System.getProperty("java.io.tmpdir")));
+      new MaelstromOptions(
+          ELECTION_TIMEOUT_MILLIS, 1, Path.of(System.getProperty("java.io.tmpdir")));
 }

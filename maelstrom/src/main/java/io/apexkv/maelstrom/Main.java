@@ -65,7 +65,9 @@ public final class Main implements Callable<Integer> {
       paramLabel = "N",
       defaultValue = "1",
       description =
-          "Number of partitions, 1 to " + MAX_GROUPS + ". Transactions across partitions use two-phase commit. Default: ${DEFAULT-VALUE}.")
+          "Number of partitions, 1 to "
+              + MAX_GROUPS
+              + ". Transactions across partitions use two-phase commit. Default: ${DEFAULT-VALUE}.")
   private int groups;
 
   @Option(

@@ -85,7 +85,7 @@ final class Server extends DiskHost implements Closeable {
         "a temporary directory",
         false,
         // One partition needs no map, so group 0 does not begin.
- settings.groups() == 1 ? new Compatibility(0, false) : Compatibility.DEFAULT);
+        settings.groups() == 1 ? new Compatibility(0, false) : Compatibility.DEFAULT);
   }
 
   /**
@@ -97,7 +97,8 @@ final class Server extends DiskHost implements Closeable {
    */
   static Server boot(Config config, Path parent, Clock clock, long nowNanos, Log log, Runnable wake)
       throws IOException, StartRefused {
-    DataDirectory directory = TemporaryDirectory.open(parent, config.cluster(), config.node(), config.groups());
+    DataDirectory directory =
+        TemporaryDirectory.open(parent, config.cluster(), config.node(), config.groups());
     AsyncDisk disk =
         new FileDisk(directory.path(), directory.mode(), new DiskCounters(), "disk", wake);
     log.say("node " + config.node() + " of " + config.members().size() + ", " + directory.path());
@@ -158,8 +159,8 @@ final class Server extends DiskHost implements Closeable {
   }
 
   boolean isReady() {
- return setup.isDone();
-}
+    return setup.isDone();
+  }
 
   boolean isPeer(String name) {
     return peers.isPeer(name);

@@ -114,7 +114,7 @@ final class BenchmarkCluster implements AutoCloseable {
     };
   }
 
-  private ApexTarget target() {
+  ApexTarget target() {
     return ApexTarget.await(cluster.addresses(), null, LoadProtocol.BINARY, null);
   }
 

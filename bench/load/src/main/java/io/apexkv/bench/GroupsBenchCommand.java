@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** {@code apex bench groups}: measures the overhead of many Raft groups. */
 @Command(
@@ -16,8 +17,20 @@ import picocli.CommandLine.Command;
     footer = {"  ./apex bench groups", "  ./apex bench groups --rounds 5 --json"})
 final class GroupsBenchCommand extends FigureCommand {
 
+  @Option(
+      names = "--transactions",
+      description =
+          "Measure cross-partition transactions instead: their throughput against single-partition"
+              + " transactions, and fairness on two hot keys. Failures on the hot keys are counted,"
+              + " and do not change the exit code.")
+  private boolean transactions;
+
   @Override
   void measure(Path dataDir, Consumer<String> progress) throws IOException, InterruptedException {
+    if (transactions) {
+      figures.addAll(CrossPartitionBenchmark.measure(dataDir, rounds, progress));
+      return;
+    }
     MultiRaftBenchmark groups = new MultiRaftBenchmark(dataDir, rounds, progress);
     try (BenchmarkCluster one = groups.warm(1)) {
       try (BenchmarkCluster many = groups.warm(16)) {

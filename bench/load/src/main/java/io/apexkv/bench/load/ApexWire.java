@@ -161,11 +161,16 @@ public final class ApexWire implements Wire {
       return;
     }
     for (long i = 0; i < keysOfWrite; i++) {
-      long each = (key + i * keys / keysOfWrite) % keys;
+      long each = transactionKey(key, i, keysOfWrite, keys);
       out.putInt(Load.KEY_BYTES).putLong(each);
       out.put((byte) Clauses.THEN).put((byte) ClauseKind.PUT.code()).putLong(0);
       out.putInt(valueBytes).putLong(each).put(filler);
     }
+  }
+
+  /** The key at {@code index} of the transaction that begins with {@code first}. */
+  public static long transactionKey(long first, long index, int keysOfWrite, int keys) {
+    return (first + index * keys / keysOfWrite) % keys;
   }
 
   @Override

@@ -1,0 +1,68 @@
+package io.apexkv.bench;
+
+import io.apexkv.admin.MapClient;
+import io.apexkv.bench.load.Load;
+import io.apexkv.bench.load.Target;
+import io.apexkv.kernel.map.MapChange;
+import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.Placement;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Measures the throughput and fairness of two-phase commit, in alternating rounds. */
+final class CrossPartitionBenchmark {
+
+  private static final int NODES = 3;
+  private static final Placement PLACEMENT = Placement.dealt(NODES);
+  private static final long MEMORY_BYTES = 1L << 30;
+  private static final Load WARM_UP = Preset.PUT_32.during(0, 15);
+  private static final Load ROUND = Preset.PUT_32.during(1, 3);
+
+  private CrossPartitionBenchmark() {}
+
+  static List<Figure> measure(Path dataDir, int rounds, Consumer<String> progress)
+      throws IOException {
+    try (BenchmarkCluster cluster =
+            new BenchmarkCluster(dataDir, NODES, PLACEMENT.partitions(), MEMORY_BYTES, progress);
+        HotKeyClients hot = new HotKeyClients(cluster.nodes().addresses(), PLACEMENT)) {
+      enableTransactions(cluster.nodes().addresses());
+      cluster.fill(ROUND);
+      rate(cluster, WARM_UP, true);
+      rate(cluster, WARM_UP, false);
+      double[] within = new double[rounds];
+      double[] across = new double[rounds];
+      for (int round = 0; round < rounds; round++) {
+        within[round] = rate(cluster, ROUND, false);
+        across[round] = rate(cluster, ROUND, true);
+        hot.run(ROUND, progress);
+      }
+      List<Figure> figures = new ArrayList<>();
+      figures.add(
+          new Figure.Pair(Figure.Pair.median(across), Figure.Pair.median(within))
+              .atLeast(0.2, "two partitions", "one partition", "/s"));
+      figures.addAll(hot.figures());
+      return figures;
+    }
+  }
+
+  private static void enableTransactions(List<String> addresses) {
+    for (String address : addresses) {
+      MapClient node = new MapClient(List.of(address), Duration.ofMinutes(1));
+      node.await("reach level 3", map -> map.level() >= ClusterLevel.THREE);
+      node.change(new MapChange.EnableCrossPartitionTransactions());
+      node.await("enable transactions", map -> map.policy().crossPartitionTransactions());
+    }
+  }
+
+  private static double rate(BenchmarkCluster cluster, Load load, boolean spansPartitions)
+      throws IOException {
+    Target pairs =
+        new KeyPairTarget(cluster.target().routed(load), PLACEMENT, load.keys(), spansPartitions);
+    String name = spansPartitions ? "two partitions" : "one partition";
+    return cluster.measure(name, load, pairs).perSecond();
+  }
+}
