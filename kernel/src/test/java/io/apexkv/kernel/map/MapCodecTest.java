@@ -104,7 +104,7 @@ class MapCodecTest {
     assertEquals(
         ClusterMap.ofFounders(List.of(new Member(1, "a:1")), 0),
         mapOf(
-            "01 01 ffff03 0603e0a7120077 0d 0c0103613a3100960100000077 0a 09000205010002050177 00"
+            "01 01 ffff03 0703e0a712000077 0d 0c0103613a3100960100000077 0a 09000205010002050177 00"
                 + " 0100 0400000077 03000077 0177"));
     assertNull(MapCodec.decodeChange(ByteBuffer.wrap(new byte[] {2, 4, 0}), 0, 3));
   }
