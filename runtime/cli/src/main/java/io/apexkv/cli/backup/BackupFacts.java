@@ -87,10 +87,15 @@ public final class BackupFacts {
 
   /** Such as {@code 3 keys in 1 group (240 B, checksum 1c291ca3)}. */
   static String summary(BackupFile backup) throws IOException {
+    return summary(backup, keys(backup), backup.header().groups());
+  }
+
+  /** The summary with the counts of a restored cluster. */
+  static String summary(BackupFile backup, long keys, int groups) {
     return "%s in %s (%s, checksum %s)"
         .formatted(
-            Amounts.count(keys(backup), "key"),
-            Amounts.count(backup.header().groups(), "group"),
+            Amounts.count(keys, "key"),
+            Amounts.count(groups, "group"),
             Amounts.bytes(backup.bytes()),
             backup.checksum());
   }

@@ -16,12 +16,15 @@ import io.apexkv.console.text.Facts;
 import io.apexkv.console.text.Paragraph;
 import io.apexkv.console.text.ProgressLine;
 import io.apexkv.console.text.Screen;
+import io.apexkv.console.text.ValueText;
 import io.apexkv.kernel.ClusterId;
+import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Principal;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.server.backup.BackupFile;
+import io.apexkv.server.backup.PartitionSplit;
 import io.apexkv.server.backup.Restore;
 import io.apexkv.server.backup.SavedKeyspace;
 import io.apexkv.server.migration.Migration;
@@ -30,6 +33,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongConsumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -41,7 +45,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Restores a backup into a new cluster.",
       "The cluster gets a new id, and the groups and quorum keyspaces of the backup."
-          + " No data is overwritten.",
+          + " With --groups it gets more groups. No data is overwritten.",
       "",
       "With FILE alone it creates a local cluster, which 'apex up' starts. With"
           + " --cluster, --id and DATA it creates the data directory of one node, in place of"
@@ -51,6 +55,7 @@ import picocli.CommandLine.Parameters;
     exitCodeList = {ExitCodes.OK_TEXT, ExitCodes.FAILED_TEXT, ExitCodes.WRONG_USE_TEXT},
     footer = {
       "  ./apex restore monday.backup && ./apex up",
+      "  ./apex restore monday.backup --groups 16 --dir larger",
       "  ./apex restore monday.backup --cluster 5eed2 --id 1 /var/lib/apexkv/node1"
     })
 public final class RestoreCommand extends ApexCommand {
@@ -76,6 +81,14 @@ public final class RestoreCommand extends ApexCommand {
 
   @Option(names = "--id", paramLabel = "N", description = "The node's id, 1 to 65535.")
   private @Nullable Integer node;
+
+  @Option(
+      names = "--groups",
+      paramLabel = "G",
+      description =
+          "Raft groups (partitions) of the new cluster: a multiple of the backup's number, up to"
+              + " 1024. The same for all nodes. Default: unchanged.")
+  private @Nullable Integer groups;
 
   @Option(
       names = "--nodes",
@@ -105,8 +118,14 @@ public final class RestoreCommand extends ApexCommand {
 
   private long doneBytes;
 
+  /** Null if the number of groups is unchanged. */
+  private @Nullable PartitionSplit split;
+
   @Override
   public Integer call() throws IOException, StartRefused {
+    if (groups != null) {
+      OptionRange.require("--groups", groups, 1, Config.MAX_GROUPS);
+    }
     Screen screen = Screen.of(spec);
     List<String> report;
     boolean needsOldClients;
@@ -123,9 +142,10 @@ public final class RestoreCommand extends ApexCommand {
     return ExitCodes.OK;
   }
 
-  private List<String> restoreCluster(BackupFile backup, ProgressLine progress) throws IOException {
+  private List<String> restoreCluster(BackupFile backup, ProgressLine progress)
+      throws IOException, StartRefused {
     ClusterFiles files = dir.files();
-    LocalCluster local = NewCluster.plan(nodes, ports, backup.header().groups());
+    LocalCluster local = NewCluster.plan(nodes, ports, groups(backup));
     if (Migration.wrote(backup)) {
       local = local.withOldClients();
     }
@@ -169,7 +189,9 @@ public final class RestoreCommand extends ApexCommand {
     String checksum = backup.checksum();
     ClusterId given = ClusterId.parse(checksum + cluster.toString().substring(checksum.length()));
     // Older programs restore to other log indexes. Their nodes must not pass for ours either.
-    ClusterId id = new ClusterId(given.high() ^ 1L << 28, given.low());
+    // Nor must nodes that were restored with another number of groups.
+    long splitBits = isSplit(backup) ? (long) groups(backup) << 16 : 0;
+    ClusterId id = new ClusterId(given.high() ^ 1L << 28 ^ splitBits, given.low());
     restore(backup, 1, progress).into(data, id, node);
     return json
         ? List.of(facts(backup, id.toString(), data).add("node", node).json())
@@ -177,7 +199,17 @@ public final class RestoreCommand extends ApexCommand {
             backup,
             data,
             "It is for node " + node + " of cluster " + id + ".",
-            "Restore all other nodes from the same file: the id begins with its checksum.");
+            isSplit(backup)
+                ? "Restore all other nodes from the same file, with --groups " + groups + "."
+                : "Restore all other nodes from the same file: the id begins with its checksum.");
+  }
+
+  private int groups(BackupFile backup) {
+    return groups == null ? backup.header().groups() : groups;
+  }
+
+  private boolean isSplit(BackupFile backup) {
+    return groups(backup) != backup.header().groups();
   }
 
   /** The quorum keyspaces as the new cluster gets them. */
@@ -206,25 +238,41 @@ public final class RestoreCommand extends ApexCommand {
     }
   }
 
-  private Restore restore(BackupFile backup, int directories, ProgressLine progress) {
-    long allBytes = directories * backup.bytes();
-    return new Restore(
-        backup,
-        keyspaces(backup).stream().map(SavedKeyspace::settings).toList(),
+  private Restore restore(BackupFile backup, int directories, ProgressLine progress)
+      throws IOException, StartRefused {
+    long allBytes = (isSplit(backup) ? directories + 1L : directories) * backup.bytes();
+    LongConsumer onRead =
         bytes -> {
           doneBytes += bytes;
           progress.showBar(
               doneBytes, allBytes, Amounts.bytes(doneBytes) + " of " + Amounts.bytes(allBytes));
-        });
+        };
+    if (isSplit(backup)) {
+      split = PartitionSplit.plan(backup, groups(backup), ValueText::excerpt, onRead);
+    }
+    return new Restore(
+        backup, keyspaces(backup).stream().map(SavedKeyspace::settings).toList(), split, onRead);
+  }
+
+  /** A split drops hidden keys, which the backup's count includes. */
+  private long keys(BackupFile backup) throws IOException {
+    return split == null ? BackupFacts.keys(backup) : split.items() - backup.historyItems();
   }
 
   private List<String> report(BackupFile backup, Path directory, String... lastLines)
       throws IOException {
     List<String> lines = new ArrayList<>();
-    lines.add("restored " + BackupFacts.summary(backup) + " to " + ClusterFiles.shown(directory));
+    String summary = BackupFacts.summary(backup, keys(backup), groups(backup));
+    lines.add("restored " + summary + " to " + ClusterFiles.shown(directory));
     BackupFacts.historyLine(backup).ifPresent(lines::add);
     lines.addAll(BackupFacts.keyspaceLines(keyspaces(backup)));
     BackupFacts.userLine(backup).ifPresent(lines::add);
+    if (isSplit(backup)) {
+      lines.add(
+          "The backup had "
+              + Amounts.count(backup.header().groups(), "group")
+              + ". Keys without a common hash tag may be separated.");
+    }
     lines.addAll(List.of(lastLines));
     if (data != null && leastNodes(backup) > 1) {
       lines.add("Its keyspaces need at least " + leastNodes(backup) + " nodes in --peers.");
@@ -236,8 +284,8 @@ public final class RestoreCommand extends ApexCommand {
     return new Facts()
         .add("cluster", newCluster)
         .add("directory", directory)
-        .add("keys", BackupFacts.keys(backup))
-        .add("groups", backup.header().groups())
+        .add("keys", keys(backup))
+        .add("groups", groups(backup))
         .add("checksum", backup.checksum())
         .add("keyspaces", BackupFacts.keyspaces(keyspaces(backup)))
         .add("historyRecords", backup.historyItems());

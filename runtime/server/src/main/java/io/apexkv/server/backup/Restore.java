@@ -2,26 +2,22 @@ package io.apexkv.server.backup;
 
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.Config;
-import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.replica.RestoredKeyspaces;
 import io.apexkv.kernel.replica.UserService;
-import io.apexkv.kernel.store.snapshot.SnapshotFiles;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.wal.Sectors;
 import io.apexkv.kernel.store.wal.Superblock;
-import io.apexkv.server.disk.FileNames;
-import io.apexkv.server.disk.FileWrites;
 import io.apexkv.server.node.DataDirectory;
 import io.apexkv.server.node.StartRefused;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.LongConsumer;
 
@@ -33,10 +29,13 @@ import java.util.function.LongConsumer;
  */
 public final class Restore {
 
-  /** Of boot 0: below that of every snapshot that the node will write. */
-  private static final long SEQUENCE = 1;
+  /** The write buffers of all files that are open together, and the limit for one file. */
+  private static final int TOTAL_BUFFER_BYTES = 16 << 20;
+
+  private static final int MAX_BUFFER_BYTES = 1 << 20;
 
   private final BackupFile backup;
+  private final @Nullable PartitionSplit split;
   private final LongConsumer progress;
 
   /** Those of group 0: the settings of the quorum keyspaces, and the users, if there are any. */
@@ -46,12 +45,21 @@ public final class Restore {
    * @param progress hears the size of each piece that was copied
    */
   public Restore(BackupFile backup, LongConsumer progress) {
-    this(backup, backup.keyspaces().stream().map(SavedKeyspace::settings).toList(), progress);
+    this(backup, backup.keyspaces().stream().map(SavedKeyspace::settings).toList(), null, progress);
   }
 
-  /** The same with other settings for the backup's quorum keyspaces, in their order. */
-  public Restore(BackupFile backup, List<KeyspaceSettings> settings, LongConsumer progress) {
+  /**
+   * The same with other settings for the backup's quorum keyspaces, in their order.
+   *
+   * @param split null to keep the backup's partitions
+   */
+  public Restore(
+      BackupFile backup,
+      List<KeyspaceSettings> settings,
+      @Nullable PartitionSplit split,
+      LongConsumer progress) {
     this.backup = backup;
+    this.split = split;
     this.progress = progress;
     if (!settings.isEmpty()) {
       items.add(RestoredKeyspaces.item(settings, SnapshotHeaderBuilder.FIRST));
@@ -61,16 +69,24 @@ public final class Restore {
         .ifPresent(users -> items.add(UserService.item(users, SnapshotHeaderBuilder.FIRST)));
   }
 
-  /** Those of the new directories, ascending. */
-  private List<SnapshotHeader> snapshots() {
+  /** The backup's snapshots, and that of group 0 if it has items. */
+  private List<SnapshotHeader> sources() {
     List<SnapshotHeader> snapshots = new ArrayList<>(backup.allSnapshots());
-    snapshots.replaceAll(saved -> Config.isPartition(saved.group()) ? saved.restored() : saved);
     if (!items.isEmpty()) {
       SnapshotHeaderBuilder sums = new SnapshotHeaderBuilder();
       items.forEach(sums::add);
       snapshots.addFirst(sums.header(ClusterMap.GROUP, backup.header().began()));
     }
     return snapshots;
+  }
+
+  /** The snapshots that a new directory gets from one source. */
+  private List<SnapshotHeader> targets(SnapshotHeader source) {
+    if (!Config.isPartition(source.group())) {
+      return List.of(source);
+    }
+    List<SnapshotHeader> partitions = split == null ? List.of(source) : split.children(source);
+    return partitions.stream().map(SnapshotHeader::restored).toList();
   }
 
   /**
@@ -88,8 +104,13 @@ public final class Restore {
           "Give --cluster an id that no cluster has had, and restore all nodes with it.");
     }
     // Terms never go down in a log, so elections go on from the term of the snapshot.
-    List<Superblock.HardState> terms = snapshots().stream().map(this::hardState).toList();
-    Superblock first = Superblock.restored(cluster, node, backup.header().groups(), terms);
+    List<Superblock.HardState> terms = new ArrayList<>();
+    for (SnapshotHeader source : sources()) {
+      targets(source).forEach(target -> terms.add(hardState(target.group(), source)));
+    }
+    terms.sort(Comparator.comparingLong(Superblock.HardState::group));
+    int groups = split == null ? backup.header().groups() : split.groups();
+    Superblock first = Superblock.restored(cluster, node, groups, terms);
     DataDirectory.format(
         directory,
         backup.users().isPresent() ? first.withRestoredUsers() : first,
@@ -97,71 +118,64 @@ public final class Restore {
   }
 
   /** A partition's clock makes the time since the backup its downtime. */
-  private Superblock.HardState hardState(SnapshotHeader snapshot) {
-    Superblock.HardState row = new Superblock.HardState(snapshot.group(), snapshot.term(), 0);
-    return Config.isPartition(snapshot.group()) && snapshot.logTimeMillis() > 0
-        ? row.withClock(snapshot.logTimeMillis() - backup.savedAtMillis(snapshot))
+  private Superblock.HardState hardState(long group, SnapshotHeader source) {
+    Superblock.HardState row = new Superblock.HardState(group, source.term(), 0);
+    return Config.isPartition(group) && source.logTimeMillis() > 0
+        ? row.withClock(source.logTimeMillis() - backup.savedAtMillis(source))
         : row;
   }
 
   private void writeAll(Path directory, Sectors sectors) throws IOException, StartRefused {
-    List<Path> made = new ArrayList<>();
+    List<Path> created = new ArrayList<>();
     try {
-      for (SnapshotHeader snapshot : snapshots()) {
-        FileId file = SnapshotFiles.file(snapshot.group(), 0);
-        Path path = directory.resolve(FileNames.of(file));
-        try (FileChannel channel =
-            FileChannel.open(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-          made.add(path);
-          write(snapshot, new StampedFile(file, channel, sectors));
-        }
+      for (SnapshotHeader source : sources()) {
+        writeTargets(source, directory, sectors, created);
       }
     } catch (IOException | StartRefused failed) {
-      for (Path path : made) {
+      for (Path path : created) {
         Files.delete(path);
       }
       throw failed;
     }
   }
 
-  private void write(SnapshotHeader snapshot, StampedFile file) throws IOException, StartRefused {
-    ByteBuffer header = ByteBuffer.allocate(Sectors.PAYLOAD_BYTES);
-    snapshot.fetched().encodeSector(header, 0);
-    file.append(header);
-    if (snapshot.group() == ClusterMap.GROUP) {
-      ByteBuffer all = ByteBuffer.allocate((int) snapshot.payloadBytes());
-      items.forEach(item -> all.put(item.duplicate()));
-      file.append(all.flip());
-    } else {
-      backup.readPayload(
-          snapshot,
-          piece -> {
-            file.append(piece);
-            progress.accept(piece.limit());
-          });
+  private void writeTargets(
+      SnapshotHeader source, Path directory, Sectors sectors, List<Path> created)
+      throws IOException, StartRefused {
+    List<SnapshotHeader> targets = targets(source);
+    int bufferBytes = Math.min(MAX_BUFFER_BYTES, TOTAL_BUFFER_BYTES / targets.size());
+    List<RestoredSnapshotFile> files = new ArrayList<>();
+    try {
+      for (SnapshotHeader target : targets) {
+        files.add(new RestoredSnapshotFile(directory, target, sectors, bufferBytes));
+        created.add(files.getLast().path());
+      }
+      copy(source, files);
+      for (RestoredSnapshotFile file : files) {
+        file.finish();
+      }
+    } finally {
+      for (RestoredSnapshotFile file : files) {
+        file.close();
+      }
     }
-    file.end(SnapshotFiles.newFileBytes(snapshot.payloadBytes()));
   }
 
-  private record StampedFile(FileId file, FileChannel channel, Sectors sectors) {
-
-    /** Writes payload as whole blocks. */
-    void append(ByteBuffer payload) throws IOException {
-      long offset = channel.position();
-      ByteBuffer blocks = ByteBuffer.allocate(Sectors.sectoredBytes(payload.limit()));
-      Sectors.spread(payload, 0, payload.limit(), blocks, 0, 0);
-      int firstNumber = (int) (offset / Sectors.SECTOR_BYTES);
-      sectors.stamp(file, offset, blocks, 0, blocks.capacity(), SEQUENCE, firstNumber);
-      FileWrites.write(channel, blocks);
-    }
-
-    /** Writes zeros up to the size, because the node relies on that space; then syncs. */
-    void end(long fileBytes) throws IOException {
-      while (channel.position() < fileBytes) {
-        long zeros = Math.min(BackupFile.PIECE_BYTES, fileBytes - channel.position());
-        FileWrites.write(channel, ByteBuffer.allocate((int) zeros));
+  private void copy(SnapshotHeader source, List<RestoredSnapshotFile> files)
+      throws IOException, StartRefused {
+    if (source.group() == ClusterMap.GROUP) {
+      for (ByteBuffer item : items) {
+        files.getFirst().append(item);
       }
-      channel.force(true);
+    } else if (split != null && Config.isPartition(source.group())) {
+      split.route(source, progress, (child, item) -> files.get(child).append(item));
+    } else {
+      backup.readPayload(
+          source,
+          piece -> {
+            files.getFirst().append(piece);
+            progress.accept(piece.limit());
+          });
     }
   }
 }

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Timeout.ThreadMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * What a release has stored opens by the documented commands, and every key, version, expiry, lease
@@ -59,6 +60,8 @@ class ReleasedDataTest {
 
   /** Then downtime counts for expiry, and backups and exports have a keyspace with three copies. */
   private boolean isLevelTwo;
+
+  private String restoreCommand = "restore";
 
   static List<String> archives() throws IOException {
     List<String> names = ReleasedArchive.names();
@@ -113,6 +116,14 @@ class ReleasedDataTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"255c56e3/backup", "7ab97695/backup-3"})
+  void everythingIsThereInSixteenGroups(String archive) throws IOException {
+    restoreCommand = "restore --groups 16";
+    everythingIsThere(archive);
+    assertEquals(16, LocalCluster.read(new ClusterFiles(local())).groups());
+  }
+
   private void requireAnswers() throws IOException {
     for (String line : Files.readAllLines(directory.resolve("answers.tsv"))) {
       String[] row = line.split("\t", -1);
@@ -149,7 +160,7 @@ class ReleasedDataTest {
       ApexRun.on(local(), "up", "--ports", ports.toString(), "--timeout", "240").ended(0);
       ApexRun.on(local(), "import", directory.resolve("export").toString()).ended(0);
     } else {
-      ApexRun.on(local(), "restore", backup, "--ports", ports.toString()).ended(0);
+      ApexRun.on(local(), restoreCommand, backup, "--ports", ports.toString()).ended(0);
     }
     ApexRun.on(local(), "up", "--timeout", "240").ended(0);
     return ports.ports().stream().map(port -> LocalCluster.HOST + ":" + port).toList();

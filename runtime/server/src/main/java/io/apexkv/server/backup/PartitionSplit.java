@@ -1,0 +1,166 @@
+package io.apexkv.server.backup;
+
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.store.Items;
+import io.apexkv.kernel.store.snapshot.SnapshotHeader;
+import io.apexkv.kernel.wire.HiddenKeys;
+import io.apexkv.kernel.wire.Placement;
+import io.apexkv.kernel.wire.RevisionKeys;
+import io.apexkv.server.node.StartRefused;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import java.util.stream.Stream;
+
+/**
+ * The plan for restoring a backup into more partitions. It depends only on the file and the new
+ * count, so all nodes compute identical snapshots.
+ *
+ * <p>The new count is a multiple of the old one, so each new group (a <i>child</i>) gets all its
+ * keys from one old group (its <i>parent</i>). A child inherits the parent's version, term and log
+ * time, so items are copied unchanged. Sessions and hidden keys are dropped, because they belong to
+ * a group and not to a key. So is a pending TTL reset: the first leader resets all TTLs anyway.
+ */
+public final class PartitionSplit {
+
+  /** Receives an item with the position of its new group in {@link #children}. */
+  interface Router {
+    void route(int child, ByteBuffer item) throws IOException;
+  }
+
+  private final BackupFile backup;
+  private final int oldGroups;
+  private final Placement placement;
+
+  /** The new snapshots of each parent, in the parents' order. */
+  private final List<List<SnapshotHeader>> children = new ArrayList<>();
+
+  private PartitionSplit(BackupFile backup, int groups) {
+    this.backup = backup;
+    oldGroups = backup.header().groups();
+    placement = Placement.dealt(groups);
+  }
+
+  /**
+   * Reads and verifies the whole backup, and writes nothing.
+   *
+   * @param groups 1 to {@link Config#MAX_GROUPS}
+   * @param quote formats a key for an error message
+   * @param progress receives the size of each piece of the first pass over the file
+   * @throws StartRefused if the count is no multiple of the old one, the backup is corrupt, or a
+   *     lease would be divided
+   */
+  public static PartitionSplit plan(
+      BackupFile backup, int groups, Function<byte[], String> quote, LongConsumer progress)
+      throws IOException, StartRefused {
+    return plan(backup, groups, quote, progress, DividedLeaseCheck.KEYS_PER_PASS);
+  }
+
+  static PartitionSplit plan(
+      BackupFile backup,
+      int groups,
+      Function<byte[], String> quote,
+      LongConsumer progress,
+      int leasedKeysPerPass)
+      throws IOException, StartRefused {
+    requireMultiple(backup.header().groups(), groups);
+    PartitionSplit split = new PartitionSplit(backup, groups);
+    DividedLeaseCheck leases = new DividedLeaseCheck(split, leasedKeysPerPass);
+    for (SnapshotHeader saved : backup.allSnapshots()) {
+      if (Config.isPartition(saved.group())) {
+        leases.check(saved, split.planChildren(saved, progress));
+      } else {
+        backup.readPayload(saved, piece -> progress.accept(piece.limit()));
+      }
+    }
+    leases.requireNone(quote);
+    return split;
+  }
+
+  private static void requireMultiple(int oldGroups, int groups) throws StartRefused {
+    if (groups % oldGroups != 0) {
+      int nearest = Math.min(Math.ceilDiv(groups, oldGroups), Config.MAX_GROUPS / oldGroups);
+      throw new StartRefused(
+          "--groups is %d, expected a multiple of the backup's %d groups."
+              .formatted(groups, oldGroups),
+          "Give a multiple, such as "
+              + nearest * oldGroups
+              + ". For any other number, use 'apex export' and 'apex import', which keep neither"
+              + " versions nor leases.");
+    }
+  }
+
+  /** Computes the children's headers, and returns the number of keys in live leases. */
+  private long planChildren(SnapshotHeader parent, LongConsumer progress)
+      throws IOException, StartRefused {
+    List<SnapshotHeaderBuilder> builders =
+        Stream.generate(SnapshotHeaderBuilder::new).limit(groups() / oldGroups).toList();
+    long[] leasedKeys = {0};
+    route(
+        parent,
+        progress,
+        (child, item) -> {
+          builders.get(child).add(item);
+          leasedKeys[0] += DividedLeaseCheck.isInLiveLease(parent, item) ? 1 : 0;
+        });
+    List<SnapshotHeader> headers = new ArrayList<>();
+    for (SnapshotHeaderBuilder builder : builders) {
+      long group = parent.group() + (long) headers.size() * oldGroups;
+      headers.add(builder.header(group, parent.version(), parent.term(), parent.logTimeMillis()));
+    }
+    children.add(List.copyOf(headers));
+    return leasedKeys[0];
+  }
+
+  /** The number of groups of the new cluster. */
+  public int groups() {
+    return placement.partitions();
+  }
+
+  /** The number of items in all new groups, including those of history keyspaces. */
+  public long items() {
+    return children.stream().flatMap(List::stream).mapToLong(SnapshotHeader::items).sum();
+  }
+
+  /** The snapshots that replace a partition of the backup, ascending by group. */
+  List<SnapshotHeader> children(SnapshotHeader parent) {
+    return children.get((int) parent.group() - 1);
+  }
+
+  /** Reads a partition of the backup, and routes each item that is kept. */
+  void route(SnapshotHeader parent, LongConsumer progress, Router router)
+      throws IOException, StartRefused {
+    long[] misplaced = {0};
+    BackupItemReader.read(
+        backup,
+        parent,
+        progress,
+        item -> {
+          if (HiddenKeys.isHidden(item, Items.HEADER_BYTES, Items.keyLength(item, 0))) {
+            return;
+          }
+          long distance = groupOf(item) - parent.group();
+          if (distance % oldGroups == 0) {
+            router.route((int) (distance / oldGroups), item);
+          } else {
+            misplaced[0]++;
+          }
+        });
+    if (misplaced[0] > 0) {
+      throw new StartRefused(
+          "group %d of the backup has keys that belong to another group (%d in all)."
+              .formatted(parent.group(), misplaced[0]),
+          "Restore it without --groups, and move the keys with 'apex export' and 'apex import'.");
+    }
+  }
+
+  private long groupOf(ByteBuffer item) {
+    int keyLength = Items.keyLength(item, 0);
+    return RevisionKeys.isReserved(item, Items.HEADER_BYTES, keyLength)
+        ? RevisionKeys.GROUP
+        : placement.groupOf(item, Items.HEADER_BYTES, keyLength);
+  }
+}
