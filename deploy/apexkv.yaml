@@ -16,3 +16,7 @@ nodes:
     bind: 10.0.0.2
   3:
     bind: 10.0.0.3
+  # Optional: a second server on each machine, to use more cores. It joins when you start it, and needs its own memory.
+  4: {bind: 10.0.0.1, port: 7002, data-dir: /var/lib/apexkv/data4}
+  5: {bind: 10.0.0.2, port: 7002, data-dir: /var/lib/apexkv/data5}
+  6: {bind: 10.0.0.3, port: 7002, data-dir: /var/lib/apexkv/data6}

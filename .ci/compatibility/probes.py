@@ -56,7 +56,8 @@ USER_COMMANDS = (
 
 # These run for minutes, so only their flags are compared.
 LONG_BENCHMARKS = {
-    f"bench {name}" for name in ("cold", "etcd", "features", "groups", "recovery", "redis", "restart", "ycsb")
+    f"bench {name}"
+    for name in ("cold", "etcd", "features", "groups", "recovery", "redis", "restart", "scale", "ycsb")
 }
 FORMAT_1 = Path(__file__).resolve().parents[2] / "runtime/cli/src/test/releases/cadcf2c8/nodes-diverged.tar.gz"
 

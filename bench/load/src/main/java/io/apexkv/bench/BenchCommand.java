@@ -52,6 +52,7 @@ import picocli.CommandLine.Parameters;
       RecoveryBenchCommand.class,
       RedisBenchCommand.class,
       RestartBenchCommand.class,
+      ScaleBenchCommand.class,
       QuorumBenchCommand.class,
       PartsCommand.class,
       WatchBenchCommand.class,

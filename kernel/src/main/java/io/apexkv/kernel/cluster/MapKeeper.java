@@ -152,7 +152,7 @@ public final class MapKeeper implements PeerReceiver {
     }
     maker.group(ClusterMap.GROUP);
     if (maps.isIdleLeader()) {
-      ClusterMap risen = maps.map().withLevel(level);
+      ClusterMap risen = maps.atLevel(level);
       maps.write(risen.incarnation() == 0 ? maps.renewed(risen) : risen);
     }
   }

@@ -41,6 +41,9 @@ public record ClusterMap(
    */
   public record Policy(int copies, long deadAfterMillis, int minVoters, int flags) {
 
+    /** The flag of a cluster that keeps the placement rules of level 2: see {@link Zones}. */
+    static final int LEGACY_PLACEMENT = 2;
+
     public static final int DEFAULT_COPIES = 3;
     public static final int MAX_COPIES = 9;
     public static final long DEFAULT_DEAD_AFTER_MILLIS = 300_000;

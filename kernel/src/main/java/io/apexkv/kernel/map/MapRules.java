@@ -273,7 +273,7 @@ public final class MapRules {
   }
 
   /** What is wrong with a zone or a weight; empty if nothing is. */
-  private static String problemOfLabels(String zone, int virtualNodes) {
+  public static String problemOfLabels(String zone, int virtualNodes) {
     if (zone.length() > ServerRow.MAX_ZONE_LENGTH || !consistsOf(zone, "-_.")) {
       return "the zone is invalid; expected at most "
           + ServerRow.MAX_ZONE_LENGTH

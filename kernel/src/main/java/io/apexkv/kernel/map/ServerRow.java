@@ -50,7 +50,17 @@ public record ServerRow(
     return state == State.MEMBER;
   }
 
-  /** Whether two servers are in one zone. A server without a zone is a zone of its own. */
+  /** The host of its address. Names are not resolved, except that of the loopback interface. */
+  public String host() {
+    String host = address.substring(0, Math.max(0, address.lastIndexOf(':')));
+    return host.equals("localhost") || host.equals("[::1]") ? "127.0.0.1" : host;
+  }
+
+  ServerRow inZone(String newZone) {
+    return new ServerRow(id, address, newZone, virtualNodes, state, token, hasMoved);
+  }
+
+  /** Whether two servers are in one zone. Hosts count only in the rows of {@link Zones#servers}. */
   public boolean isInZoneOf(ServerRow other) {
     return id == other.id || (!zone.isEmpty() && zone.equals(other.zone));
   }

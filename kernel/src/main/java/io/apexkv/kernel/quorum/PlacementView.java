@@ -4,6 +4,7 @@ import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Keyspace;
+import io.apexkv.kernel.map.Zones;
 
 /**
  * This server's view of quorum keyspace placement: the cluster map and its {@link PreferenceLists}.
@@ -38,8 +39,8 @@ final class PlacementView {
     }
     for (Keyspace keyspace : map.keyspaces().rows()) {
       PreferenceLists known = placed.get(keyspace.id());
-      if (keyspace.isPlaced() && (known == null || !known.areOf(keyspace, map.servers()))) {
-        PreferenceLists lists = new PreferenceLists(keyspace, map.servers(), self);
+      if (keyspace.isPlaced() && (known == null || !known.areOf(keyspace, Zones.servers(map)))) {
+        PreferenceLists lists = new PreferenceLists(keyspace, Zones.servers(map), self);
         lists.reachableSinceNanos = nowNanos;
         placed.put(keyspace.id(), lists);
         listener.replace(keyspace.id(), lists);

@@ -1,5 +1,6 @@
 package io.apexkv.kernel.replica;
 
+import io.apexkv.kernel.BootId;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Lifecycle;
@@ -16,6 +17,7 @@ import io.apexkv.kernel.map.MapCodec;
 import io.apexkv.kernel.map.MapReport;
 import io.apexkv.kernel.map.MapRules;
 import io.apexkv.kernel.map.ServerRow;
+import io.apexkv.kernel.map.Zones;
 import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.raft.Proposal;
 import io.apexkv.kernel.state.LogEntry;
@@ -279,6 +281,12 @@ public final class MapService {
       wrote(leader, next);
     }
     return null;
+  }
+
+  /** The map at a higher level. During a founder's first boot, the cluster is new. */
+  public ClusterMap atLevel(int level) {
+    boolean isNewCluster = !config.joined() && BootId.counter(life.bootId()) == 1;
+    return isNewCluster ? map.withLevel(level) : Zones.upgraded(map, level);
   }
 
   /** A map with a new incarnation, if its level has them. */

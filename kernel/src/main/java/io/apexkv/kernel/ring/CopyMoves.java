@@ -9,6 +9,7 @@ import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.KeyspaceReport;
 import io.apexkv.kernel.map.Liveness;
 import io.apexkv.kernel.map.ServerRow;
+import io.apexkv.kernel.map.Zones;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -68,7 +69,7 @@ public final class CopyMoves {
       pausedUntilNanos.put(keyspace.id(), nowNanos + map.policy().deadAfterMillis() * 1_000_000);
       return keyspace.placed(keyspace.copies(), keyspace.copies()); // a move holds up forgetting
     }
-    List<ServerRow> servers = new ArrayList<>(map.servers());
+    List<ServerRow> servers = new ArrayList<>(Zones.servers(map));
     servers.removeIf(server -> !mayHold(keyspace, server, seen.of(server.id())));
     boolean areEnough = servers.size() >= keyspace.settings().copies();
     if (!keyspace.isPlaced()) {
@@ -92,7 +93,7 @@ public final class CopyMoves {
   private Keyspace placeFirst(ClusterMap map, Keyspace keyspace, List<ServerRow> alive) {
     int missing = keyspace.settings().copies() - alive.size();
     List<ServerRow> servers = new ArrayList<>();
-    for (ServerRow server : map.servers()) {
+    for (ServerRow server : Zones.servers(map)) {
       if (alive.contains(server)) {
         servers.add(server);
       } else if (server.isMember() && missing > 0) {

@@ -4,6 +4,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.Assignment;
 import io.apexkv.kernel.map.Assignment.Reason;
 import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.Zones;
 import io.apexkv.kernel.wire.Configuration.Row;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -83,7 +84,30 @@ final class MapGroup {
       candidates.remove(best);
       voters.add(best);
     }
-    return voters;
+    return isSaferWithThree(voters) ? voters.subList(0, 3) : voters;
+  }
+
+  /** Whether the first three of five voters survive the loss of any zone, but the five do not. */
+  private boolean isSaferWithThree(List<Row> voters) {
+    if (voters.size() < MOST_VOTERS
+        || survey.map.policy().minVoters() > 3
+        || Zones.hasLegacyPlacement(survey.map)) {
+      return false;
+    }
+    List<Row> three = voters.subList(0, 3);
+    return (survey.serversOf(three) & survey.going) == 0
+        && survivesZoneLoss(three)
+        && !survivesZoneLoss(voters);
+  }
+
+  private boolean survivesZoneLoss(List<Row> voters) {
+    long servers = survey.serversOf(voters);
+    for (Row row : voters) {
+      if (2 * (1 + survey.crowd(servers, survey.place(row))) >= voters.size()) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Names the first server that loses its vote or its replica. */

@@ -6,6 +6,7 @@ import static io.apexkv.kernel.ring.ServerSets.rest;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Liveness;
 import io.apexkv.kernel.map.ServerRow;
+import io.apexkv.kernel.map.Zones;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongUnaryOperator;
@@ -45,7 +46,7 @@ public final class Shares {
    * @param sharing the servers that have a share
    */
   Shares(ClusterMap map, long sharing) {
-    servers = map.servers();
+    servers = Zones.servers(map);
     whole = map.partitions().size() * ONE * FINE;
     byPlace = new long[servers.size()];
     List<Long> zones = new ArrayList<>();

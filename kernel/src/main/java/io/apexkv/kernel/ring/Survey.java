@@ -7,6 +7,7 @@ import io.apexkv.kernel.map.Assignment;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Liveness;
 import io.apexkv.kernel.map.ServerRow;
+import io.apexkv.kernel.map.Zones;
 import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.Configuration.Row;
 import java.util.ArrayList;
@@ -57,7 +58,7 @@ final class Survey {
   Survey(ClusterMap map, Liveness.Seen seen) {
     this.map = map;
     ids = new int[map.servers().size()];
-    zones = ServerSets.zones(map.servers());
+    zones = ServerSets.zones(Zones.servers(map));
     replicas = new int[ids.length];
     for (int place = 0; place < ids.length; place++) {
       ServerRow server = map.servers().get(place);

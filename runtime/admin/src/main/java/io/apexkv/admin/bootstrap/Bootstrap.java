@@ -35,6 +35,7 @@ public final class Bootstrap {
   private final String address;
   private final List<Member> others;
   private boolean skipsListening;
+  private String zone = "";
 
   /**
    * @param settings of a founder
@@ -57,6 +58,11 @@ public final class Bootstrap {
   /** For a node that never has peers: does not listen for servers of an older cluster. */
   public void skipListening() {
     skipsListening = true;
+  }
+
+  /** Sets the zone in which the node joins a running cluster. Empty keeps its predecessor's. */
+  public void joinInZone(String newZone) {
+    zone = newZone;
   }
 
   /**
@@ -153,12 +159,18 @@ public final class Bootstrap {
     LOG.info("joined cluster {} as server {}", made.cluster(), made.node());
   }
 
-  /** Those of the last server at this address: the lost one, or that of an interrupted join. */
+  /**
+   * Those of the last server at this address: the lost one, or that of an interrupted join. A given
+   * zone replaces the lost server's.
+   */
   private Labels labels(ClusterMap map) {
     return map.servers().stream()
         .filter(row -> row.address().equals(address))
         .max(Comparator.comparingInt(ServerRow::id))
-        .map(row -> new Labels(row.zone(), row.virtualNodes()))
-        .orElse(Labels.DEFAULT);
+        .map(
+            row ->
+                new Labels(
+                    zone.isEmpty() || row.isMember() ? row.zone() : zone, row.virtualNodes()))
+        .orElse(new Labels(zone, Labels.DEFAULT.virtualNodes()));
   }
 }

@@ -13,7 +13,7 @@ public final class LabelOptions {
       paramLabel = "ZONE",
       description =
           "The new server's zone (failure domain), such as a rack. Replicas are spread"
-              + " across zones. Default: a zone of its own.")
+              + " across zones. Default: its host.")
   private String zone = Labels.DEFAULT.zone();
 
   @Option(

@@ -127,7 +127,8 @@ public final class FormatCommand extends ApexCommand {
   }
 
   private Superblock found() throws StartRefused {
-    refuse("is only for --join.", "--address", "--zone", "--virtual-nodes");
+    refuse("is only for --join.", "--address", "--virtual-nodes");
+    refuse("is only for --join. A founder gets its zone from 'apex node --zone'.", "--zone");
     if (cluster == null || !isGiven("--id")) {
       throw new UserMistake(
           "Missing required options: a founder needs --cluster and --id.",

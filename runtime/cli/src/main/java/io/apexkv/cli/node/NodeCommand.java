@@ -179,6 +179,7 @@ public final class NodeCommand extends ApexCommand {
   private @Nullable Path pidFile;
 
   @Mixin private BootstrapOptions bootstrap;
+  @Mixin private ClusterMapOptions mapOptions;
   @Mixin private ClusterKeyOption key;
   @Mixin private NodeTlsOptions tlsOptions;
   @Mixin private NodeOptions options;
@@ -205,6 +206,7 @@ public final class NodeCommand extends ApexCommand {
   public Integer call() throws IOException, InterruptedException {
     NodeConfig config = NodeConfig.complete(spec.commandLine(), System.getenv());
     try {
+      mapOptions.requireValid();
       return printConfig ? print(config) : run(config);
     } catch (StartRefused refused) {
       int code = refused.isTemporary() ? NO_PORT : ExitCodes.WRONG_USE;
@@ -238,6 +240,7 @@ public final class NodeCommand extends ApexCommand {
     if (bootstrap.isOn() && cluster == null && Bootstrap.isNeeded(directory())) {
       Bootstrap first = new Bootstrap(settings(founders(config), keys, tls), bootstrap.groups());
       startLogs();
+      first.joinInZone(mapOptions.zone());
       first.run();
     }
     List<Member> joinedWith = JoinFiles.servers(directory());
@@ -275,6 +278,7 @@ public final class NodeCommand extends ApexCommand {
     System.gc();
     boolean isAsJoined = !joinedWith.isEmpty() && settings.members().contains(joinedWith.getLast());
     new AddressAnnouncer(settings, isAsJoined).announce();
+    mapOptions.applyInBackground(settings);
     Ending ending = running.run();
     endpoint.ifPresent(EndpointLauncher::stop);
     front.ifPresent(HttpFront::close);

@@ -4,6 +4,7 @@ import io.apexkv.console.text.Amounts;
 import io.apexkv.console.text.Facts;
 import io.apexkv.kernel.map.Assignment;
 import io.apexkv.kernel.map.ServerRow;
+import io.apexkv.kernel.map.Zones;
 import io.apexkv.kernel.ring.Ring;
 import io.apexkv.kernel.wire.Configuration.Row;
 import java.util.ArrayList;
@@ -45,7 +46,8 @@ record PartitionStory(Assignment partition, Census census) {
   }
 
   private List<Integer> order() {
-    List<ServerRow> members = census.map().servers().stream().filter(ServerRow::isMember).toList();
+    List<ServerRow> members =
+        Zones.servers(census.map()).stream().filter(ServerRow::isMember).toList();
     return new Ring(members).order(partition.group()).stream().map(ServerRow::id).toList();
   }
 

@@ -37,7 +37,7 @@ final class ServerSetCommand extends MapCommand {
       names = "--zone",
       paramLabel = "ZONE",
       description =
-          "The server's zone (failure domain), such as a rack; '' for a zone of its own."
+          "The server's zone (failure domain), such as a rack; '' for none."
               + " Default: unchanged.")
   private @Nullable String zone;
 
@@ -85,9 +85,7 @@ final class ServerSetCommand extends MapCommand {
         List.of(
             "Server "
                 + server
-                + (change.zone().isEmpty()
-                    ? " is a zone of its own"
-                    : " is in zone " + change.zone())
+                + (change.zone().isEmpty() ? " has no zone" : " is in zone " + change.zone())
                 + ", and has "
                 + Amounts.count(change.virtualNodes(), "virtual node")
                 + "."));

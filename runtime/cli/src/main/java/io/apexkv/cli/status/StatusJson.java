@@ -20,9 +20,13 @@ public final class StatusJson {
     return facts(report).json();
   }
 
-  /** The line, with the nodes that accept anonymous remote clients, and the etcd endpoint. */
+  /**
+   * The line, with the nodes that accept anonymous remote clients, quorum risks, and the etcd
+   * endpoint.
+   */
   static String of(StatusReport report, List<Integer> exposed, Optional<LocalEtcdView> etcd) {
     Facts facts = facts(report).add("exposed", exposed);
+    facts.add("quorumRisks", QuorumRisk.in(report.view()).stream().map(QuorumRisk::facts).toList());
     etcd.ifPresent(endpoint -> facts.add("etcd", endpoint.facts()));
     return facts.json();
   }

@@ -59,6 +59,9 @@ public record StatusRemarks(ClusterView view, boolean local, String toPaste, Scr
     List<Integer> damaged = repairs.nodesWith(one -> one.place().part() == DamagedPart.LOG);
     remarks.addAll(durability(view, screen, damaged));
     remarks.addAll(moves(view, local ? toPaste : " --servers HOST:PORT"));
+    for (QuorumRisk risk : QuorumRisk.in(view)) {
+      remarks.add(risk.warning(view, local ? toPaste : " --servers HOST:PORT"));
+    }
     remarks.addAll(keyspaces(survey));
     remarks.addAll(report.histories().remarks());
     view.serving().stream()

@@ -89,11 +89,13 @@ class BootstrapEndToEndTest {
     resolve("node1", "node2");
     String first = "node1:" + ports.get(0) + ":1";
     Files.createDirectories(data(1).resolve("lost+found"));
-    start(1, "--peers", first);
-    await(1, "formatted the directory");
+    start(1, "--peers", first, "--zone", "cellar");
+    await(1, "applied --zone cellar");
     // It lists itself, as in a container, and gets another id than the one in that entry.
-    start(3, "--peers", first + ",node2:" + ports.get(2) + ":3");
+    start(3, "--peers", first + ",node2:" + ports.get(2) + ":3", "--zone", "attic");
     await(3, "as server 2");
+    assertEquals(
+        List.of("cellar", "attic"), mapWith(2).servers().stream().map(ServerRow::zone).toList());
     await(3, "peer connected");
     String advice = apex("server", "policy", "--copies", "3");
     assertTrue(advice.contains("--bootstrap"), advice);
@@ -146,9 +148,12 @@ class BootstrapEndToEndTest {
     Files.move(data(1), temporary.resolve("lost1"));
     Files.move(data(2), temporary.resolve("lost2"));
     for (int id = 1; id <= 3; id++) {
-      start(id);
+      start(id, "--zone", "rack" + id);
     }
     await(3, "peer connected with TLS");
+    for (int id = 1; id <= 3; id++) {
+      await(id, "applied --zone rack" + id);
+    }
   }
 
   private ClusterMap mapWith(int server) {

@@ -57,6 +57,7 @@ class NodeCommandTest {
     mistake(
         "--zone is only for --join", "format", "--cluster", "1", "--id", "1", "--zone", "a", "d");
     mistake("--id and --port are required", "node", "--data-dir", "d");
+    mistake("the zone is invalid", "node", "--zone", "rack a");
     mistake("--zone is for a new node, but --add is missing", "up", "--zone", "a");
   }
 

@@ -49,6 +49,7 @@ public enum Checker {
   DECODERS("decoders", false, Set.of(), Set.of()),
   COST("cost", false, Set.of(), Set.of()),
   SALVAGED("salvaged", false, Set.of(), Set.of()),
+  ZONE_LOSS("zone-loss", false, Set.of(), Set.of()),
   LOG_MOVES("log-moves", false, Set.of(), Set.of()),
   NEW_NUMBERS("new-numbers", true, Set.of(), Set.of()),
   AUTHORIZED("authorized", true, Set.of(), Set.of()),

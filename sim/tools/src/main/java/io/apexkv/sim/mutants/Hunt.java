@@ -157,6 +157,7 @@ public final class Hunt {
     Set<String> faultsOff = mutant.faultKinds();
     Set<String> off = new TreeSet<>(mutant.checker().offWithout(mutant.families()));
     off.add(Checker.SALVAGED.check()); // its drill injects its own faults
+    off.add(Checker.ZONE_LOSS.check()); // likewise
     SeedRunner runner = runner(asserting);
     SeedSearch.Found found =
         SeedSearch.search(

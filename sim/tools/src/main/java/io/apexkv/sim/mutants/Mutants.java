@@ -29,6 +29,7 @@ public final class Mutants {
               HoleMutants.ALL,
               ScrubMutants.ALL,
               SalvageMutants.ALL,
+              ZoneMutants.ALL,
               DiskSpaceMutants.ALL,
               LsmMutants.ALL,
               ChecksumMutants.ALL,

@@ -18,7 +18,7 @@ public final class Reach {
 
   private final int[] cuts = new int[ENDPOINTS * ENDPOINTS];
 
-  /** The endpoint of a node, 1 to 9. */
+  /** The endpoint of a node, 1 to 15. */
   public static int node(int node) {
     return node;
   }

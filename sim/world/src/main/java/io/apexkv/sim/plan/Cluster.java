@@ -14,7 +14,7 @@ import java.util.List;
 /**
  * The cluster of a run and its configuration.
  *
- * @param nodes servers, 1 to 9, spare ones included
+ * @param nodes servers, spare ones included: 1 to 9 in a run, and up to 12 in a probe
  * @param groups Raft groups, each with one partition of the keys
  * @param timing the clocks of Raft and of gossip
  * @param limits small, so that every bound is reached

@@ -14,6 +14,7 @@ import io.apexkv.sim.feature.leaks.LeakFeature;
 import io.apexkv.sim.feature.locks.LockFeature;
 import io.apexkv.sim.feature.membership.MembershipFeature;
 import io.apexkv.sim.feature.parking.ParkingFeature;
+import io.apexkv.sim.feature.placement.ZoneLossFeature;
 import io.apexkv.sim.feature.plain.PlainFeature;
 import io.apexkv.sim.feature.raft.RaftFeature;
 import io.apexkv.sim.feature.restores.RestoreFeature;
@@ -68,6 +69,7 @@ public final class Features {
           MemoryCorruptionFeature.KIND,
           CostFeature.KIND,
           SalvageFeature.KIND,
+          ZoneLossFeature.KIND,
           ValidationFeature.KIND,
           LeakFeature.KIND,
           DecoderFeature.KIND);

@@ -159,7 +159,8 @@ public final class Administrator {
     }
   }
 
-  private static String zone(int number) {
+  /** The name of a zone; empty for 0. */
+  public static String zone(int number) {
     return number == 0 ? "" : "z" + number;
   }
 
@@ -171,7 +172,12 @@ public final class Administrator {
     }
   }
 
-  private void join(String address, int zone, Runnable then) {
+  /**
+   * Joins and starts the next spare server. No other join may be in flight.
+   *
+   * @param zone 0 for none
+   */
+  public void join(String address, int zone, Runnable then) {
     long token = world.luck().draw(Purpose.MEMBERSHIP, 2, highestServer, 0) | 1;
     int id = highestServer + 1;
     client.change(

@@ -137,7 +137,12 @@ public final class World {
 
   /** The address under which a node is known to its peers and clients. */
   public static String address(int node) {
-    return "node" + node + ":" + (FIRST_PORT + node);
+    return addressOnHostOf(node, node);
+  }
+
+  /** The address of a node that runs on another node's host. */
+  public static String addressOnHostOf(int other, int node) {
+    return "node" + other + ":" + (FIRST_PORT + node);
   }
 
   /** The servers that a cluster begins with. */

@@ -1,0 +1,145 @@
+package io.apexkv.cli.status;
+
+import io.apexkv.console.shell.ShellLine;
+import io.apexkv.console.text.Amounts;
+import io.apexkv.console.text.Facts;
+import io.apexkv.kernel.Member;
+import io.apexkv.kernel.map.Assignment;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.ServerRow;
+import io.apexkv.kernel.map.Zones;
+import io.apexkv.kernel.wire.Configuration.Row;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * A host or zone whose failure would leave Raft groups without a quorum: it has several of their
+ * voters, and at least half. A cluster's only host or zone is not reported.
+ *
+ * @param kind "host" or "zone"
+ * @param groups the affected groups; 0 is the cluster map
+ */
+record QuorumRisk(String kind, String name, List<Integer> nodes, List<Long> groups) {
+
+  private static final String HOST = "host";
+  private static final String ZONE = "zone";
+
+  /** With fewer failure domains, one has at least half of the voters. */
+  private static final int MIN_DOMAINS = 3;
+
+  static List<QuorumRisk> in(ClusterView view) {
+    ClusterMap map = mapOf(view);
+    List<QuorumRisk> risks = find(map, ZONE, ServerRow::zone);
+    for (QuorumRisk host : find(map, HOST, ServerRow::host)) {
+      if (risks.stream().noneMatch(zone -> zone.nodes.containsAll(host.nodes))) {
+        risks.add(host);
+      }
+    }
+    return risks;
+  }
+
+  private static ClusterMap mapOf(ClusterView view) {
+    if (view.map() != null) {
+      return view.map();
+    }
+    List<Member> founders = new ArrayList<>();
+    for (NodeView node : view.nodes()) {
+      String inner = node.innerAddress();
+      founders.add(new Member(node.node(), inner.isEmpty() ? node.address() : inner));
+    }
+    return view.serving().isEmpty()
+        ? ClusterMap.UNKNOWN
+        : ClusterMap.ofFounders(founders, view.groups());
+  }
+
+  private static List<QuorumRisk> find(
+      ClusterMap map, String kind, Function<ServerRow, String> domainOf) {
+    List<QuorumRisk> risks = new ArrayList<>();
+    List<String> names = map.servers().stream().map(domainOf).distinct().toList();
+    for (String name : names) {
+      List<Integer> nodes =
+          map.servers().stream()
+              .filter(row -> domainOf.apply(row).equals(name))
+              .map(ServerRow::id)
+              .toList();
+      List<Long> groups =
+          map.assignments().stream()
+              .filter(group -> dependsOn(group, nodes))
+              .map(Assignment::group)
+              .toList();
+      if (names.size() > 1 && !name.isEmpty() && !groups.isEmpty()) {
+        risks.add(new QuorumRisk(kind, name, nodes, groups));
+      }
+    }
+    return risks;
+  }
+
+  private static boolean dependsOn(Assignment group, List<Integer> nodes) {
+    List<Row> voters = group.reported().rows().stream().filter(Row::votes).toList();
+    long inside = voters.stream().filter(row -> nodes.contains(row.server())).count();
+    return inside > 1 && 2 * inside >= voters.size();
+  }
+
+  /**
+   * The warning, with advice.
+   *
+   * @param toPaste the options that select this cluster
+   */
+  String warning(ClusterView view, String toPaste) {
+    ClusterMap map = mapOf(view);
+    List<String> affected = new ArrayList<>();
+    long partitions = groups.stream().filter(group -> group != ClusterMap.GROUP).count();
+    if (partitions > 0) {
+      affected.add(partitions + " of " + Amounts.count(map.partitions().size(), "partition"));
+    }
+    if (groups.contains(ClusterMap.GROUP)) {
+      affected.add("the cluster map");
+    }
+    return "warning: if %s %s (%s) fails, %s will have no quorum; %s"
+        .formatted(
+            kind,
+            name,
+            Amounts.numbered("node", nodes),
+            String.join(" and ", affected),
+            advice(map, toPaste));
+  }
+
+  private String advice(ClusterMap map, String toPaste) {
+    List<ServerRow> members = Zones.servers(map).stream().filter(ServerRow::isMember).toList();
+    if (members.stream().map(this::domainOf).distinct().count() < MIN_DOMAINS) {
+      return kind.equals(HOST) ? "add a server on a third host" : "add a server in a third zone";
+    }
+    List<ServerRow> inside = members.stream().filter(row -> nodes.contains(row.id())).toList();
+    if (!inside.stream().allMatch(row -> row.isInZoneOf(inside.getFirst()))) {
+      return "give these nodes the same zone: "
+          + ShellLine.apex()
+          + " server set ID --zone NAME"
+          + toPaste;
+    }
+    int outside = members.size() - inside.size();
+    if (groups.stream().anyMatch(group -> 2L * outside <= plannedVoters(map.assignment(group)))) {
+      return "add a server outside this " + kind + ", or remove one inside";
+    }
+    return "wait for rebalancing: " + ShellLine.apex() + " ring" + toPaste;
+  }
+
+  private static long plannedVoters(Assignment group) {
+    return group.target().stream().filter(Row::votes).count();
+  }
+
+  private String domainOf(ServerRow row) {
+    if (kind.equals(HOST)) {
+      return row.host();
+    }
+    return row.zone().isEmpty() ? row.address() : row.zone();
+  }
+
+  Facts facts() {
+    return new Facts()
+        .add("kind", kind)
+        .add("name", name)
+        .add("nodes", nodes)
+        .add("groups", groups);
+  }
+}
