@@ -7,7 +7,8 @@ port: 7001
 data-dir: /var/lib/apexkv/data
 memory: 2g
 bootstrap: true
-groups: 16  # Redis' MSET and MULTI then fail with CROSSSLOT; for a cache, add 'redis-atomic: partition'
+groups: 16
+cross-partition-transactions: true  # permanent; the 'apex backup' of older versions is then refused
 
 nodes:
   1:

@@ -91,7 +91,7 @@ class MapCodecTest {
             .replace(" ", ""),
         HexFormat.of().formatHex(MapCodec.encode(map).array()));
     assertEquals(
-        List.of(1, 2, 3, 4, 5, 6, 10, 5),
+        List.of(1, 2, 3, 4, 5, 6, 10, 5, 11),
         CHANGES.stream().map(change -> (int) MapCodec.encode(change).get(0)).toList());
     assertEquals("[ALIVE, SUSPECT, DEAD]", Arrays.toString(Opinion.State.values()));
     assertEquals("[MEMBER, LEAVING, LOST]", Arrays.toString(ServerRow.State.values()));

@@ -62,6 +62,17 @@ public final class StartupMapChange {
         });
   }
 
+  /** Enables cross-partition transactions, once the cluster's level allows it. */
+  public static StartupMapChange ofTransactions(NodeSettings settings) {
+    return new StartupMapChange(
+        settings,
+        "--cross-partition-transactions",
+        map ->
+            map.policy().crossPartitionTransactions()
+                ? Optional.empty()
+                : Optional.of(new MapChange.EnableCrossPartitionTransactions()));
+  }
+
   public void start() {
     Thread.ofPlatform().daemon().name("map-change").start(this::applyWithRetries);
   }

@@ -68,7 +68,7 @@ import picocli.CommandLine.Option;
       "  ./apex up",
       "  ./apex up --secure",
       "  ./apex up --etcd",
-      "  ./apex up --nodes 5 --groups 4",
+      "  ./apex up --nodes 5 --groups 4 --cross-partition-transactions",
       "  ./apex up --ports 7101,7102,7103",
       "  ./apex up --add --zone b",
       "  ./apex up --memory 2g --log-level debug"
@@ -108,6 +108,7 @@ public final class UpCommand extends ApexCommand {
   private int timeoutSeconds;
 
   @Mixin private PartitionsOption partitions;
+  @Mixin private TransactionsOption transactions;
   @Mixin private AddOptions add;
 
   @Mixin private LocalEtcdOptions etcdOptions;
@@ -167,6 +168,7 @@ public final class UpCommand extends ApexCommand {
         started.add(new NodeStarter(files, cluster, recording).start(node));
         view = await(files, cluster, List.of(started.getLast()), (result, available) -> "");
       }
+      transactions.apply(view.answering(), Duration.ofSeconds(timeoutSeconds));
       int startedNodes = (int) started.stream().map(Started::node).filter(view::expects).count();
       etcd.run(cluster, Duration.ofSeconds(timeoutSeconds), screen);
       new Welcome(files, dir, screen).print(cluster, view, startedNodes, System.nanoTime() - began);
@@ -240,9 +242,10 @@ public final class UpCommand extends ApexCommand {
    *
    * @throws UserMistake if a node could not start
    */
-  private static void requirePossible(ClusterFiles files, ClusterPlan plan, LocalCluster cluster)
+  private void requirePossible(ClusterFiles files, ClusterPlan plan, LocalCluster cluster)
       throws IOException {
     Rehearsal.requireStart(files, cluster);
+    transactions.requirePossible(cluster);
     new LocalHttp(cluster).requirePossible();
     if (plan.nodeOptions().containsKey("memory")) {
       Rehearsal.requireMemory(cluster);

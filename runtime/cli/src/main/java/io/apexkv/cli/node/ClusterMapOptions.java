@@ -18,6 +18,18 @@ final class ClusterMapOptions {
               + " unchanged; a server without a zone counts by its host.")
   private String zone = "";
 
+  @Option(
+      names = "--cross-partition-transactions",
+      arity = "0..1",
+      defaultValue = "false",
+      fallbackValue = "true",
+      paramLabel = "BOOL",
+      description =
+          "Lets transactions span partitions in the whole cluster, shortly after all servers run"
+              + " this version. This is permanent, and the 'apex backup' of older versions is"
+              + " refused afterwards. Default: false, which changes nothing.")
+  private boolean enablesTransactions;
+
   /** Empty if none was given. */
   String zone() {
     return zone;
@@ -32,6 +44,9 @@ final class ClusterMapOptions {
   }
 
   void applyInBackground(NodeSettings settings) {
+    if (enablesTransactions) {
+      StartupMapChange.ofTransactions(settings).start();
+    }
     if (!zone.isEmpty()) {
       StartupMapChange.ofZone(settings, zone).start();
     }

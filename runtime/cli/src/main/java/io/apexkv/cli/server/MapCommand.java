@@ -28,7 +28,7 @@ abstract class MapCommand extends ClusterCommand {
 
   static final String REFUSED_TEXT = "64:Invalid option, or the cluster refuses the change.";
 
-  private static final Duration CHANGE_TIME = Duration.ofSeconds(30);
+  static final Duration CHANGE_TIME = Duration.ofSeconds(30);
   private static final Duration PAUSE = Duration.ofMillis(200);
   private static final int MOST_SECONDS = 86_400;
 

@@ -2,6 +2,8 @@ package io.apexkv.cli.server;
 
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.OptionRange;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.text.Amounts;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap.Policy;
 import io.apexkv.kernel.map.MapChange;
@@ -15,7 +17,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "policy",
     description = {
-      "Shows or sets the replication factor, and when a server counts as dead.",
+      "Shows or sets cluster-wide settings, such as the replication factor.",
       "Without options it changes nothing."
     },
     exitCodeList = {
@@ -24,7 +26,11 @@ import picocli.CommandLine.Option;
       MapCommand.NO_ANSWER_TEXT,
       MapCommand.REFUSED_TEXT
     },
-    footer = {"  ./apex server policy", "  ./apex server policy --copies 5 --dead-after 30m"})
+    footer = {
+      "  ./apex server policy",
+      "  ./apex server policy --copies 5 --dead-after 30m",
+      "  ./apex server policy --cross-partition-transactions"
+    })
 final class ServerPolicyCommand extends MapCommand {
 
   @Option(
@@ -44,6 +50,13 @@ final class ServerPolicyCommand extends MapCommand {
               + " such as 30s, 10m or 2h. A cluster begins with 5m.")
   private @Nullable Long deadAfterMillis;
 
+  @Option(
+      names = "--cross-partition-transactions",
+      description =
+          "Lets transactions span partitions, and waits until all reachable servers know it. This"
+              + " is permanent, and the 'apex backup' of older versions is refused afterwards.")
+  private boolean enablesTransactions;
+
   @Override
   void checkOptions() {
     if (copies != null) {
@@ -52,7 +65,8 @@ final class ServerPolicyCommand extends MapCommand {
   }
 
   @Override
-  void run(Census census) {
+  void run(Census before) {
+    Census census = enablesTransactions ? enableTransactions(before) : before;
     Policy old = census.map().policy();
     Policy policy =
         new Policy(
@@ -72,6 +86,40 @@ final class ServerPolicyCommand extends MapCommand {
     } else if (policy.copies() <= (policy.minVoters() < 2 ? 2 : 1)) {
       sentences.add("Each partition has only one voter, and stops when that server fails.");
     }
+    sentences.add(
+        "Cross-partition transactions are "
+            + (policy.crossPartitionTransactions() ? "on." : "off."));
     say(ServerTable.facts(policy), sentences);
+  }
+
+  private Census enableTransactions(Census before) {
+    Census committed =
+        change(
+            before,
+            new MapChange.EnableCrossPartitionTransactions(),
+            map -> map.policy().crossPartitionTransactions());
+    Census census =
+        poll(
+            committed,
+            now -> lagging(now).isEmpty(),
+            now -> "waiting for " + Amounts.numbered("server", lagging(now)),
+            CHANGE_TIME);
+    if (!lagging(census).isEmpty()) {
+      throw new UserMistake(
+          ExitCodes.FAILED,
+          "cross-partition transactions are on, but the setting has not reached "
+              + Amounts.numbered("server", lagging(census))
+              + ".",
+          "Check the servers' connections with 'apex status', then repeat the command.");
+    }
+    return census;
+  }
+
+  /** The servers that answer, and would still refuse a cross-partition transaction. */
+  private static List<Integer> lagging(Census census) {
+    return census.voices().stream()
+        .filter(voice -> !voice.report().map().policy().crossPartitionTransactions())
+        .map(voice -> voice.description().node())
+        .toList();
   }
 }

@@ -119,7 +119,8 @@ record ServerTable(Census census) {
   static Facts facts(ClusterMap.Policy policy) {
     return new Facts()
         .add("copies", policy.copies())
-        .add("deadAfterMillis", policy.deadAfterMillis());
+        .add("deadAfterMillis", policy.deadAfterMillis())
+        .add("crossPartitionTransactions", policy.crossPartitionTransactions());
   }
 
   Facts facts() {

@@ -46,6 +46,9 @@ class NewNodesEndToEndTest extends LocalClusterFixture {
         "3m",
         "--http",
         "off");
+    assertTrue(done("server policy --json").contains("\"crossPartitionTransactions\":false"));
+    done("server policy --cross-partition-transactions");
+    assertTrue(done("server policy --json").contains("\"crossPartitionTransactions\":true"));
     done("cli", "-c", "PUT a 1", "-c", "PUT b 2", "-c", "PUT c 3", "-c", "PUT d 4");
     MapClient cluster = new MapClient(addresses, Duration.ofMinutes(2));
     cluster.change(new MapChange.SetPolicy(new ClusterMap.Policy(1, 300_000)));

@@ -89,7 +89,8 @@ class BootstrapEndToEndTest {
     resolve("node1", "node2");
     String first = "node1:" + ports.get(0) + ":1";
     Files.createDirectories(data(1).resolve("lost+found"));
-    start(1, "--peers", first, "--zone", "cellar");
+    start(1, "--peers", first, "--zone", "cellar", "--cross-partition-transactions");
+    await(1, "applied --cross-partition-transactions");
     await(1, "applied --zone cellar");
     // It lists itself, as in a container, and gets another id than the one in that entry.
     start(3, "--peers", first + ",node2:" + ports.get(2) + ":3", "--zone", "attic");
