@@ -107,8 +107,12 @@ record QuorumRisk(String kind, String name, List<Integer> nodes, List<Long> grou
 
   private String advice(ClusterMap map, String toPaste) {
     List<ServerRow> members = Zones.servers(map).stream().filter(ServerRow::isMember).toList();
-    if (members.stream().map(this::domainOf).distinct().count() < MIN_DOMAINS) {
-      return kind.equals(HOST) ? "add a server on a third host" : "add a server in a third zone";
+    if (kind.equals(HOST)
+        && members.stream().map(ServerRow::host).distinct().count() < MIN_DOMAINS) {
+      return "add a server on a third host";
+    }
+    if (members.stream().map(QuorumRisk::zoneOf).distinct().count() < MIN_DOMAINS) {
+      return "add a server in a third zone";
     }
     List<ServerRow> inside = members.stream().filter(row -> nodes.contains(row.id())).toList();
     if (!inside.stream().allMatch(row -> row.isInZoneOf(inside.getFirst()))) {
@@ -128,10 +132,7 @@ record QuorumRisk(String kind, String name, List<Integer> nodes, List<Long> grou
     return group.target().stream().filter(Row::votes).count();
   }
 
-  private String domainOf(ServerRow row) {
-    if (kind.equals(HOST)) {
-      return row.host();
-    }
+  private static String zoneOf(ServerRow row) {
     return row.zone().isEmpty() ? row.address() : row.zone();
   }
 

@@ -47,6 +47,7 @@ class QuorumRiskTest {
     ClusterMap spare =
         founders("a", "a", "b").with(new ServerRow(4, "c:4", "", 150, ServerRow.State.MEMBER, 1));
     assertTrue(warnings(spare).contains("wait for rebalancing"));
+    assertTrue(warnings(inZone(spare, 3, 4)).endsWith("third zone"));
     assertTrue(warnings(spare.withLevel(2)).contains("server set ID --zone"));
   }
 
