@@ -41,6 +41,16 @@ public interface Memory {
   /** Gives back a chunk that {@link #takeOverflow} returned. */
   default void giveOverflow(ByteBuffer chunk) {}
 
+  /** Like {@link #takeOverflow}, for a bounded buffer of a backup instead of stored data. */
+  default ByteBuffer takeTemporary() {
+    return takeOverflow();
+  }
+
+  /** Gives back a chunk that {@link #takeTemporary} returned. */
+  default void giveTemporary(ByteBuffer chunk) {
+    giveOverflow(chunk);
+  }
+
   /**
    * Raises the budget, for a server that has joined. A host whose cluster can grow must implement
    * this.

@@ -58,6 +58,16 @@ public final class SpareMemory implements Memory {
   }
 
   @Override
+  public ByteBuffer takeTemporary() {
+    return memory.takeTemporary();
+  }
+
+  @Override
+  public void giveTemporary(ByteBuffer chunk) {
+    memory.giveTemporary(chunk);
+  }
+
+  @Override
   public void extend(int chunks) {
     memory.extend(chunks);
   }

@@ -25,6 +25,7 @@
  *   store, session, watch        keys, the log, snapshots, sessions, histories of changes
  *   raft, transfer, quorum       consensus, snapshots between servers, quorum keyspaces
  *   state                        what an entry does
+ *   backup                       change streams and consistent cuts
  *   clients                      connections and answers
  *   replica                      one group: admit, append, apply, read
  *   route                        find the leader, or wait for one

@@ -138,7 +138,12 @@ public final class Authorizer {
           ClientCommand.GET_CLAIM,
           ClientCommand.GET_REPAIRS ->
           needs(Permission.MONITOR);
-      case ClientCommand.SAVE_SNAPSHOT, ClientCommand.FETCH_SNAPSHOT, ClientCommand.GET_USERS ->
+      case ClientCommand.SAVE_SNAPSHOT,
+          ClientCommand.FETCH_SNAPSHOT,
+          ClientCommand.CAPTURE_CHANGES,
+          ClientCommand.FETCH_CHANGES,
+          ClientCommand.PAUSE_WRITES,
+          ClientCommand.GET_USERS ->
           needs(Permission.BACKUP);
       default -> needs(Permission.ADMIN);
     };

@@ -9,6 +9,7 @@
  *   WatchService       WATCH, WATCH_MORE, UNWATCH
  *   Descriptions       PING, METRICS, DESCRIBE
  *   BackupRequests     SAVE_SNAPSHOT, FETCH_SNAPSHOT
+ *   CutRequests        CAPTURE_CHANGES, FETCH_CHANGES, PAUSE_WRITES
  *   ClusterRequests    GET_MAP, GET_CLAIM, CHANGE_MAP, TRANSFER_LEADER
  *   RescueRequests     GET_GROUP, REFOUND
  *   RepairRequests     GET_REPAIRS, SCRUB

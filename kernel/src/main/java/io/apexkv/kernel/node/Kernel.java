@@ -565,6 +565,11 @@ public final class Kernel implements Inputs {
 
   // For tests.
 
+  /** The version of the last entry that a group has applied. */
+  public long version(long group) {
+    return replicas.services.get(group).version();
+  }
+
   KeyspaceService keyspaces() {
     return replicas.keyspaces;
   }

@@ -5,6 +5,7 @@ import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Lifecycle;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.TraceQueue;
+import io.apexkv.kernel.backup.WritePause;
 import io.apexkv.kernel.cluster.GroupFactory;
 import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.replica.ApplyScheduler;
@@ -25,6 +26,7 @@ import io.apexkv.kernel.store.Slabs;
 final class ReplicaSubsystem {
 
   final LogThrottle pace;
+  final WritePause pause = new WritePause();
   final ApplyScheduler appliers;
   final Histories histories;
   final GroupServices services;
@@ -49,7 +51,8 @@ final class ReplicaSubsystem {
     WriteBudgets budgets =
         new WriteBudgets(limits, node.pools(), traces, raft.log, storage.snapshots, raft.lags);
     pace = budgets.pace();
-    ProposalGate.Factory gates = new ProposalGate.Factory(config, clock, life, slabs, budgets);
+    ProposalGate.Factory gates =
+        new ProposalGate.Factory(config, clock, life, slabs, budgets, pause);
     appliers = new ApplyScheduler(clock, raft.groups, raft.log, storage.snapshots, slabs);
     histories =
         new Histories(config.placement(), clock, node.pools().memory(), clients.link, outbox);

@@ -15,6 +15,7 @@ import io.apexkv.kernel.commands.BackupRequests;
 import io.apexkv.kernel.commands.ClusterRequests;
 import io.apexkv.kernel.commands.CommandHandler;
 import io.apexkv.kernel.commands.ConnectionPermissions;
+import io.apexkv.kernel.commands.CutRequests;
 import io.apexkv.kernel.commands.Descriptions;
 import io.apexkv.kernel.commands.KeyRequests;
 import io.apexkv.kernel.commands.KeyspaceRequests;
@@ -46,6 +47,7 @@ final class RequestSubsystem {
   private final ReplicaReads replicaReads;
   final Backpressure intake;
   final WatchService watches;
+  private final CutRequests cuts;
   final ConnectionPermissions entitlements;
   final Requests requests;
   private final NodeContext node;
@@ -98,6 +100,7 @@ final class RequestSubsystem {
     watches =
         new WatchService(
             config, clock, life, admission, answers, clients.replies, routes, replicas.histories);
+    cuts = new CutRequests(config, clock, life, admission, answers, routes, maps, replicas.pause);
     entitlements = new ConnectionPermissions(users, admission, clients.order, watches);
     KeyRequests keys =
         new KeyRequests(config, traces, answers, maps, services, routes, replicaReads);
@@ -130,6 +133,7 @@ final class RequestSubsystem {
                 lsm.transfers(),
                 new LegacyBackupRequests(config.timing(), clock, answers, lsm.legacyBackups()),
                 raft.transfers),
+            cuts,
             new ClusterRequests(
                 clock,
                 life,
@@ -176,6 +180,7 @@ final class RequestSubsystem {
     storage.lsm.served(usedBytes);
     refreshGroupZero();
     watches.flush();
+    cuts.flush();
     replicas.services.revisionReads().flush();
     replicas.services.flushTransactionReads();
     serveIfReady();

@@ -225,6 +225,27 @@ public final class Group {
     }
   }
 
+  /** Lets this leader begin a ReadIndex round without a read. Its next heartbeats carry it. */
+  public void requestReadRound() {
+    readIndex.requestRound();
+    activity.happened();
+  }
+
+  /** The last ReadIndex round that has begun. */
+  public long sentReadRound() {
+    return readIndex.sentRound();
+  }
+
+  /** The last ReadIndex round that a quorum has answered. */
+  public long confirmedReadRound() {
+    return readIndex.asked().confirmedRound();
+  }
+
+  /** The log time of the last entry. */
+  public long lastLogTimeMillis() {
+    return log.lastLogTimeMillis();
+  }
+
   /** Takes the next read whose fate is known, in order; false if there is none. */
   public boolean pollRead(ReadSlot out) {
     return readIndex.poll(out);

@@ -20,6 +20,9 @@ final class ReadIndex {
   /** A read under the lease has found it due for renewal. */
   private boolean renews;
 
+  /** A backup needs a round, even under the lease. */
+  private boolean isRequested;
+
   /**
    * The latest round that messages carry. It never goes back, also over terms: so what was answered
    * in an earlier term never counts for a read of a later one.
@@ -66,10 +69,15 @@ final class ReadIndex {
     }
   }
 
+  void requestRound() {
+    isRequested = true;
+  }
+
   /** Messages are about to be sent: begins the next round if a read or the lease waits for it. */
   void beginRound(long nowNanos) {
-    if (renews || (!waitingRounds.isEmpty() && waitingRounds.last() > sentRound)) {
+    if (renews || isRequested || (!waitingRounds.isEmpty() && waitingRounds.last() > sentRound)) {
       renews = false;
+      isRequested = false;
       sentRound++;
       if (lease.isUsed() && !replicas.isAlone()) {
         sentRound |= LeasePromise.ASKED;

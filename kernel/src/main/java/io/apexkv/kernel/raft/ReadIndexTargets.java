@@ -38,6 +38,10 @@ final class ReadIndexTargets {
     }
   }
 
+  long confirmedRound() {
+    return confirmedRound;
+  }
+
   /** Messages are about to be sent. */
   void onFlush(long nowNanos, boolean needsAnswers) {
     asksAll |= needsAnswers && nowNanos >= lateAtNanos;

@@ -158,6 +158,13 @@ final class ExpiryTicks {
     return tickIndex;
   }
 
+  /** Appends a tick of now, if anything can expire and the log takes it. */
+  void refresh() {
+    if (raft.leadsUpToDate() && raft.time().isOn() && machine.dueMillis() != Items.NEVER) {
+      append(nowMillis());
+    }
+  }
+
   /** The log time that the state must have reached for a read, while some key is due. */
   private long neededMillis(Request read, long nowMillis, ByteBuffer key, int offset, int length) {
     if (read.command == ClientCommand.READ_INDEX) {

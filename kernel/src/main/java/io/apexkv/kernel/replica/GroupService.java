@@ -60,6 +60,16 @@ public final class GroupService implements ApplyScheduler.Hosted {
     return applier.version();
   }
 
+  /** How often this replica was loaded, salvaged or dropped, or its versions have jumped. */
+  public long jumps() {
+    return history.jumps();
+  }
+
+  /** Appends a tick if anything can expire, so that a backup knows the remaining TTLs. */
+  public void refreshLogTime() {
+    ticks.refresh();
+  }
+
   public EntryMachine state() {
     return applier.machine();
   }

@@ -4,6 +4,7 @@ import io.apexkv.kernel.Config;
 import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Lifecycle;
 import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.backup.WritePause;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.raft.Group;
@@ -11,6 +12,7 @@ import io.apexkv.kernel.raft.Proposal;
 import io.apexkv.kernel.store.MemoryDemand;
 import io.apexkv.kernel.store.MemoryReclaimer;
 import io.apexkv.kernel.store.Slabs;
+import io.apexkv.kernel.wire.EntryCodec;
 import io.apexkv.kernel.wire.ErrorCause;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -41,13 +43,18 @@ public final class ProposalGate {
 
   /** Creates the gates of a node's groups. */
   public record Factory(
-      Config config, KernelClock clock, Lifecycle life, Slabs slabs, WriteBudgets budgets) {
+      Config config,
+      KernelClock clock,
+      Lifecycle life,
+      Slabs slabs,
+      WriteBudgets budgets,
+      WritePause pause) {
 
     /**
      * @param hasExpiries whether the group may have leases or locks
      */
     ProposalGate of(Group raft, BooleanSupplier hasExpiries) {
-      return new ProposalGate(config, clock, life, raft, budgets, slabs, hasExpiries);
+      return new ProposalGate(config, clock, life, raft, budgets, slabs, pause, hasExpiries);
     }
   }
 
@@ -61,6 +68,7 @@ public final class ProposalGate {
   private final Group raft;
   private final WriteBudgets budgets;
   private final Slabs slabs;
+  private final WritePause pause;
   private final BooleanSupplier hasExpiries;
   private final long group;
   private final long timeoutNanos;
@@ -71,6 +79,10 @@ public final class ProposalGate {
   /** The last growth that was rejected for lack of memory. */
   private final MemoryDemand refused = new MemoryDemand();
 
+  // The last entry that was neither a tick nor a CHECK.
+  private long lastWriteTerm;
+  private long lastWriteIndex;
+
   ProposalGate(
       Config config,
       KernelClock clock,
@@ -78,9 +90,11 @@ public final class ProposalGate {
       Group raft,
       WriteBudgets budgets,
       Slabs slabs,
+      WritePause pause,
       BooleanSupplier hasExpiries) {
     this.hasExpiries = hasExpiries;
     this.slabs = slabs;
+    this.pause = pause;
 
     this.clock = clock;
     this.life = life;
@@ -96,7 +110,7 @@ public final class ProposalGate {
   }
 
   /**
-   * Whether a client's write request of this size should wait.
+   * Whether a client's write request of this size should wait, for capacity or for a backup.
    *
    * @param isPaced false if it waits only for capacity, and no longer for the {@link LogThrottle}
    */
@@ -104,6 +118,9 @@ public final class ProposalGate {
     if (!raft.leadsUpToDate() || group == ClusterMap.GROUP || !life.isServing()) {
       holdsUntilNanos = NOT_HOLDING;
       return false;
+    }
+    if (pause.isActive(clock.nowNanos())) {
+      return true;
     }
     if (!budgets.isLogFull(group, true)
         && !budgets.awaitsFile()
@@ -253,7 +270,17 @@ public final class ProposalGate {
   }
 
   private boolean propose(Proposal proposal) {
-    return raft.propose(clock.nowNanos(), clock.wallMillis(), proposal) > 0;
+    long index = raft.propose(clock.nowNanos(), clock.wallMillis(), proposal);
+    if (index > 0 && proposal.kind() != EntryCodec.NOOP && proposal.kind() != EntryCodec.CHECK) {
+      lastWriteTerm = raft.view().term();
+      lastWriteIndex = index;
+    }
+    return index > 0;
+  }
+
+  /** The index of the last write that this leader has appended in its term; 0 if there is none. */
+  public long lastWriteIndex() {
+    return lastWriteTerm == raft.view().term() ? lastWriteIndex : 0;
   }
 
   /** Whether this leader refused an entry for want of memory, and would do so again now. */

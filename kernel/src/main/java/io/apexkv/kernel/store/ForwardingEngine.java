@@ -104,6 +104,16 @@ public abstract class ForwardingEngine implements Engine {
   }
 
   @Override
+  public void addChangeSink(ItemSink sink) {
+    engine.addChangeSink(sink);
+  }
+
+  @Override
+  public void removeChangeSink(ItemSink sink) {
+    engine.removeChangeSink(sink);
+  }
+
+  @Override
   public void beginSweep(ItemSink sink) {
     engine.beginSweep(sink);
   }

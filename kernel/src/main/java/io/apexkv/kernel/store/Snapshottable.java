@@ -45,6 +45,13 @@ public interface Snapshottable {
   /** Whether a sweep has begun and {@link #sweep} has not said that it ended. */
   boolean isSweeping();
 
+  /** From now on, gives a sink the new item of each write, and a tombstone for each deletion. */
+  default void addChangeSink(ItemSink sink) {
+    throw new UnsupportedOperationException("only a partition's engine captures changes");
+  }
+
+  default void removeChangeSink(ItemSink sink) {}
+
   /**
    * Adds an item that a sweep gave, here or on another node, with its history. Its key must be
    * absent.

@@ -38,6 +38,7 @@ public final class GroupHistory {
   private long lastLink = ChangeRing.NONE;
   private long lastSerial;
   private long floor;
+  private long jumps;
   private boolean isRecording;
 
   /**
@@ -101,8 +102,14 @@ public final class GroupHistory {
    * The state jumps to that after an entry: the changes on the way are missing. Ends all watches.
    */
   public void jumpTo(long version) {
+    jumps++;
     floor = Math.max(floor, version);
     endWatches();
+  }
+
+  /** The number of calls of {@link #jumpTo}. */
+  public long jumps() {
+    return jumps;
   }
 
   /** Ends all watches, which send nothing more. Their clients watch again. */

@@ -63,5 +63,8 @@ public final class ClientAnswer {
   /** The table of users. */
   public static final int USERS = 0x3A;
 
+  /** The answer to PAUSE_WRITES. */
+  public static final int POSITIONS = 0x3B;
+
   private ClientAnswer() {}
 }

@@ -106,5 +106,14 @@ public final class ClientCommand {
   /** Asks a partition's leader to give up key ranges that have no intact copy. */
   public static final int SALVAGE = 0x53;
 
+  /** Adds a group's later changes to this connection's change stream, for a backup. */
+  public static final int CAPTURE_CHANGES = 0x54;
+
+  /** Takes the next bytes of this connection's change stream. */
+  public static final int FETCH_CHANGES = 0x55;
+
+  /** Pauses or resumes the client writes of a node's leaders, and asks for their positions. */
+  public static final int PAUSE_WRITES = 0x56;
+
   private ClientCommand() {}
 }

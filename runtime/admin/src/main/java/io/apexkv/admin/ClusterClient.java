@@ -126,6 +126,18 @@ public final class ClusterClient implements AutoCloseable {
     }
   }
 
+  /** Opens another connection to a given node. The caller closes it. */
+  public NodeConnection connect(String target) throws IOException {
+    NodeConnection node = dialers.apply(target).connection(target, timeout);
+    try {
+      verify(target, node);
+      return node;
+    } catch (IOException failed) {
+      node.close();
+      throw failed;
+    }
+  }
+
   private ClusterDescription verify(String target, NodeConnection node) throws IOException {
     ClusterDescription description = node.describe();
     ClusterAffiliation other =

@@ -60,6 +60,12 @@ public final class NodeConnection implements AutoCloseable {
 
   /** Sends a command with the remaining bytes of a buffer, and waits for the answer. */
   public AnswerFrame ask(int command, ByteBuffer payload) throws IOException {
+    send(command, payload);
+    return receive();
+  }
+
+  /** Sends a command without waiting, so that several nodes can be asked at once. */
+  public void send(int command, ByteBuffer payload) throws IOException {
     ByteBuffer request = ByteBuffer.allocate(ClientFrame.HEADER_BYTES + payload.remaining());
     // Without a flag, a node with --old-clients would give version 1 of its description.
     int flags = command == ClientCommand.DESCRIBE ? ClientFrame.FLAG_REDIRECT : 0;
@@ -69,7 +75,10 @@ public final class NodeConnection implements AutoCloseable {
       socket.getOutputStream().write(login);
     }
     socket.getOutputStream().write(request.array());
+  }
 
+  /** Waits for the answer to the command that was sent. */
+  public AnswerFrame receive() throws IOException {
     ByteBuffer header = read(ClientFrame.HEADER_BYTES);
     int bytes = ClientFrame.lengthOf(header, 0, header.limit());
     if (bytes < ClientFrame.HEADER_BYTES) {

@@ -16,6 +16,7 @@ import io.apexkv.kernel.store.MemoryEngine;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.store.lsm.sstable.BloomFilter;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 
 /**
  * One group's LSM tree: a memtable over sorted runs. Until its first flush, it only forwards to the
@@ -32,6 +33,7 @@ final class LsmEngine extends ForwardingEngine {
   private final LsmDiskTier diskTier;
   private final ValueRef item = new ValueRef();
   private final TombstoneEncoder tombstone = new TombstoneEncoder();
+  private final ArrayList<ItemSink> changeSinks = new ArrayList<>();
 
   /** The hashes of tombstones that shadow nothing. */
   private final LongQueue needlessTombstones = new LongQueue();
@@ -129,6 +131,7 @@ final class LsmEngine extends ForwardingEngine {
     changes++;
     if (!isTiered) {
       memtable.put(hash, key, keyOffset, keyLength, value, valueOffset, valueLength, index);
+      captureStored(hash, key, keyOffset, keyLength);
       return;
     }
     int oldBytes = bytesOf(hash, key, keyOffset, keyLength);
@@ -138,6 +141,7 @@ final class LsmEngine extends ForwardingEngine {
     memtable.get(hash, key, keyOffset, keyLength, item);
     Items.setHistory(item.buffer(), item.item(), created, index);
     count(oldBytes, item.itemBytes());
+    capture(item.buffer(), item.item());
     if (isNewKey(oldBytes, memtableKeys)) {
       memtable.setUnflushed(hash, key, keyOffset, keyLength);
     }
@@ -146,6 +150,7 @@ final class LsmEngine extends ForwardingEngine {
   @Override
   public void store(long hash, ByteBuffer buffer, int at) {
     changes++;
+    capture(buffer, at);
     if (!isTiered) {
       memtable.store(hash, buffer, at);
       return;
@@ -170,6 +175,7 @@ final class LsmEngine extends ForwardingEngine {
   @Override
   public void overwrite(long hash, ByteBuffer buffer, int at) {
     changes++;
+    capture(buffer, at);
     if (isTiered
         && diskTier.isCold(hash, buffer, at + Items.HEADER_BYTES, Items.keyLength(buffer, at))) {
       memtable.store(hash, buffer, at);
@@ -188,11 +194,15 @@ final class LsmEngine extends ForwardingEngine {
       memtable.store(hash, item.buffer(), item.item());
     }
     memtable.replaceExpiry(hash, key, keyOffset, keyLength, expiresAtMillis);
+    captureStored(hash, key, keyOffset, keyLength);
   }
 
   @Override
   public boolean delete(long hash, ByteBuffer key, int keyOffset, int keyLength) {
     changes++;
+    if (!changeSinks.isEmpty()) {
+      capture(tombstone.of(key, keyOffset, keyLength).buffer(), 0);
+    }
     if (!isTiered) {
       return memtable.delete(hash, key, keyOffset, keyLength);
     }
@@ -231,6 +241,30 @@ final class LsmEngine extends ForwardingEngine {
   public long firstExpiryMillis() {
     long millis = memtable.firstExpiryMillis();
     return isTiered ? Math.min(millis, diskTier.firstExpiryMillis()) : millis;
+  }
+
+  // Change capture.
+
+  @Override
+  public void addChangeSink(ItemSink added) {
+    changeSinks.add(added);
+  }
+
+  @Override
+  public void removeChangeSink(ItemSink removed) {
+    changeSinks.remove(removed);
+  }
+
+  private void captureStored(long hash, ByteBuffer key, int keyOffset, int keyLength) {
+    if (!changeSinks.isEmpty() && memtable.get(hash, key, keyOffset, keyLength, item)) {
+      capture(item.buffer(), item.item());
+    }
+  }
+
+  private void capture(ByteBuffer buffer, int at) {
+    for (int i = 0; i < changeSinks.size(); i++) {
+      changeSinks.get(i).item(buffer, at, Items.bytes(buffer, at));
+    }
   }
 
   // Snapshots.

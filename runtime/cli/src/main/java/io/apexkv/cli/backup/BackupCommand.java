@@ -12,8 +12,10 @@ import io.apexkv.console.text.Amounts;
 import io.apexkv.console.text.Facts;
 import io.apexkv.console.text.ProgressLine;
 import io.apexkv.console.text.Screen;
+import io.apexkv.kernel.backup.WritePause;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Keyspace;
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.server.backup.BackupFile;
 import io.apexkv.server.backup.BackupWriter;
 import io.apexkv.server.node.StartRefused;
@@ -32,8 +34,8 @@ import picocli.CommandLine.Parameters;
     name = "backup",
     description = {
       "Backs up a running cluster to one file, with its keyspaces and users.",
-      "The backup contains every write acknowledged before the command began. Writes"
-          + " continue meanwhile; each group is saved at a different moment. 'apex restore'"
+      "The backup contains every write acknowledged before the command began. It shows all"
+          + " partitions at one point in time, for which writes pause briefly. 'apex restore'"
           + " creates a new cluster from the file."
     },
     sortOptions = false,
@@ -53,6 +55,8 @@ public final class BackupCommand extends ClusterCommand {
   private static final int MOST_SECONDS = 86_400;
   private static final int INCOMPLETE = 2;
 
+  private record Saved(BackupRun.Consistency groups, KeyspaceBackup keyspaces) {}
+
   @Parameters(
       index = "0",
       paramLabel = "FILE",
@@ -69,6 +73,16 @@ public final class BackupCommand extends ClusterCommand {
               + " keyspace's replicas and hints. Default: ${DEFAULT-VALUE}.")
   private int timeoutSeconds;
 
+  @Option(
+      names = "--max-pause",
+      paramLabel = "MS",
+      converter = Durations.InMillis.class,
+      defaultValue = "" + WritePause.DEFAULT_MILLIS,
+      description =
+          "The longest pause of writes, up to 1000. With 0, each partition is saved at a"
+              + " different moment. Default: ${DEFAULT-VALUE}.")
+  private int maxPauseMillis;
+
   @Option(names = "--without-keyspaces", description = "Excludes quorum keyspaces.")
   private boolean withoutKeyspaces;
 
@@ -76,24 +90,40 @@ public final class BackupCommand extends ClusterCommand {
   public Integer call() throws IOException {
     long beganNanos = System.nanoTime();
     OptionRange.require("--timeout", timeoutSeconds, 1, MOST_SECONDS);
+    OptionRange.require("--max-pause", maxPauseMillis, 0, WritePause.MAX_MILLIS);
     OutputFileCheck.require(file, "a backup", "Give a new name.");
     Reachable nodes = servers.reach(dir);
     Screen screen = Screen.of(spec);
-    KeyspaceBackup keyspaces = save(nodes, screen);
+    Saved saved = save(nodes, screen);
+    KeyspaceBackup keyspaces = saved.keyspaces;
+    long pauseMillis = saved.groups.pauseMillis();
     List<String> leftOut = withoutKeyspaces ? quorumKeyspaces(nodes) : keyspaces.skipped();
     try (BackupFile backup = BackupFile.open(file)) {
       String took = Amounts.took(System.nanoTime() - beganNanos);
-      Facts facts = BackupFacts.of(backup).add("file", file).add("keyspacesLeftOut", leftOut);
+      Facts facts =
+          BackupFacts.of(backup)
+              .add("file", file)
+              .add("keyspacesLeftOut", leftOut)
+              .add("pointInTime", saved.groups.isPointInTime())
+              .add("pauseMillis", pauseMillis);
       if (json) {
         screen.say(facts.add("problems", keyspaces.problems()).json());
       } else {
         screen.say("saved " + BackupFacts.summary(backup) + " to " + file + " in " + took);
+        if (pauseMillis > 0) {
+          screen.say(
+              "all groups show one moment; writes paused for at most " + pauseMillis + " ms");
+        }
         BackupFacts.historyLine(backup).ifPresent(screen::say);
         BackupFacts.keyspaceLines(backup.keyspaces()).forEach(screen::say);
         BackupFacts.userLine(backup).ifPresent(screen::say);
       }
     } catch (StartRefused refused) {
       throw new UserMistake(ExitCodes.FAILED, refused.problem(), "Check its disk, and try again.");
+    }
+    if (!saved.groups.isPointInTime()) {
+      String cause = maxPauseMillis == 0 ? "--max-pause is 0" : "the cluster is below level 3";
+      screen.err().println("the groups show no single moment, because " + cause);
     }
     if (withoutKeyspaces && !leftOut.isEmpty()) {
       screen.err().println("quorum keyspaces are not in the file: " + String.join(", ", leftOut));
@@ -108,7 +138,7 @@ public final class BackupCommand extends ClusterCommand {
   }
 
   /** Writes and commits the file. */
-  private KeyspaceBackup save(Reachable nodes, Screen screen) throws IOException {
+  private Saved save(Reachable nodes, Screen screen) throws IOException {
     Instant began = Instant.now();
     Duration timeout = Duration.ofSeconds(timeoutSeconds);
     try (BackupSources sources = new BackupSources(nodes.addresses(), timeout);
@@ -120,14 +150,18 @@ public final class BackupCommand extends ClusterCommand {
               : sources.retry("reach a leader of group 0", sources::map);
       KeyspaceBackup keyspaces = new KeyspaceBackup(nodes, map, timeout, progress);
       ByteBuffer users = UserTableBackup.of(nodes, keyspaces.keyspaces());
-      new BackupRun(sources, writer, progress)
-          .run(began, keyspaces.keyspaces().size(), users.capacity());
+      int level =
+          (withoutKeyspaces ? sources.retry("reach the cluster", sources::localMap) : map).level();
+      int pauseMillis = level < ClusterLevel.THREE ? 0 : maxPauseMillis;
+      BackupRun.Consistency groups =
+          new BackupRun(sources, writer, progress)
+              .run(began, keyspaces.keyspaces().size(), users.capacity(), pauseMillis);
       keyspaces.run(writer, began);
       if (users.hasRemaining()) {
         writer.addUsers(users);
       }
       writer.commit();
-      return keyspaces;
+      return new Saved(groups, keyspaces);
     }
   }
 

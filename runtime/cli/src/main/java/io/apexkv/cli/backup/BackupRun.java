@@ -26,7 +26,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Copies a snapshot of each group into a backup. First the leaders confirm with a majority how far
- * their logs are committed. After that any node can give a snapshot that reaches so far.
+ * their logs are committed. After that any node can give a snapshot that reaches so far. A {@link
+ * PointInTimeBackup} then brings several groups to one moment.
  */
 final class BackupRun {
 
@@ -35,6 +36,14 @@ final class BackupRun {
 
   /** A snapshot that a node has, and its number there. */
   private record OfferedSnapshot(long number, SnapshotHeader header, Instant offered) {}
+
+  /**
+   * How the groups were saved.
+   *
+   * @param isPointInTime whether they show one moment
+   * @param pauseMillis the longest pause of writes; 0 if there was none
+   */
+  record Consistency(boolean isPointInTime, long pauseMillis) {}
 
   private final BackupSources sources;
   private final BackupWriter writer;
@@ -53,8 +62,13 @@ final class BackupRun {
     this.progress = progress;
   }
 
-  /** Writes the header and all groups. So many quorum keyspaces and bytes of users must follow. */
-  void run(Instant began, int keyspaces, int usersBytes) throws IOException {
+  /**
+   * Writes the header and all groups. So many quorum keyspaces and bytes of users must follow.
+   *
+   * @param maxPauseMillis 0 to save each group at its own moment
+   */
+  Consistency run(Instant began, int keyspaces, int usersBytes, int maxPauseMillis)
+      throws IOException {
     this.began = began;
     ClusterDescription cluster = sources.retry("reach the cluster", sources::describe);
     groups = cluster.placement().partitions();
@@ -75,10 +89,37 @@ final class BackupRun {
       int group = i + 1;
       indexes[i] = sources.retry("reach a leader of group " + group, () -> readIndex(group));
     }
-    for (int i = 0; i < groups; i++) {
-      int group = i + 1;
-      long index = indexes[i];
-      copiedBytes += sources.retry("copy group " + group, () -> copy(group, index));
+    PointInTimeBackup.SnapshotCopier copier =
+        (group, index, output) ->
+            copiedBytes += sources.retry("copy group " + group, () -> copy(group, index, output));
+    if (groups == 1 || maxPauseMillis == 0) {
+      for (int group = 1; group <= groups; group++) {
+        copier.copy(group, indexes[group - 1], new FileOutput());
+      }
+      return new Consistency(groups == 1, 0);
+    }
+    CutFinder finder = new CutFinder(sources, groups, maxPauseMillis);
+    try (var backup = new PointInTimeBackup(indexes, sources, writer, progress, copier)) {
+      backup.run(finder, began);
+    }
+    return new Consistency(true, finder.longestPauseMillis());
+  }
+
+  /** Writes a snapshot straight into the backup. */
+  private final class FileOutput implements GroupBackup.Output {
+    @Override
+    public void begin() throws IOException {
+      writer.beginGroup();
+    }
+
+    @Override
+    public void add(ByteBuffer piece) throws IOException {
+      writer.add(piece);
+    }
+
+    @Override
+    public boolean end(SnapshotHeader header, Instant offered) throws IOException {
+      return writer.endGroup(header, Duration.between(began, offered));
     }
   }
 
@@ -95,10 +136,11 @@ final class BackupRun {
    * Returns the bytes of the group. It tries twice: a node that was writing a snapshot already
    * replaces the offered one, but then it keeps the new one.
    */
-  private long copy(int group, long index) throws SourceFailed, IOException {
+  private long copy(int group, long index, GroupBackup.Output output)
+      throws SourceFailed, IOException {
     for (int attempt = 0; attempt < 2; attempt++) {
       OfferedSnapshot offered = awaitSnapshot(group, index);
-      SnapshotHeader written = fetch(group, offered);
+      SnapshotHeader written = fetch(group, offered, output);
       if (written != null) {
         return written.payloadBytes();
       }
@@ -140,16 +182,19 @@ final class BackupRun {
   }
 
   /** Returns what the backup has of the group; null if the node has the snapshot no more. */
-  private @Nullable SnapshotHeader fetch(int group, OfferedSnapshot offered)
+  private @Nullable SnapshotHeader fetch(
+      int group, OfferedSnapshot offered, GroupBackup.Output output)
       throws SourceFailed, IOException {
     fetchedBytes = 0;
     try (GroupBackup copy =
         new GroupBackup(
-            offered.header(), writer, (sequence, offset) -> piece(group, sequence, offset))) {
+            offered.header(),
+            writer.directory(),
+            output,
+            (sequence, offset) -> piece(group, sequence, offset))) {
       totalBytes = copy::totalBytes;
       SnapshotHeader written = copy.copy(offered.number());
-      if (written != null
-          && !writer.endGroup(written, Duration.between(began, offered.offered()))) {
+      if (written != null && !output.end(written, offered.offered())) {
         throw new SourceFailed("its snapshot arrived with a wrong checksum");
       }
       return written;

@@ -48,18 +48,51 @@ final class BackupSources implements AutoCloseable {
    * @throws UserMistake if it failed at every node, and for as long as the timeout
    */
   <T> T retry(String what, BackupStep<T> step) throws IOException {
-    var retries =
-        cluster.retries(
-            timeout,
-            "can't " + what + ", so no backup was written.",
-            "A backup needs a majority of the nodes, and an intact copy of every key. Check with"
-                + " 'apex status', then try again.");
+    return retry(
+        what,
+        "A backup needs a majority of the nodes, and an intact copy of every key. Check with"
+            + " 'apex status', then try again.",
+        step);
+  }
+
+  /** The same, with another remedy in the error. */
+  <T> T retry(String what, String remedy, BackupStep<T> step) throws IOException {
+    var retries = cluster.retries(timeout, "can't " + what + ", so no backup was written.", remedy);
     while (true) {
       try {
         return step.run();
       } catch (SourceFailed failed) {
         retries.accept(failed.getMessage());
       }
+    }
+  }
+
+  /** The address of the present node. */
+  String address() {
+    return cluster.address();
+  }
+
+  /** Fails over, if the present node has this address. */
+  void leave(String address) {
+    if (address.equals(address())) {
+      cluster.failOver();
+    }
+  }
+
+  /** Opens another connection, which the caller must {@link #discard}. */
+  NodeConnection connect(String address) throws SourceFailed {
+    try {
+      return cluster.connect(address);
+    } catch (IOException failed) {
+      throw new SourceFailed("can't connect to " + address + ": " + failed.getMessage());
+    }
+  }
+
+  static void discard(NodeConnection connection) {
+    try {
+      connection.close();
+    } catch (IOException broken) {
+      // It is not used again.
     }
   }
 
@@ -84,6 +117,11 @@ final class BackupSources implements AutoCloseable {
     } else if (ErrorWord.of(index.message()) != ErrorWord.WRONG_GROUP) { // else never changed
       throw new SourceFailed(index.message());
     }
+    return localMap();
+  }
+
+  /** The map of the present node, which may lag. */
+  ClusterMap localMap() throws SourceFailed {
     return call(NodeConnection::map).map();
   }
 

@@ -8,10 +8,11 @@ import io.apexkv.kernel.store.ManifestHeader;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.store.lsm.Manifest;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
-import io.apexkv.server.backup.BackupWriter;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -23,8 +24,20 @@ import java.util.List;
 final class GroupBackup implements Closeable {
   private static final int BUFFER_BYTES = 4 << 20;
 
+  /** Receives a group's sessions and items. */
+  interface Output {
+    /** Discards what an earlier attempt has added. */
+    void begin() throws IOException;
+
+    void add(ByteBuffer piece) throws IOException;
+
+    /** Completes the group; false if it must be copied again. */
+    boolean end(SnapshotHeader header, Instant offered) throws IOException;
+  }
+
   private final SnapshotHeader header;
-  private final BackupWriter writer;
+  private final Path directory;
+  private final Output writer;
   private final RemoteRunIterator.RemoteFiles remoteFiles;
   private final Manifest rows;
   private final Crc snapshotCrc = new Crc().begin();
@@ -45,8 +58,12 @@ final class GroupBackup implements Closeable {
   private long digestChange;
 
   GroupBackup(
-      SnapshotHeader header, BackupWriter writer, RemoteRunIterator.RemoteFiles remoteFiles) {
+      SnapshotHeader header,
+      Path directory,
+      Output writer,
+      RemoteRunIterator.RemoteFiles remoteFiles) {
     this.header = header;
+    this.directory = directory;
     this.writer = writer;
     this.remoteFiles = remoteFiles;
     rows = new Manifest(header.group(), header.sessionBytes());
@@ -61,7 +78,7 @@ final class GroupBackup implements Closeable {
   /** Copies the group and returns its new header; null if the node no longer has the snapshot. */
   @Nullable
   SnapshotHeader copy(long sequence) throws BackupSources.SourceFailed, IOException {
-    writer.beginGroup();
+    writer.begin();
     for (long done = 0; done < header.payloadBytes(); ) {
       ByteBuffer piece = remoteFiles.from(sequence, done);
       if (piece == null) {
@@ -90,7 +107,7 @@ final class GroupBackup implements Closeable {
     while (in.position() - at >= Items.HEADER_BYTES && in.position() - at >= Items.bytes(in, at)) {
       item.set(in, at);
       if (ManifestHeader.is(in, at)) {
-        newest = new MappedKeySet(writer.directory(), header.items());
+        newest = new MappedKeySet(directory, header.items());
       }
       if (newest != null && !Items.isRow(in, at)) {
         newest.add(item);

@@ -36,6 +36,8 @@ class BackupEndToEndTest extends LocalClusterFixture {
   /** So long that a group needs several pieces. */
   private static final String VALUE = "v".repeat(50_000);
 
+  private int writesDuringBackup;
+
   @Test
   void aRestoredClusterHasEveryAcknowledgedWriteAndItsVersionsGrow() throws Exception {
     String file = directory.resolve("monday.backup").toString();
@@ -65,6 +67,11 @@ class BackupEndToEndTest extends LocalClusterFixture {
       long jumped = client.getItem("k0").orElseThrow().version();
       assertTrue(jumped > 1L << 50 && jumped < 1L << 53, () -> "a jump by the clock: " + jumped);
       assertEquals(23, client.timeToLive("expiring").orElseThrow().toHours());
+      for (int i = 1; i < writesDuringBackup; i++) {
+        assertTrue(
+            client.get("chain" + i).isEmpty() || client.get("chain" + (i - 1)).isPresent(),
+            "a gap before write " + i);
+      }
     }
     on("new", "kill", "all").ended(0);
     on("new", "up").ended(0);
@@ -112,10 +119,11 @@ class BackupEndToEndTest extends LocalClusterFixture {
       }
       // The backup asks node 1 first, and that node leads.
       Objects.requireNonNull(files("old").pid(1).living()).signal(Signal.KILL);
-      while (!backup.isDone()) {
+      for (; !backup.isDone(); writesDuringBackup++) {
         client.put("load", VALUE);
+        client.put("chain" + writesDuringBackup, "v");
       }
-      backup.get().ended(0);
+      backup.get().ended(0).printed("all groups show one moment");
       return client.getItem("k0").orElseThrow().version();
     }
   }

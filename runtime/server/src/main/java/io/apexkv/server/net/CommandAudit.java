@@ -50,6 +50,8 @@ final class CommandAudit {
           ClientCommand.SCRUB,
           ClientCommand.SET_USERS,
           ClientCommand.GET_USERS,
+          ClientCommand.CAPTURE_CHANGES,
+          ClientCommand.PAUSE_WRITES,
           ClientCommand.SAVE_SNAPSHOT,
           ClientCommand.FETCH_SNAPSHOT ->
           true;

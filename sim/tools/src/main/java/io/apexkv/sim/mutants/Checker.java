@@ -52,6 +52,7 @@ public enum Checker {
   ZONE_LOSS("zone-loss", false, Set.of(), Set.of()),
   LOG_MOVES("log-moves", false, Set.of(), Set.of()),
   NEW_NUMBERS("new-numbers", true, Set.of(), Set.of()),
+  ONE_MOMENT("one-moment", false, Set.of("canonical-history"), Set.of()),
   AUTHORIZED("authorized", true, Set.of(), Set.of()),
   REVOKED("revoked", true, Set.of(), Set.of()),
   NO_LEAK("no-leak", true, Set.of(), Set.of()),

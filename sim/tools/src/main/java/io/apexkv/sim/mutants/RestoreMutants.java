@@ -3,7 +3,7 @@ package io.apexkv.sim.mutants;
 import java.util.List;
 import java.util.Set;
 
-/** Mutants in which a cluster restored from a backup reuses version numbers. */
+/** Mutants of backups, and of the clusters that are restored from them. */
 final class RestoreMutants {
 
   private static final String SCENARIO = "restored-cluster-gives-new-numbers";
@@ -34,7 +34,34 @@ final class RestoreMutants {
               Checker.NEW_NUMBERS)
           .alsoIn(SCENARIO);
 
-  static final List<Mutant> ALL = List.of(NUMBERS_REPEAT, JUMP_IGNORES_THE_CLOCK);
+  private static final Mutant CUT_TRUSTS_THE_PAUSE =
+      new Mutant(
+          510,
+          "cut-trusts-the-pause",
+          "A backup takes the leaders' first positions, though their pauses may have expired.",
+          "A backup shows one moment, whatever the clocks do (backup.md).",
+          List.of(
+              new Edit(
+                  "io.apexkv.kernel.backup.CutSearch", "if (stable == groups) {", "if (true) {")),
+          Set.of(FaultFamily.BACKUP),
+          Checker.ONE_MOMENT);
+
+  private static final Mutant DELETIONS_NOT_CAPTURED =
+      new Mutant(
+          511,
+          "deletions-not-captured",
+          "A backup keeps the keys that were deleted between their snapshot and the cut.",
+          "A backup shows one moment (backup.md).",
+          List.of(
+              new Edit(
+                  "io.apexkv.kernel.store.lsm.LsmEngine",
+                  "if (!changeSinks.isEmpty()) {",
+                  "if (false) {")),
+          Set.of(FaultFamily.BACKUP),
+          Checker.ONE_MOMENT);
+
+  static final List<Mutant> ALL =
+      List.of(NUMBERS_REPEAT, JUMP_IGNORES_THE_CLOCK, CUT_TRUSTS_THE_PAUSE, DELETIONS_NOT_CAPTURED);
 
   private RestoreMutants() {}
 }

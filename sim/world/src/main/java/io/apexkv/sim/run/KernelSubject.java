@@ -109,6 +109,12 @@ public final class KernelSubject implements Subject {
   }
 
   @Override
+  public Contents contents(int group) {
+    return new Contents(
+        kernel.version(group), engines.digest(group), observed.lastWriteVersion(group));
+  }
+
+  @Override
   public void observeWrites(Consumer<StoredWrite> listener) {
     observed.observeWrites(listener);
   }

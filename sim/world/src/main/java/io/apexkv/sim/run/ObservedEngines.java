@@ -2,6 +2,7 @@ package io.apexkv.sim.run;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.apexkv.kernel.base.LongLongMap;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.DiskTier;
 import io.apexkv.kernel.store.Engine;
@@ -36,6 +37,7 @@ final class ObservedEngines implements EngineFactory {
   private @Nullable LocalEngine local;
   private final List<Observed> partitions = new ArrayList<>();
   private long keyOperations;
+  private final LongLongMap lastWriteVersions = new LongLongMap(0);
 
   ObservedEngines(EngineFactory factory) {
     this.factory = factory;
@@ -50,6 +52,11 @@ final class ObservedEngines implements EngineFactory {
   /** The same for the local group. */
   void observeWrites(Consumer<StoredWrite> newListener) {
     writeListener = newListener;
+  }
+
+  /** The version of the last value without a TTL that was stored in a group; else 0. */
+  long lastWriteVersion(long group) {
+    return lastWriteVersions.get(group);
   }
 
   long visitedKeys() {
@@ -133,6 +140,7 @@ final class ObservedEngines implements EngineFactory {
         int valueLength,
         long index) {
       keyOperations++;
+      noteWrite(key, keyOffset, keyLength, index);
       engine.put(hash, key, keyOffset, keyLength, value, valueOffset, valueLength, index);
       if (listener != null && engine.get(hash, key, keyOffset, keyLength, item)) {
         tell(true);
@@ -160,6 +168,9 @@ final class ObservedEngines implements EngineFactory {
       keyOperations++;
       engine.store(hash, buffer, offset);
       item.set(buffer, offset);
+      if (item.expiresAtMillis() == Items.NEVER) {
+        noteWrite(buffer, key, keyLength, item.changed());
+      }
       if (item.changed() != oldVersion) {
         tell(true);
       }
@@ -171,6 +182,13 @@ final class ObservedEngines implements EngineFactory {
       engine.overwrite(hash, buffer, offset);
       item.set(buffer, offset);
       tell(true);
+    }
+
+    private void noteWrite(ByteBuffer key, int offset, int length, long version) {
+      if (!HiddenKeys.isHidden(key, offset, length)
+          && !RevisionKeys.isReserved(key, offset, length)) {
+        lastWriteVersions.put(group, Math.max(version, lastWriteVersions.get(group)));
+      }
     }
 
     private void tell(boolean isStored) {

@@ -36,6 +36,7 @@ final class SimMemory implements Memory {
   private int budgetChunks;
   private final List<ByteBuffer> taken = new ArrayList<>();
   private final List<ByteBuffer> overflow = new ArrayList<>();
+  private final List<ByteBuffer> temporary = new ArrayList<>();
 
   SimMemory(Pool pool, int budgetChunks) {
     this.pool = pool;
@@ -84,6 +85,16 @@ final class SimMemory implements Memory {
   }
 
   @Override
+  public ByteBuffer takeTemporary() {
+    return takeInto(temporary);
+  }
+
+  @Override
+  public void giveTemporary(ByteBuffer chunk) {
+    giveFrom(temporary, chunk);
+  }
+
+  @Override
   public void giveOverflow(ByteBuffer chunk) {
     giveFrom(overflow, chunk);
   }
@@ -107,6 +118,8 @@ final class SimMemory implements Memory {
     taken.clear();
     overflow.forEach(this::putBack);
     overflow.clear();
+    temporary.forEach(this::putBack);
+    temporary.clear();
   }
 
   private void putBack(ByteBuffer chunk) {

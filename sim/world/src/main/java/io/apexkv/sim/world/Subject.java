@@ -30,6 +30,19 @@ public interface Subject {
     return 1;
   }
 
+  /**
+   * A summary of a replica's keys.
+   *
+   * @param version that of the last applied entry
+   * @param lastWriteVersion that of the last user's value without a TTL, which no tick can write
+   */
+  record Contents(long version, long itemDigest, long lastWriteVersion) {}
+
+  /** The contents of a partition; null if they can't be seen. */
+  default @Nullable Contents contents(int group) {
+    return null;
+  }
+
   /** From now on, tells every change of a key that it applies. */
   default void observeChanges(Consumer<AppliedChange> listener) {}
 

@@ -69,6 +69,12 @@ class EverythingIsSentTest {
         .forEach(label -> unused.add("mark " + label));
 
     run(Features.plan(SwarmConfig.of(1, SwarmOption.SMALL_DISKS)));
+    small(SwarmOption.LEVEL_2, SwarmOption.LEVEL_3)
+        .filter(plan -> plan.cluster().groups() == 2 && plan.seed() % 3 == 0)
+        .filter(Needs.any(FaultKind.RESTORE))
+        .limit(MAX_RUNS)
+        .takeWhile(plan -> unused.contains("command PAUSE_WRITES"))
+        .forEach(this::run);
     fitting(SwarmOption.LOST_MAJORITY, SwarmOption.KEYSPACES).limit(1).forEach(this::run);
     fitting(SwarmOption.LEVEL_2, SwarmOption.HISTORY).limit(1).forEach(this::run);
     fitting(SwarmOption.LEVEL_2, SwarmOption.TRANSACTIONS, SwarmOption.EVERY_ACTIVITY)
@@ -79,15 +85,19 @@ class EverythingIsSentTest {
     assertEquals(Set.of(), unused);
   }
 
-  /** Small plans with these ingredients. */
+  /** Small plans with one group and these ingredients. */
   private static Stream<Plan> fitting(SwarmOption... ingredients) {
+    return small(ingredients).filter(plan -> plan.cluster().groups() == 1);
+  }
+
+  private static Stream<Plan> small(SwarmOption... ingredients) {
     List<FaultKind> others =
         Stream.of(FaultKind.values())
             .filter(kind -> !KINDS.contains(kind) && !kind.isChange())
             .toList();
     return LongStream.iterate(1, seed -> seed + 1)
         .mapToObj(seed -> Features.plan(SwarmConfig.of(seed, ingredients)).without(others))
-        .filter(plan -> plan.cluster().groups() == 1 && plan.safetyNanos() <= 6_000_000_000L)
+        .filter(plan -> plan.safetyNanos() <= 6_000_000_000L)
         .filter(plan -> plan.cluster().founders() == 3)
         .map(plan -> plan.with(plan.cluster(), plan.workload().slower(2)))
         .map(plan -> plan.withPhases(plan.safetyNanos(), 1_500_000_000L));

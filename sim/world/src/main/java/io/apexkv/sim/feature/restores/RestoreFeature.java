@@ -32,6 +32,7 @@ import java.util.function.Consumer;
  *       below 2^53.
  *   <li>A restored key keeps its version.
  *   <li>A watch from an earlier cluster's position gets HISTORY_GONE.
+ *   <li>A point-in-time backup passes the {@link OneMomentCheck}.
  * </ul>
  */
 public final class RestoreFeature implements Feature, WorldObserver {
@@ -50,9 +51,13 @@ public final class RestoreFeature implements Feature, WorldObserver {
 
   public static final FeatureKind KIND =
       new FeatureKind(
-          Needs.any(FaultKind.RESTORE), context -> new RestoreFeature(context, line -> {}), NAME);
+          Needs.any(FaultKind.RESTORE),
+          context -> new RestoreFeature(context, line -> {}),
+          NAME,
+          OneMomentCheck.NAME);
 
   private final RunContext context;
+  private final OneMomentCheck oneMoment;
   private final Consumer<String> narration;
 
   /** By group: the highest number so far. */
@@ -72,6 +77,10 @@ public final class RestoreFeature implements Feature, WorldObserver {
     this.context = context;
     highestIssued = new long[context.plan().cluster().groups() + 1];
     world.observe(this);
+    oneMoment = new OneMomentCheck(world);
+    if (context.plan().cluster().groups() > 1) {
+      world.observe(oneMoment);
+    }
     context.track(() -> begun != null && !begun.isComplete());
   }
 
@@ -85,6 +94,14 @@ public final class RestoreFeature implements Feature, WorldObserver {
   @Override
   public void verify() {
     SimulatedBackup backup = begun;
+    if (backup != null
+        && backup.isPointInTime()
+        && context.isOn(OneMomentCheck.NAME)
+        && !context.isStopped()
+        && !context.oracles().mayHaveLostWrites()) {
+      await(backup);
+      oneMoment.verify(backup);
+    }
     boolean isChecked = context.isOn(NAME) || !context.restoreChecks().isEmpty();
     if (backup == null || !isChecked || context.isStopped()) {
       return;

@@ -1,7 +1,9 @@
 package io.apexkv.sim.feature.restores;
 
 import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.backup.LeaderPosition;
 import io.apexkv.kernel.base.Crc;
+import io.apexkv.kernel.base.Prng;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.snapshot.SnapshotFiles;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
@@ -9,25 +11,32 @@ import io.apexkv.kernel.store.wal.Sectors;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.Fetch;
 import io.apexkv.kernel.wire.RevisionKeys;
 import io.apexkv.kernel.wire.SnapshotOffer;
 import io.apexkv.sim.disk.LsmImage;
+import io.apexkv.sim.event.Purpose;
 import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.world.AdministratorLink;
 import io.apexkv.sim.world.SimNode;
 import io.apexkv.sim.world.Violation;
 import io.apexkv.sim.world.World;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
 
 /** Backs up and restores a simulated cluster, like {@code apex backup} and {@code apex restore}. */
 final class SimulatedBackup {
 
   private static final int PAYLOAD = ClientFrame.HEADER_BYTES;
   private static final int BLOCK = Sectors.BLOCK_BYTES;
+  private static final long POLL_NANOS = 20_000_000L;
+
+  /** A capture that takes this long to reach the cut is abandoned. */
+  private static final long MAX_LAG_NANOS = 1_000_000_000L;
 
   /** Small, so that many snapshots need several fetches. */
   private static final int PIECE_BYTES = Sectors.payloadCapacity(8 * BLOCK);
@@ -72,34 +81,93 @@ final class SimulatedBackup {
   private final boolean isLegacyClient;
 
   private final AdministratorLink link;
-  private final List<GroupSnapshot> groups = new ArrayList<>();
+  private final TreeMap<Long, GroupSnapshot> groups = new TreeMap<>();
+  private final long beganNanos;
+  private final Prng prng;
+  private final SimulatedCaptures captures;
+  private final boolean isPointInTime;
+  private boolean isComplete;
 
   /** Starts a backup of a running cluster. */
   SimulatedBackup(World world) {
     this.world = world;
-    isLegacyClient = world.plan().seed() % 2 == 1 && !Needs.HISTORY.test(world.plan());
     link = new AdministratorLink(world);
+    beganNanos = world.nowNanos();
+    prng = new Prng(world.luck().draw(Purpose.FAULT, beganNanos, 0, 0));
+    captures = new SimulatedCaptures(world, prng);
+    isPointInTime =
+        world.plan().seed() % 3 == 0
+            && world.plan().cluster().groups() > 1
+            && world.newestMap().level() >= ClusterLevel.THREE;
+    isLegacyClient =
+        !isPointInTime && world.plan().seed() % 2 == 1 && !Needs.HISTORY.test(world.plan());
     saveNext();
   }
 
   boolean isComplete() {
-    return groups.size() == world.plan().cluster().groups();
+    return isComplete;
+  }
+
+  boolean isPointInTime() {
+    return isPointInTime;
+  }
+
+  long beganNanos() {
+    return beganNanos;
   }
 
   /** The snapshots, in group order. */
   List<GroupSnapshot> groups() {
-    return groups;
+    return List.copyOf(groups.values());
   }
 
   private void saveNext() {
-    long group = groups.size() + 1L;
-    if (!isComplete()) {
+    groups.keySet().removeIf(saved -> isPointInTime && captures.of(saved).isLost());
+    long group =
+        LongStream.iterate(1, n -> n + 1)
+            .filter(n -> !groups.containsKey(n))
+            .findFirst()
+            .orElseThrow();
+    if (group <= world.plan().cluster().groups()) {
       link.askUntil(
           ClientCommand.READ_INDEX,
           ByteBuffer.allocate(8).putLong(0, group),
           answer -> ClientFrame.command(answer, 0) == ClientAnswer.INDEX,
-          answer -> save(group, answer.getLong(PAYLOAD)));
+          answer -> copy(group, answer.getLong(PAYLOAD)));
+    } else if (isPointInTime) {
+      new SimulatedCutFinder(world, prng, cut -> rollForward(cut, world.nowNanos() + MAX_LAG_NANOS))
+          .attempt();
+    } else {
+      isComplete = true;
     }
+  }
+
+  private void copy(long group, long version) {
+    if (isPointInTime) {
+      captures.begin(group, version, start -> save(group, start));
+    } else {
+      save(group, version);
+    }
+  }
+
+  /** Completes the backup once all captures have reached the cut. */
+  private void rollForward(List<LeaderPosition> cut, long deadlineNanos) {
+    for (GroupSnapshot saved : groups()) {
+      long group = saved.header.group();
+      long version = cut.get((int) group - 1).version();
+      if (captures.of(group).version() < version || saved.header.index() > version) {
+        if (world.nowNanos() > deadlineNanos) {
+          captures.abandon(group);
+        }
+        world.after(
+            POLL_NANOS,
+            captures.of(group).isLost() ? this::saveNext : () -> rollForward(cut, deadlineNanos));
+        return;
+      }
+    }
+    captures.close();
+    groups.replaceAll((group, saved) -> captures.rollForward(saved, cut.get(group.intValue() - 1)));
+    isComplete = true;
   }
 
   private void save(long group, long version) {
@@ -191,14 +259,14 @@ final class SimulatedBackup {
   }
 
   private void keep(GroupSnapshot saved) {
-    groups.add(saved);
+    groups.put(saved.header.group(), saved);
     saveNext();
   }
 
   /** Writes the backup to the disk of a node that is formatted, and has never run. */
   void restoreTo(SimNode node) {
     Sectors sectors = Sectors.ofLog(World.CLUSTER, node.id());
-    for (GroupSnapshot saved : groups) {
+    for (GroupSnapshot saved : groups.values()) {
       FileId file = SnapshotFiles.file(saved.header.group(), 0);
       int bytes = (int) saved.header.payloadBytes();
       ByteBuffer content = ByteBuffer.allocate((int) SnapshotFiles.newFileBytes(bytes));

@@ -1,0 +1,150 @@
+package io.apexkv.kernel.commands;
+
+import io.apexkv.kernel.Memory;
+import io.apexkv.kernel.backup.ChangeStream;
+import io.apexkv.kernel.base.LongMap;
+import io.apexkv.kernel.clients.Admission;
+import io.apexkv.kernel.clients.Answers;
+import io.apexkv.kernel.clients.Request;
+import io.apexkv.kernel.raft.GroupView;
+import io.apexkv.kernel.replica.GroupService;
+import io.apexkv.kernel.store.ItemSink;
+import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientFrame;
+import java.nio.ByteBuffer;
+import java.util.Iterator;
+import java.util.TreeMap;
+
+/**
+ * Copies the changes of this node's replicas into a {@link ChangeStream} for each backup. Followers
+ * apply the same changes as leaders, so a capture survives elections. It ends with its connection.
+ */
+final class ChangeCaptures {
+  private static final int MAX_BACKUPS = 4;
+
+  /** One replica's changes for one backup. */
+  private static final class Capture implements ItemSink {
+    final GroupService group;
+    final ChangeStream stream;
+    final long jumps;
+    long reportedVersion;
+
+    Capture(GroupService group, ChangeStream stream) {
+      this.group = group;
+      this.stream = stream;
+      jumps = group.jumps();
+      // The first changes of a partly applied entry are missing.
+      reportedVersion = group.version() + (group.state().isChanging() ? 1 : 0);
+    }
+
+    boolean isLost() {
+      return group.jumps() != jumps || !hasState(group);
+    }
+
+    @Override
+    public void item(ByteBuffer buffer, int offset, int length) {
+      if (group.jumps() == jumps) {
+        stream.addItem(group.number(), group.version() + 1, buffer, offset, length);
+      }
+    }
+
+    void stop() {
+      group.state().engine().removeChangeSink(this);
+    }
+  }
+
+  /** A connection's stream, and its captures by group. */
+  private record Backup(ChangeStream stream, TreeMap<Long, Capture> captures) {}
+
+  private final Memory memory;
+  private final Admission admission;
+  private final Answers answers;
+
+  /** By connection. */
+  private final LongMap<Backup> backups = new LongMap<>();
+
+  ChangeCaptures(Memory memory, Admission admission, Answers answers) {
+    this.memory = memory;
+    this.admission = admission;
+    this.answers = answers;
+  }
+
+  private static boolean hasState(GroupService group) {
+    GroupView view = group.raft().view();
+    return view.replica() != 0
+        && !view.isLoading()
+        && !group.raft().stateLoss().hasDiverged()
+        && !group.raft().stateLoss().isProvisional();
+  }
+
+  /** Answers CAPTURE_CHANGES. A replica that lags behind a version would be a poor source. */
+  void begin(Request request, GroupService group, long minVersion) {
+    Backup backup = backups.get(request.origin);
+    if (!hasState(group)) {
+      answers.error(request, "BUSY: this node has no loaded replica of group " + group.number());
+    } else if (group.version() < minVersion) {
+      answers.error(request, "BUSY: this node has not applied entry " + minVersion + " yet");
+    } else if (backup == null && activeBackups() == MAX_BACKUPS) {
+      answers.error(request, "BUSY: this node serves " + MAX_BACKUPS + " other backups");
+    } else if (backup != null && backup.captures.containsKey(group.number())) {
+      answers.error(request, "REFUSED: this connection already captures group " + group.number());
+    } else {
+      backup = backup == null ? new Backup(new ChangeStream(memory), new TreeMap<>()) : backup;
+      backups.put(request.origin, backup);
+      Capture capture = new Capture(group, backup.stream);
+      backup.captures.put(group.number(), capture);
+      group.state().engine().addChangeSink(capture);
+      answers.index(request, capture.reportedVersion);
+    }
+  }
+
+  private int activeBackups() {
+    int count = 0;
+    for (int i = backups.first(); i >= 0; i = backups.next(i)) {
+      count += backups.valueAt(i).stream.isClosed() ? 0 : 1;
+    }
+    return count;
+  }
+
+  /** Answers FETCH_CHANGES. */
+  void fetch(Request request) {
+    Backup backup = backups.get(request.origin);
+    if (backup == null || backup.stream.isClosed()) {
+      answers.empty(request, ClientAnswer.NOT_FOUND);
+      return;
+    }
+    ChangeStream stream = backup.stream;
+    for (Iterator<Capture> all = backup.captures.values().iterator(); all.hasNext(); ) {
+      Capture capture = all.next();
+      if (capture.isLost()) {
+        stream.addLost(capture.group.number());
+        capture.stop();
+        all.remove();
+      } else if (capture.group.version() > capture.reportedVersion) {
+        capture.reportedVersion = capture.group.version();
+        stream.addApplied(capture.group.number(), capture.reportedVersion);
+      }
+    }
+    int maxBytes = Math.min(memory.chunkBytes() / 2, ClientFrame.MAX_PAYLOAD_BYTES);
+    int bytes = Math.min(stream.backlogBytes(), maxBytes - ClientFrame.HEADER_BYTES);
+    answers.encoded(request, ClientAnswer.PIECE, bytes, (out, at) -> stream.take(out, at, bytes));
+  }
+
+  /**
+   * Stops the captures of closed connections and full streams. A full stream stays closed until its
+   * connection ends, or its client could miss the gap.
+   */
+  void flush() {
+    for (int i = backups.first(); i >= 0; i = backups.next(i)) {
+      Backup backup = backups.valueAt(i);
+      if (admission.hasLeft(backups.keyAt(i))) {
+        backup.stream.close();
+        backups.remove(backups.keyAt(i));
+      }
+      if (backup.stream.isClosed()) {
+        backup.captures.values().forEach(Capture::stop);
+        backup.captures.clear();
+      }
+    }
+  }
+}

@@ -1,0 +1,106 @@
+package io.apexkv.sim.feature.restores;
+
+import io.apexkv.kernel.store.snapshot.SnapshotHeader;
+import io.apexkv.sim.marks.Needs;
+import io.apexkv.sim.plan.FaultKind;
+import io.apexkv.sim.world.ReplicaView;
+import io.apexkv.sim.world.SimNode;
+import io.apexkv.sim.world.Subject;
+import io.apexkv.sim.world.Violation;
+import io.apexkv.sim.world.World;
+import io.apexkv.sim.world.WorldObserver;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The check {@code one-moment}. No write that a point-in-time backup lacks was applied before a
+ * write that it has, or before it began. Each of its groups has the items that replicas had at its
+ * version.
+ *
+ * <p>It sees replicas only between batches, so it skips the items of a version that none showed.
+ */
+final class OneMomentCheck implements WorldObserver {
+  static final String NAME = "one-moment";
+
+  private static final class Timeline {
+    /** By version: when a write was first applied. */
+    final TreeMap<Long, Long> writeNanos = new TreeMap<>();
+
+    /** By version. */
+    final TreeMap<Long, Long> itemDigests = new TreeMap<>();
+  }
+
+  private final World world;
+  private final List<Timeline> timelines = new ArrayList<>();
+
+  OneMomentCheck(World world) {
+    this.world = world;
+    while (timelines.size() < world.plan().cluster().groups()) {
+      timelines.add(new Timeline());
+    }
+  }
+
+  @Override
+  public void flushed(SimNode node) {
+    Subject subject = node.subject();
+    for (int i = 0; subject != null && subject.bootId() != 0 && i < timelines.size(); i++) {
+      Subject.Contents contents = subject.contents(i + 1);
+      if (contents != null) {
+        Timeline timeline = timelines.get(i);
+        if (contents.lastWriteVersion() > 0
+            && timeline.writeNanos.ceilingKey(contents.lastWriteVersion()) == null) {
+          timeline.writeNanos.put(contents.lastWriteVersion(), world.nowNanos());
+        }
+        ReplicaView replica = subject.replica(i + 1);
+        if (!replica.isLoading() && !replica.isInsideEntry()) {
+          timeline.itemDigests.putIfAbsent(contents.version(), contents.itemDigest());
+        }
+      }
+    }
+  }
+
+  void verify(SimulatedBackup backup) {
+    long latestNanos = backup.beganNanos();
+    String latest = "the backup began";
+    for (SimulatedBackup.GroupSnapshot saved : backup.groups()) {
+      SnapshotHeader header = saved.header();
+      verifyItems(header);
+      Map.Entry<Long, Long> included = timeline(header).writeNanos.floorEntry(header.index());
+      if (included != null && included.getValue() > latestNanos) {
+        latestNanos = included.getValue();
+        latest = "its " + name(header, included.getKey());
+      }
+    }
+    for (SimulatedBackup.GroupSnapshot saved : backup.groups()) {
+      SnapshotHeader header = saved.header();
+      Map.Entry<Long, Long> missing = timeline(header).writeNanos.higherEntry(header.index());
+      if (missing != null && missing.getValue() < latestNanos) {
+        throw new Violation(
+            NAME,
+            "the backup lacks "
+                + name(header, missing.getKey())
+                + ", which was applied before "
+                + latest);
+      }
+    }
+  }
+
+  private void verifyItems(SnapshotHeader header) {
+    Long digest = timeline(header).itemDigests.get(header.index());
+    boolean mayDiffer = Needs.any(FaultKind.ALTER).test(world.plan());
+    if (digest != null && !mayDiffer && SnapshotHeader.digest(digest, 0) != header.digest()) {
+      throw new Violation(
+          NAME, "the backup's items differ from a replica's at " + name(header, header.index()));
+    }
+  }
+
+  private Timeline timeline(SnapshotHeader header) {
+    return timelines.get((int) header.group() - 1);
+  }
+
+  private static String name(SnapshotHeader header, long version) {
+    return "version " + version + " of group " + header.group();
+  }
+}
