@@ -15,6 +15,7 @@ import io.apexkv.kernel.commands.BackupRequests;
 import io.apexkv.kernel.commands.ClusterRequests;
 import io.apexkv.kernel.commands.CommandHandler;
 import io.apexkv.kernel.commands.ConnectionPermissions;
+import io.apexkv.kernel.commands.CutRequests;
 import io.apexkv.kernel.commands.Descriptions;
 import io.apexkv.kernel.commands.KeyRequests;
 import io.apexkv.kernel.commands.KeyspaceRequests;
@@ -50,6 +51,7 @@ final class RequestSubsystem {
   private final ReplicaReads replicaReads;
   final Backpressure intake;
   final WatchService watches;
+  private final CutRequests cuts;
   final ConnectionPermissions entitlements;
   final Requests requests;
   final StepCalls steps;
@@ -105,6 +107,7 @@ final class RequestSubsystem {
     watches =
         new WatchService(
             config, clock, life, admission, answers, clients.replies, routes, replicas.histories);
+    cuts = new CutRequests(config, clock, life, admission, answers, routes, maps, replicas.pause);
     entitlements = new ConnectionPermissions(users, admission, clients.order, watches);
     steps = new StepCalls(config.timing(), clock, services, clients.link);
     clients.forwardAnswers.onLoopback(steps::answered);
@@ -142,6 +145,7 @@ final class RequestSubsystem {
                 lsm.transfers(),
                 new LegacyBackupRequests(config.timing(), clock, answers, lsm.legacyBackups()),
                 raft.transfers),
+            cuts,
             new ClusterRequests(
                 clock,
                 life,
@@ -192,6 +196,7 @@ final class RequestSubsystem {
     storage.lsm.served(usedBytes);
     refreshGroupZero();
     watches.flush();
+    cuts.flush();
     replicas.services.revisionReads().flush();
     replicas.services.flushTransactionReads();
     serveIfReady();
