@@ -76,6 +76,7 @@ jobs:
           - --workload counter --nemesis all
           - --workload list-append --nemesis membership,partition
           - --workload list-append --nemesis partition,kill,pause --etcd
+          - --workload list-append --nemesis partition,kill,pause --groups 4
           - --workload lock --nemesis partition,kill,pause
           - --workload watch --nemesis partition,kill
           - --workload keyspace --nemesis partition
@@ -100,6 +101,9 @@ jobs:
       fail-fast: false
       matrix:
         workload: [lin-kv, txn-list-append, txn-rw-register]
+        groups: [1]
+        include:
+          - {workload: txn-list-append, groups: 4}
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-java@v4
@@ -111,9 +115,9 @@ jobs:
       - run: ./apex --help
       - run: >-
           "$RUNNER_TEMP/maelstrom/maelstrom" test -w ${{ matrix.workload }} --bin maelstrom/apex-maelstrom --node-count 5
-          --time-limit 240 --rate 100 --concurrency 4n --nemesis partition --nemesis-interval 6
+          --time-limit 240 --rate 100 --concurrency 4n --nemesis partition --nemesis-interval 6 -- --groups ${{ matrix.groups }}
       - uses: actions/upload-artifact@v4
         if: failure()
         with:
-          name: maelstrom-${{ matrix.workload }}-${{ github.sha }}
+          name: maelstrom-${{ matrix.workload }}-${{ matrix.groups }}-${{ github.sha }}
           path: store/${{ matrix.workload }}

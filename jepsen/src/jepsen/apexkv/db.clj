@@ -120,7 +120,7 @@
       (when-let [dir (:classes-first test)] (upload-classes! dir))
       (when (contains? (:nemesis-faults test) :clock) (install-clocks!))
       (apex! test [:format :--cluster cluster-id :--id (hosts/node-id (:nodes test) node)
-                   :--groups (hosts/groups (:nemesis-faults test)) hosts/data])
+                   :--groups (or (:groups test) (hosts/groups (:nemesis-faults test))) hosts/data])
       (start-node! test node false)
       (util/await-fn #(when-not (:follows? (describe test node))
                         (throw (ex-info (str "node " node " knows no leader yet") {})))
@@ -146,7 +146,12 @@
   (resume! [_ _ _] (script! scripts/resume))
 
   db/Primary
-  (setup-primary! [_ _ _])
+  (setup-primary! [_ test node]
+    (when (:groups test)
+      ;; Rejected until the new cluster has reached level 3.
+      (util/await-fn #(apex! test [:server :policy :--cross-partition-transactions
+                                   :--servers (str (client/address test node) ":" hosts/port)])
+                     {:log-message "enabling cross-partition transactions", :retry-interval 1000, :timeout 60000})))
   (primaries [_ test]
     (->> (:nodes test)
          (util/real-pmap (fn [node] (when (:leads? (describe test node)) node)))

@@ -97,7 +97,9 @@
   "What `test` takes besides."
   [["-w" "--workload NAME" (str "What clients do: " (str/join ", " (keys workloads)) ".")
     :default "register"
-    :validate [workloads (str "Must be one of " (str/join ", " (keys workloads)))]]])
+    :validate [workloads (str "Must be one of " (str/join ", " (keys workloads)))]]
+   [nil "--groups N" "Spreads the keys of list-append over N partitions, without hash tags, and enables cross-partition transactions."
+    :parse-fn whole :validate [#(and % (<= 2 % 16)) "Must be a whole number from 2 to 16"]]])
 
 (defn url?
   "Whether an archive is to be loaded by the nodes themselves."
@@ -114,7 +116,7 @@
 
 (defn problems
   "What is wrong with the options of a command taken together, as sentences. `file?` says whether there is a file of a name."
-  [{:keys [archive client-bug etcd local nemesis nodes workload]} file?]
+  [{:keys [archive client-bug etcd groups local nemesis nodes workload]} file?]
   (cond-> []
     (and archive (not (url? archive)) (not (file? archive)))
     (conj (str "--archive names no file: " archive "; ./apex dist makes one"))
@@ -124,6 +126,8 @@
     (conj (str "--client-bug needs a workload that writes by compare-and-set, which " workload " does not"))
     (and etcd (or client-bug (native-only workload)))
     (conj "--etcd does not go with --client-bug, or with the workloads keyspace and lock: they need ApexKV's own client")
+    (and groups (or etcd (not= "list-append" workload)))
+    (conj "--groups needs --workload list-append, without --etcd")
     (not (suits? workload nemesis))
     (conj "--workload keyspace needs --nemesis partition; you can add kill and pause, but no other fault")
     (and local (:host-clock nemesis))
@@ -148,9 +152,10 @@
 
 (defn test-name
   "The name of a test, which is that of its folder in store."
-  [{:keys [workload nemesis client-bug classes-first etcd]}]
+  [{:keys [workload nemesis client-bug classes-first etcd groups]}]
   (str/join " " (cond-> ["apexkv" workload]
                   etcd          (conj "etcd")
+                  groups        (conj (str groups "-groups"))
                   (seq nemesis) (conj (str/join "," (sort (map name nemesis))))
                   client-bug    (conj (name client-bug))
                   classes-first (conj (last (str/split classes-first #"/"))))))

@@ -1,16 +1,29 @@
 (ns jepsen.apexkv.txn
   "Transactions of list-append. A list is one value, to which APPEND adds a space and a number. Pure but for the store."
   (:require [clojure.string :as str]
-            [jepsen.apexkv.outcomes :as outcomes]))
+            [jepsen.apexkv.outcomes :as outcomes])
+  (:import (io.apexkv.kernel.wire Placement)
+           (java.nio ByteBuffer)))
 
 (defprotocol Transactor
   (transact [transactor steps]
     "Carries out [[:get key] [:append key text] ...] as one. The answer has a text or nil for each step."))
 
 (defn stored-key
-  "The key of a list. The part in braces keeps all lists in one group."
-  [k]
-  (str "{list}-" k))
+  "The key of a list. Without --groups, a hash tag keeps all lists in one partition."
+  [{:keys [groups]} k]
+  (str (if groups "list-" "{list}-") k))
+
+(defn- group-of [opts [_ k _]]
+  (let [key (.getBytes ^String (stored-key opts k) "UTF-8")]
+    (.groupOf (Placement/dealt (int (:groups opts))) (ByteBuffer/wrap key) 0 (alength key))))
+
+(defn cross-partition-verdict
+  "Fails unless a committed transaction wrote to several partitions. Elle alone would pass if all of those were rejected."
+  [opts ops]
+  (let [written (fn [op] (into #{} (comp (filter #(= :append (first %))) (map (partial group-of opts))) (:value op)))
+        commits (count (filter #(and (= :ok (:type %)) (< 1 (count (written %)))) ops))]
+    {:valid? (pos? commits), :commits commits}))
 
 (defn key-of
   "The first key of an operation."
@@ -24,8 +37,8 @@
 
 (defn steps
   "What the store is asked for [[:r k nil] [:append k v] ...]."
-  [txn]
-  (mapv (fn [[f k v]] (if (= :r f) [:get (stored-key k)] [:append (stored-key k) (str " " v)])) txn))
+  [opts txn]
+  (mapv (fn [[f k v]] (if (= :r f) [:get (stored-key opts k)] [:append (stored-key opts k) (str " " v)])) txn))
 
 (defn applied
   "For a store that can't append: [answer writes] of steps, given the texts of their keys. `writes` has the new texts by key."
@@ -53,5 +66,5 @@
 
 (defn txn-op
   "A transaction and its completion, which is :info if its outcome is unknown, even if it only read."
-  [transactor {:keys [value] :as op}]
-  (outcomes/completion op (answered value (transact transactor (steps value))) identity))
+  [transactor opts {:keys [value] :as op}]
+  (outcomes/completion op (answered value (transact transactor (steps opts value))) identity))

@@ -1,8 +1,10 @@
 (ns jepsen.apexkv.workload.list-append
   "Transactions of up to four appends to lists and reads of them. Elle says whether there is an order of all of them, in real time, that
   explains what was read."
-  (:require [jepsen.generator :as gen]
-            [jepsen.apexkv [client :as client]
+  (:require [jepsen [checker :as checker]
+                    [generator :as gen]]
+            [jepsen.apexkv [checker :as apex-checker]
+                           [client :as client]
                            [options :as options]
                            [txn :as txn]]
             [jepsen.apexkv.workload.finals :as finals]
@@ -13,15 +15,19 @@
   [opts op]
   (if (options/reader? opts op) (update op :value txn/reads-only) op))
 
+(defn- with-cross-partition-check [elle opts]
+  (checker/compose {:elle            elle
+                    :cross-partition (apex-checker/of-clients (partial txn/cross-partition-verdict opts))}))
+
 (defn workload [{:keys [keys per-key-limit] :as opts}]
   (let [test (append/test {:key-count          keys
                            :max-txn-length     4
                            :max-writes-per-key per-key-limit
                            :consistency-models [:strict-serializable]})
-        [touched run] (finals/touched txn/key-of
-                                      (fn [store _ op] (txn/txn-op store op)))]
+        [touched run] (finals/touched txn/key-of txn/txn-op)]
     (-> test
         (update :generator (partial gen/map (partial suited opts)))
+        (cond-> (:groups opts) (update :checker with-cross-partition-check opts))
         (assoc :client          (client/client run)
                :final-generator (finals/generator (fn [k] {:f :txn, :value [[:r k nil]]}) #(deref touched))
                :key-of          txn/key-of))))

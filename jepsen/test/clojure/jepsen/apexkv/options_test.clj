@@ -27,6 +27,8 @@
                                   ["positive" "--rate" "0"]
                                   ["positive" "--rate" "fast"]
                                   ["positive" "--keys" "-1"]
+                                  ["2 to 16" "--groups" "1"]
+                                  ["2 to 16" "--groups" "many"]
                                   [".tar.gz" "--archive" "apexkv.rpm"]
                                   ["retry-under-new-session" "--client-bug" "sloth"]]]
     (testing (str/join " " arguments)
@@ -72,6 +74,12 @@
   (is (= "apexkv counter kill,pause retry-under-new-session 36"
          (options/test-name {:workload "counter", :nemesis #{:pause :kill}, :client-bug :retry-under-new-session, :classes-first "/tmp/mutants/36"})))
   (is (= "apexkv set" (options/test-name {:workload "set", :nemesis #{}}))))
+
+(deftest groups-go-only-with-native-list-append
+  (let [problems #(options/problems (merge {:archive "a.tgz", :groups 4, :workload "list-append"} %) any?)]
+    (is (empty? (problems {})))
+    (is (re-find #"^--groups needs" (first (problems {:etcd true}))))
+    (is (re-find #"^--groups needs" (first (problems {:workload "lock"}))))))
 
 (deftest etcd-goes-only-with-what-jetcd-can-do
   (let [problems #(options/problems {:archive "a.tgz", :etcd true, :nemesis #{:kill}, :workload %} any?)]
