@@ -23,7 +23,7 @@ public record LeaderPosition(
     long sentRound,
     long confirmedRound) {
 
-  /** In place of an index: a write is in flight. */
+  /** In place of an index: a write is in flight, or a cross-partition transaction has an intent. */
   public static final long BUSY = -1;
 
   private static final int BYTES = 8 * Long.BYTES;

@@ -3,11 +3,13 @@ package io.apexkv.kernel.commands;
 import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Lifecycle;
 import io.apexkv.kernel.Principal;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.clients.Admission;
 import io.apexkv.kernel.clients.Answers;
 import io.apexkv.kernel.clients.Request;
 import io.apexkv.kernel.replica.GroupService;
 import io.apexkv.kernel.replica.LostKeys;
+import io.apexkv.kernel.replica.MapService;
 import io.apexkv.kernel.route.Routes;
 import io.apexkv.kernel.store.lsm.LegacyBackup;
 import io.apexkv.kernel.store.lsm.TableTransfers;
@@ -36,6 +38,7 @@ public final class BackupRequests implements CommandHandler {
   private final KernelClock clock;
   private final Lifecycle life;
   private final Routes routes;
+  private final MapService maps;
   private final Snapshots snapshots;
   private final Answers answers;
   private final Transfers transfers;
@@ -52,6 +55,7 @@ public final class BackupRequests implements CommandHandler {
       Admission admission,
       Answers answers,
       Routes routes,
+      MapService maps,
       Snapshots snapshots,
       TableTransfers tables,
       LegacyBackupRequests flat,
@@ -63,6 +67,7 @@ public final class BackupRequests implements CommandHandler {
     this.admission = admission;
     this.answers = answers;
     this.routes = routes;
+    this.maps = maps;
     this.snapshots = snapshots;
     this.transfers = transfers;
   }
@@ -80,16 +85,25 @@ public final class BackupRequests implements CommandHandler {
   }
 
   private void saveSnapshot(Request request, ByteBuffer frame, int offset, int length) {
-    boolean takesTables = length == PAYLOAD + 24 && frame.getLong(offset + PAYLOAD + 16) == 1;
+    long client = length == PAYLOAD + 24 ? frame.getLong(offset + PAYLOAD + 16) : 0;
+    boolean takesTables =
+        client == SnapshotOffer.TAKES_TABLES || client == SnapshotOffer.POINT_IN_TIME;
     if ((length != PAYLOAD + 16 && !takesTables) || frame.getLong(offset + PAYLOAD + 8) < 1) {
       answers.error(
           request, "MALFORMED: SAVE_SNAPSHOT has a payload of 16 bytes: group, and index from 1");
       return;
     }
     GroupService group = routes.named(request, frame, offset);
-    if (group != null) {
+    if (group != null && !answers.refuses(request, tearingProblem(client))) {
       save(request, group, frame.getLong(offset + PAYLOAD + 8), takesTables);
     }
+  }
+
+  private @Nullable String tearingProblem(long client) {
+    return client != SnapshotOffer.POINT_IN_TIME && maps.map().policy().crossPartitionTransactions()
+        ? "REFUSED: cross-partition transactions are on, and this backup would tear them;"
+            + " use 'apex backup' of the servers' version, without --max-pause 0"
+        : null;
   }
 
   private void fetchSnapshot(Request request, ByteBuffer frame, int offset, int length) {

@@ -19,6 +19,7 @@ import io.apexkv.kernel.wire.ClusterLevel;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * Serves the commands that turn a backup's snapshots into a {@linkplain io.apexkv.kernel.backup
@@ -116,7 +117,10 @@ public final class CutRequests implements CommandHandler {
     Group raft = group.raft();
     long lastWriteIndex = group.gate().lastWriteIndex();
     boolean isDrained =
-        raft.leadsUpToDate() && !raft.mayJump() && lastWriteIndex <= group.applied();
+        raft.leadsUpToDate()
+            && !raft.mayJump()
+            && lastWriteIndex <= group.applied()
+            && !Objects.requireNonNull(group.state().txnRecords()).hasIntents();
     return new LeaderPosition(
         group.number(),
         raft.view().term(),

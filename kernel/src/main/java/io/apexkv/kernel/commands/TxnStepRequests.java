@@ -66,6 +66,9 @@ public final class TxnStepRequests implements CommandHandler {
     int step = TxnStep.step(frame, entry);
     boolean isRunning = coordinator.isRunning(TxnStep.id(frame, entry));
     proposal.set(EntryCodec.COMMAND, frame, entry, TxnStep.BODY + bodyBytes);
+    if (step == TxnStep.COMPLETE || step == TxnStep.RELEASE || step == TxnStep.RESOLVE) {
+      proposal.markAsCleanup(); // a backup's cut need not wait for these
+    }
     if (step == TxnStep.PREPARE) {
       if (prepare(request, group, frame, entry)) {
         group.locks().appended(KeySet.ofFrame(frame, offset, length));

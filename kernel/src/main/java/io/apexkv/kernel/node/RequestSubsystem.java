@@ -141,6 +141,7 @@ final class RequestSubsystem {
                 admission,
                 answers,
                 routes,
+                maps,
                 storage.snapshots,
                 lsm.transfers(),
                 new LegacyBackupRequests(config.timing(), clock, answers, lsm.legacyBackups()),

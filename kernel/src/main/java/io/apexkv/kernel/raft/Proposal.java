@@ -17,6 +17,7 @@ public final class Proposal {
 
   private int kind;
   private int flags;
+  private boolean isCleanup;
   private ByteBuffer head;
   private ByteBuffer rest;
   private int offset;
@@ -64,6 +65,7 @@ public final class Proposal {
       int newKind, ByteBuffer newHead, ByteBuffer newRest, int restOffset, int restBytes) {
     kind = newKind;
     flags = 0;
+    isCleanup = false;
     head = newHead;
     rest = newRest;
     offset = restOffset;
@@ -84,6 +86,16 @@ public final class Proposal {
   public Proposal flags(int newFlags) {
     flags = newFlags;
     return this;
+  }
+
+  /** Marks the entry as one that changes no client's key, until it is set again. */
+  public void markAsCleanup() {
+    isCleanup = true;
+  }
+
+  /** Whether the entry may change keys or sessions, other than by expiry or cleanup. */
+  public boolean isWrite() {
+    return !isCleanup && kind != EntryCodec.NOOP && kind != EntryCodec.CHECK;
   }
 
   int flags() {

@@ -12,7 +12,6 @@ import io.apexkv.kernel.raft.Proposal;
 import io.apexkv.kernel.store.MemoryDemand;
 import io.apexkv.kernel.store.MemoryReclaimer;
 import io.apexkv.kernel.store.Slabs;
-import io.apexkv.kernel.wire.EntryCodec;
 import io.apexkv.kernel.wire.ErrorCause;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -79,7 +78,7 @@ public final class ProposalGate {
   /** The last growth that was rejected for lack of memory. */
   private final MemoryDemand refused = new MemoryDemand();
 
-  // The last entry that was neither a tick nor a CHECK.
+  // The last write: see Proposal.isWrite.
   private long lastWriteTerm;
   private long lastWriteIndex;
 
@@ -110,7 +109,7 @@ public final class ProposalGate {
   }
 
   /**
-   * Whether a client's write request of this size should wait, for capacity or for a backup.
+   * Whether a client's write request of this size should wait for capacity.
    *
    * @param isPaced false if it waits only for capacity, and no longer for the {@link LogThrottle}
    */
@@ -118,9 +117,6 @@ public final class ProposalGate {
     if (!raft.leadsUpToDate() || group == ClusterMap.GROUP || !life.isServing()) {
       holdsUntilNanos = NOT_HOLDING;
       return false;
-    }
-    if (pause.isActive(clock.nowNanos())) {
-      return true;
     }
     if (!budgets.isLogFull(group, true)
         && !budgets.awaitsFile()
@@ -136,6 +132,14 @@ public final class ProposalGate {
       blockRenewals(0); // they queue behind this write
     }
     return holds;
+  }
+
+  /** Whether a backup has paused the client writes of this leader. */
+  public boolean isPaused() {
+    return pause.isActive(clock.nowNanos())
+        && group != ClusterMap.GROUP
+        && raft.isLeader()
+        && life.isServing();
   }
 
   private void blockRenewals(int fromBytes) {
@@ -271,7 +275,7 @@ public final class ProposalGate {
 
   private boolean propose(Proposal proposal) {
     long index = raft.propose(clock.nowNanos(), clock.wallMillis(), proposal);
-    if (index > 0 && proposal.kind() != EntryCodec.NOOP && proposal.kind() != EntryCodec.CHECK) {
+    if (index > 0 && proposal.isWrite()) {
       lastWriteTerm = raft.view().term();
       lastWriteIndex = index;
     }

@@ -22,7 +22,7 @@ import java.util.ArrayDeque;
 
 /**
  * Queues requests at a group's leader, and later handles them in arrival order. They wait for one
- * of three things:
+ * of four things:
  *
  * <ul>
  *   <li><b>Log capacity</b> ({@link ProposalGate#holds}). A write waits, with all later requests of
@@ -30,6 +30,8 @@ import java.util.ArrayDeque;
  *       still no capacity.
  *   <li><b>Keys that a cross-partition transaction locks.</b> Other connections pass such a
  *       request: see {@link LockWaits}.
+ *   <li><b>The end of a backup's pause.</b> The steps of two-phase commit pass the paused writes,
+ *       so that running transactions finish.
  *   <li><b>The end of a leadership transfer.</b> Then they learn of the next leader, or this node
  *       serves them after all. A rejection would promise a peer that this node accepts nothing more
  *       in this term ({@link ForwardLine}), but a transfer may fail. Requests without flags wait in
@@ -127,10 +129,14 @@ public final class HeldRequests {
         && group.locks().isLocked(KeySet.ofFrame(frame, offset, length));
   }
 
-  /** Whether a write must wait at this leader: for capacity, or behind other held requests. */
+  /**
+   * Whether a write must wait at this leader: for capacity, a backup, or behind other held
+   * requests.
+   */
   boolean mustWait(GroupService group, int bytes) {
     return !releasing
         && ((!lines.isEmpty() && lines.get(group.number()) != null)
+            || group.gate().isPaused()
             || group.gate().holds(bytes, /* isPaced= */ true));
   }
 
@@ -219,7 +225,7 @@ public final class HeldRequests {
   private void takeFirst(GroupService group, Line line, Retry here) {
     ForwardedRequest held = line.requests.removeFirst();
     Request request = held.request;
-    if (!isStep(request) && lockWaits.hasLane(lane(request))) {
+    if (!isStep(request) && (lockWaits.hasLane(lane(request)) || isPaused(group, held))) {
       lockWaits.skip(held, lane(request));
     } else if (!hasConflict(group, held)) {
       release(line, held, here);
@@ -235,6 +241,12 @@ public final class HeldRequests {
         release(line, held, (waited, _, _) -> answers.error(waited, error));
       }
     }
+  }
+
+  private boolean isPaused(GroupService group, ForwardedRequest held) {
+    return !held.read
+        && group.gate().isPaused()
+        && clock.nowNanos() - held.request.startedNanos < timeoutNanos(group, held.request);
   }
 
   private boolean hasConflict(GroupService group, ForwardedRequest held) {

@@ -11,8 +11,8 @@ import java.util.List;
 
 /**
  * The requests that one pass over a group's {@link HeldRequests} skips, because they wait for
- * locked keys. Later requests of their lanes wait behind them. So does a PREPARE of one of their
- * keys, or a stream of transactions could starve a request that needs several keys.
+ * locked keys or a backup. Later requests of their lanes wait behind them. So does a PREPARE of one
+ * of their keys, or a stream of transactions could starve a request that needs several keys.
  */
 final class LockWaits {
 

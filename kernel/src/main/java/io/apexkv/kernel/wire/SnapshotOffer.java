@@ -29,6 +29,12 @@ public final class SnapshotOffer {
   private static final int INDEX_AT = HEADER_AT + 16;
   private static final int TERM_AT = HEADER_AT + 24;
 
+  /** The third field of SAVE_SNAPSHOT: the client reads SSTables. */
+  public static final long TAKES_TABLES = 1;
+
+  /** From level 3 on: it also saves all partitions at one point in time. */
+  public static final long POINT_IN_TIME = 3;
+
   private SnapshotOffer() {}
 
   /** Writes everything before the header. */

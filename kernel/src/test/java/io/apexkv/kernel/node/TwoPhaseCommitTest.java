@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.kernel.backup.LeaderPosition;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.node.MiniClient.Payload;
 import io.apexkv.kernel.wire.ClientCommand;
@@ -126,6 +127,51 @@ final class TwoPhaseCommitTest {
       assertEquals("THEN" + (" #" + number).repeat(3), answer);
     }
     assertOnlyKeysAreLeft(3);
+  }
+
+  /** The groups that a backup's cut would have to wait for. */
+  private List<Long> pauseWrites() {
+    List<MiniClient> backups =
+        Arrays.stream(cluster.servers).map(server -> operator.client(server.node)).toList();
+    backups.forEach(
+        backup -> backup.send(ClientCommand.PAUSE_WRITES, new MiniClient.Payload().u64(500)));
+    return backups.stream()
+        .flatMap(
+            backup ->
+                LeaderPosition.decode(backup.frame().position(ClientFrame.HEADER_BYTES)).stream())
+        .filter(row -> row.lastWriteIndex() == LeaderPosition.BUSY)
+        .map(LeaderPosition::group)
+        .toList();
+  }
+
+  @Test
+  void aRunningTransactionPassesTheWritesThatABackupHasPaused() {
+    cluster.holdDisks(true);
+    MiniClient running = send(cluster.elect(1), "PUT $1 a; PUT $2 a");
+    cluster.run(5);
+    pauseWrites();
+    MiniClient later = send(cluster.elect(1), "PUT $2 b; PUT $3 b");
+    cluster.run(5);
+    cluster.holdDisks(false);
+    cluster.run(100);
+    assertTrue(running.hasAnswer());
+    assertFalse(later.hasAnswer());
+    assertEquals(List.of(), pauseWrites());
+    assertBegins("THEN", MiniTransaction.answer(later));
+  }
+
+  @Test
+  void aBackupWaitsForAnIntent() {
+    stall("PUT $1 a; PUT $2 b");
+    assertTrue(pauseWrites().contains(2L));
+  }
+
+  @Test
+  void aBackupOfSeveralMomentsIsRefused() {
+    MiniClient.Payload released = new MiniClient.Payload().u64(1).u64(1).u64(1);
+    assertBegins(
+        "REFUSED: cross-partition transactions are on",
+        operator.client(1).ask(ClientCommand.SAVE_SNAPSHOT, released));
   }
 
   @Test

@@ -150,9 +150,14 @@ public final class BackupCommand extends ClusterCommand {
               : sources.retry("reach a leader of group 0", sources::map);
       KeyspaceBackup keyspaces = new KeyspaceBackup(nodes, map, timeout, progress);
       ByteBuffer users = UserTableBackup.of(nodes, keyspaces.keyspaces());
-      int level =
-          (withoutKeyspaces ? sources.retry("reach the cluster", sources::localMap) : map).level();
-      int pauseMillis = level < ClusterLevel.THREE ? 0 : maxPauseMillis;
+      ClusterMap known =
+          withoutKeyspaces ? sources.retry("reach the cluster", sources::localMap) : map;
+      if (maxPauseMillis == 0 && known.policy().crossPartitionTransactions()) {
+        throw new UserMistake(
+            "--max-pause 0 would tear this cluster's cross-partition transactions.",
+            "Leave the option out, or give 1 to " + WritePause.MAX_MILLIS + ".");
+      }
+      int pauseMillis = known.level() < ClusterLevel.THREE ? 0 : maxPauseMillis;
       BackupRun.Consistency groups =
           new BackupRun(sources, writer, progress)
               .run(began, keyspaces.keyspaces().size(), users.capacity(), pauseMillis);

@@ -49,6 +49,7 @@ final class BackupRun {
   private final BackupWriter writer;
   private final ProgressLine progress;
   private int groups;
+  private long clientKind;
   private Instant began = Instant.EPOCH;
   private long copiedBytes;
 
@@ -70,6 +71,7 @@ final class BackupRun {
   Consistency run(Instant began, int keyspaces, int usersBytes, int maxPauseMillis)
       throws IOException {
     this.began = began;
+    clientKind = maxPauseMillis > 0 ? SnapshotOffer.POINT_IN_TIME : SnapshotOffer.TAKES_TABLES;
     ClusterDescription cluster = sources.retry("reach the cluster", sources::describe);
     groups = cluster.placement().partitions();
     if (!cluster.placement().equals(Placement.dealt(groups))) {
@@ -172,7 +174,8 @@ final class BackupRun {
   /** The third field says that this command reads tables. The nodes of a release refuse it. */
   private @Nullable ByteBuffer askToSave(int group, long index) throws SourceFailed {
     try {
-      return sources.ask(ClientCommand.SAVE_SNAPSHOT, ClientAnswer.SNAPSHOT, group, index, 1);
+      return sources.ask(
+          ClientCommand.SAVE_SNAPSHOT, ClientAnswer.SNAPSHOT, group, index, clientKind);
     } catch (SourceFailed failed) {
       if (!ErrorWord.MALFORMED.matches(failed.getMessage())) {
         throw failed;

@@ -82,6 +82,7 @@ public final class CrossPartitionFeature implements Feature, WorldObserver {
       context.add(new CrossPartitionClient(context, journal, i));
     }
     context.add(new BankClient(context, bank));
+    context.onRestore(restored -> bank.checkAtRest("after a restore", restored));
     world.observe(this);
   }
 

@@ -13,6 +13,7 @@ import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.Fetch;
+import io.apexkv.kernel.wire.HiddenKeys;
 import io.apexkv.kernel.wire.RevisionKeys;
 import io.apexkv.kernel.wire.SnapshotOffer;
 import io.apexkv.sim.disk.LsmImage;
@@ -67,6 +68,7 @@ final class SimulatedBackup {
       int at = (int) header.sessionBytes();
       while (at < header.payloadBytes()
           && (Items.expiresAtMillis(payload, at) != Items.NEVER
+              || HiddenKeys.isHidden(payload, at + Items.HEADER_BYTES, Items.keyLength(payload, at))
               || RevisionKeys.isReserved(
                   payload, at + Items.HEADER_BYTES, Items.keyLength(payload, at)))) {
         at += Items.bytes(payload, at);
@@ -78,14 +80,14 @@ final class SimulatedBackup {
   private final World world;
 
   /** Whether to act like an earlier release's command, which knows neither SSTables nor MVCC. */
-  private final boolean isLegacyClient;
+  private boolean isLegacyClient;
 
   private final AdministratorLink link;
   private final TreeMap<Long, GroupSnapshot> groups = new TreeMap<>();
   private final long beganNanos;
   private final Prng prng;
   private final SimulatedCaptures captures;
-  private final boolean isPointInTime;
+  private boolean isPointInTime;
   private boolean isComplete;
 
   /** Starts a backup of a running cluster. */
@@ -170,14 +172,30 @@ final class SimulatedBackup {
     isComplete = true;
   }
 
+  private boolean wouldTear() {
+    return !isPointInTime && world.newestMap().policy().crossPartitionTransactions();
+  }
+
   private void save(long group, long version) {
     link.askUntil(
         ClientCommand.SAVE_SNAPSHOT,
         isLegacyClient
             ? ByteBuffer.allocate(16).putLong(0, group).putLong(8, version)
-            : ByteBuffer.allocate(24).putLong(0, group).putLong(8, version).putLong(16, 1),
-        answer -> ClientFrame.command(answer, 0) == ClientAnswer.SNAPSHOT,
+            : ByteBuffer.allocate(24)
+                .putLong(0, group)
+                .putLong(8, version)
+                .putLong(
+                    16, isPointInTime ? SnapshotOffer.POINT_IN_TIME : SnapshotOffer.TAKES_TABLES),
+        answer -> ClientFrame.command(answer, 0) == ClientAnswer.SNAPSHOT || wouldTear(),
         offer -> {
+          if (wouldTear()) { // the operator starts again, with the current command
+            isPointInTime = true;
+            isLegacyClient = false;
+            groups.clear();
+            saveNext();
+            return;
+          }
+
           SnapshotHeader header =
               Objects.requireNonNull(
                   SnapshotHeader.decode(offer, PAYLOAD + SnapshotOffer.HEADER_AT));
