@@ -216,7 +216,8 @@ public final class HeldRequests {
     return !request.ordered() && !request.forwarded();
   }
 
-  private static long timeoutNanos(GroupService group, Request request) {
+  /** How long a leader may keep a request without an answer. */
+  public static long timeoutNanos(GroupService group, Request request) {
     long nanos = group.gate().timeoutNanos();
     return isOfLibrary(request) ? Math.min(nanos, LIBRARY_NANOS) : nanos;
   }

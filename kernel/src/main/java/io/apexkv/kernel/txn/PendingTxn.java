@@ -3,6 +3,7 @@ package io.apexkv.kernel.txn;
 import io.apexkv.kernel.clients.Request;
 import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.replica.GroupService;
+import io.apexkv.kernel.route.HeldRequests;
 import io.apexkv.kernel.wire.TxnDecision;
 import io.apexkv.kernel.wire.TxnStep;
 import java.nio.ByteBuffer;
@@ -23,6 +24,7 @@ final class PendingTxn {
   /** The client's request and its retries, oldest first. */
   final ArrayDeque<Request> waiters = new ArrayDeque<>();
 
+  private final GroupService service;
   private final Group raft;
   private final long term;
 
@@ -38,6 +40,7 @@ final class PendingTxn {
 
   PendingTxn(GroupService coordinator, TxnDecision.Command command) {
     this.command = command;
+    service = coordinator;
     group = coordinator.number();
     raft = coordinator.raft();
     term = raft.view().term();
@@ -46,6 +49,13 @@ final class PendingTxn {
   /** Whether this node still leads in the term in which it took the transaction. */
   boolean isLedHere() {
     return raft.isLeader() && raft.view().term() == term;
+  }
+
+  /** Whether the oldest request must be answered now, before its client drops the connection. */
+  boolean hasOverdueWaiter(long nowNanos) {
+    Request first = waiters.peekFirst();
+    return first != null
+        && nowNanos - first.startedNanos >= HeldRequests.timeoutNanos(service, first);
   }
 
   ByteBuffer frame(int step, long target, ByteBuffer body) {

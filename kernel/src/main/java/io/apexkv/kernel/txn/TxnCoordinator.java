@@ -195,10 +195,10 @@ public final class TxnCoordinator {
     }
     nextTickNanos = clock.nowNanos() + TICK_NANOS;
     calls.expire();
-    long oldestNanos = clock.nowNanos() - config.timing().leaderWaitNanos();
+
     for (int i = byAttempt.first(); i >= 0; i = byAttempt.next(i)) {
       PendingTxn txn = byAttempt.valueAt(i);
-      while (!txn.waiters.isEmpty() && txn.waiters.getFirst().startedNanos <= oldestNanos) {
+      while (txn.hasOverdueWaiter(clock.nowNanos())) {
         boolean mayRun = txn.mayCommit || txn.waiters.size() > 1;
         answers.error(removeWaiter(txn), mayRun ? IN_DOUBT : NOT_RUN);
       }

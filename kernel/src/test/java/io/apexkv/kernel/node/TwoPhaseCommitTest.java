@@ -257,6 +257,16 @@ final class TwoPhaseCommitTest {
   }
 
   @Test
+  void answersALibraryBeforeItDropsItsConnection() {
+    MiniClient library = new MiniClient(cluster, cluster.elect(1), 1000);
+    cluster.fate = (_, _, frame) -> PeerFrame.group(frame, 0) == 2 ? 0 : 1;
+    MiniTransaction.send(library, keys("PUT $1 a; PUT $2 b"));
+    cluster.run(1100);
+    assertTrue(library.hasAnswer());
+    assertBegins("BUSY: the transaction did not run", library.text());
+  }
+
+  @Test
   void fencesAWriteInAnotherPartition() {
     run("LOCK $1 #9000");
     long token = cluster.elect(1).kernel.view(1).lastIndex();
