@@ -59,6 +59,19 @@ tests:
           - exp_labels: {severity: critical, instance: a, part: log}
             exp_annotations: {summary: "a needs help to repair its log. See 'apex explain'."}
 
+  - name: blocked keys give one alert for each coordinator
+    interval: 1m
+    input_series:
+      - {series: 'apexkv_blocked_keys{instance="a", group="2", coordinator="1"}', values: 1x3}
+      - {series: 'apexkv_blocked_keys{instance="b", group="3", coordinator="1"}', values: 4x3}
+      - {series: 'apexkv_blocked_keys{instance="c"}', values: 0x3}
+    alert_rule_test:
+      - alertname: ApexKVKeysBlocked
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: critical, coordinator: "1"}
+            exp_annotations: {summary: "Keys stay locked by transactions that partition 1 coordinates. See 'apex status'."}
+
   - name: a lost key range is named, and one under repair is no alert
     interval: 1m
     input_series:

@@ -16,6 +16,13 @@ groups:
         annotations:
           summary: "Group {{ $labels.group }} has no leader. See 'apex explain'."
 
+      - alert: ApexKVKeysBlocked
+        expr: sum by (job, coordinator) (apexkv_blocked_keys) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Keys stay locked by transactions that partition {{ $labels.coordinator }} coordinates. See 'apex status'."
+
       - alert: ApexKVDamageNotRepaired
         expr: apexkv_damages_open > 0
         for: 15m

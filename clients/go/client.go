@@ -105,7 +105,8 @@ func (c *Client) Reading(from ReadFrom) *Client {
 }
 
 // Fenced returns this client with a fencing token on all its writes and transactions. They fail with ErrFenced unless the
-// token holds the lock when they are applied. The lock and their keys must be in one group.
+// token holds the lock when they are applied. The lock and their keys must be in one group, unless the cluster allows
+// cross-partition transactions.
 func (c *Client) Fenced(lock string, token uint64) *Client {
 	return c.fenced(fence{lock, token, c.cluster.era()})
 }

@@ -25,7 +25,8 @@
 //
 // # Groups
 //
-// Each key belongs to one Raft group. A transaction, a lease and a fenced write stay within one group. Keys with the same
+// Each key belongs to one Raft group. A lease stays within one group. So do a transaction and a fenced write,
+// unless the cluster allows cross-partition transactions. Keys with the same
 // part in braces, such as "{cart}:items" and "{cart}:total", are always in the same group.
 package apexkv
 

@@ -28,7 +28,7 @@ func (k EventKind) String() string {
 type WatchEvent struct {
 	Kind            EventKind
 	Group           uint64 // each group counts its own versions
-	Version         uint64 // all changes of one transaction have the same
+	Version         uint64 // all changes of one transaction in a group have the same
 	Key             string
 	Value           string // empty unless the kind is EventPut
 	PreviousVersion uint64 // 0 if the key was absent, or if the watch did not ask for previous values

@@ -15,7 +15,7 @@ type TransactionResult struct {
 type OperationResult struct {
 	Found  bool  // false if the operation needs its key, and that was absent
 	Number int64 // the sum of an increment, the length of the value that was set, or a time to live in milliseconds
-	Item         // of Get; a write has only the Version, which is the same for all writes of the transaction
+	Item         // of Get; a write has only the Version, which is the same for the transaction's writes in a group
 }
 
 // aborts tells why a transaction changed nothing, by the status of its answer.
@@ -30,7 +30,7 @@ var aborts = map[byte]FailedError{
 	9: {"NAME_TAKEN: a key with this name has another value; choose a free name", nil},
 }
 
-// Transact runs a transaction, atomically and at most once. It also fails if its keys are in several groups, if a guard
+// Transact runs a transaction, atomically and at most once. It also fails if it spans groups but may not, if a guard
 // does not hold, or if an increment fails. A transaction that only reads never has an unknown outcome.
 func (c *Client) Transact(ctx context.Context, t *Transaction) (TransactionResult, error) {
 	guards := NewTransaction()

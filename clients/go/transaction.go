@@ -20,7 +20,8 @@ const (
 //		Otherwise().
 //		Get("seat:{7}:owner")
 //
-// Each operation sees what earlier ones did. All keys must be in one group. There are at most 64 comparisons and
+// Each operation sees what earlier ones did. All keys must be in one group, unless the cluster allows
+// cross-partition transactions. There are at most 64 comparisons and
 // operations. Each method changes the transaction and returns it. If an argument is invalid, Client.Transact says so.
 // A transaction can be sent many times, also at once.
 type Transaction struct {

@@ -71,7 +71,8 @@ export class ApexClient {
 
   /**
    * This client with a fencing token on all its writes and transactions. They fail with FencedError unless the token
-   * holds the lock when they are applied. The lock and their keys must be in one group. Its close does nothing.
+   * holds the lock when they are applied. The lock and their keys must be in one group, unless the cluster allows
+   * cross-partition transactions. Its close does nothing.
    */
   fenced(lock: Bytes, token: number): ApexClient;
 
@@ -100,7 +101,7 @@ export class ApexClient {
    */
   compareAndSet(key: Bytes, expected: Bytes | number | null, value: Bytes, options?: RequestOptions): Promise<boolean>;
 
-  /** Runs a transaction, atomically and at most once. It fails if its keys are in several groups. */
+  /** Runs a transaction, atomically and at most once. It fails if it spans groups but may not. */
   transact(transaction: Transaction, options?: RequestOptions): Promise<TransactionResult>;
 
   /**
@@ -212,7 +213,8 @@ export interface Item {
 /**
  * Comparisons, operations for the case that all of them hold, and after `otherwise` operations for the other case.
  * Write the three parts in this order, with at most 64 clauses. Each operation sees what earlier ones did. All keys
- * must be in one group: give them the same part in braces. A transaction can be sent many times.
+ * must be in one group, unless the cluster allows cross-partition transactions: give them the same part in braces.
+ * A transaction can be sent many times.
  */
 export class Transaction {
   ifAbsent(key: Bytes): this;
@@ -274,7 +276,7 @@ export interface TransactionResult {
 export interface OperationResult {
   /** False if the operation needs its key, and that was absent. */
   readonly found: boolean;
-  /** All values that one transaction sets get the same version. */
+  /** All values that one transaction sets in a group get the same version. */
   readonly version: number;
   readonly created: number;
   /** A sum, a length or a time to live. It is rounded beyond 2^53. */
@@ -359,7 +361,7 @@ export interface WatchEvent {
   readonly kind: 'put' | 'deleted' | 'expired';
   /** Each group counts its own versions. */
   readonly group: number;
-  /** All changes of one transaction have the same. */
+  /** All changes of one transaction in a group have the same. */
   readonly version: number;
   readonly key: Buffer;
   readonly keyText: string;

@@ -87,7 +87,7 @@ impl ApexClient {
 
     /// A clone with a fencing token on all its writes and transactions. They end with
     /// [`Error::Fenced`](crate::Error::Fenced) unless the token holds the lock when they are applied. The lock and
-    /// their keys must be in one group.
+    /// their keys must be in one group, unless the cluster allows cross-partition transactions.
     #[must_use]
     pub fn fenced(&self, lock: impl AsRef<[u8]>, token: u64) -> ApexClient {
         self.fenced_within(self.eras.present(), lock.as_ref(), token)

@@ -24,7 +24,8 @@ use std::time::Duration;
 ///     .get("seat:{7}:owner");
 /// ```
 ///
-/// Each operation sees what earlier ones did. All keys must be in one group: give them the same part in braces. There
+/// Each operation sees what earlier ones did. Unless the cluster allows cross-partition transactions,
+/// all keys must be in one group: give them the same part in braces. There
 /// are at most 64 comparisons and operations. A time to live is 1 ms to 100 years. [`ApexClient::transact`] reports the
 /// first wrong argument.
 #[derive(Clone, Debug, Default)]
@@ -212,7 +213,7 @@ fn millis(time_to_live: Duration) -> Result<u64> {
 
 /// Transactions.
 impl ApexClient {
-    /// Runs a transaction, atomically and at most once. It fails if its keys are in several groups, or if an increment
+    /// Runs a transaction, atomically and at most once. It fails if it spans groups but may not, or if an increment
     /// fails.
     pub fn transact(&self, transaction: &Transaction) -> Result<TransactionResult> {
         self.begin_transact(transaction)?.wait()

@@ -125,7 +125,7 @@ class ApexClient:
         """This client with a fencing token on all its writes and transactions. Closing the result does nothing.
 
         They raise :class:`FencedError` unless the token holds the lock when they are applied. The lock and their keys
-        must be in one group.
+        must be in one group, unless the cluster allows cross-partition transactions.
         """
         return self._fenced(lock, token, self._era())
 
@@ -220,7 +220,7 @@ class ApexClient:
     def transact(self, request: Transaction) -> TransactionResult:
         """Runs a transaction, atomically and at most once.
 
-        :raises FailedError: also if its keys are in several groups, or if an increment fails
+        :raises FailedError: also if it spans groups but may not, or if an increment fails
         """
         return self._wait(self.transact_async, request)
 

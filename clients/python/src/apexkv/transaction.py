@@ -36,7 +36,7 @@ class OperationResult(NamedTuple):
     """The result of one operation of a transaction. Numbers that it does not have are 0."""
 
     found: bool  # False if the operation needs its key, and that was absent
-    version: int = 0  # of the key's value; all values that one transaction sets get the same
+    version: int = 0  # of the key's value; all values that one transaction sets in a group get the same
     created: int = 0  # of a read: the version that the key had when it was created
     number: int = 0  # the sum of an increment, the length of the value that was set, or a time in milliseconds
     value: Optional[bytes] = None  # of a read that found its key
@@ -69,7 +69,8 @@ class Transaction:
 
         Transaction().if_absent("seat:{7}").put("seat:{7}", "ada").otherwise().get("seat:{7}")
 
-    Each operation sees what earlier ones did. All keys must be in one group: give them the same part in braces. There
+    Each operation sees what earlier ones did. Unless the cluster allows cross-partition transactions,
+    all keys must be in one group: give them the same part in braces. There
     are at most 64 comparisons and operations. Each method changes the transaction, and returns it. It can be sent many
     times. A time to live is in seconds, up to 100 years.
     """

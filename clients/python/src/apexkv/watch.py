@@ -34,7 +34,7 @@ class WatchEvent(NamedTuple):
 
     kind: EventKind
     group: int  # each group counts its own versions
-    version: int  # all changes of one transaction have the same
+    version: int  # all changes of one transaction in a group have the same
     key: bytes
     value: bytes  # empty unless the kind is PUT
     previous_version: int = 0  # 0 if the key was absent, or if the watch did not ask for previous values

@@ -19,7 +19,7 @@ pub struct TransactionResult {
 pub struct OperationResult {
     /// False if the operation needs its key, and that was absent.
     pub found: bool,
-    /// The version of the key's value. All values that one transaction sets get the same.
+    /// The version of the key's value. All values that one transaction sets in a group get the same.
     pub version: u64,
     /// Of a read: the version that the key had when it was created.
     pub created: u64,

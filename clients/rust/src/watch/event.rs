@@ -20,7 +20,7 @@ pub struct WatchEvent {
     pub kind: EventKind,
     /// The key's group. Each group counts its own versions.
     pub group: u64,
-    /// The version of the change. All changes of one transaction have the same.
+    /// The version of the change. All changes of one transaction in a group have the same.
     pub version: u64,
     /// The bytes of the key.
     pub key: Vec<u8>,

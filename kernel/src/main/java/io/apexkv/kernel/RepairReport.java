@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A node's report of corruption, scrubs, SSTables and lagging peers: the payload of REPAIRS in
- * {@code docs/reference/wire-protocol.md}. Counts are since process start.
+ * A node's report of corruption, scrubs, SSTables, lagging peers and blocked keys: the payload of
+ * REPAIRS in {@code docs/reference/wire-protocol.md}. Counts are since process start.
  *
  * @param damages unrepaired corruption, oldest first; at most {@link #MAX_DAMAGES}
  * @param laggingPeers followers that fall behind although this node throttles writes for them
@@ -23,7 +23,8 @@ public record RepairReport(
     List<Integer> laggingPeers,
     boolean diskHangs,
     LsmStats tables,
-    List<CorruptRange> ranges) {
+    List<CorruptRange> ranges,
+    TxnReport transactions) {
 
   public static final int MAX_DAMAGES = 1024;
 
@@ -76,13 +77,28 @@ public record RepairReport(
       Scrubs scrubs,
       List<Integer> laggingPeers,
       boolean diskHangs) {
-    this(found, repaired, damages, scrubs, laggingPeers, diskHangs, LsmStats.NONE, List.of());
+    this(
+        found,
+        repaired,
+        damages,
+        scrubs,
+        laggingPeers,
+        diskHangs,
+        LsmStats.NONE,
+        List.of(),
+        TxnReport.NONE);
   }
 
   /** Returns a copy with these LSM statistics. */
   public RepairReport with(LsmStats others) {
     return new RepairReport(
-        found, repaired, damages, scrubs, laggingPeers, diskHangs, others, ranges);
+        found, repaired, damages, scrubs, laggingPeers, diskHangs, others, ranges, transactions);
+  }
+
+  /** Returns a copy with these transaction statistics. */
+  public RepairReport with(TxnReport others) {
+    return new RepairReport(
+        found, repaired, damages, scrubs, laggingPeers, diskHangs, tables, ranges, others);
   }
 
   /** Returns a copy with as many of these ranges as fit. */
@@ -92,7 +108,15 @@ public record RepairReport(
       bytes += all.get(count).bytes();
     }
     return new RepairReport(
-        found, repaired, damages, scrubs, laggingPeers, diskHangs, tables, all.subList(0, count));
+        found,
+        repaired,
+        damages,
+        scrubs,
+        laggingPeers,
+        diskHangs,
+        tables,
+        all.subList(0, count),
+        transactions);
   }
 
   /** The number of unrepaired corruptions, including unlisted ones. */
@@ -110,7 +134,8 @@ public record RepairReport(
             FIXED_BYTES
                 + laggingPeers.size() * Integer.BYTES
                 + damages.size() * DAMAGE_BYTES
-                + rangesBytes);
+                + rangesBytes
+                + transactions.bytes());
     out.putLong(found).putLong(repaired).putLong(scrubs.ended()).put(flag(scrubs.isRunning()));
     out.putLong(scrubs.readBytes()).putLong(scrubs.totalBytes()).putLong(scrubs.ageMillis());
     out.putInt(laggingPeers.size());
@@ -123,6 +148,7 @@ public record RepairReport(
     tables.encode(out.put(flag(diskHangs)));
     out.putInt(ranges.size());
     ranges.forEach(range -> range.encode(out));
+    transactions.encode(out);
     return out.flip();
   }
 
@@ -155,7 +181,8 @@ public record RepairReport(
           laggingPeers,
           in.get() != 0,
           LsmStats.decode(in),
-          ranges(in));
+          ranges(in),
+          TxnReport.decode(in));
     } catch (BufferUnderflowException tooShort) {
       return null;
     }

@@ -179,7 +179,7 @@ public interface ApexClient extends AutoCloseable {
   /**
    * Runs a transaction, atomically and at most once.
    *
-   * @throws FailedException also if its keys are in several groups, or if an increment fails
+   * @throws FailedException also if it spans groups but may not, or if an increment fails
    */
   TransactionResult transact(Transaction transaction);
 
@@ -457,7 +457,8 @@ public interface ApexClient extends AutoCloseable {
   /**
    * This client with a fencing token on all its writes and transactions. They fail with {@link
    * FencedException} unless the token holds the lock when they are applied. The lock and their keys
-   * must be in one group. Closing the result does nothing.
+   * must be in one group, unless the cluster allows cross-partition transactions. Closing the
+   * result does nothing.
    */
   ApexClient fenced(String lock, long token);
 

@@ -40,6 +40,9 @@ import java.nio.ByteBuffer;
 /** Handles the commands that read and write a partition's keys. Each is parsed here once. */
 public final class KeyRequests implements CommandHandler {
 
+  private static final String POLICY_HINT =
+      ", or see 'apex server policy --cross-partition-transactions'";
+
   private static final int PAYLOAD = ClientFrame.HEADER_BYTES;
 
   /** Bytes before the operation in a COMMAND: group, session, number, lowest unanswered. */
@@ -391,7 +394,7 @@ public final class KeyRequests implements CommandHandler {
     if (!maps.map().policy().crossPartitionTransactions()) {
       return maps.mayBeOutdated()
           ? "BUSY: this node still reads the cluster's settings; try again"
-          : problem;
+          : problem + (clauses.needsOnePartition() ? "" : POLICY_HINT);
     }
     return clauses.needsOnePartition() ? ErrorCause.LEASE_ACROSS_PARTITIONS.message() : null;
   }

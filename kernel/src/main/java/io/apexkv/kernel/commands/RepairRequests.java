@@ -8,6 +8,7 @@ import io.apexkv.kernel.clients.Answers;
 import io.apexkv.kernel.clients.Request;
 import io.apexkv.kernel.raft.DiskRoom;
 import io.apexkv.kernel.raft.LaggingPeers;
+import io.apexkv.kernel.txn.TxnReporter;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
@@ -28,6 +29,7 @@ public final class RepairRequests implements CommandHandler {
   private final DiskRoom disk;
   private final Supplier<LsmStats> tables;
   private final Supplier<List<CorruptRange>> ranges;
+  private final TxnReporter transactions;
   private final BooleanSupplier beginScrub;
 
   public RepairRequests(
@@ -38,7 +40,9 @@ public final class RepairRequests implements CommandHandler {
       RepairTracker repairs,
       Supplier<LsmStats> tables,
       Supplier<List<CorruptRange>> ranges,
+      TxnReporter transactions,
       BooleanSupplier beginScrub) {
+    this.transactions = transactions;
     this.ranges = ranges;
     this.tables = tables;
     this.disk = disk;
@@ -65,6 +69,7 @@ public final class RepairRequests implements CommandHandler {
           repairs
               .report(lags.tooSlow(), disk.hangs(), isQueued)
               .with(tables.get())
+              .with(transactions.reportFor(request))
               .withRanges(ranges.get())
               .encode();
       answers.whole(request, ClientAnswer.REPAIRS, report);

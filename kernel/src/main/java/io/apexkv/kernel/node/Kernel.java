@@ -452,6 +452,11 @@ public final class Kernel implements Inputs {
     return replicas.maps.version();
   }
 
+  /** Whether this node has a reason to expect a newer map. */
+  public boolean mapMayBeOutdated() {
+    return replicas.maps.mayBeOutdated();
+  }
+
   /** This node's user table, and whether it is current. */
   public UserService users() {
     return replicas.users;

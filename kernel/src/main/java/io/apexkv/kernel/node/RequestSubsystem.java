@@ -42,6 +42,7 @@ import io.apexkv.kernel.store.lsm.LsmStore;
 import io.apexkv.kernel.txn.StepCalls;
 import io.apexkv.kernel.txn.TxnCoordinator;
 import io.apexkv.kernel.txn.TxnRecovery;
+import io.apexkv.kernel.txn.TxnReporter;
 import java.util.List;
 
 /** Parses and routes requests, and serves them in each flush. */
@@ -131,6 +132,7 @@ final class RequestSubsystem {
                 node.repairs(),
                 lsm::report,
                 repair::corruptRanges,
+                new TxnReporter(config.groups(), services, coordinator, admission),
                 repair.scrubs::demand),
             new SalvageRequests(limits, answers, routes, maps, repair.salvages, repair.copies),
             new Descriptions(

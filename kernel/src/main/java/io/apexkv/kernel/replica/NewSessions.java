@@ -20,9 +20,7 @@ import io.apexkv.kernel.wire.ErrorCause;
 /** A leader's admission control for client sessions: count limits, memory and per-caller quotas. */
 public final class NewSessions {
 
-  static final String NO_MEMORY =
-      "BUSY: no memory is left for more sessions, or more unanswered commands of one;"
-          + " delete keys, close sessions, or give the nodes more --memory";
+  static final String NO_MEMORY = ErrorCause.SESSION_MEMORY_FULL.message();
 
   /**
    * With full memory, a group still accepts its session limit divided by this, and at least one.

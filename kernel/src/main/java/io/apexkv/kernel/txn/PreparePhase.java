@@ -4,6 +4,7 @@ import io.apexkv.kernel.txn.StepCalls.Reply;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.ErrorWord;
+import io.apexkv.kernel.wire.ResultCodes;
 import io.apexkv.kernel.wire.TxnDecision;
 import io.apexkv.kernel.wire.TxnStep;
 import java.nio.ByteBuffer;
@@ -104,6 +105,7 @@ final class PreparePhase implements PendingTxn.Phase {
 
   private void decided(TxnDecision decision, Reply reply) {
     if (reply.code() == ClientAnswer.OK) {
+      coordinator.committed += ResultCodes.isAbort(decision.status()) ? 0 : 1;
       txn.phase = new CommitPhase(coordinator, txn, decision);
       txn.phase.tick();
     } else if (reply.isInDoubt()) {
@@ -117,6 +119,7 @@ final class PreparePhase implements PendingTxn.Phase {
 
   private void retryOrFail(String error) {
     boolean isConflict = ErrorCause.TXN_CONFLICT.matches(error);
+    coordinator.conflicts += isConflict ? 1 : 0;
     if (!isConflict && !ErrorCause.VALUES_GREW.matches(error) && !isLeaderChange(error)) {
       fail(error);
       return;

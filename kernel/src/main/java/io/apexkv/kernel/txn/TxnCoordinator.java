@@ -41,6 +41,10 @@ public final class TxnCoordinator {
 
   final StepCalls calls;
 
+  // Counters for the TxnReport.
+  long committed;
+  long conflicts;
+
   private final Config config;
   private final Placement placement;
   private final KernelClock clock;

@@ -215,11 +215,7 @@ public final class Clauses {
     for (int i = 1; i < count; i++) {
       long group = placement.groupOf(buffer, keyOffset(i), keyLength(i));
       if (group != first) {
-        return "REFUSED: all keys of a transaction must be in one group, but these are in groups "
-            + first
-            + " and "
-            + group
-            + "; give them the same part in braces, as in order:{42}:items and order:{42}:total";
+        return ErrorCause.SEVERAL_PARTITIONS.message(first + " and " + group);
       }
     }
     return null;

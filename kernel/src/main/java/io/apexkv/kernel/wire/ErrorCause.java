@@ -26,6 +26,14 @@ public enum ErrorCause {
   MAJORITY_MEMORY_FULL(
       "BUSY: most nodes have no memory left for values of group ",
       " delete some, or restart these nodes with more --memory"),
+  SESSION_MEMORY_FULL(
+      "BUSY: no memory is left for more sessions",
+      ", or more unanswered commands of one; delete keys, close sessions, or give the nodes more"
+          + " --memory"),
+  /** The detail is two groups. */
+  SEVERAL_PARTITIONS(
+      "REFUSED: all keys of a transaction must be in one group, but these are in groups ",
+      "; give them the same part in braces, as in order:{42}:items and order:{42}:total"),
   VALUES_GREW("BUSY: values grew while the transaction waited", "; send it again"),
   TXN_CONFLICT("BUSY: a key is in use by a cross-partition transaction", "; try again"),
   /** The detail is a group. Unlike a {@link #TXN_CONFLICT}, an immediate retry is futile. */

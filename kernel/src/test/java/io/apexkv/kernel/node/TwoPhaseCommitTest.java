@@ -5,9 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.kernel.Principal;
+import io.apexkv.kernel.RepairReport;
+import io.apexkv.kernel.TxnReport;
 import io.apexkv.kernel.backup.LeaderPosition;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.node.MiniClient.Payload;
+import io.apexkv.kernel.users.Secret;
+import io.apexkv.kernel.users.UserCodec;
+import io.apexkv.kernel.users.UserTable;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ErrorCause;
@@ -15,9 +21,11 @@ import io.apexkv.kernel.wire.HiddenKeys;
 import io.apexkv.kernel.wire.PeerFrame;
 import io.apexkv.kernel.wire.TxnStep;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -63,6 +71,30 @@ final class TwoPhaseCommitTest {
     send(cluster.elect(1), text);
     cluster.fate = (_, _, frame) -> PeerFrame.group(frame, 0) == 1 ? 0 : 1;
     cluster.run(20);
+  }
+
+  private TxnReport report(MiniServer server) {
+    return report(operator.client(server.node));
+  }
+
+  private static TxnReport report(MiniClient client) {
+    client.send(ClientCommand.GET_REPAIRS);
+    ByteBuffer payload = client.frame().position(ClientFrame.HEADER_BYTES);
+    return Objects.requireNonNull(RepairReport.decode(payload)).transactions();
+  }
+
+  private MiniClient asMonitor(MiniServer server) {
+    Secret token = new Secret(Secret.Kind.TOKEN, "digest");
+    UserTable table =
+        UserTable.OPEN.with(
+            UserTable.OPEN.newUser("m").withRoles(List.of("monitor")).withSecrets(List.of(token)));
+    Payload change = new Payload().u64(0).raw(UserCodec.encode(table));
+    assertEquals("OK", operator.client(cluster.elect(0).node).ask(ClientCommand.SET_USERS, change));
+    cluster.run(100);
+    long connection = 1 << 20;
+    MiniClient client = new MiniClient(cluster, server, connection);
+    server.kernel.identified(cluster.now, connection, new Principal(1, token.id(), 1, false));
+    return client;
   }
 
   private void assertOnlyKeysAreLeft(long keys) {
@@ -251,8 +283,15 @@ final class TwoPhaseCommitTest {
     assertEquals(
         ErrorCause.KEY_BLOCKED.message("1"),
         operator.client(participant.node % 3 + 1).read(keys("$2")));
+    TxnReport.Blocked row = report(participant).blocked().getFirst();
+    List<ByteBuffer> sample = List.of(StandardCharsets.UTF_8.encode(keys("$2")));
+    assertEquals(new TxnReport.Blocked(2, 1, 1, row.ageMillis(), sample), row);
+    assertEquals(List.of(), report(cluster.server(participant.node % 3 + 1)).blocked());
+    row = report(asMonitor(participant)).blocked().getFirst();
+    assertEquals(new TxnReport.Blocked(2, 1, 1, row.ageMillis(), List.of()), row);
     cluster.healAll();
     cluster.run(3000);
+    assertEquals(List.of(), report(participant).blocked());
     assertTrue(run("GET $1; GET $2").matches("THEN (a b|absent absent)"));
   }
 
@@ -264,6 +303,17 @@ final class TwoPhaseCommitTest {
     cluster.run(1100);
     assertTrue(library.hasAnswer());
     assertBegins("BUSY: the transaction did not run", library.text());
+  }
+
+  @Test
+  void countsCommitsAndConflicts() {
+    MiniServer coordinator = cluster.elect(1);
+    MiniClient first = send(coordinator, "PUT $1 a; PUT $2 b");
+    MiniClient second = send(coordinator, "GET $1; GET $2");
+    assertBegins("THEN", MiniTransaction.answer(first));
+    assertBegins("THEN", MiniTransaction.answer(second));
+    assertBegins("NOT_A_NUMBER", run("INCR $1 #1; INCR $2 #1"));
+    assertEquals(new TxnReport(2, 1, List.of()), report(coordinator));
   }
 
   @Test

@@ -48,6 +48,13 @@ class ErrorCauseTest {
           case MAJORITY_MEMORY_FULL ->
               "BUSY: most nodes have no memory left for values of group * delete some, or restart"
                   + " these nodes with more --memory";
+          case SESSION_MEMORY_FULL ->
+              "BUSY: no memory is left for more sessions, or more unanswered commands of one;"
+                  + " delete keys, close sessions, or give the nodes more --memory";
+          case SEVERAL_PARTITIONS ->
+              "REFUSED: all keys of a transaction must be in one group, but these are in groups *;"
+                  + " give them the same part in braces, as in order:{42}:items and"
+                  + " order:{42}:total";
           case VALUES_GREW -> "BUSY: values grew while the transaction waited; send it again";
           case TXN_CONFLICT -> // these three since version 0.2.0
               "BUSY: a key is in use by a cross-partition transaction; try again";

@@ -63,7 +63,10 @@ final class NodeScrape {
       keyspaces.own().ifPresent(state -> new KeyspaceScrape(state, scrape.metrics).collect());
       NodeRepairs.own(node)
           .ifPresent(
-              report -> new StorageMetrics(report, scrape.metrics).collect(description.get()));
+              report -> {
+                new StorageMetrics(report, scrape.metrics).collect(description.get());
+                new TxnMetrics(report.transactions(), scrape.metrics).collect();
+              });
     }
     new HistoryScrape(keyspaces.histories(), node.meters().historyTraffic(), scrape.metrics)
         .collect();

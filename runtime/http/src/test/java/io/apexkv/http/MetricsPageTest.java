@@ -12,6 +12,7 @@ import io.apexkv.client.ApexClient;
 import io.apexkv.client.HistoryKeyspace;
 import io.apexkv.client.core.Transaction;
 import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.TxnReport;
 import io.apexkv.kernel.map.Holding;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.KeyspaceReport;
@@ -153,6 +154,22 @@ class MetricsPageTest {
     assertTrue(value("disk_writable_bytes") < value("disk_size_bytes"));
     assertTrue(value("disk_free_bytes") > 0);
     assertTrue(value("disk_free_bytes") < value("disk_size_bytes"));
+  }
+
+  @Test
+  void blockedKeysAreCountedByCoordinator() throws IOException {
+    assertEquals(0, value("blocked_keys"));
+    MetricFamilies metrics = new MetricFamilies();
+    var row = new TxnReport.Blocked(2, 1, 5, 7000, List.of(UTF_8.encode("secret")));
+    new TxnMetrics(new TxnReport(8, 9, List.of(row)), metrics).collect();
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    PrometheusTextFormatWriter.create().write(out, metrics.build());
+    assertEquals(
+        List.of(
+            "apexkv_blocked_keys{coordinator=\"1\",group=\"2\"} 5.0",
+            "apexkv_cross_partition_commits_total 8.0",
+            "apexkv_cross_partition_conflicts_total 9.0"),
+        out.toString(UTF_8).lines().filter(line -> !line.startsWith("#")).toList());
   }
 
   @Test

@@ -9,7 +9,7 @@ import java.util.Optional;
  * The result of one operation of a {@link Transaction}. Numbers that it does not have are 0.
  *
  * @param found false if the operation needs its key, and that was absent
- * @param version of the key's value; all values that one transaction sets get the same
+ * @param version of the key's value; all values that one transaction sets in a group get the same
  * @param created of a read: the version that the key had when it was created
  * @param number the sum of an increment, the length of the value that was set, or a time to live
  * @param value of a read that found its key, else null; the caller's own

@@ -22,9 +22,10 @@ import java.util.List;
  *     .get("seat:{7}:owner");
  * }</pre>
  *
- * <p>Each operation sees what earlier ones did. All keys must be in one group: give them the same
- * part in braces. There are at most 64 comparisons and operations. Arrays are not copied before the
- * transaction is sent, and it can be sent many times. Only one thread at a time may build it.
+ * <p>Each operation sees what earlier ones did. Unless the cluster allows cross-partition
+ * transactions, all keys must be in one group: give them the same part in braces. There are at most
+ * 64 comparisons and operations. Arrays are not copied before the transaction is sent, and it can
+ * be sent many times. Only one thread at a time may build it.
  */
 public final class Transaction {
 

@@ -9,7 +9,8 @@ import java.util.Optional;
  * One change of a watched key. The arrays are the caller's own.
  *
  * @param group each group counts its own versions
- * @param version the log index of the change; all changes of one transaction have the same
+ * @param version the log index of the change; all changes of one transaction in a group have the
+ *     same
  * @param value the new value; empty unless the kind is PUT
  * @param previousVersion 0 if the key was absent, or if the watch did not ask for previous values
  * @param previous the value before; null if {@code previousVersion} is 0

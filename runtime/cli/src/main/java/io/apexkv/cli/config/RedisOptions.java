@@ -12,7 +12,8 @@ final class RedisOptions {
       paramLabel = "SCOPE",
       defaultValue = "whole",
       description =
-          "What Redis' MSET and EXEC do with keys of several partitions. whole: they fail with"
+          "What Redis' MSET and EXEC do with keys of several partitions, if cross-partition"
+              + " transactions are off or a limit is exceeded. whole: they fail with"
               + " CROSSSLOT. partition: they run, atomic in each partition only, which is enough"
               + " for a cache. Default: ${DEFAULT-VALUE}.")
   private String scope;

@@ -6,6 +6,7 @@ import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.shell.Printable;
 import io.apexkv.console.text.Facts;
 import io.apexkv.console.text.ProgressLine;
+import io.apexkv.kernel.map.ClusterMap;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -54,6 +55,16 @@ abstract class RecoveryCommand extends MapCommand {
               + " copy the data directories while the servers are stopped, and add"
               + " --no-set-aside.");
     }
+  }
+
+  /** What a dry run says about transactions, if some partition is about to lose data. */
+  static List<String> tornTransactionWarning(ClusterMap map) {
+    return map.policy().crossPartitionTransactions() && map.partitions().size() > 1
+        ? List.of(
+            "This can TEAR cross-partition transactions: their writes may stay in some partitions,"
+                + " and be lost in others. Afterwards, check data that must agree across"
+                + " partitions.")
+        : List.of();
   }
 
   /** What a dry run says about the files. */

@@ -235,6 +235,7 @@ public final class RefoundCommand extends RecoveryCommand {
               + ". Each continues with the best log of its survivors. Acknowledged writes that no"
               + " survivor has are lost: usually the last ones, or all since a survivor fell"
               + " behind.");
+      sentences.addAll(tornTransactionWarning(map));
     }
     List<Integer> damaged =
         stuck.stream().flatMap(said -> said.damaged().stream()).sorted().distinct().toList();

@@ -10,6 +10,7 @@ import io.apexkv.console.shell.Durations;
 import io.apexkv.console.text.Facts;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.CorruptRange;
+import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.state.Salvage;
 import io.apexkv.kernel.store.KeySpan;
@@ -89,7 +90,7 @@ public final class SalvageCommand extends RecoveryCommand {
       return;
     }
     if (!acceptsLoss) {
-      say(facts(ranges, false), warning(ranges));
+      say(facts(ranges, false), warning(ranges, census.map()));
       throw new UserMistake(
           "nothing was changed.", "If you are sure: " + pasted("salvage --accept-loss"));
     }
@@ -163,7 +164,7 @@ public final class SalvageCommand extends RecoveryCommand {
     return said.servers(report -> report.replica() != 0);
   }
 
-  private List<String> warning(List<CorruptRange> ranges) {
+  private List<String> warning(List<CorruptRange> ranges, ClusterMap map) {
     List<String> sentences = list("No intact copy: ", ranges);
     sentences.add(
         "The keys of these ranges that no replica can read will be deleted, also their older"
@@ -173,6 +174,9 @@ public final class SalvageCommand extends RecoveryCommand {
       sentences.add(
           "If a quorum keyspace has lost a whole table or its key index, the lost keys are unknown."
               + " Every key of these hash slots whose value may be outdated is then deleted.");
+    }
+    if (ranges.stream().anyMatch(range -> Config.isPartition(range.group()))) {
+      sentences.addAll(tornTransactionWarning(map));
     }
     sentences.add(setAsideNotice());
     return sentences;

@@ -33,8 +33,8 @@ import picocli.CommandLine.Parameters;
       "0:Healthy: every node serves, follows the leader of every group, and has caught up.",
       "1:Not healthy: a node lags or does not take part, a group has no leader, a"
           + " keyspace has no quorum, disk, log or memory is full, corruption is not repaired"
-          + " yet, or a server certificate has expired. Or too few nodes answer to tell, or"
-          + " the local etcd endpoint does not listen.",
+          + " yet, keys are blocked, or a server certificate has expired. Or too few nodes answer"
+          + " to tell, or the local etcd endpoint does not listen.",
       ExitCodes.WRONG_USE_TEXT
     },
     footer = {

@@ -51,6 +51,7 @@ public final class StatusJson {
     }
     Facts facts = new Facts().add("health", word(health)).add("members", health.members());
     facts.add("serving", health.serving()).add("leaders", leaders).add("nodes", nodes);
+    facts.add("blockedKeys", report.blockedKeys().facts());
     report.keyspaces().addTo(facts).add("historyKeyspaces", report.histories().facts());
     return facts.add("certificates", report.certificates().facts());
   }

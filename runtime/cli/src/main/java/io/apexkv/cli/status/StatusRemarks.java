@@ -56,6 +56,9 @@ public record StatusRemarks(ClusterView view, boolean local, String toPaste, Scr
         .outageMessage(view, local ? toPaste : " --servers HOST:PORT", screen.colour())
         .ifPresent(remarks::add);
     remarks.addAll(repairs.problems("node"));
+    List<Long> leaderless = view.health().leaderless();
+    remarks.addAll(
+        report.blockedKeys().remarks(leaderless, local ? toPaste : " --servers HOST:PORT"));
     List<Integer> damaged = repairs.nodesWith(one -> one.place().part() == DamagedPart.LOG);
     remarks.addAll(durability(view, screen, damaged));
     remarks.addAll(moves(view, local ? toPaste : " --servers HOST:PORT"));
@@ -302,6 +305,9 @@ public record StatusRemarks(ClusterView view, boolean local, String toPaste, Scr
     }
     if (!report.repairs().lostRanges().isEmpty()) {
       return "some keys have no intact copy";
+    }
+    if (!report.blockedKeys().isEmpty()) {
+      return "unfinished transactions block some keys";
     }
     // An older release reports no key ranges.
     List<Integer> withBadTable =

@@ -55,9 +55,14 @@ public record StatusReport(
     return new Watched(view, view.health().isAvailable() ? lagging : List.of());
   }
 
+  BlockedKeys blockedKeys() {
+    return BlockedKeys.in(repairs);
+  }
+
   public Health health() {
     return view.health()
         .with(keyspaces)
+        .degradedIf(!blockedKeys().isEmpty())
         .degradedIf(!repairs.isHealthy() || !lagging.isEmpty() || certificates.locksOutClients());
   }
 }

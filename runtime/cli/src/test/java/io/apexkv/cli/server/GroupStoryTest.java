@@ -148,6 +148,14 @@ final class GroupStoryTest {
     assertTrue(dryRun(salvageable | GroupReport.INCOMPLETE).contains("MANY keys of partition 1"));
   }
 
+  @Test
+  void aDryRunWarnsOfTornTransactionsOnlyIfTheyAreEnabled() {
+    ClusterMap off = ClusterMap.ofFounders(List.of(new Member(1, "a:1")), 2);
+    ClusterMap on = off.with(off.policy().withCrossPartitionTransactions());
+    assertEquals(List.of(), RecoveryCommand.tornTransactionWarning(off));
+    assertTrue(RecoveryCommand.tornTransactionWarning(on).getFirst().contains("TEAR"));
+  }
+
   private static String dryRun(int troubles) {
     Testimony said =
         new Testimony(1, Map.of(1, report(1, 0, 0, troubles), 2, report(2, 0, 0, troubles)));

@@ -8,14 +8,18 @@ import io.apexkv.admin.NodeProbe;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
 import io.apexkv.console.text.Screen;
+import io.apexkv.kernel.RepairReport;
+import io.apexkv.kernel.TxnReport;
 import io.apexkv.server.tls.CertificateExpiry;
 import java.io.PrintWriter;
 import java.io.Writer;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class StatusReportTest {
@@ -63,6 +67,27 @@ class StatusReportTest {
     String json = StatusJson.of(report);
     assertTrue(json.startsWith("{\"health\":\"degraded\""), json);
     assertTrue(json.contains("\"behind\":365357,\"lagging\":true"), json);
+  }
+
+  @Test
+  void blockedKeysDegradeTheClusterAndNameTheirCoordinator() {
+    var row =
+        new TxnReport.Blocked(2, 1, 5, 7000, List.of(ByteBuffer.wrap(new byte[] {'k', '\n'})));
+    var scrubs = new RepairReport.Scrubs(0, false, 0, 0, RepairReport.Scrubs.NEVER);
+    RepairReport node =
+        new RepairReport(0, 0, List.of(), scrubs, List.of(), false)
+            .with(new TxnReport(0, 0, List.of(row)));
+    StatusReport report =
+        StatusReports.of(cluster(9, 9, false), new RepairStatus(new TreeMap<>(Map.of(1, node))));
+    assertEquals(
+        List.of(
+            "degraded: 3 of 3 nodes serving; unfinished transactions block some keys",
+            "blocked for 7s: 5 keys of partition 2 (\"k\\n\", ...); the transaction coordinator is"
+                + " partition 1"),
+        remarks(report).subList(0, 2));
+    assertTrue(report.blockedKeys().remarks(List.of(1L), "").getFirst().endsWith("has no leader"));
+    String json = StatusJson.of(report).replace('"', '\'');
+    assertTrue(json.contains("'coordinator':1,'keys':5,'ageMillis':7000,'sample':[{'key':"), json);
   }
 
   @Test

@@ -21,6 +21,9 @@ final class RedisInfoSupplier implements Supplier<RedisNodeInfo> {
   /** A node without a cluster map after this uptime is not part of a bootstrapping cluster. */
   private static final long BOOTSTRAP_SECONDS = 30;
 
+  /** How long commands wait for a current map. Group 0 may lack a quorum for much longer. */
+  private static final long POLICY_WAIT_NANOS = TimeUnit.SECONDS.toNanos(3);
+
   private final NodeSettings settings;
   private final NetBounds bounds;
   private final Kernel kernel;
@@ -31,6 +34,9 @@ final class RedisInfoSupplier implements Supplier<RedisNodeInfo> {
 
   private final boolean isExposedWithDefault;
   private final boolean isExposedWithoutDefault;
+
+  private boolean hasRecovered;
+  private long policyDeadlineNanos;
 
   RedisInfoSupplier(
       NodeSettings settings,
@@ -60,6 +66,8 @@ final class RedisInfoSupplier implements Supplier<RedisNodeInfo> {
         settings.port(),
         map.level(),
         mayRise && kernel.mapVersion() == 0 && upSeconds < BOOTSTRAP_SECONDS,
+        map.policy().crossPartitionTransactions(),
+        awaitsPolicy(),
         kernel.state() == NodeState.RECOVERING,
         settings.durability() != DurabilityMode.UNSAFE,
         settings.keys().isSecret(),
@@ -71,5 +79,13 @@ final class RedisInfoSupplier implements Supplier<RedisNodeInfo> {
         meters.memoryBytes(),
         settings.memoryBytes(),
         map.keyspaces().rows().stream().map(Keyspace::name).toList());
+  }
+
+  private boolean awaitsPolicy() {
+    if (!hasRecovered) {
+      hasRecovered = kernel.state() != NodeState.RECOVERING;
+      policyDeadlineNanos = clock.nowNanos() + POLICY_WAIT_NANOS;
+    }
+    return clock.nowNanos() - policyDeadlineNanos < 0 && kernel.mapMayBeOutdated();
   }
 }

@@ -8,6 +8,7 @@ import io.apexkv.kernel.wire.LongTxn;
 import io.apexkv.kernel.wire.Placement;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * The clauses that one command or one EXEC needs, in any order of sections.
@@ -197,6 +198,11 @@ final class ClausePlan {
 
   int count() {
     return count;
+  }
+
+  /** A view of the clauses so far. */
+  List<Clause> clauses() {
+    return Arrays.asList(clauses).subList(0, count);
   }
 
   Clause get(int clause) {

@@ -11,7 +11,7 @@ import io.apexkv.kernel.wire.HiddenKeys;
 final class ClusterLevelWait {
 
   /** About four seconds, as long as a request waits for a leader. */
-  private static final int MAX_POLLS = 800;
+  static final int MAX_POLLS = 800;
 
   private final Conversation conversation;
   private boolean isOver;

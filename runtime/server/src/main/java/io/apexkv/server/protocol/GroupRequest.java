@@ -5,6 +5,7 @@ import io.apexkv.kernel.wire.ClauseKind;
 import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.kernel.wire.LongTxn;
 import io.apexkv.server.protocol.ClausePlan.Clause;
@@ -13,12 +14,19 @@ import java.util.List;
 
 /**
  * Runs one Raft group's clauses of a Redis transaction atomically: as a TXN or READ_TXN if they
- * fit, else as a {@link LongTxnRequest}. It retries only requests that certainly had no effect.
+ * fit, else as a {@link LongTxnRequest}. With {@link #SEVERAL_GROUPS}, it runs a cross-partition
+ * TXN. It retries only requests that certainly had no effect.
  */
 final class GroupRequest implements Errand {
 
   /** The maximum number of attempts while the response is BUSY. */
   static final int ATTEMPTS = 32;
+
+  /** In place of a group: the clauses span partitions, and {@linkplain #fitsTxn fit into a TXN}. */
+  static final long SEVERAL_GROUPS = -1;
+
+  /** An attempt may wait seconds for locked keys, so their retries are also limited by time. */
+  static final long RETRY_MILLIS = 3000;
 
   private final Conversation conversation;
   private final long group;
@@ -26,6 +34,9 @@ final class GroupRequest implements Errand {
   private final boolean isOptional;
   private final ClusterLevelWait levelWait;
   private final long bytes;
+  private final boolean isRead;
+  private final long retryDeadlineMillis;
+  private boolean shouldBackOff;
   private boolean isLong;
   private boolean omitsValues;
   private int attempts;
@@ -43,11 +54,8 @@ final class GroupRequest implements Errand {
     this.clauses = clauses;
     this.isOptional = isOptional;
     levelWait = new ClusterLevelWait(conversation);
-    long sum = 0;
-    for (Clause clause : clauses) {
-      sum += clause.bytes();
-    }
-    bytes = sum;
+    retryDeadlineMillis = conversation.port.wallMillis.getAsLong() + RETRY_MILLIS;
+    bytes = bytesOf(clauses);
     omitsValues =
         clauses.stream().anyMatch(clause -> clause.wantsLength)
             && conversation.port.facts().level() >= ClusterLevel.THREE;
@@ -55,8 +63,20 @@ final class GroupRequest implements Errand {
       throw RedisError.failed(
           "TOO_LARGE: one atomic step has at most 16 MiB, this one " + bytes + " bytes; split it");
     }
-    boolean isRead = clauses.stream().allMatch(clause -> clause.kind.isRead());
+    isRead = clauses.stream().allMatch(clause -> clause.kind.isRead());
     isLong = (clauses.size() > Clauses.MOST && !isRead) || bytes > RequestFrame.MOST_PAYLOAD_BYTES;
+  }
+
+  static boolean fitsTxn(List<Clause> clauses) {
+    return clauses.size() <= Clauses.MOST && bytesOf(clauses) <= RequestFrame.MOST_PAYLOAD_BYTES;
+  }
+
+  private static long bytesOf(List<Clause> clauses) {
+    long sum = 0;
+    for (Clause clause : clauses) {
+      sum += clause.bytes();
+    }
+    return sum;
   }
 
   @Override
@@ -64,7 +84,10 @@ final class GroupRequest implements Errand {
     if (conversation.isOwed() || results != null) {
       return false;
     }
-    if (!isLong) {
+    if (shouldBackOff) {
+      shouldBackOff = false;
+      conversation.sink().nap();
+    } else if (!isLong) {
       ask();
     } else if (longRequest != null) {
       return longRequest.step();
@@ -111,9 +134,27 @@ final class GroupRequest implements Errand {
       omitsValues = false; // the leader has not learned of level 3 yet
     } else if (answer.isError(ErrorWord.UNSUPPORTED) && isReadTxn()) {
       isLong = true; // the leader runs an older release
-    } else if (!answer.isError(ErrorWord.BUSY) || attempts == ATTEMPTS) {
-      throw answer.failure();
+    } else if (attempts < ATTEMPTS && mayRetry(answer)) {
+      shouldBackOff = isCrossPartition();
+    } else {
+      throw isCrossPartition() && isRead ? answer.failure().withoutEffect() : answer.failure();
     }
+  }
+
+  private boolean mayRetry(AnswerReader answer) {
+    RedisError error = answer.failure();
+    boolean isBusy = error.is(ErrorWord.BUSY) && !error.is(ErrorCause.KEY_BLOCKED);
+    boolean hasTime = conversation.port.wallMillis.getAsLong() < retryDeadlineMillis;
+    if (!isCrossPartition()) {
+      return isBusy && (hasTime || !error.is(ErrorCause.TXN_CONFLICT));
+    }
+    boolean leaderLacksPolicy = error.is(ErrorCause.SEVERAL_PARTITIONS);
+    boolean isLostRead = isRead && answer.isError(ErrorWord.UNKNOWN);
+    return hasTime && ((isBusy && !error.isOutOfSpace()) || leaderLacksPolicy || isLostRead);
+  }
+
+  boolean isCrossPartition() {
+    return group == SEVERAL_GROUPS;
   }
 
   private boolean isReadTxn() {
@@ -123,7 +164,7 @@ final class GroupRequest implements Errand {
   /** An optional request gets no padding for long results, and only values need that. */
   private boolean mayFitLongTxn() {
     boolean mayFit = !isOptional || (isReadTxn() && clauses.getFirst().kind != ClauseKind.GET);
-    return clauses.size() > 1 && mayFit && conversation.port.hasHiddenKeys();
+    return clauses.size() > 1 && mayFit && !isCrossPartition() && conversation.port.hasHiddenKeys();
   }
 
   List<Clause> clauses() {

@@ -1,6 +1,9 @@
 package io.apexkv.server.protocol;
 
-/** What MSET and EXEC do if their keys are in several partitions. */
+/**
+ * What MSET and EXEC do if their keys are in several partitions, and no cross-partition transaction
+ * is possible.
+ */
 public enum RedisAtomicity {
   /** They are refused with CROSSSLOT. */
   WHOLE,

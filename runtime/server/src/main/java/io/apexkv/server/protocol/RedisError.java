@@ -61,7 +61,19 @@ final class RedisError extends RuntimeException {
     return line.startsWith(FAILED) && word.matches(sentence());
   }
 
-  /** The same for a request that can't have changed anything that clients see. */
+  boolean is(ErrorCause cause) {
+    return line.startsWith(FAILED) && cause.matches(sentence());
+  }
+
+  /** Whether it has changed nothing, because memory, log or disk is full. */
+  boolean isOutOfSpace() {
+    return is(ErrorWord.LOG_FULL)
+        || is(ErrorCause.LEADER_MEMORY_FULL)
+        || is(ErrorCause.MAJORITY_MEMORY_FULL)
+        || is(ErrorCause.SESSION_MEMORY_FULL);
+  }
+
+  /** This error for a request that can't have changed anything that clients see. */
   RedisError withoutEffect() {
     return line.startsWith(UNKNOWN) ? failed("NO_LEADER: " + sentence()) : this;
   }

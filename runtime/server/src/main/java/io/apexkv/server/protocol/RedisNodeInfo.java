@@ -7,6 +7,8 @@ import java.util.List;
  *
  * @param level the cluster level in this node's map
  * @param awaitsLevel whether the node has just started, and expects a map with a higher level
+ * @param crossPartitionTransactions whether the policy in this node's map allows them
+ * @param awaitsPolicy whether the node has just started, and its map may be outdated
  * @param isLoading whether the node is still replaying its log
  * @param syncs whether writes are durable when they are acknowledged
  * @param hasClusterKey whether the node was started with a cluster key
@@ -18,6 +20,8 @@ public record RedisNodeInfo(
     int port,
     int level,
     boolean awaitsLevel,
+    boolean crossPartitionTransactions,
+    boolean awaitsPolicy,
     boolean isLoading,
     boolean syncs,
     boolean hasClusterKey,
@@ -33,6 +37,7 @@ public record RedisNodeInfo(
   /** A placeholder at this level, for a port without a node. */
   static RedisNodeInfo atLevel(int level) {
     return new RedisNodeInfo(
-        0, 0, level, false, false, true, false, false, false, 0, 0, 0, 0, 0, List.of());
+        0, 0, level, false, false, false, false, true, false, false, false, 0, 0, 0, 0, 0,
+        List.of());
   }
 }

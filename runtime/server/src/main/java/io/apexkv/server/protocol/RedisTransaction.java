@@ -2,6 +2,7 @@ package io.apexkv.server.protocol;
 
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.Clauses;
+import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.kernel.wire.LongTxn;
 import io.apexkv.kernel.wire.ResultCodes;
@@ -21,8 +22,13 @@ import java.util.TreeMap;
  * control. It builds a {@link ClausePlan} for the Raft group of its keys, and plans again if a
  * {@linkplain SpeculativeReads speculative read} was wrong.
  *
- * <p>With {@link RedisAtomicity#PARTITION}, several groups run their clauses in turn. No command
- * depends on a key of another group, so replanning changes nothing for completed groups.
+ * <p>Keys of several groups need a cross-partition transaction. The kernel does not order it with
+ * other requests, but an errand is alone on its connection. It locks only the keys that it names,
+ * so a plan that compares a WATCH mark also compares the mark's key.
+ *
+ * <p>If no such transaction is possible, {@link RedisAtomicity#PARTITION} lets the groups run their
+ * clauses in turn. No command depends on a key of another group, so replanning changes nothing for
+ * completed groups.
  */
 final class RedisTransaction implements Errand {
 
@@ -45,6 +51,7 @@ final class RedisTransaction implements Errand {
   private final SpeculativeReads reads;
   private final KeyCommands keyCommands;
   private final ValueCommands valueCommands;
+  private final PolicyWait policy;
   private final List<Part> parts = new ArrayList<>();
   private final ArrayDeque<GroupRequest> requests = new ArrayDeque<>();
 
@@ -53,6 +60,12 @@ final class RedisTransaction implements Errand {
 
   /** The memory held in addition to the plan. */
   private long heldBytes;
+
+  /** Whether a command such as RENAME has keys in several groups. */
+  private boolean isIndivisible;
+
+  /** Whether a cross-partition transaction was ruled out. This holds for all later plans. */
+  private boolean hasFallenBack;
 
   private int plans;
   private int countedClauses;
@@ -74,6 +87,7 @@ final class RedisTransaction implements Errand {
     reads = new SpeculativeReads(plan);
     keyCommands = new KeyCommands(plan, () -> nowMillis);
     valueCommands = new ValueCommands(plan, reads, nowMillis);
+    policy = new PolicyWait(conversation);
     heldBytes = conversation.errandBytes();
     beginPlan();
   }
@@ -142,6 +156,9 @@ final class RedisTransaction implements Errand {
           (long) (plan.count() - countedClauses) * CLAUSE_BYTES + reads.takeHeapBytes());
       countedClauses = plan.count();
     }
+    if (isIndivisible && plan.count() > Clauses.MOST) {
+      throw crossSlot();
+    }
     if (plan.hasTooMany()) {
       throw RedisError.failed(
           "TOO_LARGE: one atomic step has at most "
@@ -151,12 +168,31 @@ final class RedisTransaction implements Errand {
     if (end < commands.size()) {
       return true;
     }
+    return sendPlan();
+  }
+
+  private boolean sendPlan() {
+    Map<Long, List<Clause>> clausesByGroup = clausesByGroup();
+    if (isIndivisible || clausesByGroup.size() > 1) {
+      hasFallenBack = hasFallenBack || !GroupRequest.fitsTxn(plan.clauses());
+      if (!hasFallenBack && policy.mustWait()) {
+        return true;
+      }
+      hasFallenBack |= !policy.isEnabled();
+    }
+    if (isIndivisible && hasFallenBack) {
+      throw crossSlot();
+    }
     plan.requireValid();
     if (!reads.unwatched().isEmpty()) {
       watching = new KeyWatches(conversation, reads.unwatched());
       return true;
     }
-    divide();
+    if (clausesByGroup.size() > 1 && !hasFallenBack) {
+      addRequest(GroupRequest.SEVERAL_GROUPS, new ArrayList<>(plan.clauses()));
+    } else {
+      divide(clausesByGroup);
+    }
     if (requests.isEmpty()) {
       reply();
       return false;
@@ -172,9 +208,7 @@ final class RedisTransaction implements Errand {
       return new Part((results, out) -> runLocal(queued), 0);
     }
     for (int key = 2; command.isIndivisible() && key <= command.lastKey(words); key++) {
-      if (command.isKey(key) && plan.groupOf(words, key) != plan.groupOf(words, 1)) {
-        throw crossSlot();
-      }
+      isIndivisible |= command.isKey(key) && plan.groupOf(words, key) != plan.groupOf(words, 1);
     }
     int before = plan.operations();
     try {
@@ -188,25 +222,35 @@ final class RedisTransaction implements Errand {
     }
   }
 
-  /** Makes a request for each group that is not done. */
-  private void divide() {
+  private Map<Long, List<Clause>> clausesByGroup() {
     Map<Long, List<Clause>> clausesByGroup = new TreeMap<>();
     for (int i = 0; i < plan.count(); i++) {
       Clause clause = plan.get(i);
       long group = plan.groupOf(clause.keys, clause.key);
       clausesByGroup.computeIfAbsent(group, each -> new ArrayList<>()).add(clause);
     }
-    boolean mayDivide =
-        conversation.port.atomicity == RedisAtomicity.PARTITION && watched.isEmpty() && !maySplit();
-    if (clausesByGroup.size() > 1 && !mayDivide) {
+    return clausesByGroup;
+  }
+
+  /** Makes a request for each group that is not done. */
+  private void divide(Map<Long, List<Clause>> clausesByGroup) {
+    if (clausesByGroup.size() > 1 && !mayDivide()) {
       throw crossSlot();
     }
     clausesByGroup.keySet().removeAll(done.keySet());
-    clausesByGroup.forEach(
-        (group, clauses) -> {
-          clauses.sort(Comparator.comparingInt(clause -> clause.section));
-          requests.add(new GroupRequest(conversation, group, clauses, maySplit()));
-        });
+    clausesByGroup.forEach(this::addRequest);
+  }
+
+  private void addRequest(long group, List<Clause> clauses) {
+    clauses.sort(Comparator.comparingInt(clause -> clause.section));
+    requests.add(new GroupRequest(conversation, group, clauses, maySplit()));
+  }
+
+  private boolean mayDivide() {
+    return conversation.port.atomicity == RedisAtomicity.PARTITION
+        && watched.isEmpty()
+        && !isIndivisible
+        && !maySplit();
   }
 
   private static RedisError crossSlot() {
@@ -285,6 +329,11 @@ final class RedisTransaction implements Errand {
       throw RedisError.unknown(
           "some partitions have run their share, but then: " + failure.sentence());
     }
+    if (!requests.isEmpty() && requests.getFirst().isCrossPartition() && exceedsLimit(failure)) {
+      hasFallenBack = true;
+      requests.clear();
+      return;
+    }
     boolean isLong = plan.count() > Clauses.MOST;
     boolean lacksSpace = failure.is(ErrorWord.BUSY) || failure.is(ErrorWord.LOG_FULL);
     boolean doesNotFit =
@@ -297,6 +346,13 @@ final class RedisTransaction implements Errand {
     conversation.releaseErrandTo(heldBytes);
     keyByKey =
         new KeyByKey(conversation, commands.getFirst().command(), commands.getFirst().words());
+  }
+
+  /** Whether a cross-partition transaction failed where separate requests may succeed. */
+  private boolean exceedsLimit(RedisError failure) {
+    return failure.is(ErrorWord.TOO_LARGE)
+        || failure.is(ErrorCause.LEASE_ACROSS_PARTITIONS)
+        || (failure.isOutOfSpace() && (maySplit() || mayDivide()));
   }
 
   private void reply() {

@@ -58,6 +58,9 @@ final class ServerFacts {
                 fact("apexkv_exposed", node.isExposed() ? "yes" : "no"),
                 fact("apexkv_peer_tls", node.requiresPeerTls() ? "required" : "no"),
                 fact("apexkv_partitions", port.placement.partitions()),
+                fact(
+                    "apexkv_cross_partition_transactions",
+                    node.crossPartitionTransactions() ? "yes" : "no"),
                 fact("apexkv_redis_atomic", port.atomicity.name().toLowerCase(Locale.ROOT)))),
         new Section(
             "Clients",

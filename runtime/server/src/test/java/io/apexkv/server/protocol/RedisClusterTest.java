@@ -59,18 +59,9 @@ class RedisClusterTest {
     assertEquals(":6", client.call("DBSIZE"));
   }
 
-  /** Sends all commands at once. Each line is {@code command => beginning of the reply}. */
-  private void assertPipeline(String script) throws IOException {
-    client.send(script.replaceAll(" => .*", "\r"));
-    for (String line : script.lines().toList()) {
-      String reply = client.reply();
-      assertTrue(reply.startsWith(line.split(" => ", 2)[1]), line + ", but got " + reply);
-    }
-  }
-
   @Test
   void eachCommandOfAPipelineRunsInTheKeyspaceThatWasSelectedBeforeIt() throws IOException {
-    assertPipeline(
+    client.assertPipeline(
         """
         SET a linearizable => +OK
         SELECT 1 => +OK
@@ -96,7 +87,7 @@ class RedisClusterTest {
 
   @Test
   void aPipelineChangesNothingBehindARefusedSelectOrInATransaction() throws IOException {
-    assertPipeline(
+    client.assertPipeline(
         """
         SELECT 2 => -ERR this node knows no quorum keyspace '2'; see 'apex keyspace list'
         SET lost 1 => -ERR REFUSED: this node knows no quorum keyspace '2'
@@ -166,7 +157,7 @@ class RedisClusterTest {
   void withTheSettingEachPartitionRunsItsShare() throws IOException {
     client.close();
     client = nodes.connect(3);
-    assertPipeline(
+    client.assertPipeline(
         """
         MSET k0 0 k1 1 k2 2 k3 3 k4 4 k5 5 => +OK
         MULTI => +OK

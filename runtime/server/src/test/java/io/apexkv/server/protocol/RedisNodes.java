@@ -75,6 +75,21 @@ final class RedisNodes implements AutoCloseable {
     }
   }
 
+  /** Returns when all nodes know the setting. */
+  void enableCrossPartitionTransactions() throws Exception {
+    try (KeyValueClient admin = new KeyValueClient(port(1))) {
+      admin.change(new MapChange.EnableCrossPartitionTransactions());
+    }
+    long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+    for (int node = 1; node <= nodes.size(); node++) {
+      try (RedisSocket client = connect(node)) {
+        while (!client.call("INFO").contains("apexkv_cross_partition_transactions:yes")) {
+          assertTrue(System.nanoTime() - end < 0, "the setting arrives");
+        }
+      }
+    }
+  }
+
   /** Sets keys that end with the numbers from 0 on. */
   void fill(String prefix, int keys) throws IOException {
     try (RedisSocket client = connect(1)) {

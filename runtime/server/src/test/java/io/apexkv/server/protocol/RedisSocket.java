@@ -1,6 +1,7 @@
 package io.apexkv.server.protocol;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.BufferedInputStream;
 import java.io.EOFException;
@@ -44,6 +45,15 @@ public final class RedisSocket implements AutoCloseable {
   public String call(String command) throws IOException {
     send(array(command.split(" ")));
     return reply();
+  }
+
+  /** Sends all commands at once. Each line is {@code command => beginning of the reply}. */
+  void assertPipeline(String script) throws IOException {
+    send(script.replaceAll(" => .*", "\r"));
+    for (String line : script.lines().toList()) {
+      String reply = reply();
+      assertTrue(reply.startsWith(line.split(" => ", 2)[1]), line + ", but got " + reply);
+    }
   }
 
   public String reply() throws IOException {
