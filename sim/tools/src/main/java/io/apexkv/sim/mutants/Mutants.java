@@ -39,6 +39,7 @@ public final class Mutants {
               PrototypeMutants.ALL,
               LockMutants.ALL,
               TransactionMutants.ALL,
+              TwoPhaseCommitMutants.ALL,
               ScanMutants.ALL,
               WatchMutants.ALL,
               ExpiryMutants.ALL,

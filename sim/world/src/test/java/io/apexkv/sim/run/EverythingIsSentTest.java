@@ -55,6 +55,7 @@ class EverythingIsSentTest {
       commands.put(field.getInt(null), "command " + field.getName());
     }
     commands.remove(ClientCommand.AUTH); // it ends in the host
+    commands.remove(ClientCommand.TXN_STEP); // only servers send it
     unused.addAll(commands.values());
     Stream.of(ClauseKind.values()).forEach(kind -> unused.add("clause " + kind));
     Stream.of(Inputs.class.getMethods())

@@ -14,6 +14,7 @@ import io.apexkv.sim.world.World;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * Accounts in several partitions, and the check that their total is 0 in every read. Any set of
@@ -23,7 +24,7 @@ final class Bank extends Oracle {
 
   static final String NAME = "bank-total";
 
-  static final int ACCOUNTS = 5;
+  static final int ACCOUNTS = 10;
 
   private final RunContext context;
   private final List<String> accounts;
@@ -31,7 +32,11 @@ final class Bank extends Oracle {
   Bank(RunContext context) {
     super(NAME);
     this.context = context;
-    accounts = SpreadKeys.of(context.plan().cluster(), 0, List.of("$a", "$b", "$c", "$d", "$e"));
+    accounts =
+        SpreadKeys.of(
+            context.plan().cluster(),
+            0,
+            IntStream.range(0, ACCOUNTS).mapToObj(i -> "$" + i + "-").toList());
   }
 
   Transaction transfer(int source, int target, long amount) {

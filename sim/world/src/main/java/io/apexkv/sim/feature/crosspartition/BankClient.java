@@ -1,6 +1,7 @@
 package io.apexkv.sim.feature.crosspartition;
 
 import io.apexkv.client.core.ClientRequest;
+import io.apexkv.client.core.Completion;
 import io.apexkv.client.core.Transaction;
 import io.apexkv.kernel.base.Prng;
 import io.apexkv.kernel.wire.ClientCommand;
@@ -9,16 +10,21 @@ import io.apexkv.sim.client.RawFrames;
 import io.apexkv.sim.client.SimClient;
 import io.apexkv.sim.event.Purpose;
 import io.apexkv.sim.feature.RunContext;
+import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.world.AdministratorLink;
 import java.nio.ByteBuffer;
 
 /**
  * Transfers money and audits the {@link Bank}, without sessions. One stream of transfers goes to
- * random nodes, which forward them, on connections that close if the answer is late.
+ * random nodes, which forward them, on connections that close if the answer is late. Transfers are
+ * densest around the start of each fault, so that the fault finds transactions in every step.
  */
 final class BankClient extends SimClient {
 
-  private static final long MEAN_THINK_NANOS = 40_000_000;
+  private static final long MEAN_THINK_NANOS = 80_000_000;
+
+  /** A burst lasts this long before its fault, and as long after it. */
+  private static final long BURST_NANOS = 15_000_000;
 
   private final Bank bank;
   private final Prng prng;
@@ -38,22 +44,46 @@ final class BankClient extends SimClient {
     if (CrossPartitionFeature.isEnabled(world)) {
       think(this::act);
       think(this::forward);
+      world.plan().faults().stream().mapToLong(Fault::atNanos).distinct().forEach(this::burstAt);
     } else {
       think(this::start);
     }
   }
 
+  private void burstAt(long atNanos) {
+    long delayNanos = atNanos - BURST_NANOS - world.nowNanos();
+    for (int first = 0; delayNanos > 0 && first < Bank.ACCOUNTS; first += 2) {
+      int source = first + (int) prng.below(2);
+      later(delayNanos + prng.below(BURST_NANOS), () -> burst(source, atNanos + BURST_NANOS));
+    }
+  }
+
+  /** The streams of a burst have separate accounts, so they do not wait for each other. */
+  private void burst(int source, long untilNanos) {
+    if (world.nowNanos() < untilNanos && pending() < 2 * Bank.ACCOUNTS) {
+      send(
+          bank.transfer(source, source ^ 1, amount()),
+          _ -> later(1, () -> burst(source, untilNanos)));
+    }
+  }
+
+  /** An audit races a transfer. */
   private void act() {
-    boolean isAudit = prng.chance(1, 2);
-    submit(
-        core,
-        ClientRequest.transact(isAudit ? bank.audit(account()) : transfer()),
+    send(transfer(), _ -> {});
+    send(
+        bank.audit(account()),
         outcome -> {
-          if (isAudit) {
-            bank.check("in a transaction", outcome);
-          }
+          bank.check("in a transaction", outcome);
           think(this::act);
         });
+  }
+
+  private void send(Transaction transaction, Completion then) {
+    submit(core, ClientRequest.transact(transaction), then);
+  }
+
+  private long amount() {
+    return 1 + prng.below(1_000);
   }
 
   private void forward() {
@@ -65,7 +95,7 @@ final class BankClient extends SimClient {
   }
 
   private Transaction transfer() {
-    return bank.transfer(account(), account(), 1 + prng.below(1_000));
+    return bank.transfer(account(), account(), amount());
   }
 
   private int account() {

@@ -1,12 +1,10 @@
 package io.apexkv.sim.feature.crosspartition;
 
 import io.apexkv.checker.transactions.Submission;
-import io.apexkv.client.core.Transaction;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.wire.ClusterLevel;
-import io.apexkv.sim.client.SimClient;
 import io.apexkv.sim.client.TransactionJournal;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
@@ -23,7 +21,6 @@ import io.apexkv.sim.world.Violation;
 import io.apexkv.sim.world.World;
 import io.apexkv.sim.world.WorldObserver;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 
@@ -37,11 +34,7 @@ public final class CrossPartitionFeature implements Feature, WorldObserver {
   static final long STEP_NANOS = 20_000_000;
 
   private static final String NOTHING_LEFT = "nothing-left";
-  private static final String HOT_KEYS = "hot-keys";
   private static final int CLIENTS = 3;
-  private static final int HOT_CLIENTS = 6;
-  private static final int HOT_SUCCESSES = 4;
-  private static final long HOT_NANOS = 10_000_000_000L;
 
   public static final FeatureKind KIND =
       new FeatureKind(
@@ -52,7 +45,7 @@ public final class CrossPartitionFeature implements Feature, WorldObserver {
               "serializable",
               Bank.NAME,
               NOTHING_LEFT,
-              HOT_KEYS)
+              HotKeys.NAME)
           .drawing(SwarmOption.CROSS_PARTITION, CrossPartitionFeature::addTo);
 
   private static final Mark THEN =
@@ -132,36 +125,10 @@ public final class CrossPartitionFeature implements Feature, WorldObserver {
   @Override
   public void settle() {
     if (isEnabled(world)) {
-      contend();
+      new HotKeys(context, bank).run();
     }
     context.await(TIMEOUT_NANOS, STEP_NANOS, this::leftover);
     bank.checkAtRest("in the end", world);
-  }
-
-  /** All clients continue until the slowest is done. A full store owes only reads. */
-  private void contend() {
-    boolean isFull = context.plan().cluster().hasFewChunks() || context.isSomeDiskFull();
-    List<HotKeyClient> clients = new ArrayList<>();
-    for (int i = 0; i < HOT_CLIENTS; i++) {
-      Transaction each = isFull ? bank.audit(i) : bank.transfer(i % 2, 1 - i % 2, 1L + i);
-      clients.add(new HotKeyClient(world, context.endpoint(i), each));
-    }
-    clients.forEach(HotKeyClient::start);
-    context.await(HOT_NANOS, STEP_NANOS, () -> starved(clients));
-    clients.forEach(HotKeyClient::stop);
-    context.await(
-        TIMEOUT_NANOS,
-        STEP_NANOS,
-        () ->
-            context.convergence().unanswered(clients.stream().mapToInt(SimClient::pending).sum()));
-    clients.forEach(HotKeyClient::close);
-  }
-
-  private static @Nullable Violation starved(List<HotKeyClient> clients) {
-    List<Integer> counts = clients.stream().map(HotKeyClient::successes).toList();
-    return Collections.min(counts) >= HOT_SUCCESSES
-        ? null
-        : new Violation(HOT_KEYS, "clients on the same keys finished " + counts + " transactions");
   }
 
   /** Looks only at leaders, because other checks compare the followers with them. */

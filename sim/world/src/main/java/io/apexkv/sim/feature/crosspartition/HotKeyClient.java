@@ -35,6 +35,10 @@ final class HotKeyClient extends SimClient {
     return successes;
   }
 
+  void resetSuccesses() {
+    successes = 0;
+  }
+
   void close() {
     core.close();
   }

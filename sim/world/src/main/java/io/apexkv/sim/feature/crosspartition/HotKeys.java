@@ -1,0 +1,70 @@
+package io.apexkv.sim.feature.crosspartition;
+
+import io.apexkv.client.core.Transaction;
+import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.sim.client.SimClient;
+import io.apexkv.sim.feature.RunContext;
+import io.apexkv.sim.oracle.Oracle;
+import io.apexkv.sim.world.Violation;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** The check that no client starves while several repeat transactions on the same keys. */
+final class HotKeys extends Oracle {
+
+  static final String NAME = "hot-keys";
+
+  private static final int CLIENTS = 6;
+  private static final int ROUNDS = 4;
+
+  /** How many transactions one client may finish while another waits for its next one. */
+  private static final int MAX_LEAD = 25;
+
+  private final RunContext context;
+  private final List<HotKeyClient> clients = new ArrayList<>();
+
+  /** A full store owes only reads, which lock their keys too. */
+  HotKeys(RunContext context, Bank bank) {
+    super(NAME);
+    this.context = context;
+    boolean isFull = context.plan().cluster().hasFewChunks() || context.isSomeDiskFull();
+    for (int i = 0; i < CLIENTS; i++) {
+      Transaction each = isFull ? bank.audit(i) : bank.transfer(i % 2, 1 - i % 2, 1L + i);
+      clients.add(new HotKeyClient(context.world(), context.endpoint(i), each));
+    }
+  }
+
+  /** A round lasts until each client has finished a transaction. */
+  void run() {
+    clients.forEach(HotKeyClient::start);
+    for (int round = 0; round < ROUNDS; round++) {
+      long elections = context.world().traced(Trace.LEADER);
+      clients.forEach(HotKeyClient::resetSuccesses);
+      await(() -> successes().contains(0) ? starvation() : null);
+      boolean knewLeaders = round > 0 && elections == context.world().traced(Trace.LEADER);
+      if (knewLeaders && Collections.max(successes()) > MAX_LEAD && context.isOn(NAME)) {
+        throw starvation();
+      }
+    }
+    clients.forEach(HotKeyClient::stop);
+    await(
+        () ->
+            context.convergence().unanswered(clients.stream().mapToInt(SimClient::pending).sum()));
+    clients.forEach(HotKeyClient::close);
+  }
+
+  private List<Integer> successes() {
+    return clients.stream().map(HotKeyClient::successes).toList();
+  }
+
+  private Violation starvation() {
+    return violation("clients on the same keys finished " + successes() + " transactions");
+  }
+
+  private void await(Supplier<@Nullable Violation> violation) {
+    context.await(CrossPartitionFeature.TIMEOUT_NANOS, CrossPartitionFeature.STEP_NANOS, violation);
+  }
+}
