@@ -139,7 +139,9 @@ class ReferenceTablesTest {
     assertLimit("connected servers", ClusterMap.MAX_PEERS);
     assertLimit("founders", Config.MAX_FOUNDERS);
     assertLimit("copies of a partition", ClusterMap.Policy.MAX_COPIES);
-    assertLimit("partitions, fixed when the cluster is made", Config.MAX_GROUPS);
+    assertLimit(
+        "partitions; only [a restore](../guides/backup.md#restore-into-more-partitions) adds more",
+        Config.MAX_GROUPS);
     assertLimit("bytes of a key, which cannot be empty", Limits.MAX_KEY_BYTES);
     assertLimit("comparisons and operations", Clauses.MOST);
     assertLimit("sessions of a group", Limits.DEFAULT.sessions());
