@@ -110,7 +110,7 @@ public final class BackupCommand extends ClusterCommand {
         screen.say(facts.add("problems", keyspaces.problems()).json());
       } else {
         screen.say("saved " + BackupFacts.summary(backup) + " to " + file + " in " + took);
-        if (pauseMillis > 0) {
+        if (saved.groups.isPointInTime() && pauseMillis > 0) {
           screen.say(
               "all groups show one moment; writes paused for at most " + pauseMillis + " ms");
         }
@@ -123,6 +123,9 @@ public final class BackupCommand extends ClusterCommand {
     }
     if (!saved.groups.isPointInTime()) {
       String cause = maxPauseMillis == 0 ? "--max-pause is 0" : "the cluster is below level 3";
+      if (saved.groups.foundNoCut()) {
+        cause = "no cut was found; see --max-pause";
+      }
       screen.err().println("the groups show no single moment, because " + cause);
     }
     if (withoutKeyspaces && !leftOut.isEmpty()) {
@@ -158,9 +161,12 @@ public final class BackupCommand extends ClusterCommand {
             "Leave the option out, or give 1 to " + WritePause.MAX_MILLIS + ".");
       }
       int pauseMillis = known.level() < ClusterLevel.THREE ? 0 : maxPauseMillis;
+      boolean needsCut =
+          known.policy().crossPartitionTransactions()
+              || spec.commandLine().getParseResult().hasMatchedOption("--max-pause");
       BackupRun.Consistency groups =
           new BackupRun(sources, writer, progress)
-              .run(began, keyspaces.keyspaces().size(), users.capacity(), pauseMillis);
+              .run(began, keyspaces.keyspaces().size(), users.capacity(), pauseMillis, needsCut);
       keyspaces.run(writer, began);
       if (users.hasRemaining()) {
         writer.addUsers(users);

@@ -43,7 +43,7 @@ final class BackupRun {
    * @param isPointInTime whether they show one moment
    * @param pauseMillis the longest pause of writes; 0 if there was none
    */
-  record Consistency(boolean isPointInTime, long pauseMillis) {}
+  record Consistency(boolean isPointInTime, long pauseMillis, boolean foundNoCut) {}
 
   private final BackupSources sources;
   private final BackupWriter writer;
@@ -67,8 +67,10 @@ final class BackupRun {
    * Writes the header and all groups. So many quorum keyspaces and bytes of users must follow.
    *
    * @param maxPauseMillis 0 to save each group at its own moment
+   * @param needsCut whether to fail if no cut is found, instead of saving each group on its own
    */
-  Consistency run(Instant began, int keyspaces, int usersBytes, int maxPauseMillis)
+  Consistency run(
+      Instant began, int keyspaces, int usersBytes, int maxPauseMillis, boolean needsCut)
       throws IOException {
     this.began = began;
     clientKind = maxPauseMillis > 0 ? SnapshotOffer.POINT_IN_TIME : SnapshotOffer.TAKES_TABLES;
@@ -94,17 +96,24 @@ final class BackupRun {
     PointInTimeBackup.SnapshotCopier copier =
         (group, index, output) ->
             copiedBytes += sources.retry("copy group " + group, () -> copy(group, index, output));
-    if (groups == 1 || maxPauseMillis == 0) {
-      for (int group = 1; group <= groups; group++) {
-        copier.copy(group, indexes[group - 1], new FileOutput());
-      }
-      return new Consistency(groups == 1, 0);
-    }
     CutFinder finder = new CutFinder(sources, groups, maxPauseMillis);
-    try (var backup = new PointInTimeBackup(indexes, sources, writer, progress, copier)) {
-      backup.run(finder, began);
+    if (groups > 1 && maxPauseMillis > 0) {
+      try (var backup = new PointInTimeBackup(indexes, sources, writer, progress, copier)) {
+        UserMistake noCut = backup.run(finder, began);
+        if (noCut == null) {
+          return new Consistency(true, finder.longestPauseMillis(), false);
+        }
+        if (needsCut) {
+          throw noCut;
+        }
+      }
+      clientKind = SnapshotOffer.TAKES_TABLES;
     }
-    return new Consistency(true, finder.longestPauseMillis());
+    for (int group = 1; group <= groups; group++) {
+      copier.copy(group, indexes[group - 1], new FileOutput());
+    }
+    return new Consistency(
+        groups == 1, finder.longestPauseMillis(), groups > 1 && maxPauseMillis > 0);
   }
 
   /** Writes a snapshot straight into the backup. */

@@ -7,6 +7,7 @@ import io.apexkv.console.shell.Deadline;
 import io.apexkv.console.text.ProgressLine;
 import io.apexkv.kernel.backup.ChangeStreamReader.Capture;
 import io.apexkv.kernel.backup.LeaderPosition;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.backup.BackupWriter;
 import io.apexkv.server.backup.ItemSnapshotWriter;
 import java.io.Closeable;
@@ -72,8 +73,9 @@ final class PointInTimeBackup implements Closeable {
     sources = new Source[readIndexes.length];
   }
 
-  /** Writes all groups. */
-  void run(CutFinder finder, Instant began) throws IOException {
+  /** Writes all groups and returns null, or writes nothing and returns why there is no cut. */
+  @Nullable
+  UserMistake run(CutFinder finder, Instant began) throws IOException {
     for (int pass = 0; pass < MAX_PASSES; pass++) {
       for (int i = 0; i < sources.length; i++) {
         if (sources[i] == null) {
@@ -82,15 +84,20 @@ final class PointInTimeBackup implements Closeable {
       }
       if (!dropLostGroups()) {
         progress.showBar(1, 1, "finding a consistent cut");
-        CutFinder.Cut cut = finder.find();
+        CutFinder.Cut cut;
+        try {
+          cut = finder.find();
+        } catch (UserMistake noCut) {
+          return noCut;
+        }
         if (awaitChanges(cut)) {
           write(cut, began);
-          return;
+          return null;
         }
         dropLostGroups();
       }
     }
-    throw new UserMistake(
+    return new UserMistake(
         ExitCodes.FAILED,
         "can't capture the writes during the backup, so no backup was written. " + problem + ".",
         "Check with 'apex status'. Use a faster network or disk, or a time with fewer writes.");
