@@ -317,6 +317,26 @@ final class TwoPhaseCommitTest {
   }
 
   @Test
+  void keepsItsIntentsWhileTheDecisionIsInDoubt() {
+    MiniServer coordinator = cluster.elect(1);
+    long decideIndex = coordinator.kernel.view(1).lastIndex() + 2;
+    MiniClient client = send(coordinator, "PUT $1 a; PUT $2 b");
+    // The followers store DECIDE, but the leader does not learn of that.
+    cluster.fate =
+        (_, _, frame) ->
+            PeerFrame.group(frame, 0) == 1
+                    && PeerFrame.kind(frame, 0) == PeerFrame.APPEND_ANSWER
+                    && coordinator.kernel.view(1).lastIndex() >= decideIndex
+                ? 0
+                : 1;
+    cluster.run(3500);
+    assertBegins("UNKNOWN", client.text());
+    cluster.healAll();
+    cluster.run(1000);
+    assertEquals("THEN a b", run("GET $1; GET $2"));
+  }
+
+  @Test
   void fencesAWriteInAnotherPartition() {
     run("LOCK $1 #9000");
     long token = cluster.elect(1).kernel.view(1).lastIndex();
