@@ -33,7 +33,7 @@ public final class CrossPartitionFeature implements Feature, WorldObserver {
   static final long TIMEOUT_NANOS = 20_000_000_000L;
   static final long STEP_NANOS = 20_000_000;
 
-  private static final String NOTHING_LEFT = "nothing-left";
+  private static final String NAME = "nothing-left";
   private static final int CLIENTS = 3;
 
   public static final FeatureKind KIND =
@@ -44,7 +44,7 @@ public final class CrossPartitionFeature implements Feature, WorldObserver {
               CrossPartitionFeature::new,
               "serializable",
               Bank.NAME,
-              NOTHING_LEFT,
+              NAME,
               HotKeys.NAME)
           .drawing(SwarmOption.CROSS_PARTITION, CrossPartitionFeature::addTo);
 
@@ -138,7 +138,7 @@ public final class CrossPartitionFeature implements Feature, WorldObserver {
         int count = records(node, group);
         if (count > 0 && Objects.requireNonNull(node.subject()).replica(group).leads()) {
           return new Violation(
-              NOTHING_LEFT,
+              NAME,
               "idle group " + group + " still has " + count + " intents, receipts or decisions");
         }
       }
