@@ -95,6 +95,7 @@ class MutantsTest {
           checker == Checker.DURABILITY
               || checker == Checker.LEADER_COMPLETENESS
               || checker == Checker.HOSTING
+              || checker == Checker.ONE_MOMENT
               || checker == Checker.SNAPSHOT_IMAGE
               || checker == Checker.STATE_DIGEST;
       assertEquals(toldWhatIsCommitted ? 2 : 1, on.size(), checker.check());
