@@ -13,6 +13,7 @@ import java.util.PriorityQueue;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.ToLongFunction;
 
 /**
  * Searches an order of transactions that explains all results, as Wing and Gong (1993) and Lowe
@@ -48,6 +49,7 @@ public final class SerializabilityChecker {
   private final List<Submission> answered;
   private final List<Submission> unknown;
 
+  private final ToLongFunction<String> partitionOf;
   private final VersionOrder versions;
   private final PlainValues values;
 
@@ -64,13 +66,14 @@ public final class SerializabilityChecker {
 
   private int culprit;
 
-  private SerializabilityChecker(List<Submission> submissions) {
+  private SerializabilityChecker(List<Submission> submissions, ToLongFunction<String> partitionOf) {
+    this.partitionOf = partitionOf;
     List<Submission> sorted = new ArrayList<>(submissions);
     sorted.sort(Comparator.comparingLong(submission -> submission.invoked().order()));
     answered = sorted.stream().filter(submission -> submission.ending() != Ending.UNKNOWN).toList();
     unknown = sorted.stream().filter(submission -> submission.ending() == Ending.UNKNOWN).toList();
     values = new PlainValues(answered, unknown);
-    versions = new VersionOrder(answered);
+    versions = new VersionOrder(answered, partitionOf);
   }
 
   /**
@@ -79,9 +82,15 @@ public final class SerializabilityChecker {
    * @param mostPositions the budget for each set of connected keys
    */
   public static Finding check(List<Submission> submissions, int mostPositions) {
+    return check(submissions, _ -> 0, mostPositions);
+  }
+
+  /** Checks the history of a store whose partitions each count their own versions. */
+  public static Finding check(
+      List<Submission> submissions, ToLongFunction<String> partitionOf, int mostPositions) {
     Finding worst = new Finding(Verdict.LINEARIZABLE, Optional.empty());
     for (List<Submission> part : connected(submissions)) {
-      Finding finding = new SerializabilityChecker(part).search(mostPositions);
+      Finding finding = new SerializabilityChecker(part, partitionOf).search(mostPositions);
       if (finding.verdict() == Verdict.NOT_LINEARIZABLE) {
         return finding;
       }
@@ -184,7 +193,7 @@ public final class SerializabilityChecker {
 
   private void place(
       Position from, Submission next, Moment now, BitSet newAnswered, BitSet newUnknown) {
-    for (var keys : TransactionSpecification.after(from.keys(), next, now.nanos())) {
+    for (var keys : TransactionSpecification.after(from.keys(), next, now.nanos(), partitionOf)) {
       if (next.ending() != Ending.UNKNOWN || !keys.equals(from.keys())) {
         Position to = new Position(newAnswered, newUnknown, keys);
         values

@@ -3,6 +3,7 @@ package io.apexkv.checker.transactions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
@@ -72,18 +73,8 @@ public record Submission(
     UNKNOWN
   }
 
-  /**
-   * A comparison or an operation. The number of PUT and EXPIRE is a time to live in ms, or 0.
-   *
-   * @param partition that of the key; each partition counts its own versions
-   */
-  public record Term(Kind kind, String key, long number, String value, long partition) {
-
-    /** A term of a store with one partition. */
-    public Term(Kind kind, String key, long number, String value) {
-      this(kind, key, number, value, 0);
-    }
-
+  /** A comparison or an operation. The number of PUT and EXPIRE is a time to live in ms, or 0. */
+  public record Term(Kind kind, String key, long number, String value) {
     @Override
     public String toString() {
       String shown = value.length() > 24 ? value.substring(0, 24) + "..." : value;
@@ -143,25 +134,21 @@ public record Submission(
   }
 
   /** Whether its keys are in several partitions. */
-  public boolean spansPartitions() {
-    return terms().mapToLong(Term::partition).distinct().count() > 1;
+  public boolean spansPartitions(ToLongFunction<String> partitionOf) {
+    return keys().stream().mapToLong(partitionOf).distinct().count() > 1;
   }
 
   /** The version of the first value that it set; 0 if none was told. */
   long version() {
-    for (Term term : ran()) {
-      if (term.kind().tellsVersion()) {
-        return version(term.partition());
-      }
-    }
-    return 0;
+    return version(0, _ -> 0);
   }
 
   /** The version that it gave to the values that it set in a partition; 0 if none was told. */
-  long version(long partition) {
+  long version(long partition, ToLongFunction<String> partitionOf) {
     List<Term> ran = ran();
     for (int i = 0; i < Math.min(ran.size(), results.size()); i++) {
-      if (ran.get(i).kind().tellsVersion() && ran.get(i).partition() == partition) {
+      if (ran.get(i).kind().tellsVersion()
+          && partitionOf.applyAsLong(ran.get(i).key()) == partition) {
         return results.get(i).version();
       }
     }

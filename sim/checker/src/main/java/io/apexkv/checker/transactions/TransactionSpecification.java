@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 import java.util.regex.Pattern;
 
 /** What one transaction does to keys, if it runs alone. It shares no code with the server. */
@@ -25,6 +26,7 @@ final class TransactionSpecification {
   static final int LOCK_TICKETS = 256;
 
   private final Submission submission;
+  private final ToLongFunction<String> partitionOf;
   private final SortedMap<String, KeyState> before;
   private final SortedMap<String, KeyState> keys;
 
@@ -35,7 +37,11 @@ final class TransactionSpecification {
   private int choices;
 
   private TransactionSpecification(
-      Submission submission, SortedMap<String, KeyState> before, int choices) {
+      Submission submission,
+      SortedMap<String, KeyState> before,
+      int choices,
+      ToLongFunction<String> partitionOf) {
+    this.partitionOf = partitionOf;
     this.choices = choices;
     this.submission = submission;
     this.before = before;
@@ -50,11 +56,22 @@ final class TransactionSpecification {
    */
   static List<SortedMap<String, KeyState>> after(
       SortedMap<String, KeyState> before, Submission submission, long nowNanos) {
+    return after(before, submission, nowNanos, _ -> 0);
+  }
+
+  /** For a store whose partitions each count their own versions. */
+  static List<SortedMap<String, KeyState>> after(
+      SortedMap<String, KeyState> before,
+      Submission submission,
+      long nowNanos,
+      ToLongFunction<String> partitionOf) {
     List<SortedMap<String, KeyState>> states = new ArrayList<>();
     int ways = 1 << (conditions(submission.then()) + conditions(submission.otherwise()));
     for (SortedMap<String, KeyState> guess : guesses(before, submission, nowNanos)) {
       for (int choices = 0; choices < ways; choices++) {
-        new TransactionSpecification(submission, guess, choices).run().ifPresent(states::add);
+        new TransactionSpecification(submission, guess, choices, partitionOf)
+            .run()
+            .ifPresent(states::add);
       }
     }
     return states;
@@ -257,7 +274,7 @@ final class TransactionSpecification {
 
   private Seen set(Term term, String value, long number) {
     KeyState old = keys.get(term.key());
-    long version = submission.version(term.partition());
+    long version = submission.version(partitionOf.applyAsLong(term.key()), partitionOf);
     Lifetime lifetime = old == null ? Lifetime.FOREVER : old.lifetime();
     long lease = old == null ? 0 : old.lease();
     if (term.kind() == Kind.PUT_LEASED) {

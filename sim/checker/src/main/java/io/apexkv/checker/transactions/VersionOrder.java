@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 
 /**
  * The order that versions impose on answered submissions. Versions grow among the submissions that
@@ -20,18 +21,19 @@ final class VersionOrder {
 
   private Optional<Submission> duplicate = Optional.empty();
 
-  VersionOrder(List<Submission> answered) {
+  VersionOrder(List<Submission> answered, ToLongFunction<String> partitionOf) {
     SortedMap<String, SortedMap<Long, Integer>> byKey = new TreeMap<>();
     SortedMap<Long, SortedMap<Long, Integer>> byPartition = new TreeMap<>();
     for (int i = 0; i < answered.size(); i++) {
       predecessors.add(new ArrayList<>());
       Submission submission = answered.get(i);
-      boolean isLocal = !submission.spansPartitions();
+      boolean isLocal = !submission.spansPartitions(partitionOf);
       for (Term term : submission.terms().toList()) {
-        long version = submission.version(term.partition());
+        long partition = partitionOf.applyAsLong(term.key());
+        long version = submission.version(partition, partitionOf);
         if (version != 0
             && (!add(byKey, term.key(), version, i)
-                || (isLocal && !add(byPartition, term.partition(), version, i)))) {
+                || (isLocal && !add(byPartition, partition, version, i)))) {
           duplicate = Optional.of(submission);
         }
       }

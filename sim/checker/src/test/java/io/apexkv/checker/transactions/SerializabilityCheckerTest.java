@@ -63,10 +63,10 @@ class SerializabilityCheckerTest {
     return ran(from, to, List.of(get("a")), new Seen(true, 0, 0, 0, value));
   }
 
-  /** Puts one key in partition 1 and one in partition 2. */
+  /** Puts two keys of different partitions. */
   private static Submission across(String first, long version, String second, long otherVersion) {
     List<Term> puts =
-        List.of(new Term(Kind.PUT, first, 0, "1", 1), new Term(Kind.PUT, second, 0, "1", 2));
+        List.of(new Term(Kind.PUT, first, 0, "1"), new Term(Kind.PUT, second, 0, "1"));
     return ran(1, 9, puts, stored(version, 1), stored(otherVersion, 1));
   }
 
@@ -76,11 +76,15 @@ class SerializabilityCheckerTest {
     assertEquals(
         Verdict.LINEARIZABLE,
         SerializabilityChecker.check(
-                List.of(first, across("c", 2, "d", 7), across("a", 3, "d", 9)), 100)
+                List.of(first, across("c", 2, "d", 7), across("a", 3, "d", 9)),
+                key -> key.charAt(0) % 2,
+                100)
             .verdict());
     assertEquals(
         Verdict.NOT_LINEARIZABLE,
-        SerializabilityChecker.check(List.of(first, across("a", 2, "b", 7)), 100).verdict());
+        SerializabilityChecker.check(
+                List.of(first, across("a", 2, "b", 7)), key -> key.charAt(0) % 2, 100)
+            .verdict());
   }
 
   /** 24 puts of v0 to v23. All begin before 100, and end after it. */

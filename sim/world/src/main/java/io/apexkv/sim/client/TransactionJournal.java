@@ -54,6 +54,11 @@ public final class TransactionJournal {
     placement = world.plan().cluster().placement();
   }
 
+  /** The group of a key of its submissions. */
+  public long partitionOf(String key) {
+    return placement.groupOf(ByteBuffer.wrap(key.getBytes(ISO_8859_1)), 0, key.length());
+  }
+
   /** All that did not certainly fail. */
   public List<Submission> submissions() {
     return submissions.stream().filter(Objects::nonNull).map(Objects::requireNonNull).toList();
@@ -130,7 +135,7 @@ public final class TransactionJournal {
         world.stalls().count());
   }
 
-  private List<Term> terms(List<Transaction.Clause> clauses, int section) {
+  private static List<Term> terms(List<Transaction.Clause> clauses, int section) {
     return clauses.stream()
         .filter(clause -> clause.section() == section)
         .map(
@@ -139,8 +144,7 @@ public final class TransactionJournal {
                     Submission.Kind.valueOf(clause.kind().name()),
                     text(clause.key()),
                     clause.number(),
-                    text(clause.value()),
-                    placement.groupOf(ByteBuffer.wrap(clause.key()), 0, clause.key().length)))
+                    text(clause.value())))
         .toList();
   }
 

@@ -172,7 +172,9 @@ public final class RunContext {
   /** Checks a transaction history for strict serializability. */
   public void checkTransactions(TransactionJournal history) {
     StrictlySerializable serializable = new StrictlySerializable();
-    isUndecided |= checksHistory(serializable) && !serializable.check(history.submissions());
+    isUndecided |=
+        checksHistory(serializable)
+            && !serializable.check(history.submissions(), history::partitionOf);
   }
 
   /** Adds a check of each cluster that is restored from this run's backup. */

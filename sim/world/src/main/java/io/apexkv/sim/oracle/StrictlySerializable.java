@@ -4,6 +4,7 @@ import io.apexkv.checker.linearizability.Verdict;
 import io.apexkv.checker.transactions.SerializabilityChecker;
 import io.apexkv.checker.transactions.Submission;
 import java.util.List;
+import java.util.function.ToLongFunction;
 
 /**
  * Transactions, and plain operations on their keys, are strictly serializable. So each is atomic,
@@ -29,8 +30,13 @@ public final class StrictlySerializable extends Oracle {
 
   /** Judges a whole history; true if it was decided, false if the budget ran out. */
   public boolean check(List<Submission> submissions) {
+    return check(submissions, _ -> 0);
+  }
+
+  /** Judges a history whose transactions may span partitions. */
+  public boolean check(List<Submission> submissions, ToLongFunction<String> partitionOf) {
     SerializabilityChecker.Finding finding =
-        SerializabilityChecker.check(submissions, mostPositions);
+        SerializabilityChecker.check(submissions, partitionOf, mostPositions);
     if (finding.verdict() == Verdict.NOT_LINEARIZABLE) {
       throw violation("no order of the transactions explains " + finding.culprit().orElseThrow());
     }

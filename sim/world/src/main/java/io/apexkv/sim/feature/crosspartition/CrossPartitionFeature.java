@@ -155,7 +155,7 @@ public final class CrossPartitionFeature implements Feature, WorldObserver {
   @Override
   public void verify() {
     for (Submission each : journal.submissions()) {
-      if (each.spansPartitions()) {
+      if (each.spansPartitions(journal::partitionOf)) {
         switch (each.ending()) {
           case THEN_RAN -> world.mark(THEN);
           case ELSE_RAN -> world.mark(ELSE);
