@@ -73,7 +73,13 @@ public final class ForwardLink {
    */
   public boolean forward(
       int peer, long forward, long term, ByteBuffer frame, int offset, int length) {
-    return send(peer, PeerFrame.FORWARD, forward, term, frame, offset, length);
+    return forward(peer, forward, 0, term, frame, offset, length);
+  }
+
+  /** Sends a client's frame in a {@linkplain Forward#stream stream}. */
+  public boolean forward(
+      int peer, long forward, int stream, long term, ByteBuffer frame, int offset, int length) {
+    return send(peer, PeerFrame.FORWARD, forward, stream, term, frame, offset, length);
   }
 
   /**
@@ -82,11 +88,18 @@ public final class ForwardLink {
    * @return false if the peer is not connected or has no room; then nothing was or will be sent
    */
   boolean forwardAnswer(int peer, long forward, ByteBuffer frame, int offset, int length) {
-    return send(peer, PeerFrame.FORWARD_ANSWER, forward, 0, frame, offset, length);
+    return send(peer, PeerFrame.FORWARD_ANSWER, forward, 0, 0, frame, offset, length);
   }
 
   private boolean send(
-      int peer, int kind, long forward, long term, ByteBuffer frame, int offset, int length) {
+      int peer,
+      int kind,
+      long forward,
+      int stream,
+      long term,
+      ByteBuffer frame,
+      int offset,
+      int length) {
     if (!hasRoom(peer, length)) {
       return false;
     }
@@ -96,6 +109,7 @@ public final class ForwardLink {
       return false;
     }
     Forward.put(outbox.buffer(), body, forward, boots.get(peer));
+    Forward.putStream(outbox.buffer(), body, stream);
     Bytes.copy(frame, offset, outbox.buffer(), body + Forward.FIXED_BYTES, length);
     outbox.end(bodyBytes);
     return true;

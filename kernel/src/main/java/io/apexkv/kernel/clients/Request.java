@@ -24,6 +24,9 @@ public final class Request {
   /** Of a forwarded request: the term in which this node led when it was sent; else 0. */
   public long term;
 
+  /** The stream of a forwarded request, which stands for a connection of the peer; else 0. */
+  public int stream;
+
   /** The client's number, which the answer echoes to the client. */
   public int sequence;
 
@@ -96,6 +99,7 @@ public final class Request {
     target.origin = origin;
     target.answerNumber = answerNumber;
     target.term = term;
+    target.stream = stream;
     target.sequence = sequence;
     target.command = command;
     target.wantsLength = wantsLength;

@@ -386,15 +386,17 @@ public final class KeyRequests implements CommandHandler {
 
   /** Sets {@link #spansPartitions}; returns the error for the client, or null. */
   private @Nullable String partitionsProblem(Clauses clauses) {
-    String problem = clauses.groupsProblem(placement);
-    spansPartitions = problem != null;
-    if (!spansPartitions || clauses.count() > Clauses.MOST) {
-      return problem;
+    spansPartitions = clauses.secondGroup(placement) != 0;
+    if (!spansPartitions) {
+      return null;
+    }
+    if (clauses.count() > Clauses.MOST) {
+      return clauses.groupsProblem(placement);
     }
     if (!maps.map().policy().crossPartitionTransactions()) {
       return maps.mayBeOutdated()
           ? "BUSY: this node still reads the cluster's settings; try again"
-          : problem + (clauses.needsOnePartition() ? "" : POLICY_HINT);
+          : clauses.groupsProblem(placement) + (clauses.needsOnePartition() ? "" : POLICY_HINT);
     }
     return clauses.needsOnePartition() ? ErrorCause.LEASE_ACROSS_PARTITIONS.message() : null;
   }

@@ -121,6 +121,7 @@ public final class Requests implements PeerReceiver, Retry {
       } else if (isNew(peer, forward, Forward.receiverBoot(buffer, body))
           && admission.connection(-peer) != null) {
         begin(-peer, forward, PeerFrame.term(buffer, offset), buffer, frame, frameBytes);
+        request.stream = Forward.stream(buffer, body);
         handle(buffer, frame, frameBytes);
       }
     }
@@ -150,6 +151,7 @@ public final class Requests implements PeerReceiver, Retry {
     request.origin = origin;
     request.answerNumber = answerNumber;
     request.term = term;
+    request.stream = 0;
     request.sequence = ClientFrame.sequence(frame, offset);
     request.command = ClientFrame.command(frame, offset);
     request.bytes = length;

@@ -14,8 +14,8 @@ import java.util.ArrayDeque;
  * <p>When that leader is lost, or had no room for the answer to a read, some can be sent again:
  *
  * <pre>
- *   a write that was refused   yes; and whatever was sent behind it was refused too, since who does
- *                              not lead any more never leads again in that term
+ *   a write that was refused   yes; and whatever followed it in its stream was refused too, since
+ *                              a deposed leader never leads again in that term
  *   another write              no: it may have been applied
  *   a read                     yes, unless its connection has sent such a write to the same key
  *                              behind it: the read must not see that. For a SCAN, every key counts
@@ -45,6 +45,9 @@ final class ForwardLine {
   /** It has handed over, and its last answers are still on their way. */
   boolean awaitsOldLeader;
 
+  /** Whether each connection has its own stream. Changes only while nothing is in flight. */
+  private boolean usesStreams;
+
   private final ArrayDeque<ForwardedRequest> sent = new ArrayDeque<>();
   private final ArrayDeque<ForwardedRequest> waiting = new ArrayDeque<>();
 
@@ -64,6 +67,18 @@ final class ForwardLine {
       }
     }
     return false;
+  }
+
+  /** The stream for the request that is sent next. */
+  int nextStream(Request request, boolean mayUseStreams) {
+    if (sent.isEmpty()) {
+      usesStreams = mayUseStreams;
+    }
+    return streamOf(request);
+  }
+
+  private int streamOf(Request request) {
+    return usesStreams ? (int) request.origin : 0;
   }
 
   /** Puts one that was sent behind all that were. */
@@ -153,10 +168,12 @@ final class ForwardLine {
   }
 
   private void refuseBehindRefusedWrites() {
-    boolean refused = false;
+    LongLongMap refusedStreams = new LongLongMap(0);
     for (ForwardedRequest each : sent) {
-      refused |= each.refused && !each.read;
-      each.refused |= refused;
+      if (each.refused && !each.read) {
+        refusedStreams.put(streamOf(each.request), 1);
+      }
+      each.refused |= refusedStreams.containsKey(streamOf(each.request));
     }
   }
 

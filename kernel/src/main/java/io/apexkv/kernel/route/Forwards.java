@@ -66,6 +66,8 @@ public final class Forwards implements RequestRerouter {
   /** Whether requests that waited are being served here. */
   private boolean serving;
 
+  private boolean mayUseStreams;
+
   public Forwards(
       Config config,
       KernelClock clock,
@@ -86,6 +88,11 @@ public final class Forwards implements RequestRerouter {
     this.answers = answers;
     patienceNanos = config.timing().patienceNanos();
     windowBytes = config.memory().chunkBytes() / 2;
+  }
+
+  /** With streams, a connection that waits for a locked key at the leader delays no other. */
+  void allowStreams(boolean isAllowed) {
+    mayUseStreams = isAllowed;
   }
 
   /** Takes over a request: it is sent now, or waits for a leader. */
@@ -317,7 +324,8 @@ public final class Forwards implements RequestRerouter {
   /** Sends a request to the leader if there is room on the way to it. */
   private boolean send(
       ForwardLine line, ForwardedRequest forward, ByteBuffer frame, int offset, int length) {
-    if (!link.forward(line.leader, link.nextNumber(), line.term, frame, offset, length)) {
+    int stream = line.nextStream(forward.request, mayUseStreams);
+    if (!link.forward(line.leader, link.nextNumber(), stream, line.term, frame, offset, length)) {
       return false;
     }
     forward.given = true;

@@ -52,6 +52,12 @@ public final class HeldRequests {
 
     /** The number of requests per {@link HeldRequests#lane}. */
     final LongLongMap ofLane = new LongLongMap(0);
+
+    /** What the last pass has skipped. */
+    final LockWaits lockWaits = new LockWaits();
+
+    /** Whether new writes queue behind it. They pass requests that only wait for locked keys. */
+    boolean holdsWrites;
   }
 
   private final KernelClock clock;
@@ -67,7 +73,6 @@ public final class HeldRequests {
   private final LongMap<Line> lines = new LongMap<>();
 
   private final ArrayDeque<ForwardedRequest> free = new ArrayDeque<>();
-  private final LockWaits lockWaits = new LockWaits();
 
   /** Whether the request that is being handled has had its turn here. */
   private boolean releasing;
@@ -110,11 +115,12 @@ public final class HeldRequests {
   }
 
   /**
-   * An origin and a mode. Behind a request of the other mode, a request without flags would
-   * overtake its predecessors, which wait in {@link Forwards} during a leadership transfer.
+   * An origin, its stream, and a mode. Behind a request of the other mode, a request without flags
+   * would overtake its predecessors, which wait in {@link Forwards} during a leadership transfer.
    */
   private static long lane(Request request) {
-    return isStep(request) ? 0 : 2L * request.origin + (request.ordered() ? 1 : 0);
+    long source = request.origin - ((long) request.stream << Integer.SIZE);
+    return isStep(request) ? 0 : 2 * source + (request.ordered() ? 1 : 0);
   }
 
   /** The steps of two-phase commit have no order: a COMMIT must pass those who wait for it. */
@@ -123,10 +129,13 @@ public final class HeldRequests {
   }
 
   /** Whether a request must wait for a key that a cross-partition transaction locks. */
-  boolean meetsLock(GroupService group, ByteBuffer frame, int offset, int length) {
-    return !releasing
-        && !group.locks().isEmpty()
-        && group.locks().isLocked(KeySet.ofFrame(frame, offset, length));
+  boolean meetsLock(Request request, GroupService group, ByteBuffer frame, int offset, int length) {
+    if (releasing || (group.locks().isEmpty() && !isStep(request))) {
+      return false;
+    }
+    KeySet keys = KeySet.ofFrame(frame, offset, length);
+    Line line = isStep(request) ? lines.get(group.number()) : null;
+    return group.locks().isLocked(keys) || (line != null && line.lockWaits.isWanted(keys));
   }
 
   /**
@@ -134,8 +143,9 @@ public final class HeldRequests {
    * requests.
    */
   boolean mustWait(GroupService group, int bytes) {
+    Line line = lines.isEmpty() ? null : lines.get(group.number());
     return !releasing
-        && ((!lines.isEmpty() && lines.get(group.number()) != null)
+        && ((line != null && line.holdsWrites)
             || group.gate().isPaused()
             || group.gate().holds(bytes, /* isPaced= */ true));
   }
@@ -153,8 +163,8 @@ public final class HeldRequests {
     if (line == null) {
       line = new Line();
       lines.put(group, line);
-      if (!isTransferringLeadership(groups.get(group))
-          && !meetsLock(groups.get(group), frame, offset, length)) {
+      line.holdsWrites = !meetsLock(request, groups.get(group), frame, offset, length);
+      if (line.holdsWrites && !isTransferringLeadership(groups.get(group))) {
         traces.add(Trace.WRITES_WAIT, group, request.origin, length);
       }
     }
@@ -172,10 +182,12 @@ public final class HeldRequests {
     for (int i = lines.first(); i >= 0; i = lines.next(i)) {
       GroupService group = groups.get(lines.keyAt(i));
       Line line = lines.valueAt(i);
+      line.lockWaits.beginPass();
       while (!line.requests.isEmpty() && mayGo(group, line.requests.getFirst())) {
         takeFirst(group, line, here);
       }
-      lockWaits.returnTo(line.requests);
+      line.holdsWrites = !line.requests.isEmpty();
+      line.lockWaits.returnTo(line.requests);
       if (line.requests.isEmpty()) {
         lines.remove(lines.keyAt(i));
       }
@@ -226,9 +238,10 @@ public final class HeldRequests {
   private void takeFirst(GroupService group, Line line, Retry here) {
     ForwardedRequest held = line.requests.removeFirst();
     Request request = held.request;
+    LockWaits lockWaits = line.lockWaits;
     if (!isStep(request) && (lockWaits.hasLane(lane(request)) || isPaused(group, held))) {
       lockWaits.skip(held, lane(request));
-    } else if (!hasConflict(group, held)) {
+    } else if (!hasConflict(group, lockWaits, held)) {
       release(line, held, here);
     } else {
       String blocked = group.locks().errorIfBlocked(keysOf(held));
@@ -250,7 +263,7 @@ public final class HeldRequests {
         && clock.nowNanos() - held.request.startedNanos < timeoutNanos(group, held.request);
   }
 
-  private boolean hasConflict(GroupService group, ForwardedRequest held) {
+  private boolean hasConflict(GroupService group, LockWaits lockWaits, ForwardedRequest held) {
     return group.raft().isLeader()
         && !group.locks().isEmpty()
         && (group.locks().isLocked(keysOf(held))

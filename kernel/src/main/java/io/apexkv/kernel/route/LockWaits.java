@@ -19,7 +19,13 @@ final class LockWaits {
   private final ArrayDeque<ForwardedRequest> skipped = new ArrayDeque<>();
   private final LongLongMap lanes = new LongLongMap(0);
   private final List<KeySpan> spans = new ArrayList<>();
-  private LockTable<Boolean> wanted = new LockTable<>();
+  private final LockTable<Boolean> wanted = new LockTable<>();
+
+  void beginPass() {
+    lanes.clear();
+    spans.clear();
+    wanted.clear();
+  }
 
   void skip(ForwardedRequest held, long lane) {
     skipped.addLast(held);
@@ -51,12 +57,8 @@ final class LockWaits {
 
   /** Ends the pass, and returns the skipped requests to the front of their queue. */
   void returnTo(ArrayDeque<ForwardedRequest> queue) {
-    if (!skipped.isEmpty()) {
-      skipped.reversed().forEach(queue::addFirst);
-      skipped.clear();
-      lanes.clear();
-      spans.clear();
-      wanted = new LockTable<>();
+    while (!skipped.isEmpty()) {
+      queue.addFirst(skipped.removeLast());
     }
   }
 }

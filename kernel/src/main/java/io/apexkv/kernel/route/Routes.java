@@ -17,6 +17,7 @@ import io.apexkv.kernel.replica.MapService;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.TxnStep;
 import java.nio.ByteBuffer;
 
 /**
@@ -83,7 +84,8 @@ public final class Routes {
    */
   public @Nullable GroupService lead(
       Request request, long number, boolean read, ByteBuffer frame, int offset, int length) {
-    if (!admission.hasRoom(request)) {
+    // Requests that wait for a locked key must not keep out the step that unlocks it.
+    if (!admission.hasRoom(request) && !TxnStep.unlocks(frame, offset)) {
       traces.add(Trace.BUSY, number, request.origin, admission.pendingBytes());
       answers.error(request, admission.refusal());
       return null;
@@ -104,6 +106,7 @@ public final class Routes {
       if (group.raft().leadsUpToDate() && (held.isReleasing() || !forwards.isWaiting(number))) {
         return inTurn(request, group, needsRoom, frame, offset, length);
       }
+      forwards.allowStreams(maps.map().policy().crossPartitionTransactions());
       forwards.add(request, number, read, frame, offset, length);
     } else if (life.state() == NodeState.RECOVERING) {
       answers.error(request, life.refusal());
@@ -128,7 +131,7 @@ public final class Routes {
       int offset,
       int length) {
     if ((needsRoom && held.mustWait(group, length))
-        || held.meetsLock(group, frame, offset, length)) {
+        || held.meetsLock(request, group, frame, offset, length)) {
       held.add(request, group.number(), !needsRoom, frame, offset, length);
       return null;
     }

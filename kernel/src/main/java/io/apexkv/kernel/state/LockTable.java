@@ -19,6 +19,10 @@ public final class LockTable<T> {
     keys.forEach(owners::remove);
   }
 
+  public void clear() {
+    owners.clear();
+  }
+
   /** The number of locked keys. */
   public int size() {
     return owners.size();

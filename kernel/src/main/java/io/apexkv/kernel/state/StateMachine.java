@@ -527,8 +527,10 @@ public final class StateMachine implements EntryMachine {
   }
 
   private Outcome applyStep(long version, ByteBuffer payload) {
-    refusal = ErrorCause.LEASE_ACROSS_PARTITIONS.message();
     Outcome outcome = txnSteps.apply(version, payload);
+    if (outcome == Outcome.REFUSED) {
+      refusal = ErrorCause.LEASE_ACROSS_PARTITIONS.message();
+    }
     workBytes +=
         outcome == Outcome.RESULTS
             ? Math.max(transactions.workBytes(), drafts.results.position())

@@ -65,7 +65,7 @@ public final class TxnRecords {
   private final LongMap<Part> parts = new LongMap<>();
   private final LongMap<TxnDecision> decisions = new LongMap<>();
   private final LongMap<TxnDecision> byCommand = new LongMap<>();
-  private LockTable<Part> locks = new LockTable<>();
+  private final LockTable<Part> locks = new LockTable<>();
 
   TxnRecords(Engine engine, Runnable onRecord) {
     this.engine = engine;
@@ -162,7 +162,7 @@ public final class TxnRecords {
     parts.clear();
     decisions.clear();
     byCommand.clear();
-    locks = new LockTable<>();
+    locks.clear();
     ResidentKeys.forEachTxnRecord(
         engine,
         each ->

@@ -38,7 +38,10 @@ public final class ResidentKeys {
     MemoryEngine memtable = engine.memtable();
     ValueRef item = new ValueRef();
     boolean hasItem = memtable.firstFrom(HiddenKeys.txnRecord(0, 0), 0, HiddenKeys.BYTES, item);
-    for (; hasItem && item.isHidden(); hasItem = memtable.step(false, item)) {
+    ByteBuffer last = HiddenKeys.txnRecord(0xFF, -1);
+    for (;
+        hasItem && item.compareKey(last, 0, HiddenKeys.BYTES) <= 0;
+        hasItem = memtable.step(false, item)) {
       if (HiddenKeys.isTxnRecord(item.buffer(), item.keyOffset(), item.keyLength())) {
         visitor.accept(item);
       }

@@ -208,17 +208,26 @@ public final class Clauses {
 
   /** The error for the client if the keys are in several groups; else null. */
   public @Nullable String groupsProblem(Placement placement) {
+    long second = secondGroup(placement);
+    return second == 0
+        ? null
+        : ErrorCause.SEVERAL_PARTITIONS.message(
+            placement.groupOf(buffer, keyOffset(0), keyLength(0)) + " and " + second);
+  }
+
+  /** The first group of a key that is not the first key's; 0 if there is none. */
+  public long secondGroup(Placement placement) {
     if (placement.partitions() == 1) {
-      return null;
+      return 0;
     }
     long first = placement.groupOf(buffer, keyOffset(0), keyLength(0));
     for (int i = 1; i < count; i++) {
       long group = placement.groupOf(buffer, keyOffset(i), keyLength(i));
       if (group != first) {
-        return ErrorCause.SEVERAL_PARTITIONS.message(first + " and " + group);
+        return group;
       }
     }
-    return null;
+    return 0;
   }
 
   /** Where the keys and values are. */

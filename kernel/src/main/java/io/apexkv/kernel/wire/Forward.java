@@ -3,8 +3,8 @@ package io.apexkv.kernel.wire;
 import java.nio.ByteBuffer;
 
 /**
- * The body of FORWARD and of FORWARD_ANSWER: a number that correlates, the boot of the receiver
- * that it is meant for, then a client frame.
+ * The body of FORWARD and of FORWARD_ANSWER: a correlation number, a stream, the boot of the
+ * receiver that it is meant for, then a client frame.
  */
 public final class Forward {
 
@@ -23,6 +23,16 @@ public final class Forward {
   }
 
   public static long receiverBoot(ByteBuffer buffer, int body) {
-    return buffer.getLong(body + 8);
+    return Integer.toUnsignedLong(buffer.getInt(body + 12));
+  }
+
+  /** Sets the stream, after {@link #put}. A receiver below level 3 accepts only 0. */
+  public static void putStream(ByteBuffer buffer, int body, int stream) {
+    buffer.putInt(body + 8, stream);
+  }
+
+  /** The receiver keeps the order of the requests within a stream. */
+  public static int stream(ByteBuffer buffer, int body) {
+    return buffer.getInt(body + 8);
   }
 }

@@ -62,6 +62,12 @@ public final class TxnStep {
     return frame.put(ENTRY + WAITS, (byte) 1);
   }
 
+  /** Whether a valid request frame is a step after PREPARE, which works toward unlocking keys. */
+  public static boolean unlocks(ByteBuffer frame, int offset) {
+    return ClientFrame.command(frame, offset) == ClientCommand.TXN_STEP
+        && step(frame, offset + ENTRY) != PREPARE;
+  }
+
   public static boolean waits(ByteBuffer buffer, int entry) {
     return buffer.get(entry + WAITS) != 0;
   }
