@@ -19,7 +19,7 @@ final class CrossPartitionBenchmark {
   private static final int NODES = 3;
   private static final Placement PLACEMENT = Placement.dealt(NODES);
   private static final long MEMORY_BYTES = 1L << 30;
-  private static final Load WARM_UP = Preset.PUT_32.during(0, 15);
+  private static final Load WARM_UP = Preset.PUT_32.during(0, 20);
   private static final Load ROUND = Preset.PUT_32.during(1, 3);
 
   private CrossPartitionBenchmark() {}
@@ -31,8 +31,13 @@ final class CrossPartitionBenchmark {
         HotKeyClients hot = new HotKeyClients(cluster.nodes().addresses(), PLACEMENT)) {
       enableTransactions(cluster.nodes().addresses());
       cluster.fill(ROUND);
+      rate(
+          cluster,
+          Preset.PUT_1.during(0, 5),
+          true); // a full load on interpreted code would time out
       rate(cluster, WARM_UP, true);
       rate(cluster, WARM_UP, false);
+      rate(cluster, WARM_UP, true);
       double[] within = new double[rounds];
       double[] across = new double[rounds];
       for (int round = 0; round < rounds; round++) {

@@ -22,10 +22,12 @@ import java.util.function.Consumer;
  * items, so snapshots and repairs carry them.
  *
  * <pre>
- *   INTENT     preparedMillis u64 · firstExpiryMillis u64 · the PREPARE's payload without padding
- *   RECEIPT    coordinator u64 · RESULTS
- *   DECISION   see {@link TxnDecision}
+ *   intent     preparedMillis u64 · firstExpiryMillis u64 · the PREPARE's payload without padding
+ *   receipt    RECEIPT_TAG u32 · coordinator u32 · RESULTS
+ *   decision   see {@link TxnDecision}
  * </pre>
+ *
+ * <p>A receipt overwrites its intent, because inserting a key costs much more.
  */
 public final class TxnRecords {
 
@@ -34,9 +36,12 @@ public final class TxnRecords {
 
   static final int INTENT_HEAD_BYTES = 2 * Long.BYTES;
 
-  static final int INTENT = 1;
-  static final int RECEIPT = 2;
-  static final int DECISION = 3;
+  // Kinds of keys.
+  static final int PART = 1;
+  static final int DECISION = 2;
+
+  /** No log time begins with these bytes. */
+  private static final int RECEIPT_TAG = Integer.MIN_VALUE;
 
   /** A participant's intent, or its receipt, which has no keys. */
   public static final class Part {
@@ -116,10 +121,27 @@ public final class TxnRecords {
     return byCommand.containsKey(command.hash());
   }
 
-  /** A copy of a record's value, or null. */
+  /** A copy of an attempt's intent, or null. */
   @Nullable
-  ByteBuffer get(int kind, long id) {
-    ByteBuffer key = HiddenKeys.txnRecord(kind, id);
+  ByteBuffer intent(long id) {
+    ByteBuffer value = getPart(id);
+    return value == null || value.getInt(0) == RECEIPT_TAG ? null : value;
+  }
+
+  /** Unlocks an attempt's keys, and replaces its intent. Returns the receipt. */
+  ByteBuffer putReceipt(long id, ByteBuffer results, int length, long version) {
+    Part intent = Objects.requireNonNull(parts.get(id));
+    locks.unlock(intent.keys);
+    ByteBuffer value = ByteBuffer.allocate(RECEIPT_HEAD_BYTES + length);
+    value.putInt(RECEIPT_TAG).putInt((int) intent.coordinator);
+    put(PART, id, value.put(RECEIPT_HEAD_BYTES, results, 0, length), version);
+    return value;
+  }
+
+  /** A copy of an attempt's intent or receipt, or null. */
+  @Nullable
+  ByteBuffer getPart(long id) {
+    ByteBuffer key = HiddenKeys.txnRecord(PART, id);
     return engine.get(hash(key), key, 0, HiddenKeys.BYTES, item)
         ? KeySpan.copyOf(item.buffer(), item.offset(), item.length())
         : null;
@@ -136,7 +158,7 @@ public final class TxnRecords {
     Part part = parts.remove(id);
     if (part != null) {
       locks.unlock(part.keys);
-      delete(part.keys.isEmpty() ? RECEIPT : INTENT, id);
+      delete(PART, id);
     }
   }
 
@@ -147,7 +169,7 @@ public final class TxnRecords {
 
   /** Passes an attempt's records to a snapshot in progress; false if its buffer is full. */
   boolean giveToSnapshot(long id, WriteBackpressure snapshot) {
-    for (int kind = INTENT; engine.isSweeping() && kind <= DECISION; kind++) {
+    for (int kind = PART; engine.isSweeping() && kind <= DECISION; kind++) {
       if (!snapshot.mayChange()) {
         return false;
       }
@@ -173,7 +195,7 @@ public final class TxnRecords {
   }
 
   private void index(int kind, long id, ByteBuffer value) {
-    if (kind == INTENT) {
+    if (kind == PART && value.getInt(0) != RECEIPT_TAG) {
       List<ByteBuffer> keys =
           KeySet.ofEntry(value, INTENT_HEAD_BYTES, value.capacity() - INTENT_HEAD_BYTES).keys();
       Part intent =
@@ -181,8 +203,8 @@ public final class TxnRecords {
               id, TxnStep.coordinator(value, INTENT_HEAD_BYTES), keys, value.getLong(Long.BYTES));
       parts.put(id, intent);
       locks.lock(keys, intent);
-    } else if (kind == RECEIPT) {
-      parts.put(id, new Part(id, value.getLong(0), List.of(), Items.NEVER));
+    } else if (kind == PART) {
+      parts.put(id, new Part(id, value.getInt(Integer.BYTES), List.of(), Items.NEVER));
     } else {
       TxnDecision decision = TxnDecision.decode(value, 0, value.capacity());
       decisions.put(id, decision);

@@ -58,7 +58,7 @@ final class TxnStepEntries {
         step == TxnStep.PREPARE
             ? transactions.prefetch(index, payload, 0, payload.capacity())
             : Engine.READY;
-    ByteBuffer intent = step == TxnStep.COMMIT ? records.get(TxnRecords.INTENT, id) : null;
+    ByteBuffer intent = step == TxnStep.COMMIT ? records.intent(id) : null;
     hasIntent = intent != null;
     if (intent != null && !ResultCodes.isAbort(payload.get(TxnStep.BODY))) {
       int head = TxnRecords.INTENT_HEAD_BYTES;
@@ -81,7 +81,7 @@ final class TxnStepEntries {
     return switch (TxnStep.step(payload, 0)) {
       case TxnStep.PREPARE -> vote(id, version, payload);
       case TxnStep.DECIDE -> decide(id, version, body);
-      case TxnStep.COMMIT -> commit(id, version, TxnStep.coordinator(payload, 0), body.get(0));
+      case TxnStep.COMMIT -> commit(id, version, body.get(0));
       case TxnStep.COMPLETE -> complete(id, body);
       case TxnStep.RELEASE -> {
         records.removePart(id);
@@ -119,7 +119,7 @@ final class TxnStepEntries {
     }
     ByteBuffer intent =
         TransactionEntry.withoutPadding(payload, clauses.count(), TxnRecords.INTENT_HEAD_BYTES);
-    records.put(TxnRecords.INTENT, id, intent.putLong(nowMillis).putLong(expiryMillis), version);
+    records.put(TxnRecords.PART, id, intent.putLong(nowMillis).putLong(expiryMillis), version);
     workspace.results = vote;
     return Outcome.RESULTS;
   }
@@ -154,20 +154,19 @@ final class TxnStepEntries {
     return Outcome.OK;
   }
 
-  private Outcome commit(long id, long version, long coordinator, int status) {
-    int head = TxnRecords.RECEIPT_HEAD_BYTES;
+  private Outcome commit(long id, long version, int status) {
+    ByteBuffer receipt;
     if (hasIntent) {
-      records.removePart(id);
       boolean hasRun = !ResultCodes.isAbort(status) && transactions.commit() == Outcome.RESULTS;
-      int bytes = hasRun ? draft.resultsLength() : 0;
-      ByteBuffer value = ByteBuffer.allocate(head + bytes).putLong(0, coordinator);
-      records.put(TxnRecords.RECEIPT, id, value.put(head, draft.results(), 0, bytes), version);
+      receipt =
+          records.putReceipt(id, draft.results(), hasRun ? draft.resultsLength() : 0, version);
+    } else {
+      receipt = records.getPart(id);
     }
-    ByteBuffer receipt = records.get(TxnRecords.RECEIPT, id);
     if (receipt == null) {
       return Outcome.NOT_FOUND;
     }
-    workspace.results = receipt.position(head).compact();
+    workspace.results = receipt.position(TxnRecords.RECEIPT_HEAD_BYTES).compact();
     return Outcome.RESULTS;
   }
 

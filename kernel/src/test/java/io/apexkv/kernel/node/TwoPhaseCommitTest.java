@@ -244,14 +244,39 @@ final class TwoPhaseCommitTest {
   }
 
   @Test
-  void aPipelineWaitsInOrderWhileOtherConnectionsPass() {
-    String other = cluster.keyOf(2, "other");
-    int leader = cluster.elect(2).node;
+  void waitersAtTheAdmissionLimitDoNotKeepTheirKeyLocked() {
+    MiniServer participant = cluster.elect(2);
     stall("PUT $1 a; PUT $2 b");
-    MiniClient pipeline = operator.client(leader);
+    MiniClient reader = operator.client(participant.node);
+    reader.get(keys("$2"));
+    fillWithWaiters(participant);
+    cluster.healAll();
+    assertEquals("b", reader.text());
+  }
+
+  /** Sends ever shorter writes of $2 to its leader, until they fill its buffers. */
+  private void fillWithWaiters(MiniServer leader) {
+    for (int bytes = leader.config.limits().maxValueBytes(); bytes > 0; bytes /= 2) {
+      MiniClient waiter;
+      do {
+        waiter = operator.client(leader.node);
+        waiter.put(keys("$2"), "x".repeat(bytes));
+        leader.kernel.flush(cluster.now);
+      } while (!waiter.hasAnswer());
+      assertBegins("BUSY", waiter.text());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aPipelineWaitsInOrderWhileOtherConnectionsPass(boolean isForwarded) {
+    String other = cluster.keyOf(2, "other");
+    int node = isForwarded ? cluster.elect(2).node % 3 + 1 : cluster.elect(2).node;
+    stall("PUT $1 a; PUT $2 b");
+    MiniClient pipeline = operator.client(node);
     pipeline.get(keys("$2"));
     pipeline.put(other, "second");
-    operator.client(leader).write(other, "first");
+    operator.client(node).write(other, "first");
     assertFalse(pipeline.hasAnswer());
     cluster.healAll();
     assertEquals("b OK", pipeline.text() + " " + pipeline.text());
