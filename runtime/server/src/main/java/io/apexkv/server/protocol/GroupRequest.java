@@ -153,6 +153,10 @@ final class GroupRequest implements Errand {
     return hasTime && ((isBusy && !error.isOutOfSpace()) || leaderLacksPolicy || isLostRead);
   }
 
+  boolean isLong() {
+    return isLong;
+  }
+
   boolean isCrossPartition() {
     return group == SEVERAL_GROUPS;
   }

@@ -321,9 +321,7 @@ final class RedisTransaction implements Errand {
     return new RedisError("EXECABORT Transaction discarded because of: " + cause.sentence());
   }
 
-  /**
-   * A command that need not be atomic falls back to single keys, unless the cluster is unreachable.
-   */
+  /** A command that is too large to be atomic may fall back to single keys. */
   private void fallBackOrThrow(RedisError failure) {
     if (!done.isEmpty()) {
       throw RedisError.unknown(
@@ -334,8 +332,11 @@ final class RedisTransaction implements Errand {
       requests.clear();
       return;
     }
-    boolean isLong = plan.count() > Clauses.MOST;
-    boolean lacksSpace = failure.is(ErrorWord.BUSY) || failure.is(ErrorWord.LOG_FULL);
+    boolean isLong =
+        plan.count() > Clauses.MOST && (requests.isEmpty() || requests.getFirst().isLong());
+    boolean isLocked = failure.is(ErrorCause.TXN_CONFLICT) || failure.is(ErrorCause.KEY_BLOCKED);
+    boolean lacksSpace =
+        (failure.is(ErrorWord.BUSY) && !isLocked) || failure.is(ErrorWord.LOG_FULL);
     boolean doesNotFit =
         failure.is(ErrorWord.TOO_LARGE)
             || failure.line().startsWith(RedisError.CROSSSLOT)
@@ -348,11 +349,9 @@ final class RedisTransaction implements Errand {
         new KeyByKey(conversation, commands.getFirst().command(), commands.getFirst().words());
   }
 
-  /** Whether a cross-partition transaction failed where separate requests may succeed. */
-  private boolean exceedsLimit(RedisError failure) {
-    return failure.is(ErrorWord.TOO_LARGE)
-        || failure.is(ErrorCause.LEASE_ACROSS_PARTITIONS)
-        || (failure.isOutOfSpace() && (maySplit() || mayDivide()));
+  /** Whether a command is beyond the documented limits of a cross-partition transaction. */
+  private static boolean exceedsLimit(RedisError failure) {
+    return failure.is(ErrorWord.TOO_LARGE) || failure.is(ErrorCause.LEASE_ACROSS_PARTITIONS);
   }
 
   private void reply() {

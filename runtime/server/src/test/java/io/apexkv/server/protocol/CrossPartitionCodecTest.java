@@ -108,14 +108,39 @@ class CrossPartitionCodecTest {
     assertEquals("-UNKNOWN lost\r\n" + ("-ERR " + blocked + "\r\n").repeat(2), client.replies());
   }
 
-  static Stream<String> limits() {
+  static Stream<String> shortages() {
     return Stream.of(
-        "TOO_LARGE: split it",
         "LOG_FULL: the disk is full",
-        ErrorCause.LEASE_ACROSS_PARTITIONS.message(),
+        ErrorCause.TXN_CONFLICT.message(),
+        ErrorCause.KEY_BLOCKED.message("1"),
         ErrorCause.LEADER_MEMORY_FULL.message(),
         ErrorCause.SESSION_MEMORY_FULL.message(),
         ErrorCause.MAJORITY_MEMORY_FULL.message("1;"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("shortages")
+  void withinTheLimitsACommandFailsInsteadOfSplitting(String error) {
+    client = connect(RedisAtomicity.PARTITION);
+    for (String command :
+        List.of(
+            "MGET a b",
+            "EXISTS a b",
+            "TOUCH a b",
+            "DEL a b",
+            "MSET a 1 b 2",
+            "MGET" + " a".repeat(65))) {
+      client.receive(command + "\r\n");
+      while (!pending().isEmpty()) {
+        assertTrue(namedKeys().size() > 1, command);
+        client.error(error);
+      }
+      assertEquals("-ERR " + error + "\r\n", client.replies());
+    }
+  }
+
+  static Stream<String> limits() {
+    return Stream.of("TOO_LARGE: split it", ErrorCause.LEASE_ACROSS_PARTITIONS.message());
   }
 
   @ParameterizedTest
@@ -123,10 +148,7 @@ class CrossPartitionCodecTest {
   void beyondALimitCommandsRunAsWithoutTheSetting(String error) {
     client.receive("MSET a 1 b 2\r\nDEL a b\r\n");
     client.error(error);
-    assertTrue(
-        client
-            .replies()
-            .startsWith(error.matches("(BUSY|LOG_FULL).*") ? "-ERR " + error : "-CROSSSLOT"));
+    assertTrue(client.replies().startsWith("-CROSSSLOT"));
     client.error(error);
     assertEquals(List.of(ClientCommand.DEL, ClientCommand.DEL), pending());
 
