@@ -6,6 +6,8 @@ import io.apexkv.console.text.Facts;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.map.Assignment;
 import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.Keyspace;
+import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.map.Zones;
 import io.apexkv.kernel.wire.Configuration.Row;
@@ -14,13 +16,18 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * A host or zone whose failure would leave Raft groups without a quorum: it has several of their
- * voters, and at least half. A cluster's only host or zone is not reported.
+ * A host or zone whose failure would leave Raft groups or quorum keyspaces without a quorum,
+ * because it has several of their voters or copies. A cluster's only host or zone is not reported.
  *
  * @param kind "host" or "zone"
  * @param groups the affected groups; 0 is the cluster map
  */
-record QuorumRisk(String kind, String name, List<Integer> nodes, List<Long> groups) {
+record QuorumRisk(
+    String kind,
+    String name,
+    List<Integer> nodes,
+    List<Long> groups,
+    List<KeyspaceSettings> keyspaces) {
 
   private static final String HOST = "host";
   private static final String ZONE = "zone";
@@ -68,8 +75,13 @@ record QuorumRisk(String kind, String name, List<Integer> nodes, List<Long> grou
               .filter(group -> dependsOn(group, nodes))
               .map(Assignment::group)
               .toList();
-      if (names.size() > 1 && !name.isEmpty() && !groups.isEmpty()) {
-        risks.add(new QuorumRisk(kind, name, nodes, groups));
+      List<KeyspaceSettings> keyspaces =
+          map.keyspaces().rows().stream()
+              .filter(keyspace -> dependsOn(keyspace, nodes))
+              .map(Keyspace::settings)
+              .toList();
+      if (names.size() > 1 && !name.isEmpty() && !(groups.isEmpty() && keyspaces.isEmpty())) {
+        risks.add(new QuorumRisk(kind, name, nodes, groups, keyspaces));
       }
     }
     return risks;
@@ -79,6 +91,18 @@ record QuorumRisk(String kind, String name, List<Integer> nodes, List<Long> grou
     List<Row> voters = group.reported().rows().stream().filter(Row::votes).toList();
     long inside = voters.stream().filter(row -> nodes.contains(row.server())).count();
     return inside > 1 && 2 * inside >= voters.size();
+  }
+
+  private static boolean dependsOn(Keyspace keyspace, List<Integer> nodes) {
+    int allowed = allowedCopies(keyspace.settings());
+    return keyspace.copies().stream()
+        .anyMatch(copies -> copies.stream().filter(nodes::contains).count() > allowed);
+  }
+
+  /** The copies of a key that one failure domain may have. */
+  private static int allowedCopies(KeyspaceSettings keyspace) {
+    int quorum = Math.max(keyspace.read(), keyspace.write());
+    return Math.max(1, keyspace.copies() - quorum);
   }
 
   /**
@@ -96,6 +120,11 @@ record QuorumRisk(String kind, String name, List<Integer> nodes, List<Long> grou
     if (groups.contains(ClusterMap.GROUP)) {
       affected.add("the cluster map");
     }
+    if (!keyspaces.isEmpty()) {
+      affected.add(
+          (keyspaces.size() == 1 ? "keyspace " : "keyspaces ")
+              + String.join(", ", keyspaceNames()));
+    }
     return "warning: if %s %s (%s) fails, %s will have no quorum; %s"
         .formatted(
             kind,
@@ -111,7 +140,8 @@ record QuorumRisk(String kind, String name, List<Integer> nodes, List<Long> grou
         && members.stream().map(ServerRow::host).distinct().count() < MIN_DOMAINS) {
       return "add a server on a third host";
     }
-    if (members.stream().map(QuorumRisk::zoneOf).distinct().count() < MIN_DOMAINS) {
+    long zones = members.stream().map(QuorumRisk::zoneOf).distinct().count();
+    if (zones < MIN_DOMAINS) {
       return "add a server in a third zone";
     }
     List<ServerRow> inside = members.stream().filter(row -> nodes.contains(row.id())).toList();
@@ -125,6 +155,9 @@ record QuorumRisk(String kind, String name, List<Integer> nodes, List<Long> grou
     if (groups.stream().anyMatch(group -> 2L * outside <= plannedVoters(map.assignment(group)))) {
       return "add a server outside this " + kind + ", or remove one inside";
     }
+    if (groups.isEmpty() && keyspaces.stream().anyMatch(keyspace -> keyspace.copies() > zones)) {
+      return "add a server in a new zone";
+    }
     return "wait for rebalancing: " + ShellLine.apex() + " ring" + toPaste;
   }
 
@@ -136,11 +169,16 @@ record QuorumRisk(String kind, String name, List<Integer> nodes, List<Long> grou
     return row.zone().isEmpty() ? row.address() : row.zone();
   }
 
+  private List<String> keyspaceNames() {
+    return keyspaces.stream().map(KeyspaceSettings::name).toList();
+  }
+
   Facts facts() {
     return new Facts()
         .add("kind", kind)
         .add("name", name)
         .add("nodes", nodes)
-        .add("groups", groups);
+        .add("groups", groups)
+        .add("keyspaces", keyspaceNames());
   }
 }

@@ -5,10 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.Keyspace;
+import io.apexkv.kernel.map.KeyspaceSettings;
+import io.apexkv.kernel.map.KeyspaceTable;
 import io.apexkv.kernel.map.Liveness;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.map.MapRules;
 import io.apexkv.kernel.map.ServerRow;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -30,7 +34,8 @@ class QuorumRiskTest {
             + " no quorum; add a server on a third host",
         warnings(map));
     assertEquals(
-        "{'kind':'host','name':'a','nodes':[1,2],'groups':[0,1,2]}".replace('\'', '"'),
+        "{'kind':'host','name':'a','nodes':[1,2],'groups':[0,1,2],'keyspaces':[]}"
+            .replace('\'', '"'),
         QuorumRisk.in(new ClusterView(List.of(), map)).getFirst().facts().json());
   }
 
@@ -49,6 +54,26 @@ class QuorumRiskTest {
     assertTrue(warnings(spare).contains("wait for rebalancing"));
     assertTrue(warnings(inZone(spare, 3, 4)).endsWith("third zone"));
     assertTrue(warnings(spare.withLevel(2)).contains("server set ID --zone"));
+  }
+
+  @Test
+  void aKeyspaceNeedsItsReadAndWriteQuorums() {
+    assertEquals("", keyspaceWarnings(2, 2, 1, 2, 3));
+    assertEquals("", keyspaceWarnings(1, 3, 1, 2, 3));
+
+    assertEquals("", keyspaceWarnings(3, 3, 1, 2, 3, 4, 5));
+    assertTrue(keyspaceWarnings(2, 2, 1, 2, 4).contains("wait for rebalancing"));
+    assertEquals(
+        "warning: if host a (nodes 1 and 4) fails, keyspace carts will have no quorum; add a server"
+            + " in a new zone",
+        keyspaceWarnings(2, 3, 1, 2, 3, 4));
+  }
+
+  private static String keyspaceWarnings(int read, int write, Integer... servers) {
+    var settings = new KeyspaceSettings("carts", servers.length, read, write, false, 1000);
+    var copies = Collections.nCopies(Keyspace.PARTITIONS, List.of(servers));
+    Keyspace keyspace = Keyspace.unplaced(1, settings).placed(copies, copies);
+    return warnings(founders("a", "b", "c", "a", "b").with(KeyspaceTable.NONE.with(keyspace)));
   }
 
   private static ClusterMap founders(String... hosts) {
