@@ -5,6 +5,7 @@ import io.apexkv.client.ApexClientBuilder;
 import io.apexkv.client.core.Address;
 import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.ClusterLevel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -25,6 +26,7 @@ public final class ApexNodeBuilder {
   @Nullable Duration electionTimeout;
   Duration startTimeout = Duration.ofMinutes(2);
   Compatibility compatibility = Compatibility.DEFAULT;
+  boolean crossPartitionTransactions;
   Consumer<ApexClientBuilder> clientSettings = _ -> {};
 
   ApexNodeBuilder(Path directory) {
@@ -116,6 +118,16 @@ public final class ApexNodeBuilder {
     return this;
   }
 
+  /**
+   * Lets transactions span partitions, which matters for a directory that {@code apex restore} or
+   * {@code apex format} created with several. The setting is cluster-wide and permanent. {@link
+   * #start} waits for it, so upgrade all members to level 3 first. Default: unchanged.
+   */
+  public ApexNodeBuilder crossPartitionTransactions() {
+    crossPartitionTransactions = true;
+    return this;
+  }
+
   /** Customizes {@link ApexNode#client}, for example its login. Its timeout defaults to 10 s. */
   public ApexNodeBuilder client(Consumer<ApexClientBuilder> customizer) {
     clientSettings = Objects.requireNonNull(customizer);
@@ -140,6 +152,10 @@ public final class ApexNodeBuilder {
     if (!members.isEmpty() && !members.contains(address)) {
       throw new IllegalArgumentException(
           "the address " + address + " must be one of the members " + members);
+    }
+    if (crossPartitionTransactions && compatibility.heldLevel() < ClusterLevel.THREE) {
+      throw new IllegalArgumentException(
+          "crossPartitionTransactions needs level 3; raise holdLevel");
     }
     return new NodeStartup(this).start();
   }

@@ -3,6 +3,7 @@ package io.apexkv.embedded;
 import io.apexkv.admin.NodeDialer;
 import io.apexkv.admin.bootstrap.AddressAnnouncer;
 import io.apexkv.admin.bootstrap.Bootstrap;
+import io.apexkv.admin.bootstrap.StartupMapChange;
 import io.apexkv.admin.tls.ClusterKeyFile;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.ApexClientBuilder;
@@ -44,6 +45,7 @@ final class NodeStartup {
   private static final Logger LOG = LoggerFactory.getLogger(ApexNode.class);
   private static final String LOOPBACK = "127.0.0.1";
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
+  private static final Duration MAP_POLL_INTERVAL = Duration.ofMillis(100);
 
   /** Outlasts a few elections. */
   private static final Duration CLIENT_TIMEOUT = Duration.ofSeconds(10);
@@ -99,6 +101,9 @@ final class NodeStartup {
     ApexNode node = open(settings, address, addresses);
     try {
       awaitLeader(node, settings.localAddress(), isNew && joined.isEmpty());
+      if (options.crossPartitionTransactions) {
+        enableTransactions(settings);
+      }
       return node;
     } catch (RuntimeException | InterruptedException failed) {
       node.close();
@@ -213,6 +218,22 @@ final class NodeStartup {
         failIfLate(String.valueOf(failed.getCause()));
       }
       Thread.sleep(POLL_INTERVAL);
+    }
+  }
+
+  private void enableTransactions(NodeSettings settings) throws InterruptedException {
+    StartupMapChange change = StartupMapChange.ofTransactions(settings);
+    while (true) {
+      try {
+        if (change.isAppliedLocally()) {
+          return;
+        }
+        change.apply();
+        failIfLate("its cluster map lags behind the leader's");
+      } catch (IOException notYet) {
+        failIfLate("can't enable cross-partition transactions: " + notYet.getMessage());
+      }
+      Thread.sleep(MAP_POLL_INTERVAL);
     }
   }
 

@@ -7,6 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.client.ApexException;
 import io.apexkv.client.core.Address;
+import io.apexkv.client.core.Transaction;
+import io.apexkv.kernel.ClusterId;
+import io.apexkv.server.backup.BackupFile;
+import io.apexkv.server.backup.BackupHeader;
+import io.apexkv.server.backup.BackupWriter;
+import io.apexkv.server.backup.ItemSnapshotWriter;
+import io.apexkv.server.backup.PartitionSplit;
+import io.apexkv.server.backup.Restore;
 import io.apexkv.server.disk.DirectoryLock;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
@@ -17,7 +25,9 @@ import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -45,6 +55,28 @@ class ApexNodeTest {
         ApexNode second = ApexNode.start(directory)) {
       assertEquals(Optional.of("v"), second.client().get("k"));
     }
+  }
+
+  @Test
+  void aTransactionSpansThePartitionsOfARestoredDirectory() throws Exception {
+    Path file = directory.resolve("backup");
+    Path data = directory.resolve("data");
+    try (BackupWriter writer = new BackupWriter(file)) {
+      writer.begin(new BackupHeader(new ClusterId(0, 1), Instant.now(), 1));
+      ItemSnapshotWriter empty = new ItemSnapshotWriter(writer);
+      empty.beginGroup();
+      empty.endGroup(1, 1, 1, 0);
+      writer.commit();
+    }
+    try (BackupFile backup = BackupFile.open(file)) {
+      PartitionSplit split = PartitionSplit.plan(backup, 4, _ -> "", _ -> {});
+      new Restore(backup, List.of(), split, _ -> {}).into(data, new ClusterId(0, 2), 1);
+    }
+    ApexNodeBuilder builder = ApexNode.builder(data).crossPartitionTransactions();
+    try (ApexNode node = builder.start()) {
+      assertTrue(node.client().transact(new Transaction().put("a", "1").put("b", "2")).succeeded());
+    }
+    assertThrows(IllegalArgumentException.class, builder.holdLevel(2)::start);
   }
 
   @Test

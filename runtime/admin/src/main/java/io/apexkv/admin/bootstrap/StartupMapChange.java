@@ -91,7 +91,15 @@ public final class StartupMapChange {
     }
   }
 
-  private void apply() throws IOException {
+  /** Whether this node's own map has the change. */
+  public boolean isAppliedLocally() throws IOException {
+    try (NodeConnection node = dialer.connection(settings.localAddress(), RESPONSE_TIMEOUT)) {
+      return neededChange.apply(node.map().map()).isEmpty();
+    }
+  }
+
+  /** Makes one attempt, on the caller's thread. */
+  public void apply() throws IOException {
     try (NodeConnection node = dialer.connection(settings.localAddress(), RESPONSE_TIMEOUT)) {
       Optional<MapChange> change = neededChange.apply(leaderMap(node));
       if (change.isPresent()) {
