@@ -9,11 +9,7 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 
 /**
@@ -33,19 +29,7 @@ public final class MappedKeySet implements Closeable {
     first = SipHash.of(random.nextLong());
     second = SipHash.of(random.nextLong());
     slots = keys + keys / 2 + 1;
-    Path path = Files.createTempFile(directory, "apex-backup-", ".keys");
-    try (FileChannel file =
-        FileChannel.open(
-            path,
-            StandardOpenOption.READ,
-            StandardOpenOption.WRITE,
-            StandardOpenOption.DELETE_ON_CLOSE)) {
-      // A full disk must fail here, and not in the middle of an access to the mapping.
-      while (file.position() < slots * 2 * Long.BYTES) {
-        FileWrites.write(file, ByteBuffer.allocate(1 << 16));
-      }
-      table = file.map(FileChannel.MapMode.READ_WRITE, 0, slots * 2 * Long.BYTES, arena);
-    }
+    table = FileWrites.mapTemporary(directory, slots * 2 * Long.BYTES, arena);
   }
 
   public void add(ValueRef item) {

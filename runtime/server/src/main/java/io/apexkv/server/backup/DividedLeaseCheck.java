@@ -4,28 +4,34 @@ import io.apexkv.kernel.Config;
 import io.apexkv.kernel.base.Mix;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
+import io.apexkv.server.disk.FileWrites;
 import io.apexkv.server.node.StartRefused;
 import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
+import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.stream.LongStream;
 
 /**
  * Finds the leases whose keys a {@link PartitionSplit} would put into different groups. A renewal
  * reaches only one group, so the other keys would expire under a live lease.
  *
- * <p>The check sorts pairs of lease id and new group. To bound memory, each pass over the file
- * takes only the leases of one hash bucket.
+ * <p>The check reads a partition once, into a hash table of pairs: a lease id, and the new group of
+ * its first key. A large table is in a temporary file.
  */
 final class DividedLeaseCheck {
 
-  /** 16 MiB of pairs. A lease has few keys, so the buckets are about equal. */
-  static final int KEYS_PER_PASS = 2 << 20;
+  /** For a table of 24 MiB. */
+  static final int MAX_KEYS_IN_MEMORY = 2 << 20;
+
+  /** The flag of a pair whose lease was counted as divided. */
+  private static final long COUNTED = Long.MIN_VALUE;
 
   /** The low bits of a pair. The lease id fits above them, because versions are below 2^53. */
   private static final int CHILD_BITS =
@@ -35,15 +41,16 @@ final class DividedLeaseCheck {
   private record LeasedKey(byte[] key, long version, long group) {}
 
   private final PartitionSplit split;
-  private final int keysPerPass;
+  private final int maxKeysInMemory;
   private long divided;
+  private long lastDividedLease;
 
-  /** One key for each new group of the first divided lease. */
+  /** One key for each new group of one divided lease. */
   private List<LeasedKey> example = List.of();
 
-  DividedLeaseCheck(PartitionSplit split, int keysPerPass) {
+  DividedLeaseCheck(PartitionSplit split, int maxKeysInMemory) {
     this.split = split;
-    this.keysPerPass = keysPerPass;
+    this.maxKeysInMemory = maxKeysInMemory;
   }
 
   /** An expired lease may still have items, but they count as absent and are never renewed. */
@@ -54,36 +61,51 @@ final class DividedLeaseCheck {
 
   /** Checks one partition of the backup. Lease ids are unique only within a partition. */
   void check(SnapshotHeader parent, long leasedKeys) throws IOException, StartRefused {
-    long buckets = Math.ceilDiv(leasedKeys, keysPerPass);
-    for (long bucket = 0; bucket < buckets; bucket++) {
-      long[] pairs = sortedPairs(parent, bucket, buckets);
-      long counted = Items.NO_LEASE;
-      for (int i = 1; i < pairs.length; i++) {
-        long lease = pairs[i] >>> CHILD_BITS;
-        if (lease != counted && lease == pairs[i - 1] >>> CHILD_BITS && pairs[i] != pairs[i - 1]) {
-          counted = lease;
-          divided++;
-          example = example.isEmpty() ? oldestKeys(parent, lease) : example;
-        }
-      }
+    if (leasedKeys == 0) {
+      return;
+    }
+    long bytes = (leasedKeys + leasedKeys / 2 + 1) * Long.BYTES;
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment table =
+          leasedKeys <= maxKeysInMemory
+              ? arena.allocate(bytes, Long.BYTES)
+              : FileWrites.mapTemporary(
+                  Path.of(System.getProperty("java.io.tmpdir")), bytes, arena);
+      split.route(
+          parent,
+          _ -> {},
+          (child, item) -> {
+            if (isInLiveLease(parent, item)) {
+              add(table, Items.lease(item, 0), child);
+            }
+          });
+    }
+    if (divided > 0 && example.isEmpty()) {
+      example = oldestKeys(parent, lastDividedLease);
     }
   }
 
-  private long[] sortedPairs(SnapshotHeader parent, long bucket, long buckets)
-      throws IOException, StartRefused {
-    LongStream.Builder pairs = LongStream.builder();
-    split.route(
-        parent,
-        _ -> {},
-        (child, item) -> {
-          long lease = Items.lease(item, 0);
-          if (isInLiveLease(parent, item) && Math.floorMod(Mix.mix64(lease), buckets) == bucket) {
-            pairs.add(lease << CHILD_BITS | child);
-          }
-        });
-    long[] sorted = pairs.build().toArray();
-    Arrays.sort(sorted);
-    return sorted;
+  /** Linear probing. The table is full only if the file has changed, which fails its checksum. */
+  private void add(MemorySegment table, long lease, int child) {
+    long slots = table.byteSize() / Long.BYTES;
+    long first = Math.floorMod(Mix.mix64(lease), slots);
+    long pair = lease << CHILD_BITS | child;
+    for (long probe = first; probe < first + slots; probe++) {
+      long slot = probe % slots;
+      long known = table.getAtIndex(ValueLayout.JAVA_LONG, slot);
+      if (known == 0) {
+        table.setAtIndex(ValueLayout.JAVA_LONG, slot, pair);
+        return;
+      }
+      if ((known & ~COUNTED) >>> CHILD_BITS == lease) {
+        if (known != pair && (known & COUNTED) == 0) {
+          table.setAtIndex(ValueLayout.JAVA_LONG, slot, known | COUNTED);
+          lastDividedLease = lease;
+          divided++;
+        }
+        return;
+      }
+    }
   }
 
   /** A lease's oldest key in each new group, oldest first. That is usually the lease's name. */

@@ -56,7 +56,7 @@ public final class PartitionSplit {
   public static PartitionSplit plan(
       BackupFile backup, int groups, Function<byte[], String> quote, LongConsumer progress)
       throws IOException, StartRefused {
-    return plan(backup, groups, quote, progress, DividedLeaseCheck.KEYS_PER_PASS);
+    return plan(backup, groups, quote, progress, DividedLeaseCheck.MAX_KEYS_IN_MEMORY);
   }
 
   static PartitionSplit plan(
@@ -64,11 +64,11 @@ public final class PartitionSplit {
       int groups,
       Function<byte[], String> quote,
       LongConsumer progress,
-      int leasedKeysPerPass)
+      int maxLeasedKeysInMemory)
       throws IOException, StartRefused {
     requireMultiple(backup.header().groups(), groups);
     PartitionSplit split = new PartitionSplit(backup, groups);
-    DividedLeaseCheck leases = new DividedLeaseCheck(split, leasedKeysPerPass);
+    DividedLeaseCheck leases = new DividedLeaseCheck(split, maxLeasedKeysInMemory);
     for (SnapshotHeader saved : backup.allSnapshots()) {
       if (Config.isPartition(saved.group())) {
         leases.check(saved, split.planChildren(saved, progress));

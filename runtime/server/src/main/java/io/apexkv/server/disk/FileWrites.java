@@ -1,8 +1,11 @@
 package io.apexkv.server.disk;
 
 import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
@@ -22,6 +25,24 @@ public final class FileWrites {
   public static void syncDirectory(Path directory) throws IOException {
     try (FileChannel entries = FileChannel.open(directory, StandardOpenOption.READ)) {
       entries.force(true);
+    }
+  }
+
+  /** Maps a zeroed temporary file, which is unlinked at once and freed with the arena. */
+  public static MemorySegment mapTemporary(Path directory, long bytes, Arena arena)
+      throws IOException {
+    Path path = Files.createTempFile(directory, "apex-", ".tmp");
+    try (FileChannel file =
+        FileChannel.open(
+            path,
+            StandardOpenOption.READ,
+            StandardOpenOption.WRITE,
+            StandardOpenOption.DELETE_ON_CLOSE)) {
+      // A full disk must fail here, and not in the middle of an access to the mapping.
+      while (file.position() < bytes) {
+        write(file, ByteBuffer.allocate(1 << 16));
+      }
+      return file.map(FileChannel.MapMode.READ_WRITE, 0, bytes, arena);
     }
   }
 }

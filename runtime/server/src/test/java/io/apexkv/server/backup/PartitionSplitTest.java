@@ -136,7 +136,7 @@ class PartitionSplitTest {
   }
 
   @Test
-  void severalPassesCountEachDividedLeaseOnce() throws Exception {
+  void eachDividedLeaseCountsOnceInMemoryAndInATemporaryFile() throws Exception {
     for (int group = 1; group <= GROUPS; group += 2) {
       for (int lease = 1; lease <= 40; lease++) {
         String key = keyIn(lease % 2 == 0 ? group : 3, lease + ":" + group + ":");
