@@ -20,6 +20,7 @@ import io.apexkv.kernel.transfer.Transfers;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.Fetch;
 import io.apexkv.kernel.wire.SnapshotOffer;
 import java.nio.ByteBuffer;
@@ -99,10 +100,12 @@ public final class BackupRequests implements CommandHandler {
     }
   }
 
+  /** A released {@code apex backup} retries every error but NOT_ALLOWED until its timeout. */
   private @Nullable String tearingProblem(long client) {
     return client != SnapshotOffer.POINT_IN_TIME && maps.map().policy().crossPartitionTransactions()
-        ? "REFUSED: cross-partition transactions are on, and this backup would tear them;"
-            + " use 'apex backup' of the servers' version, without --max-pause 0"
+        ? ErrorCause.NOT_ALLOWED.message(
+            "cross-partition transactions are on, and this backup would tear them, whatever"
+                + " the user; use 'apex backup' of the servers' version, without --max-pause 0")
         : null;
   }
 

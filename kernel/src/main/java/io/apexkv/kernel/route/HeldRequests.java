@@ -31,7 +31,8 @@ import java.util.ArrayDeque;
  *   <li><b>Keys that a cross-partition transaction locks.</b> Other connections pass such a
  *       request: see {@link LockWaits}.
  *   <li><b>The end of a backup's pause.</b> The steps of two-phase commit pass the paused writes,
- *       so that running transactions finish.
+ *       so that running transactions finish. A PREPARE fails on a locked key then, because a queue
+ *       could outlast the pause.
  *   <li><b>The end of a leadership transfer.</b> Then they learn of the next leader, or this node
  *       serves them after all. A rejection would promise a peer that this node accepts nothing more
  *       in this term ({@link ForwardLine}), but a transfer may fail. Requests without flags wait in
@@ -247,6 +248,7 @@ public final class HeldRequests {
       String blocked = group.locks().errorIfBlocked(keysOf(held));
       if (blocked == null
           && held.waitsForKeys
+          && !(isStep(request) && group.gate().isPaused())
           && clock.nowNanos() - request.startedNanos < timeoutNanos(group, request)) {
         lockWaits.want(keysOf(held));
         lockWaits.skip(held, lane(request));

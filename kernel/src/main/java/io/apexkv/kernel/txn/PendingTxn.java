@@ -51,6 +51,11 @@ final class PendingTxn {
     return raft.isLeader() && raft.view().term() == term;
   }
 
+  /** Whether a backup has paused this node's writes, so that no attempt may start. */
+  boolean isPaused() {
+    return service.gate().isPaused();
+  }
+
   /** Whether the oldest request must be answered now, before its client drops the connection. */
   boolean hasOverdueWaiter(long nowNanos) {
     Request first = waiters.peekFirst();

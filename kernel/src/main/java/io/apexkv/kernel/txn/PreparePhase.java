@@ -47,7 +47,7 @@ final class PreparePhase implements PendingTxn.Phase {
     }
     if (!txn.isLedHere() || txn.waiters.isEmpty()) {
       fail(TxnCoordinator.NOT_RUN);
-    } else if (!hasStarted && reachesAll()) {
+    } else if (!hasStarted && !txn.isPaused() && reachesAll()) {
       hasStarted = true;
       for (int i = 0; i < (isOrdered ? 1 : votes.length); i++) {
         prepare(i);

@@ -192,6 +192,24 @@ final class TwoPhaseCommitTest {
     assertBegins("THEN", MiniTransaction.answer(later));
   }
 
+  /** With one hot key, each queued transaction already has an intent in group 1. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void aPauseDrainsAQueueOnHotKeys(int hotKeys) {
+    List<MiniClient> clients = new ArrayList<>();
+    for (int i = 0; i < 48; i++) {
+      String first = hotKeys == 2 ? "$1" : cluster.keyOf(1, "own" + i + ":");
+      clients.add(send(cluster.server(1 + i % 3), "INCR " + first + " #1; INCR $2 #1"));
+    }
+    cluster.run(30);
+    assertFalse(pauseWrites().isEmpty());
+    cluster.run(40);
+    assertEquals(List.of(), pauseWrites());
+    assertFalse(clients.stream().allMatch(MiniClient::hasAnswer));
+    clients.forEach(client -> assertBegins("THEN", MiniTransaction.answer(client)));
+    assertEquals("THEN 48", run("GET $2"));
+  }
+
   @Test
   void aBackupWaitsForAnIntent() {
     stall("PUT $1 a; PUT $2 b");
@@ -202,7 +220,7 @@ final class TwoPhaseCommitTest {
   void aBackupOfSeveralMomentsIsRefused() {
     MiniClient.Payload released = new MiniClient.Payload().u64(1).u64(1).u64(1);
     assertBegins(
-        "REFUSED: cross-partition transactions are on",
+        "REFUSED: not allowed: cross-partition transactions are on",
         operator.client(1).ask(ClientCommand.SAVE_SNAPSHOT, released));
   }
 

@@ -55,7 +55,7 @@ final class BackupSources implements AutoCloseable {
         step);
   }
 
-  /** The same, with another remedy in the error. */
+  /** Runs a step until it succeeds. After the timeout, the error advises {@code remedy}. */
   <T> T retry(String what, String remedy, BackupStep<T> step) throws IOException {
     var retries = cluster.retries(timeout, "can't " + what + ", so no backup was written.", remedy);
     while (true) {

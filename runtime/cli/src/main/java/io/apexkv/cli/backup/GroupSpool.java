@@ -4,6 +4,7 @@ import io.apexkv.kernel.backup.ChangeStreamReader;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
+import io.apexkv.kernel.wire.HiddenKeys;
 import io.apexkv.server.backup.ItemSnapshotWriter;
 import java.io.Closeable;
 import java.io.IOException;
@@ -80,7 +81,7 @@ final class GroupSpool implements ChangeStreamReader.Listener, GroupBackup.Outpu
         item.set(itemAt(log, at), 0);
         if (changeVersion > snapshotVersion && changeVersion <= version && !changed.has(item)) {
           changed.add(item);
-          if (!item.isTombstone()) {
+          if (isSaved(item)) {
             out.add(item.buffer());
           }
         }
@@ -88,11 +89,17 @@ final class GroupSpool implements ChangeStreamReader.Listener, GroupBackup.Outpu
       MemorySegment items = snapshot.map(arena);
       for (long at = sessionBytes; at < items.byteSize(); at += item.buffer().capacity()) {
         item.set(itemAt(items, at), 0);
-        if (changeCount == 0 || !changed.has(item)) {
+        if (isSaved(item) && (changeCount == 0 || !changed.has(item))) {
           out.add(item.buffer());
         }
       }
     }
+  }
+
+  /** A cut has no intents, so its transaction records only hold results for sessions. */
+  private static boolean isSaved(ValueRef item) {
+    return !item.isTombstone()
+        && !HiddenKeys.isTxnRecord(item.buffer(), item.keyOffset(), item.keyLength());
   }
 
   private static ByteBuffer itemAt(MemorySegment file, long at) {

@@ -6,6 +6,7 @@ import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
+import io.apexkv.kernel.wire.HiddenKeys;
 import io.apexkv.server.backup.BackupFile;
 import io.apexkv.server.backup.BackupHeader;
 import io.apexkv.server.backup.BackupWriter;
@@ -22,11 +23,14 @@ final class GroupSpoolTest {
 
   /** An item of a one-byte key; a tombstone for length 0. */
   private static ValueRef item(char key, int valueBytes) {
-    ByteBuffer name = ByteBuffer.wrap(new byte[] {(byte) key});
-    ByteBuffer bytes = ByteBuffer.allocate(Items.bytes(1, valueBytes));
-    Items.begin(bytes, 0, name, 0, 1, valueBytes);
+    return item(ByteBuffer.wrap(new byte[] {(byte) key}), valueBytes);
+  }
+
+  private static ValueRef item(ByteBuffer name, int valueBytes) {
+    ByteBuffer bytes = ByteBuffer.allocate(Items.bytes(name.capacity(), valueBytes));
+    Items.begin(bytes, 0, name, 0, name.capacity(), valueBytes);
     if (valueBytes == 0) {
-      Items.putTombstone(bytes, 0, name, 0, 1);
+      Items.putTombstone(bytes, 0, name, 0, name.capacity());
     }
     ValueRef item = new ValueRef();
     item.set(bytes, 0);
@@ -34,7 +38,8 @@ final class GroupSpoolTest {
   }
 
   @Test
-  void eachKeyHasItsLastChangeUpToTheCut(@TempDir Path directory) throws Exception {
+  void eachKeyHasItsLastChangeUpToTheCutAndNoTransactionRecordIsLeft(@TempDir Path directory)
+      throws Exception {
     Path file = directory.resolve("backup");
     try (GroupSpool spool = new GroupSpool(directory);
         BackupWriter writer = new BackupWriter(file)) {
@@ -43,10 +48,12 @@ final class GroupSpoolTest {
       for (char key = 'a'; key <= 'd'; key++) {
         spool.add(item(key, 1).buffer());
       }
+      spool.add(item(HiddenKeys.txnRecord(2, 7), 9).buffer());
       spool.end(SnapshotHeader.empty(1, 10, 1), Instant.EPOCH);
       spool.changed(10, item('a', 2));
       spool.changed(11, item('b', 0));
       spool.changed(11, item('b', 100_000));
+      spool.changed(12, item(HiddenKeys.txnRecord(3, 8), 9));
       spool.changed(12, item('c', 0));
       spool.changed(12, item('e', 3));
       spool.changed(13, item('d', 0));

@@ -16,6 +16,9 @@ import java.util.Objects;
 /** Writes a backup under a temporary name. It gets its own name when it is whole and durable. */
 public final class BackupWriter implements Closeable {
 
+  /** One sync of the whole file would stall the WAL of a node on the same disk. */
+  private static final int BYTES_PER_SYNC = 8 << 20;
+
   private final Path target;
   private final Path directory;
   private final Path temporary;
@@ -26,6 +29,7 @@ public final class BackupWriter implements Closeable {
   private long wholeBytes;
 
   private int checksum;
+  private long unsyncedBytes;
 
   /** Makes the temporary file next to the target; only its owner can read it. */
   public BackupWriter(Path target) throws IOException {
@@ -55,7 +59,12 @@ public final class BackupWriter implements Closeable {
   /** Adds the next bytes of the group's snapshot. */
   public void add(ByteBuffer piece) throws IOException {
     payloadCrc.add(piece, piece.position(), piece.remaining());
+    unsyncedBytes += piece.remaining();
     FileWrites.write(channel, piece);
+    if (unsyncedBytes >= BYTES_PER_SYNC) {
+      channel.force(false);
+      unsyncedBytes = 0;
+    }
   }
 
   /** Ends the group; false if what was added is not this snapshot, so that it must begin again. */
