@@ -12,11 +12,13 @@ final class HotKeyClient extends SimClient {
 
   private final CoreDriver core;
   private final Transaction transaction;
+  private final Runnable onAnswer;
   private int successes;
 
-  HotKeyClient(World world, int endpoint, Transaction transaction) {
+  HotKeyClient(World world, int endpoint, Transaction transaction, Runnable onAnswer) {
     super(world);
     this.transaction = transaction;
+    this.onAnswer = onAnswer;
     core = CoreDriver.withoutSessions(world, endpoint);
   }
 
@@ -27,6 +29,7 @@ final class HotKeyClient extends SimClient {
         ClientRequest.transact(transaction),
         outcome -> {
           successes += outcome instanceof TransactionResult ? 1 : 0;
+          onAnswer.run();
           later(1, this::start);
         });
   }

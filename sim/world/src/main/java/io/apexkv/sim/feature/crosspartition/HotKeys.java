@@ -26,6 +26,9 @@ final class HotKeys extends Oracle {
   private final RunContext context;
   private final List<HotKeyClient> clients = new ArrayList<>();
 
+  /** The elections before this round; -1 in the first round, in which clients find the leaders. */
+  private long elections = -1;
+
   /** A full store owes only reads, which lock their keys too. */
   HotKeys(RunContext context, Bank bank) {
     super(NAME);
@@ -33,7 +36,7 @@ final class HotKeys extends Oracle {
     boolean isFull = context.plan().cluster().hasFewChunks() || context.isSomeDiskFull();
     for (int i = 0; i < CLIENTS; i++) {
       Transaction each = isFull ? bank.audit(i) : bank.transfer(i % 2, 1 - i % 2, 1L + i);
-      clients.add(new HotKeyClient(context.world(), context.endpoint(i), each));
+      clients.add(new HotKeyClient(context.world(), context.endpoint(i), each, this::checkLead));
     }
   }
 
@@ -41,19 +44,26 @@ final class HotKeys extends Oracle {
   void run() {
     clients.forEach(HotKeyClient::start);
     for (int round = 0; round < ROUNDS; round++) {
-      long elections = context.world().traced(Trace.LEADER);
+      elections = round == 0 ? -1 : context.world().traced(Trace.LEADER);
       clients.forEach(HotKeyClient::resetSuccesses);
       await(() -> successes().contains(0) ? starvation() : null);
-      boolean knewLeaders = round > 0 && elections == context.world().traced(Trace.LEADER);
-      if (knewLeaders && Collections.max(successes()) > MAX_LEAD && context.isOn(NAME)) {
-        throw starvation();
-      }
     }
     clients.forEach(HotKeyClient::stop);
     await(
         () ->
             context.convergence().unanswered(clients.stream().mapToInt(SimClient::pending).sum()));
     clients.forEach(HotKeyClient::close);
+  }
+
+  private void checkLead() {
+    boolean knowLeaders = elections == context.world().traced(Trace.LEADER);
+    List<Integer> successes = successes();
+    if (knowLeaders
+        && successes.contains(0)
+        && Collections.max(successes) > MAX_LEAD
+        && context.isOn(NAME)) {
+      throw starvation();
+    }
   }
 
   private List<Integer> successes() {

@@ -30,6 +30,9 @@ final class OneMomentCheck implements WorldObserver {
 
     /** By version. */
     final TreeMap<Long, Long> itemDigests = new TreeMap<>();
+
+    /** The highest version seen. PERSIST stores an item again, but under its old version. */
+    long version;
   }
 
   private final World world;
@@ -49,10 +52,10 @@ final class OneMomentCheck implements WorldObserver {
       Subject.Contents contents = subject.contents(i + 1);
       if (contents != null) {
         Timeline timeline = timelines.get(i);
-        if (contents.lastWriteVersion() > 0
-            && timeline.writeNanos.ceilingKey(contents.lastWriteVersion()) == null) {
-          timeline.writeNanos.put(contents.lastWriteVersion(), world.nowNanos());
+        if (contents.lastWriteVersion() > timeline.version) {
+          timeline.writeNanos.putIfAbsent(contents.lastWriteVersion(), world.nowNanos());
         }
+        timeline.version = Math.max(timeline.version, contents.version());
         ReplicaView replica = subject.replica(i + 1);
         if (!replica.isLoading() && !replica.isInsideEntry()) {
           timeline.itemDigests.putIfAbsent(contents.version(), contents.itemDigest());
