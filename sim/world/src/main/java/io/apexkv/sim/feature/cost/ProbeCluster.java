@@ -10,13 +10,10 @@ import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Prng;
 import io.apexkv.sim.client.CoreDriver;
 import io.apexkv.sim.event.Latency;
-import io.apexkv.sim.plan.BatchShape;
+import io.apexkv.sim.feature.DrillPlans;
 import io.apexkv.sim.plan.Cluster;
 import io.apexkv.sim.plan.KnobOverride;
-import io.apexkv.sim.plan.LossShape;
-import io.apexkv.sim.plan.Outsiders;
 import io.apexkv.sim.plan.Plan;
-import io.apexkv.sim.plan.Shapes;
 import io.apexkv.sim.world.World;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,7 +46,6 @@ final class ProbeCluster {
   private static final long MICRO = 1_000;
   private static final int CHUNK_BYTES = 256 << 10;
   private static final Latency LINK = new Latency(20 * MICRO, 10 * MICRO, 0, 1);
-  private static final Latency BATCH = new Latency(MICRO, MICRO, 0, 1);
 
   private static final List<Knob> STEP_KNOBS =
       List.of(
@@ -108,19 +104,7 @@ final class ProbeCluster {
             .with(new MemtableFlushPolicy(MemtableFlushPolicy.Mode.ALWAYS, memtableBytes))
             .withKnobs(knobs);
     Latency disk = new Latency((200 + random(400)) * MICRO, 50 * MICRO, 0, 1);
-    return new Plan(
-        prng.next(),
-        cluster,
-        new Shapes(
-            LINK, LINK, disk, BATCH, BATCH, 64, 1 << 20, 0, BatchShape.ALL, LossShape.EVEN, 0),
-        parent.workload(),
-        List.of(),
-        List.of(),
-        Long.MAX_VALUE / 4,
-        0,
-        cluster.everyNode(),
-        Outsiders.DEAD,
-        List.of());
+    return DrillPlans.of(parent, prng.next(), cluster, LINK, disk);
   }
 
   ProbeClient newClient() {

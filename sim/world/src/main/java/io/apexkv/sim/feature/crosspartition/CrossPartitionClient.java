@@ -10,13 +10,12 @@ import io.apexkv.client.core.ReadFrom;
 import io.apexkv.client.core.Scan;
 import io.apexkv.client.core.Transaction;
 import io.apexkv.client.core.TransactionResult;
-import io.apexkv.kernel.base.Prng;
 import io.apexkv.kernel.wire.Placement;
 import io.apexkv.sim.client.CoreDriver;
-import io.apexkv.sim.client.SimClient;
 import io.apexkv.sim.client.TransactionJournal;
 import io.apexkv.sim.event.Purpose;
 import io.apexkv.sim.feature.RunContext;
+import io.apexkv.sim.feature.transactions.JournalingClient;
 import io.apexkv.sim.feature.transactions.TransactionGenerator;
 import io.apexkv.sim.feature.transactions.TransactionGenerator.Drawn;
 import io.apexkv.sim.plan.Cluster;
@@ -28,7 +27,7 @@ import java.util.List;
  * Sends random transactions whose keys are in several partitions, and plain operations on the same
  * keys. It loses some answers, and sometimes dies with a request in flight.
  */
-final class CrossPartitionClient extends SimClient {
+final class CrossPartitionClient extends JournalingClient {
 
   private static final int FAMILIES = 3;
   private static final int WINDOW = 2;
@@ -36,10 +35,7 @@ final class CrossPartitionClient extends SimClient {
   private static final long MEAN_THINK_NANOS = 40_000_000;
 
   private final RunContext context;
-  private final TransactionJournal journal;
   private final int number;
-  private final Prng prng;
-  private final TransactionGenerator generator;
   private final Placement placement;
 
   /** Each has two text keys and a counter. Only the keys of the first family never expire. */
@@ -50,20 +46,16 @@ final class CrossPartitionClient extends SimClient {
   private CoreDriver core;
   private long token;
   private int deaths;
-  private int unread;
 
   /**
    * @param number from 0; client 0 has no session
    */
   CrossPartitionClient(RunContext context, TransactionJournal journal, int number) {
-    super(context.world());
+    super(context.world(), journal, Purpose.CROSS_PARTITION, number);
     this.context = context;
-    this.journal = journal;
     this.number = number;
     Cluster cluster = context.plan().cluster();
     placement = cluster.placement();
-    prng = new Prng(world.luck().draw(Purpose.CROSS_PARTITION, number, 0, 0));
-    generator = new TransactionGenerator(prng, number, cluster.limits().maxValueBytes());
     for (int i = 0; i < FAMILIES; i++) {
       families.add(SpreadKeys.of(cluster, i, List.of(i + "a", i + "b", i + "n")));
     }
@@ -92,17 +84,12 @@ final class CrossPartitionClient extends SimClient {
 
   @Override
   public void readAll() {
-    for (String key : families.get(number % FAMILIES)) {
-      unread++;
-      invoke(
-          TransactionGenerator.read(key, ReadFrom.LEADER),
-          outcome -> unread -= outcome instanceof Outcome.Failed ? 0 : 1);
-    }
+    read(families.get(number % FAMILIES));
   }
 
   @Override
-  public int unserved() {
-    return unread;
+  protected CoreDriver core() {
+    return core;
   }
 
   @Override
@@ -219,17 +206,5 @@ final class CrossPartitionClient extends SimClient {
 
   private Duration millisBelow(int bound) {
     return Duration.ofMillis(1 + prng.below(bound));
-  }
-
-  private void invoke(Drawn drawn, Completion then) {
-    int submission = journal.invoked(drawn.meaning());
-    submit(
-        core,
-        drawn.request(),
-        outcome -> {
-          journal.ended(submission, outcome);
-          generator.saw(drawn.meaning(), outcome);
-          then.completed(outcome);
-        });
   }
 }

@@ -1,7 +1,5 @@
 package io.apexkv.sim.feature.placement;
 
-import io.apexkv.kernel.Limits;
-import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Liveness;
@@ -13,13 +11,9 @@ import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.Placement;
 import io.apexkv.sim.client.RawFrames;
 import io.apexkv.sim.client.Values;
-import io.apexkv.sim.event.Latency;
-import io.apexkv.sim.plan.BatchShape;
+import io.apexkv.sim.feature.DrillPlans;
 import io.apexkv.sim.plan.Cluster;
-import io.apexkv.sim.plan.LossShape;
-import io.apexkv.sim.plan.Outsiders;
 import io.apexkv.sim.plan.Plan;
-import io.apexkv.sim.plan.Shapes;
 import io.apexkv.sim.world.AdministratorLink;
 import io.apexkv.sim.world.SubjectFactory;
 import io.apexkv.sim.world.Violation;
@@ -38,45 +32,14 @@ final class GrowingCluster {
   private static final long ELECTION_NANOS = 150_000_000;
   private static final long TIMEOUT_NANOS = 400 * ELECTION_NANOS;
   private static final int VALUE_BYTES = 100;
-  private static final Latency LINK = new Latency(100_000, 400_000, 0, 1);
-  private static final Latency BATCH = new Latency(1_000, 1_000, 0, 1);
-  private static final Limits LIMITS =
-      Limits.DEFAULT
-          .but()
-          .maxValueBytes(8 << 10)
-          .walSegmentBytes(256 << 10)
-          .tailBytes(256 << 10)
-          .appendBytes(16 << 10)
-          .appendWindowBytes(64 << 10)
-          .pendingBytes(256 << 10)
-          .connectionBytes(64 << 10)
-          .build();
 
   final World world;
 
   GrowingCluster(Plan parent, SubjectFactory factory, int servers, int groups) {
-    Timing timing = new Timing(ELECTION_NANOS, ELECTION_NANOS / 5);
     Cluster cluster =
-        new Cluster(FOUNDERS, groups, timing, LIMITS, 64 << 10, 1024)
-            .withServers(servers, servers - FOUNDERS)
-            .withLevel(ClusterLevel.THREE);
-    Shapes shapes =
-        new Shapes(
-            LINK, LINK, LINK, BATCH, BATCH, 64, 1 << 20, 0, BatchShape.ALL, LossShape.EVEN, 0);
-    Plan plan =
-        new Plan(
-            parent.seed(),
-            cluster,
-            shapes,
-            parent.workload(),
-            List.of(),
-            List.of(),
-            Long.MAX_VALUE / 4,
-            0,
-            cluster.everyNode(),
-            Outsiders.DEAD,
-            List.of());
-    world = new World(plan, factory);
+        DrillPlans.cluster(FOUNDERS, groups, ELECTION_NANOS)
+            .withServers(servers, servers - FOUNDERS);
+    world = new World(DrillPlans.of(parent, parent.seed(), cluster), factory);
     await("the start", () -> world.newestMap().level() == ClusterLevel.THREE);
   }
 

@@ -5,10 +5,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.CorruptRange;
 import io.apexkv.kernel.FileId;
-import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.MemtableFlushPolicy;
 import io.apexkv.kernel.RepairReport;
-import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Prng;
 import io.apexkv.kernel.state.Salvage;
 import io.apexkv.kernel.store.KeySpan;
@@ -18,14 +16,10 @@ import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.sim.disk.SectorRange;
-import io.apexkv.sim.event.Latency;
-import io.apexkv.sim.plan.BatchShape;
+import io.apexkv.sim.feature.DrillPlans;
 import io.apexkv.sim.plan.Cluster;
 import io.apexkv.sim.plan.CorruptionKind;
-import io.apexkv.sim.plan.LossShape;
-import io.apexkv.sim.plan.Outsiders;
 import io.apexkv.sim.plan.Plan;
-import io.apexkv.sim.plan.Shapes;
 import io.apexkv.sim.world.AdministratorLink;
 import io.apexkv.sim.world.ReplicaView;
 import io.apexkv.sim.world.SimNode;
@@ -51,19 +45,6 @@ final class DrillCluster {
   static final long ELECTION_NANOS = 100_000_000;
 
   private static final long TIMEOUT_NANOS = 1_000 * ELECTION_NANOS;
-  private static final Latency LINK = new Latency(100_000, 400_000, 0, 1);
-  private static final Latency BATCH = new Latency(1_000, 1_000, 0, 1);
-  private static final Limits LIMITS =
-      Limits.DEFAULT
-          .but()
-          .maxValueBytes(8 << 10)
-          .walSegmentBytes(256 << 10)
-          .tailBytes(256 << 10)
-          .appendBytes(16 << 10)
-          .appendWindowBytes(64 << 10)
-          .pendingBytes(256 << 10)
-          .connectionBytes(64 << 10)
-          .build();
 
   final World world;
 
@@ -77,33 +58,16 @@ final class DrillCluster {
    */
   DrillCluster(Plan parent, SubjectFactory factory, Prng prng, boolean losesSnapshots) {
     this.prng = prng;
-    Timing timing = new Timing(ELECTION_NANOS, ELECTION_NANOS / 5);
-    Limits limits = losesSnapshots ? LIMITS.but().keptLogBytes(256 << 10).build() : LIMITS;
     Cluster cluster =
-        new Cluster(prng.chance(1, 4) ? 1 : 3, 1, timing, limits, 64 << 10, 1024)
-            .withLevel(ClusterLevel.THREE)
+        DrillPlans.cluster(prng.chance(1, 4) ? 1 : 3, 1, ELECTION_NANOS)
             .with(
                 new MemtableFlushPolicy(
                     MemtableFlushPolicy.Mode.ALWAYS,
                     (losesSnapshots ? 100 + prng.below(150) : 12 + prng.below(20)) << 10));
-    Shapes shapes =
-        new Shapes(
-            LINK, LINK, LINK, BATCH, BATCH, 64, 1 << 20, 0, BatchShape.ALL, LossShape.EVEN, 0);
-    world =
-        new World(
-            new Plan(
-                prng.next(),
-                cluster,
-                shapes,
-                parent.workload(),
-                List.of(),
-                List.of(),
-                Long.MAX_VALUE / 4,
-                0,
-                cluster.everyNode(),
-                Outsiders.DEAD,
-                List.of()),
-            factory);
+    if (losesSnapshots) {
+      cluster = cluster.with(cluster.limits().but().keptLogBytes(256 << 10).build());
+    }
+    world = new World(DrillPlans.of(parent, prng.next(), cluster), factory);
     await("the start", () -> world.newestMap().level() == ClusterLevel.THREE);
   }
 

@@ -1,13 +1,9 @@
 package io.apexkv.sim.feature.transactions;
 
 import io.apexkv.client.core.Completion;
-import io.apexkv.client.core.Outcome;
-import io.apexkv.client.core.ReadFrom;
 import io.apexkv.client.core.Transaction;
 import io.apexkv.client.core.TransactionResult;
-import io.apexkv.kernel.base.Prng;
 import io.apexkv.sim.client.CoreDriver;
-import io.apexkv.sim.client.SimClient;
 import io.apexkv.sim.client.TransactionJournal;
 import io.apexkv.sim.event.Purpose;
 import io.apexkv.sim.feature.transactions.TransactionGenerator.Drawn;
@@ -18,19 +14,14 @@ import io.apexkv.sim.world.World;
  * A client of transactions: the core of the real Java client, on keys that only such clients use.
  * It loses some answers on purpose, so that it has to ask again.
  */
-final class TransactionClient extends SimClient {
+final class TransactionClient extends JournalingClient {
 
   private static final int WINDOW = 2;
   private static final long MEAN_THINK_NANOS = 12_000_000;
   private static final int LOSES_ONE_IN = 40;
   private static final int BAITS_ONE_IN = 10;
 
-  private final TransactionJournal journal;
-  private final Prng prng;
-  private final TransactionGenerator generator;
   private final CoreDriver core;
-
-  private int unread;
 
   /**
    * @param number among the clients of transactions, from 0
@@ -38,11 +29,7 @@ final class TransactionClient extends SimClient {
    */
   TransactionClient(
       World world, TransactionJournal journal, SessionsInUse sessions, int number, int endpoint) {
-    super(world);
-    this.journal = journal;
-    prng = new Prng(world.luck().draw(Purpose.TRANSACTIONS, number, 0, 0));
-    generator =
-        new TransactionGenerator(prng, number, world.plan().cluster().limits().maxValueBytes());
+    super(world, journal, Purpose.TRANSACTIONS, number);
     core = new CoreDriver(world, sessions, endpoint, WINDOW);
   }
 
@@ -62,18 +49,13 @@ final class TransactionClient extends SimClient {
   @Override
   public void readAll() {
     for (int family = 0; family < TransactionGenerator.FAMILIES; family++) {
-      for (String key : TransactionGenerator.family(family)) {
-        unread++;
-        invoke(
-            TransactionGenerator.read(key, ReadFrom.LEADER),
-            outcome -> unread -= outcome instanceof Outcome.Failed ? 0 : 1);
-      }
+      read(TransactionGenerator.family(family));
     }
   }
 
   @Override
-  public int unserved() {
-    return unread;
+  protected CoreDriver core() {
+    return core;
   }
 
   /** Deletes every key. Its session then keeps no more results that take memory. */
@@ -103,14 +85,11 @@ final class TransactionClient extends SimClient {
     }
   }
 
-  private void invoke(Drawn drawn, Completion then) {
-    int number = journal.invoked(drawn.meaning());
-    submit(
-        core,
-        drawn.request(),
+  @Override
+  protected void invoke(Drawn drawn, Completion then) {
+    super.invoke(
+        drawn,
         outcome -> {
-          journal.ended(number, outcome);
-          generator.saw(drawn.meaning(), outcome);
           if (outcome instanceof TransactionResult result) {
             world.mark(
                 result.succeeded()
