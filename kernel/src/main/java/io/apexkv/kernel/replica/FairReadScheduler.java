@@ -12,7 +12,9 @@ import io.apexkv.kernel.clients.Request;
 import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.wire.ClientCommand;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Objects;
 
 /**
@@ -134,6 +136,31 @@ final class FairReadScheduler {
   /** Whether an entry is the write of a connection whose earlier reads were deferred. */
   boolean holdsUp(long index) {
     return !isEmpty() && writes.firstIndex() == index && hasReads(writes.firstOrigin());
+  }
+
+  /** Whether a deferred linearizable GET has the hash of one of these keys. */
+  boolean hasGetOf(List<ByteBuffer> keys) {
+    for (ByteBuffer key : keys) {
+      long hash = applier.machine().engine().hash(key, 0, key.capacity());
+      for (int i = queues.first(); i >= 0; i = queues.next(i)) {
+        if (hasGet(queues.valueAt(i), hash)) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  private boolean hasGet(LongQueue queue, long hash) {
+    for (int i = 0; i < queue.size(); i++) {
+      int slot = (int) queue.get(i);
+      if (reads.hash(slot) == hash
+          && reads.request(slot).isGet()
+          && !reads.request(slot).allowsStale) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /**

@@ -19,6 +19,7 @@ import java.util.Comparator;
  */
 public final class GroupReads implements Applier.Reads {
 
+  final KeyLocks locks;
   private final Applier applier;
 
   private final KernelClock clock;
@@ -37,6 +38,7 @@ public final class GroupReads implements Applier.Reads {
 
   GroupReads(
       Applier applier,
+      KeyLocks locks,
       KernelClock clock,
       ExpiryTicks ticks,
       PendingWrites writes,
@@ -45,6 +47,7 @@ public final class GroupReads implements Applier.Reads {
       Admission admission,
       Answers answers) {
     this.applier = applier;
+    this.locks = locks;
     this.clock = clock;
     this.ticks = ticks;
     this.writes = writes;
@@ -134,7 +137,8 @@ public final class GroupReads implements Applier.Reads {
 
   @Override
   public boolean holdUp(long index) {
-    return turns.holdsUp(index);
+    // A GET that was admitted before a PREPARE would fail on its intent.
+    return !turns.isEmpty() && (turns.holdsUp(index) || turns.hasGetOf(locks.keysOfNextEntry()));
   }
 
   FairReadScheduler turns() {

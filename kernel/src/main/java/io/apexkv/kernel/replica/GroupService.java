@@ -42,7 +42,7 @@ public final class GroupService implements ApplyScheduler.Hosted {
     this.ticks = ticks;
     this.history = history;
     this.rerouter = rerouter;
-    locks = new KeyLocks(applier, gate.timeoutNanos());
+    locks = reads.locks;
   }
 
   public long number() {

@@ -121,7 +121,15 @@ public final class GroupServices {
             (request, inline) -> revisionReads().addAfterWrite(request, inline, applier));
     GroupReads ofGroup =
         new GroupReads(
-            applier, clock, ticks, writes.pending(), reads, readAnswers, admission, answers);
+            applier,
+            new KeyLocks(applier, gate.timeoutNanos()),
+            clock,
+            ticks,
+            writes.pending(),
+            reads,
+            readAnswers,
+            admission,
+            answers);
     GroupService group =
         new GroupService(applier, gate, newSessions, writes, ofGroup, ticks, history, rerouter);
     contents.onReady(group::ready);

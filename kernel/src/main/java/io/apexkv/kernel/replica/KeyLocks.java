@@ -44,6 +44,13 @@ public final class KeyLocks {
     unapplied.lock(keys.keys(), appended.getLast());
   }
 
+  /** The keys that the next entry to be applied locks, if this leader appended it. */
+  List<ByteBuffer> keysOfNextEntry() {
+    prune();
+    Appended first = appended.peekFirst();
+    return first != null && first.index == applier.applied() + 1 ? first.keys : List.of();
+  }
+
   public boolean isEmpty() {
     prune();
     return appended.isEmpty() && !records.hasIntents();

@@ -47,6 +47,8 @@ public final class HeldRequests {
   /** The client libraries leave a node that is silent for 1.5 s, and they retry after a refusal. */
   private static final long LIBRARY_NANOS = 1_000_000_000L;
 
+  private static final long STEP_LANE = 0;
+
   /** The requests of one group; never empty. */
   private static final class Line {
     final ArrayDeque<ForwardedRequest> requests = new ArrayDeque<>();
@@ -121,7 +123,7 @@ public final class HeldRequests {
    */
   private static long lane(Request request) {
     long source = request.origin - ((long) request.stream << Integer.SIZE);
-    return isStep(request) ? 0 : 2 * source + (request.ordered() ? 1 : 0);
+    return isStep(request) ? STEP_LANE : 2 * source + (request.ordered() ? 1 : 0);
   }
 
   /** The steps of two-phase commit have no order: a COMMIT must pass those who wait for it. */
@@ -183,16 +185,28 @@ public final class HeldRequests {
     for (int i = lines.first(); i >= 0; i = lines.next(i)) {
       GroupService group = groups.get(lines.keyAt(i));
       Line line = lines.valueAt(i);
-      line.lockWaits.beginPass();
-      while (!line.requests.isEmpty() && mayGo(group, line.requests.getFirst())) {
-        takeFirst(group, line, here);
+      // Clients' requests take no locks, so they pass queued PREPAREs without starving them.
+      if (!line.holdsWrites && line.ofLane.containsKey(STEP_LANE) && line.ofLane.size() > 1) {
+        pass(group, line, here, /* skipsSteps= */ true);
       }
-      line.holdsWrites = !line.requests.isEmpty();
-      line.lockWaits.returnTo(line.requests);
+      pass(group, line, here, /* skipsSteps= */ false);
       if (line.requests.isEmpty()) {
         lines.remove(lines.keyAt(i));
       }
     }
+  }
+
+  private void pass(GroupService group, Line line, Retry here, boolean skipsSteps) {
+    line.lockWaits.beginPass();
+    while (!line.requests.isEmpty() && mayGo(group, line.requests.getFirst())) {
+      if (skipsSteps && isStep(line.requests.getFirst().request)) {
+        line.lockWaits.skip(line.requests.removeFirst(), STEP_LANE);
+      } else {
+        takeFirst(group, line, here);
+      }
+    }
+    line.holdsWrites = !line.requests.isEmpty();
+    line.lockWaits.returnTo(line.requests);
   }
 
   /** When {@link #flush} must run at the latest. A leadership transfer has its own timer. */

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.Principal;
 import io.apexkv.kernel.RepairReport;
 import io.apexkv.kernel.TxnReport;
@@ -299,6 +301,44 @@ final class TwoPhaseCommitTest {
     cluster.healAll();
     assertEquals("b OK", pipeline.text() + " " + pipeline.text());
     assertEquals("second", pipeline.read(other));
+  }
+
+  @Test
+  void aPlainRequestWaitsForTheLockHolderAndNotForItsQueue() {
+    List<MiniClient> queued = new ArrayList<>();
+    for (int i = 0; i < 48; i++) {
+      queued.add(send(cluster.server(1 + i % 3), "INCR $1 #1; INCR $2 #1"));
+    }
+    cluster.run(50);
+    MiniClient plain = operator.client(1);
+    int commits = Integer.parseInt(plain.read(keys("$1")));
+    assertTrue(commits < 12, commits + " transactions went first");
+    while (!queued.stream().allMatch(MiniClient::hasAnswer)) {
+      plain.write(keys("$1"), "0");
+    }
+    queued.forEach(client -> assertBegins("THEN", MiniTransaction.answer(client)));
+  }
+
+  @Test
+  void aLaterTransactionDoesNotFailDeferredGets() {
+    cluster.setKnobs(
+        Knobs.DEFAULT
+            .with(Knob.APPLY_BYTES, 2000)
+            .with(Knob.READ_BURST_BYTES, 1)
+            .with(Knob.READ_TURN_BYTES, 1));
+    cluster.restartAll();
+    cluster.electAll();
+    String old = "x".repeat(1000);
+    MiniClient reader = operator.client(cluster.elect(2).node);
+    reader.write(keys("$2"), old);
+    for (int i = 0; i < 60; i++) {
+      reader.get(keys("$2"));
+    }
+    MiniClient writer = send(cluster.elect(1), "PUT $1 a; PUT $2 b");
+    for (int i = 0; i < 60; i++) {
+      assertEquals(old, reader.text());
+    }
+    assertBegins("THEN", MiniTransaction.answer(writer));
   }
 
   @Test
