@@ -125,12 +125,13 @@ record QuorumRisk(
           (keyspaces.size() == 1 ? "keyspace " : "keyspaces ")
               + String.join(", ", keyspaceNames()));
     }
+    String last = affected.removeLast();
     return "warning: if %s %s (%s) fails, %s will have no quorum; %s"
         .formatted(
             kind,
             name,
             Amounts.numbered("node", nodes),
-            String.join(" and ", affected),
+            affected.isEmpty() ? last : String.join(", ", affected) + " and " + last,
             advice(map, toPaste));
   }
 
