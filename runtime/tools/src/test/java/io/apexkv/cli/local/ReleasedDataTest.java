@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.cli.ApexRun;
@@ -12,8 +13,11 @@ import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.process.LocalCluster;
 import io.apexkv.cli.process.PortList;
 import io.apexkv.client.ApexClient;
+import io.apexkv.client.FailedException;
 import io.apexkv.client.Item;
 import io.apexkv.client.core.Scan;
+import io.apexkv.client.core.Transaction;
+import io.apexkv.kernel.wire.Clauses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -97,8 +101,7 @@ class ReleasedDataTest {
       requireAnswers();
       return;
     }
-    try (ApexClient client =
-        ApexClient.builder(String.join(",", start())).timeout(Duration.ofMinutes(2)).build()) {
+    try (ApexClient client = connect(start())) {
       List<ExpectedKey> linearizable = new ArrayList<>();
       for (ExpectedKey key : expected) {
         if (key.keyspace().equals("default")) {
@@ -121,7 +124,25 @@ class ReleasedDataTest {
   void everythingIsThereInSixteenGroups(String archive) throws IOException {
     restoreCommand = "restore --groups 16";
     everythingIsThere(archive);
-    assertEquals(16, LocalCluster.read(new ClusterFiles(local())).groups());
+    LocalCluster cluster = LocalCluster.read(new ClusterFiles(local()));
+    assertEquals(16, cluster.groups());
+
+    Transaction untagged = new Transaction();
+    for (int i = 0; i < Clauses.MOST; i++) {
+      untagged.increment("untagged" + i, i);
+    }
+    try (ApexClient client = connect(cluster.addresses())) {
+      assertThrows(FailedException.class, () -> client.transact(untagged));
+      ApexRun.on(local(), "up", "--cross-partition-transactions", "--timeout", "240").ended(0);
+      assertTrue(client.transact(untagged).succeeded());
+      for (int i = 0; i < Clauses.MOST; i++) {
+        assertEquals(Optional.of("" + i), client.get("untagged" + i));
+      }
+    }
+  }
+
+  private static ApexClient connect(List<String> addresses) {
+    return ApexClient.builder(String.join(",", addresses)).timeout(Duration.ofMinutes(2)).build();
   }
 
   private void requireAnswers() throws IOException {
