@@ -46,7 +46,7 @@ final class DiskSpaceManager implements SnapshotSpaceBudget, TableSpaceBudget {
   /** Without SSTables, ballast exceeds the need by at most this much, or by a 64th. */
   private static final long BALLAST_STEP_BYTES = 16 << 20;
 
-  /** How many election timeouts to wait after a boot to learn what is committed. */
+  /** How many election timeouts to wait after log recovery to learn what is committed. */
   private static final int REPLAY_TIMEOUTS = 16;
 
   /** A snapshot file that waits for disk space. */
@@ -99,6 +99,9 @@ final class DiskSpaceManager implements SnapshotSpaceBudget, TableSpaceBudget {
   /** Whether the log may hold more data than is applied since the boot. */
   private boolean isReplaying = true;
 
+  /** The uptime at the last flush of log recovery, which takes seconds if the log is long. */
+  private long recoveryNanos;
+
   /**
    * @param groups supplied lazily, like {@code lsm}, because they depend on this object
    */
@@ -135,6 +138,9 @@ final class DiskSpaceManager implements SnapshotSpaceBudget, TableSpaceBudget {
   /** Part of every flush, after entries were applied. */
   void flush(long newNowNanos) {
     nowNanos = newNowNanos;
+    if (!life.isRecovered()) {
+      recoveryNanos = life.uptimeNanos(nowNanos);
+    }
     boolean isDue = nowNanos >= measureAtNanos || plan.valueHeadroomBytes() < FAR_FROM_FULL_BYTES;
     if (!space.isKnown() || (!isDue && life.isRecovered())) {
       return;
@@ -226,7 +232,8 @@ final class DiskSpaceManager implements SnapshotSpaceBudget, TableSpaceBudget {
   }
 
   private boolean mayReplay() {
-    boolean isYoung = life.uptimeNanos(nowNanos) < REPLAY_TIMEOUTS * electionTimeoutNanos;
+    boolean isYoung =
+        life.uptimeNanos(nowNanos) - recoveryNanos < REPLAY_TIMEOUTS * electionTimeoutNanos;
     return groups
         .get()
         .isAny(isYoung ? DiskSpaceManager::hasUnapplied : DiskSpaceManager::isApplying);

@@ -134,6 +134,30 @@ final class SmallDiskTest {
   }
 
   @Test
+  void aSlowLogRecoveryKeepsTheBallast() {
+    cluster = new MiniCluster(3, 1, LIMITS);
+    MiniServer slow = cluster.server(1);
+    slow.diskBytes = 1L << 30;
+    cluster.raiseLevel(2);
+    client = connect();
+    overwrite(400, 400);
+    cluster.run(100);
+    long ballastBytes = slow.bytesOf(FileId.Kind.BALLAST);
+    assertTrue(ballastBytes > 0);
+
+    cluster.kill(slow);
+    slow.isDead = false;
+    slow.diskHeld = true;
+    slow.boot();
+    cluster.run(3_000);
+    slow.diskHeld = false;
+    cluster.await(() -> slow.kernel.bootId() != 0, "the log is read");
+    cluster.run(500); // no leader has told it yet what is committed
+
+    assertEquals(ballastBytes, slow.bytesOf(FileId.Kind.BALLAST));
+  }
+
+  @Test
   void theBallastHasRoomForSnapshotsWhenSomebodyElseFillsTheDisk() {
     only.diskBytes = 1L << 30;
     cluster.raiseLevel(2);
