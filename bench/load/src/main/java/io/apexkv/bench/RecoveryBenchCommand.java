@@ -16,6 +16,7 @@ import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
 import org.HdrHistogram.Histogram;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** {@code apex bench recovery}: measures how failovers, restarts and joins affect clients. */
 @Command(
@@ -36,6 +37,9 @@ final class RecoveryBenchCommand extends FigureCommand {
   private static final int JOIN_PUTS_PER_SECOND = 2000;
   private static final Load JOIN_PUTS = Preset.PUT_32.during(0, 1).at(JOIN_PUTS_PER_SECOND);
 
+  @Option(names = "--moves", description = "Measures only the join and the replica moves.")
+  private boolean onlyMoves;
+
   /** Injects a fault into a node, or undoes it. */
   private interface NodeAction {
     void applyTo(int node) throws IOException;
@@ -43,10 +47,13 @@ final class RecoveryBenchCommand extends FigureCommand {
 
   @Override
   void measure(Path dataDir, Consumer<String> progress) throws IOException {
-    try (BenchmarkCluster cluster = new BenchmarkCluster(dataDir, NODES, MEMORY_BYTES, progress)) {
-      cluster.fill(Preset.GET_32.during(0, 1));
-      measureFailover(cluster, progress);
-      figures.add(firstSeconds(cluster).atLeast(0.8, "get-32, seconds 2 to 5", "steady", "/s"));
+    if (!onlyMoves) {
+      try (BenchmarkCluster cluster =
+          new BenchmarkCluster(dataDir, NODES, MEMORY_BYTES, progress)) {
+        cluster.fill(Preset.GET_32.during(0, 1));
+        measureFailover(cluster, progress);
+        figures.add(firstSeconds(cluster).atLeast(0.8, "get-32, seconds 2 to 5", "steady", "/s"));
+      }
     }
     try (BenchmarkCluster cluster =
         new BenchmarkCluster(dataDir, NODES, JOIN_GROUPS, MEMORY_BYTES, progress)) {

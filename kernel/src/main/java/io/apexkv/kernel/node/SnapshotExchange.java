@@ -53,6 +53,11 @@ final class SnapshotExchange implements TransferOwner {
   }
 
   @Override
+  public long indexForLearner(long group) {
+    return snapshots.indexForLearner(group);
+  }
+
+  @Override
   public boolean hasBeyond(long group, long index) {
     return snapshots.coversMoreThan(group, index);
   }

@@ -55,6 +55,12 @@ final class Replica {
   /** Whether it has no disk or no memory for entries, and a snapshot could take their place. */
   boolean isOfferOwed;
 
+  /** As an empty learner: the index that its first snapshot should cover; 0 if none is chosen. */
+  long snapshotIndex;
+
+  /** When the leader stops waiting for that snapshot to be saved and fetched. */
+  long snapshotUntilNanos;
+
   /** Whether it said last, in this term, that the leader may hand over to it. */
   boolean canTakeOver;
 

@@ -13,6 +13,9 @@ import java.util.List;
  */
 final class Replication {
 
+  /** Election timeouts after which an empty learner gets the log, or an older snapshot. */
+  private static final int LEARNER_SNAPSHOT_TIMEOUTS = 32;
+
   private final long group;
   private final Replicas replicas;
   private final RaftLog log;
@@ -20,6 +23,7 @@ final class Replication {
   private final RaftListener listener;
   private final SnapshotTransfer transfer;
   private final int appendBytes;
+  private final long learnerSnapshotNanos;
 
   /** A part of what a full disk keeps for deletions. */
   private final int mostLagBytes;
@@ -33,6 +37,8 @@ final class Replication {
     transfer = node.transfer();
     appendBytes = node.config().limits().appendBytes();
 
+    learnerSnapshotNanos =
+        LEARNER_SNAPSHOT_TIMEOUTS * node.config().timing().electionTimeoutNanos();
     mostLagBytes = node.config().limits().walSegmentBytes() / 16;
   }
 
@@ -46,6 +52,7 @@ final class Replication {
       follower.progress.begin(log.lastIndex() + 1);
       follower.heldIndex = 0;
       follower.lookedIndex = 0;
+      follower.snapshotIndex = 0;
       follower.canTakeOver = false;
       follower.isOfferOwed = false;
       follower.unfitNanos = nowNanos;
@@ -232,6 +239,13 @@ final class Replication {
       long nowNanos, long term, Replica follower, long readRound, GroupWriter writer) {
     Progress each = follower.progress;
     long first = each.nextIndex();
+    if (first == 1 && prefersSnapshot(nowNanos, follower)) {
+      if (transfer.hasBeyond(group, follower.snapshotIndex - 1)) {
+        writer.snapshot(follower, log.commitIndex());
+      }
+      each.offered(nowNanos); // the retry also polls for the snapshot
+      return false;
+    }
     if (first < log.firstIndex()) {
       if (writer.snapshot(follower, log.commitIndex())) {
         each.offered(nowNanos);
@@ -272,6 +286,21 @@ final class Replication {
     writer.endAppend(bytes);
     each.sent(nowNanos, first + count - 1, bytes, readRound);
     return true;
+  }
+
+  /**
+   * Whether an empty follower should start from a recent snapshot. Reading a long log back for it
+   * would delay the leader's writes. Only learners wait for one, because no commit needs them.
+   */
+  private boolean prefersSnapshot(long nowNanos, Replica follower) {
+    if (follower.isVoter || log.isInTail(1)) {
+      return false;
+    }
+    if (follower.snapshotIndex == 0) {
+      follower.snapshotIndex = transfer.indexForLearner(group);
+      follower.snapshotUntilNanos = nowNanos + learnerSnapshotNanos;
+    }
+    return follower.snapshotIndex > 0 && nowNanos < follower.snapshotUntilNanos;
   }
 
   private int begin(

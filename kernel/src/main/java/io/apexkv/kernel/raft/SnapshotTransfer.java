@@ -13,6 +13,11 @@ public interface SnapshotTransfer {
     return false;
   }
 
+  /** The index that the snapshot for an empty learner should cover; 0 if the log is as cheap. */
+  default long indexForLearner(long group) {
+    return 0;
+  }
+
   /** Bytes that {@link #putOffer} writes, with the commit index. */
   int offerBytes(long group);
 

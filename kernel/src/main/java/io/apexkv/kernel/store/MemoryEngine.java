@@ -34,6 +34,9 @@ public final class MemoryEngine implements Engine {
 
   private long size;
 
+  /** The size when {@link #clear} began; 0 unless it is in progress. */
+  private long sizeBeforeClear;
+
   /** The open filters, which record each key that is inserted. */
   final List<ChangeFilter> changeFilters = new ArrayList<>();
 
@@ -358,7 +361,9 @@ public final class MemoryEngine implements Engine {
     sweep.giveUp();
     int page = table.anyPage();
     int slot = 0;
-    while (page >= 0 && slot < TablePage.SLOTS && table.pageCount(page) > 0) {
+    sizeBeforeClear = Math.max(sizeBeforeClear, size);
+    long keptKeys = size - clearStepKeys(sizeBeforeClear);
+    while (page >= 0 && slot < TablePage.SLOTS && table.pageCount(page) > 0 && size > keptKeys) {
       long location = HashTable.location(page, slot);
       if (addressAt(location) == Blocks.NONE) {
         slot++;
@@ -371,8 +376,19 @@ public final class MemoryEngine implements Engine {
       table.freeLastPage();
       keyPages.free();
       forgetSlack();
+      sizeBeforeClear = 0;
     }
     return isEmpty;
+  }
+
+  /**
+   * Many whole pages in a row would delay requests, so a step clears an eighth of a page. For a
+   * large engine, steps grow up to a page again, so that its memory is freed soon.
+   */
+  private static long clearStepKeys(long keys) {
+    return keys <= 8 * TablePage.SLOTS
+        ? Long.MAX_VALUE
+        : Math.max(TablePage.SLOTS / 8, keys / 1024);
   }
 
   @Override

@@ -58,4 +58,9 @@ public interface TransferOwner {
 
   /** The snapshot is whole and durable. */
   void arrived(SnapshotHeader header, long sequence);
+
+  /** See {@link io.apexkv.kernel.raft.SnapshotTransfer#indexForLearner}. */
+  default long indexForLearner(long group) {
+    return 0;
+  }
 }

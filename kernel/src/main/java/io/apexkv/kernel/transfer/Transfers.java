@@ -64,6 +64,11 @@ public final class Transfers implements PeerReceiver, SnapshotTransfer {
   }
 
   @Override
+  public long indexForLearner(long group) {
+    return owner.indexForLearner(group);
+  }
+
+  @Override
   public boolean hasBeyond(long group, long index) {
     return owner.hasBeyond(group, index);
   }

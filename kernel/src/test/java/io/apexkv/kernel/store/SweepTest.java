@@ -232,6 +232,19 @@ class SweepTest {
     run.sweepBeside(keys, keys, 50);
   }
 
+  @Test
+  void aLargeEngineIsClearedInSmallSteps() {
+    MemoryEngine engine = new MemoryEngine(slabs(1000), MAX_VALUE_BYTES, SipHash.of(1));
+    new Run(new Prng(1), engine).change(15_000, 1 << 20, 0);
+    assertTrue(engine.size() > 8 * TablePage.SLOTS);
+
+    for (long before = engine.size(); !engine.clear(); before = engine.size()) {
+      assertTrue(before > engine.size() && before - engine.size() <= 128);
+    }
+
+    assertEquals(0, engine.bytes());
+  }
+
   private static Slabs slabs(int chunks) {
     return new Slabs(new HeapMemory(CHUNK_BYTES, chunks));
   }

@@ -20,10 +20,17 @@ public final class Pace {
    */
   private static final long MOST_EARNED_BYTES = 4 << 20;
 
+  /** Up to this size, a snapshot is saved or loaded in so few steps that they need no limit. */
+  private static final long SMALL_SNAPSHOT_BYTES = 2 << 20;
+
+  private static final int MIN_STEP_BYTES = 32 << 10;
+  private static final int STEP_BYTES_PER_LOG_BYTE = 4;
+
   private final LogGauge log;
   private final LongSupplier mostLogBytes;
   private long loggedBytes;
   private long earnedBytes;
+  private long loggedAtStepBytes;
 
   private Pace(LogGauge log, LongSupplier mostLogBytes) {
     this.log = log;
@@ -55,6 +62,23 @@ public final class Pace {
       earnedBytes = Math.max(1, earnedBytes);
     }
     return earnedBytes > 0;
+  }
+
+  /**
+   * Limits what this flush saves or loads of a snapshot, because requests wait for the flush. The
+   * limit grows with the write rate, so that a replica also catches up under full load.
+   */
+  int nextStepBytes(long snapshotBytes) {
+    long bytes = log.writtenBytes() - loggedAtStepBytes;
+    loggedAtStepBytes = log.writtenBytes();
+    return snapshotBytes <= SMALL_SNAPSHOT_BYTES
+        ? Integer.MAX_VALUE
+        : Math.clamp(STEP_BYTES_PER_LOG_BYTE * bytes, MIN_STEP_BYTES, Integer.MAX_VALUE);
+  }
+
+  /** Starts counting for {@link #nextStepBytes}. */
+  void beginSteps() {
+    loggedAtStepBytes = log.writtenBytes();
   }
 
   /** The snapshot reads or writes so many bytes. */

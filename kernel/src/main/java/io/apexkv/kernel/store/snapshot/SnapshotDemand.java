@@ -27,6 +27,9 @@ final class SnapshotDemand {
    */
   private static final int MIDWAY_TIMES = 8;
 
+  /** A new replica gets this much log sooner than a snapshot. */
+  private static final long LEARNER_REPLAY_BYTES = 16L << 20;
+
   private final Wal wal;
   private final Limits limits;
   private final int place;
@@ -118,6 +121,15 @@ final class SnapshotDemand {
     begins(group);
     wantedIndexes.remove(group);
     nextAtBytes = 0;
+  }
+
+  /** See {@link Snapshots#indexForLearner}. */
+  long indexForLearner(GroupState group, long savedIndex) {
+    long maxBytes = Math.max(2 * SnapshotSave.itemBytes(group), LEARNER_REPLAY_BYTES);
+    if (wal.bytesBehind(group.group(), savedIndex) > maxBytes) {
+      return group.appliedIndex();
+    }
+    return wal.bytesBehind(group.group(), 0) > maxBytes ? savedIndex : 0;
   }
 
   /** Whether no snapshot could shorten the log, when {@link #next} last looked. */

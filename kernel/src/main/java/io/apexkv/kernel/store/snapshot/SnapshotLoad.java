@@ -78,7 +78,7 @@ final class SnapshotLoad {
   }
 
   /** Goes on with what was read, a step at most. */
-  Progress load() {
+  Progress load(int maxBytes) {
     isEmpty = isEmpty || isCleared();
     if (!isEmpty) {
       return Progress.LOADING;
@@ -88,7 +88,7 @@ final class SnapshotLoad {
     isWrong |= !problem.isEmpty();
     isGivenUp |= (reader.isDamaged() && salvage == null) || isWrong;
     awaitsMemory = false;
-    for (int left = knobs.get(Knob.SNAPSHOT_LOAD_BYTES);
+    for (int left = Math.min(maxBytes, knobs.get(Knob.SNAPSHOT_LOAD_BYTES));
         knobs.hasLeft(Knob.SNAPSHOT_LOAD_BYTES, left) && !isGivenUp && hasNext(); ) {
       awaitsMemory = tables.awaitsMemory();
       if (awaitsMemory) {

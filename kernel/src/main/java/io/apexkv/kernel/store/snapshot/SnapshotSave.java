@@ -87,6 +87,10 @@ final class SnapshotSave implements ItemSink, SessionSweep.Output {
         : state.engine().bytes() + state.engine().size() * Items.HEADER_BYTES;
   }
 
+  long totalItemBytes() {
+    return begun.itemBytes();
+  }
+
   long group() {
     return begun.group();
   }
@@ -141,7 +145,7 @@ final class SnapshotSave implements ItemSink, SessionSweep.Output {
    *
    * @param isLogStuck whether the log can write nothing until snapshots give it room
    */
-  void walk(boolean isLogStuck) {
+  void walk(boolean isLogStuck, int maxBytes) {
     if (!hasSessions) {
       hasSessions = sessions.sweep(this);
       if (hasSessions) {
@@ -149,7 +153,7 @@ final class SnapshotSave implements ItemSink, SessionSweep.Output {
         state.engine().beginSweep(this);
       }
     } else if (hasMore()) {
-      int stepBytes = sweepBytes();
+      int stepBytes = Math.min(maxBytes, sweepBytes());
       isSwept = state.engine().sweep(stepBytes);
       if (!isSwept && stepBytes == knobs.get(Knob.SNAPSHOT_SAVE_BYTES)) {
         knobs.reached(Knob.SNAPSHOT_SAVE_BYTES);

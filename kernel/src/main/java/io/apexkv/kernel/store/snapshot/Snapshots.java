@@ -296,6 +296,7 @@ public final class Snapshots implements SnapshotScheduler {
     } else if (save != null) {
       goOnSaving(save, nowNanos);
     } else if (!isBusy()) {
+      pace.beginSteps();
       if (!unloaded.isEmpty()) {
         beginLoading(); // it needs no room on the disk, and lets the log forget
       } else if (!waitsForRoom() && (!unloaded.isEmpty() || !beginDeleting())) {
@@ -549,7 +550,8 @@ public final class Snapshots implements SnapshotScheduler {
       hasMore = true;
       return;
     }
-    switch (job.load()) {
+    int maxBytes = header.isFetched() ? pace.nextStepBytes(header.itemBytes()) : Integer.MAX_VALUE;
+    switch (job.load(maxBytes)) {
       case LOADING -> hasMore = job.hasMore();
       case LOADED -> {
         traces.add(Trace.SNAPSHOT_LOADED, header.group(), header.index(), header.payloadBytes());
@@ -636,6 +638,21 @@ public final class Snapshots implements SnapshotScheduler {
     return newestIndex > peerIndex && !files.isDamaged(group);
   }
 
+  /**
+   * The index that a snapshot should cover to spare a new replica a long log; 0 if the log is
+   * short. All groups share the WAL, so reading one group's entries means reading those of all
+   * groups.
+   */
+  public long indexForLearner(long group) {
+    SnapshotHeader newest = files.newest(group);
+    for (GroupState state : groups) {
+      if (state.group() == group && Config.isPartition(group) && !files.isRoomScarce()) {
+        return demand.indexForLearner(state, newest == null ? 0 : newest.index());
+      }
+    }
+    return 0;
+  }
+
   private void beginSaving(long nowNanos) {
     GroupState due = files.isRoomScarce() ? shrunk(nowNanos) : null;
     due = due != null ? due : demand.next(nowNanos, groups, files, reservedGroup);
@@ -671,7 +688,9 @@ public final class Snapshots implements SnapshotScheduler {
   }
 
   private void goOnSaving(SnapshotSave job, long nowNanos) {
-    job.walk(wal.isFull() && !wal.isWriting());
+    boolean isPaced = savedOnRequest != NONE && !wal.isFull();
+    int maxBytes = isPaced ? pace.nextStepBytes(job.totalItemBytes()) : Integer.MAX_VALUE;
+    job.walk(wal.isFull() && !wal.isWriting(), maxBytes);
     boolean mayWrite = pace.allows(job.leftBytes()) || !job.mayChange();
     if (writer.canWrite() && mayWrite) {
       pace.used(writer.write());

@@ -40,6 +40,17 @@ final class PaceTest implements LogGauge {
   }
 
   @Test
+  void stepsOfALargeSnapshotGrowWithTheWriteRate() {
+    logBytes = GIB;
+    pace.beginSteps();
+    assertEquals(32 << 10, pace.nextStepBytes(GIB));
+    logBytes += 64 << 10;
+    assertEquals(256 << 10, pace.nextStepBytes(GIB));
+    assertEquals(32 << 10, pace.nextStepBytes(GIB));
+    assertEquals(Integer.MAX_VALUE, pace.nextStepBytes(1 << 20));
+  }
+
+  @Test
   void aSilentLogLeavesTheDiskFreeAndNothingIsOwedForThat() {
     isWriting = false;
     assertEquals(0, logDuring(GIB, 4096));
