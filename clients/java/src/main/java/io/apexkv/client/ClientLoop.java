@@ -229,6 +229,7 @@ final class ClientLoop implements SocketTransport.Events {
   }
 
   private void ready(SelectionKey key) {
+    sleeping.set(false); // actions run next, so callers need not wake the selector
     nowNanos = clockNanos();
     transport.ready(key);
   }

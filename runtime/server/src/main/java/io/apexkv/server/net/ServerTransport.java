@@ -425,6 +425,7 @@ public final class ServerTransport implements AutoCloseable {
   }
 
   private void onReady(SelectionKey key) {
+    sleeping = false; // this batch sees all news, so nobody needs to wake the selector
     if (key.attachment() instanceof GossipPort port) {
       port.read();
       return;
