@@ -44,6 +44,9 @@ final class ReceiveBuffer implements Codec.Received {
   /** So many bytes may wait besides a largest frame. */
   private int aheadBytes;
 
+  /** Set for peers, whose batches exceed one buffer. */
+  private boolean drainsSocket;
+
   ReceiveBuffer(BufferPool.Holder holder, BufferPool pool) {
     this.holder = holder;
     this.pool = pool;
@@ -54,7 +57,7 @@ final class ReceiveBuffer implements Codec.Received {
    * is larger than a buffer it reads on.
    */
   Read read(ReadableByteChannel channel) throws IOException {
-    int reads = size() < BufferPool.BUFFER_BYTES ? 1 : MOST_READS;
+    int reads = !drainsSocket && size() < BufferPool.BUFFER_BYTES ? 1 : MOST_READS;
     while (reads > 0 && !isFull()) {
       ByteBuffer into = withRoom();
       if (into == null) {
@@ -163,6 +166,7 @@ final class ReceiveBuffer implements Codec.Received {
 
   /** Moves to buffers of another pool. */
   void useBuffersOf(BufferPool other) {
+    drainsSocket = true;
     int left = size();
     if (left == 0) {
       pool = other;
