@@ -14,6 +14,8 @@ public enum Knob {
   INFLIGHT_APPENDS(256),
   /** Entries and responses that all groups process in one flush. */
   APPLY_BYTES(4 << 20),
+  /** From so many unapplied entries on, a log write starts before they are applied. */
+  APPLY_BACKLOG_ENTRIES(32),
   /** Log that a lagging applier reads from disk at once. */
   APPLY_READ_BYTES(1 << 20),
   /** Expired keys that one entry deletes. */

@@ -30,6 +30,7 @@ import io.apexkv.kernel.commands.TxnStepRequests;
 import io.apexkv.kernel.commands.UserRequests;
 import io.apexkv.kernel.commands.WatchService;
 import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.raft.Groups;
 import io.apexkv.kernel.replica.GroupServices;
 import io.apexkv.kernel.replica.MapService;
 import io.apexkv.kernel.replica.UserService;
@@ -62,6 +63,10 @@ final class RequestSubsystem {
   private final StorageSubsystem storage;
   private final ClientSubsystem clients;
   private final ReplicaSubsystem replicas;
+  private final Groups groups;
+
+  /** Whether this flush leaves the committed entries to the next one. */
+  private boolean defersApply;
 
   RequestSubsystem(
       NodeContext node,
@@ -75,6 +80,7 @@ final class RequestSubsystem {
     this.storage = storage;
     this.clients = clients;
     this.replicas = replicas;
+    groups = raft.groups;
     Config config = node.config();
     KernelClock clock = node.clock();
     Lifecycle life = node.life();
@@ -187,7 +193,8 @@ final class RequestSubsystem {
     held.flush(requests);
     replicaReads.flush(requests);
     clients.forwards.flush(requests);
-    int budgetBytes = node.config().knobs().get(Knob.APPLY_BYTES);
+    defersApply = !defersApply && wouldDelayLogWrite();
+    int budgetBytes = defersApply ? 0 : node.config().knobs().get(Knob.APPLY_BYTES);
     int usedBytes = replicas.appliers.run(budgetBytes);
     if (replicaReads.release()) {
       usedBytes += replicas.appliers.run(budgetBytes - usedBytes);
@@ -209,9 +216,16 @@ final class RequestSubsystem {
     replicas.keyspaces.flush();
     replicas.appliers.endFlush();
     boolean madeRoom = (usedBytes > 0 || hadSteps) && !held.isEmpty();
-    if (!node.config().knobs().allows(Knob.APPLY_BYTES, usedBytes) || madeRoom) {
+    if (!node.config().knobs().allows(Knob.APPLY_BYTES, usedBytes) || madeRoom || defersApply) {
       node.clock().requestFlush();
     }
+  }
+
+  /** I/O starts at the end of a flush. A backlog is better applied while disks and peers work. */
+  private boolean wouldDelayLogWrite() {
+    return storage.wal.idle()
+        && groups.wantsStage()
+        && !node.config().knobs().allows(Knob.APPLY_BACKLOG_ENTRIES, replicas.appliers.backlog());
   }
 
   void refreshGroupZero() {

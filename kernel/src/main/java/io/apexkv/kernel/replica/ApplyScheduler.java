@@ -104,6 +104,17 @@ public final class ApplyScheduler {
     }
   }
 
+  /** The committed entries that the active groups have not applied. */
+  public long backlog() {
+    GroupSet active = groups.active();
+    long entries = 0;
+    for (int place = active.first(); place >= 0; place = active.next(place)) {
+      Applier applier = places.get(place).applier;
+      entries += applier.raft().view().commitIndex() - applier.applied();
+    }
+    return entries;
+  }
+
   /** Gives each active group one turn; returns the bytes used. */
   public int run(int budgetBytes) {
     GroupSet active = groups.active();

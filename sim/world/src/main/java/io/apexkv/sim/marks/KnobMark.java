@@ -74,6 +74,7 @@ public record KnobMark(Knob knob) implements Mark {
     Predicate<Plan> quorum = plan -> plan.workload().keyspaceClients() > 0;
     return switch (knob) {
       case APPLY_BYTES,
+          APPLY_BACKLOG_ENTRIES,
           APPLY_READ_BYTES,
           READ_BURST_BYTES,
           READ_TURN_BYTES,
