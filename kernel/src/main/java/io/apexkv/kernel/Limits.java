@@ -9,9 +9,8 @@ import io.apexkv.kernel.wire.Operation;
  * @param walSegmentBytes size of a log segment, a positive multiple of 4,096
  * @param logBudgetBytes log that no snapshot covers, and what is kept besides; beyond it, unless a
  *     snapshot advances, values are refused. A small disk lowers it
- * @param keptLogBytes log that a group needs before its next snapshot is written: at least this,
- *     and twice the data, but at most half of the log budget. So much is kept, too, though
- *     snapshots cover it
+ * @param keptLogBytes log that is retained though snapshots cover it: at least this, and twice the
+ *     data, but at most half of the log budget. The next snapshot comes no later
  * @param tailBytes log entries kept in memory on this node, for all its groups, at most {@link
  *     MemoryPools#tailBytes}; older ones are read back from the log
  * @param appendBytes entries of one append message (one larger entry travels alone)

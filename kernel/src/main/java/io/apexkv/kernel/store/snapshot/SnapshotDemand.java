@@ -27,6 +27,9 @@ final class SnapshotDemand {
    */
   private static final int MIDWAY_TIMES = 8;
 
+  /** Bounds the log that a restart replays. Lower values cost write throughput. */
+  private static final long REPLAY_BYTES = 256L << 20;
+
   /** A new replica gets this much log sooner than a snapshot. */
   private static final long LEARNER_REPLAY_BYTES = 16L << 20;
 
@@ -123,6 +126,12 @@ final class SnapshotDemand {
     nextAtBytes = 0;
   }
 
+  /** The log between two snapshots. More may be retained for followers, but a restart skips it. */
+  static long intervalBytes(Limits limits, long dataBytes, long maxLogBytes) {
+    return Math.min(
+        limits.logToKeep(dataBytes, maxLogBytes), Math.max(2 * dataBytes, REPLAY_BYTES));
+  }
+
   /** See {@link Snapshots#indexForLearner}. */
   long indexForLearner(GroupState group, long savedIndex) {
     long maxBytes = Math.max(2 * SnapshotSave.itemBytes(group), LEARNER_REPLAY_BYTES);
@@ -199,7 +208,7 @@ final class SnapshotDemand {
       }
     }
     isLogHeld = furthestOfAll > furthestOfNew;
-    long mostBytes = limits.logToKeep(dataBytes, mostLogBytes);
+    long mostBytes = intervalBytes(limits, dataBytes, mostLogBytes);
     mostBytes -= mostBytes / SPREAD_PARTS * place / members;
     if (furthest > mostBytes) {
       return urgent == null ? next : urgent;
