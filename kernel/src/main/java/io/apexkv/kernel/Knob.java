@@ -54,6 +54,8 @@ public enum Knob {
   SNAPSHOT_LOAD_BYTES(256 << 10),
   /** Queued requests of peers for snapshot chunks. Peers retry the others. */
   SNAPSHOT_FETCH_QUEUE(64),
+  /** WAL that is read back for an empty learner. Beyond this, a smaller snapshot replaces it. */
+  LEARNER_REPLAY_BYTES(16 << 20),
   /** 4 KiB blocks in one read of a scrub. A longer read would delay log writes. */
   SCRUB_READ_BLOCKS(64),
   /** Groups with a lost state that request a snapshot in one round. */

@@ -1,6 +1,8 @@
 package io.apexkv.kernel.store.snapshot;
 
 import io.apexkv.kernel.Config;
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.LongLongMap;
 import io.apexkv.kernel.base.LongMap;
@@ -30,11 +32,9 @@ final class SnapshotDemand {
   /** Bounds the log that a restart replays. Lower values cost write throughput. */
   private static final long REPLAY_BYTES = 256L << 20;
 
-  /** A new replica gets this much log sooner than a snapshot. */
-  private static final long LEARNER_REPLAY_BYTES = 16L << 20;
-
   private final Wal wal;
   private final Limits limits;
+  private final Knobs knobs;
   private final int place;
   private final int members;
   private final long keptNanos;
@@ -65,6 +65,7 @@ final class SnapshotDemand {
   SnapshotDemand(Config config, Wal wal) {
     this.wal = wal;
     limits = config.limits();
+    knobs = config.knobs();
     members = config.members().size();
     keptNanos = KEPT_ELECTION_TIMEOUTS * config.timing().electionTimeoutNanos();
     int before = 0;
@@ -134,11 +135,16 @@ final class SnapshotDemand {
 
   /** See {@link Snapshots#indexForLearner}. */
   long indexForLearner(GroupState group, long savedIndex) {
-    long maxBytes = Math.max(2 * SnapshotSave.itemBytes(group), LEARNER_REPLAY_BYTES);
-    if (wal.bytesBehind(group.group(), savedIndex) > maxBytes) {
+    if (isLongToReplay(group, savedIndex)) {
       return group.appliedIndex();
     }
-    return wal.bytesBehind(group.group(), 0) > maxBytes ? savedIndex : 0;
+    return isLongToReplay(group, 0) ? savedIndex : 0;
+  }
+
+  private boolean isLongToReplay(GroupState group, long afterIndex) {
+    long bytes = wal.bytesBehind(group.group(), afterIndex);
+    return bytes > 2 * SnapshotSave.itemBytes(group)
+        && !knobs.allows(Knob.LEARNER_REPLAY_BYTES, bytes);
   }
 
   /** Whether no snapshot could shorten the log, when {@link #next} last looked. */

@@ -44,6 +44,7 @@ public record KnobMark(Knob knob) implements Mark {
     return switch (knob) {
       case BACKUP_BYTES,
           MVCC_EXPIRED_KEYS,
+          LEARNER_REPLAY_BYTES,
           MVCC_COUNT_CACHE_BYTES,
           QUORUM_CONCURRENT_SCANS,
           QUORUM_LIST_QUEUE,
@@ -81,6 +82,7 @@ public record KnobMark(Knob knob) implements Mark {
           SNAPSHOT_SAVE_BYTES,
           SNAPSHOT_LOAD_BYTES ->
           Needs.NOTHING;
+      case LEARNER_REPLAY_BYTES -> Needs.MOVES;
       case INFLIGHT_APPENDS, SNAPSHOT_FETCH_QUEUE -> Needs.PEERS;
       case EXPIRY_BATCH_KEYS, WATCH_FLUSH_BYTES, WATCH_TURN_BYTES -> Needs.TRANSACTIONS;
       case SCAN_PAGE_BYTES -> Needs.TRANSACTIONS.or(quorum);
