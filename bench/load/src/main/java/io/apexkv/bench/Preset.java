@@ -39,6 +39,21 @@ enum Preset {
     static Shape ofManyKeys(int connections, int depth, int readPercent) {
       return new Shape(connections, depth, readPercent, 5_000_000, 64);
     }
+
+    Load during(int warmUpSeconds, int seconds) {
+      return new Load(
+          connections,
+          depth,
+          keys,
+          valueBytes,
+          readPercent,
+          0,
+          false,
+          0,
+          1,
+          TimeUnit.SECONDS.toNanos(warmUpSeconds),
+          TimeUnit.SECONDS.toNanos(seconds));
+    }
   }
 
   /** As the user writes it. */
@@ -52,18 +67,7 @@ enum Preset {
 
   /** Its load, with so many seconds of warm-up and of measurement. */
   Load during(int warmUpSeconds, int seconds) {
-    return new Load(
-        shape.connections(),
-        shape.depth(),
-        shape.keys(),
-        shape.valueBytes(),
-        shape.readPercent(),
-        0,
-        false,
-        0,
-        1,
-        TimeUnit.SECONDS.toNanos(warmUpSeconds),
-        TimeUnit.SECONDS.toNanos(seconds));
+    return shape.during(warmUpSeconds, seconds);
   }
 
   /** The load that a user has named. */

@@ -112,6 +112,18 @@ public final class TrialChanges {
     return Objects.requireNonNull(view.map());
   }
 
+  /** Waits until each partition has the leader that the map plans. */
+  public void awaitPlannedLeaders() throws IOException, InterruptedException {
+    await(
+        "the leaders were not balanced",
+        view ->
+            view.map() != null
+                && view.map().partitions().stream()
+                    .allMatch(
+                        group ->
+                            view.leaderOf(group.group()) == group.target().getFirst().server()));
+  }
+
   private static boolean isAtRest(ClusterView view) {
     ClusterMap map = view.map();
     return map != null
