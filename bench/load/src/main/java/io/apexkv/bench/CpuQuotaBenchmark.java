@@ -43,6 +43,7 @@ final class CpuQuotaBenchmark {
         changes.join();
       }
       changes.awaitRest();
+      new TrialChanges(few.nodes()).balanceLeaders();
       warmUp(few, progress);
       changes.awaitPlannedLeaders();
       warmUp(many, progress);

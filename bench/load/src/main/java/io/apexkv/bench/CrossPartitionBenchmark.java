@@ -6,6 +6,7 @@ import io.apexkv.bench.load.Target;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.Placement;
+import io.apexkv.tools.trial.TrialChanges;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,22 +20,24 @@ final class CrossPartitionBenchmark {
   private static final int NODES = 3;
   private static final Placement PLACEMENT = Placement.dealt(NODES);
   private static final long MEMORY_BYTES = 1L << 30;
+
+  /** A full load on interpreted code could time out. */
+  private static final Load FIRST_WARM_UP = Preset.Shape.of(8, 2, 0).during(0, 5);
+
   private static final Load WARM_UP = Preset.PUT_32.during(0, 20);
   private static final Load ROUND = Preset.PUT_32.during(1, 3);
 
   private CrossPartitionBenchmark() {}
 
   static List<Figure> measure(Path dataDir, int rounds, Consumer<String> progress)
-      throws IOException {
+      throws IOException, InterruptedException {
     try (BenchmarkCluster cluster =
             new BenchmarkCluster(dataDir, NODES, PLACEMENT.partitions(), MEMORY_BYTES, progress);
         HotKeyClients hot = new HotKeyClients(cluster.nodes().addresses(), PLACEMENT)) {
       enableTransactions(cluster.nodes().addresses());
       cluster.fill(ROUND);
-      rate(
-          cluster,
-          Preset.PUT_1.during(0, 5),
-          true); // a full load on interpreted code would time out
+      new TrialChanges(cluster.nodes()).balanceLeaders(); // so that the steps cross the network
+      rate(cluster, FIRST_WARM_UP, true);
       rate(cluster, WARM_UP, true);
       rate(cluster, WARM_UP, false);
       rate(cluster, WARM_UP, true);

@@ -10,6 +10,7 @@ import io.apexkv.console.command.UserMistake;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Liveness;
 import io.apexkv.kernel.map.MapChange;
+import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.ring.Rebalancer;
 import java.io.IOException;
 import java.time.Duration;
@@ -94,6 +95,16 @@ public final class TrialChanges {
                 && view.map().servers().stream()
                     .anyMatch(row -> row.id() == node && row.virtualNodes() == virtualNodes));
     return awaitRest().partitions().stream().filter(group -> group.hasServer(node)).count();
+  }
+
+  /** Spreads the leaders. A cluster does that only after a change, so each server gets a zone. */
+  public void balanceLeaders() throws IOException, InterruptedException {
+    MapClient map = new MapClient(cluster.presentAddresses(), LIMIT);
+    for (int node = 1; node <= cluster.nodes(); node++) {
+      map.change(new MapChange.Relabel(node, "zone-" + node, ServerRow.DEFAULT_VIRTUAL_NODES));
+    }
+    awaitRest();
+    awaitPlannedLeaders();
   }
 
   /** Stops a server cleanly, starts it, and waits until it has caught up. */
