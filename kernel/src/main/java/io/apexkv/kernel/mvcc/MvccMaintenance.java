@@ -38,6 +38,7 @@ final class MvccMaintenance {
   private boolean isBounded;
   private long jumpVersion;
   private long committedVersion;
+  private boolean dropsImports;
   private List<KeySpan> lostSpans = List.of();
 
   private Stage stage = Stage.DONE;
@@ -65,13 +66,15 @@ final class MvccMaintenance {
     nowMillis = logTimeMillis;
     endsOutage = extendsLeases;
     jumpVersion = 0;
+    dropsImports = false;
     lostSpans = List.of();
     lastKeyspace = 0;
     stage = Stage.NEXT_KEYSPACE;
   }
 
   /** The entry that has just begun is a JUMP: see {@link RevisionBump#begin}. */
-  void jumps(long version, long newCommittedVersion) {
+  void jumps(long version, long newCommittedVersion, boolean dropsImports) {
+    this.dropsImports = dropsImports;
     jumpVersion = version;
     committedVersion = newCommittedVersion;
   }
@@ -122,7 +125,7 @@ final class MvccMaintenance {
       salvage.begin(nowMillis);
       return Stage.SALVAGE;
     }
-    if (hasLosses) {
+    if (hasLosses || (dropsImports && metadata.state == KeyspaceMetadata.LOADING)) {
       metadata.state = KeyspaceMetadata.DROPPED; // an import must fail rather than lack keys
     }
     if (metadata.state == KeyspaceMetadata.DROPPED) {

@@ -165,11 +165,11 @@ public final class MvccStore {
   }
 
   /** Like {@link #write}, for a JUMP: see {@link RevisionBump#begin}. */
-  public boolean jump(long version, long logTimeMillis, long sureVersion) {
+  public boolean jump(long version, long logTimeMillis, long sureVersion, boolean dropsImports) {
     boolean hasWork = isApplying || hasAny();
     if (hasWork && begins(version)) {
       maintenance.begin(logTimeMillis, true, false);
-      maintenance.jumps(version, sureVersion);
+      maintenance.jumps(version, sureVersion, dropsImports);
     }
     return !hasWork || maintenance.resume();
   }

@@ -2,6 +2,7 @@ package io.apexkv.kernel.raft;
 
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.Configuration.Row;
+import io.apexkv.kernel.wire.EntryCodec;
 import io.apexkv.kernel.wire.GroupReport;
 import io.apexkv.kernel.wire.LastCampaign;
 import java.util.List;
@@ -87,13 +88,16 @@ public final class GroupRescue {
       log.truncateFrom(view.firstHole());
     }
     Proposal jump = Proposal.jump(wallMillis, log.owesJump() ? Long.MAX_VALUE : sureVersion);
+    boolean isAtLevel3 = group.time().hasTickHorizons();
+    int flags = isAtLevel3 ? EntryCodec.DROPS_IMPORTS : 0;
     boolean fits = true;
     for (Proposal each : salvage) {
       fits = fits && log.append(term, log.lastLogTimeMillis(), each);
     }
     fits =
         fits
-            && (!(jumps || log.owesJump()) || log.append(term, log.lastLogTimeMillis(), jump))
+            && (!(jumps || log.owesJump())
+                || log.append(term, log.lastLogTimeMillis(), jump, flags))
             && log.append(term, log.lastLogTimeMillis(), alone);
     if (fits) {
       standing.doubt().acceptLoss();

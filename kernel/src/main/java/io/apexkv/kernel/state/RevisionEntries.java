@@ -44,7 +44,10 @@ final class RevisionEntries {
         long version = index + versions.offsetAfter(index, buffer.getLong(payload));
         long sureVersion = buffer.getLong(payload + Long.BYTES);
         yield revisions.jump(
-            version, millis, sureVersion < versions.at(index - 1) ? sureVersion : Long.MAX_VALUE);
+            version,
+            millis,
+            sureVersion < versions.at(index - 1) ? sureVersion : Long.MAX_VALUE,
+            (EntryCodec.flags(buffer, entry) & EntryCodec.DROPS_IMPORTS) != 0);
       }
       default ->
           !isNew(millis, buffer, payload)

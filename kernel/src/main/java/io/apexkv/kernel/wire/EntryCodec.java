@@ -79,6 +79,9 @@ public final class EntryCodec {
   /** A flag of a command: it counts only on disk, even with unsafe durability. It needs level 3. */
   public static final int NEEDS_SYNC = 8;
 
+  /** A flag of a JUMP: unfinished imports may have lost keys, and are dropped. It needs level 3. */
+  public static final int DROPS_IMPORTS = 16;
+
   private EntryCodec() {}
 
   /** Writes the header of an entry. */
@@ -154,9 +157,12 @@ public final class EntryCodec {
   }
 
   private static int allowedFlags(int kind) {
-    return kind == COMMAND
-        ? KEEPS_LEASE_TIME | NAMES_LEASES | NEEDS_SYNC
-        : kind == NOOP || kind == JUMP ? ENDS_OUTAGE : 0;
+    return switch (kind) {
+      case COMMAND -> KEEPS_LEASE_TIME | NAMES_LEASES | NEEDS_SYNC;
+      case JUMP -> ENDS_OUTAGE | DROPS_IMPORTS;
+      case NOOP -> ENDS_OUTAGE;
+      default -> 0;
+    };
   }
 
   /**

@@ -13,6 +13,7 @@ class SearchFindingsTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
+        "refound-during-an-import",
         "two-long-scrubs",
         "purge-with-a-small-window",
         "sparse-tails-take-the-working-space",

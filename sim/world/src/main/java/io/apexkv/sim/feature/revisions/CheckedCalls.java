@@ -235,6 +235,9 @@ record CheckedCalls(RunContext context, MvccChecker ledger, HistoryCalls calls, 
     calls.status(
         callback(
             status -> {
+              if (ledger.mayBeImportingAgain(status.floor())) {
+                return;
+              }
               ledger.answered(baseline, status.revision());
               ledger.observedCompactRevision(baseline, status.floor());
               ledger.defer(status.revision(), () -> checkStatus(status));

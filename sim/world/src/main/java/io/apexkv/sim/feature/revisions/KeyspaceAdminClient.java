@@ -6,6 +6,7 @@ import io.apexkv.client.history.HistoryFailure;
 import io.apexkv.client.history.HistoryFailure.Reason;
 import io.apexkv.client.history.KeyVersion;
 import io.apexkv.client.history.LeaseState;
+import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.RevisionRequest;
 import io.apexkv.kernel.wire.RevisionRow;
@@ -203,10 +204,15 @@ final class KeyspaceAdminClient extends MvccSimClient {
             }));
   }
 
-  /** Reports a violation, unless writes may have been lost. Then it starts over. */
+  /**
+   * Reports a violation, unless writes may be lost, or refound dropped an import. Then it starts
+   * over.
+   */
   private void giveUp(HistoryFailure failure) {
+    boolean wasDropped =
+        failure.reason() == Reason.NO_KEYSPACE && world.traced(Trace.REFOUNDED) > 0;
     MvccCheck.REVISIONS.require(
-        context, false, () -> "a keyspace can't be made or dropped: " + failure.message());
+        context, wasDropped, () -> "a keyspace can't be made or dropped: " + failure.message());
     start();
   }
 }

@@ -4,6 +4,8 @@ import io.apexkv.client.history.HistoryFailure;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.sim.feature.RunContext;
+import io.apexkv.sim.marks.Needs;
+import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.world.Violation;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +23,7 @@ final class MvccChecker {
   private final RunContext context;
   private final int id;
   private final long firstRevision;
+  private final boolean isImported;
   private final LeaseChecker leases;
   private final MvccModelBuilder replay;
   private final MvccReferenceModel model = new MvccReferenceModel();
@@ -41,6 +44,7 @@ final class MvccChecker {
     this.context = context;
     this.id = id;
     this.firstRevision = firstRevision;
+    isImported = compactRevision > 0;
     minCompactRevision = compactRevision;
     maxCompactRevision = compactRevision;
     observedNanos.put(firstRevision, context.world().nowNanos());
@@ -137,6 +141,17 @@ final class MvccChecker {
               + " was told before it");
     }
     reached(found);
+  }
+
+  /**
+   * Below level 3, a {@code refound} that loses the end of an import leaves it unfinished. Such a
+   * keyspace has no compact revision, and serves only its status.
+   */
+  boolean mayBeImportingAgain(long compactRevision) {
+    return compactRevision == 0
+        && isImported
+        && context.oracles().mayHaveLostWrites()
+        && Needs.LEVEL_3.negate().or(Needs.any(FaultKind.UPGRADE)).test(context.plan());
   }
 
   /** A client has learned that this revision exists. */
