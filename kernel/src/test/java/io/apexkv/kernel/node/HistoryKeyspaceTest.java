@@ -387,13 +387,7 @@ final class HistoryKeyspaceTest {
     cluster.assertEqualReplicas(1);
   }
 
-  @Test
-  void aRefoundingUsesNoRevisionThatALostServerMayHaveGiven() {
-    MiniServer survivor = cluster.elect(1);
-    history.write(put("sure", "1", 0));
-    cluster.isolate(survivor);
-    history.send(transact(put("doubtful", "2", 0)));
-    cluster.run(1000);
+  private void refoundOn(MiniServer survivor) {
     List<Integer> lost = new ArrayList<>(List.of(1, 2, 3));
     lost.removeIf(node -> node == survivor.node);
     lost.forEach(node -> cluster.kill(cluster.server(node)));
@@ -403,6 +397,32 @@ final class HistoryKeyspaceTest {
     assertEquals("OK", operator.refound(survivor.node, 1, 50));
     cluster.await(() -> cluster.leader(1) == survivor, "the survivor leads");
     history.connect(survivor);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void aRefoundingDropsAnUnfinishedImportFromLevel3On(int level) {
+    cluster.raiseLevel(level);
+    MiniServer survivor = cluster.elect(1);
+    history.connect(survivor);
+    String create =
+        clause(RevisionClause.CREATE, RevisionClause.FOR_LOADING, 0, 0, 0, "import", "", "");
+    history.ok(create);
+    cluster.isolate(survivor);
+    cluster.run(1000);
+    refoundOn(survivor);
+    assertEquals(
+        level == 3 ? RevisionAnswer.OK : RevisionAnswer.NAME_TAKEN, history.ask(create).status());
+  }
+
+  @Test
+  void aRefoundingUsesNoRevisionThatALostServerMayHaveGiven() {
+    MiniServer survivor = cluster.elect(1);
+    history.write(put("sure", "1", 0));
+    cluster.isolate(survivor);
+    history.send(transact(put("doubtful", "2", 0)));
+    cluster.run(1000);
+    refoundOn(survivor);
     List<Row> rows = history.all(0);
     assertEquals(List.of("2", "1"), rows.stream().map(Row::value).toList());
     assertTrue(rows.get(0).revision() > 1_000_000);

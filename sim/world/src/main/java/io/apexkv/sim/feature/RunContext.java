@@ -46,6 +46,7 @@ public final class RunContext {
   private final List<Consumer<World>> restoreChecks = new ArrayList<>();
   private Linearizable linearizable = new Linearizable();
   private boolean isUndecided;
+  private BooleanSupplier isBackupRunning = () -> false;
   private long livenessBeganNanos;
   private boolean isStopped;
 
@@ -175,6 +176,16 @@ public final class RunContext {
     isUndecided |=
         checksHistory(serializable)
             && !serializable.check(history.submissions(), history::partitionOf);
+  }
+
+  /** Like {@link #track}, for the run's backup. */
+  public void trackBackup(BooleanSupplier isRunning) {
+    isBackupRunning = isRunning;
+    track(isRunning);
+  }
+
+  public boolean isBackupRunning() {
+    return isBackupRunning.getAsBoolean();
   }
 
   /** Adds a check of each cluster that is restored from this run's backup. */

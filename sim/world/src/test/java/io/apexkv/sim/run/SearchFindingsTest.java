@@ -14,6 +14,7 @@ class SearchFindingsTest {
   @ValueSource(
       strings = {
         "refound-during-an-import",
+        "backup-outlasts-the-model",
         "two-long-scrubs",
         "purge-with-a-small-window",
         "sparse-tails-take-the-working-space",

@@ -81,7 +81,7 @@ public final class RestoreFeature implements Feature, WorldObserver {
     if (context.plan().cluster().groups() > 1) {
       world.observe(oneMoment);
     }
-    context.track(() -> begun != null && !begun.isComplete());
+    context.trackBackup(() -> begun != null && !begun.isComplete());
   }
 
   @Override

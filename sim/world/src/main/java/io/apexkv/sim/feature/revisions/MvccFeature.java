@@ -134,6 +134,7 @@ public final class MvccFeature implements Feature, WorldObserver {
     hub.close();
     recorders().forEach(ChangeRecorder::close);
     ledgers.forEach(MvccChecker::verify);
+    restored.modelEnds();
     runChecked(reclamation::emptyAll);
   }
 

@@ -23,6 +23,7 @@ final class MvccRestoreCheck {
   private final TreeMap<Integer, Long> highestRevisions = new TreeMap<>();
 
   private long backupNanos;
+  private boolean outlastsModel;
 
   MvccRestoreCheck(RunContext context, List<MvccChecker> ledgers) {
     this.context = context;
@@ -31,6 +32,11 @@ final class MvccRestoreCheck {
 
   void backupBegins() {
     backupNanos = context.world().nowNanos();
+  }
+
+  /** The keyspaces are emptied next. A backup that still runs may have only later writes. */
+  void modelEnds() {
+    outlastsModel = context.isBackupRunning();
   }
 
   void verify(World restored) {
@@ -76,8 +82,11 @@ final class MvccRestoreCheck {
         && !ledger.mayBeDropped()
         && !ledger.replay().hasJumped()) {
       long minRevision = ledger.revisionBefore(backupNanos);
+      boolean isAfterModel =
+          outlastsModel
+              && all.versions().stream().allMatch(key -> key.revision() > ledger.revision());
       require(
-          ledger.model().hasStateFrom(minRevision, ModelVersion.of(all.versions())),
+          isAfterModel || ledger.model().hasStateFrom(minRevision, ModelVersion.of(all.versions())),
           "the keys are those of no revision from " + minRevision + " on");
     }
     long made = client.run("a value", calls, new HistoryStep.Put(KEY, KEY)).revision();
