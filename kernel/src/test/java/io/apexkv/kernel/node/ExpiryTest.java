@@ -120,7 +120,8 @@ final class ExpiryTest extends OneGroupFixture {
     cluster.connectAll();
     GroupView view = away.kernel.view(1);
     cluster.await(() -> view.commitIndex() == lastIndex(), "it has the ticks");
-    assertTrue(view.appliedIndex() > written && view.appliedIndex() < lastIndex());
+    cluster.await(() -> view.appliedIndex() > written, "it applies the first ones");
+    assertTrue(view.appliedIndex() < lastIndex());
     cluster.assertEqualReplicas(1);
   }
 
