@@ -108,8 +108,7 @@ public final class ForwardLink {
     if (body < 0) {
       return false;
     }
-    Forward.put(outbox.buffer(), body, forward, boots.get(peer));
-    Forward.putStream(outbox.buffer(), body, stream);
+    Forward.put(outbox.buffer(), body, forward, stream, boots.get(peer));
     Bytes.copy(frame, offset, outbox.buffer(), body + Forward.FIXED_BYTES, length);
     outbox.end(bodyBytes);
     return true;

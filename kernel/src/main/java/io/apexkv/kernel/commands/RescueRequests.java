@@ -136,7 +136,7 @@ public final class RescueRequests implements CommandHandler {
         id == ClusterMap.GROUP ? problemOfMapGroup(lost, damaged) : problemOfPartition(id);
     if (refusal == null) {
       beginMapGroup.run();
-      boolean jumps = id != ClusterMap.GROUP && maps.map().level() >= ClusterLevel.TWO;
+      int level = maps.map().level();
       GroupService group = groups.get(id);
       long sure = sureVersion(id, group);
       refusal =
@@ -145,7 +145,7 @@ public final class RescueRequests implements CommandHandler {
               : group
                   .raft()
                   .rescue()
-                  .refound(clock.nowNanos(), clock.wallMillis(), term, jumps, sure, List.of());
+                  .refound(clock.nowNanos(), clock.wallMillis(), term, level, sure, List.of());
     }
     if (refusal == null) {
       traces.add(Trace.REFOUNDED, id, term, groups.get(id).raft().view().lastIndex());

@@ -1,6 +1,8 @@
 package io.apexkv.kernel.raft;
 
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.Configuration.Row;
 import io.apexkv.kernel.wire.EntryCodec;
 import io.apexkv.kernel.wire.GroupReport;
@@ -54,7 +56,8 @@ public final class GroupRescue {
    * log with {@link RaftLogHoles} ends before the first one, also in the {@link #report}.
    *
    * @param term above that of every survivor, so that none has another entry of it
-   * @param jumps whether versions shall first skip all that the lost entries may have given
+   * @param level of the cluster. From level 2 on, the versions of a partition first skip all that
+   *     the lost entries may have given.
    * @param sureVersion up to which this log is known to be committed
    * @param salvage the entries that must come first if the state is lost; else empty
    * @return null, or why it is refused
@@ -63,7 +66,7 @@ public final class GroupRescue {
       long nowNanos,
       long wallMillis,
       long term,
-      boolean jumps,
+      int level,
       long sureVersion,
       List<Proposal> salvage) {
     GroupView view = group.view();
@@ -88,8 +91,8 @@ public final class GroupRescue {
       log.truncateFrom(view.firstHole());
     }
     Proposal jump = Proposal.jump(wallMillis, log.owesJump() ? Long.MAX_VALUE : sureVersion);
-    boolean isAtLevel3 = group.time().hasTickHorizons();
-    int flags = isAtLevel3 ? EntryCodec.DROPS_IMPORTS : 0;
+    boolean jumps = view.group() != ClusterMap.GROUP && level >= ClusterLevel.TWO;
+    int flags = jumps && level >= ClusterLevel.THREE ? EntryCodec.DROPS_IMPORTS : 0;
     boolean fits = true;
     for (Proposal each : salvage) {
       fits = fits && log.append(term, log.lastLogTimeMillis(), each);

@@ -23,6 +23,7 @@ import io.apexkv.kernel.store.lsm.LsmStore;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.snapshot.Snapshots;
 import io.apexkv.kernel.transfer.Transfers;
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.EntryCodec;
 import io.apexkv.kernel.wire.GroupReport;
@@ -200,7 +201,7 @@ public final class Salvages implements Salvage.Arbiter, LostStateRecovery.Observ
                 clock.nowNanos(),
                 clock.wallMillis(),
                 term,
-                /* jumps= */ true,
+                ClusterLevel.THREE, // no lower level salvages
                 header.index() + header.versionOffset(),
                 List.of(proposal(all), proposal(all.barrier())));
     if (refusal == null) {

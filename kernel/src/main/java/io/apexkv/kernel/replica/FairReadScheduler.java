@@ -14,6 +14,7 @@ import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.wire.ClientCommand;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 
@@ -38,6 +39,7 @@ final class FairReadScheduler {
   private final Admission admission;
   private final PendingWrites writes;
   private final ReadExecutor answers;
+  private final KeyLocks locks;
 
   /** By connection: the slots of its deferred reads. An empty queue stays until its next turn. */
   private final LongMap<LongQueue> queues = new LongMap<>();
@@ -64,7 +66,9 @@ final class FairReadScheduler {
       PendingWrites writes,
       PendingReads reads,
       ReadExecutor answers,
-      Admission admission) {
+      Admission admission,
+      KeyLocks locks) {
+    this.locks = locks;
     knobs = answers.knobs;
     this.applier = applier;
     this.writes = writes;
@@ -133,28 +137,38 @@ final class FairReadScheduler {
     return queue;
   }
 
-  /** Whether an entry is the write of a connection whose earlier reads were deferred. */
+  /**
+   * Whether the next entry must wait for deferred reads: a write for those of its connection, and a
+   * PREPARE for GETs of its keys, which would fail on its intent.
+   */
   boolean holdsUp(long index) {
-    return !isEmpty() && writes.firstIndex() == index && hasReads(writes.firstOrigin());
+    return !isEmpty() && (followsOwnReads(index) || hasGetOf(locks.keysOfNextEntry()));
+  }
+
+  private boolean followsOwnReads(long index) {
+    return writes.firstIndex() == index && hasReads(writes.firstOrigin());
   }
 
   /** Whether a deferred linearizable GET has the hash of one of these keys. */
-  boolean hasGetOf(List<ByteBuffer> keys) {
-    for (ByteBuffer key : keys) {
-      long hash = applier.machine().engine().hash(key, 0, key.capacity());
-      for (int i = queues.first(); i >= 0; i = queues.next(i)) {
-        if (hasGet(queues.valueAt(i), hash)) {
-          return true;
-        }
+  private boolean hasGetOf(List<ByteBuffer> keys) {
+    if (keys.isEmpty()) {
+      return false;
+    }
+    Engine engine = applier.machine().engine();
+    long[] hashes =
+        keys.stream().mapToLong(key -> engine.hash(key, 0, key.capacity())).sorted().toArray();
+    for (int i = queues.first(); i >= 0; i = queues.next(i)) {
+      if (hasGet(queues.valueAt(i), hashes)) {
+        return true;
       }
     }
     return false;
   }
 
-  private boolean hasGet(LongQueue queue, long hash) {
+  private boolean hasGet(LongQueue queue, long[] sortedHashes) {
     for (int i = 0; i < queue.size(); i++) {
       int slot = (int) queue.get(i);
-      if (reads.hash(slot) == hash
+      if (Arrays.binarySearch(sortedHashes, reads.hash(slot)) >= 0
           && reads.request(slot).isGet()
           && !reads.request(slot).allowsStale) {
         return true;
@@ -175,7 +189,9 @@ final class FairReadScheduler {
       return usedBytes;
     }
     int leftBytes = Math.max(budgetBytes - usedBytes, budgetBytes / MIN_BUDGET_DIVISOR);
-    if (holdsUp(raft.view().appliedIndex() + 1)) {
+    long nextIndex = applier.applied() + 1;
+    boolean heldUp = holdsUp(nextIndex);
+    if (followsOwnReads(nextIndex)) {
       long origin = writes.firstOrigin();
       usedBytes += answer(origin, leftBytes);
       if (!isBlocked(origin)) {
@@ -196,7 +212,9 @@ final class FairReadScheduler {
         order.addLast(origin);
       }
     }
-    return hasWork() ? Math.max(budgetBytes, usedBytes) : usedBytes;
+    return hasWork() || (heldUp && !holdsUp(nextIndex))
+        ? Math.max(budgetBytes, usedBytes)
+        : usedBytes;
   }
 
   /** Whether any connection can take a turn now. */

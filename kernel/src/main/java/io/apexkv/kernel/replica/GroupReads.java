@@ -57,7 +57,7 @@ public final class GroupReads implements Applier.Reads {
     this.answers = answers;
     raft = applier.raft();
     engine = applier.machine().engine();
-    turns = new FairReadScheduler(applier, writes, reads, readAnswers, admission);
+    turns = new FairReadScheduler(applier, writes, reads, readAnswers, admission, locks);
     ahead = new Ahead(engine);
   }
 
@@ -137,8 +137,7 @@ public final class GroupReads implements Applier.Reads {
 
   @Override
   public boolean holdUp(long index) {
-    // A GET that was admitted before a PREPARE would fail on its intent.
-    return !turns.isEmpty() && (turns.holdsUp(index) || turns.hasGetOf(locks.keysOfNextEntry()));
+    return turns.holdsUp(index);
   }
 
   FairReadScheduler turns() {

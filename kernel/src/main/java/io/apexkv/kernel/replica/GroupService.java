@@ -101,11 +101,7 @@ public final class GroupService implements ApplyScheduler.Hosted {
     reads.takeConfirmed();
     int usedBytes = applier.run(budgetBytes, writes, reads);
     if (!state().isChanging()) {
-      boolean wasHeldUp = reads.holdUp(applier.applied() + 1);
       usedBytes = reads.turns().flush(budgetBytes, usedBytes);
-      if (wasHeldUp && !reads.holdUp(applier.applied() + 1)) {
-        usedBytes = Math.max(usedBytes, budgetBytes); // so that the entry is applied at once
-      }
     }
     ticks.flush(applier.applied());
     if (history.hasWatches() && raft().mayJump()) {

@@ -34,9 +34,6 @@ public final class MemoryEngine implements Engine {
 
   private long size;
 
-  /** The size when {@link #clear} began; 0 unless it is in progress. */
-  private long sizeBeforeClear;
-
   /** The open filters, which record each key that is inserted. */
   final List<ChangeFilter> changeFilters = new ArrayList<>();
 
@@ -361,8 +358,8 @@ public final class MemoryEngine implements Engine {
     sweep.giveUp();
     int page = table.anyPage();
     int slot = 0;
-    sizeBeforeClear = Math.max(sizeBeforeClear, size);
-    long keptKeys = size - clearStepKeys(sizeBeforeClear);
+    // Requests wait for each step. Steps of a large engine are longer, to free its memory soon.
+    long keptKeys = size - Math.max(TablePage.SLOTS / 8, size / 1024);
     while (page >= 0 && slot < TablePage.SLOTS && table.pageCount(page) > 0 && size > keptKeys) {
       long location = HashTable.location(page, slot);
       if (addressAt(location) == Blocks.NONE) {
@@ -376,19 +373,8 @@ public final class MemoryEngine implements Engine {
       table.freeLastPage();
       keyPages.free();
       forgetSlack();
-      sizeBeforeClear = 0;
     }
     return isEmpty;
-  }
-
-  /**
-   * Many whole pages in a row would delay requests, so a step clears an eighth of a page. For a
-   * large engine, steps grow up to a page again, so that its memory is freed soon.
-   */
-  private static long clearStepKeys(long keys) {
-    return keys <= 8 * TablePage.SLOTS
-        ? Long.MAX_VALUE
-        : Math.max(TablePage.SLOTS / 8, keys / 1024);
   }
 
   @Override

@@ -13,9 +13,11 @@ public final class Forward {
 
   private Forward() {}
 
-  public static void put(ByteBuffer buffer, int body, long forward, long receiverBoot) {
+  /** Writes the fixed part. A receiver below level 3 accepts only stream 0. */
+  public static void put(ByteBuffer buffer, int body, long forward, int stream, long receiverBoot) {
     buffer.putLong(body, forward);
-    buffer.putLong(body + 8, receiverBoot);
+    buffer.putInt(body + 8, stream);
+    buffer.putInt(body + 12, (int) receiverBoot);
   }
 
   public static long forward(ByteBuffer buffer, int body) {
@@ -24,11 +26,6 @@ public final class Forward {
 
   public static long receiverBoot(ByteBuffer buffer, int body) {
     return Integer.toUnsignedLong(buffer.getInt(body + 12));
-  }
-
-  /** Sets the stream, after {@link #put}. A receiver below level 3 accepts only 0. */
-  public static void putStream(ByteBuffer buffer, int body, int stream) {
-    buffer.putInt(body + 8, stream);
   }
 
   /** The receiver keeps the order of the requests within a stream. */

@@ -1,5 +1,7 @@
 package io.apexkv.kernel.store.snapshot;
 
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.store.wal.LogGauge;
 import java.util.function.LongSupplier;
 
@@ -20,10 +22,9 @@ public final class Pace {
    */
   private static final long MOST_EARNED_BYTES = 4 << 20;
 
-  /** Up to this size, a snapshot is saved or loaded in so few steps that they need no limit. */
-  private static final long SMALL_SNAPSHOT_BYTES = 2 << 20;
+  /** The shortest paced step is {@link Knob#SNAPSHOT_SAVE_BYTES} divided by this. */
+  private static final int MIN_STEP_DIVISOR = 4;
 
-  private static final int MIN_STEP_BYTES = 32 << 10;
   private static final int STEP_BYTES_PER_LOG_BYTE = 4;
 
   private final LogGauge log;
@@ -68,12 +69,11 @@ public final class Pace {
    * Limits what this flush saves or loads of a snapshot, because requests wait for the flush. The
    * limit grows with the write rate, so that a replica also catches up under full load.
    */
-  int nextStepBytes(long snapshotBytes) {
+  int nextStepBytes(Knobs knobs) {
     long bytes = log.writtenBytes() - loggedAtStepBytes;
     loggedAtStepBytes = log.writtenBytes();
-    return snapshotBytes <= SMALL_SNAPSHOT_BYTES
-        ? Integer.MAX_VALUE
-        : Math.clamp(STEP_BYTES_PER_LOG_BYTE * bytes, MIN_STEP_BYTES, Integer.MAX_VALUE);
+    int minBytes = Math.ceilDiv(knobs.get(Knob.SNAPSHOT_SAVE_BYTES), MIN_STEP_DIVISOR);
+    return Math.clamp(STEP_BYTES_PER_LOG_BYTE * bytes, minBytes, Integer.MAX_VALUE);
   }
 
   /** Starts counting for {@link #nextStepBytes}. */

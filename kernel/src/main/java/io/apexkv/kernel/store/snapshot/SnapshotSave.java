@@ -87,10 +87,6 @@ final class SnapshotSave implements ItemSink, SessionSweep.Output {
         : state.engine().bytes() + state.engine().size() * Items.HEADER_BYTES;
   }
 
-  long totalItemBytes() {
-    return begun.itemBytes();
-  }
-
   long group() {
     return begun.group();
   }

@@ -550,7 +550,7 @@ public final class Snapshots implements SnapshotScheduler {
       hasMore = true;
       return;
     }
-    int maxBytes = header.isFetched() ? pace.nextStepBytes(header.itemBytes()) : Integer.MAX_VALUE;
+    int maxBytes = header.isFetched() ? pace.nextStepBytes(knobs) : Integer.MAX_VALUE;
     switch (job.load(maxBytes)) {
       case LOADING -> hasMore = job.hasMore();
       case LOADED -> {
@@ -689,7 +689,7 @@ public final class Snapshots implements SnapshotScheduler {
 
   private void goOnSaving(SnapshotSave job, long nowNanos) {
     boolean isPaced = savedOnRequest != NONE && !wal.isFull();
-    int maxBytes = isPaced ? pace.nextStepBytes(job.totalItemBytes()) : Integer.MAX_VALUE;
+    int maxBytes = isPaced ? pace.nextStepBytes(knobs) : Integer.MAX_VALUE;
     job.walk(wal.isFull() && !wal.isWriting(), maxBytes);
     boolean mayWrite = pace.allows(job.leftBytes()) || !job.mayChange();
     if (writer.canWrite() && mayWrite) {

@@ -3,6 +3,8 @@ package io.apexkv.kernel.store.snapshot;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.store.wal.LogGauge;
 import org.junit.jupiter.api.Test;
 
@@ -40,14 +42,14 @@ final class PaceTest implements LogGauge {
   }
 
   @Test
-  void stepsOfALargeSnapshotGrowWithTheWriteRate() {
+  void stepsGrowWithTheWriteRate() {
     logBytes = GIB;
     pace.beginSteps();
-    assertEquals(32 << 10, pace.nextStepBytes(GIB));
+    assertEquals(32 << 10, pace.nextStepBytes(Knobs.DEFAULT));
     logBytes += 64 << 10;
-    assertEquals(256 << 10, pace.nextStepBytes(GIB));
-    assertEquals(32 << 10, pace.nextStepBytes(GIB));
-    assertEquals(Integer.MAX_VALUE, pace.nextStepBytes(1 << 20));
+    assertEquals(256 << 10, pace.nextStepBytes(Knobs.DEFAULT));
+    assertEquals(32 << 10, pace.nextStepBytes(Knobs.DEFAULT));
+    assertEquals(1, pace.nextStepBytes(Knobs.DEFAULT.with(Knob.SNAPSHOT_SAVE_BYTES, 1)));
   }
 
   @Test
