@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.apexkv.cli.local.Ports;
 import io.apexkv.cli.log.Logs;
-import io.apexkv.client.ApexClient;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.http.HttpFront;
 import io.apexkv.http.HttpPort;
@@ -26,7 +25,6 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -109,7 +107,6 @@ final class Training {
             .mapToObj(i -> new Member(i + 1, HOST + ":" + ports.get(i)))
             .toList();
     Logs.start("error");
-    List<NodeSettings> started = new ArrayList<>();
     Map<Node, Thread> nodes = new HashMap<>();
     for (int id = 1; id <= NODES; id++) {
       Path data = directory.resolve("node-" + id);
@@ -118,33 +115,16 @@ final class Training {
           NodeSettings.of(id, HOST, ports.get(id - 1), members, data)
               .withKeys(keys)
               .withLimits(Limits.forMemory(MEMORY_BYTES), TIMING, MEMORY_BYTES);
-      started.add(settings);
       Node node = Node.open(settings);
       nodes.put(node, Thread.ofPlatform().name("node").start(node::run));
       serveHttp(new ServedNode(settings, cluster, node.meters(), node.logins(), Logs::recent));
     }
     TrainingLoad.run(members.stream().map(Member::address).toList());
-    stop(nodes);
-    for (NodeSettings settings : started) { // profiles WAL recovery and replay
-      Node node = Node.open(settings);
-      nodes.put(node, Thread.ofPlatform().name("node").start(node::run));
-    }
-    try (ApexClient client =
-        ApexClient.builder(members.getFirst().address())
-            .timeout(Duration.ofMillis(LIMIT_MILLIS))
-            .build()) {
-      client.put("restarted", "");
-    }
-    stop(nodes);
-    Logs.end();
-  }
-
-  private static void stop(Map<Node, Thread> nodes) throws InterruptedException {
     nodes.keySet().forEach(Node::stop);
     for (Thread thread : nodes.values()) {
       thread.join();
     }
-    nodes.clear();
+    Logs.end();
   }
 
   /** Answers the one request that {@code up} sends. */
