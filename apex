@@ -63,6 +63,13 @@ node_options='-Xms256m -Xmx256m -XX:MaxDirectMemorySize=1t -XX:+ExitOnOutOfMemor
   -XX:Tier4BackEdgeThreshold=2000000 -XX:CompileCommand=quiet
   -XX:CompileCommand=dontinline,java.nio.ByteBuffer::putBuffer
   -XX:CompileCommand=dontinline,io.apexkv.kernel.base.Crc::add'
+# Huge pages for the heap and the compiled code. Only where the system gives them on request: elsewhere Java refuses
+# the option, or warns.
+huge_pages=
+if command -p grep -qsF '[madvise]' /sys/kernel/mm/transparent_hugepage/enabled; then
+  huge_pages=-XX:+UseTransparentHugePages
+fi
+node_options="$huge_pages $node_options"
 # gRPC's libraries use Unsafe, and Java would warn of that.
 grpc_options='--sun-misc-unsafe-memory-access=allow'
 # The etcd endpoint sizes its bounds by its heap, and has nothing to lose in a restart.
@@ -143,7 +150,7 @@ cache=
 case $command in
 node | as-etcd)
   case "$command $* ${APEX_NODE_ETCD_PORT:+--etcd-port}" in
-  as-etcd* | *--etcd-port*) # its endpoint sizes its bounds by the heap
+  as-etcd* | *--etcd-port*) # its endpoint sizes its bounds by the heap, and huge pages would raise its RSS
     node_options="-Xmn64m ${node_options#*-Xmx256m} -Xms256m $grpc_options -Dio.netty.leakDetection.level=disabled
       -XX:InlineSmallCode=1000 -XX:TrimNativeHeapInterval=10000" # the trim returns the compiler's memory
     ;;
@@ -156,11 +163,7 @@ node | as-etcd)
   ;;
 sim | mutants)
   # shellcheck disable=SC2086
-  set -- $sim_options "$@"
-  # Only where the system gives huge pages on request: elsewhere Java refuses the option, or warns.
-  if command -p grep -qsF '[madvise]' /sys/kernel/mm/transparent_hugepage/enabled; then
-    set -- -XX:+UseTransparentHugePages "$@"
-  fi
+  set -- $huge_pages $sim_options "$@"
   if [ "$command" = mutants ]; then set -- -Djdk.attach.allowAttachSelf=true -XX:+EnableDynamicAgentLoading "$@"; fi
   ;;
 etcd)
