@@ -24,7 +24,10 @@ import java.util.function.Predicate;
 /** Waits until a local cluster is as wanted, and shows the progress. */
 final class HealthWait {
 
-  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(60);
+  /** Polls back off to a tenth of the time waited, because they take CPU time from the nodes. */
+  private static final long MIN_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(60);
+
+  private static final long MAX_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
 
   /** How long the others may take once a node has died. */
   private static final Duration AFTER_A_DEATH = Duration.ofSeconds(8);
@@ -62,7 +65,8 @@ final class HealthWait {
    */
   Result await(List<Started> started, Duration limit, Predicate<ClusterView> goal)
       throws IOException {
-    long end = System.nanoTime() + limit.toNanos();
+    long began = System.nanoTime();
+    long end = began + limit.toNanos();
     boolean deathSeen = false;
     boolean served = false;
     try (ProgressLine progress = new ProgressLine(screen)) {
@@ -81,7 +85,8 @@ final class HealthWait {
           return new Result(view, false, served, died);
         }
         progress.show(describe(view, started));
-        LockSupport.parkNanos(POLL_NANOS);
+        LockSupport.parkNanos(
+            Math.clamp((System.nanoTime() - began) / 10, MIN_POLL_NANOS, MAX_POLL_NANOS));
       }
     }
   }
