@@ -58,6 +58,11 @@ final class SnapshotExchange implements TransferOwner {
   }
 
   @Override
+  public long itemBytes(long group) {
+    return snapshots.itemBytes(group);
+  }
+
+  @Override
   public boolean hasBeyond(long group, long index) {
     return snapshots.coversMoreThan(group, index);
   }

@@ -16,6 +16,9 @@ final class Replication {
   /** Election timeouts after which an empty learner gets the log, or an older snapshot. */
   private static final int LEARNER_SNAPSHOT_TIMEOUTS = 32;
 
+  /** The learner waits one more election timeout for each such amount of data. */
+  private static final int SNAPSHOT_BYTES_PER_TIMEOUT = 1 << 20;
+
   private final long group;
   private final Replicas replicas;
   private final RaftLog log;
@@ -23,7 +26,7 @@ final class Replication {
   private final RaftListener listener;
   private final SnapshotTransfer transfer;
   private final int appendBytes;
-  private final long learnerSnapshotNanos;
+  private final long electionTimeoutNanos;
 
   /** A part of what a full disk keeps for deletions. */
   private final int mostLagBytes;
@@ -36,9 +39,7 @@ final class Replication {
     listener = node.listener();
     transfer = node.transfer();
     appendBytes = node.config().limits().appendBytes();
-
-    learnerSnapshotNanos =
-        LEARNER_SNAPSHOT_TIMEOUTS * node.config().timing().electionTimeoutNanos();
+    electionTimeoutNanos = node.config().timing().electionTimeoutNanos();
     mostLagBytes = node.config().limits().walSegmentBytes() / 16;
   }
 
@@ -298,7 +299,9 @@ final class Replication {
     }
     if (follower.snapshotIndex == 0) {
       follower.snapshotIndex = transfer.indexForLearner(group);
-      follower.snapshotUntilNanos = nowNanos + learnerSnapshotNanos;
+      long timeouts =
+          LEARNER_SNAPSHOT_TIMEOUTS + transfer.itemBytes(group) / SNAPSHOT_BYTES_PER_TIMEOUT;
+      follower.snapshotUntilNanos = nowNanos + timeouts * electionTimeoutNanos;
     }
     return follower.snapshotIndex > 0 && nowNanos < follower.snapshotUntilNanos;
   }

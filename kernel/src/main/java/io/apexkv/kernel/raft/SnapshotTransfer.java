@@ -18,6 +18,11 @@ public interface SnapshotTransfer {
     return 0;
   }
 
+  /** The bytes of a group's data in memory, which a new snapshot would contain. */
+  default long itemBytes(long group) {
+    return 0;
+  }
+
   /** Bytes that {@link #putOffer} writes, with the commit index. */
   int offerBytes(long group);
 

@@ -63,4 +63,9 @@ public interface TransferOwner {
   default long indexForLearner(long group) {
     return 0;
   }
+
+  /** See {@link io.apexkv.kernel.raft.SnapshotTransfer#itemBytes}. */
+  default long itemBytes(long group) {
+    return 0;
+  }
 }

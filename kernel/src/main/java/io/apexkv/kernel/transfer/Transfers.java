@@ -69,6 +69,11 @@ public final class Transfers implements PeerReceiver, SnapshotTransfer {
   }
 
   @Override
+  public long itemBytes(long group) {
+    return owner.itemBytes(group);
+  }
+
+  @Override
   public boolean hasBeyond(long group, long index) {
     return owner.hasBeyond(group, index);
   }

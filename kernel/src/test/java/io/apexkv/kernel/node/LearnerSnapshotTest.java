@@ -3,6 +3,7 @@ package io.apexkv.kernel.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.kit.Configs;
 import io.apexkv.kernel.wire.PeerFrame;
 import org.junit.jupiter.api.Test;
@@ -51,6 +52,23 @@ final class LearnerSnapshotTest {
     write(LONG_LOG_WRITES);
 
     assertEquals(1, join().traced("SNAPSHOT_LOADED 1"));
+  }
+
+  @Test
+  void aLearnerWaitsLongerForMoreData() {
+    for (int key = 0; key < 2_000; key++) {
+      client.write("large" + key, VALUE); // 15 MiB
+    }
+    write(LONG_LOG_WRITES);
+    leader.snapshotsHeld = true;
+    MiniServer learner = operator.join(1);
+    cluster.await(
+        () -> leader.kernel.view(1).configuration().rows().size() == 2, "it is a learner");
+    cluster.run((int) (40 * Timing.DEFAULT.electionTimeoutNanos() / 1_000_000));
+    leader.snapshotsHeld = false;
+
+    cluster.await(() -> learner.traced("SNAPSHOT_LOADED 1") == 1, "the snapshot is loaded");
+    assertEquals(0, leader.traced("LOG_READ_BACK 1"));
   }
 
   @Test

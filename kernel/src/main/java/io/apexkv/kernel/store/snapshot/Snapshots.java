@@ -638,6 +638,14 @@ public final class Snapshots implements SnapshotScheduler {
     return newestIndex > peerIndex && !files.isDamaged(group);
   }
 
+  /** The bytes of the items that a new snapshot of a group would contain. */
+  public long itemBytes(long group) {
+    return groups.stream()
+        .filter(state -> state.group() == group)
+        .mapToLong(SnapshotSave::itemBytes)
+        .sum();
+  }
+
   /**
    * The index that a snapshot should cover to spare a new replica a long log; 0 if the log is
    * short. All groups share the WAL, so reading one group's entries means reading those of all
