@@ -24,6 +24,7 @@
  *   users                        who may do what
  *   store, session, watch        keys, the log, snapshots, sessions, histories of changes
  *   raft, transfer, quorum       consensus, snapshots between servers, quorum keyspaces
+ *   mvcc                         history keyspaces
  *   state                        what an entry does
  *   backup                       change streams and consistent cuts
  *   clients                      connections and answers
@@ -31,6 +32,7 @@
  *   route                        find the leader, or wait for one
  *   txn                          two-phase commit across partitions
  *   commands                     understand requests
+ *   repair, cluster              scrubs and repair from peers; membership and upgrades
  *   node                         joins the parts, and orders a flush
  * </pre>
  *

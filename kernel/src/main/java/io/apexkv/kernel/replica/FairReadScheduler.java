@@ -155,8 +155,11 @@ final class FairReadScheduler {
       return false;
     }
     Engine engine = applier.machine().engine();
-    long[] hashes =
-        keys.stream().mapToLong(key -> engine.hash(key, 0, key.capacity())).sorted().toArray();
+    long[] hashes = new long[keys.size()];
+    for (int i = 0; i < hashes.length; i++) {
+      hashes[i] = engine.hash(keys.get(i), 0, keys.get(i).capacity());
+    }
+    Arrays.sort(hashes);
     for (int i = queues.first(); i >= 0; i = queues.next(i)) {
       if (hasGet(queues.valueAt(i), hashes)) {
         return true;

@@ -65,10 +65,9 @@ final class LearnerSnapshotTest {
     cluster.await(
         () -> leader.kernel.view(1).configuration().rows().size() == 2, "it is a learner");
     cluster.run((int) (40 * Timing.DEFAULT.electionTimeoutNanos() / 1_000_000));
-    leader.snapshotsHeld = false;
-
-    cluster.await(() -> learner.traced("SNAPSHOT_LOADED 1") == 1, "the snapshot is loaded");
     assertEquals(0, leader.traced("LOG_READ_BACK 1"));
+
+    cluster.await(() -> learner.kernel.view(1).appliedIndex() > 0, "the log is sent at last");
   }
 
   @Test

@@ -370,11 +370,10 @@ public final class Snapshots implements SnapshotScheduler {
   }
 
   private void queueLoad(long group) {
-    for (GroupState state : groups) {
-      if (state.group() == group) {
-        unloaded.remove(state); // it may wait for an older one
-        unloaded.add(state);
-      }
+    GroupState state = find(group);
+    if (state != null) {
+      unloaded.remove(state); // it may wait for an older one
+      unloaded.add(state);
     }
     hasMore = true;
   }
@@ -463,12 +462,8 @@ public final class Snapshots implements SnapshotScheduler {
   /** Whether no snapshot of a group can begin, because an entry is applied in part. */
   @Override
   public boolean isChanging(long group) {
-    for (int i = 0; i < groups.size(); i++) {
-      if (groups.get(i).group() == group) {
-        return groups.get(i).isChanging();
-      }
-    }
-    return false;
+    GroupState state = find(group);
+    return state != null && state.isChanging();
   }
 
   private boolean beginDeleting() {
@@ -479,12 +474,8 @@ public final class Snapshots implements SnapshotScheduler {
 
   /** A log that may have lost entries cannot show that a damaged snapshot is needed no more. */
   private boolean keepsFiles(long group) {
-    for (int i = 0; i < groups.size(); i++) {
-      if (groups.get(i).group() == group && groups.get(i).isInDoubt()) {
-        return true;
-      }
-    }
-    return group == reservedGroup;
+    GroupState state = find(group);
+    return (state != null && state.isInDoubt()) || group == reservedGroup;
   }
 
   /** The older snapshot takes the place of a damaged one, or the whole log, or a peer's. */
@@ -607,13 +598,10 @@ public final class Snapshots implements SnapshotScheduler {
         || demand.isKept(nowNanos, requestedGroup)) {
       return null;
     }
-    for (GroupState state : groups) {
-      if (state.group() == requestedGroup) {
-        SnapshotHeader newest = files.newest(requestedGroup); // it may have come since the request
-        return newest == null || newest.index() < state.appliedIndex() ? state : null;
-      }
-    }
-    return null;
+    GroupState state = find(requestedGroup);
+    SnapshotHeader newest = files.newest(requestedGroup); // it may have come since the request
+    boolean isCovered = state != null && newest != null && newest.index() >= state.appliedIndex();
+    return isCovered ? null : state;
   }
 
   private @Nullable GroupState shrunk(long nowNanos) {
@@ -627,12 +615,11 @@ public final class Snapshots implements SnapshotScheduler {
   public boolean coversMoreThan(long group, long peerIndex) {
     SnapshotHeader newest = files.newest(group);
     long newestIndex = newest == null ? 0 : newest.index();
-    for (GroupState state : groups) {
-      if (state.group() == group && state.appliedIndex() > peerIndex) {
-        long shrunkBytes = newest == null ? 0 : newest.itemBytes() - newest.itemBytes() / 8;
-        if (newestIndex <= peerIndex || SnapshotSave.itemBytes(state) < shrunkBytes) {
-          requestedGroup = group;
-        }
+    GroupState state = find(group);
+    if (state != null && state.appliedIndex() > peerIndex) {
+      long shrunkBytes = newest == null ? 0 : newest.itemBytes() - newest.itemBytes() / 8;
+      if (newestIndex <= peerIndex || SnapshotSave.itemBytes(state) < shrunkBytes) {
+        requestedGroup = group;
       }
     }
     return newestIndex > peerIndex && !files.isDamaged(group);
@@ -640,10 +627,8 @@ public final class Snapshots implements SnapshotScheduler {
 
   /** The bytes of the items that a new snapshot of a group would contain. */
   public long itemBytes(long group) {
-    return groups.stream()
-        .filter(state -> state.group() == group)
-        .mapToLong(SnapshotSave::itemBytes)
-        .sum();
+    GroupState state = find(group);
+    return state == null ? 0 : SnapshotSave.itemBytes(state);
   }
 
   /**
@@ -653,12 +638,19 @@ public final class Snapshots implements SnapshotScheduler {
    */
   public long indexForLearner(long group) {
     SnapshotHeader newest = files.newest(group);
-    for (GroupState state : groups) {
-      if (state.group() == group && Config.isPartition(group) && !files.isRoomScarce()) {
-        return demand.indexForLearner(state, newest == null ? 0 : newest.index());
+    GroupState state = find(group);
+    return state != null && Config.isPartition(group) && !files.isRoomScarce()
+        ? demand.indexForLearner(state, newest == null ? 0 : newest.index())
+        : 0;
+  }
+
+  private @Nullable GroupState find(long group) {
+    for (int i = 0; i < groups.size(); i++) {
+      if (groups.get(i).group() == group) {
+        return groups.get(i);
       }
     }
-    return 0;
+    return null;
   }
 
   private void beginSaving(long nowNanos) {
