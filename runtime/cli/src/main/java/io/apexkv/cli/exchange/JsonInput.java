@@ -93,7 +93,7 @@ final class JsonInput {
     if (head.startsWith("\0\0\4\0")) { // the header of bbolt's first meta page, read as UTF-32
       throw new UserMistake(
           name + " is a bbolt database, such as a snapshot of etcd.",
-          "Restore it, and start etcd on it. Then run: ./apex import etcd://127.0.0.1:2379");
+          "Save it as an uncompressed file. Then run: ./apex import FILE --keyspace NAME");
     }
     if (head.matches("(?s)(REDIS\\d{4}|VALKEY\\d{3}|\\*\\d+\r\n\\$).*")) {
       throw new UserMistake(
