@@ -41,6 +41,7 @@ final class GroupsBenchCommand extends FigureCommand {
         figures.add(groups.restart(one, many, 64));
       }
     }
+    figures.add(groups.unreplicatedPuts(64));
     figures.add(groups.idle());
   }
 }

@@ -22,7 +22,11 @@ record MultiRaftBenchmark(Path dataDir, int rounds, Consumer<String> progress) {
 
   /** Starts a cluster, and warms it up with PUTs. */
   BenchmarkCluster warm(int groups) throws IOException {
-    BenchmarkCluster cluster = new BenchmarkCluster(dataDir, NODES, groups, MEMORY_BYTES, progress);
+    return warm(NODES, groups);
+  }
+
+  private BenchmarkCluster warm(int nodes, int groups) throws IOException {
+    BenchmarkCluster cluster = new BenchmarkCluster(dataDir, nodes, groups, MEMORY_BYTES, progress);
     try {
       cluster.measure("warm-up", Preset.PUT_64.during(0, WARM_UP_SECONDS));
       return cluster;
@@ -35,12 +39,26 @@ record MultiRaftBenchmark(Path dataDir, int rounds, Consumer<String> progress) {
   /** Compares the PUT throughput of many groups and of one group. */
   Figure puts(BenchmarkCluster one, BenchmarkCluster many, int groups, double target)
       throws IOException {
+    return putRates(one, many, groups)
+        .atLeast(target, "put-64, " + groups + " groups", "one group", "/s");
+  }
+
+  /** Like {@link #puts} on single nodes, which shows what groups cost without replication. */
+  Figure unreplicatedPuts(int groups) throws IOException {
+    try (BenchmarkCluster one = warm(1, 1);
+        BenchmarkCluster many = warm(1, groups)) {
+      return putRates(one, many, groups)
+          .atLeast(Figure.NO_TARGET, "one node, " + groups + " groups", "one group", "/s");
+    }
+  }
+
+  private Figure.Pair putRates(BenchmarkCluster one, BenchmarkCluster many, int groups)
+      throws IOException {
     Load load = Preset.PUT_64.during(0, 2);
     return Figure.Pair.alternate(
-            rounds,
-            () -> many.measure(groups + " groups", load).perSecond(),
-            () -> one.measure("one group", load).perSecond())
-        .atLeast(target, "put-64, " + groups + " groups", "one group", "/s");
+        rounds,
+        () -> many.measure(groups + " groups", load).perSecond(),
+        () -> one.measure("one group", load).perSecond());
   }
 
   /** Compares restart times, which include replaying the log of the earlier PUTs. */
