@@ -93,7 +93,8 @@ final class JsonInput {
     if (head.startsWith("\0\0\4\0")) { // the header of bbolt's first meta page, read as UTF-32
       throw new UserMistake(
           name + " is a bbolt database, such as a snapshot of etcd.",
-          "Save it as an uncompressed file. Then run: ./apex import FILE --keyspace NAME");
+          "Import a snapshot from an uncompressed file: ./apex import FILE --keyspace NAME."
+              + " Or start etcd on it, and run: ./apex import etcd://127.0.0.1:2379");
     }
     if (head.matches("(?s)(REDIS\\d{4}|VALKEY\\d{3}|\\*\\d+\r\n\\$).*")) {
       throw new UserMistake(
