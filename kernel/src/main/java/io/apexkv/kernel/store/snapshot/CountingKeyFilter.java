@@ -5,6 +5,7 @@ import io.apexkv.kernel.base.Mix;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.wal.Sectors;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 
 /**
  * A counting Bloom filter of a snapshot's keys, stored in the rest of its header block. The
@@ -27,6 +28,10 @@ final class CountingKeyFilter {
 
   private static int counter(long hash, int probe) {
     return (int) (((Mix.mix64(hash + probe) >>> 32) * COUNTERS) >>> 32);
+  }
+
+  void clear() {
+    Arrays.fill(counters, (byte) 0);
   }
 
   /** Adds a key, or removes it with a count of -1. */

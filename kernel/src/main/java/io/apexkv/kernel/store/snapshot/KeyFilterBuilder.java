@@ -19,6 +19,15 @@ final class KeyFilterBuilder {
   private long scannedBytes;
   private boolean hasManifest;
 
+  /** Starts a new snapshot. */
+  void reset() {
+    filter.clear();
+    item.clear();
+    itemOffset = Long.MAX_VALUE;
+    scannedBytes = 0;
+    hasManifest = false;
+  }
+
   /** Must be called before this payload offset is scanned. */
   void setFirstItem(long payloadOffset) {
     itemOffset = payloadOffset;

@@ -24,11 +24,17 @@ final class SnapshotParity {
 
   private long payloadBytes;
   private long emittedBytes;
-  private final long fileBytes;
+  private long fileBytes;
 
-  /** Parity uses only the spare end of a file of this size, which may be short on a full disk. */
-  SnapshotParity(long fileBytes) {
-    this.fileBytes = fileBytes;
+  /**
+   * Starts a new snapshot. Parity uses only the spare end of a file of this size, which may be
+   * short on a full disk.
+   */
+  void reset(long newFileBytes) {
+    fileBytes = newFileBytes;
+    payloadBytes = 0;
+    emittedBytes = 0;
+    Arrays.fill(words, 0);
   }
 
   /** Bytes of parity behind a payload that ends at this file offset. */

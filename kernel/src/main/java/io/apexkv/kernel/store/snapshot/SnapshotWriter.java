@@ -75,13 +75,12 @@ public final class SnapshotWriter {
 
   private boolean lacksRoom;
 
-  /** Null for a table, and below level 3. */
-  private @Nullable SnapshotParity parity;
+  /** Whether the file gets parity and a key filter: only a snapshot does, from level 3 on. */
+  private boolean hasParity;
 
+  private final SnapshotParity parity = new SnapshotParity();
+  private final KeyFilterBuilder keys = new KeyFilterBuilder();
   private ItemBoundaries boundaries = new ItemBoundaries();
-
-  /** Null without parity. */
-  private @Nullable KeyFilterBuilder keys;
 
   /**
    * A writer that is idle.
@@ -120,8 +119,11 @@ public final class SnapshotWriter {
   public void begin(FileId newFile, long newSequence, int level) {
     begin(newFile, newSequence);
     boundaries = new ItemBoundaries();
-    parity = level >= ClusterLevel.THREE ? new SnapshotParity(disk.space().bytes(newFile)) : null;
-    keys = parity == null ? null : new KeyFilterBuilder();
+    hasParity = level >= ClusterLevel.THREE;
+    if (hasParity) {
+      parity.reset(disk.space().bytes(newFile));
+      keys.reset();
+    }
   }
 
   /**
@@ -140,16 +142,13 @@ public final class SnapshotWriter {
     restBytes = 0;
     crc.begin();
     lacksRoom = false;
-    parity = null;
-    keys = null;
+    hasParity = false;
   }
 
   /** Says where a snapshot's items start, before any item is added. */
   public void setSessionBytes(long bytes) {
     boundaries.setFirstItem(bytes);
-    if (keys != null) {
-      keys.setFirstItem(bytes);
-    }
+    keys.setFirstItem(bytes);
   }
 
   /** Bytes that wait for the disk. */
@@ -170,7 +169,7 @@ public final class SnapshotWriter {
   /** Adds payload, for which there is room. */
   public void add(ByteBuffer buffer, int offset, int length) {
     Check.that(length <= roomBytes(), "payload has room", length);
-    if (keys != null) {
+    if (hasParity) {
       keys.scan(buffer, offset, length);
     }
     int done = 0;
@@ -247,7 +246,7 @@ public final class SnapshotWriter {
       boolean isRest = restBytes > 0 && writtenSlices == slice - 1;
       return writeSlice(isRest ? restBytes : slicePayloadBytes);
     }
-    if (parity != null && parity.hasNext()) {
+    if (hasParity && parity.hasNext()) {
       long fileOffset = parity.nextOffset();
       return writeBlocks(fileOffset, chunks[0], 0, parity.emit(chunks[0], sliceBytes));
     }
@@ -260,7 +259,7 @@ public final class SnapshotWriter {
     long fileOffset = PAYLOAD_AT + writtenSlices * sliceBytes;
     ByteBuffer buffer = chunk(writtenSlices);
     int offset = offset(writtenSlices);
-    if (parity != null) {
+    if (hasParity) {
       parity.add(buffer, offset, bytes);
     }
     int sector = offset;
@@ -272,7 +271,7 @@ public final class SnapshotWriter {
   }
 
   private int writeBlocks(long fileOffset, ByteBuffer buffer, int offset, int bytes) {
-    boolean hasBoundaries = parity != null && writtenSlices < slice;
+    boolean hasBoundaries = hasParity && writtenSlices < slice;
     for (int at = 0; at < bytes; at += Sectors.BLOCK_BYTES) {
       int number = (int) ((fileOffset + at) / Sectors.SECTOR_BYTES);
       number += hasBoundaries ? boundaries.scan(buffer, offset + at) : 0;
@@ -317,8 +316,8 @@ public final class SnapshotWriter {
       Sectors.pad(block, 0, Sectors.BLOCK_BYTES, 0);
       header = header.withCrc(crc.value());
       header.encodeSector(block, 0);
-      block.put(ItemBoundaries.FLAG_AT, (byte) (parity == null ? 0 : 1));
-      if (keys != null) {
+      block.put(ItemBoundaries.FLAG_AT, (byte) (hasParity ? 1 : 0));
+      if (hasParity) {
         keys.filter.encode(block);
       }
       sectors.stamp(file, 0, block, 0, Sectors.BLOCK_BYTES, sequence, 0);
