@@ -57,7 +57,7 @@ fi
 # compile the way of a request again for each caller, with each copy and checksum inlined, and each loop once more.
 # A method that was only warm in training stays in C1 for 250 times as many calls as usual. The Tier2Invoke and Tier3
 # options shorten that for loops over a batch, which are rarely called but do much work.
-node_options='-Xms256m -Xmx256m -XX:MaxDirectMemorySize=1t -XX:+ExitOnOutOfMemoryError
+server_options='-Xms256m -XX:MaxDirectMemorySize=1t -XX:+ExitOnOutOfMemoryError
   -XX:FreqInlineSize=100 -XX:-UseProfiledLoopPredicate -XX:Tier2BackedgeNotifyFreqLog=22
   -XX:Tier2InvokeNotifyFreqLog=10 -XX:Tier3MinInvocationThreshold=4
   -XX:Tier4BackEdgeThreshold=2000000 -XX:CompileCommand=quiet
@@ -66,10 +66,10 @@ node_options='-Xms256m -Xmx256m -XX:MaxDirectMemorySize=1t -XX:+ExitOnOutOfMemor
 # Huge pages for the heap and the compiled code. Only where the system gives them on request: elsewhere Java refuses
 # the option, or warns.
 huge_pages=
-if command -p grep -qsF '[madvise]' /sys/kernel/mm/transparent_hugepage/enabled; then
-  huge_pages=-XX:+UseTransparentHugePages
+if { read -r modes </sys/kernel/mm/transparent_hugepage/enabled; } 2>/dev/null; then
+  case $modes in *'[madvise]'*) huge_pages=-XX:+UseTransparentHugePages ;; esac
 fi
-node_options="$huge_pages $node_options"
+node_options="$huge_pages -Xmx256m $server_options"
 # gRPC's libraries use Unsafe, and Java would warn of that.
 grpc_options='--sun-misc-unsafe-memory-access=allow'
 # The etcd endpoint sizes its bounds by its heap, and has nothing to lose in a restart.
@@ -151,7 +151,7 @@ case $command in
 node | as-etcd)
   case "$command $* ${APEX_NODE_ETCD_PORT:+--etcd-port}" in
   as-etcd* | *--etcd-port*) # its endpoint sizes its bounds by the heap, and huge pages would raise its RSS
-    node_options="-Xmn64m ${node_options#*-Xmx256m} -Xms256m $grpc_options -Dio.netty.leakDetection.level=disabled
+    node_options="-Xmn64m $server_options $grpc_options -Dio.netty.leakDetection.level=disabled
       -XX:InlineSmallCode=1000 -XX:TrimNativeHeapInterval=10000" # the trim returns the compiler's memory
     ;;
   esac
