@@ -299,9 +299,11 @@ final class Replication {
     }
     if (follower.snapshotIndex == 0) {
       follower.snapshotIndex = transfer.indexForLearner(group);
-      long timeouts =
-          LEARNER_SNAPSHOT_TIMEOUTS + transfer.itemBytes(group) / SNAPSHOT_BYTES_PER_TIMEOUT;
-      follower.snapshotUntilNanos = nowNanos + timeouts * electionTimeoutNanos;
+      if (follower.snapshotIndex > 0) {
+        long timeouts =
+            LEARNER_SNAPSHOT_TIMEOUTS + transfer.itemBytes(group) / SNAPSHOT_BYTES_PER_TIMEOUT;
+        follower.snapshotUntilNanos = nowNanos + timeouts * electionTimeoutNanos;
+      }
     }
     return follower.snapshotIndex > 0 && nowNanos < follower.snapshotUntilNanos;
   }
