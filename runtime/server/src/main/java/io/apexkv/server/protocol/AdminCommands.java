@@ -28,7 +28,8 @@ final class AdminCommands {
     return words.is(1, "ENDPOINT") ? Permission.BACKUP : Permission.MONITOR;
   }
 
-  static void run(RedisWords words, RedisPort port) {
+  static void run(RedisWords words, Conversation talk) {
+    RedisPort port = talk.port;
     NodeAdmin admin = port.admin;
     if (admin == null) {
       throw RedisError.failed("this port belongs to no node");
@@ -43,9 +44,11 @@ final class AdminCommands {
     } else if (LocalCommands.isSubcommand(words, "MEMBER", 5)) {
       port.out.bulk(updateMember(words, admin));
     } else if (LocalCommands.isSubcommand(words, "CHECKPOINT", 3)) {
+      talk.sink().administers("APEXKV CHECKPOINT");
       byte[] path = checkpoint(words.number(2), admin).getBytes(UTF_8);
       port.out.bulk(ByteBuffer.wrap(path), 0, path.length);
     } else if (LocalCommands.isSubcommand(words, "ALLOW-REFOUND", 2)) {
+      talk.sink().administers("APEXKV ALLOW-REFOUND");
       admin.allowRefound();
       port.out.ok();
     } else {

@@ -30,7 +30,7 @@ final class LocalCommands {
         talk.multi.discard();
         out.ok();
       }
-      case APEXKV -> AdminCommands.run(words, talk.port);
+      case APEXKV -> AdminCommands.run(words, talk);
       case INFO -> ServerFacts.info(words, talk.port);
       case COMMAND -> ServerFacts.command(words, out);
       case CONFIG -> ServerFacts.config(words, talk.port);
