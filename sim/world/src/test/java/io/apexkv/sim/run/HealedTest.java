@@ -121,15 +121,24 @@ class HealedTest {
   @Test
   void aNodeFindsDamageThatNobodyMade() {
     Run run = run(2, ONE, KernelSubject.FACTORY);
-    run.world()
-        .after(SAFETY_NANOS / 2, () -> run.world().node(2).disk().flipBit(Superblock.FILE, 0));
-    run.world().after(SAFETY_NANOS / 2 + 1, () -> restart(run.world(), 2));
+    World world = run.world();
+    world.after(
+        SAFETY_NANOS / 2,
+        () -> {
+          world.operator().kill(2);
+          world.node(2).disk().flipBit(Superblock.FILE, 0);
+          world.operator().start(2);
+        });
     assertFails(run, "that nobody made");
   }
 
-  private static void restart(World world, int node) {
-    world.operator().kill(node);
-    world.operator().start(node);
+  @Test
+  void offlineVerificationFindsDamageThatNobodyMade() {
+    Run run = run(2, ONE, KernelSubject.FACTORY);
+    World world = run.world();
+    world.after(SAFETY_NANOS / 2, () -> world.node(2).disk().flipBit(Superblock.FILE, 0));
+    world.after(SAFETY_NANOS / 2 + 1, () -> world.operator().kill(2));
+    assertFails(run, "after a mere crash");
   }
 
   @Test
