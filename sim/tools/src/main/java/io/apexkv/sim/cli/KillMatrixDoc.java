@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +31,11 @@ final class KillMatrixDoc {
   static final String UNPROVEN = "?";
 
   private static final Pattern ENTRY = Pattern.compile("(\\d+ [a-z0-9-]+) \\(([^)]+)\\)");
+
+  private static final Pattern SEED = Pattern.compile("seed (\\d{1,18})");
+
+  /** How many seeds are worth trying before the whole range. */
+  private static final int MAX_LIKELY_SEEDS = 6;
 
   private KillMatrixDoc() {}
 
@@ -60,12 +66,34 @@ final class KillMatrixDoc {
   static String updated(String page, List<HuntResult> verdicts) {
     int from = page.indexOf(BEGIN) + BEGIN.length();
     int to = page.indexOf(END);
-    Map<String, String> results = new HashMap<>();
-    for (Matcher entry = ENTRY.matcher(page).region(from, to); entry.find(); ) {
-      results.put(entry.group(1), entry.group(2));
-    }
+    Map<String, String> results = results(page);
     verdicts.forEach(verdict -> results.put(label(verdict.mutant()), result(verdict)));
     return page.substring(0, from) + "\n\n" + table(results) + "\n" + page.substring(to);
+  }
+
+  /**
+   * The seeds that probably kill a mutant: its own in the table, then those of the mutants with the
+   * nearest numbers, which mostly need the same features.
+   */
+  static List<Long> likelySeeds(String page, Mutant mutant) {
+    Map<String, String> results = results(page);
+    return Mutants.ALL.stream()
+        .sorted(Comparator.comparingInt(other -> Math.abs(other.number() - mutant.number())))
+        .map(other -> SEED.matcher(results.getOrDefault(label(other), UNPROVEN)))
+        .filter(Matcher::matches)
+        .map(seed -> Long.valueOf(seed.group(1)))
+        .distinct()
+        .limit(MAX_LIKELY_SEEDS)
+        .toList();
+  }
+
+  private static Map<String, String> results(String page) {
+    Map<String, String> results = new HashMap<>();
+    Matcher entry = ENTRY.matcher(page).region(page.indexOf(BEGIN), page.indexOf(END));
+    while (entry.find()) {
+      results.put(entry.group(1), entry.group(2));
+    }
+    return results;
   }
 
   private static String table(Map<String, String> results) {
@@ -93,6 +121,6 @@ final class KillMatrixDoc {
     if (!verdict.isAsExpected()) {
       return UNPROVEN;
     }
-    return verdict.isKilledBySeeds() ? "seeds" : "scenario";
+    return verdict.median().killer().map(killer -> "seed " + killer.seed()).orElse("scenario");
   }
 }

@@ -11,6 +11,7 @@ import io.apexkv.sim.mutants.Ranges;
 import io.apexkv.sim.mutants.Sources;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,6 +83,7 @@ public final class MutantsCommand implements Callable<Integer> {
   }
 
   private final Hunter hunter;
+  private boolean saveFailed;
 
   @Spec private CommandSpec spec;
 
@@ -136,7 +138,9 @@ public final class MutantsCommand implements Callable<Integer> {
   @Option(
       names = "--manual",
       paramLabel = "FILE",
-      description = "Writes the results into the table of this page: docs/reference/mutants.md.")
+      description =
+          "Writes each result into the table of this page: docs/reference/mutants.md. With one"
+              + " range, the table's seeds run first, so SEEDS is an upper bound.")
   private Optional<Path> manual = Optional.empty();
 
   @Mixin private SearchComparison comparison = new SearchComparison();
@@ -207,15 +211,12 @@ public final class MutantsCommand implements Callable<Integer> {
     Ranges all = new Ranges(count, seeds);
     List<HuntResult> verdicts = hunt(mutants, all);
     MutationRunInfo run = MutationRunInfo.now(spec.root().version(), jobs, all);
-    boolean saved = save(json.filter(file -> !printsJson()), KillJson.write(run, verdicts) + "\n");
-    saved &= save(html, KillPage.write(run, verdicts));
-    if (manual.isPresent()) {
-      saved &= save(manual, KillMatrixDoc.updated(manual.get(), verdicts));
-    }
+    save(json.filter(file -> !printsJson()), KillJson.write(run, verdicts) + "\n");
+    save(html, KillPage.write(run, verdicts));
     if (printsJson()) {
       spec.commandLine().getOut().println(KillJson.write(run, verdicts));
     }
-    boolean good = saved && verdicts.stream().allMatch(HuntResult::isAsExpected);
+    boolean good = !saveFailed && verdicts.stream().allMatch(HuntResult::isAsExpected);
     return good ? ALL_KILLED : SOME_NOT;
   }
 
@@ -227,20 +228,27 @@ public final class MutantsCommand implements Callable<Integer> {
     if (printsJson()) {
       out.println(document);
     }
-    return save(file, document + "\n") ? ALL_KILLED : SOME_NOT;
+    save(file, document + "\n");
+    return saveFailed ? SOME_NOT : ALL_KILLED;
   }
 
   /** Seeds would hardly find a rare mutant, so a quick look leaves it to its scenario soon. */
-  private Ranges rangesOf(Mutant mutant, Ranges all) {
-    boolean isQuick = givenSeeds.isEmpty() && all.count() == 1;
-    return isQuick && mutant.rare().isPresent() ? new Ranges(1, RARE_SEEDS) : all;
+  private Ranges rangesOf(Mutant mutant, Ranges all) throws IOException {
+    if (all.count() > 1) {
+      return all;
+    }
+    int seeds = givenSeeds.isEmpty() && mutant.rare().isPresent() ? RARE_SEEDS : all.seeds();
+    return manual.isPresent()
+        ? new Ranges(1, seeds, KillMatrixDoc.likelySeeds(Files.readString(manual.get()), mutant))
+        : new Ranges(1, seeds);
   }
 
-  private boolean save(Optional<Path> file, String text) {
-    return file.isEmpty() || OutputFile.write(spec.commandLine(), file.get(), text);
+  private void save(Optional<Path> file, String text) {
+    saveFailed |= file.isPresent() && !OutputFile.write(spec.commandLine(), file.get(), text);
   }
 
-  private List<HuntResult> hunt(List<Mutant> mutants, Ranges all) throws InterruptedException {
+  private List<HuntResult> hunt(List<Mutant> mutants, Ranges all)
+      throws InterruptedException, IOException {
     PrintWriter out = spec.commandLine().getOut();
     KillTable table = new KillTable(mutants);
     List<HuntResult> verdicts = new ArrayList<>();
@@ -252,6 +260,9 @@ public final class MutantsCommand implements Callable<Integer> {
         progress.clear();
         verdicts.add(verdict);
         print(out, table.rows(verdict));
+        if (manual.isPresent()) {
+          save(manual, KillMatrixDoc.updated(manual.get(), List.of(verdict)));
+        }
       }
     }
     print(out, List.of(KillTable.sum(verdicts)));

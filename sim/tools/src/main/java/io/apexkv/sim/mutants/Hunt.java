@@ -70,8 +70,7 @@ public final class Hunt {
   public HuntResult hunt(Ranges ranges, int harmlessSeeds) throws InterruptedException {
     List<Kill> kills = new ArrayList<>();
     for (int range = 0; range < ranges.count(); range++) {
-      String phase = "range " + (range + 1) + " of " + ranges.count();
-      kills.add(hunt(ranges.first(range), ranges.last(range), phase));
+      kills.add(huntRange(ranges, range));
     }
     int seedsWithoutFaults = mutant.families().isEmpty() ? 0 : harmlessSeeds;
     return new HuntResult(mutant, kills, seedsWithoutFaults, harm(seedsWithoutFaults), scenario());
@@ -101,33 +100,36 @@ public final class Hunt {
   }
 
   /**
-   * Searches for the first seed that the checker ends with the bug, and not without it. One that
-   * fails without the bug too is written down, and is no kill.
+   * Searches for a seed that fails the checker with the bug, and passes without it. A seed that
+   * fails without the bug too is recorded, and is no kill.
    */
-  private Kill hunt(long firstSeed, long lastSeed, String phase) throws InterruptedException {
+  private Kill huntRange(Ranges ranges, int range) throws InterruptedException {
     long begunNanos = System.nanoTime();
-    SeedSearch.Listener listener = counting(phase, lastSeed - firstSeed + 1);
+    SeedSearch.Listener listener =
+        counting("range " + (range + 1) + " of " + ranges.count(), ranges.seeds());
     List<SeedResult> sick = new ArrayList<>();
     long otherFailures = 0;
     Optional<SeedResult> killer = Optional.empty();
-    for (long from = firstSeed; from <= lastSeed && killer.isEmpty(); ) {
-      SeedSearch.Found found = firstEndedByTheChecker(from, lastSeed, listener);
-      otherFailures += found.before().stream().filter(result -> !result.passed()).count();
-      if (found.first().isEmpty()) {
-        break;
+    for (Ranges.Span span : ranges.spans(range)) {
+      for (long from = span.first(); from <= span.last() && killer.isEmpty(); ) {
+        SeedSearch.Found found = firstEndedByTheChecker(from, span.last(), listener);
+        otherFailures += found.before().stream().filter(result -> !result.passed()).count();
+        if (found.first().isEmpty()) {
+          break;
+        }
+        long seed = found.first().get().seed();
+        SeedResult without = runner(healthy).run(seed, Set.of(), checksOff);
+        if (without.passed()) {
+          killer = found.first();
+        } else {
+          sick.add(without);
+        }
+        from = seed + 1;
       }
-      long seed = found.first().get().seed();
-      SeedResult without = runner(healthy).run(seed, Set.of(), checksOff);
-      if (without.passed()) {
-        killer = found.first();
-      } else {
-        sick.add(without);
-      }
-      from = seed + 1;
     }
     return new Kill(
-        firstSeed,
-        lastSeed,
+        ranges.first(range),
+        ranges.last(range),
         killer,
         otherFailures + sick.size(),
         sick.stream().findFirst(),

@@ -300,7 +300,7 @@ class MutantsCommandTest {
     String text = Files.readString(page);
     assertTrue(text.startsWith("Before\n") && text.endsWith("\nAfter\n"), text);
     assertTrue(text.contains("`one-leader-a-term` | 1 vote-before-durable (15), "), text);
-    assertTrue(text.contains("10 ack-before-sync (seeds), 11 leader-counts-unsynced (?)"), text);
+    assertTrue(text.contains("10 ack-before-sync (seed 7), 11 leader-counts-unsynced (?)"), text);
 
     Files.writeString(page, "Another page\n");
     assertEquals(64, run(NOBODY, "--manual", page.toString()));
@@ -309,6 +309,22 @@ class MutantsCommandTest {
     Files.writeString(page, text, StandardCharsets.UTF_16);
     assertEquals(64, run(NOBODY, "--manual", page.toString()));
     assertTrue(err.toString().contains("expected a page in UTF-8"), err.toString());
+  }
+
+  @Test
+  void aSingleRangePrefersTheManualsSeeds(@TempDir Path directory) throws IOException {
+    Path page = directory.resolve("page.md");
+    String table = "1 vote-before-durable (seed 15), 11 leader-counts-unsynced (seed 3)";
+    Files.writeString(page, KillMatrixDoc.BEGIN + table + KillMatrixDoc.END);
+    List<List<Long>> preferred = new ArrayList<>();
+    MutantsCommand.Hunter hunter =
+        (mutant, ranges, jobs, progress) -> {
+          preferred.add(ranges.preferred());
+          return verdict(mutant, ranges);
+        };
+    assertEquals(0, run(hunter, "10", "11", "--manual", page.toString()));
+    assertEquals(0, run(hunter, "10", "--ranges=2", "--manual", page.toString()));
+    assertEquals(List.of(List.of(3L, 15L), List.of(3L, 7L, 15L), List.of()), preferred);
   }
 
   @Test

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class HuntResultTest {
@@ -36,6 +37,16 @@ class HuntResultTest {
 
   private static SeedResult failed(long seed, String check) {
     return new SeedResult(seed, check, "planted", 0);
+  }
+
+  @Test
+  void preferredSeedsRunFirstAndEverySeedOfTheRangeRunsOnce() {
+    List<Long> order =
+        new Ranges(1, 6, List.of(4L, 99L, 1L, 4L, 3L))
+            .spans(0).stream()
+                .flatMap(span -> LongStream.rangeClosed(span.first(), span.last()).boxed())
+                .toList();
+    assertEquals(List.of(4L, 1L, 3L, 2L, 5L, 6L), order);
   }
 
   @Test
