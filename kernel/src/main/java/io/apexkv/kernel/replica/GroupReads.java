@@ -32,6 +32,7 @@ public final class GroupReads implements Applier.Reads {
   private final Group raft;
   private final Engine engine;
   private final FairReadScheduler turns;
+  private final ReadDependencies dependencies;
   private final Ahead ahead;
   private final WaitingReads waiting = new WaitingReads();
   private final ReadSlot confirmed = new ReadSlot();
@@ -58,6 +59,7 @@ public final class GroupReads implements Applier.Reads {
     raft = applier.raft();
     engine = applier.machine().engine();
     turns = new FairReadScheduler(applier, writes, reads, readAnswers, admission, locks);
+    dependencies = new ReadDependencies(raft, writes, reads, readAnswers.scans);
     ahead = new Ahead(engine);
   }
 
@@ -73,7 +75,7 @@ public final class GroupReads implements Applier.Reads {
       return;
     }
     int slot = keep(request, buffer, keyOffset, keyLength);
-    raft.registerRead(clock.nowNanos(), Math.max(tick, writes.lastIndexOf(request.origin)), slot);
+    raft.registerRead(clock.nowNanos(), Math.max(tick, dependencies.indexFor(slot)), slot);
   }
 
   /** Admits a read; returns its slot among the {@link PendingReads}. */

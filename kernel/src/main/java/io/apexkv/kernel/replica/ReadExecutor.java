@@ -34,6 +34,7 @@ final class ReadExecutor {
   final TransactionReads transactionReads;
   final DamagedReads damaged;
   final Knobs knobs;
+  final Scans scans;
   private final Request answering = new Request();
   private final ValueRef value = new ValueRef();
 
@@ -52,7 +53,7 @@ final class ReadExecutor {
     this.histories = histories;
     damaged = new DamagedReads(config.timing(), clock, reads, admission, answers);
     transactionReads = new TransactionReads(config, clock, reads, admission, answers, damaged);
-    Scans scans = new Scans(answers, reads, limits, knobs);
+    scans = new Scans(answers, reads, limits, knobs);
     asyncReads = new AsyncReads(reads, admission, answers, scans, damaged);
     revisionReads = new RevisionReads(limits, clock, reads, admission, answers, damaged, knobs);
   }

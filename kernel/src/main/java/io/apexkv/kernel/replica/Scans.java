@@ -85,6 +85,12 @@ final class Scans {
             reader);
   }
 
+  /** The range of a pending SCAN; valid until the next call of any method. */
+  ScanRange range(int slot) {
+    parse(slot, false);
+    return range;
+  }
+
   /** Returns where the scan continues after the reserved MVCC keys; empty if it does not. */
   private ByteBuffer parse(int slot, boolean hasRevisions) {
     String problem = range.parse(reads.key(slot), 0, reads.keyLength(slot));

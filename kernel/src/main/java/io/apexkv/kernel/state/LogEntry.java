@@ -57,6 +57,16 @@ public final class LogEntry {
     return operation(payload, offset) == ClientCommand.TXN_STEP;
   }
 
+  /** Whether an entry is a PUT, DEL or CAS that resets no TTLs of other keys. */
+  public static boolean writesOneKey(ByteBuffer buffer, int entry) {
+    if (EntryCodec.kind(buffer, entry) != EntryCodec.COMMAND
+        || (EntryCodec.flags(buffer, entry) & EntryCodec.ENDS_OUTAGE) != 0) {
+      return false;
+    }
+    int code = operation(buffer, entry + EntryCodec.HEADER_BYTES);
+    return code == ClientCommand.PUT || code == ClientCommand.DEL || code == ClientCommand.CAS;
+  }
+
   /** Whether a COMMAND is a transaction, or the PREPARE of a part of one. */
   static boolean hasClauses(ByteBuffer payload, int offset) {
     int code = operation(payload, offset);

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Bugs for clients that send no flags. Such clients do not follow redirects of a GET, and match
- * answers to requests by their order alone. These bugs need no fault.
+ * Bugs in the order of a connection's requests and answers. They need no fault. Clients that send
+ * no flags follow no redirects, and match answers to requests by their order alone.
  */
 final class OrderMutants {
 
@@ -45,7 +45,22 @@ final class OrderMutants {
           Set.of(),
           Checker.CONNECTION_ORDER);
 
-  static final List<Mutant> ALL = List.of(REDIRECTS_EVERYBODY, ANSWERS_AS_THEY_COME);
+  private static final Mutant READ_SKIPS_OWN_WRITE =
+      new Mutant(
+          43,
+          "read-skips-own-write",
+          "A GET overtakes an uncommitted write of its own key on the same connection.",
+          "A GET sees the earlier writes of its connection (docs/reference/wire-protocol.md).",
+          List.of(
+              new Edit(
+                  "io.apexkv.kernel.replica.ReadDependencies",
+                  "length != reads.keyLength(slot)",
+                  "length >= 0")),
+          Set.of(),
+          Checker.CONNECTION_ORDER);
+
+  static final List<Mutant> ALL =
+      List.of(REDIRECTS_EVERYBODY, ANSWERS_AS_THEY_COME, READ_SKIPS_OWN_WRITE);
 
   private OrderMutants() {}
 }

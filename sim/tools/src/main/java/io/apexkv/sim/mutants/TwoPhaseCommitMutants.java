@@ -59,7 +59,11 @@ final class TwoPhaseCommitMutants {
               "The records in a loaded snapshot are not indexed.",
               ANY_FAULT,
               Checker.NOTHING_LEFT,
-              edit("state.StateMachine", "records.reload();", "")),
+              edit("state.StateMachine", "records.reload();", ""),
+              edit(
+                  "state.TxnRecords",
+                  "Objects.requireNonNull(parts.get(id))",
+                  "Objects.requireNonNullElse(parts.get(id), new Part(id, 1, List.of(), 0))")),
           mutant(
                   526,
                   "commit-needs-memory",
