@@ -17,7 +17,6 @@ record FeatureBenchmark(BenchRun plain, int rounds) {
 
   /** The throughput of transactions, RESP and quorum keyspaces, relative to plain requests. */
   List<Figure> rates() throws IOException {
-    plain.runClean("warm-up", WARM_UP);
     BenchRun quorum = plain.speaking(LoadProtocol.QUORUM);
     return List.of(
         rate(plain.speaking(LoadProtocol.TRANSACTIONS), PUTS)
@@ -30,8 +29,8 @@ record FeatureBenchmark(BenchRun plain, int rounds) {
 
   private Figure.Pair rate(BenchRun other, Load load) throws IOException {
     String name = load.writes() ? "put-32" : "get-32";
-    Load warmUp = load.during(0, WARM_UP.nanos());
-    other.runClean("warm-up", warmUp);
+    JitWarmUp.run(plain.target(), () -> plain.runClean("warm-up", load));
+    JitWarmUp.run(plain.target(), () -> other.runClean("warm-up", load));
     plain.runClean("warm-up", load);
     return Figure.Pair.alternate(
         rounds,

@@ -14,8 +14,7 @@ record MultiRaftBenchmark(Path dataDir, int rounds, Consumer<String> progress) {
   private static final int IDLE_SECONDS = 3;
   private static final int MAX_RESTARTS = 3;
 
-  /** Roughly the time that JIT compilation takes. */
-  private static final int WARM_UP_SECONDS = 20;
+  private static final Load ROUND = Preset.PUT_64.during(0, 2);
 
   /** Code that only heartbeats run is compiled later. */
   private static final int IDLE_WARM_UP_SECONDS = 60;
@@ -28,7 +27,7 @@ record MultiRaftBenchmark(Path dataDir, int rounds, Consumer<String> progress) {
   private BenchmarkCluster warm(int nodes, int groups) throws IOException {
     BenchmarkCluster cluster = new BenchmarkCluster(dataDir, nodes, groups, MEMORY_BYTES, progress);
     try {
-      cluster.measure("warm-up", Preset.PUT_64.during(0, WARM_UP_SECONDS));
+      JitWarmUp.run(cluster.target(), () -> cluster.measure("warm-up", ROUND));
       return cluster;
     } catch (IOException failed) {
       cluster.close();
@@ -54,11 +53,10 @@ record MultiRaftBenchmark(Path dataDir, int rounds, Consumer<String> progress) {
 
   private Figure.Pair putRates(BenchmarkCluster one, BenchmarkCluster many, int groups)
       throws IOException {
-    Load load = Preset.PUT_64.during(0, 2);
     return Figure.Pair.alternate(
         rounds,
-        () -> many.measure(groups + " groups", load).perSecond(),
-        () -> one.measure("one group", load).perSecond());
+        () -> many.measure(groups + " groups", ROUND).perSecond(),
+        () -> one.measure("one group", ROUND).perSecond());
   }
 
   /** Compares restart times, which include replaying the log of the earlier PUTs. */

@@ -2,7 +2,6 @@ package io.apexkv.bench.growth;
 
 import io.apexkv.bench.load.CpuMeter;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -105,19 +104,7 @@ public record CostMeter<D extends DataSet>(D data, List<Long> pids) implements A
   private Map<Path, Long> cpuNanosByThread() throws IOException {
     Map<Path, Long> nanos = new HashMap<>();
     for (long pid : pids) {
-      try (DirectoryStream<Path> threads =
-          Files.newDirectoryStream(Path.of("/proc/" + pid, "task"))) {
-        for (Path thread : threads) {
-          try {
-            if (!Files.readString(thread.resolve("comm")).contains(" Compiler")) {
-              String[] fields = Files.readString(thread.resolve("schedstat")).split(" ", 2);
-              nanos.put(thread, Long.parseLong(fields[0]));
-            }
-          } catch (IOException exited) {
-            // the thread has just exited
-          }
-        }
-      }
+      nanos.putAll(CpuMeter.nanosByThread(pid, false));
     }
     return nanos;
   }

@@ -1,11 +1,14 @@
 package io.apexkv.bench.load;
 
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** CPU time and disk writes of a target's processes and of this one, from a moment on. */
 public final class CpuMeter {
@@ -59,6 +62,34 @@ public final class CpuMeter {
         .flatMap(process -> process.info().totalCpuDuration())
         .map(Duration::toNanos)
         .orElse(0L);
+  }
+
+  /** The CPU time of a JVM's JIT compilers; 0 where the system does not report it. */
+  public static long compilerNanosOf(long pid) {
+    try {
+      return nanosByThread(pid, true).values().stream().mapToLong(Long::longValue).sum();
+    } catch (IOException unknown) {
+      return 0;
+    }
+  }
+
+  /** The CPU time of each JIT compiler thread of a process, or of each other thread. */
+  public static Map<Path, Long> nanosByThread(long pid, boolean ofCompilers) throws IOException {
+    Map<Path, Long> nanos = new HashMap<>();
+    try (DirectoryStream<Path> threads =
+        Files.newDirectoryStream(Path.of("/proc/" + pid, "task"))) {
+      for (Path thread : threads) {
+        try {
+          if (Files.readString(thread.resolve("comm")).contains(" Compiler") == ofCompilers) {
+            String[] fields = Files.readString(thread.resolve("schedstat")).split(" ", 2);
+            nanos.put(thread, Long.parseLong(fields[0]));
+          }
+        } catch (IOException exited) {
+          // the thread has just exited
+        }
+      }
+    }
+    return nanos;
   }
 
   /** What it has sent to block devices; 0 where the system does not tell. */
