@@ -14,7 +14,7 @@ public interface DurableImage {
   /** The files that exist for certain, ascending. */
   List<FileId> files();
 
-  /** The {@link #files}, and those that damage has removed since the node last listed them. */
+  /** The {@link #files}, and those that damage has removed since the node last booted. */
   default List<FileId> expectedFiles() {
     return files();
   }

@@ -56,6 +56,9 @@ public final class SimDisk implements DurableImage {
 
   private boolean full;
 
+  /** Whether the running process has listed its files. The first listing is that of its boot. */
+  private boolean hasListed;
+
   /** What all files may take; 0 if that has no bound. */
   private long capacityBytes;
 
@@ -77,6 +80,7 @@ public final class SimDisk implements DurableImage {
   public void attach(DiskListener listener) {
     Check.that(inFlight.isEmpty(), "a disk is attached when nothing is in flight");
     this.listener = listener;
+    hasListed = false;
   }
 
   /** Multiplies latencies from now on. */
@@ -567,7 +571,10 @@ public final class SimDisk implements DurableImage {
     if (rowBytes > operation.length) {
       return DiskStatus.NO_SPACE;
     }
-    files.values().forEach(file -> file.isUnlisted = file.damage.isMissing());
+    if (!hasListed) {
+      hasListed = true;
+      files.values().forEach(file -> file.isUnlisted = file.damage.isMissing());
+    }
     int row = operation.bufferOffset;
     for (FileId id : files()) {
       buffer.putLong(row, (long) id.kind().code() << 56);

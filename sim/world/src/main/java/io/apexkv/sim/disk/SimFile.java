@@ -42,7 +42,7 @@ final class SimFile {
    */
   long formerBytes = -1;
 
-  /** Whether it was missing from the last directory listing. */
+  /** Whether it was missing when the node last booted. */
   boolean isUnlisted;
 
   final CorruptionOverlay damage;

@@ -94,12 +94,20 @@ class DiskDamageTest implements DiskListener {
   }
 
   @Test
-  void aMissingFileIsExpectedUntilTheNodeListsItsFiles() {
+  void aMissingFileIsExpectedUntilABootListsTheFiles() {
+    list();
     disk.damage().inject(CorruptionKind.MISSING, MIDDLE, new Prng(1));
+    list(); // a scrub, which may come after the WAL has released its copy
     assertEquals(List.of(FILE), disk.expectedFiles());
+    disk.crash();
+    disk.attach(this);
+    list();
+    assertEquals(List.of(), disk.expectedFiles());
+  }
+
+  private void list() {
     disk.list(queue.nowNanos(), 1, ByteBuffer.allocate(PAGE), 0, PAGE);
     queue.step();
-    assertEquals(List.of(), disk.expectedFiles());
   }
 
   private static byte[] page(int number) {
