@@ -81,7 +81,7 @@ class RefoundEndToEndTest extends LocalClusterFixture {
     flipOneBitEach(tables);
     apex("up", "--timeout", "5");
     awaitSays("2 of 2 nodes serving", "status");
-    apex("scrub");
+    apex("scrub", "--wait").ended(1);
     awaitSays("no intact copy: the keys from 'k", "status");
     awaitSays("If you are sure", "salvage");
     assertFalse(apex("status").says("refound"));
