@@ -44,7 +44,7 @@ class TrialClusterEndToEndTest {
     NodeProcess survivor;
     try (cluster) {
       assertTrue(cluster.heal(LIMIT));
-      TrialSnapshot whole = cluster.look();
+      TrialSnapshot whole = awaitLeader(cluster);
       assertEquals(State.LEADER, whole.of(whole.leader()));
 
       cluster.pause(whole.leader());
@@ -56,7 +56,7 @@ class TrialClusterEndToEndTest {
       assertEquals(State.DOWN, cluster.look().of(whole.leader()));
       assertNull(cluster.fallen(), "who was killed has not fallen");
       assertTrue(cluster.heal(LIMIT), "and comes back");
-      assertTrue(cluster.look().term() > whole.term(), "under another leader");
+      assertTrue(awaitLeader(cluster).term() > whole.term(), "under another leader");
       assertThrows(
           UserMistake.class, () -> TrialCluster.make(directory.resolve("trial"), 3, 1, Map.of()));
 
@@ -69,6 +69,17 @@ class TrialClusterEndToEndTest {
     assertEquals(State.DOWN, cluster.look().of(1), "after the end nothing starts");
     cluster.wipe();
     assertFalse(Files.exists(directory.resolve("trial")), "nothing is left");
+  }
+
+  /** On a busy machine, a single look can time out or meet an election. */
+  private static TrialSnapshot awaitLeader(TrialCluster cluster) {
+    long endNanos = System.nanoTime() + LIMIT.toNanos();
+    TrialSnapshot snapshot = cluster.look();
+    while (snapshot.leader() == 0) {
+      assertTrue(System.nanoTime() - endNanos < 0, "no node leads");
+      snapshot = cluster.look();
+    }
+    return snapshot;
   }
 
   @Test

@@ -134,13 +134,16 @@ class SimCommandTest {
 
   @Test
   void aSeedThatFailsDeterminismOnlyIsNotShrunkAndTheAnswerSaysSo(@TempDir Path folder) {
-    assertEquals(1, run(new SimCommand(new Leaky(), folder), "--seed", "2", "--shrink"));
+    String noReplay = "--without-check=replay"; // that check would find the leak in the first run
+    assertEquals(1, run(new SimCommand(new Leaky(), folder), "--seed", "2", "--shrink", noReplay));
     String answer =
         "seed 2 passes, but a second run gives another result: it fails the check determinism. Such"
-            + " failures are not shrunk. To see where the runs differ: ./apex sim --seeds 2..2\n";
+            + " failures are not shrunk. To see where the runs differ: ./apex sim --seeds 2..2"
+            + " --without-check replay\n";
     assertTrue(out.toString().endsWith(answer), out::toString);
     SimCommand unchecked = new SimCommand(new Leaky(), folder);
-    assertEquals(0, run(unchecked, "--seed", "2", "--shrink", "--without-check", "determinism"));
+    assertEquals(
+        0, run(unchecked, "--seed", "2", "--shrink", noReplay, "--without-check", "determinism"));
   }
 
   @Test
