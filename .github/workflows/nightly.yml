@@ -38,7 +38,7 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-java@v4
         with: {distribution: temurin, java-version: "25", cache: maven}
-      - run: exec ./apex mutants
+      - run: exec ./apex mutants --manual docs/reference/mutants.md
 
   kubernetes:
     runs-on: ubuntu-24.04
