@@ -140,7 +140,7 @@ public final class RangeRepair implements PeerReceiver, LostStateRecovery.Observ
 
   private void request(long nowNanos, Watched each) {
     GroupView view = each.group.view();
-    List<GapPatch> patches = each.repair.openPatches();
+    List<GapPatch> patches = each.repair.patchesInRequestOrder();
     boolean canFetch = wal.notes().level() >= ClusterLevel.THREE;
     each.repair.setPeers(peersOf(view));
     // In a new term, disaster recovery may have replaced the entries that a held page reflects.
