@@ -76,22 +76,6 @@ public final class Bytes {
     return Integer.compare(oneLength, twoLength);
   }
 
-  /** The length of the longest common prefix of two ranges of one length. */
-  public static int commonPrefix(
-      ByteBuffer one, int oneOffset, ByteBuffer two, int twoOffset, int length) {
-    int index = 0;
-    for (; index <= length - Long.BYTES; index += Long.BYTES) {
-      long difference = word(one, oneOffset + index) ^ word(two, twoOffset + index);
-      if (difference != 0) {
-        return index + Long.numberOfLeadingZeros(difference) / Byte.SIZE;
-      }
-    }
-    while (index < length && one.get(oneOffset + index) == two.get(twoOffset + index)) {
-      index++;
-    }
-    return index;
-  }
-
   /** A 64-bit hash of a range, the same on every machine: {@link WyHash}. */
   public static long hash64(ByteBuffer buffer, int offset, int length, long seed) {
     return WyHash.hash64(buffer, offset, length, seed);

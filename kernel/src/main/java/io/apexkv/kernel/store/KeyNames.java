@@ -88,6 +88,15 @@ final class KeyNames {
   /** How many first bytes the keys of two items have in common. */
   int commonBytes(long one, long two) {
     int most = Math.min(keyLength(one), keyLength(two));
-    return Bytes.commonPrefix(buffer(one), keyOffset(one), buffer(two), keyOffset(two), most);
+    ByteBuffer ones = buffer(one);
+    ByteBuffer twos = buffer(two);
+    int common = 0;
+    for (int step = Long.BYTES; step > 0; step /= Long.BYTES) {
+      while (common + step <= most
+          && Bytes.equal(ones, keyOffset(one) + common, twos, keyOffset(two) + common, step)) {
+        common += step;
+      }
+    }
+    return common;
   }
 }

@@ -73,7 +73,7 @@ final class KeyPages {
     return names.buffer(page).getLong(entry(page, index));
   }
 
-  private void setHead(long page, int index, long head) {
+  void setHead(long page, int index, long head) {
     names.buffer(page).putLong(entry(page, index), head);
   }
 
@@ -83,19 +83,6 @@ final class KeyPages {
 
   void setTarget(long page, int index, long target) {
     names.buffer(page).putLong(entry(page, index) + Long.BYTES, target);
-  }
-
-  /** Copies all entries of a page into an array of entries, starting at an index. */
-  void getEntries(long page, ByteBuffer entries, int index) {
-    int bytes = count(page) * ENTRY_BYTES;
-    Bytes.copy(names.buffer(page), entry(page, 0), entries, index * ENTRY_BYTES, bytes);
-  }
-
-  /** Replaces all entries of a page by those in [from, to) of an array of entries. */
-  void setEntries(long page, ByteBuffer entries, int from, int to) {
-    int bytes = (to - from) * ENTRY_BYTES;
-    Bytes.copy(entries, from * ENTRY_BYTES, names.buffer(page), entry(page, 0), bytes);
-    setCount(page, to - from);
   }
 
   /** The address of the item that has an entry's key. */

@@ -1,8 +1,5 @@
 package io.apexkv.kernel.store;
 
-import java.nio.ByteBuffer;
-import java.util.Arrays;
-
 /**
  * The one way in which {@link OrderedKeys} changes its shape: the entries of up to three
  * neighbouring pages are spread evenly over one page more, as many, or one fewer. That is split,
@@ -26,7 +23,8 @@ final class KeySpread {
   private final KeyPageStock stock;
 
   // The entries that are being spread.
-  private final ByteBuffer entries = ByteBuffer.allocate(WINDOW * KeyPages.PAGE_BYTES);
+  private final long[] heads = new long[WINDOW * KeyPages.FULL];
+  private final long[] targets = new long[WINDOW * KeyPages.FULL];
   private final short[] prefixLengths = new short[WINDOW * KeyPages.FULL];
 
   KeySpread(KeyPages pages, KeyPageStock stock) {
@@ -61,14 +59,22 @@ final class KeySpread {
   /** Takes the entries of a page behind those that were taken, and gives the page up. */
   private int gather(long page, int taken) {
     int count = pages.count(page);
-    pages.getEntries(page, entries, taken);
-    Arrays.fill(prefixLengths, taken, taken + count, (short) pages.prefixLength(page));
+    short prefixLength = (short) pages.prefixLength(page);
+    for (int i = 0; i < count; i++) {
+      heads[taken + i] = pages.head(page, i);
+      targets[taken + i] = pages.target(page, i);
+      prefixLengths[taken + i] = prefixLength;
+    }
     stock.give(page);
     return taken + count;
   }
 
   private void fill(long page, int from, int to) {
-    pages.setEntries(page, entries, from, to);
+    for (int i = from; i < to; i++) {
+      pages.setHead(page, i - from, heads[i]);
+      pages.setTarget(page, i - from, targets[i]);
+    }
+    pages.setCount(page, to - from);
     pages.choosePrefix(page, prefixLengths[from]);
     int prefixLength = pages.prefixLength(page);
     for (int first = from, end = from; first < to; first = end) {

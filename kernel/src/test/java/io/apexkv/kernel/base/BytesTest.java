@@ -63,20 +63,6 @@ class BytesTest {
   }
 
   @Property
-  void theCommonPrefixEndsAtTheFirstDifference(
-      @ForAll @Size(max = 40) byte[] bytes,
-      @ForAll @IntRange(max = 40) int index,
-      @ForAll @IntRange(min = 1, max = 255) int flip) {
-    byte[] other = Arrays.copyOf(bytes, 41);
-    other[index] ^= (byte) flip;
-    for (ByteBuffer buffer : containers(bytes, 3)) {
-      assertEquals(
-          Math.min(index, bytes.length),
-          Bytes.commonPrefix(buffer, 3, ByteBuffer.wrap(other), 0, bytes.length));
-    }
-  }
-
-  @Property
   void aChecksumMayBeFedPieceByPiece(
       @ForAll @Size(min = 1, max = 100) byte[] bytes, @ForAll @IntRange(max = 99) int cut) {
     int middle = cut % bytes.length;

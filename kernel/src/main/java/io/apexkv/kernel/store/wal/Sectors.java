@@ -226,9 +226,8 @@ public final class Sectors {
     return crc.begin().add(context, 0, CONTEXT_BYTES).add(buffer, sector, CRC_AT).value();
   }
 
-  /** Starts at the stamp, which decides at once for a blank. */
   static boolean isZero(ByteBuffer buffer, int offset) {
-    for (int at = offset + SECTOR_BYTES - Long.BYTES; at >= offset; at -= Long.BYTES) {
+    for (int at = offset; at < offset + SECTOR_BYTES; at += Long.BYTES) {
       if (buffer.getLong(at) != 0) {
         return false;
       }
