@@ -6,6 +6,7 @@ import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.StallDetector;
 import io.apexkv.kernel.Timing;
+import io.apexkv.kernel.base.Mix;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.TimerQueue;
 import io.apexkv.kernel.map.ServerRow;
@@ -28,6 +29,7 @@ import io.apexkv.kernel.wire.FrameError;
 import io.apexkv.kernel.wire.PeerFrame;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
 
@@ -140,7 +142,7 @@ public final class RangeRepair implements PeerReceiver, LostStateRecovery.Observ
 
   private void request(long nowNanos, Watched each) {
     GroupView view = each.group.view();
-    List<GapPatch> patches = each.repair.patchesInRequestOrder();
+    List<GapPatch> patches = each.repair.openPatches();
     boolean canFetch = wal.notes().level() >= ClusterLevel.THREE;
     each.repair.setPeers(peersOf(view));
     // In a new term, disaster recovery may have replaced the entries that a held page reflects.
@@ -148,6 +150,9 @@ public final class RangeRepair implements PeerReceiver, LostStateRecovery.Observ
       each.repair.dropHeldPages();
       each.holdsUntilNanos = nowNanos + HOLD_TIMEOUTS * timeoutNanos;
     }
+    // A peer drops requests beyond its concurrency limit. In a fixed order, the retries of lost
+    // gaps would starve all later gaps.
+    Collections.rotate(patches, (int) Mix.mix64(nowNanos));
     for (GapPatch patch : patches) {
       RangePage local = patch.nextRequest(nowNanos, timeoutNanos / ROUNDS_IN_TIMEOUT);
       if (local != null && canFetch) {

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.MemtableFlushPolicy;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.wal.Sectors;
@@ -14,6 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** A corrupt table block costs its key range, and not the replica. */
@@ -160,6 +163,35 @@ final class RangeRepairTest {
     assertTrue(client.read(key(21)).matches("(BUSY|REFUSED): .*"));
     assertEquals(value(22), client.read(key(22)));
     client.write(key(20), "new");
+  }
+
+  /** The only live peer gets more requests at once than it serves, and most can never succeed. */
+  @Test
+  void retriesOfLostGapsDoNotStarveALaterGap() {
+    start(3);
+    cluster.setKnobs(Knobs.DEFAULT.with(Knob.REPAIR_CONCURRENT_PAGES, 2));
+    cluster.restartAll();
+    cluster.elect(1);
+    for (int number = 0; number < 12; number += 2) {
+      corrupt(cluster.server(1), number);
+      corrupt(cluster.server(2), number);
+    }
+    corrupt(cluster.server(1), 14);
+    cluster.lose(PeerFrame.RANGE_WANTED);
+    scrubAll();
+    cluster.kill(cluster.server(3));
+    cluster.run(3000); // all gaps back off
+    cluster.now += TimeUnit.SECONDS.toNanos(5); // after a pause, all retries are due together
+
+    StringBuilder pages = new StringBuilder();
+    cluster.fate =
+        (_, to, frame) -> {
+          if (to == 1 && PeerFrame.kind(frame, 0) == PeerFrame.RANGE_PAGE) {
+            pages.append(StandardCharsets.ISO_8859_1.decode(frame.duplicate().clear()));
+          }
+          return 1;
+        };
+    cluster.await(() -> pages.indexOf(value(14)) >= 0, "the page of the last gap");
   }
 
   /** The gap of a new, sparse run covers the key that is corrupt on both other nodes. */

@@ -1,7 +1,9 @@
 package io.apexkv.kernel.store.lsm;
 
 import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.base.Mix;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.base.Streams;
 import io.apexkv.kernel.store.GrowingBuffer;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.KeySpan;
@@ -105,7 +107,12 @@ public final class GapPatch {
     if (local == null) {
       readLocal();
     }
-    dueNanos = nowNanos + (retryNanos << retries);
+    long backoffNanos = retryNanos << retries;
+    if (isBackedOff()) {
+      // Jitter, so that this gap does not always find the peer busy with the same other gaps.
+      backoffNanos -= Streams.below(Mix.mix64(nowNanos), backoffNanos / 2 + 1);
+    }
+    dueNanos = nowNanos + backoffNanos;
     retries = Math.min(retries + 1, MAX_DOUBLINGS);
     return local;
   }

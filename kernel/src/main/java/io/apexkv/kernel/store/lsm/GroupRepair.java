@@ -155,16 +155,6 @@ public final class GroupRepair {
     return open;
   }
 
-  /**
-   * The open patches, with the unanswered ones first. A peer drops requests beyond its concurrency
-   * limit, so in a fixed order the retries of lost gaps would starve all later gaps.
-   */
-  public List<GapPatch> patchesInRequestOrder() {
-    List<GapPatch> patches = openPatches();
-    patches.sort(Comparator.comparing(patch -> !patch.awaitsAnyOf(peers)));
-    return patches;
-  }
-
   /** The first repairs, until those that still advance could take too much heap. */
   private List<TableRepair> admitted() {
     List<TableRepair> admitted = new ArrayList<>();
