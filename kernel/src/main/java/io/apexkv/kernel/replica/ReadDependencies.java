@@ -51,6 +51,9 @@ final class ReadDependencies {
     if (index - commitIndex > MAX_CHECKED_ENTRIES) {
       uncheckedIndex = Math.max(uncheckedIndex, index);
     }
+    if (index <= uncheckedIndex) {
+      return index;
+    }
     ScanRange range = read.isGet() ? null : scans.range(slot);
     while (index > Math.max(commitIndex, uncheckedIndex) && isUnrelated(index, slot, range)) {
       index--;
