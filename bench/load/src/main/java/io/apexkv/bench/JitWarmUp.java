@@ -39,7 +39,8 @@ final class JitWarmUp {
     while (idleRounds < IDLE_ROUNDS && elapsedNanos < TIMEOUT_NANOS) {
       long beforeNanos = compilerNanos.getAsLong();
       long roundNanos = round.run().nanos();
-      boolean isIdle = compilerNanos.getAsLong() - beforeNanos < IDLE_SHARE * roundNanos;
+      long afterNanos = compilerNanos.getAsLong(); // 0 if the system does not report it
+      boolean isIdle = afterNanos > 0 && afterNanos - beforeNanos < IDLE_SHARE * roundNanos;
       idleRounds = isIdle ? idleRounds + 1 : 0;
       elapsedNanos += roundNanos;
     }
