@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.apexkv.kernel.node.MiniClient.Payload;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.PeerFrame;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -97,14 +98,17 @@ final class ReadDependenciesTest extends OneGroupFixture {
       client.put("b", "new");
     }
     cluster.run(1);
+    cluster.fate = (_, _, frame) -> PeerFrame.lengthOf(frame, 0, 4) > 1000 ? 0 : 1;
     for (int i = 0; i < 10; i++) {
-      client.put("b", "new");
+      client.put("b", "delayed".repeat(200));
     }
-    List<Integer> gets = new ArrayList<>();
-    for (int i = 0; i < 10; i++) {
-      gets.add(client.get("a"));
-      cluster.run(1);
-    }
+    int first = client.get("a");
+    cluster.await(client::hasAnswer, "the first writes commit");
+    List<Integer> gets = List.of(first, client.get("a"));
+    cluster.run(50);
+    cluster.healAll();
+    cluster.run(200);
+
     assertEquals(gets, answered().stream().filter(gets::contains).toList());
   }
 }
