@@ -32,8 +32,9 @@ import picocli.CommandLine.Parameters;
           + " appendfsync always), sofajraft and ratis (three JVMs each, built by './mvnw -f"
           + " bench/rivals/pom.xml -Dfast package'). Missing systems are skipped with a message. A"
           + " system that fails drops out of the rest.",
-      "Also known: redis-waitaof (two replicas, and a majority syncs each write), one-node (ApexKV"
-          + " without replication), and floor (three processes that only forward and sync)."
+      "Also known: redis-waitaof (two replicas, and a majority syncs each write), redis-async (no"
+          + " client waits for these replicas), one-node (ApexKV without replication), three-copies"
+          + " (three such nodes at once), and floor (three processes that only forward and sync)."
     },
     exitCodeList = {
       "0:Every request was answered correctly.",
@@ -110,6 +111,7 @@ final class CompareCommand extends ApexCommand {
     }
     if (nodes == 3 && !isSecure) {
       known.add(ApexBaseline.oneNode(memory));
+      known.add(IndependentNodes.kind(memory));
       known.add(ReplicationFloor.kind(loads.values()));
     }
     others.choose(screen, known, loads.values());

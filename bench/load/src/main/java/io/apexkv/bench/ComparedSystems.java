@@ -120,9 +120,7 @@ final class ComparedSystems {
         try {
           Rival rival = kind.start(directory);
           running.put(kind.name(), rival);
-          Turns.Contender contender = whileRunning(rival, preparer.prepare(kind.name(), rival));
-          boolean isOwnJvm = rival instanceof ApexBaseline || rival instanceof ReplicationFloor;
-          turns.add(kind.name(), isOwnJvm ? warmedUp(contender) : contender);
+          turns.add(kind.name(), prepare(kind.name(), rival, preparer));
         } catch (IOException failed) {
           drop(progress, kind.name(), failed);
         }
@@ -134,6 +132,20 @@ final class ComparedSystems {
         rival.close();
       }
     }
+  }
+
+  private Turns.Contender prepare(String system, Rival rival, Preparer preparer)
+      throws IOException {
+    if (rival instanceof IndependentNodes independent) {
+      List<Turns.Contender> nodes = new ArrayList<>();
+      for (Rival node : independent.nodes()) {
+        nodes.add(prepare(system, node, preparer));
+      }
+      return IndependentNodes.together(nodes);
+    }
+    Turns.Contender contender = whileRunning(rival, preparer.prepare(system, rival));
+    boolean isOwnJvm = rival instanceof ApexBaseline || rival instanceof ReplicationFloor;
+    return isOwnJvm ? warmedUp(contender) : contender;
   }
 
   /** Gives a baseline the JIT warm-up that ApexKV gets, before its first round of each load. */

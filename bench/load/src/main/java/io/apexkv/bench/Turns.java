@@ -85,7 +85,7 @@ final class Turns {
   }
 
   /** The median by speed, the slower of two; but a round with errors before all others. */
-  private static BenchResult median(List<BenchResult> rows) {
+  static BenchResult median(List<BenchResult> rows) {
     for (BenchResult row : rows) {
       if (!row.isClean()) {
         return row;

@@ -33,7 +33,8 @@ import picocli.CommandLine.Parameters;
     name = "ycsb",
     description = {
       "Runs YCSB's core workloads through the Java client, and on installed etcd and Redis"
-          + " through jetcd and Jedis. The systems take turns.",
+          + " through jetcd and Jedis. redis-async has two replicas, for which no client waits."
+          + " The systems take turns.",
       "It builds the module bench/ycsb first, which downloads YCSB and these libraries.",
       "A: half reads, half updates. B: 5 %% updates. C: only reads. D: reads of new records, and"
           + " inserts. E: short scans, and inserts. F: half reads, half reads with an update."
@@ -48,7 +49,7 @@ import picocli.CommandLine.Parameters;
 final class YcsbCommand extends ApexCommand {
 
   private static final int NODES = 3;
-  private static final Set<String> SYSTEMS = Set.of("etcd", "redis");
+  private static final Set<String> SYSTEMS = Set.of("etcd", "redis", "redis-async");
 
   /** Memory headroom, because each field is a key and two workloads insert records. */
   private static final int CAPACITY_FACTOR = 3;

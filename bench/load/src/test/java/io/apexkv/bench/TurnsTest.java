@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Phaser;
 import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Test;
 
@@ -72,6 +73,23 @@ class TurnsTest {
         List.of("put-1", "get-1", "put-1, p99", "get-1, p99"),
         figures.stream().map(Figure::name).toList());
     assertEquals(0.5, figures.getFirst().ratio());
+  }
+
+  @Test
+  void independentNodesRunAtOnceAndTheMedianNodeCounts() throws IOException {
+    Phaser allRunning = new Phaser(3);
+    Load load = loads.values().iterator().next();
+    List<Turns.Contender> nodes = new ArrayList<>();
+    for (long operations : new long[] {7, 5, 1}) {
+      BenchResult result = row("copy", "put-1", load, operations);
+      nodes.add(
+          (_, _) -> {
+            allRunning.arriveAndAwaitAdvance();
+            return result;
+          });
+    }
+
+    assertEquals(5, IndependentNodes.together(nodes).run("put-1", load).measured().operations());
   }
 
   @Test

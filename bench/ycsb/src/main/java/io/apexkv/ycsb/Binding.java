@@ -20,7 +20,7 @@ import site.ycsb.Status;
  */
 abstract class Binding extends DB {
 
-  private final String serversProperty;
+  final String serversProperty;
 
   /**
    * @param system the prefix of the {@code .servers} property

@@ -29,12 +29,12 @@ public final class CoreClient implements YcsbClient {
     @Override
     public YcsbClient connect(String system, String servers, int threads) throws IOException {
       Properties properties = new Properties();
-      properties.setProperty(system + ".servers", servers);
       Measurements.setProperties(properties);
       CoreClient client = new CoreClient();
       try {
         for (int thread = 0; thread < threads; thread++) {
           Binding binding = binding(system);
+          properties.setProperty(binding.serversProperty, servers);
           binding.setProperties(properties);
           binding.init();
           client.bindings.add(binding);
@@ -50,7 +50,7 @@ public final class CoreClient implements YcsbClient {
       return switch (system) {
         case "apexkv" -> new ApexBinding();
         case "etcd" -> new EtcdBinding();
-        case "redis" -> new RedisBinding();
+        case "redis", "redis-async" -> new RedisBinding();
         default -> throw new IllegalArgumentException("there is no binding for " + system);
       };
     }

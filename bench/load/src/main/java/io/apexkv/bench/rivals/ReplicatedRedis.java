@@ -10,26 +10,34 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A Redis primary with two replicas. Clients wait with WAITAOF until a majority has synced. */
+/** A Redis primary with two replicas. Clients may wait with WAITAOF until a majority has synced. */
 final class ReplicatedRedis extends ReplicatedRival {
 
-  private static final String NAME = "redis-waitaof";
   private static final String PROGRAM = "redis-server";
 
+  private final boolean waits;
   private int connections;
 
-  private ReplicatedRedis(Path parent) throws IOException {
-    super(parent, NAME);
+  private ReplicatedRedis(Path parent, String name, boolean waits) throws IOException {
+    super(parent, name);
+    this.waits = waits;
   }
 
-  static Kind kind() {
+  /**
+   * @param waits whether a SET counts only after a replica has synced it
+   */
+  static Kind kind(boolean waits) {
+    String name = waits ? "redis-waitaof" : "redis-async";
     ProgramVersion version = ProgramVersion.of(PROGRAM);
     return new Kind(
-        NAME,
-        "version " + version + ", two replicas, appendfsync always, one WAITAOF per pipeline",
-        "synced on 2 of 3 nodes; unconfirmed reads, no failover",
+        name,
+        "version "
+            + version
+            + ", two replicas, appendfsync always"
+            + (waits ? ", one WAITAOF per pipeline" : ""),
+        "synced on " + (waits ? 2 : 1) + " of 3 nodes; unconfirmed reads, no failover",
         version.isAtLeast(7, 2) ? null : PROGRAM + " 7.2 or newer (a package of conda-forge)",
-        parent -> new ReplicatedRedis(parent).started());
+        parent -> new ReplicatedRedis(parent, name, waits).started());
   }
 
   @Override
@@ -64,6 +72,9 @@ final class ReplicatedRedis extends ReplicatedRival {
    */
   @Override
   public Wire wire(Load load) {
+    if (!waits) {
+      return new RedisWire(load);
+    }
     boolean asksTwice = connections++ % load.connections() == 0;
     return new RedisWire(load, (asksTwice ? "WAIT 1 1500\r\n" : "") + "WAITAOF 1 1 3000\r\n");
   }

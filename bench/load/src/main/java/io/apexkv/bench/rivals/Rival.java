@@ -99,6 +99,7 @@ public interface Rival extends Target, AutoCloseable {
             "io.apexkv.rivals.RatisServer",
             "three JVMs of Apache Ratis, synced, linearizable reads, ApexKV's frames to the"
                 + " leader"),
-        ReplicatedRedis.kind());
+        ReplicatedRedis.kind(true),
+        ReplicatedRedis.kind(false));
   }
 }
