@@ -32,6 +32,7 @@ class SearchFindingsTest {
         "tombstones-behind-a-missed-value",
         "ballast-in-a-loop",
         "scrub-restarted-forever",
+        "scrubs-keep-some-group-busy",
         "progress-beside-a-lost-key",
         "spare-log-file-on-a-full-disk",
         "ballast-for-a-range-deletion",

@@ -14,6 +14,7 @@ import io.apexkv.sim.world.SimNode;
 import io.apexkv.sim.world.Subject;
 import io.apexkv.sim.world.Violation;
 import io.apexkv.sim.world.World;
+import java.util.BitSet;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -149,7 +150,8 @@ public final class RaftFeature implements Feature {
   /** Waits until all replicas in the core have the same applied index. */
   @Override
   public void settle() {
-    context.await(APPLY_NANOS, 50 * MILLI, this::divergence, this::unappliedEntries);
+    BitSet converged = new BitSet();
+    context.await(APPLY_NANOS, 50 * MILLI, () -> divergence(converged), this::unappliedEntries);
   }
 
   /** With a tiny read budget, a restarted replica needs one disk read for each of these. */
@@ -162,20 +164,30 @@ public final class RaftFeature implements Feature {
         .sum();
   }
 
-  private @Nullable Violation divergence() {
-    Violation found = null;
+  /** Periodic scrubs keep appending entries, so groups may then converge at different times. */
+  private @Nullable Violation divergence(BitSet converged) {
+    boolean hasScrubs = context.plan().cluster().timing().scrubNanos() > 0;
+    Violation first = null;
     for (int group = 0; group <= context.plan().cluster().groups(); group++) {
-      List<ReplicaView> core = context.core(group);
-      core.removeIf(replica -> replica.replica() == 0);
-      for (int i = 0; found == null && i < core.size(); i++) {
-        found = context.convergence().inDoubt(group, core.get(i).isInDoubt());
-      }
-      for (int i = 1; found == null && i < core.size(); i++) {
-        found =
-            context
-                .convergence()
-                .unequal(group, core.get(0).appliedIndex(), core.get(i).appliedIndex());
-      }
+      Violation found = converged.get(group) ? null : divergenceOf(group);
+      converged.set(group, hasScrubs && found == null);
+      first = first == null ? found : first;
+    }
+    return first;
+  }
+
+  private @Nullable Violation divergenceOf(int group) {
+    List<ReplicaView> core = context.core(group);
+    core.removeIf(replica -> replica.replica() == 0);
+    Violation found = null;
+    for (int i = 0; found == null && i < core.size(); i++) {
+      found = context.convergence().inDoubt(group, core.get(i).isInDoubt());
+    }
+    for (int i = 1; found == null && i < core.size(); i++) {
+      found =
+          context
+              .convergence()
+              .unequal(group, core.get(0).appliedIndex(), core.get(i).appliedIndex());
     }
     return found;
   }
