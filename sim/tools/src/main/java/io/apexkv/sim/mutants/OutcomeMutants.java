@@ -21,7 +21,7 @@ final class OutcomeMutants {
                   "case EntryCodec.NOOP, EntryCodec.CONFIGURATION -> Outcome.NONE;",
                   """
                   case EntryCodec.CONFIGURATION -> Outcome.NONE; case EntryCodec.NOOP -> {
-                            sessions.dropAnswers();
+                            sessions.dropAnswers(EntryCodec.term(buffer, entry));
                             yield Outcome.NONE;
                           }\
                   """),
@@ -29,7 +29,14 @@ final class OutcomeMutants {
                   "io.apexkv.kernel.session.SessionTable",
                   "  /** A digest of everything in the table",
                   """
-                    public void dropAnswers() {
+                    private long lastTerm;
+
+                    public void dropAnswers(long term) {
+                      boolean isNewTerm = lastTerm != 0 && term != lastTerm; // ticks are NOOPs too
+                      lastTerm = term;
+                      if (!isNewTerm) {
+                        return;
+                      }
                       rowId = NO_SESSION;
                       for (long at = worked.oldest(); at != Records.NONE; at = row.newer()) {
                         row.pointAt(records, at);
