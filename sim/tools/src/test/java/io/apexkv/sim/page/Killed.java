@@ -68,9 +68,7 @@ final class Killed {
     Trials.Goal goal = MutantPlans.goal(mutant, compiler);
     for (long seed = 1; seed <= MOST_SEEDS; seed++) {
       String plan = ScenarioWriter.write("A seed.", Features.plan(seed));
-      var result = goal.broken().run(plan, goal.checksOff());
-      boolean isDrawn = !result.message().contains("group 0"); // a page shows only partitions
-      if (result.failedCheck().equals(goal.check()) && isDrawn) {
+      if (goal.broken().run(plan, goal.checksOff()).failedCheck().equals(goal.check())) {
         String replay = "./apex sim --seed " + seed + " --mutant " + mutantName;
         return MutantRecording.ofSeed(mutant, compiler, seed, Set.of(), replay).pageData();
       }

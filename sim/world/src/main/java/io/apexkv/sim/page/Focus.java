@@ -26,7 +26,7 @@ record Focus(int group, int operation, long atNanos, @Nullable Anomaly violation
   private static final Pattern OPERATION = Pattern.compile("operations? (\\d+)");
 
   /** What a run is about; without a failure, the moment in which the healed core has to elect. */
-  static Focus of(RunResult result, History history, Rows operations) {
+  static Focus of(RunResult result, History history, RunRecorder recorder) {
     Plan plan = result.plan();
     RunResult.Failure failure = result.failure();
     if (failure == null) {
@@ -44,10 +44,11 @@ record Focus(int group, int operation, long atNanos, @Nullable Anomaly violation
     }
     if (operation < 0 || operation >= history.size()) {
       int group = number(GROUP, failure.message(), 1);
-      boolean exists = group >= 1 && group <= plan.cluster().groups();
+      int firstGroup = recorder.guest == null ? 0 : 1;
+      boolean exists = group >= firstGroup && group <= plan.cluster().groups();
       return new Focus(exists ? group : 1, NO_OPERATION, failure.timeNanos(), violation);
     }
-    long returned = operations.at(operation, 1);
+    long returned = recorder.operations.at(operation, 1);
     return new Focus(
         Values.groupOf(history.key(operation), plan.cluster().placement()),
         operation,

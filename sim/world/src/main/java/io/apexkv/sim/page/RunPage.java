@@ -46,7 +46,7 @@ final class RunPage {
     this.recorder = run.recorder();
     this.history = run.history();
     this.origin = origin;
-    this.focus = Focus.of(result, history, recorder.operations);
+    this.focus = Focus.of(result, history, recorder);
     long before = result.simulatedNanos();
     while (recorder.frames.between(focus.atNanos() - before, focus.atNanos() + before / 4)
         > MOST_FRAMES) {
@@ -148,6 +148,9 @@ final class RunPage {
   private void rows(String name, Rows rows) {
     json.name(name).begin('[');
     for (int row = 0; row < rows.size(); row++) {
+      if (!isDrawn(rows.at(row, 2))) {
+        continue;
+      }
       json.row(
           rows.at(row, 0) / MICRO,
           rows.at(row, 1),
@@ -156,6 +159,11 @@ final class RunPage {
           rows.at(row, 4));
     }
     json.end(']');
+  }
+
+  /** Group 0 stores the cluster map, and is drawn only if the failure is there. */
+  private boolean isDrawn(long group) {
+    return group > 0 || focus.group() == 0;
   }
 
   /** Every step near the focus, and elsewhere as many as anybody can see. */
@@ -169,7 +177,7 @@ final class RunPage {
       long at = commits.at(row, 0);
       int replica = (int) (commits.at(row, 1) * (cluster.groups() + 1) + commits.at(row, 2));
       boolean near = at >= framesFromNanos && at <= framesUntilNanos;
-      if (near || at - last[replica] >= apart) {
+      if (isDrawn(commits.at(row, 2)) && (near || at - last[replica] >= apart)) {
         last[replica] = at;
         json.row(at / MICRO, commits.at(row, 1), commits.at(row, 2), commits.at(row, 3));
       }

@@ -3,7 +3,6 @@ package io.apexkv.sim.page;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.sim.network.ClientConnection;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.Plan;
@@ -77,7 +76,7 @@ public final class RunRecorder implements Watcher {
   private @Nullable World world;
   private Replica[][] replicas = {};
 
-  /** By group, from 0: the node of each replica that was seen. Votes name replicas. */
+  /** By group: the node of each replica that was seen. Votes name replicas. */
   private final List<TreeMap<Long, Integer>> hosts = new ArrayList<>();
 
   private long[] operationClients = new long[64];
@@ -113,7 +112,7 @@ public final class RunRecorder implements Watcher {
   @Override
   public void begins(World begun) {
     world = begun;
-    int groups = begun.plan().cluster().groups();
+    int groups = begun.plan().cluster().groups() + 1; // group 0 stores the cluster map
     replicas = new Replica[begun.size()][groups];
     for (int i = 0; i < groups; i++) {
       hosts.add(new TreeMap<>());
@@ -144,7 +143,7 @@ public final class RunRecorder implements Watcher {
 
   @Override
   public void died(SimNode node) {
-    if (replicas[node.id() - 1][0].state != State.DEAD) {
+    if (replicas[node.id() - 1][1].state != State.DEAD) {
       deaths.add(now(), node.id(), node.lostPower() ? 1 : 0);
     }
     everyReplica(node, State.DEAD);
@@ -155,8 +154,8 @@ public final class RunRecorder implements Watcher {
 
   private void everyReplica(SimNode node, State state) {
     Replica[] row = replicas[node.id() - 1];
-    for (int group = 1; group <= row.length; group++) {
-      Replica replica = row[group - 1];
+    for (int group = 0; group < row.length; group++) {
+      Replica replica = row[group];
       replica.traced = State.FOLLOWER;
       if (replica.state != state) {
         becomes(node, group, replica, state, replica.term);
@@ -180,8 +179,8 @@ public final class RunRecorder implements Watcher {
           case LEADER -> State.LEADER;
           default -> State.DEAD;
         };
-    if (state != State.DEAD && group != ClusterMap.GROUP) {
-      replicas[node.id() - 1][(int) group - 1].traced = state;
+    if (state != State.DEAD) {
+      replicas[node.id() - 1][(int) group].traced = state;
     }
   }
 
@@ -192,8 +191,8 @@ public final class RunRecorder implements Watcher {
       return;
     }
     Replica[] row = replicas[node.id() - 1];
-    for (int group = 1; group <= row.length; group++) {
-      shows(node, group, row[group - 1], subject.replica(group));
+    for (int group = subject.firstGroup(); group < row.length; group++) {
+      shows(node, group, row[group], subject.replica(group));
     }
   }
 
@@ -205,7 +204,7 @@ public final class RunRecorder implements Watcher {
     boolean isSame = id != 0 && id == replica.id;
     if (!isSame) {
       replica.id = id;
-      hosts.get(group - 1).put(id, node.id());
+      hosts.get(group).put(id, node.id());
     }
     if (replica.life != node.lives()) {
       if (isSame) {
@@ -246,7 +245,7 @@ public final class RunRecorder implements Watcher {
   }
 
   private long host(int group, long replica) {
-    return hosts.get(group - 1).getOrDefault(replica, (int) replica);
+    return hosts.get(group).getOrDefault(replica, (int) replica);
   }
 
   @Override

@@ -173,7 +173,8 @@ function layout() {
     add({type: 'faults', label: kind, faults: struck.filter(fault => fault.kind === kind), height: wideFaults ? 18 : 12, font: wideFaults ? SMALL : TINY});
   }
 
-  if (isRun) heading(data.groups > 1 ? `Nodes: Raft group ${view.group} of ${data.groups}` : 'Nodes');
+  if (isRun && view.group === 0) heading('Nodes: Raft group 0, the cluster map');
+  else if (isRun) heading(data.groups > 1 ? `Nodes: Raft group ${view.group} of ${data.groups}` : 'Nodes');
   for (let node = 1; node <= data.nodes; node++) add({type: 'node', label: 'node ' + node, node, height: NODE_HEIGHT});
 
   const clients = shownClients().map(lane => ({...lane, list: lane.list.filter(overlapsView)})).filter(lane => lane.list.length > 0);

@@ -140,7 +140,7 @@ const view = {
   from: data.focus.view[0],
   until: data.focus.view[1],
   key: data.focus.key, // -1: all
-  group: Math.max(1, data.focus.group),
+  group: data.focus.group,
   selected: null, // {type, item}
   hovered: null,
 };

@@ -57,7 +57,7 @@ function sayView() {
 function jump() {
   [view.from, view.until] = data.focus.view;
   view.key = data.focus.key;
-  if (data.focus.group > 0) view.group = data.focus.group;
+  view.group = data.focus.group;
   byId('key').value = view.key;
   if (isRun) byId('group').value = view.group;
   if (data.focus.operation >= 0) {
@@ -245,8 +245,9 @@ function writeChoices() {
     byId('key').append(option(key, keyName(key) + (violation && key === data.focus.key ? ' (not linearizable)' : '')));
   }
   byId('key').value = view.key;
-  byId('group-label').hidden = data.groups < 2;
-  for (let group = 1; group <= data.groups; group++) byId('group').append(option(group, group));
+  const firstGroup = Math.min(1, data.focus.group);
+  byId('group-label').hidden = data.groups <= firstGroup;
+  for (let group = firstGroup; group <= data.groups; group++) byId('group').append(option(group, group));
   byId('group').value = view.group;
 }
 
