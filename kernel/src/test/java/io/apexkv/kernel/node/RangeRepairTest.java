@@ -76,6 +76,11 @@ final class RangeRepairTest {
   }
 
   private void assertAllRepair() {
+    assertAllRepairEventually();
+    assertEquals(0, traced("REPAIR_STUCK"));
+  }
+
+  private void assertAllRepairEventually() {
     for (MiniServer server : cluster.servers) {
       cluster.await(
           () -> server.traced("DAMAGE_REPAIRED") > 0 && server.kernel.repairs().isHealthy(),
@@ -85,7 +90,6 @@ final class RangeRepairTest {
     model.forEach((key, value) -> assertEquals(value, client.read(key), key));
     cluster.assertEqualReplicas(1);
     cluster.assertNobodyHalted();
-    assertEquals(0, traced("REPAIR_STUCK"));
   }
 
   @Test
@@ -192,6 +196,28 @@ final class RangeRepairTest {
           return 1;
         };
     cluster.await(() -> pages.indexOf(value(14)) >= 0, "the page of the last gap");
+  }
+
+  /** There are more gaps than are fetched at once, and only the stopped node has their keys. */
+  @Test
+  void manyGapsAreRepairedWhenTheirOnlySourceReturns() {
+    start(3);
+    for (int number = 0; number < 100; number += 2) {
+      corrupt(cluster.server(1), number);
+      corrupt(cluster.server(2), number);
+    }
+    corrupt(cluster.server(1), 101);
+    corrupt(cluster.server(3), 1);
+    cluster.lose(PeerFrame.RANGE_WANTED);
+    scrubAll();
+    cluster.kill(cluster.server(3));
+    cluster.healAll();
+    cluster.run(5000);
+    assertTrue(traced("REPAIR_STUCK") > 0);
+    cluster.restart(cluster.server(3));
+    cluster.elect(1);
+    scrubAll();
+    assertAllRepairEventually();
   }
 
   /** The gap of a new, sparse run covers the key that is corrupt on both other nodes. */
