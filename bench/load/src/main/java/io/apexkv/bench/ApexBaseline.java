@@ -51,6 +51,17 @@ record ApexBaseline(BenchRun run) implements Rival {
     return kind(ONE_NODE, "one ApexKV node", 1, memoryBytes);
   }
 
+  /** What three copies cost on one machine, without any replication protocol. */
+  static Rival.Kind threeCopies(long memoryBytes) {
+    return new Rival.Kind(
+        "three-copies",
+        "three single ApexKV nodes, each under the whole load",
+        "synced on 3 separate nodes; none waits for another",
+        null,
+        oneNode(memoryBytes).launcher(),
+        3);
+  }
+
   static String guarantee(int nodes) {
     return nodes == 1 ? Kind.UNREPLICATED : Kind.CONSENSUS;
   }

@@ -422,7 +422,7 @@ public final class BenchCommand extends ApexCommand {
   record Said(ProgressLine progress) implements Consumer<String> {
 
     @Override
-    public void accept(String text) {
+    public synchronized void accept(String text) {
       int comma = text.indexOf(", ");
       @Nullable String cut = progress.moves() || comma < 0 ? text : text.substring(0, comma);
       progress.show(cut);

@@ -111,7 +111,7 @@ final class CompareCommand extends ApexCommand {
     }
     if (nodes == 3 && !isSecure) {
       known.add(ApexBaseline.oneNode(memory));
-      known.add(IndependentNodes.kind(memory));
+      known.add(ApexBaseline.threeCopies(memory));
       known.add(ReplicationFloor.kind(loads.values()));
     }
     others.choose(screen, known, loads.values());

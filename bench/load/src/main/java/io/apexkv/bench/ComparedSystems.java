@@ -1,5 +1,6 @@
 package io.apexkv.bench;
 
+import io.apexkv.bench.etcd.ParallelCalls;
 import io.apexkv.bench.load.Load;
 import io.apexkv.bench.rivals.ReplicationFloor;
 import io.apexkv.bench.rivals.Rival;
@@ -60,7 +61,7 @@ final class ComparedSystems {
   private int compileSeconds;
 
   private final List<Rival.Kind> chosen = new ArrayList<>();
-  private final Map<String, Rival> running = new LinkedHashMap<>();
+  private final Map<String, List<Rival>> running = new LinkedHashMap<>();
   private final Map<String, String> absent = new LinkedHashMap<>();
 
   /** Chooses the systems that are wanted, installed, and able to take the loads. */
@@ -118,9 +119,7 @@ final class ComparedSystems {
       for (Rival.Kind kind : chosen) {
         progress.show("starting " + kind.name());
         try {
-          Rival rival = kind.start(directory);
-          running.put(kind.name(), rival);
-          turns.add(kind.name(), prepare(kind.name(), rival, preparer));
+          turns.add(kind.name(), start(kind, directory, preparer));
         } catch (IOException failed) {
           drop(progress, kind.name(), failed);
         }
@@ -128,24 +127,33 @@ final class ComparedSystems {
       turns.compileFirst(TimeUnit.SECONDS.toNanos(compileSeconds));
       return turns.run(loads, rounds);
     } finally {
-      for (Rival rival : running.values()) {
+      for (Rival rival : running.values().stream().flatMap(List::stream).toList()) {
         rival.close();
       }
     }
   }
 
-  private Turns.Contender prepare(String system, Rival rival, Preparer preparer)
+  private Turns.Contender start(Rival.Kind kind, Path directory, Preparer preparer)
       throws IOException {
-    if (rival instanceof IndependentNodes independent) {
-      List<Turns.Contender> nodes = new ArrayList<>();
-      for (Rival node : independent.nodes()) {
-        nodes.add(prepare(system, node, preparer));
-      }
-      return IndependentNodes.together(nodes);
+    List<Turns.Contender> instances = new ArrayList<>();
+    while (instances.size() < kind.instances()) {
+      Rival rival = kind.start(directory);
+      running.computeIfAbsent(kind.name(), _ -> new ArrayList<>()).add(rival);
+      Turns.Contender contender = whileRunning(rival, preparer.prepare(kind.name(), rival));
+      boolean isOwnJvm = rival instanceof ApexBaseline || rival instanceof ReplicationFloor;
+      instances.add(isOwnJvm ? warmedUp(contender) : contender);
     }
-    Turns.Contender contender = whileRunning(rival, preparer.prepare(system, rival));
-    boolean isOwnJvm = rival instanceof ApexBaseline || rival instanceof ReplicationFloor;
-    return isOwnJvm ? warmedUp(contender) : contender;
+    return instances.size() == 1 ? instances.getFirst() : together(instances);
+  }
+
+  /** Runs each load on all instances at once. The median counts, as a quorum omits the slowest. */
+  static Turns.Contender together(List<Turns.Contender> instances) {
+    return (name, load) -> {
+      BenchResult[] results = new BenchResult[instances.size()];
+      ParallelCalls.perSecond(
+          results.length, results.length, i -> results[i] = instances.get(i).run(name, load));
+      return Turns.median(List.of(results));
+    };
   }
 
   /** Gives a baseline the JIT warm-up that ApexKV gets, before its first round of each load. */
@@ -179,12 +187,14 @@ final class ComparedSystems {
 
   /** Drops a failed system, so that the other systems' results are not lost. */
   private void drop(ProgressLine progress, String system, IOException failed) throws IOException {
-    Rival gone = running.remove(system);
-    String reason = failed.getMessage() + (gone == null ? "" : gone.lastWords());
+    List<Rival> gone = running.getOrDefault(system, List.of());
+    running.remove(system);
+    String reason =
+        failed.getMessage() + gone.stream().map(Rival::lastWords).collect(Collectors.joining());
     absent.put(system, reason);
     progress.say(system + " drops out: " + reason);
-    if (gone != null) {
-      gone.close(); // frees its resources for the other systems
+    for (Rival rival : gone) {
+      rival.close(); // frees its resources for the other systems
     }
   }
 

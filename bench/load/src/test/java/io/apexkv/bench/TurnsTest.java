@@ -89,7 +89,7 @@ class TurnsTest {
           });
     }
 
-    assertEquals(5, IndependentNodes.together(nodes).run("put-1", load).measured().operations());
+    assertEquals(5, ComparedSystems.together(nodes).run("put-1", load).measured().operations());
   }
 
   @Test

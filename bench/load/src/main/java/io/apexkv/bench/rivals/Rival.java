@@ -39,12 +39,27 @@ public interface Rival extends Target, AutoCloseable {
    * @param setting what it is and how it is run, for a person
    * @param guarantee what an acknowledged write and a read promise
    * @param missing what has to be installed; null if nothing
+   * @param instances how many run side by side, each under the whole load
    */
   record Kind(
-      String name, String setting, String guarantee, @Nullable String missing, Launcher launcher) {
+      String name,
+      String setting,
+      String guarantee,
+      @Nullable String missing,
+      Launcher launcher,
+      int instances) {
 
     public static final String CONSENSUS = "synced on 2 of 3 nodes; linearizable reads";
     public static final String UNREPLICATED = "synced on 1 node; no replica";
+
+    public Kind(
+        String name,
+        String setting,
+        String guarantee,
+        @Nullable String missing,
+        Launcher launcher) {
+      this(name, setting, guarantee, missing, launcher, 1);
+    }
 
     public Rival start(Path directory) throws IOException {
       return launcher.start(directory);
