@@ -169,21 +169,21 @@ public final class RaftFeature implements Feature {
     boolean hasScrubs = context.plan().cluster().timing().scrubNanos() > 0;
     Violation first = null;
     for (int group = 0; group <= context.plan().cluster().groups(); group++) {
-      Violation found = converged.get(group) ? null : divergenceOf(group);
+      Violation found = divergenceOf(group, converged.get(group));
       converged.set(group, hasScrubs && found == null);
       first = first == null ? found : first;
     }
     return first;
   }
 
-  private @Nullable Violation divergenceOf(int group) {
+  private @Nullable Violation divergenceOf(int group, boolean wasEqual) {
     List<ReplicaView> core = context.core(group);
     core.removeIf(replica -> replica.replica() == 0);
     Violation found = null;
     for (int i = 0; found == null && i < core.size(); i++) {
       found = context.convergence().inDoubt(group, core.get(i).isInDoubt());
     }
-    for (int i = 1; found == null && i < core.size(); i++) {
+    for (int i = 1; found == null && !wasEqual && i < core.size(); i++) {
       found =
           context
               .convergence()
