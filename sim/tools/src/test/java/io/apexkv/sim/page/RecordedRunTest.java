@@ -9,6 +9,7 @@ import io.apexkv.sim.plan.SwarmConfig;
 import io.apexkv.sim.run.Features;
 import io.apexkv.sim.run.KernelSubject;
 import io.apexkv.sim.run.Run;
+import io.apexkv.sim.run.RunResult;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -100,6 +101,19 @@ class RecordedRunTest {
       committed = Math.max(committed, cell(row, 3));
     }
     assertTrue(committed > 0);
+  }
+
+  @Test
+  void group0IsDrawnOnlyIfTheFailureIsThere() {
+    for (long group = 0; group <= 1; group++) {
+      RunResult failed = run.result().failing("convergence", "group " + group + " differs");
+      String page =
+          new RecordedRun(failed, run.history(), run.recorder()).page(new Origin("", "", ""));
+      Map<String, Object> drawn = Killed.data(page);
+      assertEquals(group, JsonReader.object(drawn.get("focus")).get("group"));
+      List<Object> states = JsonReader.list(drawn.get("states"));
+      assertEquals(group == 0, states.stream().anyMatch(row -> cell(row, 2) == 0));
+    }
   }
 
   @Test
