@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "all",
     description = {
-      "Reruns every benchmark of docs/reference/benchmarks.md. Takes about an hour.",
+      "Reruns every benchmark of docs/reference/benchmarks.md. Takes about 100 minutes.",
       "It needs a checkout, and the other systems that the page names."
     },
     exitCodeList = {

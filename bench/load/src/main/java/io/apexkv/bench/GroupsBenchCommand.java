@@ -37,7 +37,7 @@ final class GroupsBenchCommand extends FigureCommand {
         figures.add(groups.puts(one, many, 16, 0.95));
       }
       try (BenchmarkCluster many = groups.warm(64)) {
-        figures.add(groups.puts(one, many, 64, 0.85));
+        figures.add(groups.puts(one, many, 64, 0.8));
         figures.add(groups.restart(one, many, 64));
       }
     }
