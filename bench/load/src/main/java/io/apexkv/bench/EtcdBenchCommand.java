@@ -179,7 +179,8 @@ final class EtcdBenchCommand extends FigureCommand {
           "--history must be from twice --memory to 1024g.",
           "Give more --history, or less --memory.");
     }
-    long neededBytes = historyNodes * historyBytes * 3 / 2;
+    // Nodes refuse writes unless one more copy of their tables fits, for compaction.
+    long neededBytes = (historyNodes + 1) * historyBytes * 3 / 2;
     if (Files.getFileStore(dataDir).getUsableSpace() < neededBytes) {
       throw new UserMistake(
           "'" + dataDir + "' must have " + Amounts.bytes(neededBytes) + " of free space.",
