@@ -10,21 +10,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 /** A temporary three-node cluster that is run through a launcher, so it can be of any release. */
 final class LaunchedCluster implements AutoCloseable {
 
   private final Path launcher;
   private final Path root;
-  private final Map<String, String> environment;
   private final List<String> ports = Programs.freePorts(3).stream().map(String::valueOf).toList();
   private final Thread onExit = new Thread(this::destroy, "destroy-cluster");
   private boolean isDestroyed;
 
   /** Starts no node yet. */
-  LaunchedCluster(Path launcher, Path parent, Map<String, String> environment) throws IOException {
-    this.environment = environment;
+  LaunchedCluster(Path launcher, Path parent) throws IOException {
     this.launcher = launcher.toAbsolutePath();
     root = Files.createTempDirectory(parent, "restart-").toAbsolutePath();
     Runtime.getRuntime().addShutdownHook(onExit);
@@ -51,9 +48,7 @@ final class LaunchedCluster implements AutoCloseable {
     List<String> command = new ArrayList<>(List.of(arguments));
     command.addFirst(launcher.toString());
     command.addAll(List.of("--dir", root.toString()));
-    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-    builder.environment().putAll(environment);
-    Subprocess result = Subprocess.run(builder);
+    Subprocess result = Subprocess.run(command);
     if (!result.succeeded()) {
       throw new IOException("'" + String.join(" ", command) + "' failed: " + result.output());
     }

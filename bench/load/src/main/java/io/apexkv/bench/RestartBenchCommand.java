@@ -15,7 +15,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
@@ -36,10 +35,6 @@ final class RestartBenchCommand extends FigureCommand {
   private static final int CLIENTS = 8;
   private static final int VALUE_BYTES = 800;
   private static final int[] WRITES_PER_KEY = {0, 1, 10};
-
-  /** These nodes write snapshots all the time, and so have almost no log to replay. */
-  private static final Map<String, String> SHORT_LOG =
-      Map.of("APEX_NODE_SEGMENT_BYTES", "4m", "APEX_NODE_LOG_BUDGET", "16m");
 
   @Option(
       names = "--keys",
@@ -63,9 +58,8 @@ final class RestartBenchCommand extends FigureCommand {
           "Give the file 'apex' of a checkout, or 'bin/apex' of a release.");
     }
     Path launcher = Path.of(System.getProperty("apex.program", "apex"));
-    try (LaunchedCluster ours = new LaunchedCluster(launcher, dataDir, Map.of());
-        LaunchedCluster other =
-            baseline == null ? null : new LaunchedCluster(baseline, dataDir, Map.of())) {
+    try (LaunchedCluster ours = new LaunchedCluster(launcher, dataDir);
+        LaunchedCluster other = baseline == null ? null : new LaunchedCluster(baseline, dataDir)) {
       List<LaunchedCluster> clusters = other == null ? List.of(ours) : List.of(ours, other);
       double[] seconds = new double[WRITES_PER_KEY.length];
       for (int step = 0; step < seconds.length; step++) {
@@ -81,9 +75,6 @@ final class RestartBenchCommand extends FigureCommand {
           figures.add(
               outages.atMost(
                   step == 0 ? Figure.NO_TARGET : 0.5, "after " + writes(step), "baseline", "s"));
-          if (step == 1) {
-            figures.add(withShortLog(launcher, dataDir, other, progress));
-          }
         }
       }
       ReadBack read = LoadRun.readBack(target(ours), load(), progress);
@@ -94,19 +85,6 @@ final class RestartBenchCommand extends FigureCommand {
           new Figure.Pair(seconds[1], seconds[0])
               .atMost(Figure.NO_TARGET, writes(1), "empty", "s"));
       figures.add(new Figure.Pair(seconds[2], seconds[1]).atMost(1.5, writes(2), "a tenth", "s"));
-    }
-  }
-
-  /** The floor for any bound on replay. */
-  private Figure withShortLog(
-      Path launcher, Path dataDir, LaunchedCluster other, Consumer<String> progress)
-      throws IOException {
-    try (LaunchedCluster cluster = new LaunchedCluster(launcher, dataDir, SHORT_LOG)) {
-      cluster.start();
-      prepare(cluster, 1, progress);
-      progress.accept("restarting with a short log");
-      return Figure.Pair.alternate(rounds, () -> outageSeconds(cluster), () -> outageSeconds(other))
-          .atMost(Figure.NO_TARGET, "the same, with a short log", "baseline", "s");
     }
   }
 
