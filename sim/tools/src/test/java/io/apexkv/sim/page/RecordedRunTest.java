@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.sim.page.RunRecorder.State;
 import io.apexkv.sim.plan.SwarmConfig;
+import io.apexkv.sim.plan.SwarmOption;
 import io.apexkv.sim.run.Features;
 import io.apexkv.sim.run.KernelSubject;
 import io.apexkv.sim.run.Run;
@@ -13,6 +14,7 @@ import io.apexkv.sim.run.RunResult;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -105,15 +107,35 @@ class RecordedRunTest {
 
   @Test
   void group0IsDrawnOnlyIfTheFailureIsThere() {
+    SwarmConfig changesServers = SwarmConfig.of(SEED, SwarmOption.MEMBERSHIP);
+    RecordedRun withGroup0 =
+        RecordedRun.of(Features.plan(changesServers), KernelSubject.FACTORY, Set.of());
     for (long group = 0; group <= 1; group++) {
-      RunResult failed = run.result().failing("convergence", "group " + group + " differs");
-      String page =
-          new RecordedRun(failed, run.history(), run.recorder()).page(new Origin("", "", ""));
-      Map<String, Object> drawn = Killed.data(page);
+      Map<String, Object> drawn = failingIn(group, withGroup0);
       assertEquals(group, JsonReader.object(drawn.get("focus")).get("group"));
-      List<Object> states = JsonReader.list(drawn.get("states"));
-      assertEquals(group == 0, states.stream().anyMatch(row -> cell(row, 2) == 0));
+      for (String name : List.of("states", "commits")) {
+        List<Object> rows = JsonReader.list(drawn.get(name));
+        assertEquals(group == 0, rows.stream().anyMatch(row -> cell(row, 2) == 0), name);
+      }
     }
+  }
+
+  @Test
+  void aNodeWithoutGroup0HasNoReplicaOfIt() {
+    Map<Long, State> finalStates = new TreeMap<>();
+    for (Object row : JsonReader.list(failingIn(0, run).get("states"))) {
+      if (cell(row, 2) == 0) {
+        finalStates.put(cell(row, 1), State.values()[(int) cell(row, 3)]);
+      }
+    }
+    assertEquals(Set.of(State.NO_REPLICA), Set.copyOf(finalStates.values()));
+  }
+
+  /** The data of the run's page, had the run failed in this group. */
+  private static Map<String, Object> failingIn(long group, RecordedRun passed) {
+    RunResult failed = passed.result().failing("convergence", "group " + group + " differs");
+    RecordedRun recorded = new RecordedRun(failed, passed.history(), passed.recorder());
+    return Killed.data(recorded.page(new Origin("", "", "")));
   }
 
   @Test

@@ -191,6 +191,9 @@ public final class RunRecorder implements Watcher {
       return;
     }
     Replica[] row = replicas[node.id() - 1];
+    if (subject.firstGroup() > 0 && row[0].state != State.NO_REPLICA) {
+      becomes(node, 0, row[0], State.NO_REPLICA, 0);
+    }
     for (int group = subject.firstGroup(); group < row.length; group++) {
       shows(node, group, row[group], subject.replica(group));
     }
