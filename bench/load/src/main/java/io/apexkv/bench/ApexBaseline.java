@@ -38,6 +38,11 @@ record ApexBaseline(BenchRun run) implements Rival {
   }
 
   @Override
+  public boolean needsJitWarmUp() {
+    return true;
+  }
+
+  @Override
   public void close() throws IOException {
     run.close();
   }

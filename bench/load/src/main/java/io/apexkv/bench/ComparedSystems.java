@@ -2,7 +2,6 @@ package io.apexkv.bench;
 
 import io.apexkv.bench.etcd.ParallelCalls;
 import io.apexkv.bench.load.Load;
-import io.apexkv.bench.rivals.ReplicationFloor;
 import io.apexkv.bench.rivals.Rival;
 import io.apexkv.console.command.OptionRange;
 import io.apexkv.console.command.UserMistake;
@@ -10,6 +9,7 @@ import io.apexkv.console.shell.Durations;
 import io.apexkv.console.text.ProgressLine;
 import io.apexkv.console.text.Screen;
 import io.apexkv.kernel.base.Nullable;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -127,8 +127,15 @@ final class ComparedSystems {
       turns.compileFirst(TimeUnit.SECONDS.toNanos(compileSeconds));
       return turns.run(loads, rounds);
     } finally {
-      for (Rival rival : running.values().stream().flatMap(List::stream).toList()) {
-        rival.close();
+      closeAll(running.values().stream().flatMap(List::stream).toList());
+    }
+  }
+
+  /** Closes every instance even if some fail, as nested try-with-resources statements do. */
+  static void closeAll(List<? extends Closeable> instances) throws IOException {
+    if (!instances.isEmpty()) {
+      try (Closeable _ = instances.getFirst()) {
+        closeAll(instances.subList(1, instances.size()));
       }
     }
   }
@@ -140,8 +147,7 @@ final class ComparedSystems {
       Rival rival = kind.start(directory);
       running.computeIfAbsent(kind.name(), _ -> new ArrayList<>()).add(rival);
       Turns.Contender contender = whileRunning(rival, preparer.prepare(kind.name(), rival));
-      boolean isOwnJvm = rival instanceof ApexBaseline || rival instanceof ReplicationFloor;
-      instances.add(isOwnJvm ? warmedUp(contender) : contender);
+      instances.add(rival.needsJitWarmUp() ? warmedUp(contender) : contender);
     }
     return instances.size() == 1 ? instances.getFirst() : together(instances);
   }
@@ -193,9 +199,7 @@ final class ComparedSystems {
         failed.getMessage() + gone.stream().map(Rival::lastWords).collect(Collectors.joining());
     absent.put(system, reason);
     progress.say(system + " drops out: " + reason);
-    for (Rival rival : gone) {
-      rival.close(); // frees its resources for the other systems
-    }
+    closeAll(gone); // frees its resources for the other systems
   }
 
   /** By system name: why some or all of its results are missing. */

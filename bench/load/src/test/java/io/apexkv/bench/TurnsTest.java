@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.apexkv.bench.load.Load;
 import io.apexkv.bench.load.Measurement;
+import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -90,6 +91,21 @@ class TurnsTest {
     }
 
     assertEquals(5, ComparedSystems.together(nodes).run("put-1", load).measured().operations());
+  }
+
+  @Test
+  void aFailedCloseDoesNotSkipTheOtherInstances() {
+    Closeable stuck =
+        () -> {
+          throw new IOException("stuck");
+        };
+    List<Closeable> instances =
+        List.of(stuck, () -> happened.add("closed"), stuck, () -> happened.add("closed"), stuck);
+
+    IOException failed = assertThrows(IOException.class, () -> ComparedSystems.closeAll(instances));
+
+    assertEquals(List.of("closed", "closed"), happened);
+    assertEquals(2, failed.getSuppressed().length);
   }
 
   @Test

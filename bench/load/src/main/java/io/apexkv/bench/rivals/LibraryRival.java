@@ -80,6 +80,11 @@ final class LibraryRival extends ReplicatedRival {
   }
 
   @Override
+  public boolean needsJitWarmUp() {
+    return true;
+  }
+
+  @Override
   public Wire wire(Load load) {
     return new ApexWire(load, false, false);
   }

@@ -61,6 +61,11 @@ public final class ReplicationFloor extends ProgramRival {
   }
 
   @Override
+  public boolean needsJitWarmUp() {
+    return true;
+  }
+
+  @Override
   public InetSocketAddress address(int index) {
     return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
   }

@@ -4,13 +4,14 @@ import io.apexkv.bench.load.Load;
 import io.apexkv.bench.load.Target;
 import io.apexkv.console.shell.Subprocess;
 import io.apexkv.kernel.base.Nullable;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Another system, started for a comparison and ended after it. */
-public interface Rival extends Target, AutoCloseable {
+public interface Rival extends Target, Closeable {
 
   /**
    * To be asked after a load.
@@ -23,6 +24,11 @@ public interface Rival extends Target, AutoCloseable {
 
   /** The last lines that its processes wrote, each after a line break; empty if there are none. */
   String lastWords();
+
+  /** Whether it gets the warm-up of {@code --compile}, like ApexKV. */
+  default boolean needsJitWarmUp() {
+    return false;
+  }
 
   @Override
   void close() throws IOException;
