@@ -246,7 +246,7 @@ public final class BenchCommand extends ApexCommand {
     List<BenchResult> results = new ArrayList<>();
     FloorRatios ratios;
     try (ProgressLine progress = new ProgressLine(screen)) {
-      Consumer<String> said = new Said(progress);
+      Said said = new Said(progress);
       try (BenchRun run = start(directory, ownNodes, loads.values(), said)) {
         run.prepareKeyspace();
         if (verify) {
@@ -378,13 +378,19 @@ public final class BenchCommand extends ApexCommand {
       Map<String, Load> loads,
       @Nullable FloorRatios expected,
       List<BenchResult> results,
-      Consumer<String> said)
+      Said said)
       throws IOException, InterruptedException {
     FloorRatios first = FloorRatios.of(results).and(guardedFigures(run, said));
     boolean clean = isClean(results);
-    if (expected == null || (clean && expected.fallen(first.knownTo(expected)).isEmpty())) {
+    if (expected == null) {
       return first;
     }
+    List<String> reasons =
+        clean ? expected.fallen(first.knownTo(expected)) : List.of("a request failed");
+    if (reasons.isEmpty()) {
+      return first;
+    }
+    reasons.forEach(reason -> said.progress().say("measuring again: " + reason));
     results.clear();
     results.addAll(measure(run, loads));
     FloorRatios second = FloorRatios.of(results).and(guardedFigures(run, said));
