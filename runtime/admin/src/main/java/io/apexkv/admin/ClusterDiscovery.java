@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -160,6 +161,14 @@ public final class ClusterDiscovery {
     return nodes().stream()
         .filter(node -> node.description() != null)
         .collect(Collectors.toMap(Probed::id, Probed::address));
+  }
+
+  /** The highest compatibility level that a node has reported. */
+  public OptionalInt level() {
+    return nodes().stream()
+        .flatMap(node -> Stream.ofNullable(node.map))
+        .mapToInt(report -> report.map().level())
+        .max();
   }
 
   /** The newest map; null if the cluster was never changed, or no node has reported a map. */

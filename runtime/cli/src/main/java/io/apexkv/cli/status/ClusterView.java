@@ -15,6 +15,7 @@ import io.apexkv.client.core.ClusterDescription.Role;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.shell.Deadline;
+import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Keyspace;
@@ -36,8 +37,10 @@ import java.util.stream.Stream;
  * @param nodes every node, ascending by its number
  * @param map the newest map of those that serve; null if the cluster was never changed
  * @param halts of the local nodes that are down because they have halted
+ * @param level the cluster's compatibility level; this program's if no node has reported one
  */
-public record ClusterView(List<NodeView> nodes, @Nullable ClusterMap map, List<LastHalt> halts) {
+public record ClusterView(
+    List<NodeView> nodes, @Nullable ClusterMap map, List<LastHalt> halts, int level) {
 
   /** How long a node may take to answer before it counts as silent. */
   public static final Duration PATIENCE = Duration.ofMillis(800);
@@ -50,6 +53,11 @@ public record ClusterView(List<NodeView> nodes, @Nullable ClusterMap map, List<L
   public ClusterView {
     nodes = List.copyOf(nodes);
     halts = List.copyOf(halts);
+  }
+
+  /** The view of a cluster at this program's level. */
+  public ClusterView(List<NodeView> nodes, @Nullable ClusterMap map, List<LastHalt> halts) {
+    this(nodes, map, halts, Compatibility.PROGRAM_LEVEL);
   }
 
   /** The view of a cluster in which no node is known to have halted. */
@@ -93,7 +101,7 @@ public record ClusterView(List<NodeView> nodes, @Nullable ClusterMap map, List<L
             .filter(node -> node.condition() == NodeView.Condition.DOWN)
             .flatMap(node -> LastHalt.of(files, node.node()).stream())
             .toList();
-    return new ClusterView(view.nodes, view.map, halts);
+    return new ClusterView(view.nodes, view.map, halts, view.level);
   }
 
   /** Adds the other servers of the map, and leaves out nodes that are gone. */
@@ -114,7 +122,8 @@ public record ClusterView(List<NodeView> nodes, @Nullable ClusterMap map, List<L
         }
       }
     }
-    return new ClusterView(List.copyOf(nodes.values()), map);
+    int level = found.level().orElse(Compatibility.PROGRAM_LEVEL);
+    return new ClusterView(List.copyOf(nodes.values()), map, List.of(), level);
   }
 
   /** Asks nodes anywhere, and then the other members. Null if no node answers. */
@@ -144,7 +153,7 @@ public record ClusterView(List<NodeView> nodes, @Nullable ClusterMap map, List<L
 
   /** Returns this view with new answers from the serving nodes. */
   ClusterView refreshed() {
-    return new ClusterView(AdminClient.fanOut(nodes, ClusterView::askAgain), map, halts);
+    return new ClusterView(AdminClient.fanOut(nodes, ClusterView::askAgain), map, halts, level);
   }
 
   private static NodeView askAgain(NodeView node) {

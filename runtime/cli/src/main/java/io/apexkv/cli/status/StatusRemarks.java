@@ -13,6 +13,7 @@ import io.apexkv.console.text.Style;
 import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.ServerRow;
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.server.disk.MemoryFileSystem;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -94,6 +95,17 @@ public record StatusRemarks(ClusterView view, boolean local, String toPaste, Scr
       if (told != null) {
         remarks.addAll(remarks(node, told));
       }
+    }
+    boolean isMemoryFull =
+        view.serving().stream()
+            .flatMap(one -> one.groups().stream())
+            .anyMatch(GroupStatus::refusing);
+    if (isMemoryFull && view.level() < ClusterLevel.TWO) {
+      remarks.add(
+          "at level "
+              + view.level()
+              + " the cluster can't flush keys to disk. The level rises once every server has"
+              + " started with this version, without --hold-level");
     }
     return remarks;
   }

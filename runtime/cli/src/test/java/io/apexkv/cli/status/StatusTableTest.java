@@ -215,6 +215,17 @@ class StatusTableTest {
     assertTrue(StatusJson.of(StatusReports.of(view)).startsWith("{\"health\":\"refusing-values\""));
   }
 
+  @Test
+  void fullMemoryBelowLevel2NamesTheLevelAsItsCause() {
+    GroupStatus refusing = new GroupStatus(1, Role.LEADER, 1, 4, 100, 99, 101, false, true, false);
+    List<NodeView> nodes = List.of(view(1, ExampleDescriptions.of(1, List.of(refusing))));
+    for (int level = 0; level <= 2; level++) {
+      String text = String.join(" ", print(new ClusterView(nodes, null, List.of(), level), WIDE));
+      assertEquals(
+          level < 2, text.contains("at level " + level + " the cluster can't flush"), text);
+    }
+  }
+
   private static ClusterView withFullDisks(Integer... full) {
     List<NodeView> nodes = new ArrayList<>();
     for (int node = 1; node <= 3; node++) {
