@@ -5,7 +5,9 @@ import io.apexkv.admin.NodeDialer;
 import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.process.LocalTls;
 import io.apexkv.cli.process.Wipe;
+import io.apexkv.console.shell.Deadline;
 import io.apexkv.console.shell.ShutdownHooks;
+import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -23,6 +25,7 @@ import java.util.Objects;
 public final class ScratchCluster implements AutoCloseable {
 
   private static final Duration START_LIMIT = Duration.ofSeconds(60);
+  private static final Duration LEVEL_TIMEOUT = Duration.ofSeconds(10);
 
   private final Path root;
   private final Thread onExit = new Thread(() -> endWithProcess(System.err), "end-scratch-cluster");
@@ -34,7 +37,7 @@ public final class ScratchCluster implements AutoCloseable {
   }
 
   /**
-   * Starts a cluster and waits until it is healthy.
+   * Starts a cluster and waits until it is healthy, and at this program's level.
    *
    * @param parent where its directory is made
    * @param nodes 1 to 9
@@ -65,7 +68,21 @@ public final class ScratchCluster implements AutoCloseable {
         throw cluster.failedStart();
       }
     }
+    awaitLevel(cluster);
     return scratch;
+  }
+
+  /**
+   * A new cluster raises its level only while all founders run, so a benchmark must not kill one
+   * earlier. The timeout is no error, because the nodes may hold their level.
+   */
+  private static void awaitLevel(TrialCluster cluster) throws IOException {
+    Deadline deadline = Deadline.after(LEVEL_TIMEOUT);
+    while (cluster.view().level() < Compatibility.PROGRAM_LEVEL) {
+      if (!deadline.pause(TrialCluster.POLL_INTERVAL)) {
+        return;
+      }
+    }
   }
 
   /** Synchronized, so that {@link #end} waits for it and finds the cluster. */

@@ -39,7 +39,7 @@ import java.util.TreeMap;
  */
 public final class TrialCluster implements AutoCloseable {
 
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+  static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
   private final ClusterFiles files;
   private final ClusterLock lock;
