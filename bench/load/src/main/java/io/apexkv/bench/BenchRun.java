@@ -14,6 +14,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.tools.trial.ScratchCluster;
+import io.apexkv.tools.trial.TrialChanges;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -137,7 +138,7 @@ final class BenchRun implements AutoCloseable {
   }
 
   /** The same cluster in another protocol. That run ends with this one. */
-  BenchRun speaking(LoadProtocol other) {
+  BenchRun speaking(LoadProtocol other) throws IOException, InterruptedException {
     BenchRun run = new BenchRun(own, servers, directory, other, progress);
     run.prepareKeyspace();
     return run;
@@ -147,9 +148,14 @@ final class BenchRun implements AutoCloseable {
    * Creates that keyspace if this run needs it and the cluster has none, and waits until it is
    * served.
    */
-  void prepareKeyspace() {
-    if (protocol == LoadProtocol.QUORUM) {
-      prepareKeyspace(servers, ApexTarget.KEYSPACE);
+  void prepareKeyspace() throws IOException, InterruptedException {
+    if (protocol != LoadProtocol.QUORUM) {
+      return;
+    }
+    prepareKeyspace(servers, ApexTarget.KEYSPACE);
+    if (own != null) {
+      // The first change of the map starts leader balancing, and a transfer would end a load.
+      new TrialChanges(own.cluster()).awaitPlannedLeaders();
     }
   }
 

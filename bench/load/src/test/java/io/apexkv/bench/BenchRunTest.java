@@ -1,0 +1,40 @@
+package io.apexkv.bench;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.tools.trial.TrialCluster;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("full")
+class BenchRunTest {
+
+  /** The first replica of partition 1 in a new cluster's map. */
+  private static final int PLANNED_LEADER = 2;
+
+  @Test
+  void theLeaderMovesBeforeTheLoadsOfANewKeyspace(@TempDir Path directory) throws Exception {
+    try (BenchRun run =
+        BenchRun.onNewCluster(
+            directory, 3, Map.of("memory", "128m"), LoadProtocol.BINARY, _ -> {})) {
+      TrialCluster cluster = run.ownCluster().cluster();
+      while (leader(run) == PLANNED_LEADER) {
+        cluster.kill(PLANNED_LEADER);
+        assertTrue(cluster.heal(Duration.ofMinutes(1)));
+      }
+
+      run.speaking(LoadProtocol.QUORUM);
+
+      assertEquals(PLANNED_LEADER, leader(run));
+    }
+  }
+
+  private static int leader(BenchRun run) {
+    return ApexTarget.view(run.servers()).leaderOf(1);
+  }
+}
