@@ -1,4 +1,4 @@
-(defproject io.apexkv/jepsen.apexkv "0.2.0"
+(defproject io.apexkv/jepsen.apexkv "0.3.0"
   :description "ApexKV under Jepsen"
   :url "https://jepsen.io"
   :license {:name "MIT", :url "https://opensource.org/license/mit"}
@@ -8,7 +8,7 @@
                  [jepsen "0.3.7"]
                  [io.etcd/jetcd-core "0.8.7"]]
   ;; ./run disables this profile, and uses the checkout's client.
-  :profiles {:provided {:dependencies [[io.apexkv/apexkv-client "0.2.0"]]}}
+  :profiles {:provided {:dependencies [[io.apexkv/apexkv-client "0.3.0"]]}}
   :source-paths ["src"]
   :resource-paths ["resources"]
   :test-paths ["test/clojure"]
