@@ -43,7 +43,7 @@
     <module>runtime/http</module>
     <module>runtime/etcd</module>
     <module>runtime/cli</module>
-    <module>runtime/tools</module>
+    <module>bench/tools</module>
     <module>bench/load</module>
     <module>bench/parts</module>
     <module>maelstrom</module>

@@ -11,7 +11,7 @@ under_way=$home/target/apex-build.began
 
 # What the jars are made of.
 modules='kernel clients/java sim/checker sim/world runtime/console sim/tools
-  runtime/server runtime/admin runtime/http runtime/etcd runtime/cli runtime/tools bench/load maelstrom'
+  runtime/server runtime/admin runtime/http runtime/etcd runtime/cli bench/tools bench/load maelstrom'
 
 all_well='[INFO] ALL WELL' # the last line of the log then
 training_seconds=90
