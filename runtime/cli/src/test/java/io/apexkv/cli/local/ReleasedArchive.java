@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 /** The archives in {@code src/test/releases}. The README there describes them. */
 final class ReleasedArchive {
 
-  private static final Path FOLDER = Path.of("../cli/src/test/releases");
+  private static final Path FOLDER = Path.of("../../runtime/cli/src/test/releases");
   private static final String ENDING = ".tar.gz";
 
   /**
