@@ -23,7 +23,7 @@ find_sources() {
   (
     cd -- "$home"
     sources=
-    for source in pom.xml .mvn sim/scenarios; do
+    for source in pom.xml .mvn sim/mutants sim/scenarios; do
       if [ -e "$source" ]; then sources="$sources $source"; fi
     done
     for module in $modules; do

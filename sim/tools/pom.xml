@@ -73,7 +73,37 @@
         <directory>../scenarios</directory>
         <targetPath>scenarios</targetPath>
       </resource>
+      <resource>
+        <directory>../mutants</directory>
+        <targetPath>sim/mutants</targetPath>
+        <includes>
+          <include>*.mutant</include>
+        </includes>
+      </resource>
     </resources>
+    <plugins>
+      <!-- Maven keeps the copy of a deleted or renamed resource, and every copied mutant is loaded. -->
+      <plugin>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>remove-copied-mutants</id>
+            <phase>generate-resources</phase>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.outputDirectory}/sim/mutants</directory>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
   </build>
 
   <profiles>

@@ -12,10 +12,14 @@ final class MutantName {
 
   /** That mutant, or the names of those that there are. */
   static Mutant find(CommandLine line, String name) {
-    return Mutants.find(name)
-        .orElseThrow(
-            () ->
-                WrongUse.found(line, "mutant '" + name + "', which is unknown", "one of " + all()));
+    Mutant mutant =
+        Mutants.find(name)
+            .orElseThrow(
+                () ->
+                    WrongUse.found(
+                        line, "mutant '" + name + "', which is unknown", "one of " + all()));
+    Mutants.requireCompiles(mutant);
+    return mutant;
   }
 
   private static String all() {

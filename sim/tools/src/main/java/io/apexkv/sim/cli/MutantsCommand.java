@@ -166,6 +166,9 @@ public final class MutantsCommand implements Callable<Integer> {
       if (planter == null) {
         planter = new MutantInjector(new MutantCompiler(Sources.packaged()));
       }
+      if (chosen.isEmpty()) { // named mutants were checked with the arguments
+        Mutants.requireCompiles(mutant);
+      }
       Hunt hunt = new Hunt(planter, mutant, ScenarioFiles::golden, jobs, progress);
       return hunt.hunt(ranges, harmlessSeeds);
     }
@@ -288,6 +291,9 @@ public final class MutantsCommand implements Callable<Integer> {
   }
 
   private List<Mutant> mutants() {
+    if (chosen.isEmpty() || manual.isPresent()) {
+      Mutants.requireAllValid();
+    }
     if (chosen.isEmpty()) {
       return Mutants.ALL;
     }

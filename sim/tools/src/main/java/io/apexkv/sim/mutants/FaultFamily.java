@@ -3,6 +3,7 @@ package io.apexkv.sim.mutants;
 import io.apexkv.sim.plan.FaultKind;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 
 /** Kinds of faults that reveal the same sort of bug. */
 @SuppressWarnings("ImmutableEnumChecker") // the list is a List.of
@@ -80,6 +81,10 @@ public enum FaultFamily {
   /** Servers that come and go, and replicas that move. */
   SERVERS(
       "S", Arrays.stream(FaultKind.values()).filter(FaultKind::isChange).toArray(FaultKind[]::new));
+
+  /** All faults that can replace one leader by another. */
+  static final Set<FaultFamily> LEADER_CHANGES =
+      Set.of(PARTITION, CRASH, POWER_LOSS, NOISE, DISK, CLOCK, PAUSE, CLIENT_RETRY);
 
   private final String letter;
   private final List<FaultKind> kinds;

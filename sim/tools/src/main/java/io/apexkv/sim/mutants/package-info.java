@@ -4,8 +4,8 @@
  *
  * <ul>
  *   <li><b>mutant</b>: the kernel with one named bug, made by a few {@link
- *       io.apexkv.sim.mutants.Edit}s of its sources. {@link io.apexkv.sim.mutants.Mutants} lists
- *       them.
+ *       io.apexkv.sim.mutants.Edit}s of its sources. {@link io.apexkv.sim.mutants.Mutants} loads
+ *       them from the files in {@code sim/mutants}.
  *   <li><b>checker</b>: the one check that must find a mutant; {@link
  *       io.apexkv.sim.mutants.Checker}. Other failures do not count.
  *   <li><b>fault family</b>: kinds of faults without which a mutant is harmless; {@link

@@ -21,6 +21,7 @@ class MutantsTest {
 
   @Test
   void everyEditFitsThePresentSourcesAndCompiles() {
+    Mutants.requireAllValid();
     MutantCompiler compiler = new MutantCompiler(Sources.packaged());
     for (Mutant mutant : Mutants.ALL) {
       List<Edit> edits = new ArrayList<>(mutant.ground());
@@ -35,7 +36,7 @@ class MutantsTest {
 
   @Test
   void theMatrixHasTheMutantsThatItPromises() {
-    assertEquals(
+    List<Integer> released =
         List.of(
             1, 4, 5, 6, 7, 8, 10, 11, 27, 28, 29, 31, 32, 33, 36, 37, 41, 42, 43, 46, 47, 48, 49,
             50, 51, 60, 61, 62, 63, 64, 65, 66, 67, 68, 69, 70, 71, 72, 73, 74, 75, 76, 80, 90, 91,
@@ -50,8 +51,9 @@ class MutantsTest {
             330, 331, 332, 340, 341, 342, 343, 350, 351, 352, 353, 354, 355, 360, 361, 362, 363,
             364, 365, 366, 367, 368, 369, 380, 381, 382, 383, 420, 430, 431, 440, 450, 451, 452,
             460, 461, 462, 480, 481, 482, 483, 490, 491, 500, 501, 502, 510, 511, 520, 521, 522,
-            523, 524, 525, 526, 527, 529, 531, 532, 533, 534),
-        Mutants.ALL.stream().map(Mutant::number).toList());
+            523, 524, 525, 526, 527, 529, 531, 532, 533, 534);
+    assertEquals(
+        released, Mutants.ALL.stream().map(Mutant::number).filter(released::contains).toList());
   }
 
   @Test
