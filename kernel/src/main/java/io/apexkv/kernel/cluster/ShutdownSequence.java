@@ -5,7 +5,7 @@ import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.raft.Groups;
-import io.apexkv.kernel.store.wal.Halt;
+import io.apexkv.kernel.store.io.Halt;
 import io.apexkv.kernel.store.wal.Wal;
 
 /** Shuts a node down gracefully: closes its log first, and then lets the process exit. */

@@ -4,8 +4,8 @@ import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.Memory;
-import io.apexkv.kernel.store.wal.Disk;
-import io.apexkv.kernel.store.wal.Halt;
+import io.apexkv.kernel.store.io.Disk;
+import io.apexkv.kernel.store.io.Halt;
 import java.util.List;
 
 /**

@@ -14,7 +14,7 @@ import io.apexkv.kernel.cluster.ShutdownSequence;
 import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.raft.Groups;
 import io.apexkv.kernel.replica.MapService;
-import io.apexkv.kernel.store.wal.Halt;
+import io.apexkv.kernel.store.io.Halt;
 import io.apexkv.kernel.store.wal.Wal;
 import io.apexkv.kernel.swim.Gossip;
 

@@ -6,7 +6,7 @@ import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.raft.Groups;
 import io.apexkv.kernel.raft.LaggingPeers;
 import io.apexkv.kernel.raft.RaftListener;
-import io.apexkv.kernel.store.wal.Halt;
+import io.apexkv.kernel.store.io.Halt;
 import io.apexkv.kernel.store.wal.Wal;
 import io.apexkv.kernel.transfer.Transfers;
 

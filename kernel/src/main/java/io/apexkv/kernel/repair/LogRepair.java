@@ -11,10 +11,10 @@ import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.raft.GroupSet;
 import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.raft.Groups;
+import io.apexkv.kernel.store.io.Damage;
+import io.apexkv.kernel.store.io.Halt;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.snapshot.Snapshots;
-import io.apexkv.kernel.store.wal.Damage;
-import io.apexkv.kernel.store.wal.Halt;
 import io.apexkv.kernel.store.wal.LogSalvage;
 import io.apexkv.kernel.store.wal.Wal;
 

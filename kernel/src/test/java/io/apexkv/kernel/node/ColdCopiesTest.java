@@ -9,7 +9,7 @@ import io.apexkv.kernel.MemtableFlushPolicy;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.Holding;
 import io.apexkv.kernel.map.MapChange;
-import io.apexkv.kernel.store.wal.Sectors;
+import io.apexkv.kernel.store.io.Sectors;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ScanRange;

@@ -11,7 +11,7 @@ import io.apexkv.kernel.MemtableFlushPolicy;
 import io.apexkv.kernel.kit.Configs;
 import io.apexkv.kernel.node.MiniClient.Payload;
 import io.apexkv.kernel.store.EngineFactory;
-import io.apexkv.kernel.store.wal.Sectors;
+import io.apexkv.kernel.store.io.Sectors;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;

@@ -8,7 +8,7 @@ import io.apexkv.kernel.AdminOrder;
 import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.kit.Configs;
-import io.apexkv.kernel.store.wal.Sectors;
+import io.apexkv.kernel.store.io.Sectors;
 import io.apexkv.kernel.wire.PeerFrame;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

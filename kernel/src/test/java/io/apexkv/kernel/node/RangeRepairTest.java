@@ -8,7 +8,7 @@ import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.MemtableFlushPolicy;
 import io.apexkv.kernel.store.Items;
-import io.apexkv.kernel.store.wal.Sectors;
+import io.apexkv.kernel.store.io.Sectors;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.PeerFrame;
 import java.nio.charset.StandardCharsets;

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.store.io.Sectors;
 import io.apexkv.kernel.store.snapshot.SnapshotFiles;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
-import io.apexkv.kernel.store.wal.Sectors;
 import io.apexkv.kernel.store.wal.Superblock;
 import java.nio.ByteBuffer;
 import java.util.List;

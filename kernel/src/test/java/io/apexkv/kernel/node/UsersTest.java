@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import io.apexkv.kernel.Principal;
 import io.apexkv.kernel.kit.Configs;
 import io.apexkv.kernel.node.MiniClient.Payload;
-import io.apexkv.kernel.store.wal.Sectors;
+import io.apexkv.kernel.store.io.Sectors;
 import io.apexkv.kernel.transfer.Transfers;
 import io.apexkv.kernel.users.Grant;
 import io.apexkv.kernel.users.Permission;

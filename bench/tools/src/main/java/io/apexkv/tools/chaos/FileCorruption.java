@@ -1,6 +1,6 @@
 package io.apexkv.tools.chaos;
 
-import static io.apexkv.kernel.store.wal.Sectors.SECTOR_BYTES;
+import static io.apexkv.kernel.store.io.Sectors.SECTOR_BYTES;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;

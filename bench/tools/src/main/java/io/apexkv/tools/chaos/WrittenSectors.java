@@ -1,9 +1,9 @@
 package io.apexkv.tools.chaos;
 
-import static io.apexkv.kernel.store.wal.Sectors.SECTOR_BYTES;
+import static io.apexkv.kernel.store.io.Sectors.SECTOR_BYTES;
 
 import io.apexkv.kernel.FileId;
-import io.apexkv.kernel.store.wal.Sectors;
+import io.apexkv.kernel.store.io.Sectors;
 import io.apexkv.server.disk.FileNames;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package io.apexkv.tools.chaos;
 
-import static io.apexkv.kernel.store.wal.Sectors.PAYLOAD_BYTES;
-import static io.apexkv.kernel.store.wal.Sectors.SECTOR_BYTES;
+import static io.apexkv.kernel.store.io.Sectors.PAYLOAD_BYTES;
+import static io.apexkv.kernel.store.io.Sectors.SECTOR_BYTES;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

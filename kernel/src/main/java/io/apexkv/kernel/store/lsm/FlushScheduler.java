@@ -12,7 +12,7 @@ import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.MemoryReclaimer;
 import io.apexkv.kernel.store.Slabs;
-import io.apexkv.kernel.store.wal.Sectors;
+import io.apexkv.kernel.store.io.Sectors;
 import java.util.List;
 
 /**

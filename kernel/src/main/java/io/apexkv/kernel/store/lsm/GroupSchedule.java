@@ -3,7 +3,7 @@ package io.apexkv.kernel.store.lsm;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.MemoryEngine;
-import io.apexkv.kernel.store.wal.Sectors;
+import io.apexkv.kernel.store.io.Sectors;
 import java.util.ArrayDeque;
 
 /** The flush and compaction state of one group, and the size estimates that schedule them. */

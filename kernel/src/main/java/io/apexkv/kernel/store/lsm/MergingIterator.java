@@ -2,7 +2,7 @@ package io.apexkv.kernel.store.lsm;
 
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.store.ValueRef;
-import io.apexkv.kernel.store.wal.Sectors;
+import io.apexkv.kernel.store.io.Sectors;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -2,8 +2,8 @@ package io.apexkv.kernel.store.lsm;
 
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.store.io.Sectors;
 import io.apexkv.kernel.store.lsm.sstable.SsTable;
-import io.apexkv.kernel.store.wal.Sectors;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

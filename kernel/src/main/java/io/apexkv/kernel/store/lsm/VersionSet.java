@@ -2,8 +2,8 @@ package io.apexkv.kernel.store.lsm;
 
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.io.DiskSpace;
 import io.apexkv.kernel.store.lsm.sstable.SsTable;
-import io.apexkv.kernel.store.wal.DiskSpace;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

@@ -2,8 +2,8 @@ package io.apexkv.kernel.store.scrub;
 
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.io.Sectors;
 import io.apexkv.kernel.store.snapshot.SnapshotFiles;
-import io.apexkv.kernel.store.wal.Sectors;
 import java.nio.ByteBuffer;
 import java.util.List;
 

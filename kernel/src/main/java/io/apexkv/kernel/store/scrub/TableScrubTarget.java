@@ -2,10 +2,10 @@ package io.apexkv.kernel.store.scrub;
 
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.io.Sectors;
 import io.apexkv.kernel.store.lsm.LsmStore;
 import io.apexkv.kernel.store.lsm.sstable.SsTable;
 import io.apexkv.kernel.store.snapshot.SnapshotWriter;
-import io.apexkv.kernel.store.wal.Sectors;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;

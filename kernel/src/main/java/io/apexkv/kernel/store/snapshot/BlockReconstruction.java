@@ -1,6 +1,6 @@
 package io.apexkv.kernel.store.snapshot;
 
-import io.apexkv.kernel.store.wal.Sectors;
+import io.apexkv.kernel.store.io.Sectors;
 import java.nio.ByteBuffer;
 
 /**

@@ -3,7 +3,7 @@ package io.apexkv.kernel.store.snapshot;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Mix;
 import io.apexkv.kernel.store.Items;
-import io.apexkv.kernel.store.wal.Sectors;
+import io.apexkv.kernel.store.io.Sectors;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 

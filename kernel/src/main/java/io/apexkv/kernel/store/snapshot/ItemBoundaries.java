@@ -1,7 +1,7 @@
 package io.apexkv.kernel.store.snapshot;
 
 import io.apexkv.kernel.store.Items;
-import io.apexkv.kernel.store.wal.Sectors;
+import io.apexkv.kernel.store.io.Sectors;
 import java.nio.ByteBuffer;
 
 /**

@@ -1,7 +1,7 @@
 package io.apexkv.kernel.store.snapshot;
 
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.store.wal.Sectors;
+import io.apexkv.kernel.store.io.Sectors;
 import io.apexkv.kernel.wire.Configuration;
 import java.nio.ByteBuffer;
 

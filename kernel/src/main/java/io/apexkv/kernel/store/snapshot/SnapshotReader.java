@@ -9,9 +9,9 @@ import io.apexkv.kernel.base.Crc;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.session.SavedSession;
 import io.apexkv.kernel.store.Items;
-import io.apexkv.kernel.store.wal.Disk;
-import io.apexkv.kernel.store.wal.Halt;
-import io.apexkv.kernel.store.wal.Sectors;
+import io.apexkv.kernel.store.io.Disk;
+import io.apexkv.kernel.store.io.Halt;
+import io.apexkv.kernel.store.io.Sectors;
 import java.nio.ByteBuffer;
 
 /**

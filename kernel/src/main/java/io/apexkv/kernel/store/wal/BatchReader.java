@@ -3,6 +3,7 @@ package io.apexkv.kernel.store.wal;
 import static io.apexkv.kernel.store.wal.BatchFormat.*;
 
 import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.store.io.Sectors;
 import java.nio.ByteBuffer;
 
 /**

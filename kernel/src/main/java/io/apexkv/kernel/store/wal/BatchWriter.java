@@ -4,6 +4,7 @@ import static io.apexkv.kernel.store.wal.BatchFormat.*;
 
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.Check;
+import io.apexkv.kernel.store.io.Sectors;
 import java.nio.ByteBuffer;
 
 /**

@@ -3,6 +3,8 @@ package io.apexkv.kernel.store.wal;
 import static io.apexkv.kernel.store.wal.BatchFormat.*;
 
 import io.apexkv.kernel.HaltReason;
+import io.apexkv.kernel.store.io.Damage;
+import io.apexkv.kernel.store.io.Sectors;
 import java.nio.ByteBuffer;
 
 /**

@@ -2,6 +2,7 @@ package io.apexkv.kernel.store.wal;
 
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.io.Sectors;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,6 +2,8 @@ package io.apexkv.kernel.store.wal;
 
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.store.io.FileImage;
+import io.apexkv.kernel.store.io.Sectors;
 import java.nio.ByteBuffer;
 
 /**

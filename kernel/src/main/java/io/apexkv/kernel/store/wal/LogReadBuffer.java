@@ -2,6 +2,7 @@ package io.apexkv.kernel.store.wal;
 
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.store.io.Sectors;
 import java.nio.ByteBuffer;
 
 /**

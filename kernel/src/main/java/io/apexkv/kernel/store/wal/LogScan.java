@@ -5,6 +5,8 @@ import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.io.DamagedRange;
+import io.apexkv.kernel.store.io.Sectors;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

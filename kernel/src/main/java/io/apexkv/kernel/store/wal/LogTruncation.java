@@ -1,5 +1,7 @@
 package io.apexkv.kernel.store.wal;
 
+import io.apexkv.kernel.store.io.Known;
+import io.apexkv.kernel.store.io.Sectors;
 import java.util.List;
 
 /**

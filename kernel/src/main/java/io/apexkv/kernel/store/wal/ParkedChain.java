@@ -3,6 +3,8 @@ package io.apexkv.kernel.store.wal;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.InvariantViolation;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.io.DamagedRange;
+import io.apexkv.kernel.store.io.Sectors;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -3,6 +3,7 @@ package io.apexkv.kernel.store.wal;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.io.Known;
 import java.nio.ByteBuffer;
 
 /**

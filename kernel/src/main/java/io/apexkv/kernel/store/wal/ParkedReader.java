@@ -3,6 +3,9 @@ package io.apexkv.kernel.store.wal;
 import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.io.Disk;
+import io.apexkv.kernel.store.io.Known;
+import io.apexkv.kernel.store.io.Sectors;
 import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
 

@@ -5,6 +5,9 @@ import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.Host;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.io.Disk;
+import io.apexkv.kernel.store.io.Halt;
+import io.apexkv.kernel.store.io.Sectors;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 

@@ -1,6 +1,8 @@
 package io.apexkv.kernel.store.wal;
 
 import io.apexkv.kernel.DiskStatus;
+import io.apexkv.kernel.store.io.Disk;
+import io.apexkv.kernel.store.io.Sectors;
 import java.nio.ByteBuffer;
 import java.util.function.LongConsumer;
 

@@ -3,6 +3,9 @@ package io.apexkv.kernel.store.wal;
 import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
+import io.apexkv.kernel.store.io.Disk;
+import io.apexkv.kernel.store.io.Halt;
+import io.apexkv.kernel.store.io.Sectors;
 import java.nio.ByteBuffer;
 
 /**

@@ -6,6 +6,11 @@ import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.io.DamagedRange;
+import io.apexkv.kernel.store.io.Disk;
+import io.apexkv.kernel.store.io.Halt;
+import io.apexkv.kernel.store.io.Known;
+import io.apexkv.kernel.store.io.Sectors;
 import java.nio.ByteBuffer;
 import java.util.List;
 

@@ -1,5 +1,6 @@
 package io.apexkv.kernel.store.wal;
 
+import io.apexkv.kernel.store.io.Sectors;
 import java.util.function.LongConsumer;
 
 /**

@@ -1,5 +1,7 @@
 package io.apexkv.kernel.store.wal;
 
+import io.apexkv.kernel.store.io.Sectors;
+
 /**
  * One of the two offsets at which the batch after the last intact one could start. Recovery uses it
  * to tell a torn write from corruption that may have destroyed a durable batch.

@@ -8,6 +8,7 @@ import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.store.io.Sectors;
 import io.apexkv.kernel.wire.ClusterLevel;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

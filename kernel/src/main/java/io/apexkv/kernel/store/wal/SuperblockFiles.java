@@ -2,6 +2,8 @@ package io.apexkv.kernel.store.wal;
 
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.io.DamagedRange;
+import io.apexkv.kernel.store.io.FileImage;
 import java.util.ArrayList;
 import java.util.List;
 

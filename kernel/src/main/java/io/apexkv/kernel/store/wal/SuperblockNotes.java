@@ -3,6 +3,7 @@ package io.apexkv.kernel.store.wal;
 import io.apexkv.kernel.ClusterIdentity;
 import io.apexkv.kernel.RecentBoots;
 import io.apexkv.kernel.base.Check;
+import io.apexkv.kernel.store.io.Sectors;
 import io.apexkv.kernel.wire.ClusterLevel;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,6 +3,7 @@ package io.apexkv.kernel.store.wal;
 import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.io.Disk;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 

@@ -1,6 +1,7 @@
 package io.apexkv.kernel.store.wal;
 
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.io.Sectors;
 import java.nio.ByteBuffer;
 import java.util.function.IntConsumer;
 

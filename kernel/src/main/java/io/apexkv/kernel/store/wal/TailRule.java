@@ -1,5 +1,7 @@
 package io.apexkv.kernel.store.wal;
 
+import io.apexkv.kernel.store.io.Sectors;
+
 /**
  * The decision table for a sector behind the last intact batch, the place where "the log ends here"
  * must be told from "the log was damaged here".

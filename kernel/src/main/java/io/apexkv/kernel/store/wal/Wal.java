@@ -9,6 +9,10 @@ import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.TimerQueue;
+import io.apexkv.kernel.store.io.Disk;
+import io.apexkv.kernel.store.io.Halt;
+import io.apexkv.kernel.store.io.Known;
+import io.apexkv.kernel.store.io.Sectors;
 import java.nio.ByteBuffer;
 
 /**

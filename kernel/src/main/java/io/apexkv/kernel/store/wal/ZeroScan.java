@@ -1,6 +1,8 @@
 package io.apexkv.kernel.store.wal;
 
 import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.store.io.DamagedRange;
+import io.apexkv.kernel.store.io.Sectors;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;

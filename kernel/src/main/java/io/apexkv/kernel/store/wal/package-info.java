@@ -3,9 +3,6 @@
  * it refuses to serve. Byte for byte in {@code docs/reference/disk-format.md}.
  *
  * <ul>
- *   <li><em>sector</em>: 512 bytes that a crash leaves whole or not at all; each carries a
- *       <em>stamp</em> that proves what it is and where it belongs: {@link
- *       io.apexkv.kernel.store.wal.Sectors}.
  *   <li><em>batch</em>: what becomes durable at once, of all groups ({@link
  *       io.apexkv.kernel.store.wal.Wal} writes it, {@code BatchWriter} builds it, {@code
  *       BatchReader} reads it back). Batches form a <em>chain</em>: each names the one before, and
@@ -33,7 +30,7 @@
  *   <li><em>parked</em>: entries that no snapshot covers, in a file of their group, so that the log
  *       can forget their segment. {@link io.apexkv.kernel.store.wal.ParkedFiles} writes them, and
  *       {@code ParkedChain} knows which count.
- *   <li>For tools, on the files of a stopped node ({@link io.apexkv.kernel.store.wal.FileImage}):
+ *   <li>For tools, on the files of a stopped node ({@link io.apexkv.kernel.store.io.FileImage}):
  *       {@link io.apexkv.kernel.store.wal.LogCheck} finds all damage of a log, {@link
  *       io.apexkv.kernel.store.wal.LogFileScan} reads one file of it.
  * </ul>

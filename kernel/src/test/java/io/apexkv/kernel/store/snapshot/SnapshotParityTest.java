@@ -8,9 +8,9 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.kit.Configs;
-import io.apexkv.kernel.store.wal.Disk;
+import io.apexkv.kernel.store.io.Disk;
+import io.apexkv.kernel.store.io.Sectors;
 import io.apexkv.kernel.store.wal.ModelDisk;
-import io.apexkv.kernel.store.wal.Sectors;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Objects;

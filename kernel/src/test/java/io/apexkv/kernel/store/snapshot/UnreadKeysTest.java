@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.ManifestHeader;
 import io.apexkv.kernel.store.ValueRef;
-import io.apexkv.kernel.store.wal.Sectors;
+import io.apexkv.kernel.store.io.Sectors;
 import java.nio.ByteBuffer;
 import java.util.function.Predicate;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
+import io.apexkv.kernel.store.io.Sectors;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.base.InvariantViolation;
+import io.apexkv.kernel.store.io.Disk;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

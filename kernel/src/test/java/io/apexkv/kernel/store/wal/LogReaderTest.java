@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.base.InvariantViolation;
+import io.apexkv.kernel.store.io.Sectors;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

@@ -5,6 +5,8 @@ import io.apexkv.kernel.FileContent;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.kit.BareHost;
+import io.apexkv.kernel.store.io.Disk;
+import io.apexkv.kernel.store.io.FileImage;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

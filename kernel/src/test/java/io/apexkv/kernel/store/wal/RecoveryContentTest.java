@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.HaltReason;
+import io.apexkv.kernel.store.io.Sectors;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 

@@ -10,6 +10,7 @@ import io.apexkv.kernel.Config;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.RecentBoots;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.io.Sectors;
 import io.apexkv.kernel.store.wal.Superblock.HardState;
 import io.apexkv.kernel.store.wal.Superblock.Voter;
 import java.nio.ByteBuffer;

@@ -2,7 +2,7 @@ package io.apexkv.kernel.store.wal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.apexkv.kernel.store.wal.Sectors.Kind;
+import io.apexkv.kernel.store.io.Sectors.Kind;
 import io.apexkv.kernel.store.wal.TailRule.Verdict;
 import org.junit.jupiter.api.Test;
 

@@ -12,6 +12,8 @@ import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.kit.Configs;
 import io.apexkv.kernel.kit.HeapMemory;
+import io.apexkv.kernel.store.io.Disk;
+import io.apexkv.kernel.store.io.Sectors;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.apexkv.cli.process;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.shell.Printable;
 import io.apexkv.console.shell.ShellLine;
-import io.apexkv.kernel.store.wal.Damage;
+import io.apexkv.kernel.store.io.Damage;
 import io.apexkv.kernel.wire.ErrorCause;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apexkv.cli.ApexRun;
 import io.apexkv.cli.process.Signal;
 import io.apexkv.client.ApexClient;
-import io.apexkv.kernel.store.wal.Sectors;
+import io.apexkv.kernel.store.io.Sectors;
 import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.server.disk.FileNames;
 import java.io.IOException;

@@ -1,9 +1,9 @@
 package io.apexkv.server.backup;
 
 import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.store.io.Sectors;
 import io.apexkv.kernel.store.snapshot.SnapshotFiles;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
-import io.apexkv.kernel.store.wal.Sectors;
 import io.apexkv.server.disk.FileNames;
 import io.apexkv.server.disk.FileWrites;
 import java.io.Closeable;

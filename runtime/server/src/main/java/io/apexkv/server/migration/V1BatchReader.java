@@ -2,7 +2,7 @@ package io.apexkv.server.migration;
 
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.store.wal.Sectors;
+import io.apexkv.kernel.store.io.Sectors;
 import io.apexkv.server.disk.FileNames;
 import io.apexkv.server.offline.StoppedFiles;
 import java.nio.ByteBuffer;

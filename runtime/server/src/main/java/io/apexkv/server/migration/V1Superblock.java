@@ -2,7 +2,7 @@ package io.apexkv.server.migration;
 
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.Config;
-import io.apexkv.kernel.store.wal.Sectors;
+import io.apexkv.kernel.store.io.Sectors;
 import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.kernel.store.wal.SuperblockFile;
 import io.apexkv.kernel.store.wal.SuperblockSlot;

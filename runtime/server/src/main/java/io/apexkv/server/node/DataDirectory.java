@@ -2,8 +2,8 @@ package io.apexkv.server.node;
 
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.io.Damage;
 import io.apexkv.kernel.store.snapshot.SnapshotFiles;
-import io.apexkv.kernel.store.wal.Damage;
 import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.kernel.store.wal.SuperblockFiles;
 import io.apexkv.server.disk.DirectoryLock;

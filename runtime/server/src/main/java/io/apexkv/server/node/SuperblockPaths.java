@@ -1,7 +1,7 @@
 package io.apexkv.server.node;
 
 import io.apexkv.kernel.FileId;
-import io.apexkv.kernel.store.wal.Damage;
+import io.apexkv.kernel.store.io.Damage;
 import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.kernel.store.wal.SuperblockFile;
 import io.apexkv.kernel.store.wal.SuperblockFiles;

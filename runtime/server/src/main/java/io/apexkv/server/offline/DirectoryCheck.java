@@ -2,10 +2,10 @@ package io.apexkv.server.offline;
 
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.io.Damage;
+import io.apexkv.kernel.store.io.DamagedRange;
 import io.apexkv.kernel.store.lsm.sstable.SsTable;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
-import io.apexkv.kernel.store.wal.Damage;
-import io.apexkv.kernel.store.wal.DamagedRange;
 import io.apexkv.kernel.store.wal.Life;
 import io.apexkv.kernel.store.wal.LogCheck;
 import io.apexkv.kernel.store.wal.LogVisitor;

@@ -3,7 +3,7 @@ package io.apexkv.server.offline;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Memory;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.store.wal.FileImage;
+import io.apexkv.kernel.store.io.FileImage;
 import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.kernel.store.wal.SuperblockFiles;
 import io.apexkv.server.disk.DirectoryLock;

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.store.wal.Sectors;
+import io.apexkv.kernel.store.io.Sectors;
 import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.server.disk.FileNames;
 import java.io.IOException;

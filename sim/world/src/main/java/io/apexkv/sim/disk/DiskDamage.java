@@ -5,7 +5,7 @@ import static io.apexkv.sim.disk.SimFile.SECTOR_BYTES;
 
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.Prng;
-import io.apexkv.kernel.store.wal.FileImage;
+import io.apexkv.kernel.store.io.FileImage;
 import io.apexkv.sim.plan.CorruptionKind;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

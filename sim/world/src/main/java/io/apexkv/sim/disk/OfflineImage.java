@@ -1,7 +1,7 @@
 package io.apexkv.sim.disk;
 
 import io.apexkv.kernel.FileId;
-import io.apexkv.kernel.store.wal.FileImage;
+import io.apexkv.kernel.store.io.FileImage;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.SortedMap;

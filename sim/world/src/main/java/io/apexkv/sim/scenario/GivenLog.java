@@ -8,7 +8,7 @@ import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.SilentHost;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.store.wal.Disk;
+import io.apexkv.kernel.store.io.Disk;
 import io.apexkv.kernel.store.wal.RecoverySink;
 import io.apexkv.kernel.store.wal.Wal;
 import io.apexkv.kernel.store.wal.WalListener;

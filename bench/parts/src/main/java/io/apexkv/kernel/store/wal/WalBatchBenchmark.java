@@ -3,6 +3,7 @@ package io.apexkv.kernel.store.wal;
 import io.apexkv.bench.parts.NanosPerOperation;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.store.io.Sectors;
 import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
 import org.openjdk.jmh.annotations.Benchmark;

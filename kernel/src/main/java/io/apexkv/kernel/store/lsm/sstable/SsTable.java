@@ -1,8 +1,8 @@
 package io.apexkv.kernel.store.lsm.sstable;
 
 import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.store.io.Sectors;
 import io.apexkv.kernel.store.snapshot.SnapshotWriter;
-import io.apexkv.kernel.store.wal.Sectors;
 import java.nio.ByteBuffer;
 
 /**

@@ -10,8 +10,8 @@ import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.KeySchema;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.store.io.Sectors;
 import io.apexkv.kernel.store.snapshot.SnapshotWriter;
-import io.apexkv.kernel.store.wal.Sectors;
 import java.nio.ByteBuffer;
 
 /**

@@ -2,12 +2,12 @@ package io.apexkv.sim.feature.healing;
 
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.KeySpan;
+import io.apexkv.kernel.store.io.Sectors;
 import io.apexkv.kernel.store.lsm.GapPatch;
 import io.apexkv.kernel.store.lsm.GroupRepair;
 import io.apexkv.kernel.store.lsm.sstable.IndexBlock;
 import io.apexkv.kernel.store.lsm.sstable.SsTable;
 import io.apexkv.kernel.store.snapshot.SnapshotWriter;
-import io.apexkv.kernel.store.wal.Sectors;
 import io.apexkv.sim.disk.DiskSectors;
 import io.apexkv.sim.disk.SectorRange;
 import io.apexkv.sim.world.SimNode;

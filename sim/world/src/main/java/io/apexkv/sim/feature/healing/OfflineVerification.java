@@ -1,8 +1,8 @@
 package io.apexkv.sim.feature.healing;
 
 import io.apexkv.kernel.FileId;
-import io.apexkv.kernel.store.wal.DamagedRange;
-import io.apexkv.kernel.store.wal.FileImage;
+import io.apexkv.kernel.store.io.DamagedRange;
+import io.apexkv.kernel.store.io.FileImage;
 import io.apexkv.kernel.store.wal.LogCheck;
 import io.apexkv.kernel.store.wal.LogVisitor;
 import io.apexkv.kernel.store.wal.ParkedCheck;

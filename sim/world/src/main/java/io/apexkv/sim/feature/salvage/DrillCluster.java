@@ -10,7 +10,7 @@ import io.apexkv.kernel.RepairReport;
 import io.apexkv.kernel.base.Prng;
 import io.apexkv.kernel.state.Salvage;
 import io.apexkv.kernel.store.KeySpan;
-import io.apexkv.kernel.store.wal.Sectors;
+import io.apexkv.kernel.store.io.Sectors;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;

@@ -1,6 +1,6 @@
 package io.apexkv.sim.feature.salvage;
 
-import static io.apexkv.kernel.store.wal.Sectors.BLOCK_BYTES;
+import static io.apexkv.kernel.store.io.Sectors.BLOCK_BYTES;
 import static io.apexkv.sim.feature.salvage.DrillCluster.ELECTION_NANOS;
 import static io.apexkv.sim.feature.salvage.DrillKeyspace.ABSENT;
 

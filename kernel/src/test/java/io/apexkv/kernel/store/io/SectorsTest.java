@@ -1,11 +1,11 @@
-package io.apexkv.kernel.store.wal;
+package io.apexkv.kernel.store.io;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.FileId;
-import io.apexkv.kernel.store.wal.Sectors.Kind;
+import io.apexkv.kernel.store.io.Sectors.Kind;
 import java.nio.ByteBuffer;
 import java.util.Random;
 import net.jqwik.api.ForAll;

@@ -1,4 +1,4 @@
-package io.apexkv.kernel.store.wal;
+package io.apexkv.kernel.store.io;
 
 import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.FileId;
@@ -157,7 +157,7 @@ public final class DiskSpace {
   }
 
   /** A write has ended here, which extends a file that was cut short. */
-  void reaches(FileId file, long end) {
+  public void reaches(FileId file, long end) {
     if (end > bytes(file)) {
       createdBytes += end - remove(file);
       add(file, end);

@@ -1,4 +1,4 @@
-package io.apexkv.kernel.store.wal;
+package io.apexkv.kernel.store.io;
 
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.FileContent;
@@ -71,12 +71,12 @@ public final class Sectors {
   }
 
   /** The same stamps in files that were filled with {@link #blanks}: there zeros are invalid. */
-  Sectors withoutZeros() {
+  public Sectors withoutZeros() {
     return with(Kind.INVALID, listener);
   }
 
   /** Returns a copy that passes {@link #accept} on to a listener. */
-  Sectors reportingTo(SectorListener newListener) {
+  public Sectors reportingTo(SectorListener newListener) {
     return with(ofZeros, newListener);
   }
 
@@ -86,7 +86,7 @@ public final class Sectors {
   }
 
   /** Like {@link Disk#accept}, for the decoders that offline tools share. */
-  void accept(FileId file, long fileOffset, ByteBuffer buffer, int offset, int length) {
+  public void accept(FileId file, long fileOffset, ByteBuffer buffer, int offset, int length) {
     listener.accepted(file, fileOffset, buffer, offset, length);
   }
 
@@ -94,7 +94,7 @@ public final class Sectors {
    * What a file holds where nothing was written yet: valid sectors of sequence 0, none of which has
    * number 0. So a sector that a device has erased differs from one that a crash left unwritten.
    */
-  FileContent blanks(FileId file) {
+  public FileContent blanks(FileId file) {
     Sectors own = withoutZeros(); // another thread may use it
     return (fileOffset, buffer, length) -> {
       Bytes.zero(buffer, 0, length);
@@ -124,7 +124,7 @@ public final class Sectors {
   }
 
   /** Stamps {@code length} bytes of sectors, numbered from 0, whose payloads are in place. */
-  void stamp(
+  public void stamp(
       FileId file, long fileOffset, ByteBuffer buffer, int offset, int length, long sequence) {
     stamp(file, fileOffset, buffer, offset, length, sequence, 0);
   }
@@ -191,7 +191,7 @@ public final class Sectors {
   }
 
   /** Moves a range of payload towards the end; the buffer begins with a sector. */
-  static void move(ByteBuffer buffer, int payloadPosition, int length, int byBytes) {
+  public static void move(ByteBuffer buffer, int payloadPosition, int length, int byBytes) {
     int left = length;
     while (left > 0) { // the last bytes first, since the ranges may overlap
       int last = payloadPosition + left - 1;
@@ -209,7 +209,7 @@ public final class Sectors {
   }
 
   /** Moves the payloads of {@code length} bytes of sectors together, in place, at the front. */
-  static void compact(ByteBuffer buffer, int offset, int length) {
+  public static void compact(ByteBuffer buffer, int offset, int length) {
     for (int sector = 1; sector < length / SECTOR_BYTES; sector++) {
       Bytes.copy(
           buffer,
@@ -226,7 +226,7 @@ public final class Sectors {
     return crc.begin().add(context, 0, CONTEXT_BYTES).add(buffer, sector, CRC_AT).value();
   }
 
-  static boolean isZero(ByteBuffer buffer, int offset) {
+  public static boolean isZero(ByteBuffer buffer, int offset) {
     for (int at = offset; at < offset + SECTOR_BYTES; at += Long.BYTES) {
       if (buffer.getLong(at) != 0) {
         return false;

@@ -1,4 +1,4 @@
-package io.apexkv.kernel.store.wal;
+package io.apexkv.kernel.store.io;
 
 import io.apexkv.kernel.FileId;
 import java.util.List;
@@ -25,7 +25,7 @@ public record DamagedRange(FileId file, long offset, long bytes, String what) {
   }
 
   /** The same for the whole block of a sector, unless the list ends with that block. */
-  static void addBlock(List<DamagedRange> ranges, FileId file, long sectorOffset) {
+  public static void addBlock(List<DamagedRange> ranges, FileId file, long sectorOffset) {
     if (ranges.isEmpty() || !ranges.getLast().overlaps(file, sectorOffset, sectorOffset + 1)) {
       add(ranges, file, sectorOffset & -Sectors.BLOCK_BYTES, Sectors.BLOCK_BYTES);
     }
@@ -36,7 +36,7 @@ public record DamagedRange(FileId file, long offset, long bytes, String what) {
     return offset + bytes;
   }
 
-  boolean overlaps(FileId otherFile, long from, long to) {
+  public boolean overlaps(FileId otherFile, long from, long to) {
     return file.equals(otherFile) && offset < to && end() > from;
   }
 }

@@ -1,4 +1,4 @@
-package io.apexkv.kernel.store.wal;
+package io.apexkv.kernel.store.io;
 
 import io.apexkv.kernel.FileId;
 import java.nio.ByteBuffer;

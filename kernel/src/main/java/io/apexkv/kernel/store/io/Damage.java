@@ -1,4 +1,4 @@
-package io.apexkv.kernel.store.wal;
+package io.apexkv.kernel.store.io;
 
 /**
  * What to do about a data directory that has lost something, in whole sentences.
@@ -23,7 +23,7 @@ public final class Damage {
           + " that node and run 'apex readmit' on this directory.";
 
   /** Behind what was found, where recovery or a read found it. */
-  static final String WHAT_TO_DO = "nothing was changed. " + ADVICE;
+  public static final String WHAT_TO_DO = "nothing was changed. " + ADVICE;
 
   /** Follows advice for the case that the directory is not damaged. */
   public static final String OTHERWISE = " Otherwise: " + ADVICE;

@@ -1,0 +1,33 @@
+package io.apexkv.rules;
+
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** What the parts of the large subsystems may use. {@link PackageDirection} only forbids cycles. */
+class PackagePartsTest {
+
+  private static final String ROOT = "io.apexkv.";
+
+  @Test
+  void diskAccessKnowsNoFileFormat() {
+    usesOnly("kernel.store.io");
+  }
+
+  /** Every part may also use the kernel's contract, shared types and frames. */
+  private static void usesOnly(String part, String... others) {
+    String[] allowed =
+        Stream.concat(Stream.of(part, "kernel", "kernel.base", "kernel.wire"), Stream.of(others))
+            .map(name -> ROOT + name)
+            .toArray(String[]::new);
+    noClasses()
+        .that()
+        .resideInAPackage(ROOT + part)
+        .should()
+        .dependOnClassesThat(resideInAPackage(ROOT + ".").and(resideOutsideOfPackages(allowed)))
+        .check(Modules.ALL);
+  }
+}
