@@ -17,6 +17,11 @@ class PackagePartsTest {
     usesOnly("kernel.store.io");
   }
 
+  @Test
+  void theSuperblockDoesNotReadTheLog() {
+    usesOnly("kernel.store.superblock", "kernel.map", "kernel.store.io");
+  }
+
   /** Every part may also use the kernel's contract, shared types and frames. */
   private static void usesOnly(String part, String... others) {
     String[] allowed =

@@ -3,7 +3,7 @@ package io.apexkv.kernel.cluster;
 import io.apexkv.kernel.BootId;
 import io.apexkv.kernel.HandshakeClaim;
 import io.apexkv.kernel.RecentBoots;
-import io.apexkv.kernel.store.wal.Superblock;
+import io.apexkv.kernel.store.superblock.Superblock;
 
 /**
  * What this node has heard of another one: its last boot, and how far its log was durable. Neither

@@ -8,7 +8,7 @@ import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.raft.Groups;
 import io.apexkv.kernel.store.snapshot.Snapshots;
-import io.apexkv.kernel.store.wal.Life;
+import io.apexkv.kernel.store.superblock.Life;
 import io.apexkv.kernel.store.wal.Wal;
 import io.apexkv.kernel.transfer.Transfers;
 import io.apexkv.kernel.wire.Configuration;

@@ -14,7 +14,7 @@ import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.peer.PeerReceiver;
 import io.apexkv.kernel.replica.MapService;
 import io.apexkv.kernel.store.io.Damage;
-import io.apexkv.kernel.store.wal.BootRecord;
+import io.apexkv.kernel.store.superblock.BootRecord;
 import io.apexkv.kernel.store.wal.Wal;
 import io.apexkv.kernel.wire.FrameError;
 import io.apexkv.kernel.wire.PeerFrame;

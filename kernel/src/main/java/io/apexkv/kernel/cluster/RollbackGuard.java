@@ -12,7 +12,7 @@ import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.peer.PeerGate;
 import io.apexkv.kernel.replica.MapService;
-import io.apexkv.kernel.store.wal.Superblock;
+import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.kernel.store.wal.Wal;
 import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.Refusal;

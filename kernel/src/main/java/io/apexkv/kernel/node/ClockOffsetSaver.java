@@ -5,7 +5,7 @@ import io.apexkv.kernel.base.TimerQueue;
 import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.raft.Groups;
 import io.apexkv.kernel.raft.NodeClock;
-import io.apexkv.kernel.store.wal.Superblock.HardState;
+import io.apexkv.kernel.store.superblock.Superblock.HardState;
 import io.apexkv.kernel.store.wal.Wal;
 import io.apexkv.kernel.wire.ClusterLevel;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.apexkv.kernel.node;
 
-import io.apexkv.kernel.store.wal.SuperblockNotes;
+import io.apexkv.kernel.store.superblock.SuperblockNotes;
 
 /**
  * Records the durable end of the WAL in the superblock, in the background. Until then, final

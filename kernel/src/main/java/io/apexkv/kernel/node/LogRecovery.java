@@ -17,7 +17,7 @@ import io.apexkv.kernel.store.io.Damage;
 import io.apexkv.kernel.store.io.Halt;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.snapshot.Snapshots;
-import io.apexkv.kernel.store.wal.Life;
+import io.apexkv.kernel.store.superblock.Life;
 import io.apexkv.kernel.store.wal.ParkedFileIndex;
 import io.apexkv.kernel.store.wal.RecoverySink;
 import io.apexkv.kernel.store.wal.Wal;

@@ -8,7 +8,7 @@ import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.Memory;
 import io.apexkv.kernel.Timing;
-import io.apexkv.kernel.store.wal.Superblock;
+import io.apexkv.kernel.store.superblock.Superblock;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.kit.Configs;
 import io.apexkv.kernel.map.Holding;
-import io.apexkv.kernel.store.wal.Superblock;
+import io.apexkv.kernel.store.superblock.Superblock;
 import org.junit.jupiter.api.Test;
 
 /** A quorum copy on a full disk. */

@@ -1,6 +1,6 @@
 package io.apexkv.kernel.node;
 
-import static io.apexkv.kernel.store.wal.Superblock.HardState.NO_CLOCK;
+import static io.apexkv.kernel.store.superblock.Superblock.HardState.NO_CLOCK;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.kit.Configs;
 import io.apexkv.kernel.node.MiniClient.Payload;
-import io.apexkv.kernel.store.wal.Superblock;
-import io.apexkv.kernel.store.wal.SuperblockFile;
+import io.apexkv.kernel.store.superblock.Superblock;
+import io.apexkv.kernel.store.superblock.SuperblockFile;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.PeerFrame;
 import java.nio.ByteBuffer;

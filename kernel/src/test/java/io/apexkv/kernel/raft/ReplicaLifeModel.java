@@ -3,7 +3,7 @@ package io.apexkv.kernel.raft;
 import io.apexkv.kernel.kit.Configs;
 import io.apexkv.kernel.map.Assignment;
 import io.apexkv.kernel.map.ClusterMap;
-import io.apexkv.kernel.store.wal.Life;
+import io.apexkv.kernel.store.superblock.Life;
 import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.Configuration.Row;
 import java.util.ArrayList;

@@ -10,7 +10,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.node.Kernel;
 import io.apexkv.kernel.raft.Role;
 import io.apexkv.kernel.store.EngineFactory;
-import io.apexkv.kernel.store.wal.Superblock;
+import io.apexkv.kernel.store.superblock.Superblock;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 

@@ -172,7 +172,7 @@ final class BatchReader {
     return buffer.getLong(record + RECORD_HEADER_BYTES + 8 * n);
   }
 
-  /** The {@link Life} in a HARD_STATE or GROUP_HEAD. */
+  /** The {@code Life} in a HARD_STATE or GROUP_HEAD. */
   long life() {
     return number(type() == GROUP_HEAD ? 4 : 2);
   }

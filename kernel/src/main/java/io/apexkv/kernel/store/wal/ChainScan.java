@@ -3,6 +3,7 @@ package io.apexkv.kernel.store.wal;
 import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.store.io.Damage;
 import io.apexkv.kernel.store.io.Sectors;
+import io.apexkv.kernel.store.superblock.LogFiles;
 
 /**
  * Follows the log from its first segment along the chain of intact batches, each of which names the

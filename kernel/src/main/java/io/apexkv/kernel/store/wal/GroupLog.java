@@ -4,6 +4,7 @@ import io.apexkv.kernel.Config;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongLongMap;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.superblock.Superblock;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -111,7 +112,7 @@ final class GroupLog {
     return Config.isPartition(group) || term > 0;
   }
 
-  /** Stages a later {@link Life}, in which the log is empty. */
+  /** Stages a later {@code Life}, in which the log is empty. */
   void beginLife(long laterLife) {
     stagedLife = laterLife;
     coveredIndex = 0;

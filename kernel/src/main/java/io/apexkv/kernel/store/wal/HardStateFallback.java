@@ -1,5 +1,7 @@
 package io.apexkv.kernel.store.wal;
 
+import io.apexkv.kernel.store.superblock.SuperblockStore;
+
 /**
  * Persists Raft's term and vote in the superblock while the write-ahead log is full.
  *

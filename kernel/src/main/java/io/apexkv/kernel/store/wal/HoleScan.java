@@ -5,6 +5,7 @@ import static io.apexkv.kernel.store.wal.BatchFormat.*;
 import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.store.io.Damage;
 import io.apexkv.kernel.store.io.Sectors;
+import io.apexkv.kernel.store.superblock.LogFiles;
 import java.nio.ByteBuffer;
 
 /**

@@ -33,7 +33,7 @@ public final class LogChainVerifier {
   private final BatchRef last;
   private final int segmentBytes;
 
-  /** See {@link Superblock#HAS_BLANKS}. */
+  /** See {@code Superblock.HAS_BLANKS}. */
   private final boolean hasBlanks;
 
   /** The last durable batch when the window was asked for. */

@@ -3,6 +3,8 @@ package io.apexkv.kernel.store.wal;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.store.io.DamagedRange;
 import io.apexkv.kernel.store.io.FileImage;
+import io.apexkv.kernel.store.superblock.LogFiles;
+import io.apexkv.kernel.store.superblock.Superblock;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,5 +1,7 @@
 package io.apexkv.kernel.store.wal;
 
+import io.apexkv.kernel.store.superblock.LogFiles;
+
 /**
  * The disk quota of the write-ahead log.
  *

@@ -5,6 +5,7 @@ import static io.apexkv.kernel.store.wal.BatchFormat.*;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.store.superblock.Life;
 import java.nio.ByteBuffer;
 
 /**

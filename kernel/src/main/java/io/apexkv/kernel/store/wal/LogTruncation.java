@@ -2,6 +2,8 @@ package io.apexkv.kernel.store.wal;
 
 import io.apexkv.kernel.store.io.Known;
 import io.apexkv.kernel.store.io.Sectors;
+import io.apexkv.kernel.store.superblock.Superblock;
+import io.apexkv.kernel.store.superblock.SuperblockStore;
 import java.util.List;
 
 /**

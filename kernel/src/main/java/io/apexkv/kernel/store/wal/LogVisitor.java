@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
  */
 public interface LogVisitor {
 
-  /** The {@link Life} of a group. If it is a later one, all entries of the group are void. */
+  /** The {@code Life} of a group. If it is a later one, all entries of the group are void. */
   default void life(long group, long life) {}
 
   /** The hard state of a group (Raft, figure 2); {@code votedFor} is 0 for none. */

@@ -8,6 +8,7 @@ import io.apexkv.kernel.store.io.Disk;
 import io.apexkv.kernel.store.io.Halt;
 import io.apexkv.kernel.store.io.Known;
 import io.apexkv.kernel.store.io.Sectors;
+import io.apexkv.kernel.store.superblock.FileList;
 import java.nio.ByteBuffer;
 
 /**

@@ -5,6 +5,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.io.DamagedRange;
 import io.apexkv.kernel.store.io.FileImage;
 import io.apexkv.kernel.store.io.Sectors;
+import io.apexkv.kernel.store.superblock.Superblock;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

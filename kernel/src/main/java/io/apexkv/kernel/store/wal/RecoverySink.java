@@ -76,10 +76,10 @@ public interface RecoverySink {
   /** The hard state of a group (Raft, figure 2); {@code votedFor} is 0 for none. */
   void hardState(long group, long term, long votedFor);
 
-  /** The {@link Life} of a group, if it is not the first; after its hard state. */
+  /** The {@code Life} of a group, if it is not the first; after its hard state. */
   default void life(long group, long life) {}
 
-  /** Draws the {@link BootRecord#firstBootId} of a directory that has none. */
+  /** Draws the {@code BootRecord.firstBootId} of a directory that has none. */
   default long firstBootId(long bootCounter) {
     return 0;
   }

@@ -9,6 +9,8 @@ import io.apexkv.kernel.store.io.Disk;
 import io.apexkv.kernel.store.io.Halt;
 import io.apexkv.kernel.store.io.Known;
 import io.apexkv.kernel.store.io.Sectors;
+import io.apexkv.kernel.store.superblock.LogFiles;
+import io.apexkv.kernel.store.superblock.SuperblockStore;
 import io.apexkv.kernel.wire.ClusterLevel;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -11,6 +11,10 @@ import io.apexkv.kernel.store.io.Disk;
 import io.apexkv.kernel.store.io.Halt;
 import io.apexkv.kernel.store.io.Known;
 import io.apexkv.kernel.store.io.Sectors;
+import io.apexkv.kernel.store.superblock.LogFiles;
+import io.apexkv.kernel.store.superblock.Superblock;
+import io.apexkv.kernel.store.superblock.SuperblockPair;
+import io.apexkv.kernel.store.superblock.SuperblockStore;
 import java.nio.ByteBuffer;
 import java.util.List;
 

@@ -1,6 +1,7 @@
 package io.apexkv.kernel.store.wal;
 
 import io.apexkv.kernel.store.io.Sectors;
+import io.apexkv.kernel.store.superblock.LogFiles;
 import java.util.function.LongConsumer;
 
 /**

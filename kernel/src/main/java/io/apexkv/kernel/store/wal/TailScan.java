@@ -4,6 +4,7 @@ import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.io.DamagedRange;
 import io.apexkv.kernel.store.io.Sectors;
+import io.apexkv.kernel.store.superblock.LogFiles;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

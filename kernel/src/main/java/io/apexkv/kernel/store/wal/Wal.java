@@ -13,6 +13,12 @@ import io.apexkv.kernel.store.io.Disk;
 import io.apexkv.kernel.store.io.Halt;
 import io.apexkv.kernel.store.io.Known;
 import io.apexkv.kernel.store.io.Sectors;
+import io.apexkv.kernel.store.superblock.Life;
+import io.apexkv.kernel.store.superblock.LogFiles;
+import io.apexkv.kernel.store.superblock.Superblock;
+import io.apexkv.kernel.store.superblock.SuperblockNotes;
+import io.apexkv.kernel.store.superblock.SuperblockPair;
+import io.apexkv.kernel.store.superblock.SuperblockStore;
 import java.nio.ByteBuffer;
 
 /**

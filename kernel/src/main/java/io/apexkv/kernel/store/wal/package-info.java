@@ -1,6 +1,7 @@
 /**
  * The write-ahead log: what a node wrote before it crashed is what it finds when it comes back, or
- * it refuses to serve. Byte for byte in {@code docs/reference/disk-format.md}.
+ * it refuses to serve. Byte for byte in {@code docs/reference/disk-format.md}. It builds on the
+ * packages {@code store.io} and {@code store.superblock}.
  *
  * <ul>
  *   <li><em>batch</em>: what becomes durable at once, of all groups ({@link
@@ -11,10 +12,6 @@
  *       a group where a segment begins. Files form a ring, {@code LogFiles}: when {@code LogFront}
  *       finds that snapshots cover a segment, a later one is written over it. {@code Segments} gets
  *       the next one ready.
- *   <li><em>superblock</em>: identity, boot counter, segments and hard state, in two copies: {@link
- *       io.apexkv.kernel.store.wal.Superblock}, {@code SuperblockSlot}, {@code SuperblockStore}.
- *       {@code SuperblockPair} writes them to two files, and {@code SuperblockFiles} judges these.
- *       {@code SuperblockNotes} has what tells a later boot of a loss.
  *   <li><em>torn</em>: left by a crash, never acknowledged, cut. <em>damaged</em>: left by no
  *       crash. {@code TailRule} is the table that tells them apart. Damage of unused space gets a
  *       {@code LogWipe}. After a {@code LogLoss} the log is <em>held</em> until its {@code

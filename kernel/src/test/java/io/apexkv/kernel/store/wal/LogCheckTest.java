@@ -7,6 +7,7 @@ import io.apexkv.kernel.Config;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.store.io.DamagedRange;
 import io.apexkv.kernel.store.io.Sectors;
+import io.apexkv.kernel.store.superblock.Superblock;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;

@@ -7,6 +7,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.kit.BareHost;
 import io.apexkv.kernel.store.io.Disk;
 import io.apexkv.kernel.store.io.FileImage;
+import io.apexkv.kernel.store.superblock.Superblock;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -63,7 +64,7 @@ public class ModelDisk extends BareHost {
   long bytesRead;
 
   /** No file can be made; every second attempt leaves one of another content behind. */
-  boolean full;
+  public boolean full;
 
   private int refused;
 
@@ -341,7 +342,7 @@ public class ModelDisk extends BareHost {
   }
 
   /** The same files for tools. */
-  FileImage image() {
+  public FileImage image() {
     return new FileImage() {
       @Override
       public long bytes(FileId file) {
@@ -357,7 +358,7 @@ public class ModelDisk extends BareHost {
     };
   }
 
-  byte[] bytes(FileId file) {
+  public byte[] bytes(FileId file) {
     return Objects.requireNonNull(files.get(file), () -> "no file " + file);
   }
 

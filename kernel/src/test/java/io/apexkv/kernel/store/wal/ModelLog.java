@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** What the log of a node should hold, in the simplest form; also what a recovery showed. */
-final class ModelLog implements LogVisitor {
+public final class ModelLog implements LogVisitor {
 
   /** An entry, encoded. */
   record Entry(long term, String bytes) {}
@@ -163,7 +163,7 @@ final class ModelLog implements LogVisitor {
     return decoded;
   }
 
-  static String hex(byte[] bytes) {
+  public static String hex(byte[] bytes) {
     return java.util.HexFormat.of().formatHex(bytes);
   }
 }

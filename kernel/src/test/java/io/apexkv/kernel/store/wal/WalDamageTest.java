@@ -9,6 +9,8 @@ import io.apexkv.kernel.Config;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.store.io.Damage;
+import io.apexkv.kernel.store.superblock.Superblock;
+import io.apexkv.kernel.store.superblock.SuperblockFiles;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;

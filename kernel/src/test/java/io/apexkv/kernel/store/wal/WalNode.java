@@ -14,6 +14,8 @@ import io.apexkv.kernel.kit.Configs;
 import io.apexkv.kernel.kit.HeapMemory;
 import io.apexkv.kernel.store.io.Disk;
 import io.apexkv.kernel.store.io.Sectors;
+import io.apexkv.kernel.store.superblock.Superblock;
+import io.apexkv.kernel.store.superblock.SuperblockFile;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,18 +23,18 @@ import java.util.Objects;
 import java.util.Random;
 
 /** A log on a model disk, with a model of what it must hold: one life of a node. */
-final class WalNode implements WalListener {
+public final class WalNode implements WalListener {
 
-  static final ClusterId CLUSTER = ClusterId.parse("a9ec0000000000000000000000000001");
+  public static final ClusterId CLUSTER = ClusterId.parse("a9ec0000000000000000000000000001");
   static final int SEGMENT_BYTES = 256 << 10;
 
   /** Enough for all lives of a node: a dead one gives nothing back. */
   private static final int MANY_CHUNKS = 10_000;
 
   final ModelDisk disk;
-  final Disk queue = new Disk();
-  final RepairTracker repairs = RepairTracker.detached();
-  final Wal wal;
+  public final Disk queue = new Disk();
+  public final RepairTracker repairs = RepairTracker.detached();
+  public final Wal wal;
   final Config config;
 
   final ModelSnapshots snapshots;
@@ -51,10 +53,10 @@ final class WalNode implements WalListener {
 
   long bootCounter;
   boolean torn;
-  @Nullable HaltReason haltReason;
-  String haltMessage = "";
+  public @Nullable HaltReason haltReason;
+  public String haltMessage = "";
 
-  WalNode(ModelDisk disk, Config config) {
+  public WalNode(ModelDisk disk, Config config) {
     this(disk, config, new ModelSnapshots(config.groups()));
   }
 
@@ -73,7 +75,7 @@ final class WalNode implements WalListener {
     return config(CLUSTER, 1, groups, SEGMENT_BYTES, List.of(1, 2, 3));
   }
 
-  static Config config(
+  public static Config config(
       ClusterId cluster, int node, int groups, int segmentBytes, List<Integer> members) {
     Limits limits =
         Configs.SMALL
@@ -124,7 +126,7 @@ final class WalNode implements WalListener {
   }
 
   /** A freshly formatted directory. */
-  static ModelDisk formatted(Config config) {
+  public static ModelDisk formatted(Config config) {
     ModelDisk disk = new ModelDisk();
     disk.files.put(Superblock.FILE, Configs.superblock(config));
     return disk;
@@ -142,7 +144,7 @@ final class WalNode implements WalListener {
   }
 
   /** Boots on a disk and completes everything in order until recovery has ended. */
-  static WalNode boot(ModelDisk disk, Config config) {
+  public static WalNode boot(ModelDisk disk, Config config) {
     return boot(disk, config, new ModelSnapshots(config.groups()));
   }
 
@@ -153,12 +155,12 @@ final class WalNode implements WalListener {
     return node;
   }
 
-  void recover() {
+  public void recover() {
     wal.recover(new Sink());
   }
 
   /** Lets the disk finish everything. */
-  void settle() {
+  public void settle() {
     queue.emit(disk);
     while (!disk.pending.isEmpty() && haltReason == null) {
       disk.complete(0, queue);
@@ -174,7 +176,7 @@ final class WalNode implements WalListener {
     }
   }
 
-  boolean isServing() {
+  public boolean isServing() {
     return bootCounter != 0 && haltReason == null;
   }
 
@@ -258,7 +260,7 @@ final class WalNode implements WalListener {
     }
   }
 
-  static FileId segment(long id) {
+  public static FileId segment(long id) {
     return new FileId(FileId.Kind.WAL, id);
   }
 

@@ -12,6 +12,8 @@ import io.apexkv.kernel.Memory;
 import io.apexkv.kernel.base.InvariantViolation;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.kit.HeapMemory;
+import io.apexkv.kernel.store.superblock.Superblock;
+import io.apexkv.kernel.store.superblock.SuperblockSlot;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;

@@ -12,7 +12,7 @@ import io.apexkv.kernel.Member;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.map.ServerRow;
-import io.apexkv.kernel.store.wal.Superblock;
+import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.server.node.JoinFiles;
 import io.apexkv.server.node.StartRefused;

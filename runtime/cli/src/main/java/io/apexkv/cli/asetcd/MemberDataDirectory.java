@@ -3,7 +3,7 @@ package io.apexkv.cli.asetcd;
 import io.apexkv.admin.bootstrap.Bootstrap;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.etcd.member.MemberJoin;
-import io.apexkv.kernel.store.wal.Superblock;
+import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.server.disk.ChecksummedTextFile;
 import io.apexkv.server.disk.FileNames;
 import io.apexkv.server.disk.FileWrites;

@@ -8,7 +8,7 @@ import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.store.lsm.SortedRun;
 import io.apexkv.kernel.store.snapshot.SnapshotFiles;
-import io.apexkv.kernel.store.wal.Superblock;
+import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.kernel.wire.RevisionKeys;
 import io.apexkv.server.offline.SnapshotScan;
 import io.apexkv.server.offline.SsTableScan;

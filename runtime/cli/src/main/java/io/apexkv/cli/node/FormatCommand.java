@@ -15,7 +15,7 @@ import io.apexkv.console.text.Amounts;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.store.wal.Superblock;
+import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.server.disk.MemoryFileSystem;
 import io.apexkv.server.node.DataDirectory;
 import io.apexkv.server.node.StartRefused;

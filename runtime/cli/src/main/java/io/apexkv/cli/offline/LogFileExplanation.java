@@ -2,11 +2,11 @@ package io.apexkv.cli.offline;
 
 import io.apexkv.console.text.Facts;
 import io.apexkv.kernel.FileId;
-import io.apexkv.kernel.store.wal.Life;
+import io.apexkv.kernel.store.superblock.Life;
+import io.apexkv.kernel.store.superblock.LogFiles;
+import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.kernel.store.wal.LogFileScan;
-import io.apexkv.kernel.store.wal.LogFiles;
 import io.apexkv.kernel.store.wal.LogVisitor;
-import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.server.offline.StoppedFiles;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

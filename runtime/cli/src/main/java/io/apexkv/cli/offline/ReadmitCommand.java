@@ -3,7 +3,7 @@ package io.apexkv.cli.offline;
 import io.apexkv.console.command.ApexCommand;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.text.Screen;
-import io.apexkv.kernel.store.wal.Superblock;
+import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.server.node.Readmission;
 import io.apexkv.server.node.StartRefused;
 import java.io.IOException;

@@ -7,7 +7,7 @@ import io.apexkv.kernel.store.io.DamagedRange;
 import io.apexkv.kernel.store.lsm.SortedRun;
 import io.apexkv.kernel.store.lsm.sstable.SsTable;
 import io.apexkv.kernel.store.snapshot.SnapshotFiles;
-import io.apexkv.kernel.store.wal.Superblock;
+import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.server.offline.SnapshotScan;
 import io.apexkv.server.offline.SsTableScan;
 import io.apexkv.server.offline.StoppedFiles;

@@ -12,7 +12,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.store.io.DamagedRange;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
-import io.apexkv.kernel.store.wal.Superblock;
+import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.server.disk.FileNames;
 import io.apexkv.server.migration.Migration;
 import io.apexkv.server.node.MetadataFiles;

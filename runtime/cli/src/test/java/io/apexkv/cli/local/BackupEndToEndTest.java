@@ -9,7 +9,7 @@ import io.apexkv.cli.ApexRun;
 import io.apexkv.cli.process.Signal;
 import io.apexkv.client.ApexClient;
 import io.apexkv.kernel.store.io.Sectors;
-import io.apexkv.kernel.store.wal.Superblock;
+import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.server.disk.FileNames;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

@@ -9,7 +9,7 @@ import io.apexkv.kernel.replica.RestoredKeyspaces;
 import io.apexkv.kernel.replica.UserService;
 import io.apexkv.kernel.store.io.Sectors;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
-import io.apexkv.kernel.store.wal.Superblock;
+import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.server.node.DataDirectory;
 import io.apexkv.server.node.StartRefused;
 import java.io.IOException;

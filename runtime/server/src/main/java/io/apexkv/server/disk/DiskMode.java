@@ -1,7 +1,7 @@
 package io.apexkv.server.disk;
 
 import io.apexkv.kernel.Memory;
-import io.apexkv.kernel.store.wal.Superblock;
+import io.apexkv.kernel.store.superblock.Superblock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -6,7 +6,7 @@ import io.apexkv.kernel.Inputs;
 import io.apexkv.kernel.Memory;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.store.wal.Superblock;
+import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.server.meter.StageTimes;
 import io.apexkv.server.meter.StageTimes.Stage;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package io.apexkv.server.migration;
 
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.store.wal.SuperblockFile;
+import io.apexkv.kernel.store.superblock.SuperblockFile;
 import io.apexkv.server.backup.BackupFile;
 import io.apexkv.server.backup.BackupHeader;
 import io.apexkv.server.backup.BackupWriter;

@@ -3,7 +3,7 @@ package io.apexkv.server.node;
 import io.apexkv.kernel.GossipTiming;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.store.wal.Superblock;
+import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.server.net.GossipPort;
 import io.apexkv.server.net.ServerTransport;
 import java.io.Closeable;

@@ -1,7 +1,7 @@
 package io.apexkv.server.node;
 
 import io.apexkv.kernel.Member;
-import io.apexkv.kernel.store.wal.Superblock;
+import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.server.disk.DirectoryLock;
 import io.apexkv.server.disk.FileNames;
 import io.apexkv.server.disk.FileWrites;

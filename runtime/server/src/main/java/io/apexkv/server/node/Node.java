@@ -14,7 +14,7 @@ import io.apexkv.kernel.record.InputEncoder;
 import io.apexkv.kernel.record.Recorder;
 import io.apexkv.kernel.record.Recording;
 import io.apexkv.kernel.store.EngineFactory;
-import io.apexkv.kernel.store.wal.Superblock;
+import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.kernel.wire.Layout;
 import io.apexkv.server.access.AuthState;
 import io.apexkv.server.disk.AsyncDisk;

@@ -1,9 +1,9 @@
 package io.apexkv.server.node;
 
 import io.apexkv.kernel.store.io.Damage;
-import io.apexkv.kernel.store.wal.BootRecord;
-import io.apexkv.kernel.store.wal.Superblock;
-import io.apexkv.kernel.store.wal.SuperblockFiles;
+import io.apexkv.kernel.store.superblock.BootRecord;
+import io.apexkv.kernel.store.superblock.Superblock;
+import io.apexkv.kernel.store.superblock.SuperblockFiles;
 import io.apexkv.server.disk.FileNames;
 import io.apexkv.server.disk.FileWrites;
 import java.io.IOException;

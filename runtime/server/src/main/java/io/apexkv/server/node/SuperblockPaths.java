@@ -2,9 +2,9 @@ package io.apexkv.server.node;
 
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.store.io.Damage;
-import io.apexkv.kernel.store.wal.Superblock;
-import io.apexkv.kernel.store.wal.SuperblockFile;
-import io.apexkv.kernel.store.wal.SuperblockFiles;
+import io.apexkv.kernel.store.superblock.Superblock;
+import io.apexkv.kernel.store.superblock.SuperblockFile;
+import io.apexkv.kernel.store.superblock.SuperblockFiles;
 import io.apexkv.server.disk.FileNames;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,6 +1,6 @@
 package io.apexkv.server.node;
 
-import io.apexkv.kernel.store.wal.Superblock;
+import io.apexkv.kernel.store.superblock.Superblock;
 import java.nio.file.Path;
 
 /** The error for a data directory whose disk format this release can't run. */

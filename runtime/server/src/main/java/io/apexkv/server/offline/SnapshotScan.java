@@ -13,7 +13,7 @@ import io.apexkv.kernel.store.lsm.LsmVersion;
 import io.apexkv.kernel.store.lsm.Manifest;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.snapshot.SnapshotReader;
-import io.apexkv.kernel.store.wal.Superblock;
+import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.server.node.Node;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

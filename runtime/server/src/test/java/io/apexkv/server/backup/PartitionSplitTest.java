@@ -13,7 +13,7 @@ import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.LeaseEnd;
 import io.apexkv.kernel.store.snapshot.SnapshotFiles;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
-import io.apexkv.kernel.store.wal.Superblock;
+import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.HiddenKeys;
 import io.apexkv.kernel.wire.Placement;

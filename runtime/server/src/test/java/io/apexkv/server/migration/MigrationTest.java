@@ -13,7 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.store.Items;
-import io.apexkv.kernel.store.wal.Superblock;
+import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.server.backup.BackupFile;
 import io.apexkv.server.disk.DirectoryLock;
 import io.apexkv.server.migration.OldDirectory.Payload;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.base.Crc;
-import io.apexkv.kernel.store.wal.Superblock;
+import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.kernel.wire.Hello;
 import io.apexkv.kernel.wire.Layout;
 import io.apexkv.kernel.wire.Refusal;

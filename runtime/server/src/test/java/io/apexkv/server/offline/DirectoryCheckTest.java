@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.store.io.DamagedRange;
-import io.apexkv.kernel.store.wal.Superblock;
+import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.server.disk.DirectoryLock;
 import io.apexkv.server.disk.FileNames;
 import io.apexkv.server.node.StartRefused;

@@ -3,7 +3,7 @@ package io.apexkv.sim.oracle;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.state.LogEntry;
-import io.apexkv.kernel.store.wal.Superblock;
+import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.kernel.wire.Append;
 import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.Configuration;

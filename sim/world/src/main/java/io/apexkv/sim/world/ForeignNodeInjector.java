@@ -1,6 +1,6 @@
 package io.apexkv.sim.world;
 
-import io.apexkv.kernel.store.wal.Superblock;
+import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.sim.event.Purpose;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.Plan;

@@ -3,9 +3,9 @@ package io.apexkv.sim.world;
 import io.apexkv.kernel.BootId;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.store.wal.Superblock;
-import io.apexkv.kernel.store.wal.SuperblockFile;
-import io.apexkv.kernel.store.wal.SuperblockFiles;
+import io.apexkv.kernel.store.superblock.Superblock;
+import io.apexkv.kernel.store.superblock.SuperblockFile;
+import io.apexkv.kernel.store.superblock.SuperblockFiles;
 import java.nio.ByteBuffer;
 
 /** Reads on the nodes' disks what they remember of each other's starts. */

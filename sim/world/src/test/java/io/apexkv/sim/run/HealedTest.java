@@ -11,7 +11,7 @@ import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.Trace;
-import io.apexkv.kernel.store.wal.Superblock;
+import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.sim.plan.CorruptionKind;
 import io.apexkv.sim.plan.CorruptionSite;
 import io.apexkv.sim.plan.Plan;

@@ -5,7 +5,7 @@ import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.KeySpan;
-import io.apexkv.kernel.store.wal.Superblock;
+import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.Configuration.Row;

@@ -1,4 +1,4 @@
-package io.apexkv.kernel.store.wal;
+package io.apexkv.kernel.store.superblock;
 
 import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.DiskStatus;
@@ -24,7 +24,7 @@ import java.util.function.Consumer;
  * remaining file, and is in use before it gets its first copy. So a file with an intact copy has
  * received every later acknowledged copy, which {@link SuperblockFiles} relies on.
  */
-final class SuperblockPair {
+public final class SuperblockPair {
 
   /** Who has the content. */
   interface Owner {
@@ -64,7 +64,7 @@ final class SuperblockPair {
   /**
    * @param buffer space for one slot, this pair's alone
    */
-  SuperblockPair(Disk disk, ByteBuffer buffer, RepairTracker repairs, Halt halt) {
+  public SuperblockPair(Disk disk, ByteBuffer buffer, RepairTracker repairs, Halt halt) {
     this.disk = disk;
     this.buffer = buffer;
     this.scan = new SuperblockScan(disk, buffer);
@@ -73,7 +73,7 @@ final class SuperblockPair {
   }
 
   /** Reads the files at startup, and changes nothing. */
-  void read(FileList files, Consumer<SuperblockFiles> then) {
+  public void read(FileList files, Consumer<SuperblockFiles> then) {
     scan.read(
         files.superblockBytes(Superblock.FILE),
         files.superblockBytes(Superblock.SECOND_FILE),
@@ -84,13 +84,12 @@ final class SuperblockPair {
   }
 
   /** How a read has failed, or null if none has. */
-  @Nullable
-  DiskStatus failedRead() {
+  public @Nullable DiskStatus failedRead() {
     return scan.failedRead();
   }
 
   /** Repairs what {@link #read} has found, which must have no {@link SuperblockFiles#problem}. */
-  void open(Runnable then) {
+  public void open(Runnable then) {
     SuperblockFiles files = Known.value(found, "the files were read");
     files.damages().forEach(damage -> report(damage.file(), damage.offset()));
     for (FileId file : Superblock.FILES) {

@@ -1,4 +1,4 @@
-package io.apexkv.kernel.store.wal;
+package io.apexkv.kernel.store.superblock;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -11,8 +11,10 @@ import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.RecentBoots;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.io.Sectors;
-import io.apexkv.kernel.store.wal.Superblock.HardState;
-import io.apexkv.kernel.store.wal.Superblock.Voter;
+import io.apexkv.kernel.store.superblock.Superblock.HardState;
+import io.apexkv.kernel.store.superblock.Superblock.Voter;
+import io.apexkv.kernel.store.wal.ModelLog;
+import io.apexkv.kernel.store.wal.WalNode;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.apexkv.kernel.store.wal;
+package io.apexkv.kernel.store.superblock;
 
 import io.apexkv.kernel.BootId;
 import io.apexkv.kernel.ClusterId;
@@ -136,13 +136,13 @@ public record Superblock(
   private static final int RESTORED_KEYSPACES = 2048;
 
   /** A flag: group 0 has a table of users. No client is served before that is read. */
-  static final int HAS_USERS = 8192;
+  public static final int HAS_USERS = 8192;
 
   /** A flag: a restore has written a snapshot of group 0 with that table. */
   private static final int RESTORED_USERS = 16_384;
 
   /** A flag: no file of the log has a sector of zeros, but by damage. A release clears it. */
-  static final int HAS_BLANKS = 4096;
+  public static final int HAS_BLANKS = 4096;
 
   /** A flag: the second file was there when this copy was written. */
   static final int IN_TWO_FILES = 128;
@@ -275,17 +275,17 @@ public record Superblock(
   }
 
   /** The same with other segments. */
-  Superblock withLog(LogFiles otherLog) {
+  public Superblock withLog(LogFiles otherLog) {
     return but(copy -> copy.log = otherLog);
   }
 
   /** The same, knowing that the log is durable up to a batch. */
-  Superblock withDurableSequence(long otherDurableSequence) {
+  public Superblock withDurableSequence(long otherDurableSequence) {
     return but(copy -> copy.durableSequence = otherDurableSequence);
   }
 
   /** The copy that follows this one, knowing that the log is durable up to a batch. */
-  Superblock next(long otherDurableSequence) {
+  public Superblock next(long otherDurableSequence) {
     return but(
         copy -> {
           copy.sequence++;
@@ -294,27 +294,27 @@ public record Superblock(
   }
 
   /** The same, knowing that the log of group 0 is committed up to an entry. */
-  Superblock withMapCommitIndex(long index) {
+  public Superblock withMapCommitIndex(long index) {
     return but(copy -> copy.mapCommitIndex = index);
   }
 
   /** The same with other notes of the log. */
-  Superblock with(LogMetadata otherNotes) {
+  public Superblock with(LogMetadata otherNotes) {
     return but(copy -> copy.logNotes = otherNotes);
   }
 
   /** The groups that are exempt from the flags of doubt. */
-  RecoveredGroups endedDoubts() {
+  public RecoveredGroups endedDoubts() {
     return logNotes.endedDoubts();
   }
 
   /** The same with other such groups. */
-  Superblock with(RecoveredGroups others) {
+  public Superblock with(RecoveredGroups others) {
     return with(logNotes.with(others));
   }
 
   /** The same, with what is known of the members. */
-  Superblock withVoters(List<Voter> otherVoters) {
+  public Superblock withVoters(List<Voter> otherVoters) {
     return but(copy -> copy.voters = otherVoters);
   }
 
@@ -329,12 +329,12 @@ public record Superblock(
   }
 
   /** The same with another descent, which only level 2 has. An unknown one changes nothing. */
-  Superblock with(DirectoryLineage otherDescent) {
+  public Superblock with(DirectoryLineage otherDescent) {
     return otherDescent.isKnown() ? but(copy -> copy.descent = otherDescent) : this;
   }
 
   /** The same, booted once more. */
-  Superblock booted(long newBootCounter, DurabilityMode durability) {
+  public Superblock booted(long newBootCounter, DurabilityMode durability) {
     int doubt = has(RUNS_UNSAFE) || has(IN_DOUBT) ? IN_DOUBT : 0;
     int unsafe = durability == DurabilityMode.UNSAFE ? RUNS_UNSAFE : 0;
     int restored = RESTORED | RESTORED_KEYSPACES | RESTORED_USERS;
@@ -355,7 +355,7 @@ public record Superblock(
   }
 
   /** The same without a flag. */
-  Superblock without(int flag) {
+  public Superblock without(int flag) {
     return with(bootCounter, flags & ~flag);
   }
 

@@ -1,4 +1,4 @@
-package io.apexkv.kernel.store.wal;
+package io.apexkv.kernel.store.superblock;
 
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.wire.ClusterLevel;
@@ -10,7 +10,7 @@ import io.apexkv.kernel.wire.ClusterLevel;
  * <p>The copy under way always leaves the other slot's intact one alone, so at every moment one
  * intact copy exists that holds everything that was acknowledged.
  */
-final class SuperblockStore implements SuperblockPair.Owner {
+public final class SuperblockStore implements SuperblockPair.Owner {
 
   private final SuperblockPair files;
   private final Runnable durable;
@@ -42,7 +42,8 @@ final class SuperblockStore implements SuperblockPair.Owner {
    *     intact copy is <em>not</em>, after adding 2 if need be: see {@link #nextSequence}
    * @param durable called when a content became durable; it asks for {@link #durableVersion}
    */
-  SuperblockStore(SuperblockPair files, Superblock current, long sequence, Runnable durable) {
+  public SuperblockStore(
+      SuperblockPair files, Superblock current, long sequence, Runnable durable) {
     this.files = files;
     this.current = current.withSequence(sequence - 1);
     this.logSequence = current.durableSequence();
@@ -63,7 +64,7 @@ final class SuperblockStore implements SuperblockPair.Owner {
   }
 
   /** The newest content, durable or not; its sequence means nothing until it is written. */
-  Superblock current() {
+  public Superblock current() {
     return current;
   }
 
@@ -72,7 +73,7 @@ final class SuperblockStore implements SuperblockPair.Owner {
    *
    * @return a version; the content is durable once {@link #durableVersion} has reached it
    */
-  long write(Superblock content) {
+  public long write(Superblock content) {
     amend(content);
     return writeAgain();
   }
@@ -90,7 +91,7 @@ final class SuperblockStore implements SuperblockPair.Owner {
   }
 
   /** The log is durable up to this batch; the next copy that is written anyway will say so. */
-  void logDurable(long batchSequence) {
+  public void logDurable(long batchSequence) {
     logSequence = batchSequence;
   }
 
@@ -100,7 +101,7 @@ final class SuperblockStore implements SuperblockPair.Owner {
   }
 
   /** Everything up to this version is durable. */
-  long durableVersion() {
+  public long durableVersion() {
     return durableVersion;
   }
 
@@ -108,7 +109,7 @@ final class SuperblockStore implements SuperblockPair.Owner {
    * The level that the disk has reached. Level 3 counts only when both slots have it, because the
    * offline tools of level 2 would fall back to the older slot.
    */
-  int durableLevel() {
+  public int durableLevel() {
     return durableLevel;
   }
 

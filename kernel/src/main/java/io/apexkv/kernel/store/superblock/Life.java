@@ -1,4 +1,4 @@
-package io.apexkv.kernel.store.wal;
+package io.apexkv.kernel.store.superblock;
 
 /**
  * Which replica of a group a server has, as one number that only grows. A replica is made, is

@@ -1,4 +1,4 @@
-package io.apexkv.kernel.store.wal;
+package io.apexkv.kernel.store.superblock;
 
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.Nullable;
@@ -18,80 +18,79 @@ import java.util.List;
 public record LogFiles(long first, int segments, List<FileId> files) {
 
   /** Most files: so many that a superblock has room for them beside all groups. */
-  static final int MAX_FILES = 7_000;
+  public static final int MAX_FILES = 7_000;
 
   /** A log without segments. */
-  static final LogFiles NONE = new LogFiles(1, 0, List.of());
+  public static final LogFiles NONE = new LogFiles(1, 0, List.of());
 
   public LogFiles {
     files = List.copyOf(files);
   }
 
-  boolean isEmpty() {
+  public boolean isEmpty() {
     return segments == 0;
   }
 
   /** Number of the last segment, {@code first - 1} if there is none. */
-  long last() {
+  public long last() {
     return first + segments - 1;
   }
 
   /** The file of a segment that exists. */
-  FileId file(long segment) {
+  public FileId file(long segment) {
     return files.get((int) (segment - first));
   }
 
-  boolean hasSpare() {
+  public boolean hasSpare() {
     return segments < files.size();
   }
 
   /** The file that the next segment gets: a spare one, or a new one, which is to be created. */
-  FileId next() {
+  public FileId next() {
     return hasSpare() ? files.get(segments) : unrecorded();
   }
 
   /** The next file to create: it has the lowest unused id. */
-  FileId unrecorded() {
+  public FileId unrecorded() {
     BitSet used = new BitSet();
     files.forEach(file -> used.set(Math.clamp(file.id(), 0, MAX_FILES)));
     return new FileId(FileId.Kind.WAL, used.nextClearBit(1));
   }
 
   /** The same log with one more spare file, the {@link #unrecorded} one. */
-  LogFiles grown() {
+  public LogFiles grown() {
     List<FileId> all = new ArrayList<>(files);
     all.add(unrecorded());
     return new LogFiles(first, segments, all);
   }
 
   /** The same log with the next segment. */
-  LogFiles extended() {
+  public LogFiles extended() {
     return new LogFiles(first, segments + 1, hasSpare() ? files : grown().files);
   }
 
   /** The same log, whose next segments get the spare files with the lowest numbers. */
-  LogFiles lowestFirst() {
+  public LogFiles lowestFirst() {
     List<FileId> sorted = new ArrayList<>(files);
     Collections.sort(sorted.subList(segments, sorted.size()));
     return new LogFiles(first, segments, sorted);
   }
 
   /** The spare file with the highest id; null if there is none, or it leaves a forbidden gap. */
-  @Nullable
-  FileId releasable(boolean allowsGaps) {
+  public @Nullable FileId releasable(boolean allowsGaps) {
     FileId highest = hasSpare() ? Collections.max(files.subList(segments, files.size())) : null;
     return allowsGaps || (highest != null && highest.id() == files.size()) ? highest : null;
   }
 
   /** A copy without this spare file. */
-  LogFiles without(FileId spare) {
+  public LogFiles without(FileId spare) {
     List<FileId> fewer = new ArrayList<>(files);
     fewer.remove(spare);
     return new LogFiles(first, segments, fewer);
   }
 
   /** The same log from this segment on: the files of earlier ones become spare. */
-  LogFiles from(long segment) {
+  public LogFiles from(long segment) {
     int gone = (int) (segment - first);
     List<FileId> turned = new ArrayList<>(files);
     Collections.rotate(turned, -gone);

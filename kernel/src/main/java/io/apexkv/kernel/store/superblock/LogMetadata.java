@@ -1,4 +1,4 @@
-package io.apexkv.kernel.store.wal;
+package io.apexkv.kernel.store.superblock;
 
 import java.nio.ByteBuffer;
 
@@ -20,11 +20,11 @@ public record LogMetadata(
 
   static final int BYTES = 20;
 
-  LogMetadata withSegmentBytes(int bytes) {
+  public LogMetadata withSegmentBytes(int bytes) {
     return new LogMetadata(bytes, skippedBlocks, mapCommitTerm, endedDoubts);
   }
 
-  LogMetadata skipping(long moreBlocks) {
+  public LogMetadata skipping(long moreBlocks) {
     return new LogMetadata(segmentBytes, skippedBlocks + moreBlocks, mapCommitTerm, endedDoubts);
   }
 

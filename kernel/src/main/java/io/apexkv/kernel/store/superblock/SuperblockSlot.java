@@ -1,4 +1,4 @@
-package io.apexkv.kernel.store.wal;
+package io.apexkv.kernel.store.superblock;
 
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.io.Sectors;
@@ -37,7 +37,7 @@ public record SuperblockSlot(
   }
 
   /** Reads a slot of {@link Superblock#SLOT_BYTES} bytes; the buffer's content is used up. */
-  static SuperblockSlot decode(ByteBuffer buffer, int offset, int slot) {
+  public static SuperblockSlot decode(ByteBuffer buffer, int offset, int slot) {
     return decode(buffer, offset, slot, _ -> {});
   }
 

@@ -1,4 +1,4 @@
-package io.apexkv.kernel.store.wal;
+package io.apexkv.kernel.store.superblock;
 
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Host;
@@ -10,14 +10,14 @@ import java.util.Arrays;
 import java.util.List;
 
 /** The files of a data directory, and whether they are the ones that a superblock records. */
-final class FileList {
+public final class FileList {
 
   private final long[] superblockBytes = {-1, -1};
   private long[] segments = new long[0];
   private long[] segmentBytes = new long[0];
 
   /** Reads the rows of a list, as {@link Host#diskList} describes them. */
-  static FileList read(ByteBuffer buffer, int offset, int length) {
+  public static FileList read(ByteBuffer buffer, int offset, int length) {
     FileList list = new FileList();
     int rows = length / Host.LIST_ROW_BYTES;
     long[] ids = new long[rows];
@@ -41,17 +41,17 @@ final class FileList {
   }
 
   /** Size of a file of the superblock, -1 if it does not exist. */
-  long superblockBytes(FileId file) {
+  public long superblockBytes(FileId file) {
     return superblockBytes[(int) file.id()];
   }
 
   /** How many segments there are. */
-  int segments() {
+  public int segments() {
     return segments.length;
   }
 
   /** Size of a file of the log, -1 if it does not exist. */
-  long segmentBytes(FileId file) {
+  public long segmentBytes(FileId file) {
     for (int i = 0; i < segments.length; i++) {
       if (segments[i] == file.id()) {
         return segmentBytes[i];
@@ -61,7 +61,7 @@ final class FileList {
   }
 
   /** The size of the largest recorded file, since damage only shortens one; -1 if none is there. */
-  long sizeOfSegments(LogFiles log) {
+  public long sizeOfSegments(LogFiles log) {
     long size = -1;
     for (FileId file : log.files()) {
       size = Math.max(size, segmentBytes(file));
@@ -70,7 +70,7 @@ final class FileList {
   }
 
   /** The log files that exist, but that the superblock does not record. */
-  List<FileId> unrecorded(LogFiles log) {
+  public List<FileId> unrecorded(LogFiles log) {
     List<FileId> unrecorded = new ArrayList<>();
     for (long id : segments) {
       unrecorded.add(new FileId(FileId.Kind.WAL, id));
@@ -85,8 +85,7 @@ final class FileList {
    *
    * @return what is wrong, or null
    */
-  @Nullable
-  String problem(Superblock found) {
+  public @Nullable String problem(Superblock found) {
     List<FileId> unrecorded = unrecorded(found.log());
     if (found.level() >= ClusterLevel.THREE && unrecorded.size() == 1) {
       return null; // any spare file may have been released

@@ -1,4 +1,4 @@
-package io.apexkv.kernel.store.wal;
+package io.apexkv.kernel.store.superblock;
 
 import io.apexkv.kernel.ClusterIdentity;
 import io.apexkv.kernel.RecentBoots;
@@ -30,20 +30,20 @@ public final class SuperblockNotes {
   /** The version of the superblock that ends the doubt from damage. */
   private long healedVersion;
 
-  SuperblockNotes(SuperblockStore store) {
+  public SuperblockNotes(SuperblockStore store) {
     this.store = store;
   }
 
   /**
    * How far the log is durable, in blocks of 4,096 bytes since the directory was formatted. It
-   * never goes back on a sound disk, and skips ahead when a boot finds a {@link LogLoss}. The batch
+   * never goes back on a sound disk, and skips ahead when a boot finds a {@code LogLoss}. The batch
    * that a boot writes does not move it, because that could hide the loss of another one.
    */
   public long logPosition() {
     return logPosition;
   }
 
-  void logReached(long writtenBytes) {
+  public void logReached(long writtenBytes) {
     logPosition = writtenBytes / Sectors.BLOCK_BYTES + store.current().logNotes().skippedBlocks();
   }
 
@@ -200,11 +200,11 @@ public final class SuperblockNotes {
   }
 
   /** Saves which batch is durable. Later ones count only when that is on disk. */
-  void saveLogEnd() {
+  public void saveLogEnd() {
     awaitedVersion = store.writeAgain();
   }
 
-  long awaitedVersion() {
+  public long awaitedVersion() {
     return awaitedVersion;
   }
 
@@ -262,7 +262,7 @@ public final class SuperblockNotes {
   }
 
   /** Whether the log was cut after damage, and some group may still lack entries. */
-  boolean wasCut() {
+  public boolean wasCut() {
     return store.current().has(Superblock.DAMAGED);
   }
 
@@ -288,7 +288,7 @@ public final class SuperblockNotes {
     store.check(then);
   }
 
-  boolean isClosing() {
+  public boolean isClosing() {
     return closingVersion != 0;
   }
 

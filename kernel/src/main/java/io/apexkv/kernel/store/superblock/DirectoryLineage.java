@@ -1,4 +1,4 @@
-package io.apexkv.kernel.store.wal;
+package io.apexkv.kernel.store.superblock;
 
 import io.apexkv.kernel.ClusterIdentity;
 import io.apexkv.kernel.RecentBoots;
@@ -38,7 +38,7 @@ public record DirectoryLineage(
     return new DirectoryLineage(identity, others, committedVersions);
   }
 
-  DirectoryLineage withCommittedVersions(List<Long> others) {
+  public DirectoryLineage withCommittedVersions(List<Long> others) {
     return new DirectoryLineage(identity, boots, others);
   }
 

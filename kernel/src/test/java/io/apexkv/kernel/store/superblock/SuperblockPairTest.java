@@ -1,7 +1,7 @@
-package io.apexkv.kernel.store.wal;
+package io.apexkv.kernel.store.superblock;
 
-import static io.apexkv.kernel.store.wal.Superblock.FILE;
-import static io.apexkv.kernel.store.wal.Superblock.SECOND_FILE;
+import static io.apexkv.kernel.store.superblock.Superblock.FILE;
+import static io.apexkv.kernel.store.superblock.Superblock.SECOND_FILE;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -13,6 +13,8 @@ import io.apexkv.kernel.Config;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.store.io.Sectors;
+import io.apexkv.kernel.store.wal.ModelDisk;
+import io.apexkv.kernel.store.wal.WalNode;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.apexkv.kernel.store.wal;
+package io.apexkv.kernel.store.superblock;
 
 import io.apexkv.kernel.base.Nullable;
 import java.nio.BufferUnderflowException;
@@ -35,7 +35,7 @@ public record RecoveredGroups(List<Long> ofDamage, List<Long> ofCrash) {
     return List.copyOf(all);
   }
 
-  RecoveredGroups withoutDamage() {
+  public RecoveredGroups withoutDamage() {
     return new RecoveredGroups(List.of(), ofCrash);
   }
 

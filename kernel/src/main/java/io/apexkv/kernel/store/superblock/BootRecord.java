@@ -1,4 +1,4 @@
-package io.apexkv.kernel.store.wal;
+package io.apexkv.kernel.store.superblock;
 
 import io.apexkv.kernel.BootId;
 import java.util.ArrayList;
@@ -49,7 +49,7 @@ public record BootRecord(long firstBootId, long refusedBootId) {
    *
    * @param drawn the first boot id, if the directory needs one; 0 from who draws none
    */
-  Superblock addToBoot(Superblock found, Superblock booted, long drawn) {
+  public Superblock addToBoot(Superblock found, Superblock booted, long drawn) {
     if (drawn == 0) {
       return booted;
     }
