@@ -66,7 +66,7 @@
                 <include>io/apexkv/server/node/Opened*</include>
                 <include>io/apexkv/server/node/OwnPorts*</include>
                 <include>io/apexkv/server/node/RunningNode*</include>
-                <include>io/apexkv/server/protocol/RedisSocket*</include>
+                <include>io/apexkv/server/protocol/redis/RedisSocket*</include>
                 <include>io/apexkv/server/loop/RawSocketClient*</include>
                 <include>io/apexkv/server/offline/UsedDirectory*</include>
               </includes>

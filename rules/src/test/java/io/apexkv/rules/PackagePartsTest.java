@@ -22,6 +22,24 @@ class PackagePartsTest {
     usesOnly("kernel.store.superblock", "kernel.map", "kernel.store.io");
   }
 
+  @Test
+  void theCodecInterfaceKnowsNoProtocol() {
+    usesOnly("server.protocol.codec", "server.access");
+  }
+
+  @Test
+  void redisKnowsNoOtherProtocolAndNoTransport() {
+    usesOnly(
+        "server.protocol.redis",
+        "kernel.map",
+        "kernel.store",
+        "kernel.users",
+        "server.access",
+        "server.meter",
+        "server.protocol.codec",
+        "server.tls");
+  }
+
   /** Every part may also use the kernel's contract, shared types and frames. */
   private static void usesOnly(String part, String... others) {
     String[] allowed =

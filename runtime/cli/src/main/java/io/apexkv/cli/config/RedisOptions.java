@@ -1,7 +1,7 @@
 package io.apexkv.cli.config;
 
 import io.apexkv.console.command.UserMistake;
-import io.apexkv.server.protocol.RedisAtomicity;
+import io.apexkv.server.protocol.redis.RedisAtomicity;
 import picocli.CommandLine.Option;
 
 /** A node's options for the Redis protocol. */

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.apexkv.admin.NodeDialer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
-import io.apexkv.server.protocol.RedisSocket;
+import io.apexkv.server.protocol.redis.RedisSocket;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;

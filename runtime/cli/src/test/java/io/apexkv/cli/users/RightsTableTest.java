@@ -23,7 +23,7 @@ import io.apexkv.server.access.Secrets;
 import io.apexkv.server.net.ClusterKeys;
 import io.apexkv.server.node.NodeSettings;
 import io.apexkv.server.node.RunningNode;
-import io.apexkv.server.protocol.RedisSocket;
+import io.apexkv.server.protocol.redis.RedisSocket;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.net.InetAddress;

@@ -7,7 +7,7 @@ import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.server.access.AuthContext;
-import io.apexkv.server.protocol.Codec;
+import io.apexkv.server.protocol.codec.Codec;
 import java.nio.ByteBuffer;
 
 /**

@@ -3,7 +3,7 @@ package io.apexkv.server.net;
 import io.apexkv.kernel.Inputs;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.access.RemoteCaller;
-import io.apexkv.server.protocol.Codec;
+import io.apexkv.server.protocol.codec.Codec;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;

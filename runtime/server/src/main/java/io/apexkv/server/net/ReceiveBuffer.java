@@ -1,7 +1,7 @@
 package io.apexkv.server.net;
 
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.server.protocol.Codec;
+import io.apexkv.server.protocol.codec.Codec;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ReadableByteChannel;

@@ -12,7 +12,7 @@
  *       io.apexkv.server.net.Lingering}.
  *   <li>{@link io.apexkv.server.net.TlsStream}: TLS inside a link. The thread of {@link
  *       io.apexkv.server.net.TlsHandshakeWorker} computes its beginning.
- *   <li>Each client has a {@link io.apexkv.server.protocol.Codec}. Only that knows what the
+ *   <li>Each client has a {@link io.apexkv.server.protocol.codec.Codec}. Only that knows what the
  *       client's bytes mean.
  *   <li>{@link io.apexkv.server.net.Peers}, {@link io.apexkv.server.net.PeerLink}: the other
  *       servers. The node with the lower id connects, and both send HELLO. The kernel has

@@ -11,7 +11,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.access.Audit;
 import io.apexkv.server.net.ClusterKeys;
 import io.apexkv.server.net.NetBounds;
-import io.apexkv.server.protocol.RedisAtomicity;
+import io.apexkv.server.protocol.redis.RedisAtomicity;
 import io.apexkv.server.tls.ServerTls;
 import java.nio.file.Path;
 import java.util.List;

@@ -10,7 +10,7 @@ import io.apexkv.server.access.AuthState;
 import io.apexkv.server.loop.Clock;
 import io.apexkv.server.meter.NodeMeters;
 import io.apexkv.server.net.NetBounds;
-import io.apexkv.server.protocol.RedisNodeInfo;
+import io.apexkv.server.protocol.redis.RedisNodeInfo;
 import io.apexkv.server.tls.TlsMode;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;

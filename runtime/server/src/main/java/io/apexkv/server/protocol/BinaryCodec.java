@@ -3,6 +3,7 @@ package io.apexkv.server.protocol;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ErrorWord;
+import io.apexkv.server.protocol.codec.Codec;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 

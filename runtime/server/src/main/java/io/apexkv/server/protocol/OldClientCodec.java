@@ -5,6 +5,7 @@ import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ErrorWord;
+import io.apexkv.server.protocol.codec.Codec;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 

@@ -3,6 +3,12 @@ package io.apexkv.server.protocol;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.kernel.wire.Placement;
+import io.apexkv.server.protocol.codec.Codec;
+import io.apexkv.server.protocol.redis.NodeAdmin;
+import io.apexkv.server.protocol.redis.RedisAtomicity;
+import io.apexkv.server.protocol.redis.RedisCodec;
+import io.apexkv.server.protocol.redis.RedisNodeInfo;
+import io.apexkv.server.protocol.redis.RedisPort;
 import io.apexkv.server.tls.ServerTls;
 import java.util.HexFormat;
 import java.util.function.LongSupplier;
@@ -77,7 +83,7 @@ public final class Protocols {
     }
     if (redis == null) {
       redis = new RedisPort(placement, wallMillis, atomicity, facts);
-      redis.admin = admin;
+      redis.setAdmin(admin);
     }
     return new RedisCodec(redis);
   }

@@ -12,7 +12,7 @@ import io.apexkv.kernel.Member;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
-import io.apexkv.server.protocol.RedisSocket;
+import io.apexkv.server.protocol.redis.RedisSocket;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;

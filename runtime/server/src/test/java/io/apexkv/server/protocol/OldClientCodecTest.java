@@ -9,6 +9,7 @@ import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.Placement;
 import io.apexkv.server.loop.RawSocketClient;
+import io.apexkv.server.protocol.redis.ScriptedConnection;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;

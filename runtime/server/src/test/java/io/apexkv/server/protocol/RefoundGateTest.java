@@ -8,6 +8,7 @@ import io.apexkv.kernel.map.MapCodec;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.GroupReport;
+import io.apexkv.server.protocol.redis.ScriptedConnection;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

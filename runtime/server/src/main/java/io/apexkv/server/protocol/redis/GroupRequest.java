@@ -1,0 +1,187 @@
+package io.apexkv.server.protocol.redis;
+
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.ClauseKind;
+import io.apexkv.kernel.wire.Clauses;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.ErrorCause;
+import io.apexkv.kernel.wire.ErrorWord;
+import io.apexkv.kernel.wire.LongTxn;
+import io.apexkv.server.protocol.redis.ClausePlan.Clause;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * Runs one Raft group's clauses of a Redis transaction atomically: as a TXN or READ_TXN if they
+ * fit, else as a {@link LongTxnRequest}. With {@link #SEVERAL_GROUPS}, it runs a cross-partition
+ * TXN. It retries only requests that certainly had no effect.
+ */
+final class GroupRequest implements Errand {
+
+  /** The maximum number of attempts while the response is BUSY. */
+  static final int ATTEMPTS = 32;
+
+  /** In place of a group: the clauses span partitions, and {@linkplain #fitsTxn fit into a TXN}. */
+  static final long SEVERAL_GROUPS = -1;
+
+  /** An attempt may wait seconds for locked keys, so their retries are also limited by time. */
+  static final long RETRY_MILLIS = 3000;
+
+  private final Conversation conversation;
+  private final long group;
+  private final List<Clause> clauses;
+  private final boolean isOptional;
+  private final ClusterLevelWait levelWait;
+  private final long bytes;
+  private final boolean isRead;
+  private final long retryDeadlineMillis;
+  private boolean shouldBackOff;
+  private boolean isLong;
+  private boolean omitsValues;
+  private int attempts;
+  private @Nullable LongTxnRequest longRequest;
+  private @Nullable ByteBuffer results;
+
+  /**
+   * @param clauses valid, non-empty, and ordered by section
+   * @param isOptional whether the caller has a fallback; if so, a long transaction fails fast
+   * @throws RedisError if the clauses exceed the transaction size limit
+   */
+  GroupRequest(Conversation conversation, long group, List<Clause> clauses, boolean isOptional) {
+    this.conversation = conversation;
+    this.group = group;
+    this.clauses = clauses;
+    this.isOptional = isOptional;
+    levelWait = new ClusterLevelWait(conversation);
+    retryDeadlineMillis = conversation.port.wallMillis.getAsLong() + RETRY_MILLIS;
+    bytes = bytesOf(clauses);
+    omitsValues =
+        clauses.stream().anyMatch(clause -> clause.wantsLength)
+            && conversation.port.facts().level() >= ClusterLevel.THREE;
+    if (bytes > LongTxn.MAX_CLAUSES_BYTES) {
+      throw RedisError.failed(
+          "TOO_LARGE: one atomic step has at most 16 MiB, this one " + bytes + " bytes; split it");
+    }
+    isRead = clauses.stream().allMatch(clause -> clause.kind.isRead());
+    isLong = (clauses.size() > Clauses.MOST && !isRead) || bytes > RequestFrame.MOST_PAYLOAD_BYTES;
+  }
+
+  static boolean fitsTxn(List<Clause> clauses) {
+    return clauses.size() <= Clauses.MOST && bytesOf(clauses) <= RequestFrame.MOST_PAYLOAD_BYTES;
+  }
+
+  private static long bytesOf(List<Clause> clauses) {
+    long sum = 0;
+    for (Clause clause : clauses) {
+      sum += clause.bytes();
+    }
+    return sum;
+  }
+
+  @Override
+  public boolean step() {
+    if (conversation.isOwed() || results != null) {
+      return false;
+    }
+    if (shouldBackOff) {
+      shouldBackOff = false;
+      conversation.sink().nap();
+    } else if (!isLong) {
+      ask();
+    } else if (longRequest != null) {
+      return longRequest.step();
+    } else if (!levelWait.mustWait()) {
+      if (!levelWait.hasHiddenKeys()) {
+        throw RedisError.failed(
+            "TOO_LARGE: one atomic step has at most 64 comparisons and operations, and 1 MiB, until"
+                + " the cluster is at level 2; split it, or upgrade all servers");
+      }
+      longRequest = new LongTxnRequest(conversation, group, clauses, (int) bytes, isOptional);
+    }
+    return true;
+  }
+
+  private void ask() {
+    attempts++;
+    RequestFrame frame = conversation.port.frame;
+    Clause first = clauses.getFirst();
+    if (clauses.size() == 1 && first.kind == ClauseKind.GET && !omitsValues) {
+      frame.begin(ClientCommand.GET_ITEM).putString(first.keys, first.key);
+    } else {
+      frame.begin(isReadTxn() ? ClientCommand.READ_TXN : ClientCommand.TXN);
+      for (Clause clause : clauses) {
+        if (omitsValues && clause.wantsLength) {
+          frame.putLength(clause);
+        } else {
+          frame.put(clause);
+        }
+      }
+    }
+    conversation.request();
+  }
+
+  @Override
+  public void answered(AnswerReader answer) {
+    if (longRequest != null) {
+      longRequest.answered(answer);
+      results = longRequest.results();
+    } else if (!answer.isError()) {
+      results = answer.copyResults();
+    } else if (answer.isError(ErrorWord.TOO_LARGE) && mayFitLongTxn()) {
+      isLong = true;
+    } else if (answer.isError(ErrorWord.UNSUPPORTED) && omitsValues) {
+      omitsValues = false; // the leader has not learned of level 3 yet
+    } else if (answer.isError(ErrorWord.UNSUPPORTED) && isReadTxn()) {
+      isLong = true; // the leader runs an older release
+    } else if (attempts < ATTEMPTS && mayRetry(answer)) {
+      shouldBackOff = isCrossPartition();
+    } else {
+      throw isCrossPartition() && isRead ? answer.failure().withoutEffect() : answer.failure();
+    }
+  }
+
+  private boolean mayRetry(AnswerReader answer) {
+    RedisError error = answer.failure();
+    boolean isBusy = error.is(ErrorWord.BUSY) && !error.is(ErrorCause.KEY_BLOCKED);
+    boolean hasTime = conversation.port.wallMillis.getAsLong() < retryDeadlineMillis;
+    if (!isCrossPartition()) {
+      return isBusy && (hasTime || !error.is(ErrorCause.TXN_CONFLICT));
+    }
+    boolean leaderLacksPolicy = error.is(ErrorCause.SEVERAL_PARTITIONS);
+    boolean isLostRead = isRead && answer.isError(ErrorWord.UNKNOWN);
+    return hasTime && ((isBusy && !error.isOutOfSpace()) || leaderLacksPolicy || isLostRead);
+  }
+
+  boolean isLong() {
+    return isLong;
+  }
+
+  boolean isCrossPartition() {
+    return group == SEVERAL_GROUPS;
+  }
+
+  private boolean isReadTxn() {
+    return clauses.size() > Clauses.MOST;
+  }
+
+  /** An optional request gets no padding for long results, and only values need that. */
+  private boolean mayFitLongTxn() {
+    boolean mayFit = !isOptional || (isReadTxn() && clauses.getFirst().kind != ClauseKind.GET);
+    return clauses.size() > 1 && mayFit && !isCrossPartition() && conversation.port.hasHiddenKeys();
+  }
+
+  List<Clause> clauses() {
+    return clauses;
+  }
+
+  long group() {
+    return group;
+  }
+
+  /** The payload of RESULTS; null until the request completes. */
+  @Nullable
+  ByteBuffer results() {
+    return results;
+  }
+}

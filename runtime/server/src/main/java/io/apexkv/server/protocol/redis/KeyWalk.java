@@ -1,0 +1,113 @@
+package io.apexkv.server.protocol.redis;
+
+import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.wire.ScanRange;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A walk through the keys of all groups, page by page. Each page is a linearizable read. The walk
+ * as a whole is not: it finds each key once that is there all the time. A quorum keyspace counts as
+ * one partition, whose pages are quorum reads.
+ */
+final class KeyWalk {
+
+  /** What a walk holds, at most: the key at which it goes on. */
+  private static final int HEAP_BYTES = Limits.MAX_KEY_BYTES;
+
+  private final Conversation talk;
+  private final KeyPattern pattern;
+  private int partition;
+  private byte[] from = new byte[0];
+  private long seenKeys;
+
+  KeyWalk(Conversation talk, KeyPattern pattern) {
+    talk.hold(HEAP_BYTES + pattern.heapBytes());
+    this.talk = talk;
+    this.pattern = pattern;
+  }
+
+  /** A walk through all keys. */
+  KeyWalk(Conversation talk) {
+    this(talk, KeyPattern.beginningWith(new byte[0]));
+  }
+
+  /**
+   * Goes on at a cursor.
+   *
+   * @throws RedisError if it is another user's
+   */
+  void goOnAt(ScanCursors.Cursor cursor) {
+    if (cursor.user() != user()) {
+      throw KeyListing.unknownCursor();
+    }
+    partition = cursor.partition();
+    from = cursor.from();
+  }
+
+  /** A new cursor for the rest of the walk, which has not ended. */
+  ScanCursors.Cursor pause(long previous) {
+    return talk.port.cursors.add(previous, user(), partition, from);
+  }
+
+  private int user() {
+    return talk.sink().badge().principal(true).user();
+  }
+
+  int partition() {
+    return partition;
+  }
+
+  /** Counts the keys of the next partition as seen, without reading them. */
+  void skipPartition(long keys) {
+    seenKeys += keys;
+    partition++;
+  }
+
+  boolean hasEnded() {
+    return partition >= (talk.isInQuorumKeyspace() ? 1 : talk.port.placement.partitions());
+  }
+
+  /** The keys with the pattern's prefix so far, matching or not. */
+  long seenKeys() {
+    return seenKeys;
+  }
+
+  /**
+   * Asks for the next page. Its answer must be {@linkplain #read read} before the next call.
+   *
+   * @param mostKeys at least 1; a page has at most {@link ScanRange#MOST_KEYS}
+   */
+  void ask(long mostKeys) {
+    int limit = (int) Math.min(mostKeys, ScanRange.MOST_KEYS);
+    long group = talk.isInQuorumKeyspace() ? 0 : talk.port.placement.groupAt(partition);
+    talk.port.frame.scan(group, limit, pattern.prefix(), from);
+    talk.request();
+  }
+
+  /** Moves behind a page, and returns its matching keys. */
+  List<byte[]> read(AnswerReader page) {
+    ByteBuffer buffer = page.buffer();
+    int at = page.payload() + ScanRange.PAGE_HEAD_BYTES;
+    int count = buffer.getInt(at - Integer.BYTES);
+    List<byte[]> keys = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      int length = buffer.getInt(at);
+      if (pattern.matches(buffer, at + Integer.BYTES, length)) {
+        keys.add(string(buffer, at));
+      }
+      at += Integer.BYTES + length;
+    }
+    seenKeys += count;
+    from = string(buffer, at);
+    partition += from.length == 0 ? 1 : 0;
+    return keys;
+  }
+
+  private static byte[] string(ByteBuffer buffer, int at) {
+    byte[] bytes = new byte[buffer.getInt(at)];
+    buffer.get(at + Integer.BYTES, bytes);
+    return bytes;
+  }
+}

@@ -1,0 +1,38 @@
+package io.apexkv.server.protocol.redis;
+
+/**
+ * Determines for a Redis command whether the cluster allows cross-partition transactions. A node
+ * that has just started may not know yet. The command then waits, or it could lose its atomicity.
+ */
+final class PolicyWait {
+
+  private final Conversation conversation;
+  private boolean isOver;
+  private boolean isEnabled;
+  private int polls;
+
+  PolicyWait(Conversation conversation) {
+    this.conversation = conversation;
+  }
+
+  /**
+   * Whether the command must keep waiting. After false, {@link #isEnabled} does not change.
+   *
+   * @throws RedisError after a timeout
+   */
+  boolean mustWait() {
+    if (!isOver) {
+      RedisNodeInfo facts = conversation.port.facts();
+      isEnabled = facts.crossPartitionTransactions();
+      isOver = isEnabled || !facts.awaitsPolicy();
+      if (!isOver && (++polls > ClusterLevelWait.MAX_POLLS || !conversation.sink().nap())) {
+        throw RedisError.failed("NO_LEADER: this node still reads the cluster's map; try again");
+      }
+    }
+    return !isOver;
+  }
+
+  boolean isEnabled() {
+    return isEnabled;
+  }
+}

@@ -1,0 +1,43 @@
+package io.apexkv.server.protocol.redis;
+
+import java.util.List;
+
+/**
+ * A snapshot of a node's status, for its Redis port.
+ *
+ * @param level the cluster level in this node's map
+ * @param awaitsLevel whether the node has just started, and expects a map with a higher level
+ * @param crossPartitionTransactions whether the policy in this node's map allows them
+ * @param awaitsPolicy whether the node has just started, and its map may be outdated
+ * @param isLoading whether the node is still replaying its log
+ * @param syncs whether writes are durable when they are acknowledged
+ * @param hasClusterKey whether the node was started with a cluster key
+ * @param isExposed whether unauthenticated clients on other machines could use the node
+ * @param keyspaces the names of the quorum keyspaces
+ */
+public record RedisNodeInfo(
+    int node,
+    int port,
+    int level,
+    boolean awaitsLevel,
+    boolean crossPartitionTransactions,
+    boolean awaitsPolicy,
+    boolean isLoading,
+    boolean syncs,
+    boolean hasClusterKey,
+    boolean isExposed,
+    boolean requiresPeerTls,
+    long upSeconds,
+    long clients,
+    int maxClients,
+    long usedMemoryBytes,
+    long memoryBytes,
+    List<String> keyspaces) {
+
+  /** A placeholder at this level, for a port without a node. */
+  public static RedisNodeInfo atLevel(int level) {
+    return new RedisNodeInfo(
+        0, 0, level, false, false, false, false, true, false, false, false, 0, 0, 0, 0, 0,
+        List.of());
+  }
+}

@@ -1,0 +1,79 @@
+package io.apexkv.server.protocol.redis;
+
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.HiddenKeys;
+import io.apexkv.kernel.wire.Placement;
+import java.security.SecureRandom;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * What the Redis and text connections of a node share. Words, plan, frame, answer and writer are
+ * work space: their content is valid during one call of a codec.
+ */
+public final class RedisPort {
+
+  final Placement placement;
+  final LongSupplier wallMillis;
+  final RedisAtomicity atomicity;
+  final SplittableRandom random = new SplittableRandom(new SecureRandom().nextLong());
+  final RedisWords words = new RedisWords();
+  final InlineCommand inline = new InlineCommand();
+  final ClausePlan plan;
+  final KeyCommands keyCommands;
+  final RequestFrame frame = new RequestFrame();
+  final AnswerReader answer = new AnswerReader();
+  final RespWriter out = new RespWriter();
+  final ScanCursors cursors = new ScanCursors(random, ScanCursors.BYTES);
+  final ReplicatedScanCursors sharedCursors = new ReplicatedScanCursors(this);
+  final HeldMemory memory = new HeldMemory(HeldMemory.NODE_BYTES, HeldMemory.CONNECTION_BYTES);
+  final LargeCommandQueue heavy;
+
+  /** Null for a port without a node behind it. */
+  @Nullable NodeAdmin admin;
+
+  private final Supplier<RedisNodeInfo> facts;
+  private final Map<Long, HiddenKeys> hiddenKeys = new HashMap<>();
+  private long lastId;
+
+  public RedisPort(
+      Placement placement,
+      LongSupplier wallMillis,
+      RedisAtomicity atomicity,
+      Supplier<RedisNodeInfo> facts) {
+    this.wallMillis = wallMillis;
+    this.atomicity = atomicity;
+    this.facts = facts;
+    this.placement = placement;
+    heavy = new LargeCommandQueue(wallMillis);
+    plan = new ClausePlan(placement);
+    keyCommands = new KeyCommands(plan, wallMillis);
+  }
+
+  public void setAdmin(@Nullable NodeAdmin newAdmin) {
+    admin = newAdmin;
+  }
+
+  RedisNodeInfo facts() {
+    return facts.get();
+  }
+
+  /** Whether the cluster's level allows them. */
+  boolean hasHiddenKeys() {
+    return facts().level() >= ClusterLevel.TWO;
+  }
+
+  /** The names of a group's hidden keys. */
+  HiddenKeys hiddenKeys(long group) {
+    return hiddenKeys.computeIfAbsent(group, each -> new HiddenKeys(placement, each));
+  }
+
+  /** The id of a new connection, from 1. */
+  long nextId() {
+    return ++lastId;
+  }
+}

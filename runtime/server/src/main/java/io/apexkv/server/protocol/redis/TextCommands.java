@@ -1,0 +1,86 @@
+package io.apexkv.server.protocol.redis;
+
+import io.apexkv.kernel.wire.ClientCommand;
+import java.nio.ByteBuffer;
+
+/**
+ * The text protocol: PING, GET, SET, DEL, KEYS and SELECT, in lines that end with a line feed
+ * alone.
+ */
+final class TextCommands {
+
+  private TextCommands() {}
+
+  /**
+   * Splits a line into its command, its key, and all that follows the space behind the key.
+   *
+   * @param length of the line without its end
+   */
+  static void split(ByteBuffer line, int offset, int length, RedisWords words) {
+    words.begin(line);
+    int end = offset + length;
+    int at = skipSpaces(line, offset, end);
+    while (at < end) {
+      int begin = at;
+      while (at < end && line.get(at) != ' ') {
+        at++;
+      }
+      words.add(begin, at - begin);
+      if (words.count() == 2) {
+        if (words.is(0, "SET") ? at < end : skipSpaces(line, at, end) < end) {
+          words.add(at + 1, end - at - 1);
+        }
+        return;
+      }
+      at = skipSpaces(line, at, end);
+    }
+  }
+
+  private static int skipSpaces(ByteBuffer line, int from, int end) {
+    int at = from;
+    while (at < end && line.get(at) == ' ') {
+      at++;
+    }
+    return at;
+  }
+
+  /** Sends the request of a valid GET, SET or DEL. For any other line it returns false. */
+  static boolean request(RedisWords words, Conversation talk) {
+    RequestFrame frame = talk.port.frame;
+    if (words.count() == 2 && words.is(0, "GET")) {
+      frame.begin(ClientCommand.GET).putString(words, 1);
+      talk.request(ReplyForm.TEXT_VALUE);
+    } else if (words.count() == 3 && words.is(0, "SET")) {
+      frame.begin(ClientCommand.PUT).putString(words, 1).putString(words, 2);
+      talk.request(ReplyForm.TEXT_OK);
+    } else if (words.count() == 2 && words.is(0, "DEL")) {
+      frame.begin(ClientCommand.DEL).putString(words, 1);
+      talk.request(talk.isInQuorumKeyspace() ? ReplyForm.TEXT_OK : ReplyForm.TEXT_DELETED);
+    } else {
+      return false;
+    }
+    return true;
+  }
+
+  static boolean isPing(RedisWords words) {
+    return words.count() == 1 && words.is(0, "PING");
+  }
+
+  static boolean isSelect(RedisWords words) {
+    return words.count() == 2 && words.is(0, "SELECT");
+  }
+
+  /**
+   * The errand of KEYS, the only command that is left.
+   *
+   * @throws RedisError if the line is something else
+   */
+  static Errand keys(RedisWords words, Conversation talk) {
+    if (words.count() > 2 || !words.is(0, "KEYS")) {
+      throw RedisError.failed(
+          "expected PING, GET key, SET key value, DEL key, KEYS [prefix] or SELECT keyspace; for a"
+              + " command of Redis, end the line with CR LF");
+    }
+    return KeyListing.text(talk, words.count() == 2 ? words.bytes(1) : new byte[0]);
+  }
+}

@@ -1,0 +1,175 @@
+package io.apexkv.server.protocol.redis;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.kernel.state.KeySet;
+import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.ErrorCause;
+import io.apexkv.kernel.wire.Placement;
+import io.apexkv.kernel.wire.ResultCodes;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Redis commands on keys a and b, which are in different partitions, with a scripted kernel. */
+class CrossPartitionCodecTest {
+
+  private static final byte[] BOTH_ABSENT = {ResultCodes.THEN_RAN, 0, 0};
+  private static final List<Integer> ONE_TXN = List.of(ClientCommand.TXN);
+
+  private boolean isEnabled = true;
+  private boolean awaitsPolicy;
+  private long millis;
+  private ScriptedConnection client = connect(RedisAtomicity.WHOLE);
+
+  private ScriptedConnection connect(RedisAtomicity atomicity) {
+    return new ScriptedConnection(
+        new RedisPort(Placement.dealt(4), () -> millis, atomicity, this::info));
+  }
+
+  private RedisNodeInfo info() {
+    return new RedisNodeInfo(
+        0,
+        0,
+        3,
+        false,
+        isEnabled,
+        awaitsPolicy,
+        false,
+        true,
+        false,
+        false,
+        false,
+        0,
+        0,
+        0,
+        0,
+        0,
+        List.of());
+  }
+
+  private List<Integer> pending() {
+    return client.requests.stream().map(frame -> ClientFrame.command(frame, 0)).toList();
+  }
+
+  private List<ByteBuffer> namedKeys() {
+    ByteBuffer frame = client.requests.getFirst();
+    return KeySet.ofFrame(frame, 0, frame.capacity()).keys();
+  }
+
+  @Test
+  void aTransactionIsAloneInItsPipeline() {
+    client.receive("SET b 0\r\nDEL a b\r\nGET b\r\n");
+    assertEquals(List.of(ClientCommand.PUT), pending());
+    client.answer(ClientAnswer.OK);
+    assertEquals(ONE_TXN, pending());
+    client.answer(ClientAnswer.RESULTS, BOTH_ABSENT);
+    assertEquals(List.of(ClientCommand.GET), pending());
+  }
+
+  @Test
+  void execLocksAWatchedKeyThatItDoesNotUse() {
+    client.receive("WATCH a\r\nMULTI\r\nSET b 1\r\nEXEC\r\n");
+    List<ByteBuffer> keyAndMark = namedKeys();
+    ByteBuffer results = ByteBuffer.allocate(2 + ResultCodes.NUMBER_BYTES);
+    results.put(new byte[] {ResultCodes.THEN_RAN, ResultCodes.NOT_FOUND, ResultCodes.NUMBER});
+    client.answer(ClientAnswer.RESULTS, results.putLong(7).array());
+    assertEquals(3, namedKeys().size());
+    assertTrue(namedKeys().containsAll(keyAndMark));
+  }
+
+  @Test
+  void aReadIsRetriedUntilItsDeadlineAndIsNeverUnknown() {
+    client.receive("MGET a b\r\n");
+    for (String error :
+        List.of(
+            "UNKNOWN: lost", "BUSY: locked", ErrorCause.SEVERAL_PARTITIONS.message("1 and 2"))) {
+      client.error(error);
+      assertEquals(ONE_TXN, pending());
+    }
+    millis += GroupRequest.RETRY_MILLIS;
+    client.error("UNKNOWN: lost");
+    assertEquals("-ERR NO_LEADER: lost\r\n", client.replies());
+  }
+
+  @Test
+  void anUnknownWriteAndABlockedKeyAreNeitherRetriedNorSplit() {
+    String blocked = ErrorCause.KEY_BLOCKED.message("1");
+    client.receive("DEL a b\r\nDEL a b\r\nAPPEND a 1\r\n");
+    client.error("UNKNOWN: lost");
+    client.error(blocked);
+    client.error(blocked);
+    assertEquals("-UNKNOWN lost\r\n" + ("-ERR " + blocked + "\r\n").repeat(2), client.replies());
+  }
+
+  static Stream<String> shortages() {
+    return Stream.of(
+        "LOG_FULL: the disk is full",
+        ErrorCause.TXN_CONFLICT.message(),
+        ErrorCause.KEY_BLOCKED.message("1"),
+        ErrorCause.LEADER_MEMORY_FULL.message(),
+        ErrorCause.SESSION_MEMORY_FULL.message(),
+        ErrorCause.MAJORITY_MEMORY_FULL.message("1;"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("shortages")
+  void withinTheLimitsACommandFailsInsteadOfSplitting(String error) {
+    client = connect(RedisAtomicity.PARTITION);
+    for (String command :
+        List.of(
+            "MGET a b",
+            "EXISTS a b",
+            "TOUCH a b",
+            "DEL a b",
+            "MSET a 1 b 2",
+            "MGET" + " a".repeat(65))) {
+      client.receive(command + "\r\n");
+      while (!pending().isEmpty()) {
+        assertTrue(namedKeys().size() > 1, command);
+        client.error(error);
+      }
+      assertEquals("-ERR " + error + "\r\n", client.replies());
+    }
+  }
+
+  static Stream<String> limits() {
+    return Stream.of("TOO_LARGE: split it", ErrorCause.LEASE_ACROSS_PARTITIONS.message());
+  }
+
+  @ParameterizedTest
+  @MethodSource("limits")
+  void beyondALimitCommandsRunAsWithoutTheSetting(String error) {
+    client.receive("MSET a 1 b 2\r\nDEL a b\r\n");
+    client.error(error);
+    assertTrue(client.replies().startsWith("-CROSSSLOT"));
+    client.error(error);
+    assertEquals(List.of(ClientCommand.DEL, ClientCommand.DEL), pending());
+
+    client = connect(RedisAtomicity.PARTITION);
+    client.receive("MSETNX a 1 b 2\r\nMSET a 1 b 2\r\n");
+    client.error(error);
+    assertTrue(client.replies().startsWith("-"));
+    assertEquals(2, namedKeys().size());
+    client.error(error);
+    assertEquals(1, namedKeys().size());
+  }
+
+  @Test
+  void aRestartedNodeWaitsForThePolicy() {
+    isEnabled = false;
+    awaitsPolicy = true;
+    client.canNap = true;
+    client.receive("MGET a b\r\n");
+    assertEquals(List.of(), pending());
+    isEnabled = true;
+    client.wake();
+    assertEquals(ONE_TXN, pending());
+  }
+}
