@@ -40,6 +40,11 @@ class PackagePartsTest {
         "server.tls");
   }
 
+  @Test
+  void theRaftLogKnowsNoRoleAndNoPeer() {
+    usesOnly("kernel.raft.log");
+  }
+
   /** Every part may also use the kernel's contract, shared types and frames. */
   private static void usesOnly(String part, String... others) {
     String[] allowed =

@@ -7,7 +7,7 @@ import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.clients.Answers;
 import io.apexkv.kernel.clients.Request;
-import io.apexkv.kernel.raft.Proposal;
+import io.apexkv.kernel.raft.log.Proposal;
 import io.apexkv.kernel.replica.GroupService;
 import io.apexkv.kernel.replica.GroupServices;
 import io.apexkv.kernel.replica.LostKeys;

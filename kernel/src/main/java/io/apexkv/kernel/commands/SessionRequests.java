@@ -9,7 +9,7 @@ import io.apexkv.kernel.clients.Admission;
 import io.apexkv.kernel.clients.Answers;
 import io.apexkv.kernel.clients.Connection;
 import io.apexkv.kernel.clients.Request;
-import io.apexkv.kernel.raft.Proposal;
+import io.apexkv.kernel.raft.log.Proposal;
 import io.apexkv.kernel.replica.GroupService;
 import io.apexkv.kernel.replica.UserService;
 import io.apexkv.kernel.route.Routes;

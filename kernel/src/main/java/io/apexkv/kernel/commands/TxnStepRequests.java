@@ -3,7 +3,7 @@ package io.apexkv.kernel.commands;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.clients.Answers;
 import io.apexkv.kernel.clients.Request;
-import io.apexkv.kernel.raft.Proposal;
+import io.apexkv.kernel.raft.log.Proposal;
 import io.apexkv.kernel.replica.GroupService;
 import io.apexkv.kernel.replica.LostKeys;
 import io.apexkv.kernel.route.Routes;

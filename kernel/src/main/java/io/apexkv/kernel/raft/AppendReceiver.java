@@ -4,13 +4,14 @@ import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.raft.log.RaftLog;
 import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
 
 /**
  * A follower's side of replication (Raft, figure 2, "AppendEntries RPC, receiver implementation"):
- * takes entries from the current leader and owes it answers until it {@linkplain
- * CommitRule#heldIndex holds} them.
+ * takes entries from the current leader and owes it answers until it {@linkplain RaftLog#heldIndex
+ * holds} them.
  */
 final class AppendReceiver {
 

@@ -1,6 +1,7 @@
 package io.apexkv.kernel.raft;
 
 import io.apexkv.kernel.DurabilityMode;
+import io.apexkv.kernel.raft.log.RaftLog;
 import io.apexkv.kernel.wire.Configuration;
 
 /** When a leader may call an entry committed (Raft, 5.3 and 5.4.2). */
@@ -21,23 +22,6 @@ final class CommitRule {
   static long commitIndex(long commitIndex, long reached, long termOfReached, long currentTerm) {
     boolean advances = reached > commitIndex && termOfReached == currentTerm;
     return advances ? reached : commitIndex;
-  }
-
-  /**
-   * The last index that a replica holds: it may acknowledge it, or count it as a leader.
-   *
-   * <p>Even where memory counts, the first entry of a term must be on disk. It commits entries of
-   * older terms. If a crash took it and left those, they could be overwritten (figure 8 again),
-   * though a replica has applied them. So must a configuration, because the next one relies on it,
-   * and a step of two-phase commit, because other groups do.
-   */
-  static long heldIndex(DurabilityMode durability, RaftLog log) {
-    boolean memoryCounts =
-        durability == DurabilityMode.UNSAFE
-            && !log.awaitsSync()
-            && log.termAt(log.durableIndex()) == log.lastTerm()
-            && log.configurations().newest().index() <= log.durableIndex();
-    return memoryCounts ? log.lastIndex() : log.durableIndex();
   }
 
   /**

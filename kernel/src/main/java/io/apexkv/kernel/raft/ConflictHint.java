@@ -1,5 +1,7 @@
 package io.apexkv.kernel.raft;
 
+import io.apexkv.kernel.raft.log.RaftLog;
+
 /**
  * How a leader finds the point where a follower's log parts from its own without stepping back one
  * entry at a time (Raft, 5.3, last but two paragraphs; the two-sided search is etcd's).

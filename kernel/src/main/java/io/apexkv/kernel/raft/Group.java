@@ -3,6 +3,10 @@ package io.apexkv.kernel.raft;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.raft.log.EntryRef;
+import io.apexkv.kernel.raft.log.LogSink;
+import io.apexkv.kernel.raft.log.Proposal;
+import io.apexkv.kernel.raft.log.RaftLog;
 import io.apexkv.kernel.wire.Ballot;
 import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
@@ -586,7 +590,7 @@ public final class Group {
   }
 
   /**
-   * The answer of {@link LogReads}: whole entries from an index on, in this replica's own log as it
+   * The answer of {@code LogReads}: whole entries from an index on, in this replica's own log as it
    * was; none if the read failed. Valid during the call, in which they are copied.
    */
   public void onLogRead(
@@ -620,7 +624,7 @@ public final class Group {
     return holeAnswers;
   }
 
-  /** The answer of {@link LogReads#readWanted}, like that of {@link #onLogRead}. */
+  /** The answer of {@code LogReads.readWanted}, like that of {@link #onLogRead}. */
   public void onWantedRead(int peer, long firstIndex, int count, ByteBuffer buffer, int offset) {
     holeAnswers.onRead(peer, firstIndex, count, buffer, offset);
   }

@@ -1,5 +1,7 @@
 package io.apexkv.kernel.raft;
 
+import io.apexkv.kernel.raft.log.RaftLog;
+
 /**
  * What {@link Heartbeats} write of one group: its row in a frame, and whether one is due.
  *

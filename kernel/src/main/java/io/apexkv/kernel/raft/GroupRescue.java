@@ -2,6 +2,8 @@ package io.apexkv.kernel.raft;
 
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.raft.log.Proposal;
+import io.apexkv.kernel.raft.log.RaftLog;
 import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.Configuration.Row;
 import io.apexkv.kernel.wire.EntryCodec;
@@ -53,7 +55,7 @@ public final class GroupRescue {
    * had are gone, and those replicas must never be heard again.
    *
    * <p>The survivors still agree with each other if this one's log is the most up to date of all. A
-   * log with {@link RaftLogHoles} ends before the first one, also in the {@link #report}.
+   * log with {@code RaftLogHoles} ends before the first one, also in the {@link #report}.
    *
    * @param term above that of every survivor, so that none has another entry of it
    * @param level of the cluster. From level 2 on, the versions of a partition first skip all that

@@ -2,6 +2,7 @@ package io.apexkv.kernel.raft;
 
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Check;
+import io.apexkv.kernel.raft.log.RaftLog;
 import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.SnapshotOffer;
 import java.nio.ByteBuffer;

@@ -1,6 +1,7 @@
 package io.apexkv.kernel.raft;
 
 import io.apexkv.kernel.base.Check;
+import io.apexkv.kernel.raft.log.LogSink;
 
 /**
  * Term and vote: what a replica must not forget (Raft, figure 2, "persistent state").

@@ -1,6 +1,7 @@
 package io.apexkv.kernel.raft;
 
 import io.apexkv.kernel.base.Check;
+import io.apexkv.kernel.raft.log.RaftLog;
 
 /**
  * What one replica alone can see of Raft's promises (figure 2 and figure 3), checked after every

@@ -4,6 +4,7 @@ import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.peer.Outbox;
+import io.apexkv.kernel.raft.log.RaftLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongBinaryOperator;

@@ -3,6 +3,8 @@ package io.apexkv.kernel.raft;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.base.TimerQueue;
+import io.apexkv.kernel.raft.log.Proposal;
+import io.apexkv.kernel.raft.log.RaftLog;
 import io.apexkv.kernel.wire.EntryCodec;
 import io.apexkv.kernel.wire.LastCampaign;
 

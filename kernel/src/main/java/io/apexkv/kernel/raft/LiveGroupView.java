@@ -1,5 +1,6 @@
 package io.apexkv.kernel.raft;
 
+import io.apexkv.kernel.raft.log.RaftLog;
 import io.apexkv.kernel.wire.Configuration;
 
 /** One replica as others may see it: a window on the parts that hold its state. */

@@ -1,10 +1,12 @@
 package io.apexkv.kernel.raft;
 
+import io.apexkv.kernel.raft.log.LogReads;
+import io.apexkv.kernel.raft.log.RaftLog;
 import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
 
 /**
- * Sends entries from disk to a replica that has {@link RaftLogHoles}. Works in any Raft role.
+ * Sends entries from disk to a replica that has {@code RaftLogHoles}. Works in any Raft role.
  * Requests that cannot be served are dropped, because the requester retries.
  */
 final class LogHoleResponder {

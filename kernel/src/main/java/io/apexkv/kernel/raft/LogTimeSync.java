@@ -1,6 +1,7 @@
 package io.apexkv.kernel.raft;
 
 import io.apexkv.kernel.Config;
+import io.apexkv.kernel.raft.log.RaftLog;
 import io.apexkv.kernel.wire.Append;
 import io.apexkv.kernel.wire.VoteAnswer;
 import java.nio.ByteBuffer;

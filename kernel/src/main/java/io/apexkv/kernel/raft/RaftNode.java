@@ -3,6 +3,8 @@ package io.apexkv.kernel.raft;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.base.TimerQueue;
 import io.apexkv.kernel.peer.Outbox;
+import io.apexkv.kernel.raft.log.EntryTail;
+import io.apexkv.kernel.raft.log.LogReads;
 
 /**
  * What all groups of a node share.

@@ -3,6 +3,7 @@ package io.apexkv.kernel.raft;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.raft.log.Proposal;
 import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.Configuration.Row;
 import java.util.List;

@@ -31,7 +31,7 @@ final class Replica {
   /** Which start of its server is connected, or was last; 0 if none was. */
   private long bootId;
 
-  /** The last index that it holds: see {@link CommitRule#heldIndex}. */
+  /** The last index that it holds: see {@code RaftLog.heldIndex}. */
   long heldIndex;
 
   /** What it had at the last look of {@link LaggingPeers}; 0 if that is not known. */

@@ -3,6 +3,8 @@ package io.apexkv.kernel.raft;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.TimerQueue;
+import io.apexkv.kernel.raft.log.LogReads;
+import io.apexkv.kernel.raft.log.RaftLog;
 import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
 import java.util.List;

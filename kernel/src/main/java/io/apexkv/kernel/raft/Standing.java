@@ -5,6 +5,8 @@ import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.TimerQueue;
+import io.apexkv.kernel.raft.log.Configurations;
+import io.apexkv.kernel.raft.log.RaftLog;
 import io.apexkv.kernel.wire.LastCampaign;
 
 /**
@@ -135,7 +137,7 @@ final class Standing {
   /**
    * Whether this replica votes. If the configuration that took its vote is not known to be
    * committed, it may still campaign: its log may be the only one that can win (thesis, 4.2.2). A
-   * replica with {@link RaftLogHoles} may not, because a leader must have every entry.
+   * replica with {@code RaftLogHoles} may not, because a leader must have every entry.
    */
   boolean mayCampaign() {
     if (doubt.abstains()) {

@@ -1,6 +1,7 @@
 package io.apexkv.kernel.raft;
 
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.raft.log.RaftLog;
 
 /** To which followers a leader can hand over, by what they said last. */
 final class Successors {

@@ -1,6 +1,7 @@
 package io.apexkv.kernel.raft;
 
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.raft.log.RaftLog;
 import io.apexkv.kernel.wire.Ballot;
 
 /**

@@ -31,16 +31,13 @@
  *   <li>Entries that damage took: {@code RaftLogHoles}. {@code LogHoleFiller} asks for them, and
  *       {@code LogHoleResponder} sends them.
  *   <li>Reads: {@code ReadIndex}.
- *   <li>The log: {@code RaftLog}, with {@code TermRuns} (the term of every entry) and {@code
- *       TailIndex} (where the newest entries are in the {@link io.apexkv.kernel.raft.EntryTail}).
- *       It gives what must become durable to a {@link io.apexkv.kernel.raft.LogSink} and gets
- *       entries that left memory from {@link io.apexkv.kernel.raft.LogReads}.
+ *   <li>The log: the package {@code log}.
  *   <li>{@code Invariants}: what must hold between any two steps.
  * </ul>
  *
  * <p>The rule that everything here obeys: <em>a promise is made from durable state</em>. A vote, an
  * acknowledgement of entries, a candidate's own vote and a leader's own copy count only when the
  * disk has said so; until then they are owed, and the flush after that sends them. The one
- * exception is unsafe durability, where entries count sooner: {@code CommitRule.heldIndex}.
+ * exception is unsafe durability, where entries count sooner: {@code RaftLog.heldIndex}.
  */
 package io.apexkv.kernel.raft;

@@ -6,7 +6,7 @@ import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.TimerQueue;
 import io.apexkv.kernel.raft.Group;
-import io.apexkv.kernel.raft.Proposal;
+import io.apexkv.kernel.raft.log.Proposal;
 import io.apexkv.kernel.replica.GroupService;
 import io.apexkv.kernel.replica.GroupServices;
 import io.apexkv.kernel.replica.LostKeys;

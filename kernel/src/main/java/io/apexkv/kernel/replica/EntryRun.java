@@ -1,8 +1,8 @@
 package io.apexkv.kernel.replica;
 
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.raft.EntryRef;
 import io.apexkv.kernel.raft.Group;
+import io.apexkv.kernel.raft.log.EntryRef;
 import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
 

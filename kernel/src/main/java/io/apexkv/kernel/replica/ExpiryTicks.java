@@ -6,7 +6,7 @@ import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.base.TimerQueue;
 import io.apexkv.kernel.clients.Request;
 import io.apexkv.kernel.raft.Group;
-import io.apexkv.kernel.raft.Proposal;
+import io.apexkv.kernel.raft.log.Proposal;
 import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.state.DueKeys;
 import io.apexkv.kernel.state.StateMachine;

@@ -7,7 +7,7 @@ import io.apexkv.kernel.clients.Answers;
 import io.apexkv.kernel.clients.Request;
 import io.apexkv.kernel.mvcc.TxnReads;
 import io.apexkv.kernel.raft.Group;
-import io.apexkv.kernel.raft.Proposal;
+import io.apexkv.kernel.raft.log.Proposal;
 import io.apexkv.kernel.state.EntryMachine.Outcome;
 import io.apexkv.kernel.state.LogEntry;
 import io.apexkv.kernel.state.StateMachine;

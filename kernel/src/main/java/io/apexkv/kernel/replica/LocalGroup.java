@@ -7,7 +7,7 @@ import io.apexkv.kernel.quorum.QuorumNode;
 import io.apexkv.kernel.quorum.RegisterOp;
 import io.apexkv.kernel.quorum.Stamp;
 import io.apexkv.kernel.raft.Group;
-import io.apexkv.kernel.raft.Proposal;
+import io.apexkv.kernel.raft.log.Proposal;
 import io.apexkv.kernel.state.EntryMachine;
 import io.apexkv.kernel.state.QuorumStateMachine;
 import io.apexkv.kernel.store.MemoryDemand;

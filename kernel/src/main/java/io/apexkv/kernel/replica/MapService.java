@@ -19,7 +19,7 @@ import io.apexkv.kernel.map.MapRules;
 import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.map.Zones;
 import io.apexkv.kernel.peer.Outbox;
-import io.apexkv.kernel.raft.Proposal;
+import io.apexkv.kernel.raft.log.Proposal;
 import io.apexkv.kernel.state.LogEntry;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.MemoryDemand;

@@ -8,7 +8,7 @@ import io.apexkv.kernel.backup.WritePause;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.raft.Group;
-import io.apexkv.kernel.raft.Proposal;
+import io.apexkv.kernel.raft.log.Proposal;
 import io.apexkv.kernel.store.MemoryDemand;
 import io.apexkv.kernel.store.MemoryReclaimer;
 import io.apexkv.kernel.store.Slabs;

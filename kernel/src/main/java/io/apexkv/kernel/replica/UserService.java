@@ -4,7 +4,7 @@ import io.apexkv.kernel.Lifecycle;
 import io.apexkv.kernel.Principal;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
-import io.apexkv.kernel.raft.Proposal;
+import io.apexkv.kernel.raft.log.Proposal;
 import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.state.LogEntry;
 import io.apexkv.kernel.store.Engine;

@@ -3,7 +3,7 @@ package io.apexkv.kernel.state;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.raft.Proposal;
+import io.apexkv.kernel.raft.log.Proposal;
 import io.apexkv.kernel.session.KeptResults;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;

@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
 import io.apexkv.kernel.kit.BareHost;
+import io.apexkv.kernel.raft.log.EntryRef;
+import io.apexkv.kernel.raft.log.LogSink;
+import io.apexkv.kernel.raft.log.Proposal;
 import io.apexkv.kernel.wire.EntryCodec;
 import io.apexkv.kernel.wire.PeerFrame;
 import java.lang.management.ManagementFactory;

@@ -1,6 +1,8 @@
 package io.apexkv.kernel.raft;
 
 import io.apexkv.kernel.kit.HeapMemory;
+import io.apexkv.kernel.raft.log.LogSink;
+import io.apexkv.kernel.raft.log.RaftLog;
 import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -10,20 +12,20 @@ import java.util.List;
  * A log on an imagined disk: one batch under way at a time, nothing of it durable before its
  * completion, so that a crash loses exactly what a real one may lose.
  */
-final class LogDisk implements LogSink {
+public final class LogDisk implements LogSink {
 
   /** What the disk has of one group. */
-  static final class Image {
+  public static final class Image {
     long term;
     long votedFor;
 
     /** The last entry before the log begins, and its term. */
-    long before;
+    public long before;
 
-    long termBefore;
+    public long termBefore;
     final List<byte[]> entries = new ArrayList<>();
 
-    long lastIndex() {
+    public long lastIndex() {
       return before + entries.size();
     }
 
@@ -39,15 +41,15 @@ final class LogDisk implements LogSink {
   private int roomBytes;
 
   /** Room of every batch; may be changed between batches. */
-  int batchBytes = Integer.MAX_VALUE;
+  public int batchBytes = Integer.MAX_VALUE;
 
-  LogDisk(int groups) {
+  public LogDisk(int groups) {
     for (int i = 0; i < groups; i++) {
       images.add(new Image());
     }
   }
 
-  Image image(long group) {
+  public Image image(long group) {
     return images.get((int) group - 1);
   }
 
@@ -65,13 +67,13 @@ final class LogDisk implements LogSink {
   }
 
   /** Stages what one log has. */
-  void stage(RaftLog log) {
+  public void stage(RaftLog log) {
     roomBytes = batchBytes;
     log.stage(this);
   }
 
   /** The batch under way becomes durable; the caller tells the groups. */
-  void complete() {
+  public void complete() {
     batch.forEach(Runnable::run);
     batch.clear();
     underWay = false;

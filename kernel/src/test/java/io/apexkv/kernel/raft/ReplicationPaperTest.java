@@ -20,6 +20,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.base.InvariantViolation;
 import io.apexkv.kernel.kit.HeapMemory;
+import io.apexkv.kernel.raft.log.EntryRef;
 import io.apexkv.kernel.wire.EntryCodec;
 import java.util.ArrayList;
 import java.util.List;

@@ -11,6 +11,8 @@ import io.apexkv.kernel.kit.HeapMemory;
 import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.peer.PeerReceiver;
 import io.apexkv.kernel.peer.PeerRouter;
+import io.apexkv.kernel.raft.log.LogReads;
+import io.apexkv.kernel.raft.log.Proposal;
 import io.apexkv.kernel.wire.EntryCodec;
 import io.apexkv.kernel.wire.PeerFrame;
 import io.apexkv.kernel.wire.SnapshotOffer;

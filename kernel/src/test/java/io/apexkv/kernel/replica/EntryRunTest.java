@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apexkv.kernel.raft.EntryRef;
 import io.apexkv.kernel.raft.Group;
+import io.apexkv.kernel.raft.log.EntryRef;
 import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;

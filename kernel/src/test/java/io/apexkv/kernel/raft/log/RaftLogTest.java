@@ -1,4 +1,4 @@
-package io.apexkv.kernel.raft;
+package io.apexkv.kernel.raft.log;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.base.InvariantViolation;
 import io.apexkv.kernel.kit.HeapMemory;
+import io.apexkv.kernel.raft.LogDisk;
 import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
 import net.jqwik.api.ForAll;

@@ -1,4 +1,4 @@
-package io.apexkv.kernel.raft;
+package io.apexkv.kernel.raft.log;
 
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.wire.Configuration;
@@ -36,7 +36,7 @@ public final class Proposal {
   }
 
   /** A configuration with these rows. */
-  static Proposal of(List<Row> rows) {
+  public static Proposal of(List<Row> rows) {
     ByteBuffer payload = ByteBuffer.allocate(rows.size() * Configuration.ROW_BYTES);
     Configuration.putRows(rows, payload, 0);
     return new Proposal().set(EntryCodec.CONFIGURATION, payload, 0, payload.capacity());
@@ -49,7 +49,7 @@ public final class Proposal {
   }
 
   /** A {@link EntryCodec#JUMP}. */
-  static Proposal jump(long wallMillis, long sureVersion) {
+  public static Proposal jump(long wallMillis, long sureVersion) {
     ByteBuffer payload = ByteBuffer.allocate(EntryCodec.JUMP_BYTES);
     payload.putLong(0, wallMillis).putLong(Long.BYTES, sureVersion);
     return new Proposal().set(EntryCodec.JUMP, payload, 0, EntryCodec.JUMP_BYTES);
@@ -98,7 +98,7 @@ public final class Proposal {
     return !isCleanup && kind != EntryCodec.NOOP && kind != EntryCodec.CHECK;
   }
 
-  int flags() {
+  public int flags() {
     return flags;
   }
 

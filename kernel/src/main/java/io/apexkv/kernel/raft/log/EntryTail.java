@@ -1,4 +1,4 @@
-package io.apexkv.kernel.raft;
+package io.apexkv.kernel.raft.log;
 
 import io.apexkv.kernel.Memory;
 import io.apexkv.kernel.base.Check;
@@ -21,10 +21,10 @@ public final class EntryTail {
   static final long NO_ROOM = -1;
 
   /** A position behind all others. */
-  static final long NEVER = Long.MAX_VALUE;
+  public static final long NEVER = Long.MAX_VALUE;
 
   /** Tells the lowest position that must stay, {@link #NEVER} if none. */
-  interface Pins {
+  public interface Pins {
     long lowestPinned();
   }
 
@@ -50,7 +50,7 @@ public final class EntryTail {
   }
 
   /** Who knows what must stay: set once, by the owner of the groups. */
-  void pins(Pins owner) {
+  public void pins(Pins owner) {
     pins = owner;
   }
 

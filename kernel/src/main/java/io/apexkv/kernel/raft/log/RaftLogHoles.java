@@ -1,4 +1,4 @@
-package io.apexkv.kernel.raft;
+package io.apexkv.kernel.raft.log;
 
 import io.apexkv.kernel.IndexRanges;
 import io.apexkv.kernel.IndexRanges.Range;
@@ -8,30 +8,30 @@ import io.apexkv.kernel.IndexRanges.Range;
  *
  * <p>Votes depend only on index and term, so a replica with holes still votes. But it does not
  * campaign, and neither acknowledges nor commits entries from its first hole on. Only recovery
- * opens holes. They close when {@link LogHoleFiller} fetches their entries, a snapshot covers them,
+ * opens holes. They close when {@code LogHoleFiller} fetches their entries, a snapshot covers them,
  * or a leader truncates them.
  */
-final class RaftLogHoles {
+public final class RaftLogHoles {
 
   private final IndexRanges ranges = new IndexRanges();
 
   /** The last index before the first hole; {@link Long#MAX_VALUE} if there is none. */
   private long intactTo = Long.MAX_VALUE;
 
-  boolean isEmpty() {
+  public boolean isEmpty() {
     return intactTo == Long.MAX_VALUE;
   }
 
-  long intactTo() {
+  public long intactTo() {
     return intactTo;
   }
 
   /** The first hole; 0 if there is none. */
-  long first() {
+  public long first() {
     return isEmpty() ? 0 : intactTo + 1;
   }
 
-  boolean has(long index) {
+  public boolean has(long index) {
     return ranges.at(index) != null;
   }
 
@@ -46,7 +46,7 @@ final class RaftLogHoles {
     return last;
   }
 
-  void open(long firstIndex, long lastIndex) {
+  public void open(long firstIndex, long lastIndex) {
     ranges.put(firstIndex, lastIndex, 0);
     intactTo = Math.min(intactTo, firstIndex - 1);
   }

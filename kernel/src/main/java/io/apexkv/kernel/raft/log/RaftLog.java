@@ -1,4 +1,4 @@
-package io.apexkv.kernel.raft;
+package io.apexkv.kernel.raft.log;
 
 import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.base.Bytes;
@@ -23,7 +23,7 @@ import java.nio.ByteBuffer;
  * <p>A follower may know an entry to be committed before its own disk has it, so commit and durable
  * are not ordered. The entries themselves are in an {@link EntryTail}, or only on disk.
  */
-final class RaftLog {
+public final class RaftLog {
 
   /** No truncation is to be staged. */
   private static final long NOTHING = 0;
@@ -74,38 +74,38 @@ final class RaftLog {
   /** At a boot: the latest log time of the fills for entries that may turn out to be parked. */
   private long parkedFillMillis;
 
-  RaftLog(long group, EntryTail tail, DurabilityMode durability) {
+  public RaftLog(long group, EntryTail tail, DurabilityMode durability) {
     this.durability = durability;
     this.group = group;
     this.tail = tail;
     index = new TailIndex(tail);
   }
 
-  Configurations configurations() {
+  public Configurations configurations() {
     return configurations;
   }
 
-  RaftLogHoles holes() {
+  public RaftLogHoles holes() {
     return holes;
   }
 
-  long firstIndex() {
+  public long firstIndex() {
     return firstIndex;
   }
 
-  long lastIndex() {
+  public long lastIndex() {
     return lastIndex;
   }
 
-  long lastTerm() {
+  public long lastTerm() {
     return terms.lastTerm();
   }
 
-  long stagedIndex() {
+  public long stagedIndex() {
     return stagedIndex;
   }
 
-  long durableIndex() {
+  public long durableIndex() {
     return durableIndex;
   }
 
@@ -113,25 +113,37 @@ final class RaftLog {
     return lastSyncIndex > durableIndex;
   }
 
-  /** The last index that counts as stored here: see {@link CommitRule#heldIndex}. */
-  long heldIndex() {
-    return Math.min(CommitRule.heldIndex(durability, this), holes.intactTo());
+  /**
+   * The last index that this replica holds: it may acknowledge it, or count it as a leader.
+   *
+   * <p>Even where memory counts, the first entry of a term must be on disk. It commits entries of
+   * older terms. If a crash took it and left those, they could be overwritten (figure 8 again),
+   * though a replica has applied them. So must a configuration, because the next one relies on it,
+   * and a step of two-phase commit, because other groups do.
+   */
+  public long heldIndex() {
+    boolean memoryCounts =
+        durability == DurabilityMode.UNSAFE
+            && !awaitsSync()
+            && termAt(durableIndex()) == lastTerm()
+            && configurations().newest().index() <= durableIndex();
+    return Math.min(memoryCounts ? lastIndex() : durableIndex(), holes.intactTo());
   }
 
-  long commitIndex() {
+  public long commitIndex() {
     return commitIndex;
   }
 
-  long appliedIndex() {
+  public long appliedIndex() {
     return appliedIndex;
   }
 
-  long lastLogTimeMillis() {
+  public long lastLogTimeMillis() {
     return lastLogTimeMillis;
   }
 
   /** The log time of an entry; 0 if it has left memory, unless it is the last one. */
-  long logTimeMillisAt(long entryIndex) {
+  public long logTimeMillisAt(long entryIndex) {
     if (!index.holds(entryIndex)) {
       return entryIndex == lastIndex ? lastLogTimeMillis : 0;
     }
@@ -140,7 +152,7 @@ final class RaftLog {
   }
 
   /** The term at an index, also of the one before the first; -1 outside. */
-  long termAt(long entryIndex) {
+  public long termAt(long entryIndex) {
     return terms.termAt(entryIndex);
   }
 
@@ -149,7 +161,7 @@ final class RaftLog {
    * is forgotten it does: that was committed, so every leader has it (Leader Completeness; Raft,
    * figure 3). Where it is {@linkplain #doubtBeginning lost}, nobody knows.
    */
-  boolean matches(long entryIndex, long term) {
+  public boolean matches(long entryIndex, long term) {
     return entryIndex < Math.min(firstIndex - 1, commitIndex + 1)
         || terms.termAt(entryIndex) == term;
   }
@@ -158,23 +170,23 @@ final class RaftLog {
    * The last index at or before {@code bound} with a term at most {@code term}. Where the log is
    * forgotten every index counts as such.
    */
-  long lastIndexAtMost(long bound, long term) {
+  public long lastIndexAtMost(long bound, long term) {
     return terms.lastIndexAtMost(bound, term);
   }
 
   /** Bytes from an entry to the end of the log; {@link Long#MAX_VALUE} if it has left memory. */
-  long bytesFrom(long entryIndex) {
+  public long bytesFrom(long entryIndex) {
     boolean known = entryIndex > lastIndex || index.holds(entryIndex);
     return known ? index.bytesFrom(entryIndex) : Long.MAX_VALUE;
   }
 
   /** Bytes of the entries that no log batch has taken. */
-  long unstagedBytes() {
+  public long unstagedBytes() {
     return bytesFrom(stagedIndex + 1);
   }
 
   /** Bytes of the entries that are not known to be committed. */
-  long uncommittedBytes() {
+  public long uncommittedBytes() {
     return index.bytesFrom(commitIndex + 1);
   }
 
@@ -182,7 +194,7 @@ final class RaftLog {
    * Bytes of the entries up to an index that are not applied, or more if the first of them has left
    * memory; {@link Long#MAX_VALUE} while the state before the log is not loaded.
    */
-  long unappliedBytes(long toIndex) {
+  public long unappliedBytes(long toIndex) {
     if (toIndex <= appliedIndex) {
       return 0;
     }
@@ -192,7 +204,7 @@ final class RaftLog {
   }
 
   /** The next entry is applied, and had so many bytes. */
-  void applied(long entryIndex, int bytes) {
+  public void applied(long entryIndex, int bytes) {
     index.applied(entryIndex, bytes);
     appliedTo(entryIndex);
   }
@@ -200,12 +212,12 @@ final class RaftLog {
   // Growing and shrinking.
 
   /** Appends a new entry; false if memory has no room. */
-  boolean append(long term, long logTimeMillis, Proposal proposal) {
+  public boolean append(long term, long logTimeMillis, Proposal proposal) {
     return append(term, logTimeMillis, proposal, 0);
   }
 
   /** The same with {@linkplain EntryCodec#flags flags}. */
-  boolean append(long term, long logTimeMillis, Proposal proposal, int flags) {
+  public boolean append(long term, long logTimeMillis, Proposal proposal, int flags) {
     int payloadBytes = proposal.payloadBytes();
     long position = tail.reserve(EntryCodec.HEADER_BYTES + payloadBytes);
     if (position == EntryTail.NO_ROOM) {
@@ -221,7 +233,7 @@ final class RaftLog {
   }
 
   /** Whether memory has room for an entry of so many bytes. */
-  boolean hasRoom(int bytes) {
+  public boolean hasRoom(int bytes) {
     return tail.hasRoom(bytes);
   }
 
@@ -229,33 +241,34 @@ final class RaftLog {
    * Appends the first entry of a leader's term; false likewise. Directly behind a restored snapshot
    * it is a jump, so every log that goes on from there has one before all that clients can see.
    */
-  boolean beginTerm(long term, long logTimeMillis, long wallMillis, int flags, Proposal noop) {
+  public boolean beginTerm(
+      long term, long logTimeMillis, long wallMillis, int flags, Proposal noop) {
     Proposal first = owesJump() ? Proposal.jump(wallMillis, Long.MAX_VALUE) : noop;
     return append(term, logTimeMillis, first, flags);
   }
 
   /** Whether it ends with a restored snapshot. */
-  boolean owesJump() {
+  public boolean owesJump() {
     return lastIndex == restoredIndex;
   }
 
   /** Whether it may have a JUMP that is not applied yet. */
-  boolean hasUnappliedJump() {
+  public boolean hasUnappliedJump() {
     return lastJumpIndex > appliedIndex;
   }
 
   /** Each CHECK below this index was in the log before this process started. */
-  long firstCheckIndex() {
+  public long firstCheckIndex() {
     return firstCheckIndex;
   }
 
   /** The newest CHECK that it got in this process; 0 if none, or if that was dropped. */
-  long lastCheckIndex() {
+  public long lastCheckIndex() {
     return lastCheckIndex;
   }
 
   /** Appends an encoded entry; false if memory has no room. */
-  boolean appendEncoded(ByteBuffer source, int offset) {
+  public boolean appendEncoded(ByteBuffer source, int offset) {
     int bytes = EntryCodec.bytes(source, offset);
     long position = tail.reserve(bytes);
     if (position == EntryTail.NO_ROOM) {
@@ -274,7 +287,7 @@ final class RaftLog {
    * <p>The index of what is staged falls too: a batch under way then no longer counts for the
    * entries that come in place of the dropped ones.
    */
-  void truncateFrom(long fromIndex) {
+  public void truncateFrom(long fromIndex) {
     Check.that(fromIndex > commitIndex, "no committed entry is ever dropped", fromIndex);
     Check.that(fromIndex <= lastIndex, "what is dropped is in the log", fromIndex);
     if (fromIndex <= stagedIndex) {
@@ -307,7 +320,7 @@ final class RaftLog {
    *
    * @param term of that entry, as the disk has it
    */
-  void forgetTo(long toIndex, long term) {
+  public void forgetTo(long toIndex, long term) {
     if (toIndex < firstIndex) {
       return;
     }
@@ -332,7 +345,7 @@ final class RaftLog {
    *
    * @param logTime of the entry at that index, in milliseconds
    */
-  void beginBehind(long coveredIndex, long term, long logTime) {
+  public void beginBehind(long coveredIndex, long term, long logTime) {
     Check.that(coveredIndex > commitIndex, "committed entries are not given up", coveredIndex);
     recoverStart(coveredIndex + 1, term);
     covers(logTime);
@@ -346,14 +359,14 @@ final class RaftLog {
   }
 
   /** Log time has come so far, though the entry that says so may be forgotten. */
-  void covers(long logTime) {
+  public void covers(long logTime) {
     lastLogTimeMillis = Math.max(lastLogTimeMillis, logTime);
   }
 
   // Commit and apply.
 
   /** The commit index stays before the first hole, so nothing behind that is applied. */
-  void commitTo(long toIndex) {
+  public void commitTo(long toIndex) {
     Check.that(toIndex >= commitIndex, "the commit index never goes back", toIndex);
     Check.that(toIndex <= lastIndex, "what is committed is in the log", toIndex);
     commitIndex = Math.min(toIndex, holes.intactTo());
@@ -363,14 +376,14 @@ final class RaftLog {
    * A durable snapshot ends with this entry of the log. Nobody needs the holes up to there any
    * more, and the log begins behind them, so that nobody reads them.
    */
-  void commitToSnapshot(long toIndex) {
+  public void commitToSnapshot(long toIndex) {
     long lastHole = holes.lastAtMost(toIndex);
     holes.close(1, toIndex);
     commitTo(Math.max(commitIndex, toIndex));
     forgetTo(lastHole, termAt(lastHole));
   }
 
-  void appliedTo(long toIndex) {
+  public void appliedTo(long toIndex) {
     Check.that(toIndex >= appliedIndex, "entries are applied once", toIndex);
     Check.that(toIndex <= commitIndex, "only committed entries are applied", toIndex);
     appliedIndex = toIndex;
@@ -379,16 +392,16 @@ final class RaftLog {
   // The disk.
 
   /** Whether the disk is still to be told that the log begins behind a snapshot. */
-  boolean owesStart() {
+  public boolean owesStart() {
     return startOwed;
   }
 
-  boolean hasUnstaged() {
+  public boolean hasUnstaged() {
     return stagedIndex < lastIndex || voidFrom != NOTHING || startOwed;
   }
 
   /** Stages what the disk does not have yet; false if the batch was full before the end. */
-  boolean stage(LogSink sink) {
+  public boolean stage(LogSink sink) {
     if (startOwed) {
       if (!sink.start(group, firstIndex - 1, terms.termAt(firstIndex - 1))) {
         return false;
@@ -421,18 +434,18 @@ final class RaftLog {
   }
 
   /** The batch under way is durable. */
-  void durable() {
+  public void durable() {
     durableIndex = stagedIndex;
     isStartDurable = !startOwed;
   }
 
   /** Whether a boot would find that the log begins where it does. */
-  boolean isStartDurable() {
+  public boolean isStartDurable() {
     return isStartDurable;
   }
 
   /** The disk has these entries again, which were holes. */
-  void filled(long first, int count, ByteBuffer buffer, int offset) {
+  public void filled(long first, int count, ByteBuffer buffer, int offset) {
     int at = offset;
     for (long entryIndex = first; entryIndex < first + count; entryIndex++) {
       if (holes.has(entryIndex)) {
@@ -446,19 +459,19 @@ final class RaftLog {
   }
 
   /** The lowest position in the tail that is not durable yet. */
-  long lowestPinned() {
+  public long lowestPinned() {
     return durableIndex < lastIndex ? index.position(durableIndex + 1) : EntryTail.NEVER;
   }
 
   // Access to entries.
 
   /** Whether an entry is in memory. */
-  boolean isInTail(long entryIndex) {
+  public boolean isInTail(long entryIndex) {
     return index.holds(entryIndex);
   }
 
   /** Points to an entry; false if it is not in memory. */
-  boolean entry(long entryIndex, EntryRef out) {
+  public boolean entry(long entryIndex, EntryRef out) {
     if (!index.holds(entryIndex)) {
       return false;
     }
@@ -468,7 +481,7 @@ final class RaftLog {
   }
 
   /** The CRC32C of an entry, header and payload; -1 if it is not in memory. */
-  long entryChecksum(long entryIndex) {
+  public long entryChecksum(long entryIndex) {
     if (!index.holds(entryIndex)) {
       return -1;
     }
@@ -478,12 +491,12 @@ final class RaftLog {
   }
 
   /** The bytes of an entry that is in memory. */
-  int entryBytes(long entryIndex) {
+  public int entryBytes(long entryIndex) {
     return index.bytes(entryIndex);
   }
 
   /** Copies {@code count} entries, which are in memory; returns the bytes copied. */
-  int copyEntries(long first, int count, ByteBuffer target, int offset) {
+  public int copyEntries(long first, int count, ByteBuffer target, int offset) {
     int copied = 0;
     for (long entryIndex = first; entryIndex < first + count; entryIndex++) {
       long position = index.position(entryIndex);
@@ -500,7 +513,7 @@ final class RaftLog {
    * The log begins here and is empty. If it does not begin with the first entry of all, the state
    * before is yet to be loaded.
    */
-  void recoverStart(long first, long termBeforeFirst) {
+  public void recoverStart(long first, long termBeforeFirst) {
     terms.reset(first, termBeforeFirst);
     index.reset(first);
     firstIndex = first;
@@ -517,19 +530,19 @@ final class RaftLog {
   }
 
   /** No snapshot has what stood before the log, so none proves that it was committed. */
-  void doubtBeginning() {
+  public void doubtBeginning() {
     commitIndex = 0;
   }
 
   /** The log begins earlier: parked entries of one term stand there, committed or not. */
-  void recoverParked(long first, long termBeforeFirst) {
+  public void recoverParked(long first, long termBeforeFirst) {
     terms.prepend(first, termBeforeFirst);
     firstIndex = first;
     commitIndex = first - 1;
   }
 
   /** Those of one file have so many bytes, and this log time at most. */
-  void recoverParkedFile(long bytes, long logTime) {
+  public void recoverParkedFile(long bytes, long logTime) {
     index.prepend(firstIndex, bytes);
     if (lastLogTimeMillis == 0) {
       covers(Math.max(logTime, parkedFillMillis));
@@ -537,7 +550,7 @@ final class RaftLog {
   }
 
   /** One of them, at offset 0, is a jump or a configuration. The last one comes first. */
-  void recoverParkedEntry(long entryIndex, ByteBuffer entry) {
+  public void recoverParkedEntry(long entryIndex, ByteBuffer entry) {
     if (EntryCodec.kind(entry, 0) == EntryCodec.JUMP) {
       lastJumpIndex = Math.max(lastJumpIndex, entryIndex);
     } else {
@@ -546,17 +559,17 @@ final class RaftLog {
   }
 
   /** The state after an entry will be loaded; to be told before the entries come. */
-  void expectSnapshot(long lastCoveredIndex) {
+  public void expectSnapshot(long lastCoveredIndex) {
     snapshotIndex = lastCoveredIndex;
   }
 
   /** A restore has written the snapshot at this index. */
-  void restoredAt(long index) {
+  public void restoredAt(long index) {
     restoredIndex = index;
   }
 
   /** Everything up to the end came from the disk. */
-  void recoveredToEnd() {
+  public void recoveredToEnd() {
     firstCheckIndex = Long.MAX_VALUE;
     voidFrom = NOTHING;
     stagedIndex = lastIndex;

@@ -1,4 +1,4 @@
-package io.apexkv.kernel.raft;
+package io.apexkv.kernel.raft.log;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

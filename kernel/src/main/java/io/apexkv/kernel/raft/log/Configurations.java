@@ -1,4 +1,4 @@
-package io.apexkv.kernel.raft;
+package io.apexkv.kernel.raft.log;
 
 import io.apexkv.kernel.wire.Configuration;
 import java.util.ArrayList;
@@ -8,7 +8,7 @@ import java.util.List;
  * The configurations in one log. A replica goes by the newest one, committed or not, and back to
  * the one before if that entry is cut off (thesis, 4.1).
  */
-final class Configurations {
+public final class Configurations {
 
   /** Ascending by index, and never empty. The first one holds where the log begins. */
   private final ArrayList<Configuration> known = new ArrayList<>(List.of(Configuration.FIRST));
@@ -21,18 +21,18 @@ final class Configurations {
    *
    * @param onChange called whenever {@link #newest} may be another one
    */
-  void begin(Configuration ofFounders, Runnable onChange) {
+  public void begin(Configuration ofFounders, Runnable onChange) {
     first = ofFounders;
     known.set(0, first);
     changed = onChange;
   }
 
-  Configuration newest() {
+  public Configuration newest() {
     return known.get(known.size() - 1);
   }
 
   /** The newest one at or before an index, which is not before the log's snapshot. */
-  Configuration at(long index) {
+  public Configuration at(long index) {
     int place = known.size() - 1;
     while (place > 0 && known.get(place).index() > index) {
       place--;
@@ -77,7 +77,7 @@ final class Configurations {
   }
 
   /** A snapshot has this configuration, whose entry may be before the beginning of the log. */
-  void covered(Configuration configuration) {
+  public void covered(Configuration configuration) {
     if (at(configuration.index()).index() < configuration.index()) {
       known.set(0, configuration);
       changed.run();
