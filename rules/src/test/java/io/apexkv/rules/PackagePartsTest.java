@@ -45,6 +45,11 @@ class PackagePartsTest {
     usesOnly("kernel.raft.log");
   }
 
+  @Test
+  void quorumStorageKnowsNoPeer() {
+    usesOnly("kernel.quorum.storage", "kernel.map", "kernel.store");
+  }
+
   /** Every part may also use the kernel's contract, shared types and frames. */
   private static void usesOnly(String part, String... others) {
     String[] allowed =

@@ -5,7 +5,7 @@ import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Streams;
 import io.apexkv.kernel.map.ClusterMap;
-import io.apexkv.kernel.quorum.RegisterOp;
+import io.apexkv.kernel.quorum.storage.RegisterOp;
 import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.raft.Groups;
 import io.apexkv.kernel.replica.GroupServices;

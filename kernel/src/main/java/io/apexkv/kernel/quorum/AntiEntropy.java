@@ -6,6 +6,10 @@ import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ServerRow;
+import io.apexkv.kernel.quorum.storage.LocalLog;
+import io.apexkv.kernel.quorum.storage.Registers;
+import io.apexkv.kernel.quorum.storage.Shelf;
+import io.apexkv.kernel.quorum.storage.StoredKey;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -124,13 +128,13 @@ final class AntiEntropy {
   void tick() {
     Source first = null;
     for (Source source : sources) {
-      Shelf shelf = registers.served(source.lists);
+      Shelf shelf = registers.served(source.lists.keyspace);
       if (shelf == null || !source.isReachable()) {
         source.stale = source.partitions;
         source.dueNanos = Math.min(source.dueNanos, clock.nowNanos());
         continue;
       }
-      if (source.closed < shelf.note.horizons().closed()) {
+      if (source.closed < shelf.note().horizons().closed()) {
         source.dueNanos = Math.min(source.dueNanos, source.pausedUntilNanos);
       }
       first = first == null || source.dueNanos < first.dueNanos ? source : first;
@@ -144,7 +148,7 @@ final class AntiEntropy {
   /** Takes COMPARE_ANSWER; false if it is malformed. */
   boolean accept(int peer, ByteBuffer buffer, int body, int end) {
     Source source = current;
-    Shelf shelf = source == null ? null : registers.served(source.lists);
+    Shelf shelf = source == null ? null : registers.served(source.lists.keyspace);
     return source == null
         || shelf == null
         || pull.accept(source.lists, shelf, peer, buffer, body, end);
@@ -155,7 +159,7 @@ final class AntiEntropy {
     if (source == null) {
       return;
     }
-    Shelf shelf = registers.served(source.lists);
+    Shelf shelf = registers.served(source.lists.keyspace);
     Pull.State state = shelf == null ? Pull.State.FAILED : pull.goOn(source.lists, shelf);
     if (state == Pull.State.ASKED || state == Pull.State.STORING) {
       return;

@@ -3,6 +3,7 @@ package io.apexkv.kernel.quorum;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.map.KeyspaceTable;
+import io.apexkv.kernel.quorum.storage.CopyAnswer;
 
 /**
  * The errors with which calls end. A write has failed only if it was never sent, or always refused.

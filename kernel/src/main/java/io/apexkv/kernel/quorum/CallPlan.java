@@ -2,6 +2,8 @@ package io.apexkv.kernel.quorum;
 
 import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Timing;
+import io.apexkv.kernel.quorum.storage.RegisterOp;
+import io.apexkv.kernel.quorum.storage.Stamp;
 
 /**
  * Whom a call asks, as time passes:

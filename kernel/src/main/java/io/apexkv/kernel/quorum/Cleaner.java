@@ -8,6 +8,15 @@ import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.base.TimerQueue;
+import io.apexkv.kernel.quorum.storage.KeyCursor;
+import io.apexkv.kernel.quorum.storage.LocalLog;
+import io.apexkv.kernel.quorum.storage.Note;
+import io.apexkv.kernel.quorum.storage.RegisterOp;
+import io.apexkv.kernel.quorum.storage.Registers;
+import io.apexkv.kernel.quorum.storage.Shelf;
+import io.apexkv.kernel.quorum.storage.Stamp;
+import io.apexkv.kernel.quorum.storage.StoredKey;
+import io.apexkv.kernel.quorum.storage.StoredKeyIterator;
 import io.apexkv.kernel.store.Cursor.State;
 import io.apexkv.kernel.store.ValueRef;
 import java.nio.ByteBuffer;
@@ -82,7 +91,7 @@ final class Cleaner {
       isDropped = copyMap.map().keyspaces().isDropped((int) id);
       if (shelf != null && (isDropped || (lists != null && hasGarbage(lists)))) {
         keyspace = (int) id;
-        note = shelf.note;
+        note = shelf.note();
         keptPartitions = lists == null ? 0 : lists.held;
         isAtEnd = false;
         stepAtNanos = clock.nowNanos();
@@ -96,10 +105,10 @@ final class Cleaner {
   }
 
   private boolean hasGarbage(PreferenceLists lists) {
-    Shelf shelf = registers.served(lists);
+    Shelf shelf = registers.served(lists.keyspace);
     return shelf != null
         && ((shelf.copiedPartitions() & ~lists.held) != 0
-            || shelf.oldestTombstone() <= shelf.note.horizons().forgotten());
+            || shelf.oldestTombstone() <= shelf.note().horizons().forgotten());
   }
 
   long nextDeadlineNanos() {
@@ -113,7 +122,7 @@ final class Cleaner {
     }
     stepAtNanos = clock.nowNanos() + PAUSE_NANOS;
     Shelf shelf = registers.shelf(keyspace);
-    if (shelf == null || shelf.note.epoch() != note.epoch() || !log.isReady()) {
+    if (shelf == null || shelf.note().epoch() != note.epoch() || !log.isReady()) {
       end();
     } else if (log.appliedIndex() < lastIndex) {
       stepAtNanos = clock.nowNanos() + timing.heartbeatNanos() / 8;

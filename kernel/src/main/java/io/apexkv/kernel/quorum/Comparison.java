@@ -6,6 +6,12 @@ import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.Keyspace;
+import io.apexkv.kernel.quorum.storage.KeyCursor;
+import io.apexkv.kernel.quorum.storage.RegisterOp;
+import io.apexkv.kernel.quorum.storage.Registers;
+import io.apexkv.kernel.quorum.storage.Shelf;
+import io.apexkv.kernel.quorum.storage.StoredKey;
+import io.apexkv.kernel.quorum.storage.StoredKeyIterator;
 import io.apexkv.kernel.store.Cursor.State;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.Presence;
@@ -30,7 +36,7 @@ import java.util.function.LongSupplier;
  *   FETCH     heads                            bytes of them answered    these items
  * </pre>
  *
- * A copy with {@link DamagedLeaves} appends their bitmap to the digests of its partitions.
+ * A copy with {@code DamagedLeaves} appends their bitmap to the digests of its partitions.
  */
 final class Comparison {
   static final int DIGESTS = 0;
@@ -101,7 +107,7 @@ final class Comparison {
   /** Null if a question is not served. */
   private @Nullable Shelf shelf(ByteBuffer buffer, int body) {
     Shelf shelf = registers.served(buffer.getChar(body + 9));
-    return shelf != null && shelf.isFenced() && shelf.note.epoch() == buffer.getInt(body + 11)
+    return shelf != null && shelf.isFenced() && shelf.note().epoch() == buffer.getInt(body + 11)
         ? shelf
         : null;
   }
@@ -165,7 +171,7 @@ final class Comparison {
     for (int partition = 0; at >= 0 && partition < Keyspace.PARTITIONS; partition++) {
       out.buffer().putLong(at + partition * Long.BYTES, shelf.digest(partition));
     }
-    return at < 0 ? -1 : shelf.note.horizons().closed();
+    return at < 0 ? -1 : shelf.note().horizons().closed();
   }
 
   /** An answer needs a first head, unless it is the last one. */

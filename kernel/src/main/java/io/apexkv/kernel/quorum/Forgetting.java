@@ -7,6 +7,7 @@ import io.apexkv.kernel.map.Horizons;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.KeyspaceReport;
 import io.apexkv.kernel.map.ServerRow;
+import io.apexkv.kernel.quorum.storage.Stamp;
 import java.util.function.IntFunction;
 
 /**
@@ -28,7 +29,8 @@ import java.util.function.IntFunction;
  * time first, which frees space.
  *
  * <p>A full copy may omit the tombstones of keys that it lacks. It first notes that it {@linkplain
- * Note#hasAllValues takes no further values} for such keys, and then pulls again.
+ * io.apexkv.kernel.quorum.storage.Note#hasAllValues takes no further values} for such keys, and
+ * then pulls again.
  */
 final class Forgetting {
   private Forgetting() {}

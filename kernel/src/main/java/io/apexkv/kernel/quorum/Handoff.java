@@ -5,6 +5,12 @@ import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.map.Keyspace;
+import io.apexkv.kernel.quorum.storage.KeyCursor;
+import io.apexkv.kernel.quorum.storage.LocalLog;
+import io.apexkv.kernel.quorum.storage.RegisterOp;
+import io.apexkv.kernel.quorum.storage.Registers;
+import io.apexkv.kernel.quorum.storage.Shelf;
+import io.apexkv.kernel.quorum.storage.StoredKey;
 import io.apexkv.kernel.store.ValueRef;
 import java.nio.ByteBuffer;
 
@@ -80,7 +86,7 @@ final class Handoff implements CallListener {
   /** The partitions of a keyspace that have hints, and W copies within reach. */
   private long deliverable(int id) {
     PreferenceLists lists = copyMap.placed().get(id);
-    Shelf shelf = lists == null ? null : registers.served(lists);
+    Shelf shelf = lists == null ? null : registers.served(lists.keyspace);
     if (lists == null || shelf == null || shelf.hints() == 0) {
       return 0;
     }

@@ -7,6 +7,11 @@ import io.apexkv.kernel.map.Holding;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.KeyspaceReport;
 import io.apexkv.kernel.map.ServerRow;
+import io.apexkv.kernel.quorum.storage.LocalLog;
+import io.apexkv.kernel.quorum.storage.Note;
+import io.apexkv.kernel.quorum.storage.Registers;
+import io.apexkv.kernel.quorum.storage.Shelf;
+import io.apexkv.kernel.quorum.storage.Stamp;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,7 +75,7 @@ final class Inventory {
       Shelf shelf = registers.shelf(keyspace.id());
       long maxOldVersion = note.hasAllValues() ? mapVersion : mapVersion - 1;
       boolean isNews =
-          shelf == null || (shelf.noteVersion <= maxOldVersion && !shelf.note.equals(note));
+          shelf == null || (shelf.noteVersion() <= maxOldVersion && !shelf.note().equals(note));
       if (keyspace.isPlaced() && isNews) {
         note.putOp(scratch, keyspace.id(), mapVersion);
         lastIndex = Math.max(lastIndex, log.append(scratch, 0));
@@ -139,7 +144,7 @@ final class Inventory {
     }
     return new Holding(
         lists.keyspace.id(),
-        shelf.note.epoch(),
+        shelf.note().epoch(),
         steps(lists, shelf),
         shelf.keys(),
         shelf.tombstones(),
@@ -150,7 +155,7 @@ final class Inventory {
   }
 
   private Holding.Steps steps(PreferenceLists lists, Shelf shelf) {
-    Note note = shelf.note;
+    Note note = shelf.note();
     int keyspace = lists.keyspace.id();
     if (shelf.hints() == 0 && note.horizons().sealed() > 0) {
       drained.put(keyspace, note.horizons().sealed());

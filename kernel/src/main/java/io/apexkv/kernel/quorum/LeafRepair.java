@@ -10,6 +10,15 @@ import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.KeyspaceReport;
 import io.apexkv.kernel.map.KeyspaceTable;
 import io.apexkv.kernel.map.ServerRow;
+import io.apexkv.kernel.quorum.storage.CopyCount;
+import io.apexkv.kernel.quorum.storage.DamagedLeaves;
+import io.apexkv.kernel.quorum.storage.LeafDigests;
+import io.apexkv.kernel.quorum.storage.LocalLog;
+import io.apexkv.kernel.quorum.storage.RegisterOp;
+import io.apexkv.kernel.quorum.storage.Registers;
+import io.apexkv.kernel.quorum.storage.Shelf;
+import io.apexkv.kernel.quorum.storage.Stamp;
+import io.apexkv.kernel.quorum.storage.StoredKey;
 import io.apexkv.kernel.store.BucketDigests;
 import io.apexkv.kernel.store.KeySpan;
 import java.nio.ByteBuffer;
@@ -157,7 +166,7 @@ public final class LeafRepair {
   private void listSuspects(int keyspace, int leaf) {
     Shelf shelf = shelf(keyspace);
     long suspectTime = shelf.damaged.suspectUpTo(leaf);
-    long lostTime = Math.max(suspectTime, shelf.note.horizons().forgotten()) + 1;
+    long lostTime = Math.max(suspectTime, shelf.note().horizons().forgotten()) + 1;
     scan(
         StoredKey.leaves(keyspace, leaf, leaf + 1),
         suspectTime,
@@ -218,11 +227,11 @@ public final class LeafRepair {
     Shelf shelf = shelf(keyspace);
     Map<ByteBuffer, Long> lost = shelf.lostWrites.in(StoredKey.leaves(keyspace, leaf, leaf + 1));
     lost.values()
-        .removeIf(time -> time <= shelf.note.horizons().forgotten()); // no copy is that stale
+        .removeIf(time -> time <= shelf.note().horizons().forgotten()); // no copy is that stale
     lost.forEach(
         (key, time) -> {
           ByteBuffer op = ByteBuffer.allocate(RegisterOp.STAMP_BYTES + key.capacity());
-          RegisterOp.putKind(op, 0, RegisterOp.Kind.FILL, shelf.note.epoch());
+          RegisterOp.putKind(op, 0, RegisterOp.Kind.FILL, shelf.note().epoch());
           RegisterOp.putLengths(op, 0, key.capacity(), 0);
           RegisterOp.putStamp(op, 0, time, Stamp.SALVAGED);
           op.put(RegisterOp.key(0), key, 0, key.capacity());
@@ -298,7 +307,7 @@ public final class LeafRepair {
 
   private @Nullable PreferenceLists fencedLists(int keyspace) {
     PreferenceLists lists = copyMap.placed().get(keyspace);
-    return lists == null || registers.served(lists) == null ? null : lists;
+    return lists == null || registers.served(lists.keyspace) == null ? null : lists;
   }
 
   private List<Integer> damagedKeyspaces() {

@@ -7,6 +7,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.KeyspaceCodec;
 import io.apexkv.kernel.map.KeyspaceReport;
 import io.apexkv.kernel.map.ServerRow;
+import io.apexkv.kernel.quorum.storage.Stamp;
 import io.apexkv.kernel.wire.PeerFrame;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

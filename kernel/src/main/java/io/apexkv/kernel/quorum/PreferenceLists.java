@@ -8,7 +8,7 @@ import java.util.List;
 
 /** A keyspace's row of the map as sets of servers: whom to ask for each partition. */
 final class PreferenceLists {
-  /** Its horizons may be old: the {@link Note} has those that count. */
+  /** Its horizons may be old: the {@code Note} has those that count. */
   final Keyspace keyspace;
 
   /** This server, as a set. */

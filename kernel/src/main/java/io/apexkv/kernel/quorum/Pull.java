@@ -6,6 +6,14 @@ import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.map.Keyspace;
+import io.apexkv.kernel.quorum.storage.DamagedLeaves;
+import io.apexkv.kernel.quorum.storage.KeyCursor;
+import io.apexkv.kernel.quorum.storage.LocalLog;
+import io.apexkv.kernel.quorum.storage.RegisterOp;
+import io.apexkv.kernel.quorum.storage.Registers;
+import io.apexkv.kernel.quorum.storage.Shelf;
+import io.apexkv.kernel.quorum.storage.Stamp;
+import io.apexkv.kernel.quorum.storage.StoredKey;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.Presence;
 import io.apexkv.kernel.store.ValueRef;
@@ -227,7 +235,7 @@ final class Pull {
     int bytes = RegisterOp.bytes(buffer, op);
     Bytes.copy(buffer, op, wanted, wantedEnd, bytes);
     setKind(lists, wanted, wantedEnd);
-    if (Registers.isForgotten(shelf.note, wanted, wantedEnd)) {
+    if (Registers.isForgotten(shelf.note(), wanted, wantedEnd)) {
       return;
     }
     if (isAbsent && tombstones.isDispensable(wanted, wantedEnd)) {
@@ -280,7 +288,7 @@ final class Pull {
    * fit.
    */
   private boolean overdraws(Shelf shelf, ByteBuffer buffer, int op) {
-    long horizon = shelf.note.horizons().closed();
+    long horizon = shelf.note().horizons().closed();
     return closed >= horizon
         && RegisterOp.time(buffer, op) <= horizon
         && shelf.oldestTombstone() <= horizon

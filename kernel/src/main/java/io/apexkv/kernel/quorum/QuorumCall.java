@@ -3,6 +3,10 @@ package io.apexkv.kernel.quorum;
 import io.apexkv.kernel.KeptFrames;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.KeyspaceSettings;
+import io.apexkv.kernel.quorum.storage.CopyAnswer;
+import io.apexkv.kernel.quorum.storage.RegisterOp;
+import io.apexkv.kernel.quorum.storage.Stamp;
+import io.apexkv.kernel.quorum.storage.StoredKey;
 import java.nio.ByteBuffer;
 
 /**

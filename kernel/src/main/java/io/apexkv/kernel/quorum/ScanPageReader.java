@@ -2,6 +2,8 @@ package io.apexkv.kernel.quorum;
 
 import io.apexkv.kernel.KeptFrames;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.quorum.storage.RegisterOp;
+import io.apexkv.kernel.quorum.storage.Stamp;
 import io.apexkv.kernel.wire.ScanRange;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

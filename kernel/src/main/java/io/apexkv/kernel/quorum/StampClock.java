@@ -1,5 +1,6 @@
 package io.apexkv.kernel.quorum;
 
+import io.apexkv.kernel.quorum.storage.Stamp;
 import java.util.function.LongSupplier;
 
 /**

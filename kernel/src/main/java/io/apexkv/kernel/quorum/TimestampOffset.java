@@ -5,6 +5,7 @@ import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.KeyspaceReport;
 import io.apexkv.kernel.map.KeyspaceTable;
 import io.apexkv.kernel.map.ServerRow;
+import io.apexkv.kernel.quorum.storage.Stamp;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

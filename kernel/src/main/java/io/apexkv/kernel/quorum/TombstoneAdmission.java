@@ -1,6 +1,10 @@
 package io.apexkv.kernel.quorum;
 
 import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.quorum.storage.LocalLog;
+import io.apexkv.kernel.quorum.storage.RegisterOp;
+import io.apexkv.kernel.quorum.storage.Registers;
+import io.apexkv.kernel.quorum.storage.Stamp;
 import io.apexkv.kernel.wire.ClusterLevel;
 import java.nio.ByteBuffer;
 

@@ -4,12 +4,13 @@
  * (JACM 1995). {@code docs/guides/keyspaces.md} says what it promises.
  *
  * <ul>
- *   <li>Each write has a {@link io.apexkv.kernel.quorum.Stamp}. The {@link
- *       io.apexkv.kernel.quorum.Registers} of a server keep the highest one of each key. A deletion
- *       is a write too, and leaves a <i>tombstone</i>.
+ *   <li>Each write has a {@link io.apexkv.kernel.quorum.storage.Stamp}. The {@link
+ *       io.apexkv.kernel.quorum.storage.Registers} of a server keep the highest one of each key. A
+ *       deletion is a write too, and leaves a <i>tombstone</i>.
  *   <li>The {@link io.apexkv.kernel.quorum.Coordinator} on the node that was asked sends a {@link
- *       io.apexkv.kernel.quorum.RegisterOp} to the key's {@link io.apexkv.kernel.quorum.Copies},
- *       and answers when the {@link io.apexkv.kernel.quorum.QuorumRule} is met.
+ *       io.apexkv.kernel.quorum.storage.RegisterOp} to the key's {@link
+ *       io.apexkv.kernel.quorum.Copies}, and answers when the {@link
+ *       io.apexkv.kernel.quorum.QuorumRule} is met.
  *   <li>{@link io.apexkv.kernel.quorum.QuorumScanCoordinator} makes the pages of scans. It asks
  *       each server's {@link io.apexkv.kernel.quorum.KeyListResponder} for keys, and then reads
  *       these.

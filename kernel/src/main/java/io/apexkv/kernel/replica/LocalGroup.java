@@ -2,10 +2,10 @@ package io.apexkv.kernel.replica;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.base.LongQueue;
-import io.apexkv.kernel.quorum.LocalLog;
 import io.apexkv.kernel.quorum.QuorumNode;
-import io.apexkv.kernel.quorum.RegisterOp;
-import io.apexkv.kernel.quorum.Stamp;
+import io.apexkv.kernel.quorum.storage.LocalLog;
+import io.apexkv.kernel.quorum.storage.RegisterOp;
+import io.apexkv.kernel.quorum.storage.Stamp;
 import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.raft.log.Proposal;
 import io.apexkv.kernel.state.EntryMachine;

@@ -1,7 +1,7 @@
 package io.apexkv.kernel.state;
 
 import io.apexkv.kernel.quorum.QuorumNode;
-import io.apexkv.kernel.quorum.RegisterOp;
+import io.apexkv.kernel.quorum.storage.RegisterOp;
 import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.store.Ahead;
 import io.apexkv.kernel.store.Engine;

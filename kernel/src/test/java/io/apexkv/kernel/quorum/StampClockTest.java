@@ -3,6 +3,7 @@ package io.apexkv.kernel.quorum;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import io.apexkv.kernel.quorum.storage.Stamp;
 import org.junit.jupiter.api.Test;
 
 class StampClockTest {

@@ -1,7 +1,7 @@
 package io.apexkv.http;
 
 import io.apexkv.kernel.map.KeyspaceReport;
-import io.apexkv.kernel.quorum.Stamp;
+import io.apexkv.kernel.quorum.storage.Stamp;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.apexkv.http;
 import io.apexkv.kernel.map.Holding;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.KeyspaceReport;
-import io.apexkv.kernel.quorum.Stamp;
+import io.apexkv.kernel.quorum.storage.Stamp;
 import java.util.List;
 
 /**

@@ -13,7 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.client.core.ScriptedWorld.Ending;
-import io.apexkv.kernel.quorum.Stamp;
+import io.apexkv.kernel.quorum.storage.Stamp;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.KeyspaceFrames;

@@ -7,7 +7,7 @@ import io.apexkv.console.text.Facts;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.quorum.LocalItem;
+import io.apexkv.kernel.quorum.storage.LocalItem;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.io.DamagedRange;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;

@@ -8,7 +8,7 @@ import io.apexkv.kernel.map.Holding;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.KeyspaceReport;
 import io.apexkv.kernel.map.KeyspaceSettings;
-import io.apexkv.kernel.quorum.Stamp;
+import io.apexkv.kernel.quorum.storage.Stamp;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -18,7 +18,7 @@ import io.apexkv.kernel.map.KeyspaceReport.Clock;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.map.KeyspaceTable;
 import io.apexkv.kernel.map.Liveness;
-import io.apexkv.kernel.quorum.Stamp;
+import io.apexkv.kernel.quorum.storage.Stamp;
 import io.apexkv.kernel.ring.CopyMoves;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -3,7 +3,7 @@ package io.apexkv.server.backup;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.base.Crc;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.quorum.LocalItem;
+import io.apexkv.kernel.quorum.storage.LocalItem;
 import io.apexkv.kernel.store.ItemSink;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.io.Sectors;

@@ -2,7 +2,7 @@ package io.apexkv.server.backup;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.map.KeyspaceSettings;
-import io.apexkv.kernel.quorum.LocalItem;
+import io.apexkv.kernel.quorum.storage.LocalItem;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -61,7 +61,9 @@ class MutantInjectorTest {
     }
     Edit initializer =
         new Edit(
-            "io.apexkv.kernel.quorum.CopyAnswer", "ALL = values();", "ALL = values().clone();");
+            "io.apexkv.kernel.quorum.storage.CopyAnswer",
+            "ALL = values();",
+            "ALL = values().clone();");
     assertNotSame(warm, PLANTER.prepare(List.of(initializer), false).get());
   }
 }

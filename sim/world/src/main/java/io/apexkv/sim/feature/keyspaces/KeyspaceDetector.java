@@ -4,7 +4,7 @@ import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Keyspace;
-import io.apexkv.kernel.quorum.RegisterOp;
+import io.apexkv.kernel.quorum.storage.RegisterOp;
 import io.apexkv.kernel.wire.PeerFrame;
 import io.apexkv.sim.world.SimNode;
 import io.apexkv.sim.world.World;

@@ -1,4 +1,4 @@
-package io.apexkv.kernel.quorum;
+package io.apexkv.kernel.quorum.storage;
 
 import java.nio.ByteBuffer;
 
@@ -11,7 +11,8 @@ public interface LocalLog {
   boolean isReady();
 
   /**
-   * Appends a copy of an operation. It is {@linkplain QuorumNode#apply applied} when it is on disk.
+   * Appends a copy of an operation. It is {@linkplain io.apexkv.kernel.quorum.QuorumNode#apply
+   * applied} when it is on disk.
    *
    * @return its index, or {@link #NO_ROOM}
    */

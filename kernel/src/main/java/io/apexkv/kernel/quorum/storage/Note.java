@@ -1,4 +1,4 @@
-package io.apexkv.kernel.quorum;
+package io.apexkv.kernel.quorum.storage;
 
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.Horizons;
@@ -15,9 +15,10 @@ import java.nio.ByteBuffer;
  * @param hasAllValues it has pulled all values up to the closed time, so it needs no tombstones for
  *     the keys that it lacks. See {@link #excludes}
  */
-record Note(int epoch, Horizons horizons, boolean isLeaving, boolean isLost, boolean hasAllValues) {
+public record Note(
+    int epoch, Horizons horizons, boolean isLeaving, boolean isLost, boolean hasAllValues) {
   /** Of a server that does not serve the keyspace. */
-  static final Note NONE = new Note(0, Horizons.NONE, false, false, false);
+  public static final Note NONE = new Note(0, Horizons.NONE, false, false, false);
 
   private static final int BYTES = 29;
   private static final int LEAVING = 1;
@@ -25,8 +26,7 @@ record Note(int epoch, Horizons horizons, boolean isLeaving, boolean isLost, boo
   private static final int ALL_VALUES = 4;
 
   /** Why a server with this note refuses an operation on a key; null if it does not. */
-  @Nullable
-  CopyAnswer refusal(RegisterOp.Kind kind, int opEpoch, long time) {
+  public @Nullable CopyAnswer refusal(RegisterOp.Kind kind, int opEpoch, long time) {
     if (epoch == 0 && kind == RegisterOp.Kind.REMOVE) {
       return null; // of a dropped keyspace, whose note is gone already
     }
@@ -46,20 +46,20 @@ record Note(int epoch, Horizons horizons, boolean isLeaving, boolean isLost, boo
   }
 
   /** Whether an absent key must stay absent, because its tombstone may have been omitted. */
-  boolean excludes(ByteBuffer buffer, int op) {
+  public boolean excludes(ByteBuffer buffer, int op) {
     return hasAllValues
         && RegisterOp.kind(buffer, op) == RegisterOp.Kind.REPAIR
         && !Stamp.isTombstone(RegisterOp.origin(buffer, op))
         && RegisterOp.time(buffer, op) <= horizons.closed();
   }
 
-  /** The time up to which an omitted tombstone does not delay {@link Forgetting}. */
-  long omitsUpTo() {
+  /** The time up to which an omitted tombstone does not delay {@code Forgetting}. */
+  public long omitsUpTo() {
     return hasAllValues ? horizons.closed() : 0;
   }
 
   /** Writes the operation that sets this note, at the beginning of a buffer. */
-  void putOp(ByteBuffer buffer, int keyspace, long mapVersion) {
+  public void putOp(ByteBuffer buffer, int keyspace, long mapVersion) {
     RegisterOp.putKind(buffer, 0, RegisterOp.Kind.NOTE, epoch);
     RegisterOp.putLengths(buffer, 0, StoredKey.PREFIX_BYTES, BYTES);
     RegisterOp.putStamp(buffer, 0, mapVersion, hasAllValues ? ALL_VALUES : 0); // wins a tie

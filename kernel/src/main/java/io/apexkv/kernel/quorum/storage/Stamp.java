@@ -1,4 +1,4 @@
-package io.apexkv.kernel.quorum;
+package io.apexkv.kernel.quorum.storage;
 
 /**
  * What orders the writes of a key: a time, and then an origin. No two writes have the same stamp,
@@ -9,17 +9,17 @@ package io.apexkv.kernel.quorum;
  *   origin   server u16 · era u15 · isTombstone u1
  * </pre>
  *
- * The <i>era</i> changes when a server's times may repeat: see {@link StampClock}.
+ * The <i>era</i> changes when a server's times may repeat: see {@code StampClock}.
  */
 public final class Stamp {
   /** No copy takes a new write that is more than this ahead of its clock. */
   public static final long MAX_AHEAD_MILLIS = 60_000;
 
   /** The origin of a key that is absent: a tombstone that no server has written. */
-  static final int ABSENT = 1;
+  public static final int ABSENT = 1;
 
   /** The origin of a tombstone that replaces a lost write. Every write of its time wins. */
-  static final int SALVAGED = origin(0, 1, true);
+  public static final int SALVAGED = origin(0, 1, true);
 
   private static final int COUNT_BITS = 16;
   private static final long MAX_MILLIS = 1L << 46;
@@ -41,7 +41,7 @@ public final class Stamp {
     return Math.max(0, nowMillis - millis(time));
   }
 
-  static int origin(int server, int era, boolean isTombstone) {
+  public static int origin(int server, int era, boolean isTombstone) {
     return server << 16 | (era << 1 & 0xFFFE) | (isTombstone ? 1 : 0);
   }
 
@@ -57,7 +57,7 @@ public final class Stamp {
   }
 
   /** Whether a time is too far ahead of a clock. */
-  static boolean isAhead(long time, long wallMillis) {
+  public static boolean isAhead(long time, long wallMillis) {
     return millis(time) - millis(time(wallMillis)) > MAX_AHEAD_MILLIS;
   }
 }

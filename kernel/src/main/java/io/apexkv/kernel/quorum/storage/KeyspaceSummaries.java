@@ -1,4 +1,4 @@
-package io.apexkv.kernel.quorum;
+package io.apexkv.kernel.quorum.storage;
 
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.LongMap;
@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
 
 /**
  * The summary ({@link Shelf}) of each quorum keyspace, and the SSTable rules of the local group.
- * Only copies are flushed. Each SSTable lists them in user key order, for {@link SortedKeyCache}.
+ * Only copies are flushed. Each SSTable lists them in user key order, for {@code SortedKeyCache}.
  */
 final class KeyspaceSummaries implements KeySchema {
 

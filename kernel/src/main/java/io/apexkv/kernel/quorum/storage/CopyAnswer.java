@@ -1,7 +1,7 @@
-package io.apexkv.kernel.quorum;
+package io.apexkv.kernel.quorum.storage;
 
 /** What a copy or a stand-in says to a {@link RegisterOp}. Their order is part of the protocol. */
-enum CopyAnswer {
+public enum CopyAnswer {
   /** It has the write or a newer one on its disk. To a read: it has this stamp. */
   HAS(""),
   /** To a read: it does not have the key. The time says up to where it has forgotten tombstones. */
@@ -15,7 +15,7 @@ enum CopyAnswer {
   /** To a read, from level 3 on. */
   CORRUPT("may have lost this key in a corrupt table block; see 'apex status'");
 
-  static final CopyAnswer[] ALL = values();
+  public static final CopyAnswer[] ALL = values();
 
   private final String refusal;
 
@@ -23,17 +23,17 @@ enum CopyAnswer {
     this.refusal = refusal;
   }
 
-  boolean isRefusal() {
+  public boolean isRefusal() {
     return !refusal.isEmpty();
   }
 
   /** Whether the server works and does not want the write. Nobody stands in for such a copy. */
-  boolean isRejection() {
+  public boolean isRejection() {
     return isRefusal() && this != NOT_READY && this != OTHER_EPOCH;
   }
 
   /** Why it refused, for a sentence that begins with the server. */
-  String refusal() {
+  public String refusal() {
     return refusal;
   }
 }

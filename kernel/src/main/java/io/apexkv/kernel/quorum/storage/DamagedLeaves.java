@@ -1,4 +1,4 @@
-package io.apexkv.kernel.quorum;
+package io.apexkv.kernel.quorum.storage;
 
 import java.nio.ByteBuffer;
 import java.util.BitSet;
@@ -9,15 +9,15 @@ import java.util.TreeMap;
 
 /**
  * The Merkle leaves of one keyspace from which a corrupt table block may have removed writes. In a
- * damaged leaf, an absent key may be a lost key. {@link LeafRepair} describes the repair.
+ * damaged leaf, an absent key may be a lost key. {@code LeafRepair} describes the repair.
  */
-final class DamagedLeaves {
+public final class DamagedLeaves {
 
   /** The encoded size of one leaf. */
   static final int LEAF_BYTES = Character.BYTES + 5 * Long.BYTES + 3;
 
   /** The time of an absent key, for {@link #untrustedUpTo}. */
-  static final long ABSENT = -1;
+  public static final long ABSENT = -1;
 
   private static final int NO_FENCE = Integer.MAX_VALUE;
 
@@ -56,7 +56,7 @@ final class DamagedLeaves {
   /** An epoch that began after the last loss. It is not persisted. */
   private int fenceEpoch = NO_FENCE;
 
-  boolean isEmpty() {
+  public boolean isEmpty() {
     return losses.isEmpty();
   }
 
@@ -69,11 +69,11 @@ final class DamagedLeaves {
   }
 
   /** A view in ascending order. Removing a leaf ends its repair. */
-  Set<Integer> leaves() {
+  public Set<Integer> leaves() {
     return losses.keySet();
   }
 
-  BitSet toBitSet() {
+  public BitSet toBitSet() {
     BitSet bits = new BitSet();
     leaves().forEach(bits::set);
     return bits;
@@ -89,7 +89,7 @@ final class DamagedLeaves {
   }
 
   /** The first leaf that awaits {@link #measured}; -1 if there is none. */
-  int firstUnmeasured() {
+  public int firstUnmeasured() {
     for (Map.Entry<Integer, Loss> each : losses.entrySet()) {
       if (each.getValue().isUnmeasured) {
         return each.getKey();
@@ -107,11 +107,11 @@ final class DamagedLeaves {
     endIfRestored(leaf);
   }
 
-  void giveUp(int leaf) {
+  public void giveUp(int leaf) {
     get(leaf).isGivenUp = true;
   }
 
-  boolean isGivenUp(int leaf) {
+  public boolean isGivenUp(int leaf) {
     return get(leaf).isGivenUp;
   }
 
@@ -127,22 +127,22 @@ final class DamagedLeaves {
    * A salvage must hide the leaf's values up to this time, because an unknown lost write may have
    * overwritten any of them. Returns 0 if there are no such values.
    */
-  long suspectUpTo(int leaf) {
+  public long suspectUpTo(int leaf) {
     return isGivenUp(leaf) && get(leaf).hasUnknownKeys ? get(leaf).restoredTime : 0;
   }
 
   /** Records that {@link LostWrites} has a write of this time for each suspect value. */
-  void listedSuspects(int leaf, long time) {
+  public void listedSuspects(int leaf, long time) {
     Loss loss = get(leaf);
     loss.newestTime = Math.max(loss.newestTime, time);
     loss.restoredTime = 0;
   }
 
-  boolean needsFence() {
+  public boolean needsFence() {
     return !isEmpty() && fenceEpoch == NO_FENCE;
   }
 
-  void fence(int epoch) {
+  public void fence(int epoch) {
     fenceEpoch = epoch;
   }
 

@@ -1,4 +1,4 @@
-package io.apexkv.kernel.quorum;
+package io.apexkv.kernel.quorum.storage;
 
 import io.apexkv.kernel.store.BucketDigests;
 import io.apexkv.kernel.store.ValueRef;
@@ -9,11 +9,11 @@ import java.util.Objects;
  * Presents the Merkle leaves to the store as buckets, and adds the leaves that differ to their
  * {@link DamagedLeaves}. A bucket is the prefix of a {@link StoredKey}, as a number.
  */
-final class LeafDigests implements BucketDigests {
+public final class LeafDigests implements BucketDigests {
 
   private final Registers registers;
 
-  LeafDigests(Registers registers) {
+  public LeafDigests(Registers registers) {
     this.registers = registers;
   }
 

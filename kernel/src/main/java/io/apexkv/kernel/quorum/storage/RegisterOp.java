@@ -1,4 +1,4 @@
-package io.apexkv.kernel.quorum;
+package io.apexkv.kernel.quorum.storage;
 
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Bytes;
@@ -39,16 +39,16 @@ public final class RegisterOp {
     /** The same of a stand-in. */
     READ_HINT;
 
-    boolean isRead() {
+    public boolean isRead() {
       return this == READ || this == READ_HINT;
     }
 
     /** Whether it is a write that a client waits for. */
-    boolean isNew() {
+    public boolean isNew() {
       return this == WRITE || this == HINT;
     }
 
-    boolean isForStandIn() {
+    public boolean isForStandIn() {
       return this == HINT || this == READ_HINT;
     }
   }
@@ -57,15 +57,15 @@ public final class RegisterOp {
   public static final int ORIGIN_BYTES = Integer.BYTES;
 
   /** The time of a READ that wants only the stamp: no value is newer, so no copy sends one. */
-  static final long STAMP_ONLY = Long.MAX_VALUE;
+  public static final long STAMP_ONLY = Long.MAX_VALUE;
 
   /** Bytes before the key. */
   static final int FIXED_BYTES = 19;
 
   /** Bytes of an operation that has no key: just a kind and a stamp. */
-  static final int STAMP_BYTES = FIXED_BYTES + ORIGIN_BYTES;
+  public static final int STAMP_BYTES = FIXED_BYTES + ORIGIN_BYTES;
 
-  static final int MAX_HEAD_BYTES = STAMP_BYTES + Limits.MAX_KEY_BYTES;
+  public static final int MAX_HEAD_BYTES = STAMP_BYTES + Limits.MAX_KEY_BYTES;
 
   private static final int EPOCH = 1;
   private static final int TIME = 5;
@@ -80,7 +80,7 @@ public final class RegisterOp {
   }
 
   /** That of the keyspace's row by which the sender has chosen this server. */
-  static int epoch(ByteBuffer buffer, int op) {
+  public static int epoch(ByteBuffer buffer, int op) {
     return buffer.getInt(op + EPOCH);
   }
 
@@ -121,22 +121,22 @@ public final class RegisterOp {
   }
 
   /** Bytes of the operation that {@link #putItem} writes. */
-  static int bytes(ValueRef item, boolean withValue) {
+  public static int bytes(ValueRef item, boolean withValue) {
     return FIXED_BYTES + item.keyLength() + (withValue ? item.length() : ORIGIN_BYTES);
   }
 
   /** The origin of a stored item. Its time is the item's version. */
-  static int origin(ValueRef item) {
+  public static int origin(ValueRef item) {
     return item.buffer().getInt(item.offset());
   }
 
   /** Compares the stamp of an operation with that of an item, as {@link Stamp#compare} does. */
-  static int compare(ByteBuffer buffer, int op, ValueRef item) {
+  public static int compare(ByteBuffer buffer, int op, ValueRef item) {
     return Stamp.compare(time(buffer, op), origin(buffer, op), item.changed(), origin(item));
   }
 
   /** Whether bytes from a peer begin with a whole operation. */
-  static boolean isWhole(ByteBuffer buffer, int op, int available, int maxValueBytes) {
+  public static boolean isWhole(ByteBuffer buffer, int op, int available, int maxValueBytes) {
     return available >= STAMP_BYTES
         && (buffer.get(op) & 0xFF) < KINDS.length
         && time(buffer, op) >= 0
@@ -147,30 +147,31 @@ public final class RegisterOp {
   }
 
   /** Whether a whole operation has a client's key, in the area that its kind is for. */
-  static boolean hasKey(ByteBuffer buffer, int op) {
+  public static boolean hasKey(ByteBuffer buffer, int op) {
     int area = kind(buffer, op).isForStandIn() ? StoredKey.HINT : StoredKey.COPY;
     return keyLength(buffer, op) > StoredKey.PREFIX_BYTES
         && StoredKey.area(buffer, key(op)) == area
         && StoredKey.leaf(buffer, key(op)) < StoredKey.LEAVES;
   }
 
-  static void putKind(ByteBuffer buffer, int op, Kind kind, int epoch) {
+  public static void putKind(ByteBuffer buffer, int op, Kind kind, int epoch) {
     buffer.put(op, (byte) kind.ordinal()).putInt(op + EPOCH, epoch);
   }
 
   /** Sets the lengths; that of the value is the client's. */
-  static void putLengths(ByteBuffer buffer, int op, int keyLength, int clientValueLength) {
+  public static void putLengths(ByteBuffer buffer, int op, int keyLength, int clientValueLength) {
     buffer.putChar(op + KEY_LENGTH, (char) keyLength);
     buffer.putInt(op + VALUE_LENGTH, ORIGIN_BYTES + clientValueLength);
   }
 
   /** Sets the stamp of an operation that has its lengths. */
-  static void putStamp(ByteBuffer buffer, int op, long time, int origin) {
+  public static void putStamp(ByteBuffer buffer, int op, long time, int origin) {
     buffer.putLong(op + TIME, time).putInt(value(buffer, op), origin);
   }
 
   /** Writes the READ of a client's key, at the beginning of a buffer. */
-  static void putRead(ByteBuffer buffer, int keyspace, byte[] clientKey, boolean needsValue) {
+  public static void putRead(
+      ByteBuffer buffer, int keyspace, byte[] clientKey, boolean needsValue) {
     int at = key(0) + StoredKey.PREFIX_BYTES;
     int leaf = Keyspace.leafOf(buffer.put(at, clientKey), at, clientKey.length);
     putKind(buffer, 0, Kind.READ, 0);
@@ -180,12 +181,12 @@ public final class RegisterOp {
   }
 
   /** Whether a READ may be answered with a value. */
-  static boolean needsValue(ByteBuffer buffer, int op) {
+  public static boolean needsValue(ByteBuffer buffer, int op) {
     return time(buffer, op) != STAMP_ONLY;
   }
 
   /** Writes an operation with the key and the stamp of an item; returns its bytes. */
-  static int putItem(
+  public static int putItem(
       ByteBuffer buffer, int op, Kind kind, int epoch, ValueRef item, boolean withValue) {
     int bytes = bytes(item, withValue);
     putKind(buffer, op, kind, epoch);

@@ -1,6 +1,7 @@
-package io.apexkv.kernel.quorum;
+package io.apexkv.kernel.quorum.storage;
 
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.store.Ahead;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.ForwardingEngine;
@@ -20,12 +21,12 @@ import java.util.function.LongConsumer;
  * follows from the log alone, so a restart gives every operation the answer that it had, except in
  * {@link DamagedLeaves}.
  */
-final class Registers {
+public final class Registers {
   /** About what the engine needs for an item, besides its key and value. */
   private static final int ITEM_BYTES = 80;
 
   /** Hears a stored key, in a range of a buffer. */
-  interface KeyListener {
+  public interface KeyListener {
     void added(ByteBuffer buffer, int key, int keyLength);
   }
 
@@ -53,7 +54,7 @@ final class Registers {
   /** Whether the snapshot that is loaded has rows, which have counted all copies. */
   private boolean areCopiesCounted;
 
-  Registers(Function<KeySchema, Engine> empty, LongConsumer times, BooleanSupplier isReady) {
+  public Registers(Function<KeySchema, Engine> empty, LongConsumer times, BooleanSupplier isReady) {
     this.isReady = isReady;
     this.times = times;
     engine =
@@ -87,46 +88,44 @@ final class Registers {
   }
 
   /** Sets who hears of each key that an entry adds. */
-  void onNewKey(KeyListener listener) {
+  public void onNewKey(KeyListener listener) {
     newKeys = listener;
   }
 
   /** Where the items are. A snapshot may load into it; nobody else changes it. */
-  Engine engine() {
+  public Engine engine() {
     return engine;
   }
 
   /** What there is of a keyspace; null if nothing. */
-  @Nullable
-  Shelf shelf(int keyspace) {
+  public @Nullable Shelf shelf(int keyspace) {
     return shelves.find(keyspace);
   }
 
   /** Whether this server has lost writes, and has not got them back from other copies yet. */
-  boolean isRefilling() {
+  public boolean isRefilling() {
     return isRefilling;
   }
 
-  void setRefilling(boolean refills) {
+  public void setRefilling(boolean refills) {
     isRefilling = refills;
   }
 
-  boolean isReady() {
+  public boolean isReady() {
     return isReady.getAsBoolean();
   }
 
-  void setSuspended(boolean suspended) {
+  public void setSuspended(boolean suspended) {
     isSuspended = suspended;
   }
 
   /** Whether others may rely on a keyspace here. If not, this server is away for them. */
-  boolean counts(int keyspace) {
+  public boolean counts(int keyspace) {
     return !isSuspended && !note(keyspace).isLost() && isReady.getAsBoolean() && !isRefilling;
   }
 
   /** A keyspace's shelf, if it has one and this server {@link #counts}; else null. */
-  @Nullable
-  Shelf served(int keyspace) {
+  public @Nullable Shelf served(int keyspace) {
     return counts(keyspace) ? shelf(keyspace) : null;
   }
 
@@ -134,36 +133,35 @@ final class Registers {
    * The shelf for this server's own work: if the log is ready, in the epoch of these lists, fenced,
    * and not lost.
    */
-  @Nullable
-  Shelf served(PreferenceLists lists) {
-    Shelf shelf = isReady.getAsBoolean() ? shelf(lists.keyspace.id()) : null;
+  public @Nullable Shelf served(Keyspace keyspace) {
+    Shelf shelf = isReady.getAsBoolean() ? shelf(keyspace.id()) : null;
     return shelf == null
             || shelf.note.isLost()
             || !shelf.isFenced()
-            || shelf.note.epoch() != lists.keyspace.epoch()
+            || shelf.note.epoch() != keyspace.epoch()
         ? null
         : shelf;
   }
 
   /** Whether any keyspace has damaged leaves or stale counts. */
-  boolean hasLosses() {
+  public boolean hasLosses() {
     return shelves.hasLosses();
   }
 
   /** Whether a keyspace has damaged leaves. */
-  boolean isDamaged(int keyspace) {
+  public boolean isDamaged(int keyspace) {
     Shelf shelf = shelf(keyspace);
     return shelf != null && !shelf.damaged.isEmpty();
   }
 
   /** See {@link DamagedLeaves#untrustedUpTo}. */
-  long untrustedUpTo(ByteBuffer buffer, int op) {
+  public long untrustedUpTo(ByteBuffer buffer, int op) {
     Shelf shelf = shelf(StoredKey.keyspace(buffer, RegisterOp.key(op)));
     return shelf == null ? Long.MIN_VALUE : shelf.damaged.untrustedUpTo(copyLeaf(buffer, op));
   }
 
   /** See {@link Shelf#mayResurrect}. */
-  boolean mayResurrect(ByteBuffer buffer, int op) {
+  public boolean mayResurrect(ByteBuffer buffer, int op) {
     Shelf shelf = shelf(StoredKey.keyspace(buffer, RegisterOp.key(op)));
     return shelf != null && shelf.mayResurrect(copyLeaf(buffer, op), RegisterOp.time(buffer, op));
   }
@@ -175,7 +173,7 @@ final class Registers {
   }
 
   /** Returns the count of this range. Any other count is abandoned. */
-  CopyCount count(KeySpan span, long listedTime) {
+  public CopyCount count(KeySpan span, long listedTime) {
     if (count == null || !count.isOf(span, listedTime)) {
       engine.unpin(); // a pin may hold a lost item
       count = new CopyCount(engine, span, listedTime);
@@ -183,49 +181,49 @@ final class Registers {
     return count;
   }
 
-  void endCount() {
+  public void endCount() {
     count = null;
   }
 
   /** Takes the result of a count of all keys. */
-  void correctCounts(CopyCount all) {
+  public void correctCounts(CopyCount all) {
     engine.setTotals(all.items(), all.itemBytes(), 0);
     for (long keyspace : keyspaces()) {
       shelves.of((int) keyspace).correctCounts(all.of((int) keyspace));
     }
   }
 
-  void removeIfEmpty(int keyspace) {
+  public void removeIfEmpty(int keyspace) {
     shelves.removeIfEmpty(keyspace);
   }
 
   /** Takes the hashes of the keys that will soon be read. */
-  Ahead ahead() {
+  public Ahead ahead() {
     return ahead;
   }
 
   /** The keyspaces of which there is anything, ascending. */
-  long[] keyspaces() {
+  public long[] keyspaces() {
     return shelves.keyspaces();
   }
 
   /** About the memory that the hints of all keyspaces take. */
-  long hintBytes() {
+  public long hintBytes() {
     return hintBytes;
   }
 
   /** The size of all tombstones since the boot that replaced no item. */
-  long absentKeyTombstoneBytes() {
+  public long absentKeyTombstoneBytes() {
     return absentKeyTombstoneBytes;
   }
 
-  Note note(int keyspace) {
+  public Note note(int keyspace) {
     Shelf shelf = shelves.find(keyspace);
     return shelf == null ? Note.NONE : shelf.note;
   }
 
   /** The engine's hash of an operation's key. */
-  long hash(ByteBuffer buffer, int op) {
+  public long hash(ByteBuffer buffer, int op) {
     return engine.hash(buffer, RegisterOp.key(op), RegisterOp.keyLength(buffer, op));
   }
 
@@ -233,7 +231,7 @@ final class Registers {
    * Points {@code found} at the item with an operation's key, if there is one. If only the disk can
    * tell, it begins to fetch it. Unless the value is needed, a large item may be truncated.
    */
-  Presence find(ByteBuffer buffer, int op, boolean needsValue, ValueRef found) {
+  public Presence find(ByteBuffer buffer, int op, boolean needsValue, ValueRef found) {
     int key = RegisterOp.key(op);
     int keyLength = RegisterOp.keyLength(buffer, op);
     long hash = hash(buffer, op);
@@ -248,7 +246,7 @@ final class Registers {
    * @param found gets the item, or null if there is none
    * @param failed hears that a table is damaged
    */
-  void read(
+  public void read(
       ByteBuffer buffer,
       int op,
       boolean needsValue,
@@ -275,14 +273,14 @@ final class Registers {
   }
 
   /** Whether an operation's key has a value here, or may have one on disk. */
-  boolean mayHaveValue(ByteBuffer buffer, int op) {
+  public boolean mayHaveValue(ByteBuffer buffer, int op) {
     Presence presence = find(buffer, op, false, item);
     return presence == Presence.UNKNOWN
         || (presence == Presence.PRESENT && !Stamp.isTombstone(RegisterOp.origin(item)));
   }
 
   /** Whether a write that some server has stored would change nothing here. */
-  boolean isKnown(ByteBuffer buffer, int op) {
+  public boolean isKnown(ByteBuffer buffer, int op) {
     Note note = note(StoredKey.keyspace(buffer, RegisterOp.key(op)));
     return note.refusal(
                 RegisterOp.kind(buffer, op),
@@ -294,8 +292,7 @@ final class Registers {
   }
 
   /** Applies an entry. Returns null if it skips a write, which a replay might still store. */
-  @Nullable
-  CopyAnswer apply(ByteBuffer buffer, int op) {
+  public @Nullable CopyAnswer apply(ByteBuffer buffer, int op) {
     RegisterOp.Kind kind = RegisterOp.kind(buffer, op);
     Note note = note(StoredKey.keyspace(buffer, RegisterOp.key(op)));
     if (kind != RegisterOp.Kind.NOTE) {
@@ -320,7 +317,7 @@ final class Registers {
    * Whether a write of another copy is as good as stored. This copy has had it, or a newer one. If
    * that was a tombstone which is gone by now, to store the write would bring its key back.
    */
-  static boolean isForgotten(Note note, ByteBuffer buffer, int op) {
+  public static boolean isForgotten(Note note, ByteBuffer buffer, int op) {
     RegisterOp.Kind kind = RegisterOp.kind(buffer, op);
     boolean mayBeGone =
         kind == RegisterOp.Kind.REPAIR

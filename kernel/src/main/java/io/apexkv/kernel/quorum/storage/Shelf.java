@@ -1,4 +1,4 @@
-package io.apexkv.kernel.quorum;
+package io.apexkv.kernel.quorum.storage;
 
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Mix;
@@ -16,7 +16,7 @@ import java.nio.ByteBuffer;
  * is the sum of its leaves. So a write changes them at once, and there is no Merkle tree to
  * rebuild.
  */
-final class Shelf {
+public final class Shelf {
   private static final long DIGEST_SEED = 0x4170_6578_4B56_0003L;
 
   // Kinds of rows.
@@ -35,8 +35,8 @@ final class Shelf {
   /** The version of the map from which the note is. */
   long noteVersion;
 
-  final DamagedLeaves damaged = new DamagedLeaves();
-  final LostWrites lostWrites = new LostWrites();
+  public final DamagedLeaves damaged = new DamagedLeaves();
+  public final LostWrites lostWrites = new LostWrites();
 
   /** Whether the counts still include lost items. */
   private boolean hasStaleCounts;
@@ -64,6 +64,14 @@ final class Shelf {
 
   /** The same of those that were added or seen since the last walk began. */
   private long oldestOfWalk = Long.MAX_VALUE;
+
+  public Note note() {
+    return note;
+  }
+
+  public long noteVersion() {
+    return noteVersion;
+  }
 
   /**
    * Counts an item in or out.
@@ -106,35 +114,35 @@ final class Shelf {
   }
 
   /** A walk over all items begins, which tells each tombstone that stays. */
-  void beginWalk() {
+  public void beginWalk() {
     oldestOfWalk = Long.MAX_VALUE;
   }
 
-  void sawTombstone(long time) {
+  public void sawTombstone(long time) {
     oldestTombstone = Math.min(oldestTombstone, time);
     oldestOfWalk = Math.min(oldestOfWalk, time);
   }
 
   /** The walk is complete, and the tombstones that it has not told are gone. */
-  void endWalk() {
+  public void endWalk() {
     oldestTombstone = tombstones == 0 ? Long.MAX_VALUE : oldestOfWalk;
   }
 
-  long leafDigest(int leaf) {
+  public long leafDigest(int leaf) {
     return leafDigests[leaf];
   }
 
-  long digest(int partition) {
+  public long digest(int partition) {
     return digests[partition];
   }
 
   /** The partitions of which it has keys or tombstones. */
-  long copiedPartitions() {
+  public long copiedPartitions() {
     return partitions(copied);
   }
 
   /** The partitions of which it has hints. */
-  long hintedPartitions() {
+  public long hintedPartitions() {
     return partitions(hinted);
   }
 
@@ -147,24 +155,24 @@ final class Shelf {
   }
 
   /** The time that a new write must exceed, to win against all that is here or was sealed. */
-  long newestTime() {
+  public long newestTime() {
     return Math.max(newest, note.horizons().sealed());
   }
 
-  long keys() {
+  public long keys() {
     return keys;
   }
 
-  long tombstones() {
+  public long tombstones() {
     return tombstones;
   }
 
-  long hints() {
+  public long hints() {
     return hints;
   }
 
   /** A time that no tombstone is older than; {@link Long#MAX_VALUE} if there is none. */
-  long oldestTombstone() {
+  public long oldestTombstone() {
     return oldestTombstone;
   }
 
@@ -178,12 +186,12 @@ final class Shelf {
     return hasStaleCounts || !damaged.isEmpty();
   }
 
-  boolean hasStaleCounts() {
+  public boolean hasStaleCounts() {
     return hasStaleCounts;
   }
 
   /** Whether the note's epoch began after all losses. Anti-entropy waits for that. */
-  boolean isFenced() {
+  public boolean isFenced() {
     return damaged.isFenced(note.epoch());
   }
 
@@ -204,7 +212,7 @@ final class Shelf {
   }
 
   /** Sets the digest of a damaged leaf to the digest of its remaining items. */
-  void correctLeaf(int leaf, long digest) {
+  public void correctLeaf(int leaf, long digest) {
     long lostDigest = leafDigests[leaf] - digest;
     addToLeaf(leaf, -lostDigest);
     hasStaleCounts |= lostDigest != 0;

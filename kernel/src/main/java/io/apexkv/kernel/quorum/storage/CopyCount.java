@@ -1,4 +1,4 @@
-package io.apexkv.kernel.quorum;
+package io.apexkv.kernel.quorum.storage;
 
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.Keyspace;
@@ -16,7 +16,7 @@ import java.util.TreeMap;
  * Counts the stored items of a key range while writes continue. A page shows the state at the time
  * of its request, and later changes to its keys are added to it.
  */
-final class CopyCount {
+public final class CopyCount {
 
   private static final int PAGE_BYTES = 256 << 10;
 
@@ -41,7 +41,7 @@ final class CopyCount {
   private final long listedTime;
 
   /** The keys that have, or had during the count, a value up to {@link #listedTime}. */
-  final List<ByteBuffer> listedKeys = new ArrayList<>();
+  public final List<ByteBuffer> listedKeys = new ArrayList<>();
 
   private final TreeMap<Integer, Counts> byKeyspace = new TreeMap<>();
 
@@ -68,7 +68,7 @@ final class CopyCount {
   }
 
   /** Scans the next page, unless one is in flight. Returns whether the count is complete. */
-  boolean step(int pageKeys) {
+  public boolean step(int pageKeys) {
     if (rest != null && !isReading) {
       isReading = true;
       engine.scan(rest, pageKeys, PAGE_BYTES, Long.MIN_VALUE, false, this::scanned);
@@ -130,7 +130,7 @@ final class CopyCount {
   }
 
   /** The sum of the digests of all copies. */
-  long digest() {
+  public long digest() {
     return digest;
   }
 }

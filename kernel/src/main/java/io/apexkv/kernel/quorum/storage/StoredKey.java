@@ -1,4 +1,4 @@
-package io.apexkv.kernel.quorum;
+package io.apexkv.kernel.quorum.storage;
 
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.map.Keyspace;
@@ -17,29 +17,29 @@ import java.nio.ByteBuffer;
  * and 256 leaves in a row are a partition. So the keys of a leaf are neighbours in the engine's
  * order.
  */
-final class StoredKey {
-  static final int PREFIX_BYTES = Limits.MAX_KEY_BYTES - KeyspaceFrames.MAX_KEY_BYTES;
-  static final int LEAVES_OF_PARTITION = Keyspace.LEAVES_OF_PARTITION;
-  static final int LEAVES = Keyspace.PARTITIONS * LEAVES_OF_PARTITION;
+public final class StoredKey {
+  public static final int PREFIX_BYTES = Limits.MAX_KEY_BYTES - KeyspaceFrames.MAX_KEY_BYTES;
+  public static final int LEAVES_OF_PARTITION = Keyspace.LEAVES_OF_PARTITION;
+  public static final int LEAVES = Keyspace.PARTITIONS * LEAVES_OF_PARTITION;
 
   /** The area of this server's copies. */
-  static final int COPY = 0;
+  public static final int COPY = 0;
 
   /** The area of its hints. */
-  static final int HINT = 1;
+  public static final int HINT = 1;
 
   /** The area of the keyspace's one {@link Note}. */
-  static final int NOTE = 2;
+  public static final int NOTE = 2;
 
   private StoredKey() {}
 
-  static void putPrefix(ByteBuffer buffer, int key, int keyspace, int area, int leaf) {
+  public static void putPrefix(ByteBuffer buffer, int key, int keyspace, int area, int leaf) {
     buffer.putChar(key, (char) keyspace).putChar(key + 4, (char) leaf);
     putArea(buffer, key, area);
   }
 
   /** The copies in the leaves {@code [from, to)}. */
-  static KeySpan leaves(int keyspace, int from, int to) {
+  public static KeySpan leaves(int keyspace, int from, int to) {
     KeySpan span =
         new KeySpan(ByteBuffer.allocate(PREFIX_BYTES), ByteBuffer.allocate(PREFIX_BYTES), false);
     putPrefix(span.lower(), 0, keyspace, COPY, from);
@@ -47,23 +47,23 @@ final class StoredKey {
     return span;
   }
 
-  static void putArea(ByteBuffer buffer, int key, int area) {
+  public static void putArea(ByteBuffer buffer, int key, int area) {
     buffer.putChar(key + 2, (char) area);
   }
 
-  static int keyspace(ByteBuffer buffer, int key) {
+  public static int keyspace(ByteBuffer buffer, int key) {
     return buffer.getChar(key);
   }
 
-  static int area(ByteBuffer buffer, int key) {
+  public static int area(ByteBuffer buffer, int key) {
     return buffer.getChar(key + 2);
   }
 
-  static int leaf(ByteBuffer buffer, int key) {
+  public static int leaf(ByteBuffer buffer, int key) {
     return buffer.getChar(key + 4);
   }
 
-  static int partition(ByteBuffer buffer, int key) {
+  public static int partition(ByteBuffer buffer, int key) {
     return leaf(buffer, key) / LEAVES_OF_PARTITION;
   }
 }

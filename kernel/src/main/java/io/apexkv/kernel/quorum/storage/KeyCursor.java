@@ -1,4 +1,4 @@
-package io.apexkv.kernel.quorum;
+package io.apexkv.kernel.quorum.storage;
 
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Bytes;
@@ -8,23 +8,23 @@ import io.apexkv.kernel.store.ValueRef;
 import java.nio.ByteBuffer;
 
 /** A place in the order of the stored keys. It stays valid while they change. */
-final class KeyCursor {
+public final class KeyCursor {
   private final ByteBuffer key = ByteBuffer.allocate(Limits.MAX_KEY_BYTES);
   private int length;
 
   /** Moves before the first key of a leaf: behind its bare prefix, which is no client's key. */
-  void moveTo(int keyspace, int area, int leaf) {
+  public void moveTo(int keyspace, int area, int leaf) {
     StoredKey.putPrefix(key, 0, keyspace, area, leaf);
     length = StoredKey.PREFIX_BYTES;
   }
 
   /** Moves behind a key. */
-  void moveBehind(ByteBuffer buffer, int offset, int keyLength) {
+  public void moveBehind(ByteBuffer buffer, int offset, int keyLength) {
     Bytes.copy(buffer, offset, key, 0, keyLength);
     length = keyLength;
   }
 
-  void moveBehind(ValueRef item) {
+  public void moveBehind(ValueRef item) {
     moveBehind(item.buffer(), item.keyOffset(), item.keyLength());
   }
 
@@ -32,7 +32,7 @@ final class KeyCursor {
    * Points {@code item} at the first one behind the place; false if there is none. {@link
    * ResidentKeys#step} goes on from there.
    */
-  boolean first(Engine engine, ValueRef item) {
+  public boolean first(Engine engine, ValueRef item) {
     if (!ResidentKeys.seek(engine, key, length, item)) {
       return false;
     }
@@ -42,16 +42,16 @@ final class KeyCursor {
   }
 
   /** The key, from the beginning of this buffer. */
-  ByteBuffer key() {
+  public ByteBuffer key() {
     return key;
   }
 
-  int length() {
+  public int length() {
     return length;
   }
 
   /** Whether an item is in an area of a keyspace. */
-  static boolean isIn(ValueRef item, int keyspace, int area) {
+  public static boolean isIn(ValueRef item, int keyspace, int area) {
     return StoredKey.keyspace(item.buffer(), item.keyOffset()) == keyspace
         && StoredKey.area(item.buffer(), item.keyOffset()) == area;
   }

@@ -1,4 +1,4 @@
-package io.apexkv.kernel.quorum;
+package io.apexkv.kernel.quorum.storage;
 
 import io.apexkv.kernel.store.Cursor.State;
 import io.apexkv.kernel.store.Engine;
@@ -10,26 +10,26 @@ import io.apexkv.kernel.store.ValueRef;
  * Iterates over the stored copies after a {@link KeyCursor}. An item may have changed since the
  * iteration {@linkplain #begin began}, and its value may be truncated.
  */
-final class StoredKeyIterator {
+public final class StoredKeyIterator {
 
   private static final int PAGE_KEYS = 512;
   private static final int PAGE_BYTES = 256 << 10;
 
   /** May move only forwards between two calls of {@link #begin}. */
-  final KeyCursor cursor = new KeyCursor();
+  public final KeyCursor cursor = new KeyCursor();
 
   private final RangeCursor items;
 
-  StoredKeyIterator(Engine engine) {
+  public StoredKeyIterator(Engine engine) {
     items = RangeCursor.zeroCopy(engine, PAGE_KEYS, PAGE_BYTES);
   }
 
-  void begin() {
+  public void begin() {
     items.open(KeySpan.OPEN, 0, KeySpan.OPEN, 0, /* needsValues= */ false);
   }
 
   /** Points at the first item after the cursor. */
-  State first(ValueRef item) {
+  public State first(ValueRef item) {
     items.seek(cursor.key(), cursor.length());
     State state = peek(item);
     return state == State.ITEM && item.compareKey(cursor.key(), 0, cursor.length()) == 0
@@ -38,7 +38,7 @@ final class StoredKeyIterator {
   }
 
   /** Moves the cursor past the item that was just found, and points at the next item. */
-  State step(ValueRef item) {
+  public State step(ValueRef item) {
     cursor.moveBehind(item);
     items.advance();
     return peek(item);

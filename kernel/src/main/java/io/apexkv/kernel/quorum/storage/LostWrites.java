@@ -1,4 +1,4 @@
-package io.apexkv.kernel.quorum;
+package io.apexkv.kernel.quorum.storage;
 
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.KeySpan;
@@ -11,7 +11,7 @@ import java.util.function.BiConsumer;
  * The keys and times of the writes that a keyspace has lost on this server, as far as they are
  * known. A salvage replaces them by tombstones, which hide the older values of stale copies.
  */
-final class LostWrites {
+public final class LostWrites {
 
   /** They are on the heap and in each snapshot, so further writes are not recorded. */
   private static final int MAX_BYTES = 4 << 20;
@@ -24,7 +24,7 @@ final class LostWrites {
   }
 
   /** Takes a stored key that fills its buffer. */
-  void add(ByteBuffer key, long time) {
+  public void add(ByteBuffer key, long time) {
     if (times.containsKey(key)) {
       times.merge(key, time, Math::max);
     } else {
@@ -43,7 +43,7 @@ final class LostWrites {
   }
 
   /** A copy of the times in a range, by key. */
-  Map<ByteBuffer, Long> in(KeySpan span) {
+  public Map<ByteBuffer, Long> in(KeySpan span) {
     return new TreeMap<>(times.subMap(span.lower(), span.upper()));
   }
 
@@ -51,7 +51,7 @@ final class LostWrites {
     times.forEach(action);
   }
 
-  void clear() {
+  public void clear() {
     times.clear();
     bytes = 0;
   }
