@@ -50,6 +50,16 @@ class PackagePartsTest {
     usesOnly("kernel.quorum.storage", "kernel.map", "kernel.store");
   }
 
+  @Test
+  void lsmVersionsKnowNoReadAndNoCompaction() {
+    usesOnly(
+        "kernel.store.lsm.version",
+        "kernel.store",
+        "kernel.store.io",
+        "kernel.store.lsm.sstable",
+        "kernel.store.snapshot");
+  }
+
   /** Every part may also use the kernel's contract, shared types and frames. */
   private static void usesOnly(String part, String... others) {
     String[] allowed =

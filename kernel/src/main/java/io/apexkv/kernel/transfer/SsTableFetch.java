@@ -2,9 +2,9 @@ package io.apexkv.kernel.transfer;
 
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.TimerQueue;
-import io.apexkv.kernel.store.lsm.LsmVersion;
 import io.apexkv.kernel.store.lsm.TableTransfers;
 import io.apexkv.kernel.store.lsm.sstable.SsTable;
+import io.apexkv.kernel.store.lsm.version.LsmVersion;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.snapshot.SnapshotWriter;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package io.apexkv.kernel.transfer;
 
-import io.apexkv.kernel.store.lsm.LsmVersion;
 import io.apexkv.kernel.store.lsm.TableTransfers;
+import io.apexkv.kernel.store.lsm.version.LsmVersion;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 
 /** What the node around transfers knows and does. */

@@ -11,6 +11,7 @@ import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.io.Disk;
 import io.apexkv.kernel.store.io.Sectors;
 import io.apexkv.kernel.store.lsm.sstable.SsTable;
+import io.apexkv.kernel.store.lsm.version.LsmVersion;
 import io.apexkv.kernel.store.snapshot.SnapshotWriter;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;

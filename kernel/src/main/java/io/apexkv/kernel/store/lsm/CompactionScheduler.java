@@ -7,6 +7,9 @@ import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.lsm.sstable.SsTable;
+import io.apexkv.kernel.store.lsm.version.LsmVersion;
+import io.apexkv.kernel.store.lsm.version.ScanStatistics;
+import io.apexkv.kernel.store.lsm.version.SortedRun;
 import io.apexkv.kernel.store.snapshot.SnapshotScheduler;
 import java.util.List;
 

@@ -4,6 +4,8 @@ import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.MemoryEngine;
 import io.apexkv.kernel.store.io.Sectors;
+import io.apexkv.kernel.store.lsm.version.LsmVersion;
+import io.apexkv.kernel.store.lsm.version.VersionSet;
 import java.util.ArrayDeque;
 
 /** The flush and compaction state of one group, and the size estimates that schedule them. */

@@ -9,6 +9,7 @@ import io.apexkv.kernel.store.GrowingBuffer;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.store.io.Sectors;
+import io.apexkv.kernel.store.lsm.version.LsmVersion;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import java.nio.ByteBuffer;
 import java.util.Objects;

@@ -15,6 +15,12 @@ import io.apexkv.kernel.store.ManifestHeader;
 import io.apexkv.kernel.store.MemoryEngine;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.store.lsm.sstable.BloomFilter;
+import io.apexkv.kernel.store.lsm.version.ApplyPosition;
+import io.apexkv.kernel.store.lsm.version.LsmVersion;
+import io.apexkv.kernel.store.lsm.version.Manifest;
+import io.apexkv.kernel.store.lsm.version.RunHistory;
+import io.apexkv.kernel.store.lsm.version.SortedRun;
+import io.apexkv.kernel.store.lsm.version.VersionSet;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 

@@ -20,6 +20,9 @@ import io.apexkv.kernel.store.io.Disk;
 import io.apexkv.kernel.store.io.Halt;
 import io.apexkv.kernel.store.io.Sectors;
 import io.apexkv.kernel.store.lsm.sstable.SsTable;
+import io.apexkv.kernel.store.lsm.version.LsmVersion;
+import io.apexkv.kernel.store.lsm.version.Manifest;
+import io.apexkv.kernel.store.lsm.version.VersionSet;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.snapshot.SnapshotListener;
 import io.apexkv.kernel.store.snapshot.SnapshotScheduler;
@@ -271,7 +274,7 @@ public final class LsmStore implements SnapshotListener {
     return false;
   }
 
-  /** A patch relies on the tombstones that shadow its table. See also {@link RunHistory}. */
+  /** A patch relies on the tombstones that shadow its table. See also {@code RunHistory}. */
   private boolean keepsTombstones(GroupSchedule target) {
     GroupRepair repair = target.engine.repair();
     return repair.isActive() || (target.tombstoneSweep == null && repair.isPeerRepairing());

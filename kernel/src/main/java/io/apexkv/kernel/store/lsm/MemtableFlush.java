@@ -8,6 +8,7 @@ import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.MemoryEngine;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.store.lsm.sstable.SsTable;
+import io.apexkv.kernel.store.lsm.version.VersionSet;
 import java.nio.ByteBuffer;
 import java.util.function.BooleanSupplier;
 

@@ -6,6 +6,8 @@ import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.store.lsm.sstable.SecondaryIndex;
 import io.apexkv.kernel.store.lsm.sstable.SsTable;
+import io.apexkv.kernel.store.lsm.version.LsmVersion;
+import io.apexkv.kernel.store.lsm.version.VersionSet;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

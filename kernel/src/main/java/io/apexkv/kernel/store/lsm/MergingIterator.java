@@ -3,6 +3,7 @@ package io.apexkv.kernel.store.lsm;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.store.io.Sectors;
+import io.apexkv.kernel.store.lsm.version.SortedRun;
 import java.util.ArrayList;
 import java.util.List;
 

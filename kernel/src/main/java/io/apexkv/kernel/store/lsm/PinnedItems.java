@@ -8,6 +8,7 @@ import io.apexkv.kernel.store.GrowingBuffer;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.LazyTicket;
 import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.store.lsm.version.VersionSet;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 

@@ -2,6 +2,7 @@ package io.apexkv.kernel.store.lsm;
 
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.store.lsm.version.LsmVersion;
 
 /**
  * A direct-mapped table of where recent prefetches found their items. It saves the lookup that

@@ -2,6 +2,9 @@ package io.apexkv.kernel.store.lsm;
 
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.KeySpan;
+import io.apexkv.kernel.store.lsm.version.LsmVersion;
+import io.apexkv.kernel.store.lsm.version.ScanStatistics;
+import io.apexkv.kernel.store.lsm.version.VersionSet;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -3,6 +3,7 @@ package io.apexkv.kernel.store.lsm;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.store.lsm.version.ApplyPosition;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

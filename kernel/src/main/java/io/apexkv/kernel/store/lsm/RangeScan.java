@@ -8,6 +8,8 @@ import io.apexkv.kernel.store.GrowingBuffer;
 import io.apexkv.kernel.store.ItemPage;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.store.lsm.version.LsmVersion;
+import io.apexkv.kernel.store.lsm.version.ScanStatistics;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

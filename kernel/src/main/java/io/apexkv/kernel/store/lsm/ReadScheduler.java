@@ -8,6 +8,8 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.CopiedPage;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.KeySpan;
+import io.apexkv.kernel.store.lsm.version.LsmVersion;
+import io.apexkv.kernel.store.lsm.version.ScanStatistics;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.function.BiConsumer;

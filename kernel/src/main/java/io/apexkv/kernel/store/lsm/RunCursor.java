@@ -6,6 +6,8 @@ import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.store.lsm.sstable.IndexBlock;
 import io.apexkv.kernel.store.lsm.sstable.SsTable;
+import io.apexkv.kernel.store.lsm.version.LsmVersion;
+import io.apexkv.kernel.store.lsm.version.SortedRun;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;

@@ -4,6 +4,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.store.lsm.sstable.SsTable;
 import io.apexkv.kernel.store.lsm.sstable.TableIterator;
+import io.apexkv.kernel.store.lsm.version.SortedRun;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -7,6 +7,7 @@ import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.store.lsm.sstable.SecondaryIndex;
 import io.apexkv.kernel.store.lsm.sstable.SsTable;
+import io.apexkv.kernel.store.lsm.version.LsmVersion;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.function.Predicate;

@@ -12,6 +12,7 @@ import io.apexkv.kernel.base.Prng;
 import io.apexkv.kernel.store.io.Disk;
 import io.apexkv.kernel.store.io.Halt;
 import io.apexkv.kernel.store.lsm.sstable.SsTable;
+import io.apexkv.kernel.store.lsm.version.VersionSet;
 import io.apexkv.kernel.store.snapshot.SnapshotFiles;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,6 +3,8 @@ package io.apexkv.kernel.store.lsm;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.store.lsm.sstable.SsTable;
+import io.apexkv.kernel.store.lsm.version.SortedRun;
+import io.apexkv.kernel.store.lsm.version.VersionSet;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,6 +4,8 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.store.io.Sectors;
 import io.apexkv.kernel.store.lsm.sstable.SsTable;
+import io.apexkv.kernel.store.lsm.version.LsmVersion;
+import io.apexkv.kernel.store.lsm.version.SortedRun;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -3,6 +3,7 @@ package io.apexkv.kernel.store.lsm;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.store.lsm.sstable.SsTable;
+import io.apexkv.kernel.store.lsm.version.VersionSet;
 import java.util.function.BooleanSupplier;
 
 /** The input of a {@link TableWriteJob}, in key order: a memtable flush or a compaction. */

@@ -5,6 +5,8 @@ import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.GrowingBuffer;
 import io.apexkv.kernel.store.MemoryEngine;
 import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.store.lsm.version.LsmVersion;
+import io.apexkv.kernel.store.lsm.version.VersionSet;
 
 /**
  * Evicts the memtable's tombstones whose keys no run holds. It follows a compaction on a disk that

@@ -8,8 +8,7 @@
  * <ul>
  *   <li>Entry points: {@code LsmStore} for the node, and {@code LsmEngine} with its {@code
  *       LsmDiskTier} for a group.
- *   <li>Metadata: an {@code LsmVersion} lists {@code SortedRun}s, and the {@code Manifest} persists
- *       it. The {@code VersionSet} knows which files are live.
+ *   <li>Metadata: the package {@code version}. The file format: the package {@code sstable}.
  *   <li>Reads: {@code PointLookup} and {@code RangeScan}, over the {@code BlockCache} and the
  *       {@code BlockReader}. {@code ExpiryScanner} and {@code LeaseCursor} use the secondary
  *       indexes.

@@ -26,6 +26,7 @@ import io.apexkv.kernel.store.Slabs;
 import io.apexkv.kernel.store.io.Disk;
 import io.apexkv.kernel.store.io.Sectors;
 import io.apexkv.kernel.store.lsm.sstable.SsTable;
+import io.apexkv.kernel.store.lsm.version.ApplyPosition;
 import io.apexkv.kernel.store.snapshot.SnapshotScheduler;
 import io.apexkv.kernel.store.wal.ModelDisk;
 import io.apexkv.kernel.wire.ClusterLevel;

@@ -17,6 +17,7 @@ import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.store.lsm.LsmFixture.Setup;
+import io.apexkv.kernel.store.lsm.version.ApplyPosition;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -6,7 +6,7 @@ import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.ManifestHeader;
 import io.apexkv.kernel.store.ValueRef;
-import io.apexkv.kernel.store.lsm.Manifest;
+import io.apexkv.kernel.store.lsm.version.Manifest;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import java.io.Closeable;
 import java.io.IOException;

@@ -3,9 +3,9 @@ package io.apexkv.cli.backup;
 import io.apexkv.kernel.base.Crc;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.ValueRef;
-import io.apexkv.kernel.store.lsm.SortedRun;
 import io.apexkv.kernel.store.lsm.sstable.SsTable;
 import io.apexkv.kernel.store.lsm.sstable.TableIterator;
+import io.apexkv.kernel.store.lsm.version.SortedRun;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
 

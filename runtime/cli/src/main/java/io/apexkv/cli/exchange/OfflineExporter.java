@@ -6,7 +6,7 @@ import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.store.ItemSink;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.ValueRef;
-import io.apexkv.kernel.store.lsm.SortedRun;
+import io.apexkv.kernel.store.lsm.version.SortedRun;
 import io.apexkv.kernel.store.snapshot.SnapshotFiles;
 import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.kernel.wire.RevisionKeys;

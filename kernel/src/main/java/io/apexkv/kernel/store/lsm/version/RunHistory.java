@@ -1,4 +1,4 @@
-package io.apexkv.kernel.store.lsm;
+package io.apexkv.kernel.store.lsm.version;
 
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
@@ -17,7 +17,7 @@ import java.util.TreeSet;
  * <p>The exception is a key that was created and deleted since, and whose tombstone is gone. So the
  * most recently evicted tombstones are remembered. See {@code docs/models/RangeRepair.tla}.
  */
-final class RunHistory {
+public final class RunHistory {
   private static final int EVICTION_LONGS = 3;
 
   private final Knobs knobs;
@@ -47,11 +47,11 @@ final class RunHistory {
   /** A flush or compaction during a load invalidates the loaded row. */
   private boolean hasChanged;
 
-  RunHistory(Knobs knobs) {
+  public RunHistory(Knobs knobs) {
     this.knobs = knobs;
   }
 
-  void clear() {
+  public void clear() {
     positions.clear();
     starts.clear();
     memtableStart = 0;
@@ -62,22 +62,22 @@ final class RunHistory {
   }
 
   /** A snapshot with this index has replaced the state. */
-  void loaded(long index) {
+  public void loaded(long index) {
     forgotten = isLoaded && !hasChanged ? forgotten : new ApplyPosition(index, 0);
   }
 
   /** Includes the history in snapshots. That needs level 3. */
-  void startSaving() {
+  public void startSaving() {
     isSaved = true;
   }
 
   /** The size of its row in a snapshot; 0 if there is none. */
-  int rowBytes(LsmVersion version) {
+  public int rowBytes(LsmVersion version) {
     return isSaved ? Items.bytes(1, 2 * (1 + version.runs().size()) * Long.BYTES) : 0;
   }
 
   /** Writes that row at the buffer's position. */
-  void putRow(ByteBuffer rows, LsmVersion version) {
+  public void putRow(ByteBuffer rows, LsmVersion version) {
     if (isSaved) {
       int row = rows.position();
       Items.beginRow(rows, row, ByteBuffer.allocate(1), rowBytes(version) - Items.bytes(1, 0));
@@ -95,7 +95,7 @@ final class RunHistory {
   }
 
   /** The runs of a loaded manifest are numbered from 0. */
-  void loadRow(ByteBuffer buffer, int row) {
+  public void loadRow(ByteBuffer buffer, int row) {
     ByteBuffer value = buffer.slice(Items.valueOffset(buffer, row), Items.valueLength(buffer, row));
     forgotten = new ApplyPosition(value.getLong(), 0);
     memtableStart = value.getLong();
@@ -107,7 +107,7 @@ final class RunHistory {
     isLoaded = true;
   }
 
-  void flushed(long run, ApplyPosition position) {
+  public void flushed(long run, ApplyPosition position) {
     positions.put(run, position);
     starts.put(run, memtableStart);
     lastFlushedRun = run;
@@ -115,11 +115,11 @@ final class RunHistory {
   }
 
   /** A flush has evicted all flushable items that were written up to this log index. */
-  void drained(long index) {
+  public void drained(long index) {
     memtableStart = index;
   }
 
-  long lastFlushedRun() {
+  public long lastFlushedRun() {
     return lastFlushedRun;
   }
 
@@ -128,7 +128,8 @@ final class RunHistory {
    *
    * @param forgetsTombstones whether it drops tombstones although older runs may remain
    */
-  void compacted(List<Long> inputs, long output, boolean forgetsTombstones, LsmVersion result) {
+  public void compacted(
+      List<Long> inputs, long output, boolean forgetsTombstones, LsmVersion result) {
     ApplyPosition newest = positionOf(output);
     long start = inputs.isEmpty() ? 0 : starts.getOrDefault(output, Long.MAX_VALUE);
     for (long input : inputs) {
@@ -146,7 +147,7 @@ final class RunHistory {
     starts.keySet().retainAll(positions.keySet());
   }
 
-  void evicted(long fingerprint, ApplyPosition position) {
+  public void evicted(long fingerprint, ApplyPosition position) {
     if (!knobs.allows(Knob.REPAIR_EVICTED_TOMBSTONES, evicted.size() / EVICTION_LONGS)) {
       forgotten = forgotten.max(new ApplyPosition(evicted.removeFirst(), evicted.removeFirst()));
       evicted.removeFirst();
@@ -157,7 +158,7 @@ final class RunHistory {
   }
 
   /** The fingerprints of the keys whose tombstones were evicted after an index. */
-  Set<Long> evictedAfter(long index) {
+  public Set<Long> evictedAfter(long index) {
     Set<Long> fingerprints = new TreeSet<>();
     for (int i = evicted.size() - EVICTION_LONGS;
         i >= 0 && evictionAt(i).ceiling() > index;
@@ -171,7 +172,7 @@ final class RunHistory {
    * The lowest position at which a peer can repair a run. Rounded up to a whole entry, it could be
    * ahead of a replica that is blocked inside that entry.
    */
-  ApplyPosition minPeerPosition(LsmVersion version, long run) {
+  public ApplyPosition minPeerPosition(LsmVersion version, long run) {
     ApplyPosition min = forgotten;
     for (SortedRun older : version.runs().subList(version.positionOf(run), version.runs().size())) {
       min = min.max(positionOf(older.number()));
@@ -180,12 +181,12 @@ final class RunHistory {
   }
 
   /** Each key that changed after the returned index has its item or tombstone above this run. */
-  long endOf(LsmVersion version, long run) {
+  public long endOf(LsmVersion version, long run) {
     return minPeerPosition(version, run).max(lastTracelessDeletion()).ceiling();
   }
 
   /** A run has only keys that changed after the returned index. */
-  long startOf(long run) {
+  public long startOf(long run) {
     return starts.getOrDefault(run, 0L);
   }
 

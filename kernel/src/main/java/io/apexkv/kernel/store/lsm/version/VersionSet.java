@@ -1,4 +1,4 @@
-package io.apexkv.kernel.store.lsm;
+package io.apexkv.kernel.store.lsm.version;
 
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.Nullable;
@@ -14,7 +14,7 @@ import java.util.TreeSet;
  * The {@link LsmVersion}s of one group that are in use, and their files. A table is live while the
  * current version, the newest snapshot, a snapshot in progress, a read or a transfer references it.
  */
-final class VersionSet {
+public final class VersionSet {
 
   private final long group;
   private final DiskSpace space;
@@ -59,22 +59,22 @@ final class VersionSet {
 
   private final ScanStatistics scans = new ScanStatistics();
 
-  VersionSet(long group, DiskSpace space) {
+  public VersionSet(long group, DiskSpace space) {
     this.group = group;
     this.space = space;
   }
 
-  long group() {
+  public long group() {
     return group;
   }
 
   // The current version.
 
-  LsmVersion current() {
+  public LsmVersion current() {
     return current;
   }
 
-  void install(LsmVersion next) {
+  public void install(LsmVersion next) {
     if (current.isRetained()) {
       retained.add(current);
     }
@@ -83,37 +83,37 @@ final class VersionSet {
   }
 
   /** Keeps a table that is not installed yet, until the result is released. */
-  LsmVersion retain(SsTable table) {
+  public LsmVersion retain(SsTable table) {
     LsmVersion version = new LsmVersion(List.of(SortedRun.of(0, List.of(table))));
     version.retain();
     retained.add(version);
     return version;
   }
 
-  ScanStatistics scans() {
+  public ScanStatistics scans() {
     return scans;
   }
 
-  long newRun() {
+  public long newRun() {
     return ++lastRun;
   }
 
-  long generation() {
+  public long generation() {
     return generation;
   }
 
   /** Whether the state waits to be replaced. It is neither flushed nor compacted. */
-  boolean isInvalid() {
+  public boolean isInvalid() {
     return isInvalid;
   }
 
-  void invalidate() {
+  public void invalidate() {
     isInvalid = true;
     generation++;
   }
 
   /** The state is empty. */
-  void clear() {
+  public void clear() {
     install(none);
     saving = current;
     scans.clear();
@@ -122,7 +122,7 @@ final class VersionSet {
   }
 
   /** Installs the version of the loaded manifest. Returns an error, or the empty string. */
-  String load(LsmVersion version) {
+  public String load(LsmVersion version) {
     for (SsTable table : version.tables()) {
       if (!toleratesMissing && (isTruncated(table) || damaged.contains(table.file()))) {
         TreeSet<FileId> named = new TreeSet<>();
@@ -140,38 +140,38 @@ final class VersionSet {
   }
 
   /** Whether a table's file is too short, or missing. */
-  boolean isTruncated(SsTable table) {
+  public boolean isTruncated(SsTable table) {
     return space.bytes(table.file()) < table.fileBytes();
   }
 
-  boolean hasUnnamedFiles() {
+  public boolean hasUnnamedFiles() {
     return hasUnnamedFiles;
   }
 
   /** Lets the next load accept tables that are missing, truncated or corrupt. */
-  void tolerateMissing() {
+  public void tolerateMissing() {
     toleratesMissing = true;
   }
 
   // Snapshots.
 
-  void beginSnapshot(boolean hasRows) {
+  public void beginSnapshot(boolean hasRows) {
     saving = !current.isEmpty() ? current : hasRows ? new LsmVersion(List.of()) : none;
   }
 
-  void snapshotSaved() {
+  public void snapshotSaved() {
     setSaved(saving);
   }
 
   /** Loading has ended. If there was no manifest, the group has no tables. */
-  void loaded() {
+  public void loaded() {
     toleratesMissing = false;
     if (!isSavedKnown) {
       setSaved(none);
     }
   }
 
-  void setSaved(LsmVersion version) {
+  public void setSaved(LsmVersion version) {
     saved = version;
     saving = none;
     isSavedKnown = true;
@@ -180,18 +180,17 @@ final class VersionSet {
   }
 
   /** The version of the newest snapshot; null until it is loaded. */
-  @Nullable
-  LsmVersion saved() {
+  public @Nullable LsmVersion saved() {
     return isSavedKnown ? saved : null;
   }
 
   /** Whether a snapshot keeps this run's tables alive. */
-  boolean isSaved(SortedRun run) {
+  public boolean isSaved(SortedRun run) {
     return saved.positionOf(run.number()) >= 0 || saving.positionOf(run.number()) >= 0;
   }
 
   /** The size of the tables that only the newest snapshot keeps alive. */
-  long obsoleteBytes() {
+  public long obsoleteBytes() {
     TreeSet<FileId> live = new TreeSet<>();
     addFiles(current, live);
     long bytes = 0;
@@ -204,17 +203,16 @@ final class VersionSet {
   // Sending tables.
 
   /** Retains the tables of the newest snapshot for a transfer. */
-  void holdSaved(long untilNanos) {
+  public void holdSaved(long untilNanos) {
     transfers.hold(saved, untilNanos);
   }
 
-  TransferRetention transfers() {
+  public TransferRetention transfers() {
     return transfers;
   }
 
   /** A table that may be fetched; null if it is gone. */
-  @Nullable
-  SsTable held(long sequence) {
+  public @Nullable SsTable held(long sequence) {
     SsTable table = transfers.find(sequence);
     return table == null || damaged.contains(table.file()) ? null : table;
   }
@@ -222,7 +220,7 @@ final class VersionSet {
   // Receiving tables.
 
   /** Expects the tables of a peer's snapshot. Tables fetched for an earlier snapshot are reused. */
-  void expect(LsmVersion version, long untilNanos) {
+  public void expect(LsmVersion version, long untilNanos) {
     if (!version.equals(incoming)) {
       TreeSet<Long> whole = new TreeSet<>(arrived);
       current.tables().forEach(table -> whole.add(table.sequence()));
@@ -240,48 +238,48 @@ final class VersionSet {
   }
 
   /** Whether a table that is expected is complete here. */
-  boolean has(SsTable table) {
+  public boolean has(SsTable table) {
     return arrived.contains(table.sequence())
         && !damaged.contains(table.file())
         && !partial.contains(table.file());
   }
 
-  void beginFetching(SsTable table) {
+  public void beginFetching(SsTable table) {
     partial.add(table.file());
   }
 
   /** Returns whether the table replaced a corrupt copy. */
-  boolean arrived(SsTable table) {
+  public boolean arrived(SsTable table) {
     arrived.add(table.sequence());
     partial.remove(table.file());
     return damaged.remove(table.file());
   }
 
   /** Whether a file that the boot has found may belong to a snapshot that is still to be loaded. */
-  boolean mayBeLoaded(FileId file) {
+  public boolean mayBeLoaded(FileId file) {
     return found.contains(file) && !isInvalid;
   }
 
   // Files.
 
-  void found(FileId file) {
+  public void found(FileId file) {
     files.add(file);
     found.add(file);
   }
 
-  boolean exists(FileId file) {
+  public boolean exists(FileId file) {
     return files.contains(file);
   }
 
-  void beginWriting(FileId file) {
+  public void beginWriting(FileId file) {
     written.add(file);
   }
 
-  void created(FileId file) {
+  public void created(FileId file) {
     files.add(file);
   }
 
-  void endWriting(FileId file) {
+  public void endWriting(FileId file) {
     written.remove(file);
     mayHaveObsoleteFiles = true;
   }
@@ -289,7 +287,7 @@ final class VersionSet {
   /**
    * Returns whether the deletion resolves a corruption. It does not if the file is being recreated.
    */
-  boolean deleted(FileId file) {
+  public boolean deleted(FileId file) {
     files.remove(file);
     found.remove(file);
     if (written.contains(file)) {
@@ -300,22 +298,22 @@ final class VersionSet {
   }
 
   /** Returns false if the corruption is already known, or the file is gone. */
-  boolean markCorrupt(FileId file) {
+  public boolean markCorrupt(FileId file) {
     boolean isNew = files.contains(file) && damaged.add(file);
     corruptions += isNew ? 1 : 0;
     return isNew;
   }
 
   /** The number of corrupt tables that were found so far. */
-  long corruptions() {
+  public long corruptions() {
     return corruptions;
   }
 
-  boolean isDamaged(FileId file) {
+  public boolean isDamaged(FileId file) {
     return damaged.contains(file);
   }
 
-  boolean isDamaged(SortedRun run) {
+  public boolean isDamaged(SortedRun run) {
     for (int i = 0; !damaged.isEmpty() && i < run.tables().size(); i++) {
       if (damaged.contains(run.tables().get(i).file())) {
         return true;
@@ -325,12 +323,12 @@ final class VersionSet {
   }
 
   /** The growth in disk usage once the expected tables have arrived. */
-  long growthBytes() {
+  public long growthBytes() {
     return incoming.fileBytes() - Math.max(saved.fileBytes(), current.fileBytes());
   }
 
   /** Whether {@link #obsoleteFiles} may have changed. */
-  boolean mayHaveObsoleteFiles(long nowNanos) {
+  public boolean mayHaveObsoleteFiles(long nowNanos) {
     mayHaveObsoleteFiles |= retained.removeIf(old -> !old.isRetained());
     mayHaveObsoleteFiles |= transfers.expire(nowNanos);
     if (nowNanos >= incomingUntilNanos && !incoming.isEmpty()) {
@@ -340,7 +338,7 @@ final class VersionSet {
   }
 
   /** The files that no version references. */
-  Collection<FileId> obsoleteFiles() {
+  public Collection<FileId> obsoleteFiles() {
     mayHaveObsoleteFiles = false;
     if (files.isEmpty()) {
       return Collections.emptyList();

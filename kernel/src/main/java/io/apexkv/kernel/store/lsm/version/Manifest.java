@@ -1,4 +1,4 @@
-package io.apexkv.kernel.store.lsm;
+package io.apexkv.kernel.store.lsm.version;
 
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.KeySpan;
@@ -54,7 +54,7 @@ public final class Manifest {
   }
 
   /** Encodes a manifest at the start of a buffer. */
-  static void encode(
+  public static void encode(
       ByteBuffer rows,
       LsmVersion runs,
       long keys,
@@ -85,7 +85,7 @@ public final class Manifest {
    * Encodes a manifest of the tables that some rows name, with estimated totals. All index entries
    * count as live again, because the items that made them stale may be lost.
    */
-  static ByteBuffer rebuild(SnapshotHeader header, List<ByteBuffer> readable) {
+  public static ByteBuffer rebuild(SnapshotHeader header, List<ByteBuffer> readable) {
     TreeMap<Long, List<SsTable>> byRun = new TreeMap<>();
     long keys = header.items();
     long bytes = header.itemBytes();

@@ -1,4 +1,4 @@
-package io.apexkv.kernel.store.lsm;
+package io.apexkv.kernel.store.lsm.version;
 
 import io.apexkv.kernel.base.LongLongMap;
 import io.apexkv.kernel.base.Nullable;
@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** Retains the tables that peers or backups are fetching, even after their snapshot is replaced. */
-final class TransferRetention {
+public final class TransferRetention {
 
   private static final class Hold {
     final LsmVersion runs;
@@ -54,7 +54,7 @@ final class TransferRetention {
   }
 
   /** Extends the retention for a client, which may need any table of its snapshot next. */
-  void holdForClient(long sequence, long untilNanos) {
+  public void holdForClient(long sequence, long untilNanos) {
     for (Hold hold : holds) {
       hold.untilNanos = hold.runs.find(sequence) == null ? hold.untilNanos : untilNanos;
     }
@@ -63,7 +63,7 @@ final class TransferRetention {
   /**
    * Extends it for a peer, but only on progress: a peer that gets no responses retries for ever.
    */
-  void holdForPeer(int peer, long sequence, long offset, long untilNanos) {
+  public void holdForPeer(int peer, long sequence, long offset, long untilNanos) {
     for (Hold hold : holds) {
       if (offset > hold.asked.get(sequence + peer) && hold.runs.find(sequence) != null) {
         hold.asked.put(sequence + peer, offset);
@@ -75,7 +75,7 @@ final class TransferRetention {
   }
 
   /** Whether a peer is fetching a run. After a compaction it would have to fetch the data again. */
-  boolean isFetched(SortedRun run) {
+  public boolean isFetched(SortedRun run) {
     for (Hold hold : holds) {
       if (hold.isForPeer && hold.runs.find(run.tables().getFirst().sequence()) != null) {
         return true;

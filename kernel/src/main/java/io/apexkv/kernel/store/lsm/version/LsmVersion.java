@@ -1,4 +1,4 @@
-package io.apexkv.kernel.store.lsm;
+package io.apexkv.kernel.store.lsm.version;
 
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
@@ -15,7 +15,7 @@ import java.util.List;
  */
 public final class LsmVersion {
   /** Identifies this version without keeping its table lists on the heap. */
-  final Object identity = new Object();
+  public final Object identity = new Object();
 
   private final List<SortedRun> runs;
   private final List<SsTable> tables = new ArrayList<>();
@@ -35,7 +35,7 @@ public final class LsmVersion {
   /** False only for a snapshot without a manifest. */
   private final boolean hasManifest;
 
-  LsmVersion(List<SortedRun> newestFirst) {
+  public LsmVersion(List<SortedRun> newestFirst) {
     this(newestFirst, true);
   }
 
@@ -62,7 +62,7 @@ public final class LsmVersion {
     return new LsmVersion(List.of(), false);
   }
 
-  boolean hasManifest() {
+  public boolean hasManifest() {
     return hasManifest;
   }
 
@@ -80,12 +80,12 @@ public final class LsmVersion {
     return runs.isEmpty();
   }
 
-  long itemBytes() {
+  public long itemBytes() {
     return itemBytes;
   }
 
   /** The payload that compactions have consumed, in files that are still live. */
-  long trimmedBytes() {
+  public long trimmedBytes() {
     return trimmedBytes;
   }
 
@@ -93,7 +93,7 @@ public final class LsmVersion {
     return fileBytes;
   }
 
-  boolean mayHaveRenewables(long fromMillis, long toMillis) {
+  public boolean mayHaveRenewables(long fromMillis, long toMillis) {
     for (int i = 0; i < withRenewables.size(); i++) {
       if (withRenewables.get(i).mayHaveRenewables(fromMillis, toMillis)) {
         return true;
@@ -102,16 +102,15 @@ public final class LsmVersion {
     return false;
   }
 
-  int maxValueBytes() {
+  public int maxValueBytes() {
     return maxValueBytes;
   }
 
-  int manifestBytes() {
+  public int manifestBytes() {
     return manifestBytes;
   }
 
-  @Nullable
-  SsTable find(long sequence) {
+  public @Nullable SsTable find(long sequence) {
     for (SsTable table : tables) {
       if (table.sequence() == sequence) {
         return table;
@@ -121,7 +120,7 @@ public final class LsmVersion {
   }
 
   /** The position of the run with a number; -1 if there is none. */
-  int positionOf(long number) {
+  public int positionOf(long number) {
     for (int position = 0; position < runs.size(); position++) {
       if (runs.get(position).number() == number) {
         return position;
@@ -131,7 +130,7 @@ public final class LsmVersion {
   }
 
   /** A copy with a table added to a run. A new run is inserted at the given position. */
-  LsmVersion plus(long number, int newPosition, SsTable table) {
+  public LsmVersion plus(long number, int newPosition, SsTable table) {
     List<SortedRun> changed = new ArrayList<>(runs);
     int position = positionOf(number);
     if (position < 0) {
@@ -143,7 +142,7 @@ public final class LsmVersion {
   }
 
   /** A copy in which these runs replace those with the same numbers. Empty runs are dropped. */
-  LsmVersion with(List<SortedRun> others) {
+  public LsmVersion with(List<SortedRun> others) {
     List<SortedRun> changed = new ArrayList<>(runs);
     for (SortedRun other : others) {
       changed.set(positionOf(other.number()), other);
@@ -152,11 +151,11 @@ public final class LsmVersion {
     return new LsmVersion(changed);
   }
 
-  void retain() {
+  public void retain() {
     references++;
   }
 
-  void release() {
+  public void release() {
     Check.that(references > 0, "each reference to a version is released once");
     references--;
   }

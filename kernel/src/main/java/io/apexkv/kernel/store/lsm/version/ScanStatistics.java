@@ -1,4 +1,4 @@
-package io.apexkv.kernel.store.lsm;
+package io.apexkv.kernel.store.lsm.version;
 
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
@@ -13,9 +13,9 @@ import java.util.List;
  * Accounts for the work that a group's scans waste. A compaction is due once the waste equals its
  * cost, so compacting at most doubles what the scans have already spent.
  */
-final class ScanStatistics {
+public final class ScanStatistics {
   /** Skipping a small item takes about as long as compacting this many bytes. */
-  static final int SKIP_WORK_BYTES = 128;
+  public static final int SKIP_WORK_BYTES = 128;
 
   private static final int MAX_RANGES = 32;
 
@@ -24,8 +24,8 @@ final class ScanStatistics {
    *
    * @param costBytes what its compaction would read; 0 if that is unknown
    */
-  record GarbageRange(KeySpan span, long skips, long costBytes) {
-    boolean isWorthCompacting() {
+  public record GarbageRange(KeySpan span, long skips, long costBytes) {
+    public boolean isWorthCompacting() {
       return skips * SKIP_WORK_BYTES >= costBytes;
     }
 
@@ -53,28 +53,28 @@ final class ScanStatistics {
   private long seekBytes;
   private long visitedEntries;
 
-  void countVisit() {
+  public void countVisit() {
     visitedEntries++;
   }
 
-  long visitedEntries() {
+  public long visitedEntries() {
     return visitedEntries;
   }
 
   /** Records disk reads with which a scan positioned itself in a run other than the oldest. */
-  void chargeSeeks(int reads) {
+  public void chargeSeeks(int reads) {
     seekBytes += (long) reads * SsTable.PAGE_BYTES;
   }
 
-  long seekBytes() {
+  public long seekBytes() {
     return seekBytes;
   }
 
-  void resetSeeks() {
+  public void resetSeeks() {
     seekBytes = 0;
   }
 
-  void chargeSkips(KeySpan span, int skips) {
+  public void chargeSkips(KeySpan span, int skips) {
     add(new GarbageRange(new KeySpan(span.lower(), span.upper(), false), skips, 0));
   }
 
@@ -82,7 +82,7 @@ final class ScanStatistics {
    * If the list is full, the range replaces the least skipped range and inherits its count (the
    * Space-Saving algorithm). So every range that is skipped often becomes due.
    */
-  void add(GarbageRange range) {
+  public void add(GarbageRange range) {
     GarbageRange joined = range;
     for (int i = ranges.size() - 1; i >= 0; i--) {
       if (ranges.get(i).touches(range)) {
@@ -99,8 +99,7 @@ final class ScanStatistics {
   }
 
   /** Removes a range whose compaction is due; null if there is none. */
-  @Nullable
-  GarbageRange takeDue(Knobs knobs) {
+  public @Nullable GarbageRange takeDue(Knobs knobs) {
     for (int i = 0; i < ranges.size(); i++) {
       GarbageRange range = ranges.get(i);
       if (range.isWorthCompacting() && !knobs.allows(Knob.RANGE_COMPACTION_SKIPS, range.skips)) {

@@ -1,4 +1,4 @@
-package io.apexkv.kernel.store.lsm;
+package io.apexkv.kernel.store.lsm.version;
 
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Check;
@@ -15,7 +15,7 @@ import java.util.List;
  * @param itemBytes the size of the items in all its tables
  */
 public record SortedRun(long number, List<SsTable> tables, long itemBytes) {
-  static SortedRun of(long number, List<SsTable> tables) {
+  public static SortedRun of(long number, List<SsTable> tables) {
     long bytes = 0;
     for (SsTable table : tables) {
       bytes += table.itemBytes();
@@ -34,13 +34,13 @@ public record SortedRun(long number, List<SsTable> tables, long itemBytes) {
   }
 
   /** The tables that begin in an ascending range. */
-  SortedRun slice(KeySpan range) {
+  public SortedRun slice(KeySpan range) {
     int end = range.upper().capacity() == 0 ? tables.size() : countBefore(range.upper());
     return of(number, tables.subList(countBefore(range.lower()), end));
   }
 
   /** A copy in which a {@link #slice} is replaced by what a compaction has left of it. */
-  SortedRun replace(KeySpan range, SortedRun remainder) {
+  public SortedRun replace(KeySpan range, SortedRun remainder) {
     int from = countBefore(range.lower());
     int count = slice(range).tables.size();
     List<SsTable> changed = new ArrayList<>(tables);
@@ -60,7 +60,7 @@ public record SortedRun(long number, List<SsTable> tables, long itemBytes) {
    *
    * @param isBefore whether it must begin before the key
    */
-  int floor(ByteBuffer key, int offset, int length, boolean isBefore) {
+  public int floor(ByteBuffer key, int offset, int length, boolean isBefore) {
     int low = 0;
     int high = tables.size();
     while (low < high) {

@@ -1,4 +1,4 @@
-package io.apexkv.kernel.store.lsm;
+package io.apexkv.kernel.store.lsm.version;
 
 /**
  * How far a replica has applied its log. Replicas at equal positions have equal keys, because they
@@ -14,7 +14,7 @@ public record ApplyPosition(long index, long changes) {
     return isAfter(other) ? this : other;
   }
 
-  boolean isAfter(ApplyPosition other) {
+  public boolean isAfter(ApplyPosition other) {
     return index != other.index ? index > other.index : changes > other.changes;
   }
 
