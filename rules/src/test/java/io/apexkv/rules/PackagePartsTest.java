@@ -5,9 +5,11 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsid
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the parts of the large subsystems may use. {@link PackageDirection} only forbids cycles. */
+@Tag("check")
 class PackagePartsTest {
 
   private static final String ROOT = "io.apexkv.";
@@ -58,6 +60,22 @@ class PackagePartsTest {
         "kernel.store.io",
         "kernel.store.lsm.sstable",
         "kernel.store.snapshot");
+  }
+
+  @Test
+  void benchmarkReportsKnowNoCommand() {
+    usesOnly("bench.report", "bench", "bench.load", "console.command", "console.text", "sim.cli");
+  }
+
+  @Test
+  void nothingUsesTheBenchmarkCommands() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackage(ROOT + "bench.command")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage(ROOT + "bench.command")
+        .check(Modules.ALL);
   }
 
   /** Every part may also use the kernel's contract, shared types and frames. */

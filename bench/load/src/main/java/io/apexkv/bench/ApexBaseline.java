@@ -8,9 +8,9 @@ import java.net.InetSocketAddress;
 import java.util.List;
 
 /** A simpler ApexKV cluster, as the baseline for the cost of replication or of security. */
-record ApexBaseline(BenchRun run) implements Rival {
+public record ApexBaseline(BenchRun run) implements Rival {
 
-  static final String ONE_NODE = "one-node";
+  public static final String ONE_NODE = "one-node";
 
   @Override
   public InetSocketAddress address(int index) {
@@ -48,16 +48,16 @@ record ApexBaseline(BenchRun run) implements Rival {
   }
 
   /** Starts a baseline cluster of the same size as the secure cluster. */
-  static Rival.Kind plaintext(int nodes, long memoryBytes) {
+  public static Rival.Kind plaintext(int nodes, long memoryBytes) {
     return kind("plain", "ApexKV without TLS and users", nodes, memoryBytes);
   }
 
-  static Rival.Kind oneNode(long memoryBytes) {
+  public static Rival.Kind oneNode(long memoryBytes) {
     return kind(ONE_NODE, "one ApexKV node", 1, memoryBytes);
   }
 
   /** What three copies cost on one machine, without any replication protocol. */
-  static Rival.Kind threeCopies(long memoryBytes) {
+  public static Rival.Kind threeCopies(long memoryBytes) {
     return new Rival.Kind(
         "three-copies",
         "three single ApexKV nodes, each under the whole load",

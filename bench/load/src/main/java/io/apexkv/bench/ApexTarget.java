@@ -24,10 +24,10 @@ import java.util.List;
  * With more groups they are spread over the serving nodes, which forward requests and answer in
  * order; but a measurement is {@linkplain RoutedTarget routed} if it can be.
  */
-final class ApexTarget implements Target {
+public final class ApexTarget implements Target {
 
   /** Where {@link LoadProtocol#QUORUM} keeps its keys. */
-  static final KeyspaceSettings KEYSPACE =
+  public static final KeyspaceSettings KEYSPACE =
       new KeyspaceSettings("bench", 3, 2, 2, false, KeyspaceSettings.DEFAULT_GRACE_MILLIS);
 
   private static final long GROUP = 1;
@@ -76,7 +76,7 @@ final class ApexTarget implements Target {
    *
    * @throws UserMistake if it has none for too long
    */
-  static ApexTarget await(
+  public static ApexTarget await(
       List<String> servers,
       @Nullable ScratchCluster own,
       LoadProtocol protocol,

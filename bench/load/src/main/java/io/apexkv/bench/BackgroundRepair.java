@@ -17,7 +17,7 @@ import java.util.function.BooleanSupplier;
  * Background work for a benchmark: zeroes a WAL block on each node in turn, and runs a scrub to
  * detect it. The node then saves snapshots, and wipes the corrupt file.
  */
-final class BackgroundRepair implements BackgroundTask.Work {
+public final class BackgroundRepair implements BackgroundTask.Work {
 
   /** A whole page, because a smaller write would make the OS read, modify and write the page. */
   private static final int PAGE_BYTES = 4096;
@@ -27,7 +27,7 @@ final class BackgroundRepair implements BackgroundTask.Work {
   private int turns;
   private long repairs;
 
-  BackgroundRepair(ScratchCluster cluster) {
+  public BackgroundRepair(ScratchCluster cluster) {
     this.cluster = cluster;
   }
 

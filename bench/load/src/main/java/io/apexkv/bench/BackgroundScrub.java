@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /** Background work for a benchmark: runs {@code apex scrub NODE --wait} on each node in turn. */
-final class BackgroundScrub implements BackgroundTask.Work {
+public final class BackgroundScrub implements BackgroundTask.Work {
 
   private static final long POLL_MILLIS = 100;
 
@@ -17,7 +17,7 @@ final class BackgroundScrub implements BackgroundTask.Work {
   private int turns;
   private long readBytes;
 
-  BackgroundScrub(List<String> servers) {
+  public BackgroundScrub(List<String> servers) {
     this.servers = servers;
   }
 

@@ -7,10 +7,10 @@ import java.util.Locale;
 import java.util.function.BooleanSupplier;
 
 /** Repeats work on a background thread during a load, to measure its effect on p99 latency. */
-final class BackgroundTask {
+public final class BackgroundTask {
 
   /** The work to repeat. */
-  interface Work {
+  public interface Work {
 
     /** One word for the name of the load. */
     String name();
@@ -27,10 +27,10 @@ final class BackgroundTask {
    *
    * @param error the failure message; null on success
    */
-  record Report(String name, String done, @Nullable String error) {
+  public record Report(String name, String done, @Nullable String error) {
 
     /** One sentence that compares a load's p99 with and without the background work. */
-    String describe(Measurement alone, Measurement background) {
+    public String describe(Measurement alone, Measurement background) {
       if (error != null) {
         return alone.name() + ": the " + name + " failed: " + error;
       }
@@ -53,13 +53,13 @@ final class BackgroundTask {
   }
 
   /** A measurement in the foreground. */
-  interface Foreground<T> {
+  public interface Foreground<T> {
     T run() throws IOException;
   }
 
   /** The results of a measurement, and of the work beside it. */
-  record Disturbed<T>(T result, Report beside) {
-    T requireClean() throws IOException {
+  public record Disturbed<T>(T result, Report beside) {
+    public T requireClean() throws IOException {
       if (beside.error != null) {
         throw new IOException("the background " + beside.name + " failed: " + beside.error);
       }
@@ -68,7 +68,7 @@ final class BackgroundTask {
   }
 
   /** Repeats the work for as long as a measurement runs. */
-  static <T> Disturbed<T> during(Work work, Foreground<T> measurement) throws IOException {
+  public static <T> Disturbed<T> during(Work work, Foreground<T> measurement) throws IOException {
     BackgroundTask background = new BackgroundTask(work);
     background.thread.start();
     T result;

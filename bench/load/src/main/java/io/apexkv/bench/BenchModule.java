@@ -13,16 +13,16 @@ import java.util.List;
  * @param name the name of its folder in {@code bench}, of its command, and of the property that
  *     adds it to the build
  */
-record BenchModule(Path home, String name) {
+public record BenchModule(Path home, String name) {
 
-  Path folder() {
+  public Path folder() {
     return home.resolve("bench").resolve(name);
   }
 
   /**
    * @throws UserMistake if {@code home} is not a source checkout
    */
-  void require() {
+  public void require() {
     if (!Files.exists(folder().resolve("pom.xml"))) {
       throw new UserMistake(
           "this needs ApexKV's sources: there is no module bench/"
@@ -35,7 +35,7 @@ record BenchModule(Path home, String name) {
   }
 
   /** Builds {@code target/classes} and {@code target/lib}. On failure, Maven prints the cause. */
-  boolean build() throws IOException {
+  public boolean build() throws IOException {
     return run(
         List.of(
             home.resolve("mvnw").toString(),
@@ -52,7 +52,7 @@ record BenchModule(Path home, String name) {
   }
 
   /** Runs a program on this terminal, and returns whether it succeeded. */
-  static boolean run(List<String> command) throws IOException {
+  public static boolean run(List<String> command) throws IOException {
     return new ProcessBuilder(command).inheritIO().start().onExit().join().exitValue() == 0;
   }
 }

@@ -11,11 +11,11 @@ import io.apexkv.kernel.base.Nullable;
  * @param floors null where none were measured
  * @param readBack null if nobody wanted to know whether a write was lost
  */
-record BenchResult(
+public record BenchResult(
     String system, Measurement measured, @Nullable Floors floors, @Nullable ReadBack readBack) {
 
   /** The result of a load alone. */
-  static BenchResult of(String system, Measurement measured) {
+  public static BenchResult of(String system, Measurement measured) {
     return new BenchResult(system, measured, null, null);
   }
 
@@ -23,7 +23,7 @@ record BenchResult(
    * Operations a second, of those that the echo gave; 0 without floors, if it gave none, or if the
    * load had a rate: floors go as fast as they can.
    */
-  double ofEcho() {
+  public double ofEcho() {
     if (floors == null || floors.echo().operations() == 0 || measured.load().rate() > 0) {
       return 0;
     }
@@ -31,7 +31,7 @@ record BenchResult(
   }
 
   /** PUTs a second, of those that synced writes alone would give; 0 without such a share. */
-  double ofWrites() {
+  public double ofWrites() {
     Floors.Writes writes = floors == null ? null : floors.writes();
     if (writes == null || measured.load().rate() > 0) {
       return 0;
@@ -41,7 +41,7 @@ record BenchResult(
   }
 
   /** Whether every request was answered well, those to the echo too: else it is no floor. */
-  boolean isClean() {
+  public boolean isClean() {
     return isClean(measured)
         && (floors == null || isClean(floors.echo()))
         && (readBack == null || readBack.isClean());

@@ -28,9 +28,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** A cluster under load, and the floors beside it. */
-final class BenchRun implements AutoCloseable {
+public final class BenchRun implements AutoCloseable {
 
-  static final String NAME = "apexkv";
+  public static final String NAME = "apexkv";
 
   private static final long LEAST_LOG_BUDGET = 1L << 30;
   private static final long MOST_LOG_BUDGET = 64L << 30;
@@ -80,7 +80,7 @@ final class BenchRun implements AutoCloseable {
    *
    * @param loads what the nodes must have memory for
    */
-  static BenchRun onNewCluster(
+  public static BenchRun onNewCluster(
       Path directory,
       int nodes,
       Collection<Load> loads,
@@ -91,7 +91,7 @@ final class BenchRun implements AutoCloseable {
   }
 
   /** The same with so much memory for each node. */
-  static BenchRun onNewCluster(
+  public static BenchRun onNewCluster(
       Path directory, int nodes, long memoryBytes, LoadProtocol protocol, Consumer<String> progress)
       throws IOException {
     return onNewCluster(
@@ -99,7 +99,7 @@ final class BenchRun implements AutoCloseable {
   }
 
   /** The same with options of the nodes. */
-  static BenchRun onNewCluster(
+  public static BenchRun onNewCluster(
       Path directory,
       int nodes,
       Map<String, String> given,
@@ -117,7 +117,7 @@ final class BenchRun implements AutoCloseable {
   }
 
   /** Twice what the keys and values of the largest load take. */
-  static long memory(Collection<Load> loads) {
+  public static long memory(Collection<Load> loads) {
     long most = LEAST_MEMORY;
     for (Load load : loads) {
       long bytesOfKey = (long) Load.KEY_BYTES + load.valueBytes() + BYTES_BESIDE_VALUE;
@@ -131,14 +131,14 @@ final class BenchRun implements AutoCloseable {
    *
    * @throws UserMistake if nobody answers there
    */
-  static BenchRun onServers(
+  public static BenchRun onServers(
       List<String> servers, LoadProtocol protocol, Consumer<String> progress) {
     ApexTarget.view(servers);
     return new BenchRun(null, servers, null, protocol, progress);
   }
 
   /** The same cluster in another protocol. That run ends with this one. */
-  BenchRun speaking(LoadProtocol other) throws IOException, InterruptedException {
+  public BenchRun speaking(LoadProtocol other) throws IOException, InterruptedException {
     BenchRun run = new BenchRun(own, servers, directory, other, progress);
     run.prepareKeyspace();
     return run;
@@ -148,7 +148,7 @@ final class BenchRun implements AutoCloseable {
    * Creates that keyspace if this run needs it and the cluster has none, and waits until it is
    * served.
    */
-  void prepareKeyspace() throws IOException, InterruptedException {
+  public void prepareKeyspace() throws IOException, InterruptedException {
     if (protocol != LoadProtocol.QUORUM) {
       return;
     }
@@ -159,7 +159,7 @@ final class BenchRun implements AutoCloseable {
     }
   }
 
-  static void prepareKeyspace(List<String> servers, KeyspaceSettings settings) {
+  public static void prepareKeyspace(List<String> servers, KeyspaceSettings settings) {
     String name = settings.name();
     MapClient cluster = new MapClient(servers, CHANGE_TIME);
     if (cluster.await("read the map", _ -> true).keyspaces().named(name) == null) {
@@ -182,13 +182,13 @@ final class BenchRun implements AutoCloseable {
    * @param keys of the largest load
    * @param file where the writes are saved first, for a check after a crash; or null
    */
-  void verify(int keys, @Nullable Path file) {
+  public void verify(int keys, @Nullable Path file) {
     writes = AcknowledgedWrites.none(keys);
     saved = file;
   }
 
   /** Measures a load and then its floors. */
-  BenchResult runWithFloors(String name, Load load) throws IOException {
+  public BenchResult runWithFloors(String name, Load load) throws IOException {
     BenchResult alone = run(name, load);
     Floors floors = Floors.measure(echo(load.valueBytes()), name, load, directory, progress);
     return new BenchResult(NAME, alone.measured(), floors, alone.readBack());
@@ -209,16 +209,16 @@ final class BenchRun implements AutoCloseable {
   }
 
   /** The addresses of the cluster. */
-  List<String> servers() {
+  public List<String> servers() {
     return servers;
   }
 
-  ScratchCluster ownCluster() {
+  public ScratchCluster ownCluster() {
     return Objects.requireNonNull(own, "this run has started its cluster");
   }
 
   /** Writes the keys of a load, unless they are written. */
-  void prepare(Load load) throws IOException {
+  public void prepare(Load load) throws IOException {
     target().require(load);
     String failed = preparation.before(load, this::target, progress);
     if (failed != null) {
@@ -230,7 +230,7 @@ final class BenchRun implements AutoCloseable {
   }
 
   /** Measures a load. */
-  BenchResult run(String name, Load load) throws IOException {
+  public BenchResult run(String name, Load load) throws IOException {
     prepare(load);
     Measurement measured = LoadRun.measure(target(), name, load, progress);
     return new BenchResult(NAME, measured, null, readBack(load));
@@ -242,8 +242,8 @@ final class BenchRun implements AutoCloseable {
   }
 
   /** Measures a load that has just run once more, while some work is repeated. */
-  BackgroundTask.Disturbed<BenchResult> runBeside(String name, Load load, BackgroundTask.Work work)
-      throws IOException {
+  public BackgroundTask.Disturbed<BenchResult> runBeside(
+      String name, Load load, BackgroundTask.Work work) throws IOException {
     return BackgroundTask.during(work, () -> run(name + " + " + work.name(), load));
   }
 
@@ -262,7 +262,8 @@ final class BenchRun implements AutoCloseable {
    *
    * @param target a cluster with the writes that it acknowledged; asked for anew each time
    */
-  static ReadBack readBack(Supplier<ApexTarget> target, Load load, Consumer<String> progress) {
+  public static ReadBack readBack(
+      Supplier<ApexTarget> target, Load load, Consumer<String> progress) {
     ReadBack read = new ReadBack(load.keys(), 0, "");
     for (int attempt = 0; attempt < ATTEMPTS && !read.isClean() && read.lost() == 0; attempt++) {
       try {
@@ -275,7 +276,7 @@ final class BenchRun implements AutoCloseable {
   }
 
   /** The current leader. */
-  ApexTarget target() {
+  public ApexTarget target() {
     return ApexTarget.await(servers, own, protocol, writes);
   }
 

@@ -29,7 +29,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
 /** A temporary benchmark cluster, with default settings except for its memory. */
-final class BenchmarkCluster implements AutoCloseable {
+public final class BenchmarkCluster implements AutoCloseable {
 
   private static final double SECOND = 1e9;
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -38,18 +38,18 @@ final class BenchmarkCluster implements AutoCloseable {
   private final ScratchCluster cluster;
   private final Consumer<String> progress;
 
-  BenchmarkCluster(Path directory, int nodes, long memoryBytes, Consumer<String> progress)
+  public BenchmarkCluster(Path directory, int nodes, long memoryBytes, Consumer<String> progress)
       throws IOException {
     this(directory, nodes, 1, memoryBytes, progress);
   }
 
-  BenchmarkCluster(
+  public BenchmarkCluster(
       Path directory, int nodes, int groups, long memoryBytes, Consumer<String> progress)
       throws IOException {
     this(directory, nodes, groups, Map.of("memory", "" + memoryBytes), progress);
   }
 
-  BenchmarkCluster(
+  public BenchmarkCluster(
       Path directory, int nodes, int groups, Map<String, String> options, Consumer<String> progress)
       throws IOException {
     this.progress = progress;
@@ -57,16 +57,16 @@ final class BenchmarkCluster implements AutoCloseable {
     cluster = ScratchCluster.start(directory, nodes, groups, options);
   }
 
-  Path directory() {
+  public Path directory() {
     return cluster.directory();
   }
 
-  TrialCluster nodes() {
+  public TrialCluster nodes() {
     return cluster.cluster();
   }
 
   /** Writes every key of a load. */
-  void fill(Load load) throws IOException {
+  public void fill(Load load) throws IOException {
     String failed = new Preparation().before(load, this::target, progress);
     if (failed != null) {
       throw new IOException("the keys could not be written: " + failed);
@@ -78,21 +78,21 @@ final class BenchmarkCluster implements AutoCloseable {
    *
    * @throws IOException if a request fails
    */
-  Measurement measure(String name, Load load) throws IOException {
+  public Measurement measure(String name, Load load) throws IOException {
     return measure(name, load, target());
   }
 
   /** A target of the current nodes, which forward requests, so leaders may change during a load. */
-  Target forwarding() {
+  public Target forwarding() {
     return ApexTarget.await(cluster.addresses(), null, LoadProtocol.ORDERED, null);
   }
 
-  Measurement measure(String name, Load load, Target target) throws IOException {
+  public Measurement measure(String name, Load load, Target target) throws IOException {
     return LoadRun.measure(target, name, load, progress).requireClean();
   }
 
   /** A load as background work. */
-  BackgroundTask.Work work(String name, Load load) {
+  public BackgroundTask.Work work(String name, Load load) {
     return new BackgroundTask.Work() {
       @Override
       public String name() {
@@ -118,7 +118,7 @@ final class BenchmarkCluster implements AutoCloseable {
     return ApexTarget.await(cluster.addresses(), null, LoadProtocol.BINARY, null);
   }
 
-  List<Long> pids() {
+  public List<Long> pids() {
     return IntStream.rangeClosed(1, nodes().nodes()).mapToObj(nodes()::pid).toList();
   }
 
@@ -134,33 +134,33 @@ final class BenchmarkCluster implements AutoCloseable {
     cluster.requireRunning();
   }
 
-  int leader() {
+  public int leader() {
     return ApexTarget.view(cluster.addresses()).leaderOf(1);
   }
 
   /** Waits until all nodes serve and have leaders. */
-  void heal() throws IOException {
+  public void heal() throws IOException {
     if (!nodes().heal(Duration.ofNanos(TIMEOUT_NANOS))) {
       throw nodes().failedStart();
     }
   }
 
   /** Kills a follower, and returns its node id. */
-  int killFollower() {
+  public int killFollower() {
     int follower = leader() % cluster.addresses().size() + 1;
     nodes().kill(follower);
     return follower;
   }
 
   /** Kills the only node; returns the seconds until it has its whole state again, and leads. */
-  double restartSeconds() throws IOException {
+  public double restartSeconds() throws IOException {
     long applied = applied(1);
     nodes().kill(1);
     return secondsToReach(1, () -> applied + 1);
   }
 
   /** Kills and starts all nodes; returns the seconds until every group answers a read. */
-  double restartAllSeconds() throws IOException {
+  public double restartAllSeconds() throws IOException {
     progress.accept("restarting all nodes");
     for (int node = 1; node <= nodes().nodes(); node++) {
       nodes().kill(node);
@@ -179,13 +179,13 @@ final class BenchmarkCluster implements AutoCloseable {
   }
 
   /** Connects a client with a one-minute timeout. */
-  ApexClient connect() {
+  public ApexClient connect() {
     String addresses = String.join(",", nodes().addresses());
     return ApexClient.builder(addresses).timeout(Duration.ofMinutes(1)).build();
   }
 
   /** Starts a node, and returns the seconds until it reaches the leader's applied index. */
-  double catchUpSeconds(int node) throws IOException {
+  public double catchUpSeconds(int node) throws IOException {
     int leader = leader();
     return secondsToReach(node, () -> Math.max(1, applied(leader)));
   }
@@ -218,7 +218,7 @@ final class BenchmarkCluster implements AutoCloseable {
   }
 
   /** A node's SSTable statistics. */
-  LsmStats tables(int node) throws IOException {
+  public LsmStats tables(int node) throws IOException {
     RepairReport report =
         RepairStatus.take(Map.of(node, cluster.addresses().get(node - 1))).reports().get(node);
     if (report == null) {

@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
 
 /** Selects, starts and benchmarks the systems that ApexKV is compared with. */
-final class ComparedSystems {
+public final class ComparedSystems {
 
   private static final int MAX_ROUNDS = 1000;
 
@@ -33,7 +33,7 @@ final class ComparedSystems {
 
   /** Prepares a system that has just started. */
   @FunctionalInterface
-  interface Preparer {
+  public interface Preparer {
     Turns.Contender prepare(String system, Rival rival) throws IOException;
   }
 
@@ -65,7 +65,7 @@ final class ComparedSystems {
   private final Map<String, String> absent = new LinkedHashMap<>();
 
   /** Chooses the systems that are wanted, installed, and able to take the loads. */
-  void choose(Screen screen, List<Rival.Kind> known, Collection<Load> loads) {
+  public void choose(Screen screen, List<Rival.Kind> known, Collection<Load> loads) {
     if (rounds < 1 || rounds > MAX_ROUNDS) {
       throw new UserMistake("--rounds is " + rounds + ", expected 1 to 1000.", "3 is usual.");
     }
@@ -107,7 +107,7 @@ final class ComparedSystems {
   }
 
   /** Starts the selected systems, measures them and ApexKV in alternation, and stops them. */
-  List<BenchResult> run(
+  public List<BenchResult> run(
       ProgressLine progress,
       Path directory,
       Map<String, Load> loads,
@@ -203,12 +203,12 @@ final class ComparedSystems {
   }
 
   /** By system name: why some or all of its results are missing. */
-  Map<String, String> absent() {
+  public Map<String, String> absent() {
     return absent;
   }
 
   /** By system name, ApexKV first: what its writes and reads promise. */
-  Map<String, String> guarantees(int apexNodes) {
+  public Map<String, String> guarantees(int apexNodes) {
     Map<String, String> guarantees = new LinkedHashMap<>();
     guarantees.put(BenchRun.NAME, ApexBaseline.guarantee(apexNodes));
     chosen.forEach(kind -> guarantees.put(kind.name(), kind.guarantee()));

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /** Compares the PUT throughput of 6 and 3 real servers that each have the same CPU quota. */
-final class CpuQuotaBenchmark {
+public final class CpuQuotaBenchmark {
   private static final int FEW = 3;
   private static final int MANY = 6;
   private static final int GROUPS = 24;
@@ -31,7 +31,8 @@ final class CpuQuotaBenchmark {
 
   private CpuQuotaBenchmark() {}
 
-  static List<Figure> measure(Path dataDir, int rounds, int percent, Consumer<String> progress)
+  public static List<Figure> measure(
+      Path dataDir, int rounds, int percent, Consumer<String> progress)
       throws IOException, InterruptedException {
     try (CpuQuotas quotas = new CpuQuotas(Path.of("/"), FEW + MANY, percent);
         BenchmarkCluster few = new BenchmarkCluster(dataDir, FEW, GROUPS, NODE_OPTIONS, progress);

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** Measures the throughput and fairness of two-phase commit, in alternating rounds. */
-final class CrossPartitionBenchmark {
+public final class CrossPartitionBenchmark {
 
   private static final int NODES = 3;
   private static final Placement PLACEMENT = Placement.dealt(NODES);
@@ -29,7 +29,7 @@ final class CrossPartitionBenchmark {
 
   private CrossPartitionBenchmark() {}
 
-  static List<Figure> measure(Path dataDir, int rounds, Consumer<String> progress)
+  public static List<Figure> measure(Path dataDir, int rounds, Consumer<String> progress)
       throws IOException, InterruptedException {
     try (BenchmarkCluster cluster =
             new BenchmarkCluster(dataDir, NODES, PLACEMENT.partitions(), MEMORY_BYTES, progress);

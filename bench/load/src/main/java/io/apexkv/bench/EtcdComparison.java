@@ -30,7 +30,7 @@ import java.util.stream.DoubleStream;
  * @param turnNanos the duration of one load or watch measurement
  * @param go null for the built-in clients
  */
-record EtcdComparison(
+public record EtcdComparison(
     Rival ours,
     Rival etcd,
     int rounds,
@@ -52,7 +52,7 @@ record EtcdComparison(
   private static final List<Integer> PAGE_KEYS = List.of(10_000, 500);
 
   /** The resident memory of the median member, after both new clusters have idled. */
-  List<Figure> idle() throws IOException {
+  public List<Figure> idle() throws IOException {
     progress.accept("idling");
     ours.requireRunning(IDLE_TURNS * turnNanos);
     return List.of(
@@ -104,14 +104,14 @@ record EtcdComparison(
             .atMost(Figure.NO_TARGET, name + ", client's CPU", ETCD, "us"));
   }
 
-  List<Figure> puts() throws IOException {
+  public List<Figure> puts() throws IOException {
     if (go != null) {
       return goRates("put", "put");
     }
     return rateAndP99("put", load(256, 0), ours, etcd);
   }
 
-  List<Figure> transactions() throws IOException {
+  public List<Figure> transactions() throws IOException {
     if (go != null) {
       return goRates("txn of 4 KiB", "txn");
     }
@@ -122,7 +122,7 @@ record EtcdComparison(
         new ConditionalWrites(etcd, LOAD_KEYS));
   }
 
-  List<Figure> gets() throws IOException {
+  public List<Figure> gets() throws IOException {
     if (go != null) {
       return goRates("get", "get");
     }
@@ -166,7 +166,7 @@ record EtcdComparison(
             system, LoadRun.measure(store, system + " " + name, load, progress).requireClean());
   }
 
-  List<Figure> lists(int keys) throws IOException {
+  public List<Figure> lists(int keys) throws IOException {
     List<Figure> figures = new ArrayList<>();
     try (PagedListWorkload our = new PagedListWorkload(ours, keys);
         PagedListWorkload their = new PagedListWorkload(etcd, keys)) {
@@ -186,7 +186,7 @@ record EtcdComparison(
     return figures;
   }
 
-  List<Figure> watchers(int count) throws IOException {
+  public List<Figure> watchers(int count) throws IOException {
     String name = String.format(Locale.ROOT, "event to %,d watchers", count);
     progress.accept(name);
     if (go != null) {
@@ -223,7 +223,7 @@ record EtcdComparison(
   /**
    * Benchmarks both stores through kube-apiserver. The objects are split evenly over the rounds.
    */
-  List<Figure> kubernetes(Path dataDir, int objects) throws IOException {
+  public List<Figure> kubernetes(Path dataDir, int objects) throws IOException {
     progress.accept("starting kube-apiserver twice");
     try (KubeApiServer onOurs = new KubeApiServer(dataDir, ours.address(0).getPort());
         KubeApiServer onEtcd = new KubeApiServer(dataDir, etcd.address(0).getPort())) {

@@ -23,16 +23,16 @@ import org.HdrHistogram.Histogram;
  * Many watches of one key, each with a thread that waits in {@link Watch#next}. A change is timed
  * from before its PUT, so the time includes its commit.
  */
-final class FanOut implements AutoCloseable {
+public final class FanOut implements AutoCloseable {
   private static final String KEY = "apex-bench-watched";
   private static final Duration PATIENCE = Duration.ofSeconds(10);
   private static final long PAUSE_MILLIS = 50;
 
   /** In ns, until each single watcher had a change. */
-  final Histogram each = new ConcurrentHistogram(3);
+  public final Histogram each = new ConcurrentHistogram(3);
 
   /** In ns, until the last watcher had a change. */
-  final Histogram all = new Histogram(3);
+  public final Histogram all = new Histogram(3);
 
   private final ApexClient writer;
   private final List<ApexClient> clients = new ArrayList<>();
@@ -42,12 +42,12 @@ final class FanOut implements AutoCloseable {
   private volatile boolean isMeasuring;
 
   /** No watches yet. */
-  FanOut(List<String> servers) {
+  public FanOut(List<String> servers) {
     writer = NodeConnector.client(servers).build();
   }
 
   /** Spreads watches over new clients, and returns when all have begun. */
-  void watch(List<String> servers, int count, int clientCount) {
+  public void watch(List<String> servers, int count, int clientCount) {
     for (int i = 0; i < clientCount; i++) {
       clients.add(NodeConnector.client(servers).build());
     }
@@ -71,7 +71,7 @@ final class FanOut implements AutoCloseable {
   }
 
   /** Runs a load, and changes the key meanwhile. */
-  BenchResult changeBeside(BenchRun run, String name, Load load)
+  public BenchResult changeBeside(BenchRun run, String name, Load load)
       throws IOException, InterruptedException {
     FutureTask<BenchResult> loaded = new FutureTask<>(() -> run.run(name, load));
     Thread.ofPlatform().name("load").daemon().start(loaded);
@@ -90,7 +90,7 @@ final class FanOut implements AutoCloseable {
     }
   }
 
-  boolean hasReachedAll() {
+  public boolean hasReachedAll() {
     return hasReachedAll;
   }
 

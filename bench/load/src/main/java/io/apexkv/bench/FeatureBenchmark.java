@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /** Measures the overhead of features, by alternating a load with and without each feature. */
-record FeatureBenchmark(BenchRun plain, int rounds) {
-  static final Load PUTS = Preset.PUT_32.during(0, 2);
+public record FeatureBenchmark(BenchRun plain, int rounds) {
+  public static final Load PUTS = Preset.PUT_32.during(0, 2);
 
   private static final Load GETS = Preset.GET_32.during(0, 2);
   private static final Load WARM_UP = Preset.PUT_32.during(0, 5);
@@ -16,7 +16,7 @@ record FeatureBenchmark(BenchRun plain, int rounds) {
   private static final int WATCHING_CLIENTS = 10;
 
   /** The throughput of transactions, RESP and quorum keyspaces, relative to plain requests. */
-  List<Figure> rates() throws IOException, InterruptedException {
+  public List<Figure> rates() throws IOException, InterruptedException {
     BenchRun quorum = plain.speaking(LoadProtocol.QUORUM);
     return List.of(
         rate(plain.speaking(LoadProtocol.TRANSACTIONS), PUTS)
@@ -39,7 +39,7 @@ record FeatureBenchmark(BenchRun plain, int rounds) {
   }
 
   /** The latency of PUTs during background work, and of watch events during PUTs. */
-  List<Figure> latencies() throws IOException, InterruptedException {
+  public List<Figure> latencies() throws IOException, InterruptedException {
     return List.of(
         p99During(() -> new ScanBeside(plain.servers(), PUTS.keys()))
             .atMost(1.5, "p99 beside a scan", "without", "ms"),

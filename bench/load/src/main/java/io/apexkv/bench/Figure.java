@@ -14,7 +14,7 @@ import java.util.Locale;
  * @param unit the unit of both medians
  * @param target the minimum ratio, or the maximum if lower is better; or {@link #NO_TARGET}
  */
-record Figure(
+public record Figure(
     String name,
     double ours,
     String against,
@@ -23,18 +23,18 @@ record Figure(
     double target,
     boolean isLowerBetter) {
 
-  static final double NO_TARGET = 0;
+  public static final double NO_TARGET = 0;
 
   /** Measures something once. */
   @FunctionalInterface
-  interface Sampler {
+  public interface Sampler {
     double take() throws IOException;
   }
 
   /** Two medians. */
-  record Pair(double ours, double other) {
+  public record Pair(double ours, double other) {
 
-    static Pair alternate(int rounds, Sampler ours, Sampler other) throws IOException {
+    public static Pair alternate(int rounds, Sampler ours, Sampler other) throws IOException {
       double[] first = new double[rounds];
       double[] second = new double[rounds];
       for (int round = 0; round < rounds; round++) {
@@ -44,39 +44,39 @@ record Figure(
       return new Pair(median(first), median(second));
     }
 
-    static double median(double[] values) {
+    public static double median(double[] values) {
       Arrays.sort(values);
       return (values[(values.length - 1) / 2] + values[values.length / 2]) / 2;
     }
 
-    Figure atLeast(double target, String name, String against, String unit) {
+    public Figure atLeast(double target, String name, String against, String unit) {
       return new Figure(name, ours, against, other, unit, target, false);
     }
 
-    Figure atMost(double target, String name, String against, String unit) {
+    public Figure atMost(double target, String name, String against, String unit) {
       return new Figure(name, ours, against, other, unit, target, true);
     }
   }
 
   /** Another result against the same baseline. */
-  Figure with(String otherName, double value) {
+  public Figure with(String otherName, double value) {
     return new Figure(otherName, value, against, other, unit, target, isLowerBetter);
   }
 
-  double ratio() {
+  public double ratio() {
     return ours / other;
   }
 
-  boolean meetsTarget() {
+  public boolean meetsTarget() {
     return isLowerBetter ? ratio() <= target : ratio() >= target;
   }
 
-  static String amount(double value) {
+  public static String amount(double value) {
     return String.format(Locale.ROOT, value < 1 ? "%.2f" : value < 100 ? "%.1f" : "%,.0f", value);
   }
 
   /** ApexKV's throughput and p99 for each load, compared with each other system. */
-  static List<Figure> ofComparison(List<BenchResult> results) {
+  public static List<Figure> ofComparison(List<BenchResult> results) {
     List<Figure> rates = new ArrayList<>();
     List<Figure> latencies = new ArrayList<>();
     Measurement ours = null;

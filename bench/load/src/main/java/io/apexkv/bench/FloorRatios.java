@@ -22,7 +22,7 @@ import java.util.TreeMap;
  *
  * @param shares by name; higher is better
  */
-record FloorRatios(Map<String, Double> shares) {
+public record FloorRatios(Map<String, Double> shares) {
 
   /** A share may fall to this part of what it was. */
   static final double LEAST = 0.5;
@@ -32,17 +32,17 @@ record FloorRatios(Map<String, Double> shares) {
   private static final String OF_ECHO = ".of-echo";
   private static final String OF_WRITES = ".of-writes";
 
-  FloorRatios {
+  public FloorRatios {
     shares = Collections.unmodifiableMap(new TreeMap<>(shares));
   }
 
   /** The file of this repository. */
-  static Path usualFile() {
+  public static Path usualFile() {
     return Installation.workspace().resolve(FILE);
   }
 
   /** The ratios of results: PUTs by synced writes, GETs by the echo. */
-  static FloorRatios of(List<BenchResult> results) {
+  public static FloorRatios of(List<BenchResult> results) {
     Map<String, Double> shares = new TreeMap<>();
     for (BenchResult result : results) {
       String name = result.measured().name();
@@ -60,7 +60,7 @@ record FloorRatios(Map<String, Double> shares) {
    *
    * @throws UserMistake if it is missing, or has what is no share
    */
-  static FloorRatios read(Path file) throws IOException {
+  public static FloorRatios read(Path file) throws IOException {
     Properties properties = new Properties();
     try (Reader reader = Files.newBufferedReader(file)) {
       properties.load(reader);
@@ -96,7 +96,7 @@ record FloorRatios(Map<String, Double> shares) {
   }
 
   /** These, and the ratio of each figure: turned over where lower is better. */
-  FloorRatios and(List<Figure> figures) {
+  public FloorRatios and(List<Figure> figures) {
     Map<String, Double> all = new TreeMap<>(shares);
     for (Figure figure : figures) {
       String name = figure.name().toLowerCase(Locale.ROOT).replace(",", "").replace(' ', '-');
@@ -106,14 +106,14 @@ record FloorRatios(Map<String, Double> shares) {
   }
 
   /** Without the ratios that are new since an old file. */
-  FloorRatios knownTo(FloorRatios old) {
+  public FloorRatios knownTo(FloorRatios old) {
     Map<String, Double> known = new TreeMap<>(shares);
     known.keySet().retainAll(old.shares.keySet());
     return new FloorRatios(known);
   }
 
   /** Writes the file. */
-  void write(Path file, Machine machine) throws IOException {
+  public void write(Path file, Machine machine) throws IOException {
     StringBuilder text = new StringBuilder();
     text.append("# Made by './apex bench --calibrate', read by './apex bench --smoke':\n");
     text.append("# each load against its floor, or a feature against its absence. Measured on\n");
@@ -126,7 +126,7 @@ record FloorRatios(Map<String, Double> shares) {
   }
 
   /** What has fallen below half of what it was, as sentences; empty if nothing has. */
-  List<String> fallen(FloorRatios measured) {
+  public List<String> fallen(FloorRatios measured) {
     List<String> fallen = new ArrayList<>();
     for (Map.Entry<String, Double> share : shares.entrySet()) {
       Double now = measured.shares.get(share.getKey());
@@ -151,7 +151,7 @@ record FloorRatios(Map<String, Double> shares) {
   }
 
   /** What is lower than it was, as sentences; empty if nothing is. */
-  List<String> lowered(FloorRatios measured) {
+  public List<String> lowered(FloorRatios measured) {
     List<String> lowered = new ArrayList<>();
     for (Map.Entry<String, Double> share : shares.entrySet()) {
       Double now = measured.shares.get(share.getKey());
@@ -169,7 +169,7 @@ record FloorRatios(Map<String, Double> shares) {
   }
 
   /** For each name the better of two runs: other programs can only make a run slower. */
-  FloorRatios better(FloorRatios other) {
+  public FloorRatios better(FloorRatios other) {
     Map<String, Double> best = new TreeMap<>(shares);
     other.shares.forEach((name, share) -> best.merge(name, share, Math::max));
     return new FloorRatios(best);

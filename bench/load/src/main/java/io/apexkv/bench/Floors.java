@@ -16,7 +16,7 @@ import java.util.function.Consumer;
  * @param echo the load against a server that only answers
  * @param writes null if the load does not write, or the disk is another machine's
  */
-record Floors(Measurement echo, @Nullable Writes writes) {
+public record Floors(Measurement echo, @Nullable Writes writes) {
 
   private static final int SECTOR_BYTES = 4096;
   private static final int MOST_BATCH_BYTES = 4 << 20;
@@ -35,7 +35,7 @@ record Floors(Measurement echo, @Nullable Writes writes) {
    * @param slowestNanos the longest time that one took
    * @param cpuMicrosPerPut user and system time, divided by the PUTs
    */
-  record Writes(
+  public record Writes(
       String mode,
       int batchBytes,
       int puts,
@@ -44,7 +44,7 @@ record Floors(Measurement echo, @Nullable Writes writes) {
       double cpuMicrosPerPut) {
 
     /** PUTs a second if nothing but these writes were done. */
-    double putsPerSecond() {
+    public double putsPerSecond() {
       return perSecond * puts;
     }
   }

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** Benchmarks an MVCC history far larger than memory: write, crash, read and compact. */
-record HistoryBenchmark(BenchmarkCluster cluster, Consumer<String> progress) {
+public record HistoryBenchmark(BenchmarkCluster cluster, Consumer<String> progress) {
 
   private static final double MIB = 1 << 20;
 
@@ -20,7 +20,7 @@ record HistoryBenchmark(BenchmarkCluster cluster, Consumer<String> progress) {
   /** How long to wait for the endpoint to serve again, or for the SSTables to shrink further. */
   private static final long TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(3);
 
-  List<Figure> measure(long bytes) throws IOException, InterruptedException {
+  public List<Figure> measure(long bytes) throws IOException, InterruptedException {
     int half = (int) (bytes / HistoryWorkload.VALUE_BYTES / 2);
     try (Rival endpoint = new ApexEtcdEndpoint(cluster.directory(), cluster.nodes().addresses());
         HistoryWorkload history = new HistoryWorkload(endpoint, 2 * half)) {

@@ -1,7 +1,7 @@
 package io.apexkv.bench;
 
 /** How a load talks to ApexKV. */
-enum LoadProtocol {
+public enum LoadProtocol {
   /** Binary frames that go to the leader, with answers in any order. */
   BINARY(""),
   /** Binary frames without flags. */
@@ -14,7 +14,7 @@ enum LoadProtocol {
   QUORUM(" quorum");
 
   /** What follows a load's name in a report. */
-  final String suffix;
+  public final String suffix;
 
   LoadProtocol(String suffix) {
     this.suffix = suffix;

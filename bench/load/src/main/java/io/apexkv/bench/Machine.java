@@ -17,12 +17,12 @@ import java.util.stream.Stream;
  * @param loadAverage processes that wanted to run during the last minute, on average; negative if
  *     the system does not tell
  */
-record Machine(String cpu, int cores, String system, String java, double loadAverage) {
+public record Machine(String cpu, int cores, String system, String java, double loadAverage) {
 
   private static final double QUIET_SHARE = 0.25;
   private static final Path CPU_INFO = Path.of("/proc/cpuinfo");
 
-  static Machine now() {
+  public static Machine now() {
     return new Machine(
         cpuName(),
         Runtime.getRuntime().availableProcessors(),
@@ -44,17 +44,17 @@ record Machine(String cpu, int cores, String system, String java, double loadAve
   }
 
   /** Whether nothing else needed the processors when this began. */
-  boolean isQuiet() {
+  public boolean isQuiet() {
     return loadAverage <= quietLoadAverage();
   }
 
   /** The highest load average of a quiet machine. */
-  double quietLoadAverage() {
+  public double quietLoadAverage() {
     return QUIET_SHARE * cores;
   }
 
   /** In one line. */
-  String words() {
+  public String words() {
     return String.format(
         Locale.ROOT,
         "%d x %s, %s, Java %s, load average %.2f",

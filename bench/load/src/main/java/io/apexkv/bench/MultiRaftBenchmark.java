@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** Measures the overhead of many Raft groups: PUT throughput, restart time and idle CPU. */
-record MultiRaftBenchmark(Path dataDir, int rounds, Consumer<String> progress) {
+public record MultiRaftBenchmark(Path dataDir, int rounds, Consumer<String> progress) {
   private static final int NODES = 3;
   private static final long MEMORY_BYTES = 1L << 30;
   private static final int IDLE_GROUPS = 1000;
@@ -20,7 +20,7 @@ record MultiRaftBenchmark(Path dataDir, int rounds, Consumer<String> progress) {
   private static final int IDLE_WARM_UP_SECONDS = 60;
 
   /** Starts a cluster, and warms it up with PUTs. */
-  BenchmarkCluster warm(int groups) throws IOException {
+  public BenchmarkCluster warm(int groups) throws IOException {
     return warm(NODES, groups);
   }
 
@@ -36,14 +36,14 @@ record MultiRaftBenchmark(Path dataDir, int rounds, Consumer<String> progress) {
   }
 
   /** Compares the PUT throughput of many groups and of one group. */
-  Figure puts(BenchmarkCluster one, BenchmarkCluster many, int groups, double target)
+  public Figure puts(BenchmarkCluster one, BenchmarkCluster many, int groups, double target)
       throws IOException {
     return putRates(one, many, groups)
         .atLeast(target, "put-64, " + groups + " groups", "one group", "/s");
   }
 
   /** Like {@link #puts} on single nodes, which shows what groups cost without replication. */
-  Figure unreplicatedPuts(int groups) throws IOException {
+  public Figure unreplicatedPuts(int groups) throws IOException {
     try (BenchmarkCluster one = warm(1, 1);
         BenchmarkCluster many = warm(1, groups)) {
       return putRates(one, many, groups)
@@ -60,14 +60,15 @@ record MultiRaftBenchmark(Path dataDir, int rounds, Consumer<String> progress) {
   }
 
   /** Compares restart times, which include replaying the log of the earlier PUTs. */
-  Figure restart(BenchmarkCluster one, BenchmarkCluster many, int groups) throws IOException {
+  public Figure restart(BenchmarkCluster one, BenchmarkCluster many, int groups)
+      throws IOException {
     return Figure.Pair.alternate(
             Math.min(rounds, MAX_RESTARTS), many::restartAllSeconds, one::restartAllSeconds)
         .atMost(Figure.NO_TARGET, "restart, " + groups + " groups", "one group", "s");
   }
 
   /** The mean CPU usage of a node with idle groups. */
-  Figure idle() throws IOException, InterruptedException {
+  public Figure idle() throws IOException, InterruptedException {
     try (BenchmarkCluster idle =
         new BenchmarkCluster(dataDir, NODES, IDLE_GROUPS, MEMORY_BYTES, progress)) {
       progress.accept("1,000 groups rest");

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
  * What a system needs before a load: all keys, and before the first load requests of both kinds for
  * its JIT compilers.
  */
-final class Preparation {
+public final class Preparation {
 
   private static final int ATTEMPTS = 3;
 
@@ -34,8 +34,8 @@ final class Preparation {
    * @param target the system; asked for anew if something failed, since its leader may change
    * @return null, or what went wrong again and again for 15 s
    */
-  @Nullable
-  String before(Load load, Supplier<Target> target, Consumer<String> progress) throws IOException {
+  public @Nullable String before(Load load, Supplier<Target> target, Consumer<String> progress)
+      throws IOException {
     if (last != null && last.keys() == load.keys() && last.valueBytes() == load.valueBytes()) {
       return null;
     }

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** The loads that have names. */
-enum Preset {
+public enum Preset {
   PUT_32("put-32", Shape.of(8, 32, 0)),
   PUT_64("put-64", Shape.of(8, 64, 0)),
   GET_32("get-32", Shape.of(8, 32, 100)),
@@ -29,9 +29,9 @@ enum Preset {
    *
    * @param readPercent share of GETs
    */
-  record Shape(int connections, int depth, int readPercent, int keys, int valueBytes) {
+  public record Shape(int connections, int depth, int readPercent, int keys, int valueBytes) {
 
-    static Shape of(int connections, int depth, int readPercent) {
+    public static Shape of(int connections, int depth, int readPercent) {
       return new Shape(connections, depth, readPercent, 100_000, 256);
     }
 
@@ -57,21 +57,21 @@ enum Preset {
   }
 
   /** As the user writes it. */
-  String word() {
+  public String word() {
     return word;
   }
 
-  Shape shape() {
+  public Shape shape() {
     return shape;
   }
 
   /** Its load, with so many seconds of warm-up and of measurement. */
-  Load during(int warmUpSeconds, int seconds) {
+  public Load during(int warmUpSeconds, int seconds) {
     return shape.during(warmUpSeconds, seconds);
   }
 
   /** The load that a user has named. */
-  static Preset named(String name) {
+  public static Preset named(String name) {
     List<String> words = Arrays.stream(values()).map(Preset::word).toList();
     if (!words.contains(name)) {
       throw new UserMistake(
@@ -84,7 +84,7 @@ enum Preset {
   }
 
   /** Those that run if none is named: the others take long to write their keys. */
-  static List<Preset> usual() {
+  public static List<Preset> usual() {
     return List.of(PUT_32, PUT_64, GET_32, PUT_1, GET_1);
   }
 }

@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.function.BooleanSupplier;
 
 /** One Java client that scans all keys with their values, as fast as it can. */
-final class ScanBeside implements BackgroundTask.Work {
+public final class ScanBeside implements BackgroundTask.Work {
 
   private final ApexClient client;
   private final int leastKeys;
@@ -22,7 +22,7 @@ final class ScanBeside implements BackgroundTask.Work {
   /**
    * @param leastKeys what each scan must find
    */
-  ScanBeside(List<String> servers, int leastKeys) {
+  public ScanBeside(List<String> servers, int leastKeys) {
     client = NodeConnector.client(servers).build();
     this.leastKeys = leastKeys;
   }

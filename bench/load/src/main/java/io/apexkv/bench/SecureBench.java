@@ -12,12 +12,12 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /** Starts a benchmark cluster with TLS on all connections and token authentication. */
-final class SecureBench {
+public final class SecureBench {
   private SecureBench() {}
 
   /** Starts the cluster. This process then logs in to it, and uses plaintext for other clusters. */
-  static BenchRun start(Path directory, int nodes, long memoryBytes, Consumer<String> progress)
-      throws IOException {
+  public static BenchRun start(
+      Path directory, int nodes, long memoryBytes, Consumer<String> progress) throws IOException {
     BenchRun run =
         BenchRun.onNewCluster(
             directory,

@@ -5,7 +5,7 @@ import io.apexkv.console.command.UserMistake;
 import java.net.InetSocketAddress;
 
 /** Addresses "host:port" that the user gave, or a cluster's members have. */
-final class ServerAddress {
+public final class ServerAddress {
 
   private ServerAddress() {}
 
@@ -14,7 +14,7 @@ final class ServerAddress {
    *
    * @throws UserMistake if the text is not an address, or its host has no IP address here
    */
-  static InetSocketAddress resolve(String text) {
+  public static InetSocketAddress resolve(String text) {
     String problem = Address.problem(text);
     if (problem != null) {
       throw new UserMistake(

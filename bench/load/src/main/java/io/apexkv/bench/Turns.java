@@ -12,17 +12,17 @@ import java.util.Map;
  * Lets systems take turns at the same loads, so that changes of the machine affect all of them
  * alike. A system that fails drops out, and the others go on. If ApexKV fails, the run ends.
  */
-final class Turns {
+public final class Turns {
 
   /** A system that takes part. */
   @FunctionalInterface
-  interface Contender {
+  public interface Contender {
     BenchResult run(String name, Load load) throws IOException;
   }
 
   /** Hears of a system that failed. */
   @FunctionalInterface
-  interface Drop {
+  public interface Drop {
     void accept(String system, IOException failed) throws IOException;
   }
 
@@ -35,14 +35,14 @@ final class Turns {
    * @param apex ApexKV, which goes first
    * @param drop ends another system, which failed
    */
-  Turns(Contender apex, Drop drop) {
+  public Turns(Contender apex, Drop drop) {
     contenders.put(BenchRun.NAME, apex);
     this.drop = drop;
     this.apex = apex;
   }
 
   /** Another system, behind those that are there. */
-  void add(String system, Contender contender) {
+  public void add(String system, Contender contender) {
     contenders.put(system, contender);
   }
 
@@ -52,7 +52,7 @@ final class Turns {
   }
 
   /** Load by load, round by round, system by system; of each its median round. */
-  List<BenchResult> run(Map<String, Load> loads, int rounds) throws IOException {
+  public List<BenchResult> run(Map<String, Load> loads, int rounds) throws IOException {
     List<BenchResult> results = new ArrayList<>();
     for (Map.Entry<String, Load> load : loads.entrySet()) {
       Map<String, List<BenchResult>> turns = new LinkedHashMap<>();

@@ -17,7 +17,7 @@ import java.util.function.Supplier;
  * Runs the YCSB clients of {@code bench/ycsb} in this process. They are reused across rounds,
  * because a new JVM would spend a short round JIT-compiling its client library.
  */
-final class YcsbRunner implements AutoCloseable {
+public final class YcsbRunner implements AutoCloseable {
 
   private final YcsbClient.Factory factory;
   private final Load shape;
@@ -28,7 +28,7 @@ final class YcsbRunner implements AutoCloseable {
    * @param module must already be built
    * @param shape supplies the record count and the thread count
    */
-  YcsbRunner(BenchModule module, Load shape, Consumer<String> progress) throws IOException {
+  public YcsbRunner(BenchModule module, Load shape, Consumer<String> progress) throws IOException {
     this.shape = shape;
     this.progress = progress;
     Logs.turnOff(); // or gRPC would print every frame
@@ -42,7 +42,7 @@ final class YcsbRunner implements AutoCloseable {
    *
    * @param target supplies the system's processes before each round
    */
-  Turns.Contender connectAndLoad(String system, String servers, Supplier<Target> target)
+  public Turns.Contender connectAndLoad(String system, String servers, Supplier<Target> target)
       throws IOException {
     Consumer<String> systemProgress = text -> progress.accept(system + " " + text);
     YcsbClient client = factory.connect(system, servers, shape.threads());

@@ -9,16 +9,13 @@
  * machine the processes compete for it.
  *
  * <ul>
- *   <li>{@link io.apexkv.bench.BenchCommand}: the named loads, or your own, on a new or a running
- *       cluster.
- *   <li>{@link io.apexkv.bench.CompareCommand}: the same load on other systems.
- *   <li>{@link io.apexkv.bench.YcsbCommand}: YCSB, through the client libraries.
- *   <li>{@link io.apexkv.bench.PartsCommand}: single parts, with JMH.
+ *   <li>This package measures. The package {@code report} presents the results, and {@code command}
+ *       has the command line.
  *   <li>{@link io.apexkv.bench.Preset}: the named loads.
  *   <li>{@link io.apexkv.bench.Floors}: the floors; {@link io.apexkv.bench.EchoServer} is the
  *       first.
- *   <li>{@link io.apexkv.bench.FloorRatios}: the ratios that a smoke run is compared with; {@link
- *       io.apexkv.bench.Calibration} writes them.
+ *   <li>{@link io.apexkv.bench.FloorRatios}: the ratios that a smoke run is compared with; {@code
+ *       Calibration} writes them.
  * </ul>
  */
 package io.apexkv.bench;

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apexkv.bench.load.Load;
 import io.apexkv.bench.load.Loads;
 import io.apexkv.bench.load.Measurement;
+import io.apexkv.bench.report.ReportTables;
 import io.apexkv.kernel.base.Nullable;
 import java.util.List;
 import org.HdrHistogram.Histogram;

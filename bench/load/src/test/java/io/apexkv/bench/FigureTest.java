@@ -3,6 +3,8 @@ package io.apexkv.bench;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.bench.report.ReportJson;
+import io.apexkv.bench.report.ReportTables;
 import java.io.IOException;
 import java.util.Iterator;
 import java.util.List;
