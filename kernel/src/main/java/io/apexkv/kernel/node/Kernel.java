@@ -147,9 +147,9 @@ public final class Kernel implements Inputs {
             groups,
             wal,
             storage.snapshots,
-            repair.healing,
+            repair.stateRepair,
             repairs,
-            storage.diskKeeper);
+            storage.diskSpace);
     router =
         new PeerRouter(
             config,
@@ -157,7 +157,7 @@ public final class Kernel implements Inputs {
             frontend.requests,
             replicas.keyspaces,
             raft.transfers,
-            repair.healing,
+            repair.stateRepair,
             repair.ranges,
             repair.scrubs.digests(),
             cluster.refusals,
@@ -181,7 +181,7 @@ public final class Kernel implements Inputs {
             groups,
             replicas.maker,
             storage.snapshots,
-            repair.healing,
+            repair.stateRepair,
             wal,
             parking,
             events));
@@ -310,7 +310,7 @@ public final class Kernel implements Inputs {
     if (haltReason == null) {
       if (!life.isRecovered()) {
         clients.forwards.expire();
-        storage.diskKeeper.flush(nowNanos);
+        storage.diskSpace.flush(nowNanos);
       } else {
         act(clock.nowNanos());
       }
@@ -337,7 +337,7 @@ public final class Kernel implements Inputs {
     engines.time(nowNanos);
     raft.lags.flush(nowNanos, groups, wal.mostKeptBytes());
     frontend.serve(host);
-    storage.diskKeeper.flush(nowNanos);
+    storage.diskSpace.flush(nowNanos);
     storage.slabs.setUnloadedBytes(storage.snapshots.unloadedBytes());
     wal.dataBytes((long) storage.slabs.heldChunks() * config.memory().chunkBytes());
     groups.setMemoryIsShort(storage.lsm.isMemoryLow());
@@ -415,7 +415,7 @@ public final class Kernel implements Inputs {
     long deadline = Math.min(groups.nextDeadlineNanos(), frontend.nextDeadlineNanos());
     deadline = Math.min(deadline, storage.nextDeadlineNanos(clock.nowNanos()));
     deadline = Math.min(deadline, raft.transfers.nextDeadlineNanos());
-    deadline = Math.min(deadline, repair.healing.nextDeadlineNanos());
+    deadline = Math.min(deadline, repair.stateRepair.nextDeadlineNanos());
     deadline =
         Math.min(
             deadline, Math.min(cluster.gossip.nextDeadlineNanos(), clocks.nextDeadlineNanos()));
@@ -509,7 +509,7 @@ public final class Kernel implements Inputs {
 
   /** See {@link io.apexkv.kernel.LsmStats#writableBytes}. */
   public long writableBytes() {
-    return storage.diskKeeper.writableBytes();
+    return storage.diskSpace.writableBytes();
   }
 
   /** The SSTable files referenced by the current states or the newest snapshots. */
@@ -598,7 +598,7 @@ public final class Kernel implements Inputs {
   }
 
   StateRepair stateRepair() {
-    return repair.healing;
+    return repair.stateRepair;
   }
 
   Snapshots snapshots() {
@@ -620,7 +620,7 @@ public final class Kernel implements Inputs {
 
     @Override
     public void stateLost(long group, String damage) {
-      if (!repair.healing.discardState(DamagedPart.SNAPSHOT, group, 0)) {
+      if (!repair.stateRepair.discardState(DamagedPart.SNAPSHOT, group, 0)) {
         halt(HaltReason.DAMAGE, damage + ". " + Damage.ADVICE);
       }
     }

@@ -32,7 +32,7 @@ import java.util.List;
 /** Detects corruption by scrubs and replica digests, and repairs it from peers. */
 final class RepairSubsystem {
 
-  final StateRepair healing;
+  final StateRepair stateRepair;
   final RangeRepair ranges;
   final QuorumBlockRepair copies;
   final Salvages salvages;
@@ -72,7 +72,7 @@ final class RepairSubsystem {
             repairs);
     LogHoleMonitor holes =
         new LogHoleMonitor(config.timing(), groups, wal, transfers, lostStates, repairs);
-    healing = new StateRepair(clock, groups, wal, snapshots, lostStates, refill, holes);
+    stateRepair = new StateRepair(clock, groups, wal, snapshots, lostStates, refill, holes);
     copies =
         new QuorumBlockRepair(
             config.timing(),
@@ -83,20 +83,20 @@ final class RepairSubsystem {
             maps,
             replicas.keyspaces,
             epochs,
-            healing,
+            stateRepair,
             repairs);
     ranges =
         new RangeRepair(
-            config, groups, wal, maps, storage.lsm, outbox, healing, transfers, repairs);
+            config, groups, wal, maps, storage.lsm, outbox, stateRepair, transfers, repairs);
     ConsistencyCheckScheduler passes =
         new ConsistencyCheckScheduler(config, clock, replicas.services, maps);
     scrubs =
         new ScrubScheduler(
             clock,
             new Scrubber(config, storage.disk, wal, snapshots.files(), storage.lsm, repairs),
-            new LogRepair(config.timing(), groups, wal, snapshots, healing, repairs, halt),
+            new LogRepair(config.timing(), groups, wal, snapshots, stateRepair, repairs, halt),
             passes,
-            new ConsistencyChecker(config, groups, outbox, healing, repairs, passes));
+            new ConsistencyChecker(config, groups, outbox, stateRepair, repairs, passes));
     replicas.services.onCheck(scrubs.digests());
     salvages =
         new Salvages(
@@ -107,11 +107,11 @@ final class RepairSubsystem {
             snapshots,
             replicas.services,
             transfers,
-            healing);
+            stateRepair);
     replicas.services.onSalvage(salvages);
     lostStates.observe(ranges);
     lostStates.observe(salvages);
-    logDoubt = new LogLossRecovery(config, groups, wal, repairs, healing, maps);
+    logDoubt = new LogLossRecovery(config, groups, wal, repairs, stateRepair, maps);
   }
 
   /** Runs after entries are applied and before the log is staged, except during shutdown. */
@@ -120,7 +120,7 @@ final class RepairSubsystem {
     copies.flush(nowNanos, wal.notes().level());
     ranges.flush(nowNanos);
     salvages.flush(nowNanos);
-    healing.flush(nowNanos);
+    stateRepair.flush(nowNanos);
   }
 
   long nextDeadlineNanos() {

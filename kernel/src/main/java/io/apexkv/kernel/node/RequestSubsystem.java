@@ -202,7 +202,7 @@ final class RequestSubsystem {
     txnRecovery.flush();
     coordinator.flush();
     boolean hadSteps = steps.flush(requests);
-    storage.diskKeeper.applied(usedBytes);
+    storage.diskSpace.applied(usedBytes);
     storage.lsm.served(usedBytes);
     refreshGroupZero();
     watches.flush();

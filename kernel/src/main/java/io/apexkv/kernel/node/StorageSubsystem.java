@@ -22,7 +22,7 @@ final class StorageSubsystem {
   final Snapshots snapshots;
   final LsmStore lsm;
   final DiskWatch diskWatch;
-  final DiskSpaceManager diskKeeper;
+  final DiskSpaceManager diskSpace;
 
   StorageSubsystem(NodeContext node, Supplier<Groups> raftGroups, Listener listener) {
     Config config = node.config();
@@ -33,7 +33,7 @@ final class StorageSubsystem {
     wal = new Wal(config, disk, listener, repairs, listener);
     snapshots = new Snapshots(config, disk, wal, traces, repairs, listener, listener);
     DiskBudget plan = new DiskBudget(config.limits());
-    diskKeeper =
+    diskSpace =
         new DiskSpaceManager(
             config,
             node.life(),
@@ -44,7 +44,7 @@ final class StorageSubsystem {
             raftGroups,
             this::lsm,
             listener);
-    snapshots.files().getRoomFrom(diskKeeper);
+    snapshots.files().getRoomFrom(diskSpace);
     lsm =
         new LsmStore(
             config,
@@ -53,7 +53,7 @@ final class StorageSubsystem {
             disk,
             slabs,
             snapshots,
-            diskKeeper,
+            diskSpace,
             traces,
             repairs,
             listener);

@@ -17,14 +17,14 @@ final class ChangeRecorder {
   private static final long PAUSE_NANOS = 20_000_000;
 
   private final RunContext context;
-  private final MvccChecker ledger;
+  private final MvccChecker checker;
   private final HistoryCalls calls;
   private long complete;
   private boolean isClosed;
 
-  ChangeRecorder(RunContext context, MvccChecker ledger, HistoryCalls calls) {
+  ChangeRecorder(RunContext context, MvccChecker checker, HistoryCalls calls) {
     this.context = context;
-    this.ledger = ledger;
+    this.checker = checker;
     this.calls = calls;
   }
 
@@ -33,7 +33,7 @@ final class ChangeRecorder {
   }
 
   boolean isBehind() {
-    return !ledger.mayBeDropped() && complete < ledger.revision();
+    return !checker.mayBeDropped() && complete < checker.revision();
   }
 
   void close() {
@@ -42,11 +42,11 @@ final class ChangeRecorder {
 
   void beginAt(long revision, List<KeyVersion> keys) {
     complete = revision;
-    ledger.reached(revision);
-    ledger.replay().beginAt(revision, ModelVersion.of(keys));
+    checker.reached(revision);
+    checker.replay().beginAt(revision, ModelVersion.of(keys));
     poll(
         calls.changes(KeyInterval.all(), revision + 1, false),
-        new WatchChecker(context, ledger, KeyInterval.all(), revision + 1, false));
+        new WatchChecker(context, checker, KeyInterval.all(), revision + 1, false));
   }
 
   private void poll(ChangeFeed feed, WatchChecker watch) {
@@ -59,7 +59,7 @@ final class ChangeRecorder {
   private void take(ChangeFeed feed, WatchChecker watch, ChangeBatch batch) {
     watch.changed(batch.changes());
     watch.progressed(batch.complete());
-    ledger.replay().saw(complete, batch);
+    checker.replay().saw(complete, batch);
     complete = Math.max(complete, batch.complete());
     after(complete < batch.revision() ? 1 : PAUSE_NANOS, () -> poll(feed, watch));
   }

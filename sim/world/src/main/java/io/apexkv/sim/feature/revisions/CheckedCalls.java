@@ -25,24 +25,24 @@ import java.util.stream.Stream;
  *
  * @param then runs after any outcome
  */
-record CheckedCalls(RunContext context, MvccChecker ledger, HistoryCalls calls, Runnable then) {
+record CheckedCalls(RunContext context, MvccChecker checker, HistoryCalls calls, Runnable then) {
   private static final int FAR_REVISIONS = 100;
 
   void run(HistoryStep step) {
-    MvccChecker.Baseline baseline = ledger.beginRequest();
-    MvccModelBuilder.PendingWrite write = ledger.replay().sent(step, baseline.revision());
+    MvccChecker.Baseline baseline = checker.beginRequest();
+    MvccModelBuilder.PendingWrite write = checker.replay().sent(step, baseline.revision());
     calls.run(
         step,
         callback(
             result -> ran(baseline, write, result),
             failure -> {
               if (failure.reason() != Reason.UNKNOWN) {
-                ledger.replay().changedNothing(write);
+                checker.replay().changedNothing(write);
               }
-              if (ledger.refused(baseline, failure)) {
+              if (checker.refused(baseline, failure)) {
                 LeaseChecker.LeaseObservation observation =
                     observation(baseline, failure.revision());
-                ledger.defer(failure.revision(), () -> checkRejection(step, failure, observation));
+                checker.defer(failure.revision(), () -> checkRejection(step, failure, observation));
               }
             }));
   }
@@ -51,19 +51,19 @@ record CheckedCalls(RunContext context, MvccChecker ledger, HistoryCalls calls, 
       MvccChecker.Baseline baseline, MvccModelBuilder.PendingWrite write, StepResult result) {
     long before = result.revision() - (result.changes() > 0 ? 1 : 0);
     LeaseChecker.LeaseObservation observation = observation(baseline, before);
-    ledger.reached(result.revision());
+    checker.reached(result.revision());
     if (result.changes() > 0) {
-      ledger.replay().committed(write, result.revision());
+      checker.replay().committed(write, result.revision());
     } else {
-      ledger.replay().changedNothing(write);
+      checker.replay().changedNothing(write);
     }
-    ledger.defer(
+    checker.defer(
         before,
         () -> {
-          TxnModel expected = new TxnModel(ledger.model(), before, write.step());
+          TxnModel expected = new TxnModel(checker.model(), before, write.step());
           checkResult(baseline, expected, result);
           if (expected.lease() != 0) {
-            ledger.leases().alive(expected.lease(), observation);
+            checker.leases().alive(expected.lease(), observation);
           }
         });
   }
@@ -100,8 +100,8 @@ record CheckedCalls(RunContext context, MvccChecker ledger, HistoryCalls calls, 
 
   private void checkRejection(
       HistoryStep step, HistoryFailure failure, LeaseChecker.LeaseObservation observation) {
-    TxnModel expected = new TxnModel(ledger.model(), failure.revision(), step);
-    ledger.expect(
+    TxnModel expected = new TxnModel(checker.model(), failure.revision(), step);
+    checker.expect(
         failure,
         switch (failure.reason()) {
           case NO_KEY -> expected.lacksKey();
@@ -113,30 +113,30 @@ record CheckedCalls(RunContext context, MvccChecker ledger, HistoryCalls calls, 
           default -> false;
         });
     if (failure.reason() == Reason.NO_LEASE && expected.lease() != 0) {
-      ledger.leases().gone(expected.lease(), observation);
+      checker.leases().gone(expected.lease(), observation);
     }
   }
 
   private boolean mayBeOvertaken(
       HistoryStep step, HistoryFailure failure, LeaseChecker.LeaseObservation observation) {
     long minRevision =
-        Math.max(ledger.firstRevision(), ledger.revisionBefore(observation.fromNanos()));
+        Math.max(checker.firstRevision(), checker.revisionBefore(observation.fromNanos()));
     return minRevision < failure.floor()
         || LongStream.range(minRevision, failure.revision())
             .anyMatch(
                 at ->
-                    !ledger.model().has(at)
-                        || new TxnModel(ledger.model(), at, step).readsBelow(failure.floor()));
+                    !checker.model().has(at)
+                        || new TxnModel(checker.model(), at, step).readsBelow(failure.floor()));
   }
 
   void range(RangeQuery query) {
-    MvccChecker.Baseline baseline = ledger.beginRequest();
+    MvccChecker.Baseline baseline = checker.beginRequest();
     calls.range(
         query,
         callback(
             result -> {
-              ledger.answered(baseline, result.revision());
-              ledger.defer(() -> checkRead(baseline, query, result));
+              checker.answered(baseline, result.revision());
+              checker.defer(() -> checkRead(baseline, query, result));
             },
             failure -> {
               long minRevision = query.revision() == 0 ? baseline.revision() : query.revision();
@@ -146,7 +146,7 @@ record CheckedCalls(RunContext context, MvccChecker ledger, HistoryCalls calls, 
                       : failure.reason() == Reason.FUTURE && query.revision() > failure.revision();
               MvccCheck.PAST_READS.require(
                   context,
-                  !ledger.refused(baseline, failure) || hasCause,
+                  !checker.refused(baseline, failure) || hasCause,
                   () ->
                       "a read at revision "
                           + query.revision()
@@ -165,29 +165,29 @@ record CheckedCalls(RunContext context, MvccChecker ledger, HistoryCalls calls, 
             checkKeys(
                 query,
                 result,
-                ledger.model().keysAt(result.revision()),
+                checker.model().keysAt(result.revision()),
                 "a stale read at revision " + result.revision());
     staleCalls()
         .range(
             query,
             callback(
-                result -> ledger.defer(result.revision(), () -> check.accept(result)), _ -> {}));
+                result -> checker.defer(result.revision(), () -> check.accept(result)), _ -> {}));
   }
 
   void staleChanges(KeyInterval keys, long after) {
     Consumer<ChangeBatch> check =
         batch -> {
-          if (ledger.model().endAfter(after) >= batch.complete()) {
+          if (checker.model().endAfter(after) >= batch.complete()) {
             MvccCheck.DURABLE_WATCHES.requireEqual(
                 context,
                 ModelVersion.of(batch.changes().stream().map(KeyChange::version).toList()),
-                ModelChange.versions(ledger.model().changes(keys, after, batch.complete())),
+                ModelChange.versions(checker.model().changes(keys, after, batch.complete())),
                 "a stale read of the changes after revision " + after);
           }
         };
     staleCalls()
         .changes(keys, after + 1, false)
-        .next(0, callback(batch -> ledger.defer(after, () -> check.accept(batch)), _ -> {}));
+        .next(0, callback(batch -> checker.defer(after, () -> check.accept(batch)), _ -> {}));
   }
 
   private HistoryCalls staleCalls() {
@@ -203,8 +203,8 @@ record CheckedCalls(RunContext context, MvccChecker ledger, HistoryCalls calls, 
         context,
         revision >= baseline.compactRevision() && revision <= result.revision(),
         () -> what + " is served, with the floor at " + baseline.compactRevision());
-    if (ledger.model().has(revision)) {
-      checkKeys(query, result, ledger.model().keysAt(revision), what);
+    if (checker.model().has(revision)) {
+      checkKeys(query, result, checker.model().keysAt(revision), what);
       if (revision == baseline.compactRevision()) {
         context.world().mark(MvccFeature.READ_AT_COMPACT_REVISION);
       }
@@ -231,48 +231,48 @@ record CheckedCalls(RunContext context, MvccChecker ledger, HistoryCalls calls, 
   }
 
   void status() {
-    MvccChecker.Baseline baseline = ledger.beginRequest();
+    MvccChecker.Baseline baseline = checker.beginRequest();
     calls.status(
         callback(
             status -> {
-              if (ledger.mayBeImportingAgain(status.floor())) {
+              if (checker.mayBeImportingAgain(status.floor())) {
                 return;
               }
-              ledger.answered(baseline, status.revision());
-              ledger.observedCompactRevision(baseline, status.floor());
-              ledger.defer(status.revision(), () -> checkStatus(status));
+              checker.answered(baseline, status.revision());
+              checker.observedCompactRevision(baseline, status.floor());
+              checker.defer(status.revision(), () -> checkStatus(status));
             },
-            failure -> ledger.expect(failure, !ledger.refused(baseline, failure))));
+            failure -> checker.expect(failure, !checker.refused(baseline, failure))));
   }
 
   private void checkStatus(HistoryStatus status) {
-    int keys = ledger.model().keysAt(status.revision()).size();
+    int keys = checker.model().keysAt(status.revision()).size();
     MvccCheck.PAST_READS.require(
         context, status.keys() == keys, () -> "the model has " + keys + " keys at " + status);
   }
 
   /** Compacts to a revision, which must exist. */
   void compact(long compactRevision) {
-    MvccChecker.Baseline baseline = ledger.beginRequest();
-    ledger.compacting(compactRevision);
+    MvccChecker.Baseline baseline = checker.beginRequest();
+    checker.compacting(compactRevision);
     calls.compact(
         compactRevision,
         callback(
             revision -> {
-              ledger.answered(baseline, revision);
-              ledger.observedCompactRevision(baseline, compactRevision);
+              checker.answered(baseline, revision);
+              checker.observedCompactRevision(baseline, compactRevision);
             },
             failure ->
-                ledger.expect(
+                checker.expect(
                     failure,
-                    !ledger.refused(baseline, failure)
+                    !checker.refused(baseline, failure)
                         || (failure.reason() == Reason.COMPACTED
                             && compactRevision <= failure.floor()))));
   }
 
   /** Records that the request has just returned, having observed this revision. */
   LeaseChecker.LeaseObservation observation(MvccChecker.Baseline baseline, long revision) {
-    ledger.answered(baseline, revision);
+    checker.answered(baseline, revision);
     return new LeaseChecker.LeaseObservation(
         baseline.nanos(), context.world().nowNanos(), revision);
   }

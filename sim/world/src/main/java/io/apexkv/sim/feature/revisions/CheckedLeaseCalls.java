@@ -10,16 +10,16 @@ import java.util.List;
 final class CheckedLeaseCalls {
   private final CheckedCalls checked;
   private final RunContext context;
-  private final MvccChecker ledger;
+  private final MvccChecker checker;
   private final LeaseChecker leases;
   private final MvccChecker.Baseline baseline;
 
   CheckedLeaseCalls(CheckedCalls checked) {
     this.checked = checked;
     context = checked.context();
-    ledger = checked.ledger();
-    leases = ledger.leases();
-    baseline = ledger.beginRequest();
+    checker = checked.checker();
+    leases = checker.leases();
+    baseline = checker.beginRequest();
   }
 
   void grant(long id, long millis) {
@@ -43,8 +43,8 @@ final class CheckedLeaseCalls {
                 },
                 failure -> {
                   end(operation, failure);
-                  if (ledger.refused(baseline, failure)) {
-                    ledger.expect(
+                  if (checker.refused(baseline, failure)) {
+                    checker.expect(
                         failure,
                         failure.reason() == Reason.LEASE_EXISTS && leases.granted().contains(id));
                     leases.alive(id, checked.observation(baseline, failure.revision()));
@@ -94,7 +94,7 @@ final class CheckedLeaseCalls {
                   leases.alive(id, checked.observation(baseline, lease.revision()));
                   if (lease.revision()
                       == baseline.revision()) { // else its pages may show several moments
-                    ledger.defer(lease.revision(), () -> checkKeys(lease));
+                    checker.defer(lease.revision(), () -> checkKeys(lease));
                   }
                 },
                 failure -> missed(id, failure)));
@@ -102,7 +102,7 @@ final class CheckedLeaseCalls {
 
   private void checkKeys(LeaseState lease) {
     List<String> expected =
-        ledger.model().keysOfLease(lease.id(), lease.revision()).stream()
+        checker.model().keysOfLease(lease.id(), lease.revision()).stream()
             .map(ModelVersion::key)
             .toList();
     MvccCheck.LEASE_ENDS.require(
@@ -132,8 +132,8 @@ final class CheckedLeaseCalls {
   }
 
   private void missed(long id, HistoryFailure failure) {
-    if (ledger.refused(baseline, failure)) {
-      ledger.expect(failure, failure.reason() == Reason.NO_LEASE);
+    if (checker.refused(baseline, failure)) {
+      checker.expect(failure, failure.reason() == Reason.NO_LEASE);
       leases.gone(id, checked.observation(baseline, failure.revision()));
     }
   }

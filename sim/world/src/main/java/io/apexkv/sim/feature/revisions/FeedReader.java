@@ -14,10 +14,10 @@ final class FeedReader extends MvccSimClient {
   private static final int LEAVES_ONE_IN = 6;
   private static final int STALLS_ONE_IN = 20;
 
-  private record Reading(MvccChecker ledger, ChangeFeed feed, WatchChecker watch) {}
+  private record Reading(MvccChecker checker, ChangeFeed feed, WatchChecker watch) {}
 
-  FeedReader(RunContext context, List<MvccChecker> ledgers, int number) {
-    super(context, ledgers, number, false);
+  FeedReader(RunContext context, List<MvccChecker> checkers, int number) {
+    super(context, checkers, number, false);
   }
 
   @Override
@@ -25,19 +25,19 @@ final class FeedReader extends MvccSimClient {
     inSomeKeyspace(this::open);
   }
 
-  private void open(MvccChecker ledger) {
+  private void open(MvccChecker checker) {
     KeyInterval keys = generator.interval();
-    long first = generator.revision(ledger);
+    long first = generator.revision(checker);
     boolean withPrevious = prng.chance(3, 4);
     poll(
         new Reading(
-            ledger,
-            calls(ledger).changes(keys, first, withPrevious),
-            new WatchChecker(context, ledger, keys, first, withPrevious)));
+            checker,
+            calls(checker).changes(keys, first, withPrevious),
+            new WatchChecker(context, checker, keys, first, withPrevious)));
   }
 
   private void poll(Reading reading) {
-    MvccChecker.Baseline baseline = reading.ledger.beginRequest();
+    MvccChecker.Baseline baseline = reading.checker.beginRequest();
     reading.feed.next(
         prng.chance(1, 4) ? 0 : prng.below(WAIT_MILLIS),
         HistoryCallback.of(
@@ -55,8 +55,8 @@ final class FeedReader extends MvccSimClient {
     if (batch.complete() < next && next <= batch.revision()) {
       world.mark(MvccFeature.REVISION_IN_PAGES);
     }
-    reading.ledger.answered(baseline, batch.revision());
-    reading.ledger.observedCompactRevision(baseline, batch.floor());
+    reading.checker.answered(baseline, batch.revision());
+    reading.checker.observedCompactRevision(baseline, batch.floor());
     reading.watch.changed(batch.changes());
     reading.watch.progressed(batch.complete());
     if (prng.chance(1, LEAVES_ONE_IN)) {
@@ -67,13 +67,13 @@ final class FeedReader extends MvccSimClient {
   }
 
   private void fail(Reading reading, MvccChecker.Baseline baseline, HistoryFailure failure) {
-    if (reading.ledger.refused(baseline, failure)) {
-      reading.ledger.expect(failure, failure.reason() == Reason.COMPACTED);
+    if (reading.checker.refused(baseline, failure)) {
+      reading.checker.expect(failure, failure.reason() == Reason.COMPACTED);
       reading.watch.compacted(failure.floor());
       MvccCheck.DURABLE_WATCHES.require(
           context,
           !reading.watch.hasBegun()
-              || !reading.ledger.isInGrace(reading.watch.complete() + 1, profile.graceMillis()),
+              || !reading.checker.isInGrace(reading.watch.complete() + 1, profile.graceMillis()),
           () ->
               reading.watch + " is compacted within the grace of " + profile.graceMillis() + " ms");
     }

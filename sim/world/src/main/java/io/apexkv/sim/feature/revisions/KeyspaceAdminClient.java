@@ -33,8 +33,8 @@ final class KeyspaceAdminClient extends MvccSimClient {
   /**
    * @param drops whether to drop each keyspace soon, and create another
    */
-  KeyspaceAdminClient(RunContext context, List<MvccChecker> ledgers, int number, boolean drops) {
-    super(context, ledgers, number, false);
+  KeyspaceAdminClient(RunContext context, List<MvccChecker> checkers, int number, boolean drops) {
+    super(context, checkers, number, false);
     this.drops = drops;
   }
 
@@ -125,45 +125,45 @@ final class KeyspaceAdminClient extends MvccSimClient {
         callback -> calls.open(wanted, callback),
         Reason.NOT_LOADING,
         () -> {
-          MvccChecker ledger = new MvccChecker(context, calls.keyspace(), first, first);
-          ledger
+          MvccChecker checker = new MvccChecker(context, calls.keyspace(), first, first);
+          checker
               .leases()
               .granted(
                   LOADED_LEASE,
                   MvccWorkloadProfile.LONG_LEASE_MILLIS,
                   new LeaseChecker.LeaseObservation(0, world.nowNanos(), first));
           world.mark(MvccFeature.LOADED);
-          begin(ledger, keys);
+          begin(checker, keys);
         });
   }
 
-  private void begin(MvccChecker ledger, List<KeyVersion> keys) {
-    ledgers.add(ledger);
-    recorder = new ChangeRecorder(context, ledger, new HistoryCalls(core::submit, ledger.id()));
-    recorder.beginAt(ledger.firstRevision(), keys);
-    compactSoon(ledger, recorder);
+  private void begin(MvccChecker checker, List<KeyVersion> keys) {
+    checkers.add(checker);
+    recorder = new ChangeRecorder(context, checker, new HistoryCalls(core::submit, checker.id()));
+    recorder.beginAt(checker.firstRevision(), keys);
+    compactSoon(checker, recorder);
     if (drops) {
-      think(MEAN_LIFE_NANOS, () -> drop(ledger));
+      think(MEAN_LIFE_NANOS, () -> drop(checker));
     }
   }
 
   /** Schedules a compaction, never beyond the recorder's revision, so that it misses no change. */
-  private void compactSoon(MvccChecker ledger, ChangeRecorder keyspaceRecorder) {
+  private void compactSoon(MvccChecker checker, ChangeRecorder keyspaceRecorder) {
     think(
         profile.compactNanos(),
         () -> {
-          if (!ledger.mayBeDropped()) {
+          if (!checker.mayBeDropped()) {
             new CheckedCalls(
-                    context, ledger, calls(ledger), () -> compactSoon(ledger, keyspaceRecorder))
-                .compact(Math.min(keyspaceRecorder.complete(), generator.revision(ledger)));
+                    context, checker, calls(checker), () -> compactSoon(checker, keyspaceRecorder))
+                .compact(Math.min(keyspaceRecorder.complete(), generator.revision(checker)));
           }
         });
   }
 
-  private void drop(MvccChecker ledger) {
-    ledger.dropping();
+  private void drop(MvccChecker checker) {
+    checker.dropping();
     this.<Long>retryUntilDone(
-        calls(ledger)::drop,
+        calls(checker)::drop,
         Reason.NO_KEYSPACE,
         () -> {
           world.mark(MvccFeature.DROPPED);

@@ -83,7 +83,7 @@ public final class MvccFeature implements Feature, WorldObserver {
           60);
 
   private final RunContext context;
-  private final List<MvccChecker> ledgers = new ArrayList<>();
+  private final List<MvccChecker> checkers = new ArrayList<>();
   private final List<KeyspaceAdminClient> admins;
   private final WatchHubClient hub;
   private final BlockingMvccClient client;
@@ -92,18 +92,18 @@ public final class MvccFeature implements Feature, WorldObserver {
 
   private MvccFeature(RunContext context) {
     this.context = context;
-    context.add(new MvccWorkloadClient(context, ledgers, 0, true));
-    context.add(new MvccWorkloadClient(context, ledgers, 1, false));
-    context.add(new FeedReader(context, ledgers, 2));
-    hub = context.add(new WatchHubClient(context, ledgers, 3));
+    context.add(new MvccWorkloadClient(context, checkers, 0, true));
+    context.add(new MvccWorkloadClient(context, checkers, 1, false));
+    context.add(new FeedReader(context, checkers, 2));
+    hub = context.add(new WatchHubClient(context, checkers, 3));
     admins =
         List.of(
-            context.add(new KeyspaceAdminClient(context, ledgers, 4, false)),
-            context.add(new KeyspaceAdminClient(context, ledgers, 5, true)));
-    context.add(new ReservedRangeScanner(context, ledgers, 6));
+            context.add(new KeyspaceAdminClient(context, checkers, 4, false)),
+            context.add(new KeyspaceAdminClient(context, checkers, 5, true)));
+    context.add(new ReservedRangeScanner(context, checkers, 6));
     client = new BlockingMvccClient(context.world());
     reclamation = new SpaceReclamationCheck(context, client);
-    restored = new MvccRestoreCheck(context, ledgers);
+    restored = new MvccRestoreCheck(context, checkers);
     if (context.isOn(MvccCheck.REVISIONS.label)) {
       context.onRestore(restored::verify);
     }
@@ -111,7 +111,7 @@ public final class MvccFeature implements Feature, WorldObserver {
     context
         .world()
         .observe(
-            new LeaseResetObserver(() -> ledgers.forEach(ledger -> ledger.leases().elected())));
+            new LeaseResetObserver(() -> checkers.forEach(checker -> checker.leases().elected())));
   }
 
   private static Plan draw(Plan plan) {
@@ -133,7 +133,7 @@ public final class MvccFeature implements Feature, WorldObserver {
     runChecked(this::awaitLastChanges);
     hub.close();
     recorders().forEach(ChangeRecorder::close);
-    ledgers.forEach(MvccChecker::verify);
+    checkers.forEach(MvccChecker::verify);
     restored.modelEnds();
     runChecked(reclamation::emptyAll);
   }
@@ -142,7 +142,7 @@ public final class MvccFeature implements Feature, WorldObserver {
     await(
         MvccCheck.LEASE_ENDS,
         "a short lease never ends",
-        () -> ledgers.stream().anyMatch(this::hasShortLease));
+        () -> checkers.stream().anyMatch(this::hasShortLease));
     await(
         MvccCheck.DURABLE_WATCHES,
         "a feed never gets the last changes",
@@ -161,24 +161,24 @@ public final class MvccFeature implements Feature, WorldObserver {
                 : null);
   }
 
-  private boolean hasShortLease(MvccChecker ledger) {
-    if (ledger.mayBeDropped()) {
+  private boolean hasShortLease(MvccChecker checker) {
+    if (checker.mayBeDropped()) {
       return false;
     }
-    HistoryCalls calls = client.of(ledger.id());
+    HistoryCalls calls = client.of(checker.id());
     long askedNanos = context.world().nowNanos();
     List<LeaseState> left = client.get("a list of leases", calls::leases);
     if (left.stream()
         .anyMatch(lease -> lease.timeToLiveMillis() < MvccWorkloadProfile.LONG_LEASE_MILLIS)) {
       return true;
     }
-    ledger.reached(client.status(calls).revision());
-    ledger
+    checker.reached(client.status(calls).revision());
+    checker
         .leases()
         .onlyAlive(
             left.stream().map(LeaseState::id).toList(),
             new LeaseChecker.LeaseObservation(
-                askedNanos, context.world().nowNanos(), ledger.revision()));
+                askedNanos, context.world().nowNanos(), checker.revision()));
     return false;
   }
 
@@ -205,6 +205,6 @@ public final class MvccFeature implements Feature, WorldObserver {
   /** Also checks here, because {@link #steady} is skipped if corruption stops the cluster. */
   @Override
   public void verify() {
-    ledgers.forEach(MvccChecker::verify);
+    checkers.forEach(MvccChecker::verify);
   }
 }

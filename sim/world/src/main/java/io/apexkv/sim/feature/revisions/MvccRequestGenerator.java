@@ -74,13 +74,13 @@ final class MvccRequestGenerator {
   }
 
   /** A random revision: usually retained, and often near the compact or the latest revision. */
-  long revision(MvccChecker ledger) {
-    long compactRevision = Math.min(ledger.maxCompactRevision(), ledger.revision());
+  long revision(MvccChecker checker) {
+    long compactRevision = Math.min(checker.maxCompactRevision(), checker.revision());
     long revision =
         switch ((int) prng.below(4)) {
           case 0 -> compactRevision + oneOf(List.of(-1, 0, 0, 0, 1));
-          case 1 -> ledger.revision() - 2 + prng.below(5);
-          default -> compactRevision + prng.below(ledger.revision() - compactRevision + 1);
+          case 1 -> checker.revision() - 2 + prng.below(5);
+          default -> compactRevision + prng.below(checker.revision() - compactRevision + 1);
         };
     return Math.max(1, revision);
   }
@@ -97,15 +97,15 @@ final class MvccRequestGenerator {
   }
 
   /** A random lease id, usually a recent one; 0 if none was granted. */
-  long lease(MvccChecker ledger) {
-    List<Long> all = ledger.leases().granted();
+  long lease(MvccChecker checker) {
+    List<Long> all = checker.leases().granted();
     int from = prng.chance(1, 5) ? 0 : Math.max(0, all.size() - 3);
     return all.isEmpty() ? 0 : oneOf(all.subList(from, all.size()));
   }
 
-  HistoryStep transaction(MvccChecker ledger) {
-    long lease = prng.chance(1, 3) ? lease(ledger) : 0;
-    return profile.bulkSets() > 0 && prng.chance(1, 25) ? bulkSet(lease) : step(ledger, lease, 0);
+  HistoryStep transaction(MvccChecker checker) {
+    long lease = prng.chance(1, 3) ? lease(checker) : 0;
+    return profile.bulkSets() > 0 && prng.chance(1, 25) ? bulkSet(lease) : step(checker, lease, 0);
   }
 
   private HistoryStep bulkSet(long lease) {
@@ -123,16 +123,16 @@ final class MvccRequestGenerator {
         .toList();
   }
 
-  private HistoryStep step(MvccChecker ledger, long lease, int depth) {
+  private HistoryStep step(MvccChecker checker, long lease, int depth) {
     if (depth < MAX_DEPTH && prng.chance(1, 2 + 4L * depth)) {
       return new HistoryStep.If(
-          some(2, () -> comparison(ledger)),
-          some(4, () -> step(ledger, lease, depth + 1)),
-          some(3, () -> step(ledger, lease, depth + 1)));
+          some(2, () -> comparison(checker)),
+          some(4, () -> step(checker, lease, depth + 1)),
+          some(3, () -> step(checker, lease, depth + 1)));
     }
     return switch ((int) prng.below(6)) {
       case 0 -> new HistoryStep.Delete(mostlyOneKey());
-      case 1 -> new HistoryStep.Read(query(prng.chance(1, 4) ? revision(ledger) : 0));
+      case 1 -> new HistoryStep.Read(query(prng.chance(1, 4) ? revision(checker) : 0));
       default -> put(prng.chance(1, 6) ? 0 : lease);
     };
   }
@@ -154,21 +154,21 @@ final class MvccRequestGenerator {
         prng.chance(1, 12) ? null : Long.valueOf(lease));
   }
 
-  private KeyComparison comparison(MvccChecker ledger) {
+  private KeyComparison comparison(MvccChecker checker) {
     if (prng.chance(1, 8)) { // optimistic locking: any concurrent put changes the result
       return new KeyComparison(
           KeyInterval.all(),
           KeyComparison.Field.REVISION,
           KeyComparison.Relation.LESS,
-          ledger.revision() + 1,
+          checker.revision() + 1,
           new byte[0]);
     }
     KeyComparison.Field field = oneOf(List.of(KeyComparison.Field.values()));
     long number =
         switch (field) {
           case WRITES -> prng.below(4);
-          case CREATED, REVISION -> ledger.revision() - prng.below(1L << prng.below(7));
-          case LEASE -> lease(ledger);
+          case CREATED, REVISION -> checker.revision() - prng.below(1L << prng.below(7));
+          case LEASE -> lease(checker);
           case VALUE -> 0;
         };
     return new KeyComparison(

@@ -17,7 +17,7 @@ final class MvccRestoreCheck {
   private static final byte[] KEY = ModelVersion.bytes("restored");
 
   private final RunContext context;
-  private final List<MvccChecker> ledgers;
+  private final List<MvccChecker> checkers;
 
   /** By keyspace: the highest revision of all restored clusters so far. */
   private final TreeMap<Integer, Long> highestRevisions = new TreeMap<>();
@@ -25,9 +25,9 @@ final class MvccRestoreCheck {
   private long backupNanos;
   private boolean outlastsModel;
 
-  MvccRestoreCheck(RunContext context, List<MvccChecker> ledgers) {
+  MvccRestoreCheck(RunContext context, List<MvccChecker> checkers) {
     this.context = context;
-    this.ledgers = ledgers;
+    this.checkers = checkers;
   }
 
   void backupBegins() {
@@ -46,20 +46,20 @@ final class MvccRestoreCheck {
     BlockingMvccClient client = new BlockingMvccClient(restored);
     List<Integer> open =
         client.list().stream().filter(name -> !name.isLoading()).map(HistoryName::id).toList();
-    for (MvccChecker ledger : ledgers) {
-      if (open.contains(ledger.id())) {
-        verify(client, ledger);
+    for (MvccChecker checker : checkers) {
+      if (open.contains(checker.id())) {
+        verify(client, checker);
       } else {
         require(
-            ledger.mayBeDropped() || ledger.revisionBefore(backupNanos) == 0,
+            checker.mayBeDropped() || checker.revisionBefore(backupNanos) == 0,
             "a keyspace is missing");
       }
     }
   }
 
-  private void verify(BlockingMvccClient client, MvccChecker ledger) {
-    HistoryCalls calls = client.of(ledger.id());
-    long old = highestRevisions.getOrDefault(ledger.id(), ledger.revision());
+  private void verify(BlockingMvccClient client, MvccChecker checker) {
+    HistoryCalls calls = client.of(checker.id());
+    long old = highestRevisions.getOrDefault(checker.id(), checker.revision());
     long compactRevision = client.status(calls).floor();
     require(
         compactRevision > old + 1 && compactRevision < 1L << 53,
@@ -78,20 +78,21 @@ final class MvccRestoreCheck {
             callback ->
                 calls.range(RangeQuery.of(KeyInterval.all()).at(compactRevision), callback));
     // Later clusters may come from a backup of a restored one.
-    if (!highestRevisions.containsKey(ledger.id())
-        && !ledger.mayBeDropped()
-        && !ledger.replay().hasJumped()) {
-      long minRevision = ledger.revisionBefore(backupNanos);
+    if (!highestRevisions.containsKey(checker.id())
+        && !checker.mayBeDropped()
+        && !checker.replay().hasJumped()) {
+      long minRevision = checker.revisionBefore(backupNanos);
       boolean isAfterModel =
           outlastsModel
-              && all.versions().stream().allMatch(key -> key.revision() > ledger.revision());
+              && all.versions().stream().allMatch(key -> key.revision() > checker.revision());
       require(
-          isAfterModel || ledger.model().hasStateFrom(minRevision, ModelVersion.of(all.versions())),
+          isAfterModel
+              || checker.model().hasStateFrom(minRevision, ModelVersion.of(all.versions())),
           "the keys are those of no revision from " + minRevision + " on");
     }
     long made = client.run("a value", calls, new HistoryStep.Put(KEY, KEY)).revision();
     require(made > all.revision(), "a write makes revision " + made + " after " + all.revision());
-    highestRevisions.put(ledger.id(), made);
+    highestRevisions.put(checker.id(), made);
     context.world().mark(MvccFeature.RESTORED);
   }
 

@@ -24,13 +24,13 @@ abstract class MvccSimClient extends SimClient {
   final CoreDriver core;
 
   /** The checkers of all keyspaces, in the order in which they were opened. */
-  final List<MvccChecker> ledgers;
+  final List<MvccChecker> checkers;
 
   /** Sessions are optional, because some plans have a low session limit. */
-  MvccSimClient(RunContext context, List<MvccChecker> ledgers, int number, boolean hasSession) {
+  MvccSimClient(RunContext context, List<MvccChecker> checkers, int number, boolean hasSession) {
     super(context.world());
     this.context = context;
-    this.ledgers = ledgers;
+    this.checkers = checkers;
     profile = MvccWorkloadProfile.of(context.plan());
     prng = new Prng(world.luck().draw(Purpose.REVISIONS, number, 0, 0));
     generator = new MvccRequestGenerator(profile, prng, number);
@@ -46,8 +46,8 @@ abstract class MvccSimClient extends SimClient {
     return (request, then) -> submit(core, request, then);
   }
 
-  final HistoryCalls calls(MvccChecker ledger) {
-    return new HistoryCalls(sender(), ledger.id());
+  final HistoryCalls calls(MvccChecker checker) {
+    return new HistoryCalls(sender(), checker.id());
   }
 
   final void think(long meanNanos, Runnable action) {
@@ -59,7 +59,7 @@ abstract class MvccSimClient extends SimClient {
     think(
         profile.thinkNanos(),
         () -> {
-          List<MvccChecker> open = ledgers.stream().filter(each -> !each.mayBeDropped()).toList();
+          List<MvccChecker> open = checkers.stream().filter(each -> !each.mayBeDropped()).toList();
           if (open.isEmpty()) {
             inSomeKeyspace(action);
           } else {

@@ -17,8 +17,8 @@ final class MvccWorkloadClient extends MvccSimClient {
   private final boolean hasSession;
 
   MvccWorkloadClient(
-      RunContext context, List<MvccChecker> ledgers, int number, boolean hasSession) {
-    super(context, ledgers, number, hasSession);
+      RunContext context, List<MvccChecker> checkers, int number, boolean hasSession) {
+    super(context, checkers, number, hasSession);
     this.hasSession = hasSession;
   }
 
@@ -34,9 +34,9 @@ final class MvccWorkloadClient extends MvccSimClient {
     }
   }
 
-  private void act(MvccChecker ledger) {
+  private void act(MvccChecker checker) {
     CheckedCalls checked =
-        new CheckedCalls(context, ledger, calls(ledger), () -> inSomeKeyspace(this::act));
+        new CheckedCalls(context, checker, calls(checker), () -> inSomeKeyspace(this::act));
     if (prng.chance(1, LOSES_ONE_IN)
         && Needs.any(FaultKind.CONNECTION_RESET).test(context.plan())) {
       core.loseNextAnswer();
@@ -45,10 +45,10 @@ final class MvccWorkloadClient extends MvccSimClient {
       case 0 -> checked.status();
       case 1 -> checked.range(generator.query(0));
       case 2 -> checked.staleRange(generator.query(0));
-      case 3 -> checked.staleChanges(generator.query(0).keys(), generator.revision(ledger));
-      case 4, 5, 6 -> checked.range(generator.query(generator.revision(ledger)));
-      case 7, 8, 9, 10 -> useLease(ledger, new CheckedLeaseCalls(checked));
-      default -> checked.run(generator.transaction(ledger));
+      case 3 -> checked.staleChanges(generator.query(0).keys(), generator.revision(checker));
+      case 4, 5, 6 -> checked.range(generator.query(generator.revision(checker)));
+      case 7, 8, 9, 10 -> useLease(checker, new CheckedLeaseCalls(checked));
+      default -> checked.run(generator.transaction(checker));
     }
   }
 
@@ -57,17 +57,17 @@ final class MvccWorkloadClient extends MvccSimClient {
     return context.plan().cluster().lowers(Knob.MVCC_EXPIRED_KEYS) ? 500 : 1 + prng.below(1500);
   }
 
-  private void useLease(MvccChecker ledger, CheckedLeaseCalls checked) {
-    long id = generator.lease(ledger);
+  private void useLease(MvccChecker checker, CheckedLeaseCalls checked) {
+    long id = generator.lease(checker);
     switch (id == 0 ? 0 : (int) prng.below(10)) {
       case 0, 1 ->
           checked.grant(
               prng.chance(1, 2) ? 0 : prng.next(),
               prng.chance(1, 6) ? MvccWorkloadProfile.LONG_LEASE_MILLIS : shortLeaseMillis());
-      case 2 -> checked.grant(id, ledger.leases().millisOf(id));
+      case 2 -> checked.grant(id, checker.leases().millisOf(id));
       case 3 -> {
         // Race a read of the lease against the deletion of its keys.
-        new CheckedLeaseCalls(new CheckedCalls(context, ledger, calls(ledger), () -> {}))
+        new CheckedLeaseCalls(new CheckedCalls(context, checker, calls(checker), () -> {}))
             .inspect(id);
         checked.revoke(id);
       }

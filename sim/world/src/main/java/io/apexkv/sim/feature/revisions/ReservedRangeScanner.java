@@ -20,8 +20,8 @@ final class ReservedRangeScanner extends MvccSimClient {
   private final List<String> keys = List.of(keyOfGroup(PREFIX + "A"), keyOfGroup(PREFIX + "z"));
   private int stored;
 
-  ReservedRangeScanner(RunContext context, List<MvccChecker> ledgers, int number) {
-    super(context, ledgers, number, false);
+  ReservedRangeScanner(RunContext context, List<MvccChecker> checkers, int number) {
+    super(context, checkers, number, false);
   }
 
   private String keyOfGroup(String stem) {

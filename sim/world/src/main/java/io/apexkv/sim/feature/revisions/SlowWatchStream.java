@@ -23,7 +23,7 @@ final class SlowWatchStream implements HubStream.Listener {
   private final MvccSimClient client;
   private final RunContext context;
   private final Prng prng;
-  private final MvccChecker ledger;
+  private final MvccChecker checker;
   private final HubStream stream;
   private final boolean hasSizeLimit;
   private final List<ActiveWatch> watches = new ArrayList<>();
@@ -38,9 +38,9 @@ final class SlowWatchStream implements HubStream.Listener {
   /**
    * @param hasSizeLimit whether some revisions are too large for the hub
    */
-  SlowWatchStream(MvccSimClient client, MvccChecker ledger, WatchHub hub, boolean hasSizeLimit) {
+  SlowWatchStream(MvccSimClient client, MvccChecker checker, WatchHub hub, boolean hasSizeLimit) {
     this.client = client;
-    this.ledger = ledger;
+    this.checker = checker;
     this.hasSizeLimit = hasSizeLimit;
     context = client.context;
     prng = client.prng;
@@ -51,7 +51,7 @@ final class SlowWatchStream implements HubStream.Listener {
     if (prng.chance(1, 2)) {
       askProgress();
     } else if (watches.size() < MAX_WATCHES) {
-      long start = prng.chance(1, 3) ? 0 : client.generator.revision(ledger);
+      long start = prng.chance(1, 3) ? 0 : client.generator.revision(checker);
       watches.add(
           new ActiveWatch(
               new HubWatch.Query(
@@ -63,7 +63,7 @@ final class SlowWatchStream implements HubStream.Listener {
 
   private void askProgress() {
     if (awaitedRevision == 0) {
-      awaitedRevision = ledger.revision();
+      awaitedRevision = checker.revision();
       stream.requestProgress();
     }
   }
@@ -72,7 +72,7 @@ final class SlowWatchStream implements HubStream.Listener {
   void catchUp() {
     isDraining = true;
     watches.stream()
-        .filter(each -> each.query.start() > ledger.revision())
+        .filter(each -> each.query.start() > checker.revision())
         .toList()
         .forEach(ActiveWatch::cancel);
     askProgress();
@@ -80,7 +80,7 @@ final class SlowWatchStream implements HubStream.Listener {
   }
 
   boolean awaitsProgress() {
-    return awaitedRevision != 0 && !ledger.mayBeDropped();
+    return awaitedRevision != 0 && !checker.mayBeDropped();
   }
 
   boolean hasEnded() {
@@ -134,12 +134,12 @@ final class SlowWatchStream implements HubStream.Listener {
 
   @Override
   public void ended(HistoryFailure failure) {
-    ledger.expect(failure, ledger.mayBeDropped());
+    checker.expect(failure, checker.mayBeDropped());
     hasEnded = true;
   }
 
   private final class ActiveWatch implements HubWatch.Listener {
-    private final MvccChecker.Baseline baseline = ledger.beginRequest();
+    private final MvccChecker.Baseline baseline = checker.beginRequest();
     private final HubWatch.Query query;
     private final HubWatch watch;
 
@@ -167,11 +167,11 @@ final class SlowWatchStream implements HubStream.Listener {
 
     @Override
     public void created(long revision) {
-      ledger.answered(baseline, revision);
+      checker.answered(baseline, revision);
       watchChecker =
           new WatchChecker(
               context,
-              ledger,
+              checker,
               query.keys(),
               query.start() == 0 ? revision + 1 : query.start(),
               query.withPrevious());
@@ -205,7 +205,7 @@ final class SlowWatchStream implements HubStream.Listener {
       } else {
         boolean hasLongBounds =
             query.keys().key().length + query.keys().end().length > Limits.MAX_KEY_BYTES;
-        ledger.expect(
+        checker.expect(
             failure,
             (hasSizeLimit || hasLongBounds) && ErrorWord.TOO_LARGE.matches(failure.message()));
       }

@@ -13,7 +13,7 @@ final class WatchChecker {
   private record Delivery(ModelChange change, long maxCompactRevision) {}
 
   private final RunContext context;
-  private final MvccChecker ledger;
+  private final MvccChecker checker;
   private final KeyInterval keys;
   private final long first;
   private final boolean withPrevious;
@@ -26,15 +26,15 @@ final class WatchChecker {
   private long complete;
 
   WatchChecker(
-      RunContext context, MvccChecker ledger, KeyInterval keys, long first, boolean withPrevious) {
+      RunContext context, MvccChecker checker, KeyInterval keys, long first, boolean withPrevious) {
     this.context = context;
-    this.ledger = ledger;
+    this.checker = checker;
     this.keys = keys;
     this.first = first;
     this.withPrevious = withPrevious;
     complete = first - 1;
     lastChange = complete;
-    ledger.defer(this::verify);
+    checker.defer(this::verify);
   }
 
   /** The revision up to which the watch has received all events. */
@@ -59,7 +59,7 @@ final class WatchChecker {
     lastChange = changes.getLast().version().revision();
     advance(lastChange);
     changes.forEach(
-        each -> deliveries.add(new Delivery(ModelChange.of(each), ledger.maxCompactRevision())));
+        each -> deliveries.add(new Delivery(ModelChange.of(each), checker.maxCompactRevision())));
   }
 
   void progressed(long revision) {
@@ -68,7 +68,7 @@ final class WatchChecker {
   }
 
   private void advance(long revision) {
-    ledger.reached(revision);
+    checker.reached(revision);
     MvccCheck.DURABLE_WATCHES.require(
         context,
         revision - complete <= MvccChecker.MIN_JUMP,
@@ -78,19 +78,19 @@ final class WatchChecker {
 
   /** Checks a watch that was cancelled by compaction. A bulk-loaded revision has no events. */
   void compacted(long compactRevision) {
-    ledger.reached(compactRevision);
+    checker.reached(compactRevision);
     context.world().mark(MvccFeature.WATCH_COMPACTED);
     boolean isBelow =
         complete + 1 < compactRevision
-            || (complete + 1 == compactRevision && compactRevision == ledger.firstRevision());
+            || (complete + 1 == compactRevision && compactRevision == checker.firstRevision());
     MvccCheck.DURABLE_WATCHES.require(
         context,
-        compactRevision <= ledger.maxCompactRevision() && isBelow,
+        compactRevision <= checker.maxCompactRevision() && isBelow,
         () -> this + " has all up to " + complete + ", but ends at the floor " + compactRevision);
   }
 
   private void verify() {
-    MvccReferenceModel model = ledger.model();
+    MvccReferenceModel model = checker.model();
     // Nobody knows the changes of the revision at which the model begins.
     long after = model.has(first - 1) ? first - 1 : first;
     long upTo = model.has(after) ? Math.min(complete, model.endAfter(after)) : after;

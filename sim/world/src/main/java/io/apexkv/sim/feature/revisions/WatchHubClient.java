@@ -14,8 +14,8 @@ final class WatchHubClient extends MvccSimClient {
   private final List<SlowWatchStream> streams = new ArrayList<>();
   private boolean isDraining;
 
-  WatchHubClient(RunContext context, List<MvccChecker> ledgers, int number) {
-    super(context, ledgers, number, false);
+  WatchHubClient(RunContext context, List<MvccChecker> checkers, int number) {
+    super(context, checkers, number, false);
   }
 
   @Override
@@ -43,11 +43,11 @@ final class WatchHubClient extends MvccSimClient {
     streams.forEach(SlowWatchStream::close);
   }
 
-  private void open(MvccChecker ledger) {
+  private void open(MvccChecker checker) {
     boolean hasSizeLimit = prng.chance(1, 4);
     WatchHub hub =
         new WatchHub(
-            new HistoryCalls(core::submit, ledger.id()),
+            new HistoryCalls(core::submit, checker.id()),
             new WatchHub.Settings(
                 WAIT_MILLIS,
                 1 + (int) prng.below(3),
@@ -56,7 +56,7 @@ final class WatchHubClient extends MvccSimClient {
                 20));
     streams.clear();
     for (int i = 0; i < STREAMS; i++) {
-      streams.add(new SlowWatchStream(this, ledger, hub, hasSizeLimit));
+      streams.add(new SlowWatchStream(this, checker, hub, hasSizeLimit));
     }
     tick(hub);
   }
