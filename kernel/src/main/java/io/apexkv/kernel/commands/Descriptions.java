@@ -23,6 +23,7 @@ import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.Placement;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -131,7 +132,7 @@ public final class Descriptions implements CommandHandler {
     int bytes = ClientFrame.HEADER_BYTES + 4 + NODE_BYTES + disk().length();
     bytes += 4 + placement.partitions() * PARTITION_BYTES;
     bytes += 4;
-    for (Member member : maps.members()) {
+    for (Member member : addressedMembers()) {
       bytes += MEMBER_BYTES + member.address().length();
     }
     return bytes + 4 + config.groups() * GROUP_BYTES;
@@ -184,8 +185,15 @@ public final class Descriptions implements CommandHandler {
     }
   }
 
+  /** An address that only the map has is unknown until the map is recovered. */
+  private List<Member> addressedMembers() {
+    List<Member> members = new ArrayList<>(maps.members());
+    members.removeIf(member -> !member.hasAddress());
+    return members;
+  }
+
   private void members(ByteBuffer buffer) {
-    List<Member> members = maps.members();
+    List<Member> members = addressedMembers();
     u32(buffer, members.size());
     for (Member member : members) {
       int row = beginRow();

@@ -146,7 +146,7 @@ public final class MapService {
       return server.address();
     }
     for (Member member : config.members()) {
-      if (member.node() == node) {
+      if (member.node() == node && member.hasAddress()) {
         return member.address();
       }
     }

@@ -1,5 +1,6 @@
 package io.apexkv.embedded;
 
+import io.apexkv.admin.bootstrap.NodeLauncher;
 import io.apexkv.client.ApexClient;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.loop.Ending;
@@ -24,7 +25,7 @@ public final class ApexNode implements AutoCloseable {
   private final String address;
   private final ApexClient client;
 
-  /** The threads that reload certificates and announce the address. They stop on an interrupt. */
+  /** The threads that reload certificates. They stop on an interrupt. */
   private final List<Thread> background;
 
   /** Completes before {@link #terminated}, whose callbacks may call {@link #close}. */
@@ -35,12 +36,17 @@ public final class ApexNode implements AutoCloseable {
   /** Null once it has stopped, so that this handle does not retain its buffers. */
   private volatile @Nullable Node server;
 
-  ApexNode(Node server, String address, ApexClient client, List<Thread> background) {
+  ApexNode(
+      NodeLauncher launcher,
+      Node server,
+      String address,
+      ApexClient client,
+      List<Thread> background) {
     this.server = server;
     this.address = address;
     this.client = client;
     this.background = background;
-    Thread.ofPlatform().daemon().name("apexkv-node").start(() -> run(server));
+    Thread.ofPlatform().daemon().name("apexkv-node").start(() -> run(launcher, server));
   }
 
   /**
@@ -92,10 +98,10 @@ public final class ApexNode implements AutoCloseable {
     released.join();
   }
 
-  private void run(Node node) {
+  private void run(NodeLauncher launcher, Node node) {
     Ending ending;
     try {
-      ending = node.run();
+      ending = launcher.run(node);
     } catch (RuntimeException | Error failed) {
       ending = new Ending.Broken(failed);
     }

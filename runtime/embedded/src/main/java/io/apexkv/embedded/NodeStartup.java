@@ -1,8 +1,9 @@
 package io.apexkv.embedded;
 
 import io.apexkv.admin.NodeDialer;
-import io.apexkv.admin.bootstrap.AddressAnnouncer;
 import io.apexkv.admin.bootstrap.Bootstrap;
+import io.apexkv.admin.bootstrap.MemberConfig;
+import io.apexkv.admin.bootstrap.NodeLauncher;
 import io.apexkv.admin.bootstrap.StartupMapChange;
 import io.apexkv.admin.tls.ClusterKeyFile;
 import io.apexkv.client.ApexClient;
@@ -16,6 +17,7 @@ import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.ReadLeaseMode;
 import io.apexkv.kernel.Timing;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.server.disk.ChecksummedTextFile;
 import io.apexkv.server.net.ClusterKeys;
@@ -36,12 +38,11 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** One start of an embedded node: bootstraps its directory, opens it, and waits for a leader. */
-final class NodeStartup {
+final class NodeStartup implements NodeLauncher.EntryPoint {
   private static final Logger LOG = LoggerFactory.getLogger(ApexNode.class);
   private static final String LOOPBACK = "127.0.0.1";
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
@@ -58,6 +59,7 @@ final class NodeStartup {
 
   private final ApexNodeBuilder options;
   private final Deadline deadline;
+  private String address = "";
   private String loggedReason = "";
 
   NodeStartup(ApexNodeBuilder options) {
@@ -67,7 +69,8 @@ final class NodeStartup {
 
   ApexNode start() {
     try {
-      return startAt(options.address == null ? loopbackAddress() : options.address);
+      address = options.address == null ? loopbackAddress() : options.address;
+      return launch();
     } catch (StartRefused | UserMistake refused) {
       throw new ApexNodeException(String.valueOf(refused.getMessage()), refused);
     } catch (IOException failed) {
@@ -78,29 +81,21 @@ final class NodeStartup {
     }
   }
 
-  private ApexNode startAt(String address) throws StartRefused, IOException, InterruptedException {
-    List<String> addresses = options.members.isEmpty() ? List.of(address) : options.members;
-    List<Member> founders =
-        IntStream.range(0, addresses.size())
-            .mapToObj(i -> new Member(i + 1, addresses.get(i)))
-            .toList();
-    NodeSettings settings = settings(founders.get(addresses.indexOf(address)), founders);
+  private ApexNode launch() throws StartRefused, IOException, InterruptedException {
     boolean isNew = Bootstrap.isNeeded(options.directory);
     if (isNew) {
-      Bootstrap bootstrap = new Bootstrap(settings, 1);
-      if (options.members.isEmpty()) {
-        bootstrap.skipListening();
-      }
-      bootstrap.run(this::waitForMembers);
+      var first = new NodeLauncher.FirstStart(1, "", options.members.isEmpty());
+      NodeLauncher.bootstrap(this, first, this::waitForMembers);
     }
-    List<Member> joined = new ArrayList<>(JoinFiles.servers(options.directory));
-    if (!joined.isEmpty()) { // the cluster has chosen the id
-      joined.add(new Member(joined.removeLast().node(), address));
-      settings = settings(joined.getLast(), joined);
-    }
-    ApexNode node = open(settings, address, addresses);
+    NodeLauncher launcher = NodeLauncher.prepare(options.directory, this);
+    NodeSettings settings = launcher.settings();
+    ApexNode node = open(launcher);
     try {
-      awaitLeader(node, settings.localAddress(), isNew && joined.isEmpty());
+      while (launcher.isMoving() && !node.terminated().isDone()) {
+        failIfLate("the cluster does not know its new address. Start a majority of the members.");
+        Thread.sleep(POLL_INTERVAL);
+      }
+      awaitLeader(node, settings.localAddress(), isNew && !JoinFiles.isComplete(options.directory));
       if (options.crossPartitionTransactions) {
         enableTransactions(settings);
       }
@@ -130,8 +125,18 @@ final class NodeStartup {
     }
   }
 
-  private NodeSettings settings(Member self, List<Member> members) {
-    Address address = Address.parse(self.address());
+  @Override
+  public MemberConfig members(@Nullable Member joined) {
+    return MemberConfig.ofAddresses(address, seeds());
+  }
+
+  private List<String> seeds() {
+    return options.members.isEmpty() ? List.of(address) : options.members;
+  }
+
+  @Override
+  public NodeSettings settings(int node, List<Member> members) {
+    Address own = Address.parse(address);
     Limits limits =
         Limits.forMemory(options.memoryBytes)
             .but()
@@ -148,9 +153,9 @@ final class NodeStartup {
             .with(options.members.isEmpty() ? GossipTiming.OFF : GossipTiming.DEFAULT)
             .withScrubs(TimeUnit.DAYS.toNanos(1))
             .with(ReadLeaseMode.HONOURED);
-    String bind = Objects.requireNonNullElse(options.bind, address.host());
+    String bind = Objects.requireNonNullElse(options.bind, own.host());
     return withTls(
-        NodeSettings.of(self.node(), bind, address.port(), members, options.directory)
+        NodeSettings.of(node, bind, own.port(), members, options.directory)
             .withLimits(limits, timing, options.memoryBytes)
             .withCompatibility(options.compatibility));
   }
@@ -168,10 +173,10 @@ final class NodeStartup {
         .withTls(new ServerTls(TlsMode.REQUIRE, identity, TlsMode.REQUIRE, certificate));
   }
 
-  private ApexNode open(NodeSettings settings, String address, List<String> seeds)
-      throws StartRefused {
+  private ApexNode open(NodeLauncher launcher) throws StartRefused {
+    NodeSettings settings = launcher.settings();
     ApexClientBuilder client =
-        NodeDialer.of(settings.tls()).client(String.join(",", seeds)).timeout(CLIENT_TIMEOUT);
+        NodeDialer.of(settings.tls()).client(String.join(",", seeds())).timeout(CLIENT_TIMEOUT);
     options.clientSettings.accept(client);
     int applicationFiles = Math.clamp(Node.mostFiles() / 2, 0, Integer.MAX_VALUE);
     ApexClient built = client.build();
@@ -183,11 +188,11 @@ final class NodeStartup {
       throw failed;
     }
     List<Thread> background = new ArrayList<>();
-    background.add(new AddressAnnouncer(settings, false).announce());
+
     if (options.certificates != null) {
       options.certificates.watch(settings.tls()).ifPresent(background::add);
     }
-    return new ApexNode(server, address, built, background);
+    return new ApexNode(launcher, server, address, built, background);
   }
 
   private void waitForMembers(String reason) {

@@ -1,6 +1,7 @@
 package io.apexkv.etcd;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.apexkv.admin.bootstrap.NodeLauncher;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.etcd.link.ClusterLink;
@@ -10,6 +11,7 @@ import io.apexkv.etcd.service.EtcdServices;
 import io.apexkv.etcd.service.Retention;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.meter.DiskTimes;
+import io.apexkv.server.node.Node;
 import io.apexkv.server.node.NodeSettings;
 import io.apexkv.server.tls.TlsMode;
 import java.time.Duration;
@@ -53,7 +55,7 @@ public final class NodeEndpoint {
   private volatile @Nullable UserMistake failure;
 
   /** Starts in the background. */
-  public NodeEndpoint(Settings settings, NodeSettings node, DiskTimes disk, Runnable stopNode) {
+  public NodeEndpoint(Settings settings, NodeLauncher launcher, Node node) {
     thread =
         Thread.ofPlatform()
             .daemon()
@@ -61,7 +63,10 @@ public final class NodeEndpoint {
             .start(
                 () -> {
                   try {
-                    serve(settings, node, disk);
+                    while (launcher.isMoving()) {
+                      Thread.sleep(ClusterLink.POLL_INTERVAL);
+                    }
+                    serve(settings, launcher.settings(), node.meters().disk());
                   } catch (UserMistake mistake) {
                     failure = mistake;
                   } catch (InterruptedException | RuntimeException bug) {
@@ -72,7 +77,7 @@ public final class NodeEndpoint {
                             "the etcd endpoint has failed.",
                             "This is a bug in ApexKV; please report it with the log.");
                   } finally {
-                    stopNode.run();
+                    node.stop();
                   }
                 });
   }

@@ -1,10 +1,12 @@
 package io.apexkv.admin.bootstrap;
 
+import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.NodeConnection;
 import io.apexkv.admin.NodeDialer;
 import io.apexkv.client.core.Address;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ToldIdentity;
+import io.apexkv.console.shell.Deadline;
 import io.apexkv.kernel.HandshakeClaim;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.base.Nullable;
@@ -17,12 +19,16 @@ import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.server.disk.ChecksummedTextFile;
+import io.apexkv.server.net.PeerLocations;
 import io.apexkv.server.node.MetadataFiles;
+import io.apexkv.server.node.Node;
 import io.apexkv.server.node.NodeSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
@@ -35,6 +41,9 @@ import org.slf4j.LoggerFactory;
  * <p>The map may legitimately differ from the advertised address, as with a proxy or an alias. So
  * the file {@code address} stores the address that was last reconciled with the map, and only a
  * change from that address counts as a move. The file holds no address during a move.
+ *
+ * <p>If the configuration has seeds, a moving node contacts only the seeds. So a copy never enters
+ * a cluster that its configuration does not name.
  */
 public final class AddressAnnouncer {
 
@@ -42,6 +51,9 @@ public final class AddressAnnouncer {
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration INITIAL_BACKOFF = Duration.ofMillis(50);
   private static final Duration MAX_BACKOFF = Duration.ofSeconds(2);
+
+  /** How long a node that has moved waits for peers that move at the same time. */
+  private static final Duration PEER_MOVE_TIMEOUT = Duration.ofSeconds(5);
 
   /** Who answers as this server at the map's address. */
   private enum Occupant {
@@ -65,21 +77,63 @@ public final class AddressAnnouncer {
   /** The file's address at startup; null if the file was missing or corrupt. */
   private final @Nullable String savedAddress;
 
+  private final String formerAddress;
+  private final List<String> seeds;
+  private volatile boolean isMoving;
+
+  /** Where another process runs this server; null if none was found. */
+  private volatile @Nullable String original;
+
   private String lastWarning = "";
 
-  /**
-   * @param hasJoined whether the settings still list the address that this server joined with
-   */
-  public AddressAnnouncer(NodeSettings settings, boolean hasJoined) {
+  AddressAnnouncer(
+      NodeSettings settings, MemberConfig config, MemberConfig.Resolved resolved, boolean hasMap) {
     this.settings = settings;
+    seeds = config.seeds();
     dialer = NodeDialer.of(settings.tls());
     file = settings.dataDirectory().resolve(MetadataFiles.ADDRESS);
     String bind = settings.bind();
     boolean bindsAll = bind.equals("0.0.0.0") || bind.equals("::");
     local = settings.localAddress();
-    isInferred = hasJoined && !bindsAll && !local.equals(listed(settings));
-    advertised = isInferred ? local : listed(settings);
+    isInferred = resolved.mayInferAddress() && !bindsAll && !local.equals(listed(settings));
+
     savedAddress = ChecksummedTextFile.read(file).map(String::strip).orElse(null);
+    formerAddress = Objects.requireNonNullElse(savedAddress, resolved.formerAddress());
+    // Without any address in the configuration, the stored one may predate a move.
+    boolean keepsAddress =
+        bindsAll && !seeds.isEmpty() && config.address().isEmpty() && !formerAddress.isEmpty();
+    advertised = isInferred ? local : keepsAddress ? formerAddress : listed(settings);
+    isMoving = hasMap && !advertised.equals(formerAddress);
+  }
+
+  /** An announcer for a node that no {@link NodeLauncher} runs. */
+  public AddressAnnouncer(NodeSettings settings, boolean mayInferAddress) {
+    this(
+        settings,
+        MemberConfig.ofIds(settings.node(), settings.members()),
+        new MemberConfig.Resolved(settings.node(), settings.members(), "", mayInferAddress),
+        false);
+  }
+
+  boolean isMoving() {
+    return isMoving;
+  }
+
+  @Nullable
+  String original() {
+    return original;
+  }
+
+  /** Where the original would answer, if the directory is a copy. */
+  List<String> ownAddresses() {
+    return List.of(formerAddress, advertised);
+  }
+
+  /** The other servers' addresses in the configuration. */
+  List<String> peers() {
+    return (seeds.isEmpty() ? settings.members().stream().map(Member::address) : seeds.stream())
+        .filter(address -> !address.equals(listed(settings)))
+        .toList();
   }
 
   /** The address that a node's settings list for it. */
@@ -88,27 +142,60 @@ public final class AddressAnnouncer {
         .filter(member -> member.node() == settings.node())
         .map(Member::address)
         .findAny()
-        .orElseThrow();
+        .orElse(settings.localAddress());
   }
 
   /**
    * If the address has changed, retries in the background until the map is correct, or the returned
-   * thread is interrupted.
+   * thread is interrupted. Stops the node if it is a copy of a running server.
    */
-  public Thread announce() {
+  Thread start(Node node) {
     if (ChecksummedTextFile.isDamaged(file)) {
       LOG.warn("'{}' is damaged, and is written again when the cluster has this address", file);
     }
-    return Thread.ofPlatform().daemon().name("address").start(this::announceWithRetries);
+    node.locations().restrictTo(isMoving ? seeds : List.of());
+    return Thread.ofPlatform().daemon().name("address").start(() -> announceWithRetries(node));
   }
 
-  private void announceWithRetries() {
+  private void announceWithRetries(Node node) {
     long pauseNanos = INITIAL_BACKOFF.toNanos();
-    while (!advertised.equals(savedAddress)
-        && !Thread.currentThread().isInterrupted()
-        && !tryAnnounce()) {
+    boolean isAnnounced = advertised.equals(savedAddress);
+    boolean hasPeers = seeds.isEmpty() || peers().isEmpty();
+    while (!(isAnnounced && hasPeers) && !Thread.currentThread().isInterrupted()) {
+      hasPeers = hasPeers || locatePeers(node.locations());
+      if (!isAnnounced && tryAnnounce()) {
+        isAnnounced = true;
+        isMoving = false;
+        node.locations().restrictTo(List.of());
+      } else if (original != null) {
+        node.stop();
+        return;
+      }
       LockSupport.parkNanos(pauseNanos);
       pauseNanos = Math.min(pauseNanos * 5 / 4, MAX_BACKOFF.toNanos());
+    }
+  }
+
+  /**
+   * Asks the seeds for their ids, because without a quorum no server can announce a new address.
+   * Returns true once the map has a leader.
+   */
+  private boolean locatePeers(PeerLocations locations) {
+    try (NodeConnection node = dialer.connection(local, RESPONSE_TIMEOUT)) {
+      if (node.map().mapLeader() != 0) {
+        locations.forgetFound();
+        return true;
+      }
+      ClusterDescription self = node.describe();
+      HandshakeClaim claim = node.claim();
+      for (String seed : peers()) {
+        new AdminClient(dialer, seed, RESPONSE_TIMEOUT)
+            .tryCall(other -> wouldConnect(self, claim, other) ? other.describe().node() : 0)
+            .ifPresent(server -> locations.found(server, seed));
+      }
+      return false;
+    } catch (IOException recovering) {
+      return false;
     }
   }
 
@@ -123,21 +210,40 @@ public final class AddressAnnouncer {
       if (row == null) {
         return false;
       }
-      if (!row.address().equals(advertised) && mayHaveMoved(self, map, row)) {
-        Occupant occupant = occupantOf(row.address(), self, map, node);
-        if (occupant == Occupant.A_COPY) {
-          warn("another process answers as this server at " + row.address() + "; stop one of them");
+      if (!row.address().equals(advertised) && isUnreachable(map)) {
+        if (isMoving && !seeds.isEmpty()) {
+          warn("the other servers can't reach " + advertised + "; advertise a routable address");
           return false;
         }
-        if ((occupant == Occupant.NOBODY || (savedAddress != null && !isInferred))
-            && !move(self, claim, map)) {
+      } else if (!row.address().equals(advertised) && mayHaveMoved(self, row)) {
+        Occupant occupant = occupantOf(row.address(), self, map, node);
+        if (occupant == Occupant.A_COPY) {
+          original = row.address();
           return false;
+        }
+        if (occupant == Occupant.NOBODY || (savedAddress != null && !isInferred)) {
+          if (!move(self, claim, map)) {
+            return false;
+          }
+          awaitPeerMoves(node);
         }
       }
       write(advertised);
       return true;
     } catch (IOException notYet) {
       return false;
+    }
+  }
+
+  private void awaitPeerMoves(NodeConnection node) throws IOException {
+    Deadline deadline = Deadline.after(PEER_MOVE_TIMEOUT);
+    boolean isWaiting = !seeds.isEmpty();
+    while (isWaiting) {
+      isWaiting =
+          node.describe().members().stream()
+                  .map(ClusterDescription.Member::address)
+                  .anyMatch(address -> !address.equals(advertised) && !seeds.contains(address))
+              && deadline.pause(INITIAL_BACKOFF);
     }
   }
 
@@ -151,7 +257,9 @@ public final class AddressAnnouncer {
       return isCurrent ? report.map() : ClusterMap.UNKNOWN;
     }
     for (Member other : settings.members()) {
-      if (other.node() != settings.node() && !report.connected().contains(other.node())) {
+      if (other.node() != settings.node()
+          && other.hasAddress()
+          && !report.connected().contains(other.node())) {
         try (NodeConnection node = dialer.connection(other.address(), RESPONSE_TIMEOUT)) {
           ClusterMap map = node.map().map();
           if (map.incarnation() != 0 && wouldConnect(self, claim, node)) {
@@ -175,12 +283,14 @@ public final class AddressAnnouncer {
     return one.clusterHigh() == other.clusterHigh() && one.clusterLow() == other.clusterLow();
   }
 
-  private boolean mayHaveMoved(ClusterDescription self, ClusterMap map, ServerRow row) {
-    if (isLoopback(advertised)
+  /** Whether the other servers would connect to themselves at the advertised address. */
+  private boolean isUnreachable(ClusterMap map) {
+    return isLoopback(advertised)
         && map.servers().stream()
-            .anyMatch(one -> one.id() != row.id() && !isLoopback(one.address()))) {
-      return false; // the others would connect to themselves
-    }
+            .anyMatch(one -> one.id() != settings.node() && !isLoopback(one.address()));
+  }
+
+  private boolean mayHaveMoved(ClusterDescription self, ServerRow row) {
     if (savedAddress != null) {
       return true;
     }
@@ -226,8 +336,10 @@ public final class AddressAnnouncer {
   private boolean move(ClusterDescription self, HandshakeClaim claim, ClusterMap map) {
     write("");
     Set<String> addresses = new LinkedHashSet<>(Set.of(local));
-    self.members().forEach(member -> addresses.add(member.address()));
-    settings.members().forEach(member -> addresses.add(member.address()));
+    if (seeds.isEmpty()) {
+      self.members().forEach(member -> addresses.add(member.address()));
+    }
+    addresses.addAll(peers());
     MapChange change = new MapChange.Move(settings.node(), advertised);
     String error = "no server with a leader answers";
     for (String address : addresses) {
@@ -246,7 +358,12 @@ public final class AddressAnnouncer {
         // The next server may answer.
       }
     }
-    warn("the cluster does not know this server's new address " + advertised + " yet: " + error);
+    warn(
+        "the cluster does not know this server's new address "
+            + advertised
+            + " yet: "
+            + error
+            + (seeds.isEmpty() ? "" : ". It contacts only the listed members " + seeds));
     return false;
   }
 
@@ -259,6 +376,9 @@ public final class AddressAnnouncer {
 
   /** Saves the address. If that fails, as on a full disk, the next start just checks again. */
   private void write(String address) {
+    if (Thread.currentThread().isInterrupted()) {
+      return; // the node has released its directory
+    }
     try {
       ChecksummedTextFile.write(file, address + "\n");
     } catch (IOException failed) {

@@ -34,17 +34,18 @@ public final class Bootstrap {
   private final int groups;
   private final String address;
   private final List<Member> others;
-  private boolean skipsListening;
-  private String zone = "";
+  private final boolean skipsListening;
+  private final String zone;
 
   /**
    * @param settings of a founder
-   * @param groups of the cluster, if it is new
    */
-  public Bootstrap(NodeSettings settings, int groups) {
+  Bootstrap(NodeSettings settings, NodeLauncher.FirstStart first) {
     this.settings = settings;
     dialer = NodeDialer.of(settings.tls());
-    this.groups = groups;
+    groups = first.groups();
+    zone = first.zone();
+    skipsListening = first.isStandalone();
     List<Member> all = settings.members();
     others = all.stream().filter(member -> member.node() != settings.node()).toList();
     address = all.stream().filter(one -> !others.contains(one)).toList().getFirst().address();
@@ -55,31 +56,18 @@ public final class Bootstrap {
     return FoundingFile.isUnused(directory) || JoinFiles.isInterrupted(directory);
   }
 
-  /** For a node that never has peers: does not listen for servers of an older cluster. */
-  public void skipListening() {
-    skipsListening = true;
-  }
-
-  /** Sets the zone in which the node joins a running cluster. Empty keeps its predecessor's. */
-  public void joinInZone(String newZone) {
-    zone = newZone;
+  /** Logs why a node waits. */
+  public static void logWait(int node, String reason) {
+    LOG.warn("node {} waits with an empty directory: {}", node, reason);
   }
 
   /**
    * Waits without a limit. The process may end at any moment; the next one goes on from there.
    *
+   * @param onWait gets the reason before each pause. It may throw to give up.
    * @throws StartRefused if directory, port or settings have to be changed first
    */
-  public void run() throws StartRefused, IOException, InterruptedException {
-    run(reason -> LOG.warn("node {} waits with an empty directory: {}", settings.node(), reason));
-  }
-
-  /**
-   * Like {@link #run()}, with the caller's own reporting.
-   *
-   * @param onWait gets the reason before each pause. It may throw to give up.
-   */
-  public void run(Consumer<String> onWait) throws StartRefused, IOException, InterruptedException {
+  void run(Consumer<String> onWait) throws StartRefused, IOException, InterruptedException {
     Node.rehearse(settings, new ClusterId(0, 1), groups);
     if (JoinFiles.isInterrupted(settings.dataDirectory())) {
       join(others.stream().map(Member::address).toList());

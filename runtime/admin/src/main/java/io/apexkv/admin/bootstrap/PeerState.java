@@ -37,6 +37,7 @@ sealed interface PeerState {
       ClusterDescription told = node.describe();
       boolean hasMap =
           told.state() == ClusterDescription.State.SERVING
+              && told.incarnation() != ClusterDescription.NOT_KNOWN_YET
               && peer.address().equals(told.addressOf(told.node()));
       ClusterId cluster = new ClusterId(told.clusterHigh(), told.clusterLow());
       return new Serving(peer, cluster, hasMap ? node.map() : null);

@@ -1,5 +1,7 @@
 /**
- * {@code apex node --bootstrap}: a node with an empty directory formats it, but never for an id
+ * How a node starts; {@link io.apexkv.admin.bootstrap.NodeLauncher} has the sequence.
+ *
+ * <p>{@code apex node --bootstrap}: a node with an empty directory formats it, but never for an id
  * that has run in its cluster before. Such a node could vote twice, and forget writes.
  *
  * <p>Asking the others is not enough: those who remember the id may be down. So the cluster's id is

@@ -69,6 +69,9 @@ public final class AsEtcdCommand extends ApexCommand {
     NodeDialer dialer = NodeDialer.of(peerTls);
     NodeConnector.configure(_ -> dialer);
     node.addAll(new MemberDataDirectory(config).prepare());
-    return NodeCommand.runAsEtcd(node, peerTls, new EndpointLauncher(endpoint));
+    return NodeCommand.runAsEtcd(
+        node,
+        new NodeCommand.EtcdMember(
+            peerTls, new EndpointLauncher(endpoint), config.givenAddress(), config.seeds()));
   }
 }

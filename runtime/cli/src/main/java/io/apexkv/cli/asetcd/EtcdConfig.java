@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import picocli.CommandLine.TypeConversionException;
 
 /** Validates etcd's flags, and translates them into the settings of a node and its endpoint. */
@@ -70,6 +71,28 @@ record EtcdConfig(EtcdFlags flags) {
           "Make it agree with --name and --initial-advertise-peer-urls.");
     }
     return byName.values().stream().map(EtcdUrl::address).toList();
+  }
+
+  /** The advertised peer address; empty if the flag is not set. */
+  String givenAddress() {
+    List<String> given = validAddresses("initial-advertise-peer-urls");
+    return given.size() == 1 ? given.getFirst() : "";
+  }
+
+  /** The peer addresses that the flags name at this start. Never empty. */
+  List<String> seeds() {
+    List<String> listed = validAddresses("initial-cluster");
+    return listed.isEmpty() ? List.of(listeningPeer().address()) : listed;
+  }
+
+  private List<String> validAddresses(String flag) {
+    try {
+      return Stream.of(flags.get(flag, "").split(",", -1))
+          .map(entry -> EtcdUrl.parse(flag, entry.substring(entry.indexOf('=') + 1)).address())
+          .toList();
+    } catch (UserMistake invalid) { // only the first start requires these flags
+      return List.of();
+    }
   }
 
   /** etcd has no further ports, so gossip and the HTTP port are off. */

@@ -194,7 +194,10 @@ public final class UpCommand extends ApexCommand {
   /** The saved cluster, without the nodes that have left by what the running ones say. */
   private static LocalCluster readAndAsk(ClusterFiles files) throws IOException {
     LocalCluster saved = LocalCluster.read(files);
-    return isRunning(files, saved) ? saved.retain(ClusterView.of(files, saved)::expects) : saved;
+    // If only the ports are taken, this may be a copy of a running cluster, which the view refuses.
+    return isRunning(files, saved) || !saved.ids().stream().map(saved::port).allMatch(Ports::isFree)
+        ? saved.retain(ClusterView.of(files, saved)::expects)
+        : saved;
   }
 
   /** Waits until all nodes take part that have their data. */

@@ -1,9 +1,9 @@
 package io.apexkv.cli.node;
 
+import io.apexkv.admin.bootstrap.NodeLauncher;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.etcd.NodeEndpoint;
-import io.apexkv.server.meter.DiskTimes;
-import io.apexkv.server.node.NodeSettings;
+import io.apexkv.server.node.Node;
 import java.util.Optional;
 
 /**
@@ -18,8 +18,8 @@ public final class EndpointLauncher {
     this.settings = settings;
   }
 
-  void start(NodeSettings node, DiskTimes disk, Runnable stopNode) {
-    started = Optional.of(new NodeEndpoint(settings, node, disk, stopNode));
+  void start(NodeLauncher launcher, Node node) {
+    started = Optional.of(new NodeEndpoint(settings, launcher, node));
   }
 
   void stop() {

@@ -2,8 +2,9 @@ package io.apexkv.cli.node;
 
 import io.apexkv.admin.NodeConnector;
 import io.apexkv.admin.NodeDialer;
-import io.apexkv.admin.bootstrap.AddressAnnouncer;
 import io.apexkv.admin.bootstrap.Bootstrap;
+import io.apexkv.admin.bootstrap.MemberConfig;
+import io.apexkv.admin.bootstrap.NodeLauncher;
 import io.apexkv.cli.config.DowntimeOption;
 import io.apexkv.cli.config.MachineMemory;
 import io.apexkv.cli.config.NodeConfig;
@@ -27,7 +28,6 @@ import io.apexkv.kernel.Member;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.loop.Ending;
 import io.apexkv.server.net.ClusterKeys;
-import io.apexkv.server.node.JoinFiles;
 import io.apexkv.server.node.MutantInFront;
 import io.apexkv.server.node.Node;
 import io.apexkv.server.node.NodeSettings;
@@ -188,16 +188,22 @@ public final class NodeCommand extends ApexCommand {
   @Mixin private AuditOption audit;
   @Mixin private NodeEtcdOptions etcd;
 
-  /** What {@code as-etcd} sets in place of options. */
-  private record EtcdMember(ServerTls peerTls, EndpointLauncher endpoint) {}
+  /**
+   * What {@code as-etcd} sets in place of options.
+   *
+   * @param address the advertised peer address; empty if none was given
+   * @param seeds the addresses of the initial cluster
+   */
+  public record EtcdMember(
+      ServerTls peerTls, EndpointLauncher endpoint, String address, List<String> seeds) {}
 
   private @Nullable EtcdMember asEtcd;
 
   /** Runs a node with these arguments, as a member of a cluster that etcd's flags describe. */
-  public static int runAsEtcd(List<String> arguments, ServerTls peerTls, EndpointLauncher endpoint)
+  public static int runAsEtcd(List<String> arguments, EtcdMember member)
       throws IOException, InterruptedException {
     NodeCommand command = new NodeCommand();
-    command.asEtcd = new EtcdMember(peerTls, endpoint);
+    command.asEtcd = member;
     new CommandLine(command).parseArgs(arguments.toArray(String[]::new));
     return command.call();
   }
@@ -237,15 +243,16 @@ public final class NodeCommand extends ApexCommand {
     ServerTls tls = options.requireMet(asEtcd == null ? ofOptions : asEtcd.peerTls);
     NodeDialer dialer = NodeDialer.of(tls);
     NodeConnector.configure(_ -> dialer);
+    Translation entry = new Translation(config, keys, tls);
     if (bootstrap.isOn() && cluster == null && Bootstrap.isNeeded(directory())) {
-      Bootstrap first = new Bootstrap(settings(founders(config), keys, tls), bootstrap.groups());
+      var first = new NodeLauncher.FirstStart(bootstrap.groups(), mapOptions.zone(), false);
+      entry.settings(node, founders(config)); // validates the options of the log
       startLogs();
-      first.joinInZone(mapOptions.zone());
-      first.run();
+      NodeLauncher.bootstrap(entry, first, reason -> Bootstrap.logWait(node, reason));
     }
-    List<Member> joinedWith = JoinFiles.servers(directory());
-    List<Member> members = joinedWith.isEmpty() ? founders(config) : adopt(joinedWith, config);
-    NodeSettings settings = audit.applyTo(settings(members, keys, tls), options.logFileBytes());
+    NodeLauncher launcher = NodeLauncher.prepare(directory(), entry);
+    NodeSettings settings = audit.applyTo(launcher.settings(), options.logFileBytes());
+
     HttpStart http = new HttpStart(options.http(), settings);
     writePid();
     Optional<MutantInFront> mutant = MutantInFront.find();
@@ -265,8 +272,7 @@ public final class NodeCommand extends ApexCommand {
     }
     running.setAsideWith(() -> LegacyRefound.setAside(settings.localAddress()));
     Optional<HttpFront> front = http.open(running);
-    endpoint.ifPresent(
-        launcher -> launcher.start(settings, running.meters().disk(), running::stop));
+    endpoint.ifPresent(each -> each.start(launcher, running));
     Shutdown shutdown =
         Shutdown.install(
             () -> {
@@ -276,10 +282,9 @@ public final class NodeCommand extends ApexCommand {
             settings.drainMillis());
     // Else the first collection copies all that the start has made, and stops heartbeats for long.
     System.gc();
-    boolean isAsJoined = !joinedWith.isEmpty() && settings.members().contains(joinedWith.getLast());
-    new AddressAnnouncer(settings, isAsJoined).announce();
+
     mapOptions.applyInBackground(settings);
-    Ending ending = running.run();
+    Ending ending = launcher.run(running);
     endpoint.ifPresent(EndpointLauncher::stop);
     front.ifPresent(HttpFront::close);
     audit.close();
@@ -360,13 +365,34 @@ public final class NodeCommand extends ApexCommand {
     };
   }
 
-  private NodeSettings settings(List<Member> members, ClusterKeys keys, ServerTls tls) {
-    if (port < 1 || port > 65_535) {
-      throw new UserMistake("--port is " + port + ", expected 1 to 65535.", "Choose a free one.");
+  /** Translates the options for the launcher. */
+  private final class Translation implements NodeLauncher.EntryPoint {
+    private final NodeConfig config;
+    private final ClusterKeys keys;
+    private final ServerTls tls;
+
+    Translation(NodeConfig config, ClusterKeys keys, ServerTls tls) {
+      this.config = config;
+      this.keys = keys;
+      this.tls = tls;
     }
-    NodeSettings settings =
-        NodeSettings.of(node, bind, port, members, directory()).withCluster(cluster);
-    return recording.applyTo(options.applyTo(settings.withKeys(keys).withTls(tls)));
+
+    @Override
+    public MemberConfig members(@Nullable Member joined) {
+      MemberConfig members =
+          joined == null ? MemberConfig.ofIds(node, founders(config)) : adopt(joined, config);
+      return asEtcd == null ? members : members.withAddresses(asEtcd.address, asEtcd.seeds);
+    }
+
+    @Override
+    public NodeSettings settings(int id, List<Member> members) {
+      if (port < 1 || port > 65_535) {
+        throw new UserMistake("--port is " + port + ", expected 1 to 65535.", "Choose a free one.");
+      }
+      NodeSettings settings =
+          NodeSettings.of(id, bind, port, members, directory()).withCluster(cluster);
+      return recording.applyTo(options.applyTo(settings.withKeys(keys).withTls(tls)));
+    }
   }
 
   private Path directory() {
@@ -378,9 +404,8 @@ public final class NodeCommand extends ApexCommand {
     return dataDirectory;
   }
 
-  /** Takes from the join what the user did not give, and answers the servers. */
-  private List<Member> adopt(List<Member> joinedWith, NodeConfig config) {
-    Member self = joinedWith.getLast();
+  /** Takes from the join what the user did not give. */
+  private MemberConfig adopt(Member self, NodeConfig config) {
     Address address = Address.parse(self.address());
     List<Member> given = new ArrayList<>(peers);
     if (config.has("--id") && isRenumbered(self, config)) {
@@ -390,16 +415,7 @@ public final class NodeCommand extends ApexCommand {
     node = config.has("--id") ? node : self.node();
     port = config.has("--port") ? port : address.port();
     bind = config.has("--bind") ? bind : address.host();
-    List<Member> members = new ArrayList<>(joinedWith);
-    for (Member peer : given) {
-      members.replaceAll(member -> member.node() == peer.node() ? peer : member);
-      if (peer.node() > self.node()) { // an unknown one with a lower id had left before the join
-        throw new UserMistake(
-            "--peers has " + peer + ", but this server joined with " + joinedWith + ".",
-            "Leave that one out: servers that came later connect by themselves.");
-      }
-    }
-    return members;
+    return MemberConfig.ofIds(node, given);
   }
 
   /** Whether --bootstrap has joined at the address of --id, and the cluster chose another id. */

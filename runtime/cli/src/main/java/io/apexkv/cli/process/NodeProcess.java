@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -95,6 +97,18 @@ public record NodeProcess(long pid, String birth) {
   public boolean isAlive() {
     State now = state();
     return now == State.RUNNING || now == State.PAUSED;
+  }
+
+  /** Its command line; empty if the system hides it. On Linux, Java omits a long one. */
+  List<String> arguments() {
+    try {
+      return List.of(Files.readString(proc(pid + "/cmdline")).split("\0", -1));
+    } catch (IOException noProcfs) {
+      return ProcessHandle.of(pid)
+          .flatMap(process -> process.info().arguments())
+          .map(Arrays::asList)
+          .orElse(List.of());
+    }
   }
 
   /** Whose it is, if the system tells. */

@@ -52,10 +52,28 @@ public record PidFile(Path file) {
       return null;
     }
     return switch (process.state()) {
-      case RUNNING, PAUSED -> process;
+      case RUNNING, PAUSED -> isCopied(process) ? null : process;
       case HIDDEN -> Users.isMine(file) ? null : process;
       case GONE -> null;
     };
+  }
+
+  /** Whether the process belongs to another directory, from which this file was copied. */
+  private boolean isCopied(NodeProcess process) throws IOException {
+    String previous = "";
+    for (String argument : process.arguments()) {
+      Path home = null;
+      if (previous.equals("--pid-file")) { // a node
+        home = Path.of(argument).getParent();
+      } else if (previous.equals(LocalEtcd.NAME) && argument.startsWith("--dir=")) {
+        home = Path.of(argument.substring("--dir=".length()));
+      }
+      if (home != null && home.isAbsolute() && Files.isDirectory(home)) {
+        return !Files.isSameFile(home, file.resolveSibling("."));
+      }
+      previous = argument;
+    }
+    return false;
   }
 
   /** Writes this process down. */

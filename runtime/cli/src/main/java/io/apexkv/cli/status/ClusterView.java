@@ -20,6 +20,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.ServerRow;
+import io.apexkv.server.disk.DirectoryLock;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
@@ -95,6 +96,9 @@ public record ClusterView(
     // Our own processes come first, because they define the cluster's identity.
     ClusterView view =
         of(new ClusterDiscovery(patience).expecting(cluster.id()).ask(running).ask(all), processes);
+    if (processes.isEmpty()) {
+      view.requireNoOriginal(files, cluster);
+    }
     cluster.ids().stream().filter(view.quorums()::isOut).forEach(files::noteOut);
     List<LastHalt> halts =
         view.nodes.stream()
@@ -102,6 +106,22 @@ public record ClusterView(
             .flatMap(node -> LastHalt.of(files, node.node()).stream())
             .toList();
     return new ClusterView(view.nodes, view.map, halts, view.level);
+  }
+
+  /** A copy of a local cluster has the ports and the identity of its original. */
+  private void requireNoOriginal(ClusterFiles files, LocalCluster cluster) {
+    List<NodeView> answering =
+        nodes.stream()
+            .filter(node -> node.description() != null && cluster.ids().contains(node.node()))
+            .toList();
+    if (!answering.isEmpty()
+        && answering.stream().noneMatch(node -> DirectoryLock.isHeld(files.data(node.node())))) {
+      throw new UserMistake(
+          "'%s' is a copy of the cluster that is running at %s."
+              .formatted(ClusterFiles.shown(files.root()), answering.getFirst().address()),
+          "To use the copy, stop the original first. For a separate cluster with the same data,"
+              + " use 'apex backup' and 'apex restore'.");
+    }
   }
 
   /** Adds the other servers of the map, and leaves out nodes that are gone. */

@@ -62,6 +62,15 @@ public final class DirectoryLock implements Closeable {
         : null;
   }
 
+  /** Whether a node uses the directory, or may do so because the lock file can't be read. */
+  public static boolean isHeld(Path directory) {
+    try (DirectoryLock _ = share(directory)) {
+      return false;
+    } catch (IOException heldOrUnreadable) {
+      return true;
+    }
+  }
+
   private static DirectoryLock acquire(Path directory, boolean shared) throws IOException {
     Closeable jvmLock = lockWithinJvm(directory);
     try {

@@ -56,7 +56,7 @@ public final class GossipPort implements Closeable {
       received[i] = ByteBuffer.allocate(MAX_DATAGRAM_BYTES);
     }
     for (Member member : members) {
-      String address = udpOf(member.address());
+      String address = member.hasAddress() ? udpOf(member.address()) : "";
       if (member.node() != node && address != null) {
         peers.put(member.node(), new GossipPeer(new PeerAddress(address)));
       }

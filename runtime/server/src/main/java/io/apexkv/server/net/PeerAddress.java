@@ -37,7 +37,8 @@ final class PeerAddress {
   private boolean usesMoved;
 
   /**
-   * @param address "host:port", the host a name or an address (IPv6 in brackets)
+   * @param address "host:port", the host a name or an address (IPv6 in brackets); empty if it is
+   *     unknown until {@link #movedTo}
    * @throws IllegalArgumentException saying what is wrong with it
    */
   PeerAddress(String address) {
@@ -46,6 +47,12 @@ final class PeerAddress {
 
   PeerAddress(String address, NameService names) {
     this.names = names;
+    if (address.isEmpty()) {
+      host = "";
+      port = 0;
+      literal = true;
+      return;
+    }
     int colon = address.lastIndexOf(':');
     if (colon <= 0) {
       throw new IllegalArgumentException("an address is host:port, but got '" + address + "'");
@@ -85,7 +92,7 @@ final class PeerAddress {
   /** The present address has not helped. Asks for the name again, without waiting. */
   void refresh() {
     if (moved != null) {
-      usesMoved = !usesMoved;
+      usesMoved = !usesMoved || host.isEmpty();
       moved.refresh();
     }
     if (!literal && isResolving.compareAndSet(false, true)) {

@@ -434,7 +434,9 @@ final class Peers {
   }
 
   private void dial(Peer peer, PeerAddress address, Inputs kernel, long nowNanos) {
-    Link link = transport.connect(address);
+    PeerLocations locations = transport.locations();
+    locations.addressOf(peer.node).ifPresent(address::movedTo);
+    Link link = locations.allows(address.toString()) ? transport.connect(address) : null;
     if (link == null) {
       retry(peer, address, nowNanos);
       logFailure(peer, "its address is not known or not reachable");

@@ -51,6 +51,8 @@ public final class ServerTransport implements AutoCloseable {
   private final BufferPool peerBuffers;
   private final Clients clients;
   private final Peers peers;
+  private final PeerLocations locations = new PeerLocations();
+  private final List<Member> configured;
   private final Consumer<SelectionKey> onReady = this::onReady;
   private final @Nullable ByteBuffer[] scratch = new @Nullable ByteBuffer[GATHERED];
 
@@ -119,6 +121,7 @@ public final class ServerTransport implements AutoCloseable {
                 * ClusterMap.MAX_PEERS
                 * (bounds.peerCreditBytes() + 3L * BufferPool.LARGEST_FRAME_BYTES));
     this.clients = new Clients(this, bounds, protocols);
+    this.configured = members;
     this.peers = new Peers(this, bounds, cluster, node, members, layout);
     listener.configureBlocking(false);
     this.acceptKey = listener.register(selector, SelectionKey.OP_ACCEPT);
@@ -265,10 +268,14 @@ public final class ServerTransport implements AutoCloseable {
     peers.gone(server);
   }
 
+  public PeerLocations locations() {
+    return locations;
+  }
+
   /** The kernel has a new map: servers may have moved. */
   public void mapChanged(ClusterMap map) {
     for (ServerRow server : map.servers()) {
-      if (server.hasMoved()) {
+      if (server.hasMoved() || configured.contains(Member.withoutAddress(server.id()))) {
         peers.moved(server.id(), server.address());
         if (gossip != null) {
           gossip.moved(server.id(), server.address());

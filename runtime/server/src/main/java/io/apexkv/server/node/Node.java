@@ -30,6 +30,7 @@ import io.apexkv.server.loop.RuntimeHost;
 import io.apexkv.server.meter.MeteredInputs;
 import io.apexkv.server.meter.NodeMeters;
 import io.apexkv.server.net.NetBounds;
+import io.apexkv.server.net.PeerLocations;
 import io.apexkv.server.net.ServerTransport;
 import io.apexkv.server.protocol.Protocols;
 import io.apexkv.server.protocol.RefoundGate;
@@ -69,6 +70,7 @@ public final class Node {
   private final NodeMeters meters;
   private final AuthState logins;
   private final RefoundGate refoundGate;
+  private final PeerLocations locations;
   private final AsyncDisk disk;
   private final EventLoop loop;
   private final @Nullable RecordingFile recordingFile;
@@ -83,6 +85,7 @@ public final class Node {
       NodeMeters meters,
       AuthState logins,
       RefoundGate refoundGate,
+      PeerLocations locations,
       AsyncDisk disk,
       EventLoop loop,
       @Nullable RecordingFile recordingFile,
@@ -95,6 +98,7 @@ public final class Node {
     this.meters = meters;
     this.logins = logins;
     this.refoundGate = refoundGate;
+    this.locations = locations;
     this.disk = disk;
     this.loop = loop;
     this.recordingFile = recordingFile;
@@ -263,6 +267,7 @@ public final class Node {
         meters,
         logins,
         protocols.refoundGate(),
+        transport.locations(),
         disk,
         loop,
         file,
@@ -476,6 +481,11 @@ public final class Node {
   /** Who may come in; for any thread. */
   public AuthState logins() {
     return logins;
+  }
+
+  /** Where this node dials its peers; for any thread. */
+  public PeerLocations locations() {
+    return locations;
   }
 
   /** How many files this process may open. */

@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /** Reads a data directory's superblock files, to identify the node before a kernel runs. */
 public final class SuperblockPaths {
@@ -42,6 +43,15 @@ public final class SuperblockPaths {
           .anyMatch(file -> file.kind() == FileId.Kind.WAL);
     } catch (IOException noDirectory) {
       return false;
+    }
+  }
+
+  /** The newest superblock; empty if none can be read. It takes no lock, and writes nothing. */
+  public static Optional<Superblock> peek(Path directory) {
+    try {
+      return Optional.ofNullable(read(directory).newest());
+    } catch (AccessDeniedException denied) {
+      return Optional.empty();
     }
   }
 

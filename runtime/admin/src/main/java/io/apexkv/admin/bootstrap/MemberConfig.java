@@ -1,0 +1,117 @@
+package io.apexkv.admin.bootstrap;
+
+import io.apexkv.kernel.Member;
+import io.apexkv.kernel.store.superblock.Superblock;
+import io.apexkv.server.node.StartRefused;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * What a node's configuration says about the cluster's members. The data directory supplies the
+ * ids, and the configuration supplies the addresses; {@link #resolve} combines the two.
+ *
+ * @param node this node's id
+ * @param peers all founders, ascending. For a server that joined, only the addresses that changed
+ * @param isPositional whether the ids are only positions in a list, which may change
+ * @param address this node's advertised address; empty if it is in {@code peers} or the directory
+ * @param seeds addresses of members, without ids; empty if the configuration has no such list
+ */
+public record MemberConfig(
+    int node, List<Member> peers, boolean isPositional, String address, List<String> seeds) {
+
+  /**
+   * The members that a node starts with.
+   *
+   * @param formerAddress this node's address before the configuration was applied
+   * @param mayInferAddress whether the configuration leaves a new address to the bind address
+   */
+  record Resolved(int node, List<Member> members, String formerAddress, boolean mayInferAddress) {}
+
+  /** A configuration that names servers by their ids. */
+  public static MemberConfig ofIds(int node, List<Member> peers) {
+    return new MemberConfig(node, peers, false, "", List.of());
+  }
+
+  /** A configuration that lists the current members, including this node's {@code address}. */
+  public static MemberConfig ofAddresses(String address, List<String> members) {
+    List<Member> numbered =
+        IntStream.range(0, members.size())
+            .mapToObj(i -> new Member(i + 1, members.get(i)))
+            .toList();
+    return new MemberConfig(members.indexOf(address) + 1, numbered, true, address, members);
+  }
+
+  public MemberConfig withAddresses(String newAddress, List<String> newSeeds) {
+    return new MemberConfig(node, peers, isPositional, newAddress, newSeeds);
+  }
+
+  /**
+   * @param joinedWith the servers at this node's join; empty for a founder
+   * @param voters those of the superblock; empty before the first boot
+   * @param owner the id that the directory was formatted for
+   * @param hasMap whether the cluster has stored a map, and so the addresses
+   */
+  Resolved resolve(
+      List<Member> joinedWith, List<Superblock.Voter> voters, int owner, boolean hasMap)
+      throws StartRefused {
+    if (joinedWith.isEmpty()) {
+      return isPositional && !voters.isEmpty()
+          ? readdress(owner, listedFounders(voters, owner, hasMap), hasMap, false)
+          : readdress(node, peers, hasMap, address.isEmpty() && !seeds.isEmpty());
+    }
+    Member self = joinedWith.getLast();
+    List<Member> members = isPositional ? joinedWith : withPeers(joinedWith);
+    boolean isAsJoined =
+        members.contains(self) && (address.isEmpty() || address.equals(self.address()));
+    return readdress(
+        isPositional ? self.node() : node, members, hasMap, isAsJoined && !isPositional);
+  }
+
+  private List<Member> withPeers(List<Member> joinedWith) throws StartRefused {
+    List<Member> members = new ArrayList<>(joinedWith);
+    for (Member peer : peers) {
+      members.replaceAll(member -> member.node() == peer.node() ? peer : member);
+      if (peer.node() > joinedWith.getLast().node()) { // an unknown lower id left before the join
+        throw new StartRefused(
+            "--peers has " + peer + ", but this server joined with " + joinedWith + ".",
+            "Leave that one out: servers that came later connect by themselves.");
+      }
+    }
+    return members;
+  }
+
+  /** Once members have come or gone, positions are stale, and the map supplies the addresses. */
+  private List<Member> listedFounders(List<Superblock.Voter> voters, int owner, boolean hasMap)
+      throws StartRefused {
+    List<Integer> founders =
+        voters.stream().filter(one -> !one.cameLater()).map(one -> (int) one.node()).toList();
+    boolean hasChanged =
+        founders.size() != peers.size()
+            || voters.stream().anyMatch(one -> one.cameLater() || one.isGone());
+    if (hasMap && hasChanged) {
+      return founders.stream().map(Member::withoutAddress).toList();
+    }
+    if (owner != node || founders.getLast() > peers.size()) {
+      throw new StartRefused(
+          "the directory belongs to member %d of the founders %s, but %s is member %d of %d."
+              .formatted(owner, founders, address, node, peers.size()),
+          "Give this node its own directory, and begin members with the founders in their order.");
+    }
+    return peers.stream().filter(peer -> founders.contains(peer.node())).toList();
+  }
+
+  /** After a move, stored addresses that are no longer listed may lead to a copy's originals. */
+  private Resolved readdress(int self, List<Member> stored, boolean hasMap, boolean mayInfer) {
+    String former =
+        stored.stream().filter(one -> one.node() == self).map(Member::address).findAny().orElse("");
+    List<Member> members = new ArrayList<>(stored);
+    if (!address.isEmpty() && !address.equals(former)) {
+      members.replaceAll(
+          one ->
+              hasMap && !seeds.contains(one.address()) ? Member.withoutAddress(one.node()) : one);
+      members.replaceAll(one -> one.node() == self ? new Member(self, address) : one);
+    }
+    return new Resolved(self, members, former, mayInfer);
+  }
+}

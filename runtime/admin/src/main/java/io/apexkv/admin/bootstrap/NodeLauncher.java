@@ -1,0 +1,110 @@
+package io.apexkv.admin.bootstrap;
+
+import io.apexkv.kernel.HaltReason;
+import io.apexkv.kernel.Member;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.superblock.Superblock;
+import io.apexkv.server.loop.Ending;
+import io.apexkv.server.node.JoinFiles;
+import io.apexkv.server.node.Node;
+import io.apexkv.server.node.NodeSettings;
+import io.apexkv.server.node.StartRefused;
+import io.apexkv.server.node.SuperblockPaths;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * The start of every node: it bootstraps or joins, resolves the members, refuses a copy of a
+ * running server, and announces the address while the node runs.
+ */
+public final class NodeLauncher {
+
+  /** Translates the configuration of {@code apex node}, {@code as-etcd} or an embedded node. */
+  public interface EntryPoint {
+    /**
+     * @param joined this server's id and address at its join; null for a founder
+     */
+    MemberConfig members(@Nullable Member joined);
+
+    NodeSettings settings(int node, List<Member> members);
+  }
+
+  /**
+   * The settings for an empty directory.
+   *
+   * @param groups of the cluster, if it is new
+   * @param zone in which the node joins a running cluster; empty keeps its predecessor's zone
+   * @param isStandalone whether no server of an older cluster can know this node's address
+   */
+  public record FirstStart(int groups, String zone, boolean isStandalone) {}
+
+  private final NodeSettings settings;
+
+  private final AddressAnnouncer announcer;
+
+  private NodeLauncher(NodeSettings settings, AddressAnnouncer announcer) {
+    this.settings = settings;
+
+    this.announcer = announcer;
+  }
+
+  /**
+   * Formats an empty directory, for a founder or for a server that joins.
+   *
+   * @param onWait gets the reason before each pause. It may throw to give up.
+   */
+  public static void bootstrap(EntryPoint entry, FirstStart first, Consumer<String> onWait)
+      throws StartRefused, IOException, InterruptedException {
+    MemberConfig config = entry.members(null);
+    new Bootstrap(entry.settings(config.node(), config.peers()), first).run(onWait);
+  }
+
+  /** Resolves the settings with which to open a formatted directory. It changes no file. */
+  public static NodeLauncher prepare(Path directory, EntryPoint entry) throws StartRefused {
+    List<Member> joinedWith = JoinFiles.servers(directory);
+    MemberConfig config = entry.members(joinedWith.isEmpty() ? null : joinedWith.getLast());
+    Superblock stored = SuperblockPaths.peek(directory).orElse(null);
+    boolean hasMap = stored != null && stored.lineage() != 0;
+    MemberConfig.Resolved resolved =
+        stored == null
+            ? config.resolve(joinedWith, List.of(), 0, false)
+            : config.resolve(joinedWith, stored.voters(), (int) stored.node(), hasMap);
+    NodeSettings settings = entry.settings(resolved.node(), resolved.members());
+    AddressAnnouncer announcer = new AddressAnnouncer(settings, config, resolved, hasMap);
+    if (stored != null && stored.bootCounter() > 0 && stored.node() == settings.node()) {
+      new CopyCheck(settings, stored)
+          .run(announcer.ownAddresses(), announcer.isMoving() ? announcer.peers() : List.of());
+    }
+    return new NodeLauncher(settings, announcer);
+  }
+
+  public NodeSettings settings() {
+    return settings;
+  }
+
+  /**
+   * Whether the cluster map still has this node's former address. A client that connected now would
+   * keep that address, where the original of a copy may return.
+   */
+  public boolean isMoving() {
+    return announcer.isMoving();
+  }
+
+  /** Runs the opened node on this thread until it is stopped or halts. */
+  public Ending run(Node node) {
+    Thread announcing = announcer.start(node);
+    try {
+      Ending ending = node.run();
+      String original = announcer.original();
+      return original == null
+          ? ending
+          : new Ending.Halted(
+              HaltReason.WRONG_IDENTITY,
+              String.valueOf(CopyCheck.refusal(settings, original).getMessage()));
+    } finally {
+      announcing.interrupt();
+    }
+  }
+}

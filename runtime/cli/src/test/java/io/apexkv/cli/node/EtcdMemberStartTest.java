@@ -1,0 +1,115 @@
+package io.apexkv.cli.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.cli.DirectoryCopies;
+import io.apexkv.server.node.Opened;
+import io.apexkv.server.node.RunningNode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Members of {@code as-etcd} in processes of their own. */
+@Tag("full")
+@Tag("long")
+@Timeout(400)
+class EtcdMemberStartTest {
+  private static final String KEY = "{\"key\":\"aw==\"}";
+
+  @TempDir Path directory;
+  @AutoClose private final Opened opened = new Opened();
+
+  private final class EtcdProcess {
+    final Path data;
+    final String peer = "http://" + RunningNode.members(1).getFirst().address();
+    final String client = "http://" + RunningNode.members(1).getFirst().address();
+
+    EtcdProcess(String name) throws IOException {
+      data = directory.resolve(name);
+    }
+
+    SpawnedNode start(EtcdProcess... cluster) throws IOException {
+      SpawnedNode node =
+          SpawnedNode.start(
+              directory,
+              System.getProperty("java.class.path"),
+              List.of(
+                  "as-etcd",
+                  "--name=" + data.getFileName(),
+                  "--data-dir=" + data,
+                  "--listen-client-urls=" + client,
+                  "--advertise-client-urls=" + client,
+                  "--listen-peer-urls=" + peer,
+                  "--initial-advertise-peer-urls=" + peer,
+                  Stream.of(cluster)
+                      .map(one -> one.data.getFileName() + "=" + one.peer)
+                      .collect(Collectors.joining(",", "--initial-cluster=", ""))));
+      opened.add(node);
+      return node;
+    }
+
+    /** Repeats a request until its status and body contain the text. */
+    void await(String path, String body, String text) throws InterruptedException {
+      while (!HttpText.of(client + path, body).contains(text)) {
+        Thread.sleep(100);
+      }
+    }
+  }
+
+  @Test
+  void aCopyIsRefusedBesideItsOriginalAndOtherwiseChangesOnlyItself() throws Exception {
+    EtcdProcess live = new EtcdProcess("live");
+    EtcdProcess copy = new EtcdProcess("copy");
+    SpawnedNode original = live.start(live);
+    live.await("/v3/kv/put", KEY, "200 ");
+    DirectoryCopies.copy(live.data, copy.data);
+    var before = DirectoryCopies.times(copy.data);
+    SpawnedNode refused = copy.start(copy);
+    assertEquals(64, refused.awaitExit());
+    assertTrue(refused.errors().contains("is a copy"), refused.errors());
+    assertEquals(before, DirectoryCopies.times(copy.data));
+
+    original.kill();
+    copy.start(copy);
+    copy.await("/v3/cluster/member/list", "{}", copy.peer);
+    live.start(live);
+    live.await("/readyz", "", "200 ");
+    copy.await("/v3/kv/deleterange", KEY, "200 ");
+    assertTrue(HttpText.of(live.client + "/v3/kv/range", KEY).contains("kvs"));
+  }
+
+  @Test
+  void aCopyOfAStoppedMemberEntersOnlyAClusterThatItsFlagsName() throws Exception {
+    EtcdProcess a = new EtcdProcess("a");
+    EtcdProcess b = new EtcdProcess("b");
+    EtcdProcess copy = new EtcdProcess("copy");
+    SpawnedNode original = a.start(a, b);
+    b.start(a, b);
+    a.await("/v3/kv/put", KEY, "200 ");
+    original.terminate();
+    DirectoryCopies.copy(a.data, copy.data);
+
+    SpawnedNode drill = copy.start(copy);
+    while (!drill.output().contains("contacts only the listed members")
+        || !drill.output().contains("CANDIDATE")) {
+      assertFalse(drill.output().contains("peer connected"), drill.output());
+      assertTrue(drill.isAlive(), drill.errors());
+      Thread.sleep(100);
+    }
+    drill.kill();
+    assertFalse(drill.output().contains("peer connected"), drill.output());
+
+    copy.start(copy, b);
+    copy.await("/v3/kv/range", KEY, "kvs");
+    b.await("/v3/cluster/member/list", "{}", copy.peer);
+  }
+}
