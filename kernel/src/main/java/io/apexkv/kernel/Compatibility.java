@@ -11,15 +11,10 @@ import io.apexkv.kernel.wire.ClusterLevel;
 public record Compatibility(int heldLevel, boolean oldClients) {
 
   /**
-   * The level of this program. Level 2 is released and frozen. Add 1 when servers begin to write
+   * The level of this program. Level 3 is released and frozen. Add 1 when servers begin to write
    * what older ones can't read. A node reads its log before it has the map. So a level with new
    * kinds of entries must also raise the disk format's version, before it logs the first one.
-   *
-   * <pre>
-   *   1  scans of quorum keyspaces
-   *   2  disk format 5; docs/guides/upgrading.md lists the rest
-   *   3  disk format 6
-   * </pre>
+   * {@link io.apexkv.kernel.wire.FeatureGate} lists what each level adds.
    */
   public static final int PROGRAM_LEVEL = ClusterLevel.THREE;
 

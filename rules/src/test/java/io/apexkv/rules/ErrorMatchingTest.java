@@ -2,7 +2,6 @@ package io.apexkv.rules;
 
 import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.ErrorWord;
@@ -50,17 +49,8 @@ class ErrorMatchingTest {
 
   @Test
   void productionCodeDoesNotMatchOurWording() throws IOException {
-    List<Path> sources = new ArrayList<>();
-    try (Stream<Path> folders = Files.walk(Path.of(".."), 2)) {
-      for (Path root : folders.map(f -> f.resolve("src/main")).filter(Files::exists).toList()) {
-        try (Stream<Path> files = Files.walk(root)) {
-          files.filter(file -> file.toString().endsWith(".java")).forEach(sources::add);
-        }
-      }
-    }
-    assertFalse(sources.isEmpty());
     List<String> found = new ArrayList<>();
-    for (Path file : sources) {
+    for (Path file : ProductionSources.all()) {
       violations(Files.readString(file)).forEach(text -> found.add(file + ": " + text));
     }
     assertEquals(List.of(), found, "use ErrorWord or ErrorCause");

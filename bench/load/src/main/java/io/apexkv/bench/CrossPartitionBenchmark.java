@@ -4,7 +4,7 @@ import io.apexkv.admin.MapClient;
 import io.apexkv.bench.load.Load;
 import io.apexkv.bench.load.Target;
 import io.apexkv.kernel.map.MapChange;
-import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.Placement;
 import io.apexkv.tools.trial.TrialChanges;
 import java.io.IOException;
@@ -60,7 +60,7 @@ public final class CrossPartitionBenchmark {
   private static void enableTransactions(List<String> addresses) {
     for (String address : addresses) {
       MapClient node = new MapClient(List.of(address), Duration.ofMinutes(1));
-      node.await("reach level 3", map -> map.level() >= ClusterLevel.THREE);
+      node.await("reach level 3", map -> map.allows(FeatureGate.CROSS_PARTITION_TRANSACTIONS));
       node.change(new MapChange.EnableCrossPartitionTransactions());
       node.await("enable transactions", map -> map.policy().crossPartitionTransactions());
     }

@@ -12,7 +12,7 @@ import io.apexkv.kernel.peer.PeerReceiver;
 import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.kernel.store.superblock.SuperblockNotes;
 import io.apexkv.kernel.store.wal.Wal;
-import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.FrameError;
 import io.apexkv.kernel.wire.PeerFrame;
 import java.nio.ByteBuffer;
@@ -124,10 +124,11 @@ public final class Levels implements PeerReceiver {
           lowest = (int) Math.min(lowest, peerLevels.get(server.id()));
         }
       }
-      if (absent > 0 && (lowest < ClusterLevel.TWO || 2 * absent >= map.servers().size())) {
+      if (absent > 0
+          && (!FeatureGate.IDENTITY.isOpenAt(lowest) || 2 * absent >= map.servers().size())) {
         lowest = UNKNOWN;
       } else if (absent > 0) {
-        lowest = ClusterLevel.TWO; // enough for the identity; the late founder may know no more
+        lowest = FeatureGate.IDENTITY.level(); // the late founder may know no more
       }
     }
     return lowest;

@@ -18,8 +18,8 @@ import io.apexkv.kernel.raft.Reconfiguration;
 import io.apexkv.kernel.replica.KeyspaceService;
 import io.apexkv.kernel.replica.MapService;
 import io.apexkv.kernel.ring.Rebalancer;
-import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.Configuration;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.FrameError;
 import io.apexkv.kernel.wire.PeerFrame;
 import java.nio.ByteBuffer;
@@ -146,7 +146,7 @@ public final class MapKeeper implements PeerReceiver {
 
   /** Begins group 0. If this node leads it, it writes a map of a higher level. */
   void raiseLevel(int level) {
-    if (groups.find(ClusterMap.GROUP) == null && level >= ClusterLevel.TWO) {
+    if (groups.find(ClusterMap.GROUP) == null && FeatureGate.REAL_TIME.isOpenAt(level)) {
       // So a new cluster has its level before a partition takes a key with a time to live.
       maker.group(ClusterMap.GROUP).recovery().hurry(clock.nowNanos());
     }

@@ -27,9 +27,9 @@ import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
-import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.EntryCodec;
 import io.apexkv.kernel.wire.ErrorCause;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.LongTxn;
 import io.apexkv.kernel.wire.Operation;
 import io.apexkv.kernel.wire.Placement;
@@ -119,7 +119,7 @@ public final class KeyRequests implements CommandHandler {
   private void read(Request request, ByteBuffer frame, int offset, int length) {
     request.allowsStale = (ClientFrame.flags(frame, offset) & ClientFrame.FLAG_STALE) != 0;
     request.wantsLength = (ClientFrame.flags(frame, offset) & ClientFrame.FLAG_LENGTH) != 0;
-    if (request.wantsLength && maps.map().level() < ClusterLevel.THREE) {
+    if (request.wantsLength && !maps.map().allows(FeatureGate.LENGTH_READS)) {
       ByteBuffer plain =
           KeySpan.copyOf(frame, offset, length); // an older leader may reject the flag
       ClientFrame.removeFlag(plain, 0, ClientFrame.FLAG_LENGTH);
@@ -402,7 +402,7 @@ public final class KeyRequests implements CommandHandler {
   }
 
   private @Nullable String levelProblem(Clauses clauses) {
-    return maps.map().level() < ClusterLevel.THREE && clauses.readsLength()
+    return !maps.map().allows(FeatureGate.LENGTH_READS) && clauses.readsLength()
         ? "UNSUPPORTED: a transaction reads lengths only from level 3 on; use GET"
         : null;
   }

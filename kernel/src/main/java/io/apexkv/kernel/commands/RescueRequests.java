@@ -18,8 +18,8 @@ import io.apexkv.kernel.replica.MapService;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
-import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.Configuration;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.GroupReport;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -120,7 +120,7 @@ public final class RescueRequests implements CommandHandler {
   }
 
   private int salvageFlags(GroupService group) {
-    return group.number() != ClusterMap.GROUP && maps.map().level() >= ClusterLevel.THREE
+    return group.number() != ClusterMap.GROUP && maps.map().allows(FeatureGate.SALVAGE)
         ? salvages.snapshotFlags(group)
         : 0;
   }

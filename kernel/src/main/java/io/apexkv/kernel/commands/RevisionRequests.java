@@ -18,9 +18,9 @@ import io.apexkv.kernel.store.MemoryDemand;
 import io.apexkv.kernel.wire.ByteRange;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
-import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.EntryCodec;
 import io.apexkv.kernel.wire.ErrorCause;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.RevisionClause;
 import io.apexkv.kernel.wire.RevisionKeys;
 import io.apexkv.kernel.wire.RevisionRequest;
@@ -154,14 +154,15 @@ public final class RevisionRequests implements CommandHandler {
   }
 
   private @Nullable String levelProblem(ByteBuffer frame, int payload) {
-    return RevisionRequest.needsLevel3(frame, payload) && maps.map().level() < ClusterLevel.THREE
+    return RevisionRequest.needsLevel3(frame, payload)
+            && !maps.map().allows(FeatureGate.RANGE_TALLIES)
         ? "UNSUPPORTED: COMPARE and TALLY need level 3; send the transaction without them"
         : null;
   }
 
   /** A keyspace that exists proves the level, also while this node has no map yet. */
   private @Nullable String rejectionReason(GroupService group) {
-    if (maps.map().level() < ClusterLevel.TWO
+    if (!maps.map().allows(FeatureGate.HISTORY_KEYSPACES)
         && (group.raft().view().isLoading() || !group.state().hasRevisions())) {
       return "BUSY: keyspaces with history need level 2; if this lasts, see 'apex server list'";
     }

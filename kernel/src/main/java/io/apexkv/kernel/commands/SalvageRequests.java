@@ -13,7 +13,7 @@ import io.apexkv.kernel.route.Routes;
 import io.apexkv.kernel.state.Salvage;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
-import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.FeatureGate;
 import java.nio.ByteBuffer;
 
 /** Handles SALVAGE. It is never forwarded or held, because the group's log may be blocked. */
@@ -67,7 +67,7 @@ public final class SalvageRequests implements CommandHandler {
 
   /** Returns the error, or null if the entry is appended. */
   private @Nullable String propose(GroupService group, Salvage salvage) {
-    if (maps.map().level() < ClusterLevel.THREE) {
+    if (!maps.map().allows(FeatureGate.SALVAGE)) {
       return "REFUSED: SALVAGE needs level 3; upgrade all servers, without --hold-level";
     }
     if (!group.raft().isLeader() || group.raft().view().replica() != salvage.replica()) {

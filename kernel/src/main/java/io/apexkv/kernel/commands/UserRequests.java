@@ -17,8 +17,8 @@ import io.apexkv.kernel.users.UserTable;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
-import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.ErrorCause;
+import io.apexkv.kernel.wire.FeatureGate;
 import java.nio.ByteBuffer;
 
 /** Reads and replaces the user table: GET_USERS and SET_USERS. */
@@ -110,7 +110,7 @@ public final class UserRequests implements CommandHandler {
       return life.refusal();
     }
     int level = maps.map().level();
-    return level >= ClusterLevel.TWO
+    return FeatureGate.USERS.isOpenAt(level)
         ? null
         : "UNSUPPORTED: users need level 2, but the cluster is at level " + level;
   }

@@ -6,6 +6,7 @@ import io.apexkv.kernel.Member;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.Configuration.Row;
+import io.apexkv.kernel.wire.FeatureGate;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -260,6 +261,11 @@ public record ClusterMap(
     }
     return unmoved.equals(
         ofFounders(founders, partitions().size()).withLevel(level).with(identity));
+  }
+
+  /** Whether the cluster's level has a feature. */
+  public boolean allows(FeatureGate gate) {
+    return gate.isOpenAt(level);
   }
 
   public ClusterMap withLevel(int newLevel) {

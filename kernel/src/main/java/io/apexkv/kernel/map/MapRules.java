@@ -4,9 +4,9 @@ import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.map.ClusterMap.Policy;
 import io.apexkv.kernel.map.ServerRow.State;
-import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.Configuration.Row;
+import io.apexkv.kernel.wire.FeatureGate;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -87,7 +87,7 @@ public final class MapRules {
       return noSuchServer(map, move.server());
     }
     String problem = problemOfAddress(move.address());
-    if (map.level() < ClusterLevel.TWO) {
+    if (!map.allows(FeatureGate.ADDRESS_CHANGES)) {
       problem = "addresses can change from level 2 on; upgrade all servers";
     } else if (server.state() == State.LOST) {
       problem = "server " + server.id() + " was declared lost; let it join as a new server";
@@ -258,7 +258,7 @@ public final class MapRules {
   }
 
   private static Verdict enableTransactions(ClusterMap map) {
-    if (map.level() < ClusterLevel.THREE) {
+    if (!map.allows(FeatureGate.CROSS_PARTITION_TRANSACTIONS)) {
       return new Verdict(
           map, "cross-partition transactions need level 3; start and upgrade all servers");
     }
@@ -271,7 +271,7 @@ public final class MapRules {
       return new Verdict(
           map, "expected 1 to " + Policy.MAX_COPIES + " copies, but got " + policy.copies());
     }
-    if (policy.minVoters() > 0 && map.level() < ClusterLevel.THREE) {
+    if (policy.minVoters() > 0 && !map.allows(FeatureGate.MIN_VOTERS)) {
       return new Verdict(map, "a minimum of voters needs level 3; upgrade all servers");
     }
     long millis = policy.deadAfterMillis();

@@ -1,7 +1,7 @@
 package io.apexkv.kernel.map;
 
 import io.apexkv.kernel.map.ClusterMap.Policy;
-import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.FeatureGate;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -24,7 +24,7 @@ public final class Zones {
   private Zones() {}
 
   public static boolean hasLegacyPlacement(ClusterMap map) {
-    return map.level() < ClusterLevel.THREE
+    return !map.allows(FeatureGate.HOST_AWARE_PLACEMENT)
         || (map.policy().flags() & Policy.LEGACY_PLACEMENT) != 0;
   }
 
@@ -35,7 +35,9 @@ public final class Zones {
 
   /** The map of an existing cluster at a higher level, with its placement unchanged. */
   public static ClusterMap upgraded(ClusterMap map, int level) {
-    boolean getsNewRules = map.level() < ClusterLevel.THREE && level >= ClusterLevel.THREE;
+    boolean getsNewRules =
+        !map.allows(FeatureGate.HOST_AWARE_PLACEMENT)
+            && FeatureGate.HOST_AWARE_PLACEMENT.isOpenAt(level);
     if (getsNewRules && !map.isAsFounded() && newRulesMayMove(map.servers())) {
       Policy policy = map.policy();
       return map.withLevel(level).with(policy.withFlags(policy.flags() | Policy.LEGACY_PLACEMENT));

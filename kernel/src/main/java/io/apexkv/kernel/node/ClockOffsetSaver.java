@@ -7,7 +7,7 @@ import io.apexkv.kernel.raft.Groups;
 import io.apexkv.kernel.raft.NodeClock;
 import io.apexkv.kernel.store.superblock.Superblock.HardState;
 import io.apexkv.kernel.store.wal.Wal;
-import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.FeatureGate;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -81,10 +81,10 @@ final class ClockOffsetSaver {
   }
 
   private void followLevel() {
-    if (wal.notes().isAtLevel2()) {
+    if (wal.notes().allows(FeatureGate.REAL_TIME)) {
       clock.beginRealTime();
     }
-    if (wal.notes().level() >= ClusterLevel.THREE) {
+    if (wal.notes().allows(FeatureGate.BOUNDED_EXPIRY)) {
       clock.enableTickHorizons();
     }
   }

@@ -19,6 +19,7 @@ import io.apexkv.kernel.store.snapshot.SnapshotSpaceBudget;
 import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.kernel.store.wal.LogLimit;
 import io.apexkv.kernel.store.wal.Wal;
+import io.apexkv.kernel.wire.FeatureGate;
 import java.util.ArrayDeque;
 import java.util.function.Supplier;
 
@@ -222,7 +223,8 @@ final class DiskSpaceManager implements SnapshotSpaceBudget, TableSpaceBudget {
 
   /** Free space, minus that for a superblock file being replaced; may be negative. */
   private long freeBytes() {
-    long dueBytes = (wal.notes().isAtLevel2() ? 2L : 1L) * Superblock.FILE_BYTES;
+    long dueBytes =
+        (wal.notes().allows(FeatureGate.DISK_FORMAT_5) ? 2L : 1L) * Superblock.FILE_BYTES;
     return space.freeBytes() - Math.max(0, dueBytes - space.bytes(FileId.Kind.SUPERBLOCK));
   }
 
@@ -308,7 +310,7 @@ final class DiskSpaceManager implements SnapshotSpaceBudget, TableSpaceBudget {
   }
 
   private boolean mayAddBallast() {
-    return wal.notes().isDurablyAtLevel2()
+    return wal.notes().allows(FeatureGate.BALLAST)
         && wal.writtenBytes() >= FIRST_BALLAST_AT_BYTES
         && nowNanos >= ballastAtNanos
         && life.isServing();

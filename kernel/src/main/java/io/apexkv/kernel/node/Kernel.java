@@ -43,6 +43,7 @@ import io.apexkv.kernel.store.snapshot.Snapshots;
 import io.apexkv.kernel.store.wal.LogLoss;
 import io.apexkv.kernel.store.wal.Wal;
 import io.apexkv.kernel.swim.Opinion;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.FrameError;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -385,7 +386,7 @@ public final class Kernel implements Inputs {
 
   /** Older programs can't read parked files. */
   private void freeLog(long nowNanos) {
-    if (wal.notes().isDurablyAtLevel2()) {
+    if (wal.notes().allows(FeatureGate.LOG_PARKING)) {
       parking.flush();
     } else {
       relocation.stage(nowNanos);

@@ -25,7 +25,7 @@ import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.KeySchema;
 import io.apexkv.kernel.store.MemoryDemand;
 import io.apexkv.kernel.wire.ClientCommand;
-import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.Operation;
 import io.apexkv.kernel.wire.PeerFrame;
 import io.apexkv.kernel.wire.ScanRange;
@@ -433,7 +433,7 @@ public final class QuorumNode {
   }
 
   private void follow(ClusterMap map) {
-    out.isNumbering = map.level() >= ClusterLevel.TWO;
+    out.isNumbering = map.allows(FeatureGate.NUMBERED_QUORUM_FRAMES);
     droppedNames.follow(map.keyspaces(), mapVersion);
     copyMap.follow(map, config.node(), clock.nowNanos(), antiEntropy::replace);
   }
@@ -449,7 +449,7 @@ public final class QuorumNode {
     if (clock.nowNanos() >= reportAtNanos && !isIdle) {
       reportAtNanos =
           clock.nowNanos() + config.timing().electionTimeoutNanos() / REPORTS_IN_TIMEOUT;
-      boolean withLead = copyMap.map().level() >= ClusterLevel.TWO;
+      boolean withLead = copyMap.map().allows(FeatureGate.QUORUM_CLOCK_RECOVERY);
       neighbours.tell(report(inventory.holdings(false), List.of(), withLead));
     }
     findReachable();

@@ -5,7 +5,7 @@ import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.wire.KeyspaceFrames;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.ScanRange;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -90,7 +90,7 @@ final class QuorumScanCoordinator {
    */
   @Nullable
   String begin(int keyspace, ScanRange parsed, ScanPageListener listener, int cookie) {
-    if (copyMap.map().level() < KeyspaceFrames.SCAN_LEVEL) {
+    if (!copyMap.map().allows(FeatureGate.QUORUM_SCANS)) {
       return TOO_EARLY;
     }
     Page page = new Page(listener, cookie, keyspace, parsed);

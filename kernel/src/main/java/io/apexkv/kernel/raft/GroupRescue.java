@@ -4,9 +4,9 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.raft.log.Proposal;
 import io.apexkv.kernel.raft.log.RaftLog;
-import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.Configuration.Row;
 import io.apexkv.kernel.wire.EntryCodec;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.GroupReport;
 import io.apexkv.kernel.wire.LastCampaign;
 import java.util.List;
@@ -93,8 +93,9 @@ public final class GroupRescue {
       log.truncateFrom(view.firstHole());
     }
     Proposal jump = Proposal.jump(wallMillis, log.owesJump() ? Long.MAX_VALUE : sureVersion);
-    boolean jumps = view.group() != ClusterMap.GROUP && level >= ClusterLevel.TWO;
-    int flags = jumps && level >= ClusterLevel.THREE ? EntryCodec.DROPS_IMPORTS : 0;
+    boolean jumps = view.group() != ClusterMap.GROUP && FeatureGate.VERSION_BUMPS.isOpenAt(level);
+    int flags =
+        jumps && FeatureGate.REFOUND_DROPS_IMPORTS.isOpenAt(level) ? EntryCodec.DROPS_IMPORTS : 0;
     boolean fits = true;
     for (Proposal each : salvage) {
       fits = fits && log.append(term, log.lastLogTimeMillis(), each);

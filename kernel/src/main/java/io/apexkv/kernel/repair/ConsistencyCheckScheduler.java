@@ -12,8 +12,8 @@ import io.apexkv.kernel.replica.GroupServices;
 import io.apexkv.kernel.replica.LostKeys;
 import io.apexkv.kernel.replica.MapService;
 import io.apexkv.kernel.state.PageDigest;
-import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.EntryCodec;
+import io.apexkv.kernel.wire.FeatureGate;
 import java.nio.ByteBuffer;
 
 /**
@@ -158,7 +158,7 @@ public final class ConsistencyCheckScheduler {
     Proposal check = new Proposal().set(EntryCodec.CHECK, payload, 0, payload.capacity());
     boolean isAppended =
         raft.isLeader()
-            && maps.map().level() >= ClusterLevel.TWO
+            && maps.map().allows(FeatureGate.CONSISTENCY_CHECKS)
             && service.gate().appendTick(check);
     pass.awaitedIndex = isAppended ? raft.view().lastIndex() : 0;
     pass.isDemanded = isDemanded && isAppended;

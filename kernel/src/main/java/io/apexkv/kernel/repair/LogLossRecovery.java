@@ -15,6 +15,7 @@ import io.apexkv.kernel.store.superblock.RecoveredGroups;
 import io.apexkv.kernel.store.superblock.SuperblockNotes;
 import io.apexkv.kernel.store.wal.LogLoss;
 import io.apexkv.kernel.store.wal.Wal;
+import io.apexkv.kernel.wire.FeatureGate;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -101,7 +102,7 @@ public final class LogLossRecovery {
     }
     boolean isAnyInDoubt = groups.isAny(GroupView::isInDoubt);
     boolean isAllDurable = !wal.isHeld() && wal.idle();
-    if (isAnyInDoubt && isAllDurable && wal.notes().isAtLevel2()) {
+    if (isAnyInDoubt && isAllDurable && wal.notes().allows(FeatureGate.PER_GROUP_RECOVERY)) {
       saveEndedDoubts();
     }
     if (damage == null) {

@@ -21,7 +21,7 @@ import io.apexkv.kernel.store.lsm.GroupRepair;
 import io.apexkv.kernel.store.lsm.LsmStore;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.snapshot.Snapshots;
-import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.FeatureGate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -103,7 +103,7 @@ public final class QuorumBlockRepair {
       mayDropLargeLoss &= hasLargeLoss;
       leaves().setSuspended(hasLargeLoss);
       boolean hasGaps = !repair.openPatches().isEmpty() && !groups.group(GROUP).view().isLoading();
-      if (hasGaps && (level < ClusterLevel.THREE || !dropGaps(nowNanos, repair))) {
+      if (hasGaps && (!FeatureGate.RANGE_REPAIR.isOpenAt(level) || !dropGaps(nowNanos, repair))) {
         states.discardState(DamagedPart.TABLE, GROUP, 0);
       }
     }

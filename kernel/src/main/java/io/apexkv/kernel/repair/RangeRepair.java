@@ -23,8 +23,8 @@ import io.apexkv.kernel.store.lsm.LsmStore;
 import io.apexkv.kernel.store.lsm.RangePage;
 import io.apexkv.kernel.store.wal.Wal;
 import io.apexkv.kernel.transfer.Transfers;
-import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.Configuration;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.FrameError;
 import io.apexkv.kernel.wire.PeerFrame;
 import java.nio.ByteBuffer;
@@ -143,7 +143,7 @@ public final class RangeRepair implements PeerReceiver, LostStateRecovery.Observ
   private void request(long nowNanos, Watched each) {
     GroupView view = each.group.view();
     List<GapPatch> patches = each.repair.openPatches();
-    boolean canFetch = wal.notes().level() >= ClusterLevel.THREE;
+    boolean canFetch = wal.notes().allows(FeatureGate.RANGE_REPAIR);
     each.repair.setPeers(peersOf(view));
     // In a new term, disaster recovery may have replaced the entries that a held page reflects.
     if (each.term != view.term() || (each.repair.isBlocked() && nowNanos >= each.holdsUntilNanos)) {
@@ -186,7 +186,7 @@ public final class RangeRepair implements PeerReceiver, LostStateRecovery.Observ
   }
 
   private boolean needsWholeState(Watched each) {
-    return wal.notes().level() < ClusterLevel.THREE
+    return !wal.notes().allows(FeatureGate.RANGE_REPAIR)
         && !each.repair.openPatches().isEmpty()
         && each.repair.group() != Config.LOCAL_GROUP
         && !isAlone(each.group.view());

@@ -23,9 +23,9 @@ import io.apexkv.kernel.store.lsm.LsmStore;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.snapshot.Snapshots;
 import io.apexkv.kernel.transfer.Transfers;
-import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.EntryCodec;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.GroupReport;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -201,7 +201,7 @@ public final class Salvages implements Salvage.Arbiter, LostStateRecovery.Observ
                 clock.nowNanos(),
                 clock.wallMillis(),
                 term,
-                ClusterLevel.THREE, // no lower level salvages
+                FeatureGate.SALVAGE.level(), // no lower level salvages
                 header.index() + header.versionOffset(),
                 List.of(proposal(all), proposal(all.barrier())));
     if (refusal == null) {

@@ -11,6 +11,7 @@ import io.apexkv.kernel.raft.Groups;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.snapshot.Snapshots;
 import io.apexkv.kernel.store.wal.Wal;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.FrameError;
 import io.apexkv.kernel.wire.PeerFrame;
 import io.apexkv.kernel.wire.StateWanted;
@@ -95,7 +96,7 @@ public final class StateRepair implements PeerReceiver {
    * @return false below level 2, where the caller has to halt
    */
   public boolean discardState(DamagedPart part, long group, long index) {
-    if (!wal.notes().isAtLevel2()) {
+    if (!wal.notes().allows(FeatureGate.SELF_REPAIR)) {
       return false;
     }
     Group replica = groups.group(group);
@@ -141,7 +142,7 @@ public final class StateRepair implements PeerReceiver {
    * @return as {@link #discardState}
    */
   public boolean refill() {
-    if (!wal.notes().isAtLevel2()) {
+    if (!wal.notes().allows(FeatureGate.SELF_REPAIR)) {
       return false;
     }
     // Its first term is in the superblock before it takes a write.

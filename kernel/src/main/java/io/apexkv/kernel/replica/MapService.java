@@ -26,8 +26,8 @@ import io.apexkv.kernel.store.MemoryDemand;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.swim.Opinion;
 import io.apexkv.kernel.wire.ClientCommand;
-import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.EntryCodec;
+import io.apexkv.kernel.wire.FeatureGate;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -298,7 +298,7 @@ public final class MapService {
   public ClusterMap renewed(ClusterMap next) {
     long bits =
         Streams.draw(life.bootId(), PURPOSE_INCARNATION, clock.wallMillis(), clock.nowNanos(), 0);
-    return next.level() < ClusterLevel.TWO
+    return !next.allows(FeatureGate.IDENTITY)
         ? next
         : next.with(next.identity().renewed(bits, next.highestServer()));
   }

@@ -10,7 +10,7 @@ import io.apexkv.kernel.ring.CopyPlacement;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.ValueRef;
-import io.apexkv.kernel.wire.KeyspaceFrames;
+import io.apexkv.kernel.wire.FeatureGate;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -87,6 +87,6 @@ public record RestoredKeyspaces(KeyspaceTable table, long version) {
       List<List<Integer>> copies = CopyPlacement.of(keyspace, ofFounders.servers());
       placed = placed.with(keyspace.placed(copies, copies));
     }
-    return ofFounders.with(placed).withLevel(KeyspaceFrames.SCAN_LEVEL);
+    return ofFounders.with(placed).withLevel(FeatureGate.QUORUM_SCANS.level());
   }
 }

@@ -13,8 +13,8 @@ import io.apexkv.kernel.users.UserCodec;
 import io.apexkv.kernel.users.UserReport;
 import io.apexkv.kernel.users.UserTable;
 import io.apexkv.kernel.wire.ClientCommand;
-import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.EntryCodec;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.Operation;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -78,12 +78,12 @@ public final class UserService {
 
   /** Whether a new session's id should encode its owner. Older leaders accept no chosen id. */
   public boolean namesOwners(Principal who) {
-    return version > 0 || (maps.map().level() >= ClusterLevel.TWO && who.addressId() != 0);
+    return version > 0 || (maps.map().allows(FeatureGate.USERS) && who.addressId() != 0);
   }
 
   /** Whether all replicas know {@link SessionTable#REPLACES_OWN}. */
   public boolean supportsQuotas() {
-    return version > 0 || maps.map().level() >= ClusterLevel.TWO;
+    return version > 0 || maps.map().allows(FeatureGate.USERS);
   }
 
   /** The answer to GET_USERS. */

@@ -16,8 +16,8 @@ import io.apexkv.kernel.store.snapshot.SnapshotFiles;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.snapshot.SnapshotWriter;
 import io.apexkv.kernel.store.wal.LogGauge;
-import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.Configuration;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.Fetch;
 import io.apexkv.kernel.wire.FrameError;
 import io.apexkv.kernel.wire.PeerFrame;
@@ -93,7 +93,9 @@ public final class Transfers implements PeerReceiver, SnapshotTransfer {
 
   /** Group 0 stays readable at level 2, so that an outdated server gets the map, and halts. */
   private int level(long group) {
-    return group == ClusterMap.GROUP ? Math.min(owner.level(), ClusterLevel.TWO) : owner.level();
+    return group == ClusterMap.GROUP
+        ? Math.min(owner.level(), FeatureGate.DISK_FORMAT_5.level())
+        : owner.level();
   }
 
   /** Writes the {@link SnapshotOffer#SNAPSHOT_BYTES} that a client gets for a backup. */

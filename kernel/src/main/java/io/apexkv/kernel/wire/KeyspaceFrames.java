@@ -17,9 +17,6 @@ public final class KeyspaceFrames {
   /** Longest key of a quorum keyspace: a server stores six bytes before each. */
   public static final int MAX_KEY_BYTES = Operation.MAX_KEY_BYTES - 6;
 
-  /** The cluster's level from which on all servers know the frames that a SCAN needs. */
-  public static final int SCAN_LEVEL = 1;
-
   /** Flag of STAMPED: a GET has found a value. */
   public static final int FOUND = 1;
 

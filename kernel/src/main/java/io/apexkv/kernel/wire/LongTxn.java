@@ -54,7 +54,7 @@ public final class LongTxn {
 
   /** The error for a payload in a cluster of this level; null if there is none. */
   public static @Nullable String problem(ByteBuffer frame, int payload, int length, int level) {
-    if (level < ClusterLevel.TWO) {
+    if (!FeatureGate.LONG_TRANSACTIONS.isOpenAt(level)) {
       return "UNSUPPORTED: LONG_TXN needs level 2, but the cluster is at level " + level;
     }
     if (length != BYTES

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.apexkv.kernel.kit.Configs;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.KeyspaceTable;
-import io.apexkv.kernel.wire.KeyspaceFrames;
+import io.apexkv.kernel.wire.FeatureGate;
 import org.junit.jupiter.api.Test;
 
 final class RestoredKeyspacesTest {
@@ -14,6 +14,6 @@ final class RestoredKeyspacesTest {
   void theFirstMapAllowsScansAndBackups() {
     ClusterMap founded = ClusterMap.ofFounders(Configs.members(3), 1);
     ClusterMap first = new RestoredKeyspaces(KeyspaceTable.NONE, 1).placeIn(founded);
-    assertEquals(KeyspaceFrames.SCAN_LEVEL, first.level());
+    assertEquals(FeatureGate.QUORUM_SCANS.level(), first.level());
   }
 }

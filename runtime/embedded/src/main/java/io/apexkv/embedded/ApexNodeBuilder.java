@@ -5,7 +5,7 @@ import io.apexkv.client.ApexClientBuilder;
 import io.apexkv.client.core.Address;
 import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.FeatureGate;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -153,7 +153,8 @@ public final class ApexNodeBuilder {
       throw new IllegalArgumentException(
           "the address " + address + " must be one of the members " + members);
     }
-    if (crossPartitionTransactions && compatibility.heldLevel() < ClusterLevel.THREE) {
+    if (crossPartitionTransactions
+        && !FeatureGate.CROSS_PARTITION_TRANSACTIONS.isOpenAt(compatibility.heldLevel())) {
       throw new IllegalArgumentException(
           "crossPartitionTransactions needs level 3; raise holdLevel");
     }

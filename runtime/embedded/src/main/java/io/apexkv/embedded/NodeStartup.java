@@ -18,7 +18,7 @@ import io.apexkv.kernel.Member;
 import io.apexkv.kernel.ReadLeaseMode;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.server.disk.ChecksummedTextFile;
 import io.apexkv.server.net.ClusterKeys;
 import io.apexkv.server.node.JoinFiles;
@@ -206,7 +206,8 @@ final class NodeStartup implements NodeLauncher.EntryPoint {
   /** A new cluster also has to leave level 0, which it shows by getting an incarnation. */
   private void awaitLeader(ApexNode node, String localAddress, boolean isNewCluster)
       throws InterruptedException {
-    boolean awaitsLevel = isNewCluster && options.compatibility.heldLevel() >= ClusterLevel.TWO;
+    boolean awaitsLevel =
+        isNewCluster && FeatureGate.IDENTITY.isOpenAt(options.compatibility.heldLevel());
     CompletableFuture<Void> terminated = node.terminated();
     while (true) {
       try {

@@ -7,7 +7,7 @@ import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Completion;
 import io.apexkv.client.core.ReadFrom;
 import io.apexkv.client.core.WatchCore;
-import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.client.CoreDriver;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -43,7 +43,7 @@ final class SimulatedClient extends AbstractApexClient {
 
   @Override
   public HistoryKeyspace history(String name) {
-    if (cluster.level() < ClusterLevel.TWO) {
+    if (!FeatureGate.HISTORY_KEYSPACES.isOpenAt(cluster.level())) {
       throw new IllegalStateException(
           "a keyspace with history needs SimulatedCluster.startAtLevel2, startAtLatestLevel,"
               + " or @LatestLevel");

@@ -6,7 +6,7 @@ import io.apexkv.console.text.Amounts;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.store.io.DamagedRange;
 import io.apexkv.kernel.store.io.Sectors;
-import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.server.disk.FileNames;
 import io.apexkv.server.node.StartRefused;
 import io.apexkv.server.offline.DirectoryCheck;
@@ -67,7 +67,7 @@ final class DiskNemesis implements Nemesis {
     random = RandomGeneratorFactory.of("L64X128MixRandom").create(run.plan.seed());
     for (String address : cluster.addresses()) {
       new MapClient(List.of(address), ManagedCluster.HEALTH_TIMEOUT)
-          .await("reach level 2, which repairs need", map -> map.level() >= ClusterLevel.TWO);
+          .await("reach level 2, which repairs need", map -> map.allows(FeatureGate.SELF_REPAIR));
     }
     cold =
         new ColdKeys(

@@ -95,8 +95,8 @@ final class FlushScheduler implements MemoryReclaimer {
   }
 
   /** Older programs can't read tables. */
-  void setLevel2(boolean isAtLevel2) {
-    isAllowed = isAtLevel2 && spilling.mode() != MemtableFlushPolicy.Mode.NEVER;
+  void allowTables(boolean allowsTables) {
+    isAllowed = allowsTables && spilling.mode() != MemtableFlushPolicy.Mode.NEVER;
   }
 
   /** Continues with the current table; returns whether that has ended. */

@@ -27,7 +27,7 @@ import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.snapshot.SnapshotListener;
 import io.apexkv.kernel.store.snapshot.SnapshotScheduler;
 import io.apexkv.kernel.store.snapshot.SnapshotWriter;
-import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.FeatureGate;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -130,7 +130,7 @@ public final class LsmStore implements SnapshotListener {
         () -> writer(writer),
         snapshots::mayChange,
         this::releaseObsolete,
-        () -> level >= ClusterLevel.THREE,
+        () -> FeatureGate.TABLE_EXTENSIONS.isOpenAt(level),
         names,
         config.memory().chunkBytes(),
         config.knobs());
@@ -202,7 +202,7 @@ public final class LsmStore implements SnapshotListener {
   public void poll(long nowNanos, int durableLevel) {
     level = durableLevel;
     scheduler.poll();
-    flushes.setLevel2(level >= ClusterLevel.TWO);
+    flushes.allowTables(FeatureGate.SSTABLES.isOpenAt(level));
     int sliceBytes = config.knobs().get(Knob.BACKGROUND_SLICE_BYTES) + 2 * foregroundBytes;
     hasWork |= flushes.poll(nowNanos, sliceBytes);
     hasWork |= compactions.poll(nowNanos, sliceBytes);

@@ -47,7 +47,7 @@ final class TableWriteJob {
       Supplier<SnapshotWriter> writer,
       LongPredicate mayChange,
       Runnable lacksSpace,
-      BooleanSupplier isAtLevel3,
+      BooleanSupplier allowsExtensions,
       Prng names,
       int chunkBytes,
       Knobs knobs) {}
@@ -176,7 +176,7 @@ final class TableWriteJob {
     builder =
         new TableBuilder(
             payloadBytes, context.chunkBytes(), source.engine().schema(), context.knobs());
-    if (usesLevel3Formats()) {
+    if (usesExtensions()) {
       builder.allowIndirectIndex();
     }
     writer.begin(file, sequence);
@@ -184,9 +184,9 @@ final class TableWriteJob {
   }
 
   /** Older programs read group 0 at any level. A quorum scan needs the keys in its index. */
-  private boolean usesLevel3Formats() {
+  private boolean usesExtensions() {
     long group = source.versions().group();
-    return context.isAtLevel3().getAsBoolean() && group != 0 && group != Config.LOCAL_GROUP;
+    return context.allowsExtensions().getAsBoolean() && group != 0 && group != Config.LOCAL_GROUP;
   }
 
   private void fill(TableBuilder into, int budgetBytes) {
@@ -252,7 +252,7 @@ final class TableWriteJob {
 
   private void install(int budgetBytes) {
     BooleanSupplier mayChange = () -> context.mayChange().test(source.versions().group());
-    if (mayChange.getAsBoolean() && usesLevel3Formats()) {
+    if (mayChange.getAsBoolean() && usesExtensions()) {
       source.engine().history().startSaving();
     }
     if (mayChange.getAsBoolean() && source.install(table, mayChange, budgetBytes)) {

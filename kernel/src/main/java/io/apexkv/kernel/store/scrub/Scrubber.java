@@ -18,6 +18,7 @@ import io.apexkv.kernel.store.snapshot.SnapshotFiles;
 import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.kernel.store.wal.ParkedHeader;
 import io.apexkv.kernel.store.wal.Wal;
+import io.apexkv.kernel.wire.FeatureGate;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -149,7 +150,8 @@ public final class Scrubber {
     parked.clear();
     parked.addAll(wal.parked().files());
     targets.clear();
-    readBytes = (long) Superblock.FILE_BYTES * (wal.notes().isAtLevel2() ? 2 : 1);
+    readBytes =
+        (long) Superblock.FILE_BYTES * (wal.notes().allows(FeatureGate.DISK_FORMAT_5) ? 2 : 1);
     totalBytes = readBytes + wal.parked().bytes();
     for (ScrubTarget owner : owners) {
       for (FileId file : owner.files()) {

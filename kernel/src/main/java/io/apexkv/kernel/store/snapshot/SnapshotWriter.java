@@ -9,7 +9,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.io.Disk;
 import io.apexkv.kernel.store.io.Halt;
 import io.apexkv.kernel.store.io.Sectors;
-import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.FeatureGate;
 import java.nio.ByteBuffer;
 import java.util.function.IntConsumer;
 
@@ -119,7 +119,7 @@ public final class SnapshotWriter {
   public void begin(FileId newFile, long newSequence, int level) {
     begin(newFile, newSequence);
     boundaries = new ItemBoundaries();
-    hasParity = level >= ClusterLevel.THREE;
+    hasParity = FeatureGate.SNAPSHOT_PARITY.isOpenAt(level);
     if (hasParity) {
       parity.reset(disk.space().bytes(newFile));
       keys.reset();

@@ -4,7 +4,7 @@ import io.apexkv.kernel.ClusterIdentity;
 import io.apexkv.kernel.RecentBoots;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.store.io.Sectors;
-import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.FeatureGate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongUnaryOperator;
@@ -72,7 +72,7 @@ public final class SuperblockNotes {
 
   /** Saves the identity, so that this node knows its cluster before it has read the map. */
   public void belongsTo(ClusterIdentity identity) {
-    Check.that(isAtLevel2(), "only level 2 has an identity", identity.lineage());
+    Check.that(allows(FeatureGate.IDENTITY), "only level 2 has an identity", identity.lineage());
     store.write(store.current().with(identity));
   }
 
@@ -126,7 +126,7 @@ public final class SuperblockNotes {
   /** Saves that group 0 has users. */
   public void hasUsers() {
     if (!store.current().has(Superblock.HAS_USERS)) {
-      riseTo(ClusterLevel.TWO);
+      riseTo(FeatureGate.USERS.level());
       mapCommitVersion = store.write(store.current().with(Superblock.HAS_USERS));
     }
   }
@@ -143,7 +143,7 @@ public final class SuperblockNotes {
    * @return whether the disk says so already; only then may other files hold data of that level
    */
   public boolean riseTo(int level) {
-    if (level < ClusterLevel.TWO) {
+    if (!FeatureGate.DISK_FORMAT_5.isOpenAt(level)) {
       return true;
     }
     if (level > level()) {
@@ -162,13 +162,10 @@ public final class SuperblockNotes {
     return store.durableLevel();
   }
 
-  public boolean isAtLevel2() {
-    return level() >= ClusterLevel.TWO;
-  }
-
-  /** Whether the disk says so too. */
-  public boolean isDurablyAtLevel2() {
-    return durableLevel() >= ClusterLevel.TWO;
+  /** Whether the directory's level has a feature; durably, if its gate requires that. */
+  public boolean allows(FeatureGate gate) {
+    return gate.isOpenAt(
+        gate.source() == FeatureGate.Source.DURABLE_SUPERBLOCK ? durableLevel() : level());
   }
 
   /** The rows of the groups, for their clocks. */
@@ -183,7 +180,7 @@ public final class SuperblockNotes {
    */
   public void clocks(List<Superblock.HardState> rows, boolean holdsLog) {
     if (!isClosing()) {
-      riseTo(ClusterLevel.TWO); // a leader's clock can come before the map
+      riseTo(FeatureGate.REAL_TIME.level()); // a leader's clock can come before the map
       long version = store.write(store.current().withHardStates(rows));
       awaitedVersion = holdsLog ? version : awaitedVersion;
     }
@@ -233,7 +230,7 @@ public final class SuperblockNotes {
 
   /** Adds some that are in no doubt now. The log must have all that was staged. */
   public void endDoubts(List<Long> groups) {
-    Check.that(isAtLevel2(), "only level 2 ends doubts one by one");
+    Check.that(allows(FeatureGate.PER_GROUP_RECOVERY), "only level 2 ends doubts one by one");
     RecoveredGroups ended =
         endedDoubts().plus(wasCut() ? groups : List.of(), isInDoubt() ? groups : List.of());
     if (!ended.equals(endedDoubts())) {

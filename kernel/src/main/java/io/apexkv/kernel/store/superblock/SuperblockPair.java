@@ -11,6 +11,7 @@ import io.apexkv.kernel.store.io.Disk;
 import io.apexkv.kernel.store.io.Halt;
 import io.apexkv.kernel.store.io.Known;
 import io.apexkv.kernel.store.io.Sectors;
+import io.apexkv.kernel.wire.FeatureGate;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -141,7 +142,8 @@ public final class SuperblockPair {
   private void complete() {
     boolean isWhole = !hasEmptyFile;
     for (FileId file : Superblock.FILES) {
-      boolean isDue = file.equals(Superblock.FILE) || copy().has(Superblock.AT_LEVEL_2);
+      boolean isDue =
+          file.equals(Superblock.FILE) || FeatureGate.DISK_FORMAT_5.isOpenAt(copy().level());
       if (isDue && !inUse.contains(file)) {
         isWhole = false;
         recreate(file);

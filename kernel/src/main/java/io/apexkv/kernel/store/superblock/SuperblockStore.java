@@ -1,7 +1,7 @@
 package io.apexkv.kernel.store.superblock;
 
 import io.apexkv.kernel.base.Check;
-import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.FeatureGate;
 
 /**
  * Keeps the superblock durable: alternating slots, one write in flight, and changes that come in
@@ -130,7 +130,8 @@ public final class SuperblockStore implements SuperblockPair.Owner {
   public void written() {
     Check.that(writing > durableVersion, "one superblock write is in flight", writing);
     durableVersion = writing;
-    durableLevel = Math.max(writtenLevel, Math.min(writingLevel, ClusterLevel.TWO));
+    durableLevel =
+        Math.max(writtenLevel, Math.min(writingLevel, FeatureGate.DISK_FORMAT_5.level()));
     writtenLevel = writingLevel;
     requested += durableLevel < writtenLevel ? 1 : 0;
     writeNext();

@@ -19,6 +19,7 @@ import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.kernel.store.superblock.SuperblockFiles;
 import io.apexkv.kernel.store.superblock.SuperblockPair;
 import io.apexkv.kernel.wire.ErrorCause;
+import io.apexkv.kernel.wire.FeatureGate;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -169,7 +170,7 @@ final class Recovery {
   /** Only a restore writes terms before the first boot. Below level 2, no flag remembers it. */
   private boolean lacksSnapshotOfOldRestore(Superblock found, Superblock.HardState row) {
     return found.bootCounter() == 0
-        && !found.has(Superblock.AT_LEVEL_2)
+        && !FeatureGate.DISK_FORMAT_5.isOpenAt(found.level())
         && row.term() > 0
         && replay.sink().coveredIndex(row.group()) == 0;
   }
@@ -182,7 +183,8 @@ final class Recovery {
   private void logRead(Superblock found, LogEnd end) {
     LogLoss loss = end.loss();
     if (loss == null
-        || (found.has(Superblock.AT_LEVEL_2) && end.highestBoot() <= found.bootCounter())) {
+        || (FeatureGate.SELF_REPAIR.isOpenAt(found.level())
+            && end.highestBoot() <= found.bootCounter())) {
       readUnusedFiles(found, end);
     } else {
       damage(loss.message());

@@ -11,7 +11,7 @@ import io.apexkv.kernel.store.io.Known;
 import io.apexkv.kernel.store.io.Sectors;
 import io.apexkv.kernel.store.superblock.LogFiles;
 import io.apexkv.kernel.store.superblock.SuperblockStore;
-import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.FeatureGate;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -239,7 +239,7 @@ final class Segments {
 
   /** Older programs expect file ids without gaps. */
   private boolean allowsGaps() {
-    return superblocks.durableLevel() >= ClusterLevel.THREE;
+    return FeatureGate.LOG_FILE_GAPS.isOpenAt(superblocks.durableLevel());
   }
 
   private boolean isTooMany() {

@@ -19,6 +19,7 @@ import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.kernel.store.superblock.SuperblockNotes;
 import io.apexkv.kernel.store.superblock.SuperblockPair;
 import io.apexkv.kernel.store.superblock.SuperblockStore;
+import io.apexkv.kernel.wire.FeatureGate;
 import java.nio.ByteBuffer;
 
 /**
@@ -435,7 +436,7 @@ public final class Wal implements LogGauge {
       segment++;
       offset = 0;
     }
-    if (notes().isDurablyAtLevel2()) {
+    if (notes().allows(FeatureGate.PLAIN_BATCHES)) {
       writer.tellPlain();
     }
     FileId file = segments().file(segment);

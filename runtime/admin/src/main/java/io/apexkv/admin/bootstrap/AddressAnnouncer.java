@@ -17,7 +17,7 @@ import io.apexkv.kernel.map.MapReport;
 import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
-import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.server.disk.ChecksummedTextFile;
 import io.apexkv.server.net.PeerLocations;
 import io.apexkv.server.node.MetadataFiles;
@@ -252,7 +252,7 @@ public final class AddressAnnouncer {
    * learn of it from peers that dial its old address, so this method queries those peers.
    */
   private ClusterMap levelTwoMap(ClusterDescription self, HandshakeClaim claim, MapReport report) {
-    if (report.map().level() >= ClusterLevel.TWO) {
+    if (report.map().allows(FeatureGate.ADDRESS_CHANGES)) {
       boolean isCurrent = self.incarnation() != ClusterDescription.NOT_KNOWN_YET;
       return isCurrent ? report.map() : ClusterMap.UNKNOWN;
     }

@@ -13,7 +13,7 @@ import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.store.superblock.Superblock;
-import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.server.node.JoinFiles;
 import io.apexkv.server.node.StartRefused;
 import java.io.IOException;
@@ -65,7 +65,7 @@ public final class Joining {
               .filter(server -> server.id() <= row.id()) // later ones dial this one
               .map(server -> new Member(server.id(), addressOf(dialer, server, told)))
               .toList());
-      if (map.level() >= ClusterLevel.TWO) {
+      if (map.allows(FeatureGate.DISK_FORMAT_5)) {
         files.copyServers();
       }
       return first;

@@ -15,7 +15,7 @@ import io.apexkv.console.text.Screen;
 import io.apexkv.kernel.backup.WritePause;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Keyspace;
-import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.server.backup.BackupFile;
 import io.apexkv.server.backup.BackupWriter;
 import io.apexkv.server.node.StartRefused;
@@ -160,7 +160,7 @@ public final class BackupCommand extends ClusterCommand {
             "--max-pause 0 would tear this cluster's cross-partition transactions.",
             "Leave the option out, or give 1 to " + WritePause.MAX_MILLIS + ".");
       }
-      int pauseMillis = known.level() < ClusterLevel.THREE ? 0 : maxPauseMillis;
+      int pauseMillis = !known.allows(FeatureGate.CONSISTENT_BACKUPS) ? 0 : maxPauseMillis;
       boolean needsCut =
           known.policy().crossPartitionTransactions()
               || spec.commandLine().getParseResult().hasMatchedOption("--max-pause");

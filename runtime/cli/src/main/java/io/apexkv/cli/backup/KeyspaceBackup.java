@@ -10,7 +10,7 @@ import io.apexkv.console.text.Amounts;
 import io.apexkv.console.text.ProgressLine;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Keyspace;
-import io.apexkv.kernel.wire.KeyspaceFrames;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.server.backup.BackupWriter;
 import io.apexkv.server.backup.KeyspaceWriter;
 import io.apexkv.server.backup.SavedKeyspace.MissingWrites;
@@ -52,7 +52,7 @@ final class KeyspaceBackup {
 
   /** The keyspaces that the backup will contain. */
   List<Keyspace> keyspaces() {
-    return map.level() >= KeyspaceFrames.SCAN_LEVEL ? map.keyspaces().rows() : List.of();
+    return map.allows(FeatureGate.QUORUM_SCANS) ? map.keyspaces().rows() : List.of();
   }
 
   /** The names of the keyspaces that can't be backed up. */

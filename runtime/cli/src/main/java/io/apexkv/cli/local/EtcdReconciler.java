@@ -7,7 +7,7 @@ import io.apexkv.cli.process.NodeProcess;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.text.ProgressLine;
 import io.apexkv.console.text.Screen;
-import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.FeatureGate;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -27,7 +27,7 @@ record EtcdReconciler(LocalEtcd endpoint, Optional<EtcdPorts> desired) {
     if (desired.isEmpty()) {
       return;
     }
-    if (cluster.holdsLevelBelow(ClusterLevel.TWO)) {
+    if (cluster.holdsLevelBelow(FeatureGate.HISTORY_KEYSPACES)) {
       throw new UserMistake(
           "the etcd endpoint needs level 2, but --hold-level is lower.",
           "Give --hold-level 2, or --no-etcd.");

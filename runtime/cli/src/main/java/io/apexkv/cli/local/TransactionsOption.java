@@ -4,7 +4,7 @@ import io.apexkv.admin.MapClient;
 import io.apexkv.cli.process.LocalCluster;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.kernel.map.MapChange;
-import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.FeatureGate;
 import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Option;
@@ -20,7 +20,7 @@ final class TransactionsOption {
   private boolean isOn;
 
   void requirePossible(LocalCluster cluster) {
-    if (isOn && cluster.holdsLevelBelow(ClusterLevel.THREE)) {
+    if (isOn && cluster.holdsLevelBelow(FeatureGate.CROSS_PARTITION_TRANSACTIONS)) {
       throw new UserMistake(
           "--cross-partition-transactions needs level 3, but --hold-level keeps the cluster below"
               + " it.",
@@ -36,7 +36,7 @@ final class TransactionsOption {
     MapClient cluster = new MapClient(addresses, timeout);
     cluster.await(
         "reach level 3 (all nodes must run this version)",
-        map -> map.level() >= ClusterLevel.THREE);
+        map -> map.allows(FeatureGate.CROSS_PARTITION_TRANSACTIONS));
     cluster.change(new MapChange.EnableCrossPartitionTransactions());
     for (String address : addresses) {
       new MapClient(List.of(address), timeout)

@@ -4,6 +4,7 @@ import io.apexkv.cli.config.NodeOptions;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.shell.TextInput;
 import io.apexkv.kernel.Member;
+import io.apexkv.kernel.wire.FeatureGate;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -141,10 +142,10 @@ public record LocalCluster(
     return withNodeOptions(Map.of("secure", "true"));
   }
 
-  /** Whether its nodes were told to hold the cluster's level below this one. */
-  public boolean holdsLevelBelow(int level) {
+  /** Whether its nodes were told to hold the cluster's level below a feature's. */
+  public boolean holdsLevelBelow(FeatureGate gate) {
     String held = nodeOptions.get("hold-level");
-    return held != null && held.matches("[0-9]{1,9}") && Integer.parseInt(held) < level;
+    return held != null && held.matches("[0-9]{1,9}") && !gate.isOpenAt(Integer.parseInt(held));
   }
 
   /** The same for the clients of the release that wrote disk format 1. */

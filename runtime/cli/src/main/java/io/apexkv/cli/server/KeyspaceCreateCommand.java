@@ -8,7 +8,7 @@ import io.apexkv.console.text.Facts;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.map.MapChange;
-import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.FeatureGate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -141,10 +141,10 @@ final class KeyspaceCreateCommand extends MapCommand {
     Census census =
         poll(
             before,
-            now -> now.map().level() >= ClusterLevel.TWO,
+            now -> now.map().allows(FeatureGate.HISTORY_KEYSPACES),
             _ -> "waiting for level 2",
             LEVEL_TIME);
-    if (census.map().level() < ClusterLevel.TWO) {
+    if (!census.map().allows(FeatureGate.HISTORY_KEYSPACES)) {
       throw new UserMistake(
           "a keyspace with history needs level 2, but the cluster is at level "
               + census.map().level()

@@ -13,8 +13,8 @@ import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
-import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.Configuration.Row;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.GroupReport;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -383,9 +383,9 @@ public final class RefoundCommand extends RecoveryCommand {
 
   /** Whether the cluster is, or will be without the lost servers, at the level that has jumps. */
   private static boolean canJump(Census census) {
-    return census.map().level() >= ClusterLevel.TWO
+    return census.map().allows(FeatureGate.VERSION_BUMPS)
         || census.voices().stream()
-            .allMatch(voice -> voice.report().programLevel() >= ClusterLevel.TWO);
+            .allMatch(voice -> FeatureGate.VERSION_BUMPS.isOpenAt(voice.report().programLevel()));
   }
 
   private boolean mapGroupLeads(Census census) {
@@ -430,7 +430,7 @@ public final class RefoundCommand extends RecoveryCommand {
     }
     if (said.group() != ClusterMap.GROUP
         && canJump(census)
-        && voice.report().map().level() < ClusterLevel.TWO) {
+        && !voice.report().map().allows(FeatureGate.VERSION_BUMPS)) {
       return; // the level rises in a moment
     }
     long salvageMode =

@@ -10,8 +10,8 @@ import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
-import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.ErrorWord;
+import io.apexkv.kernel.wire.FeatureGate;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -35,7 +35,7 @@ public record HistoryCatalog(List<HistoryName> names, String error) {
 
   /** Fetches the catalog through an existing client. */
   public static HistoryCatalog ask(ApexClient client, @Nullable ClusterMap map) {
-    if (map != null && map.level() < ClusterLevel.TWO) {
+    if (map != null && !map.allows(FeatureGate.HISTORY_KEYSPACES)) {
       return NONE;
     }
     CompletableFuture<HistoryCatalog> result = new CompletableFuture<>();

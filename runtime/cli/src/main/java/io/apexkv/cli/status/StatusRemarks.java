@@ -13,7 +13,7 @@ import io.apexkv.console.text.Style;
 import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.ServerRow;
-import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.server.disk.MemoryFileSystem;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -100,7 +100,7 @@ public record StatusRemarks(ClusterView view, boolean local, String toPaste, Scr
         view.serving().stream()
             .flatMap(one -> one.groups().stream())
             .anyMatch(GroupStatus::refusing);
-    if (isMemoryFull && view.level() < ClusterLevel.TWO) {
+    if (isMemoryFull && !FeatureGate.SSTABLES.isOpenAt(view.level())) {
       remarks.add(
           "at level "
               + view.level()

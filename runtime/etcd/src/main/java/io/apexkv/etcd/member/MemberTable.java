@@ -7,8 +7,8 @@ import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.LostMajority;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.map.ServerRow;
-import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.Configuration;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.RevisionKeys;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -163,7 +163,7 @@ public record MemberTable(ClusterMap map, Set<Integer> live, List<ClusterMember>
                     row -> row.server() != 0 && (row.state() == State.VOTER || votes(row.server())))
                 .count();
     // All founders vote anyway, and a changed map would start to move leaders.
-    boolean setsVoters = map.level() >= ClusterLevel.THREE && !map.isAsFounded();
+    boolean setsVoters = map.allows(FeatureGate.MIN_VOTERS) && !map.isAsFounded();
     return new ClusterMap.Policy(
         copies, map.policy().deadAfterMillis(), setsVoters ? voters : 0, map.policy().flags());
   }

@@ -15,6 +15,7 @@ import io.apexkv.kernel.record.Recorder;
 import io.apexkv.kernel.record.Recording;
 import io.apexkv.kernel.store.EngineFactory;
 import io.apexkv.kernel.store.superblock.Superblock;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.Layout;
 import io.apexkv.server.access.AuthState;
 import io.apexkv.server.disk.AsyncDisk;
@@ -409,7 +410,7 @@ public final class Node {
 
   /** Runs the node on this thread until it is stopped or halts. */
   public Ending run() {
-    if (directory.superblock().has(Superblock.AT_LEVEL_2)) {
+    if (FeatureGate.DISK_FORMAT_5.isOpenAt(directory.superblock().level())) {
       JoinedServers.repair(directory.path());
     }
     MDC.put("node", Integer.toString(settings.node())); // in every line that this thread logs

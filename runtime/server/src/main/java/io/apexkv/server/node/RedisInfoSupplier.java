@@ -5,7 +5,7 @@ import io.apexkv.kernel.NodeState;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.node.Kernel;
-import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.server.access.AuthState;
 import io.apexkv.server.loop.Clock;
 import io.apexkv.server.meter.NodeMeters;
@@ -60,7 +60,7 @@ final class RedisInfoSupplier implements Supplier<RedisNodeInfo> {
   public RedisNodeInfo get() {
     ClusterMap map = kernel.map();
     long upSeconds = TimeUnit.NANOSECONDS.toSeconds(clock.nowNanos() - startedNanos);
-    boolean mayRise = settings.compatibility().heldLevel() >= ClusterLevel.TWO;
+    boolean mayRise = FeatureGate.LONG_TRANSACTIONS.isOpenAt(settings.compatibility().heldLevel());
     return new RedisNodeInfo(
         settings.node(),
         settings.port(),

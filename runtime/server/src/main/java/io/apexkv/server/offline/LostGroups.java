@@ -7,6 +7,7 @@ import io.apexkv.kernel.node.Kernel;
 import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.superblock.Superblock;
+import io.apexkv.kernel.wire.FeatureGate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -62,7 +63,7 @@ public final class LostGroups {
               || (older != null && log.termAt(older.index()) == older.term())) {
             return;
           }
-          if (superblock.has(Superblock.AT_LEVEL_2)) {
+          if (FeatureGate.SELF_REPAIR.isOpenAt(superblock.level())) {
             lost.add(group);
           } else {
             refusal = snapshot.problem();

@@ -1,6 +1,7 @@
 package io.apexkv.sim.marks;
 
 import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.plan.ExtraWorkload;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.KnobOverride;
@@ -114,8 +115,9 @@ public record KnobMark(Knob knob) implements Mark {
           Needs.TABLES.and(Needs.TRANSACTIONS.or(quorum));
       case REPAIR_PAGE_BYTES, REPAIR_PATCH_BYTES, REPAIR_CONCURRENT_GAPS, REPAIR_CONCURRENT_PAGES ->
           Needs.RANGE_REPAIRS;
-      case INDEX_INLINE_BYTES -> Needs.TABLES.and(Needs.TRANSACTIONS).and(Needs.LEVEL_3);
-      case EXPIRY_BATCH_BYTES -> Needs.TRANSACTIONS.and(Needs.LEVEL_3);
+      case INDEX_INLINE_BYTES ->
+          Needs.TABLES.and(Needs.TRANSACTIONS).and(Needs.gate(FeatureGate.TABLE_EXTENSIONS));
+      case EXPIRY_BATCH_BYTES -> Needs.TRANSACTIONS.and(Needs.gate(FeatureGate.BOUNDED_EXPIRY));
       case TXN_PREFETCH_BYTES -> Needs.TABLES.and(Needs.clients(ExtraWorkload.HIDDEN_KEYS));
       case EXPIRY_CHECK_KEYS, MULTI_GET_LOOKUPS, READ_TXN_BYTES, LEASE_BATCH_KEYS ->
           Needs.TABLES.and(Needs.TRANSACTIONS);
@@ -130,7 +132,7 @@ public record KnobMark(Knob knob) implements Mark {
           MVCC_DROP_ITEMS,
           MVCC_EXPIRED_LEASES ->
           Needs.HISTORY;
-      case MVCC_EXPIRED_KEYS -> Needs.HISTORY.and(Needs.LEVEL_3);
+      case MVCC_EXPIRED_KEYS -> Needs.HISTORY.and(Needs.gate(FeatureGate.BOUNDED_EXPIRY));
       case QUORUM_DISK_READS -> Needs.TABLES.and(quorum);
       case QUORUM_READ_BYTES,
           QUORUM_CONCURRENT_SCANS,

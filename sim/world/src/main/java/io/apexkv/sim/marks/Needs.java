@@ -2,7 +2,7 @@ package io.apexkv.sim.marks;
 
 import io.apexkv.kernel.MemtableFlushPolicy;
 import io.apexkv.kernel.ReadLeaseMode;
-import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.plan.BatchShape;
 import io.apexkv.sim.plan.ExtraWorkload;
 import io.apexkv.sim.plan.Fault;
@@ -31,26 +31,24 @@ public final class Needs {
   public static final Predicate<Plan> TRANSACTIONS =
       plan -> plan.workload().transactionClients() > 0;
 
-  /** A cluster that rises to level 2. */
-  public static final Predicate<Plan> LEVEL_2 = plan -> plan.level() >= ClusterLevel.TWO;
-
-  /** The cluster reaches level 3. */
-  public static final Predicate<Plan> LEVEL_3 = plan -> plan.level() >= ClusterLevel.THREE;
-
   /** Leaders that answer reads under a lease. */
   public static final Predicate<Plan> READ_LEASES =
-      LEVEL_2.and(PEERS).and(plan -> plan.cluster().timing().readLeases() == ReadLeaseMode.USED);
+      gate(FeatureGate.REAL_TIME)
+          .and(PEERS)
+          .and(plan -> plan.cluster().timing().readLeases() == ReadLeaseMode.USED);
 
   /** Keys that leave memory. */
   public static final Predicate<Plan> TABLES =
-      LEVEL_2.and(plan -> plan.cluster().spilling().mode() != MemtableFlushPolicy.Mode.NEVER);
+      gate(FeatureGate.SSTABLES)
+          .and(plan -> plan.cluster().spilling().mode() != MemtableFlushPolicy.Mode.NEVER);
 
   /** Corrupt tables that are repaired by key range. */
   public static final Predicate<Plan> RANGE_REPAIRS =
-      TABLES.and(LEVEL_3).and(PEERS).and(any(FaultKind.DAMAGE));
+      TABLES.and(gate(FeatureGate.RANGE_REPAIR)).and(PEERS).and(any(FaultKind.DAMAGE));
 
   /** Keyspaces with history. */
-  public static final Predicate<Plan> HISTORY = LEVEL_2.and(clients(ExtraWorkload.HISTORY));
+  public static final Predicate<Plan> HISTORY =
+      gate(FeatureGate.HISTORY_KEYSPACES).and(clients(ExtraWorkload.HISTORY));
 
   /** Somebody who takes all the sessions that there may be. */
   public static final Predicate<Plan> HOARDERS = any(FaultKind.HOARD_SESSIONS);
@@ -133,6 +131,11 @@ public final class Needs {
   public static final Predicate<Plan> LEAVERS = MOVES.and(any(FaultKind.LEAVE));
 
   private Needs() {}
+
+  /** A cluster that rises to a level with this feature. */
+  public static Predicate<Plan> gate(FeatureGate gate) {
+    return plan -> plan.allows(gate);
+  }
 
   /** Clients that do something. */
   public static Predicate<Plan> clients(ExtraWorkload activity) {

@@ -1,5 +1,6 @@
 package io.apexkv.sim.marks;
 
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.Plan;
 import java.util.function.Predicate;
@@ -250,9 +251,10 @@ public enum RarePath implements Mark {
       "a server that was removed from the map learned it, and halted", Needs.LEAVERS),
   TIME_MISSED(
       "a host told its kernel that it had not run for a while",
-      Needs.LEVEL_2.and(Needs.any(FaultKind.PAUSE))),
+      Needs.gate(FeatureGate.REAL_TIME).and(Needs.any(FaultKind.PAUSE))),
   REQUEST_LEFT_UNREAD(
-      "a request waited in its socket, because the kernel did not want it yet", Needs.LEVEL_2),
+      "a request waited in its socket, because the kernel did not want it yet",
+      Needs.gate(FeatureGate.REAL_TIME)),
   LEASE_HELD("a leader held a lease, under which it answers reads alone", Needs.READ_LEASES);
 
   private final String label = Mark.labelOf(this);

@@ -1,12 +1,13 @@
 package io.apexkv.sim.oracle;
 
+import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.state.LogEntry;
 import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.kernel.wire.Append;
-import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.Configuration;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.PeerFrame;
 import io.apexkv.kernel.wire.SnapshotOffer;
 import io.apexkv.kernel.wire.VoteAnswer;
@@ -31,7 +32,7 @@ public final class ClusterLevelOracle extends Oracle implements WorldObserver {
   private final ByteBuffer version = ByteBuffer.allocate(Short.BYTES);
 
   /** The highest level that the cluster may have reached so far. */
-  private int allowed = ClusterLevel.TWO - 1;
+  private int allowed = FeatureGate.DISK_FORMAT_5.level() - 1;
 
   public ClusterLevelOracle(World world) {
     super(NAME);
@@ -57,21 +58,22 @@ public final class ClusterLevelOracle extends Oracle implements WorldObserver {
         holding++;
       }
     }
-    return level == ClusterLevel.TWO ? 2 * holding >= servers.size() : holding > 0;
+    return isFirstWith(FeatureGate.IDENTITY, level) ? 2 * holding >= servers.size() : holding > 0;
   }
 
   @Override
   public void becameDurable(SimNode node, FileId file, long offset, int length) {
-    if (file.kind() == FileId.Kind.PARKED && allowedLevel() < ClusterLevel.TWO) {
+    if (file.kind() == FileId.Kind.PARKED && !FeatureGate.LOG_PARKING.isOpenAt(allowedLevel())) {
       throw violation("node " + node.id() + " parks entries below level 2");
     }
-    if (file.kind() == FileId.Kind.SUPERBLOCK && allowedLevel() < ClusterLevel.THREE) {
+    if (file.kind() == FileId.Kind.SUPERBLOCK
+        && !FeatureGate.DISK_FORMAT_6.isOpenAt(allowedLevel())) {
       node.disk().read(file, offset + VERSION_AT, version, 0, Short.BYTES);
       int format = version.getShort(0);
       int level =
           switch (format) {
-            case Superblock.VERSION_AT_LEVEL_2 -> ClusterLevel.TWO;
-            case Superblock.VERSION_AT_LEVEL_3 -> ClusterLevel.THREE;
+            case Superblock.VERSION_AT_LEVEL_2 -> FeatureGate.DISK_FORMAT_5.level();
+            case Superblock.VERSION_AT_LEVEL_3 -> FeatureGate.DISK_FORMAT_6.level();
             default -> 0;
           };
       if (level > allowed) {
@@ -84,7 +86,7 @@ public final class ClusterLevelOracle extends Oracle implements WorldObserver {
   @Override
   public void sent(SimNode node, int peer, ByteBuffer frames, int offset, int length) {
     int next = allowedLevel() + 1;
-    if (next > ClusterLevel.THREE) {
+    if (next > Compatibility.PROGRAM_LEVEL) {
       return;
     }
     for (int at = offset; at < offset + length; at += frames.getInt(at)) {
@@ -111,15 +113,23 @@ public final class ClusterLevelOracle extends Oracle implements WorldObserver {
           ? "a snapshot"
           : "";
     }
-    if (level > ClusterLevel.TWO) {
-      return "";
-    }
     return switch (kind) {
-      case PeerFrame.APPEND -> Append.ageMillis(frames, body) == Append.NO_AGE ? "" : "an age";
+      case PeerFrame.APPEND ->
+          isFirstWith(FeatureGate.REAL_TIME, level)
+                  && Append.ageMillis(frames, body) != Append.NO_AGE
+              ? "an age"
+              : "";
       case PeerFrame.PRE_VOTE_ANSWER, PeerFrame.VOTE_ANSWER ->
-          bytes == VoteAnswer.BYTES ? "" : "a reading";
-      case PeerFrame.ASK, PeerFrame.ASK_ANSWER -> PeerFrame.term(frames, at) == 0 ? "" : "a number";
+          isFirstWith(FeatureGate.REAL_TIME, level) && bytes != VoteAnswer.BYTES ? "a reading" : "";
+      case PeerFrame.ASK, PeerFrame.ASK_ANSWER ->
+          isFirstWith(FeatureGate.NUMBERED_QUORUM_FRAMES, level) && PeerFrame.term(frames, at) != 0
+              ? "a number"
+              : "";
       default -> "";
     };
+  }
+
+  private static boolean isFirstWith(FeatureGate gate, int level) {
+    return gate.isOpenAt(level) && !gate.isOpenAt(level - 1);
   }
 }

@@ -6,8 +6,8 @@ import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
-import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.Configuration;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.disk.DurableImage;
 import io.apexkv.sim.disk.SectorRange;
 import io.apexkv.sim.plan.CorruptionKind;
@@ -523,7 +523,7 @@ public final class Oracles implements WorldObserver {
       matching.forget((int) group, terms);
       configurations.forget((int) group, terms);
       completeness.forget((int) group, first);
-      if (world.plan().level() >= ClusterLevel.TWO) {
+      if (world.plan().allows(FeatureGate.VERSION_BUMPS)) {
         sessions.endAll((int) group, world.calendar().latestNanos());
       }
     }

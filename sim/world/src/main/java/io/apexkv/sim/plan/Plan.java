@@ -2,7 +2,7 @@ package io.apexkv.sim.plan;
 
 import io.apexkv.kernel.MemtableFlushPolicy;
 import io.apexkv.kernel.ReadLeaseMode;
-import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.FeatureGate;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -88,9 +88,14 @@ public record Plan(
     return Math.max(cluster.level(), leastLevel());
   }
 
+  /** Whether the cluster rises to a level that has a feature. */
+  public boolean allows(FeatureGate gate) {
+    return gate.isOpenAt(level());
+  }
+
   /** The level before an upgrade. Scans of keyspaces need level 1. */
   public int leastLevel() {
-    return workload.keyspaceClients() == 0 ? 0 : 1;
+    return workload.keyspaceClients() == 0 ? 0 : FeatureGate.QUORUM_SCANS.level();
   }
 
   /** The quorum keyspaces that its clients use. */
@@ -314,6 +319,6 @@ public record Plan(
 
   /** Whether the cluster gets users. */
   public boolean hasUsers() {
-    return workload.has(ExtraWorkload.USERS) && level() >= ClusterLevel.TWO;
+    return workload.has(ExtraWorkload.USERS) && allows(FeatureGate.USERS);
   }
 }

@@ -5,8 +5,8 @@ import io.apexkv.kernel.map.Assignment;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.map.ServerRow;
-import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.Configuration.Row;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.event.Purpose;
 import io.apexkv.sim.plan.FaultKind;
 import java.util.ArrayDeque;
@@ -146,7 +146,7 @@ public final class Administrator {
 
   private void setPolicy(int copies, long deadAfterMillis) {
     boolean allVote =
-        world.newestMap().level() >= ClusterLevel.THREE && world.plan().seed() % 2 == 1;
+        world.newestMap().allows(FeatureGate.MIN_VOTERS) && world.plan().seed() % 2 == 1;
     policy = new ClusterMap.Policy(copies, deadAfterMillis, allVote ? copies : 0);
     changeIfSafe(new MapChange.SetPolicy(policy), copies);
   }

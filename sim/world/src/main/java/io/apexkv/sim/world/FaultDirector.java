@@ -4,7 +4,7 @@ import io.apexkv.kernel.Config;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.event.Purpose;
 import io.apexkv.sim.marks.RarePath;
 import io.apexkv.sim.network.Noise;
@@ -194,7 +194,8 @@ public final class FaultDirector {
       deaths.crashFor(node, fault.untilNanos() - fault.atNanos());
     }
     // In a cluster that will reach level 2, damage waits for that. Before, a node only halts.
-    if (plan.level() < ClusterLevel.TWO || world.wounds().sites(node.id()).hasSecondSuperblock()) {
+    if (!plan.allows(FeatureGate.SELF_REPAIR)
+        || world.wounds().sites(node.id()).hasSecondSuperblock()) {
       world.wounds().inject(node, PlannedDamage.of(fault.magnitude()));
     }
   }

@@ -1,7 +1,7 @@
 package io.apexkv.sim.world;
 
 import io.apexkv.kernel.base.LongQueue;
-import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.plan.Plan;
 import java.util.Arrays;
 
@@ -32,7 +32,7 @@ public final class LeaderStalls {
   private long count;
 
   LeaderStalls(Plan plan) {
-    groups = plan.level() >= ClusterLevel.TWO ? plan.cluster().groups() : 0;
+    groups = plan.allows(FeatureGate.REAL_TIME) ? plan.cluster().groups() : 0;
     stallNanos = Math.max(MIN_NANOS, plan.cluster().timing().electionTimeoutNanos());
     blockedAtNanos = new long[plan.cluster().nodes() + 1][groups + 1];
     unapplied = new LongQueue[plan.cluster().nodes() + 1][groups + 1];

@@ -10,7 +10,7 @@ import io.apexkv.kernel.Principal;
 import io.apexkv.kernel.base.InvariantViolation;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.disk.DiskListener;
 import io.apexkv.sim.event.Event;
 import io.apexkv.sim.event.Purpose;
@@ -94,7 +94,7 @@ final class Process implements DiskListener, Lateness {
       subject = recording.subject;
       kernel = recording.inputs;
     }
-    isFullHost = world.plan().level() >= ClusterLevel.TWO;
+    isFullHost = world.plan().allows(FeatureGate.REAL_TIME);
   }
 
   Subject subject() {

@@ -1,7 +1,7 @@
 package io.apexkv.sim.world;
 
 import io.apexkv.kernel.Trace;
-import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.Plan;
@@ -62,7 +62,7 @@ public final class ReferenceClock {
   /** Whether most voters of a group may have started with wrong wall clocks. */
   public boolean mayTrustWrongClocks() {
     Plan plan = world.plan();
-    return plan.level() >= ClusterLevel.TWO
+    return plan.allows(FeatureGate.REAL_TIME)
         && Integer.bitCount(doubtful) >= (plan.changesCluster() ? 1 : plan.cluster().quorum());
   }
 
@@ -125,7 +125,7 @@ public final class ReferenceClock {
     } else if (event == Trace.LEADER
         && drifts
         && hasRestarted
-        && world.plan().level() >= ClusterLevel.TWO) {
+        && world.plan().allows(FeatureGate.REAL_TIME)) {
       toleranceNanos += DRIFT_NANOS;
     }
   }

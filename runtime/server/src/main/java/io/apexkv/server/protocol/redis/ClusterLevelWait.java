@@ -1,6 +1,6 @@
 package io.apexkv.server.protocol.redis;
 
-import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.HiddenKeys;
 
 /**
@@ -26,7 +26,7 @@ final class ClusterLevelWait {
   boolean mustWait() {
     if (!isOver) {
       RedisNodeInfo facts = conversation.port.facts();
-      hasHiddenKeys = facts.level() >= ClusterLevel.TWO;
+      hasHiddenKeys = FeatureGate.LONG_TRANSACTIONS.isOpenAt(facts.level());
       isOver =
           hasHiddenKeys
               || !facts.awaitsLevel()

@@ -4,9 +4,9 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ClauseKind;
 import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientCommand;
-import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.ErrorWord;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.LongTxn;
 import io.apexkv.server.protocol.redis.ClausePlan.Clause;
 import java.nio.ByteBuffer;
@@ -58,7 +58,7 @@ final class GroupRequest implements Errand {
     bytes = bytesOf(clauses);
     omitsValues =
         clauses.stream().anyMatch(clause -> clause.wantsLength)
-            && conversation.port.facts().level() >= ClusterLevel.THREE;
+            && FeatureGate.LENGTH_READS.isOpenAt(conversation.port.facts().level());
     if (bytes > LongTxn.MAX_CLAUSES_BYTES) {
       throw RedisError.failed(
           "TOO_LARGE: one atomic step has at most 16 MiB, this one " + bytes + " bytes; split it");

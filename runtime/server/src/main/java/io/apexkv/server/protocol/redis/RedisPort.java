@@ -1,7 +1,7 @@
 package io.apexkv.server.protocol.redis;
 
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.HiddenKeys;
 import io.apexkv.kernel.wire.Placement;
 import java.security.SecureRandom;
@@ -64,7 +64,7 @@ public final class RedisPort {
 
   /** Whether the cluster's level allows them. */
   boolean hasHiddenKeys() {
-    return facts().level() >= ClusterLevel.TWO;
+    return FeatureGate.LONG_TRANSACTIONS.isOpenAt(facts().level());
   }
 
   /** The names of a group's hidden keys. */

@@ -4,7 +4,7 @@ import io.apexkv.checker.transactions.Submission;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.MapChange;
-import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.client.TransactionJournal;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
@@ -38,7 +38,7 @@ public final class CrossPartitionFeature implements Feature, WorldObserver {
 
   public static final FeatureKind KIND =
       new FeatureKind(
-              Needs.LEVEL_3
+              Needs.gate(FeatureGate.CROSS_PARTITION_TRANSACTIONS)
                   .and(Needs.clients(ExtraWorkload.CROSS_PARTITION))
                   .and(plan -> plan.cluster().groups() > 1),
               CrossPartitionFeature::new,
@@ -101,7 +101,7 @@ public final class CrossPartitionFeature implements Feature, WorldObserver {
     if (isResting || isEnabled(world)) {
       return;
     }
-    if (world.newestMap().level() < ClusterLevel.THREE) {
+    if (!world.newestMap().allows(FeatureGate.CROSS_PARTITION_TRANSACTIONS)) {
       world.after(STEP_NANOS, () -> enable(link));
     } else {
       link.change(new MapChange.EnableCrossPartitionTransactions(), _ -> enable(link));

@@ -7,7 +7,7 @@ import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Transaction;
 import io.apexkv.client.core.TransactionResult;
 import io.apexkv.kernel.Trace;
-import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.client.CoreDriver;
 import io.apexkv.sim.client.SimClient;
 import io.apexkv.sim.feature.downtimes.TtlOracle.Guarantee;
@@ -153,7 +153,7 @@ final class TtlClient extends SimClient {
   private boolean isPrepared(SimNode node) {
     Subject subject = node.subject();
     boolean isPrepared =
-        subject != null && subject.bootId() != 0 && subject.map().level() >= ClusterLevel.TWO;
+        subject != null && subject.bootId() != 0 && subject.map().allows(FeatureGate.REAL_TIME);
     for (int group = 1; subject != null && group <= world.plan().cluster().groups(); group++) {
       isPrepared = isPrepared && subject.replica(group).appliedIndex() > 0;
     }

@@ -3,6 +3,7 @@ package io.apexkv.sim.feature.healing;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Prng;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.feature.parking.ParkingFeature;
 import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.plan.Cluster;
@@ -120,7 +121,9 @@ final class CorruptionPlanner {
     if (Needs.TABLES.test(plan) && canLoseLog()) {
       corruptTables();
     }
-    if (Needs.TABLES.and(Needs.LEVEL_3).test(plan) && canLoseLog() && prng.chance(2, 3)) {
+    if (Needs.TABLES.and(Needs.gate(FeatureGate.RANGE_REPAIR)).test(plan)
+        && canLoseLog()
+        && prng.chance(2, 3)) {
       corruptTablesOfAllNodes();
     }
     faults.removeIf(fault -> fault.atNanos() >= plan.safetyNanos());

@@ -1,7 +1,7 @@
 package io.apexkv.sim.feature.healing;
 
 import io.apexkv.kernel.FileId;
-import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.disk.LsmImage;
 import io.apexkv.sim.plan.CorruptionKind;
 import io.apexkv.sim.world.SimNode;
@@ -39,7 +39,7 @@ final class CorruptionTracker {
         file.kind() == FileId.Kind.TABLE
             && kind != CorruptionKind.TRUNCATED
             && kind != CorruptionKind.MISSING;
-    if (!isInTableBlocks || level < ClusterLevel.THREE) {
+    if (!isInTableBlocks || !FeatureGate.RANGE_REPAIR.isOpenAt(level)) {
       mayRebuild.set(node.id());
     }
   }

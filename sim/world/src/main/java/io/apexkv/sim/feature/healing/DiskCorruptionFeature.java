@@ -6,6 +6,7 @@ import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.lsm.GroupRepair;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.disk.SectorRange;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
@@ -43,7 +44,7 @@ public final class DiskCorruptionFeature implements Feature, WorldObserver {
 
   public static final FeatureKind KIND =
       new FeatureKind(
-              Needs.LEVEL_2.and(Needs.any(FaultKind.DAMAGE)),
+              Needs.gate(FeatureGate.SELF_REPAIR).and(Needs.any(FaultKind.DAMAGE)),
               DiskCorruptionFeature::new,
               RepairOracle.NAME)
           .drawing(SwarmOption.DAMAGE, CorruptionPlanner::addTo);
@@ -60,7 +61,7 @@ public final class DiskCorruptionFeature implements Feature, WorldObserver {
           "leaves refilled",
           "a server repaired the quorum copies of a corrupt table block",
           Needs.TABLES
-              .and(Needs.LEVEL_3)
+              .and(Needs.gate(FeatureGate.RANGE_REPAIR))
               .and(Needs.PEERS)
               .and(plan -> !plan.keyspaces().isEmpty()));
 

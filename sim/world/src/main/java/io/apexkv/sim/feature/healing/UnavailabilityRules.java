@@ -6,9 +6,9 @@ import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.superblock.Superblock;
-import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.Configuration.Row;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.oracle.ConfigurationChain;
 import io.apexkv.sim.plan.PlannedKeyspace;
 import io.apexkv.sim.world.ReplicaView;
@@ -171,7 +171,7 @@ final class UnavailabilityRules {
             .toList();
     List<SimNode> corrupt =
         holders.stream().filter(node -> new LostKeys(List.of(node), group).find() != null).toList();
-    return world.newestMap().level() < ClusterLevel.THREE
+    return !world.newestMap().allows(FeatureGate.RANGE_REPAIR)
         && !corrupt.isEmpty()
         && holders.stream()
             .allMatch(

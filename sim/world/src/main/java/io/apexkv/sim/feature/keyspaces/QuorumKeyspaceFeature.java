@@ -9,6 +9,7 @@ import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.ServerRow;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.disk.DiskSectors;
 import io.apexkv.sim.disk.LsmImage;
 import io.apexkv.sim.feature.Feature;
@@ -120,7 +121,7 @@ public final class QuorumKeyspaceFeature implements Feature, WorldObserver {
     KIND.mark(
         "entries relocated",
         "uncommitted entries held up a log in which other groups went on, and were written again",
-        Needs.any(FaultKind.DISK_FULL).and(Needs.LEVEL_2.negate()),
+        Needs.any(FaultKind.DISK_FULL).and(Needs.gate(FeatureGate.LOG_PARKING).negate()),
         60);
     KIND.mark(
         "hints delivered", "copies got the writes that a stand-in had kept for them", STAND_INS);

@@ -2,6 +2,7 @@ package io.apexkv.sim.feature.parking;
 
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Prng;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
 import io.apexkv.sim.feature.RunContext;
@@ -25,7 +26,9 @@ public final class ParkingFeature implements Feature {
 
   public static final FeatureKind KIND =
       new FeatureKind(
-              Needs.LEVEL_2.and(Needs.SMALL_LOG), ParkingFeature::new, WalTruncationCheck.NAME)
+              Needs.gate(FeatureGate.LOG_PARKING).and(Needs.SMALL_LOG),
+              ParkingFeature::new,
+              WalTruncationCheck.NAME)
           .drawing(ParkingFeature::withGroupPartition);
 
   private ParkingFeature(RunContext context) {

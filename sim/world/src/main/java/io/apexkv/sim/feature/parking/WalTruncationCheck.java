@@ -1,6 +1,6 @@
 package io.apexkv.sim.feature.parking;
 
-import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.world.SimNode;
@@ -77,7 +77,7 @@ final class WalTruncationCheck implements WorldObserver {
     if (bytes < world.plan().cluster().limits().logBudgetBytes()
         || bytes < logBytes[id]
         || logBytes[id] < world.plan().cluster().limits().logBudgetBytes()
-        || subject.map().level() < ClusterLevel.TWO) {
+        || !subject.map().allows(FeatureGate.LOG_PARKING)) {
       exempt(id, world.nowNanos());
     }
     logBytes[id] = bytes;

@@ -7,7 +7,6 @@ import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.ring.Rebalancer;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientFrame;
-import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.Placement;
 import io.apexkv.sim.client.RawFrames;
 import io.apexkv.sim.client.Values;
@@ -40,7 +39,7 @@ final class GrowingCluster {
         DrillPlans.cluster(FOUNDERS, groups, ELECTION_NANOS)
             .withServers(servers, servers - FOUNDERS);
     world = new World(DrillPlans.of(parent, parent.seed(), cluster), factory);
-    await("the start", () -> world.newestMap().level() == ClusterLevel.THREE);
+    await("the start", () -> world.newestMap().level() == world.plan().level());
   }
 
   void join(String address, int zone) {

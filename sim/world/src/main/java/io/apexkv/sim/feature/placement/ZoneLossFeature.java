@@ -4,6 +4,7 @@ import io.apexkv.kernel.base.Prng;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
 import io.apexkv.sim.feature.RunContext;
@@ -35,7 +36,8 @@ public final class ZoneLossFeature implements Feature {
 
   public static final FeatureKind KIND =
       new FeatureKind(
-          Needs.LEVEL_3.and(plan -> Planner.section(plan, SELECTION_SECTION).chance(1, 10)),
+          Needs.gate(FeatureGate.HOST_AWARE_PLACEMENT)
+              .and(plan -> Planner.section(plan, SELECTION_SECTION).chance(1, 10)),
           ZoneLossFeature::new,
           NAME);
 

@@ -11,7 +11,7 @@ import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
-import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.Fetch;
 import io.apexkv.kernel.wire.HiddenKeys;
 import io.apexkv.kernel.wire.RevisionKeys;
@@ -100,7 +100,7 @@ final class SimulatedBackup {
     isPointInTime =
         world.plan().seed() % 3 == 0
             && world.plan().cluster().groups() > 1
-            && world.newestMap().level() >= ClusterLevel.THREE;
+            && world.newestMap().allows(FeatureGate.CONSISTENT_BACKUPS);
     isLegacyClient =
         !isPointInTime && world.plan().seed() % 2 == 1 && !Needs.HISTORY.test(world.plan());
     saveNext();

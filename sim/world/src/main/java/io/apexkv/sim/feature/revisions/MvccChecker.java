@@ -3,6 +3,7 @@ package io.apexkv.sim.feature.revisions;
 import io.apexkv.client.history.HistoryFailure;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.wire.ErrorWord;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.feature.RunContext;
 import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.plan.FaultKind;
@@ -151,7 +152,10 @@ final class MvccChecker {
     return compactRevision == 0
         && isImported
         && context.oracles().mayHaveLostWrites()
-        && Needs.LEVEL_3.negate().or(Needs.any(FaultKind.UPGRADE)).test(context.plan());
+        && Needs.gate(FeatureGate.REFOUND_DROPS_IMPORTS)
+            .negate()
+            .or(Needs.any(FaultKind.UPGRADE))
+            .test(context.plan());
   }
 
   /** A client has learned that this revision exists. */

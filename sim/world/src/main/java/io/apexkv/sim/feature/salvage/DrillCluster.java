@@ -14,7 +14,6 @@ import io.apexkv.kernel.store.io.Sectors;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
-import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.sim.disk.SectorRange;
 import io.apexkv.sim.feature.DrillPlans;
 import io.apexkv.sim.plan.Cluster;
@@ -68,7 +67,7 @@ final class DrillCluster {
       cluster = cluster.with(cluster.limits().but().keptLogBytes(256 << 10).build());
     }
     world = new World(DrillPlans.of(parent, prng.next(), cluster), factory);
-    await("the start", () -> world.newestMap().level() == ClusterLevel.THREE);
+    await("the start", () -> world.newestMap().level() == world.plan().level());
   }
 
   void pause(long nanos) {

@@ -1,6 +1,7 @@
 package io.apexkv.sim.feature.salvage;
 
 import io.apexkv.kernel.base.Prng;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
 import io.apexkv.sim.feature.RunContext;
@@ -26,7 +27,9 @@ public final class SalvageFeature implements Feature {
 
   public static final FeatureKind KIND =
       new FeatureKind(
-              Needs.LEVEL_3.and(Needs.clients(ExtraWorkload.SALVAGE)), SalvageFeature::new, NAME)
+              Needs.gate(FeatureGate.SALVAGE).and(Needs.clients(ExtraWorkload.SALVAGE)),
+              SalvageFeature::new,
+              NAME)
           .drawing(SwarmOption.SALVAGE, SalvageFeature::draw);
 
   private static final Mark GIVEN_UP =

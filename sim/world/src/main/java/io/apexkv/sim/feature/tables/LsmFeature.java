@@ -6,7 +6,7 @@ import io.apexkv.kernel.MemtableFlushPolicy;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.Prng;
-import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
 import io.apexkv.sim.feature.RunContext;
@@ -150,7 +150,8 @@ public final class LsmFeature implements Feature, WorldObserver {
         .noneMatch(
             fault ->
                 fault.kind() == FaultKind.DISK_FULL
-                    || (fault.kind() == FaultKind.UPGRADE && fault.magnitude() < ClusterLevel.TWO));
+                    || (fault.kind() == FaultKind.UPGRADE
+                        && !FeatureGate.SSTABLES.isOpenAt(fault.magnitude())));
   }
 
   private @Nullable Violation leakedTables() {

@@ -1,5 +1,6 @@
 package io.apexkv.sim.feature.transactions;
 
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
 import io.apexkv.sim.feature.RunContext;
@@ -17,7 +18,7 @@ import java.util.function.Predicate;
 public final class TransactionFeature implements Feature {
 
   private static final Predicate<Plan> HIDDEN_KEYS =
-      Needs.LEVEL_2.and(Needs.clients(ExtraWorkload.HIDDEN_KEYS));
+      Needs.gate(FeatureGate.LONG_TRANSACTIONS).and(Needs.clients(ExtraWorkload.HIDDEN_KEYS));
 
   public static final FeatureKind KIND =
       new FeatureKind(Needs.TRANSACTIONS, TransactionFeature::new, "serializable")

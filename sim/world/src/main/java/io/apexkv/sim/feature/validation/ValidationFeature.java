@@ -6,9 +6,9 @@ import io.apexkv.kernel.users.UserCodec;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
-import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.ErrorWord;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.client.RawFrames;
 import io.apexkv.sim.client.SimClient;
 import io.apexkv.sim.event.Purpose;
@@ -78,7 +78,7 @@ public final class ValidationFeature implements Feature {
     List<Probe> probes = new ArrayList<>(fuzzer.probes());
     probes.addAll(DataProbes.of(context.plan().cluster()));
     ClusterMap map = Objects.requireNonNull(node.subject()).map();
-    if (map.level() >= ClusterLevel.TWO) {
+    if (map.allows(FeatureGate.USERS)) {
       probes.addAll(AdminProbes.ofMap(map, node.id()));
       client
           .call(ClientCommand.GET_USERS, new byte[0])
