@@ -21,6 +21,7 @@ import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.GroupReport;
+import io.apexkv.kernel.wire.SalvageCounts;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -115,7 +116,17 @@ public final class RescueRequests implements CommandHandler {
       answers.empty(request, ClientAnswer.NOT_FOUND); // group 0 has not begun
     } else {
       GroupReport report = group.raft().rescue().report(clock.nowNanos(), salvageFlags(group));
-      answers.encoded(request, ClientAnswer.GROUP, report.bytes(), report::encode);
+      SalvageCounts counts = salvages.counts(id);
+      answers.encoded(
+          request,
+          ClientAnswer.GROUP,
+          report.bytes() + (counts == null ? 0 : SalvageCounts.BYTES),
+          (buffer, at) -> {
+            report.encode(buffer, at);
+            if (counts != null) {
+              counts.encode(buffer, at + report.bytes());
+            }
+          });
     }
   }
 
@@ -141,7 +152,11 @@ public final class RescueRequests implements CommandHandler {
       long sure = sureVersion(id, group);
       refusal =
           salvageMode != 0 && salvageFlags(group) != 0
-              ? salvages.refound(group, term, (salvageMode & GroupReport.KEEP_OLDER_VALUES) != 0)
+              ? salvages.refound(
+                  group,
+                  term,
+                  (salvageMode & GroupReport.KEEP_OLDER_VALUES) != 0,
+                  config.limits().maxValueBytes())
               : group
                   .raft()
                   .rescue()

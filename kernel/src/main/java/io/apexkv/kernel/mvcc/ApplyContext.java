@@ -11,6 +11,7 @@ import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.store.WriteBackpressure;
 import java.nio.ByteBuffer;
+import java.util.function.Consumer;
 
 /**
  * The engine as the steps of one MVCC log entry use it. It pins their items, records what they wait
@@ -28,6 +29,10 @@ final class ApplyContext implements ItemSource {
   final KeyspaceCursor cursor;
 
   final Knobs knobs;
+
+  /** Hears of each readable item that a salvage deletes. */
+  Consumer<ValueRef> onSalvageRemoval = _ -> {};
+
   private final Engine engine;
   private final Ahead ahead;
   private final ValueRef found = new ValueRef();

@@ -85,15 +85,19 @@ final class KeyspaceMetadata {
 
   /** Initializes the metadata of a new keyspace. */
   void create(int newId, RevisionClause clause) {
+    create(newId, clause.key(), clause.position(), clause.amount());
+    state = clause.has(RevisionClause.FOR_LOADING) ? LOADING : OPEN;
+  }
+
+  /** Initializes the metadata of an open keyspace. */
+  void create(int newId, ByteRange newName, int newPartBytes, long newGraceMillis) {
     id = newId;
     Bytes.zero(stored.clear(), 0, stored.capacity());
     readFields();
-    Bytes.copy(
-        clause.key().buffer(), clause.key().offset(), name.buffer(), 0, clause.key().length());
-    name.set(name.buffer(), 0, clause.key().length());
-    state = clause.has(RevisionClause.FOR_LOADING) ? LOADING : OPEN;
-    partBytes = clause.position();
-    graceMillis = clause.amount();
+    Bytes.copy(newName.buffer(), newName.offset(), name.buffer(), 0, newName.length());
+    name.set(name.buffer(), 0, newName.length());
+    partBytes = newPartBytes;
+    graceMillis = newGraceMillis;
     revision = 1;
     gcAtMillis = Items.NEVER;
     purgeProgress.first(MvccKey.HEADS, id);

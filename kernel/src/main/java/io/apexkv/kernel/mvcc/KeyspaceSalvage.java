@@ -95,6 +95,7 @@ final class KeyspaceSalvage {
       return false;
     }
     if (!keeps) {
+      context.onSalvageRemoval.accept(found);
       context.delete(current);
     }
     return true;

@@ -8,12 +8,14 @@ import io.apexkv.kernel.store.Ahead;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.KeySpan;
+import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.store.WriteBackpressure;
 import io.apexkv.kernel.wire.RevisionAnswer;
 import io.apexkv.kernel.wire.RevisionClause;
 import io.apexkv.kernel.wire.RevisionRequest;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * The multi-version store behind keyspaces with history. It applies their log entries, each of
@@ -175,10 +177,12 @@ public final class MvccStore {
   }
 
   /** Like {@link #write}, for a SALVAGE: see {@link KeyspaceSalvage}. */
-  public boolean salvage(long version, long logTimeMillis, List<KeySpan> lost) {
+  public boolean salvage(
+      long version, long logTimeMillis, List<KeySpan> lost, Consumer<ValueRef> onRemoval) {
     if (begins(version)) {
       maintenance.begin(logTimeMillis, /* extendsLeases= */ true, /* limitsKeys= */ true);
       maintenance.salvages(lost);
+      context.onSalvageRemoval = onRemoval;
     }
     counts.clear();
     return maintenance.resume();

@@ -42,6 +42,7 @@ final class OrphanSweep {
       if (!context.pinForWrite(key)) {
         return false;
       }
+      context.onSalvageRemoval.accept(item);
       context.delete(key);
     } else if (key.area() == MvccKey.LEASES && lease.load(MvccKey.numberOf(item, 0), 0)) {
       if (!context.pinForWrite(key.expiry(metadata.id, lease.indexedMillis, lease.id))) {

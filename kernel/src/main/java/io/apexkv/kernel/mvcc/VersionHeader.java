@@ -16,6 +16,7 @@ final class VersionHeader {
   static final int BYTES = 64;
 
   private static final int WRITES_AT = 44;
+  private static final int LEASE_AT = 52;
   private static final int VALUE_BYTES_AT = 60;
   private static final int MAX_PREFETCH_BYTES = 32 << 10;
 
@@ -42,6 +43,10 @@ final class VersionHeader {
   /** Whether a head or a change is no tombstone. */
   static boolean isLive(ValueRef item) {
     return item.buffer().getLong(item.offset() + WRITES_AT) != 0;
+  }
+
+  static boolean isLeased(ValueRef item) {
+    return item.buffer().getLong(item.offset() + LEASE_AT) != 0;
   }
 
   /** Whether it is a write or deletion of a key that existed. */
@@ -78,7 +83,7 @@ final class VersionHeader {
     set(
         from.getLong(at + 36),
         from.getLong(at + WRITES_AT),
-        from.getLong(at + 52),
+        from.getLong(at + LEASE_AT),
         Math.max(stored, ~stored));
     isInline = stored < 0;
   }

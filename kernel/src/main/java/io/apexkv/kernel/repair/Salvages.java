@@ -6,6 +6,7 @@ import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.StallDetector;
 import io.apexkv.kernel.Timing;
+import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.LostMajority;
 import io.apexkv.kernel.raft.GroupView;
@@ -16,6 +17,7 @@ import io.apexkv.kernel.replica.GroupService;
 import io.apexkv.kernel.replica.GroupServices;
 import io.apexkv.kernel.state.Salvage;
 import io.apexkv.kernel.state.Salvage.Decision;
+import io.apexkv.kernel.state.SnapshotRecovery;
 import io.apexkv.kernel.store.DamagedRange;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.KeySpan;
@@ -27,6 +29,7 @@ import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.EntryCodec;
 import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.GroupReport;
+import io.apexkv.kernel.wire.SalvageCounts;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -117,6 +120,9 @@ public final class Salvages implements Salvage.Arbiter, LostStateRecovery.Observ
   private final List<Pending> entries = new ArrayList<>();
   private long roundAtNanos;
 
+  /** By group: the last snapshot salvage since the start. */
+  private final LongMap<SnapshotRecovery> recoveries = new LongMap<>();
+
   public Salvages(
       Timing timing,
       KernelClock clock,
@@ -187,7 +193,8 @@ public final class Salvages implements Salvage.Arbiter, LostStateRecovery.Observ
    *
    * @return null, or why it is refused
    */
-  public @Nullable String refound(GroupService group, long term, boolean keepsOlderValues) {
+  public @Nullable String refound(
+      GroupService group, long term, boolean keepsOlderValues, int maxValueBytes) {
     SnapshotHeader header = Objects.requireNonNull(snapshots.files().latest(group.number()));
     GroupView view = group.raft().view();
     Salvage all = new Salvage(view.replica(), List.of(KeySpan.ALL));
@@ -206,10 +213,19 @@ public final class Salvages implements Salvage.Arbiter, LostStateRecovery.Observ
                 List.of(proposal(all), proposal(all.barrier())));
     if (refusal == null) {
       group.raft().stateLoss().endBySalvage(replayIndex(group, header), index);
-      snapshots.salvage(group.number(), replayIndex(group, header), index, keepsOlderValues);
+      SnapshotRecovery recovery =
+          new SnapshotRecovery(group.state(), index, keepsOlderValues, maxValueBytes);
+      recoveries.put(group.number(), recovery);
+      snapshots.salvage(group.number(), replayIndex(group, header), index, recovery);
       track(group, index, all).hasGivenUp = true;
     }
     return refusal;
+  }
+
+  /** The counts of a group's last {@link #refound}; null if there was none since the start. */
+  public @Nullable SalvageCounts counts(long group) {
+    SnapshotRecovery recovery = recoveries.get(group);
+    return recovery == null ? null : recovery.counts();
   }
 
   private Pending track(GroupService service, long index, Salvage salvage) {

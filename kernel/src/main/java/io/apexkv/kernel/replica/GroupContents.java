@@ -6,10 +6,8 @@ import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.state.EntryMachine;
 import io.apexkv.kernel.store.Engine;
-import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.store.snapshot.GroupState;
 import io.apexkv.kernel.wire.Configuration;
-import java.util.function.Predicate;
 
 /** The keys and sessions of a group, as its snapshots save and restore them. */
 final class GroupContents implements GroupState {
@@ -107,10 +105,5 @@ final class GroupContents implements GroupState {
     owner.loaded();
     raft.recovery().loaded(clock.nowNanos(), index);
     raft.visitAgain();
-  }
-
-  @Override
-  public void purgeStaleValues(Predicate<ValueRef> mayBeLost) {
-    machine.purgeStaleValues(mayBeLost);
   }
 }

@@ -5,10 +5,9 @@ import io.apexkv.kernel.mvcc.MvccStore;
 import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.store.Ahead;
 import io.apexkv.kernel.store.Engine;
-import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.store.SalvagePolicy;
 import io.apexkv.kernel.store.WriteBackpressure;
 import java.nio.ByteBuffer;
-import java.util.function.Predicate;
 
 /**
  * The state machine of a Raft group. Each entry takes two calls: {@link #prepare} does everything
@@ -108,6 +107,6 @@ public interface EntryMachine {
   /** Forgets the entry in progress: it is done, or the state is discarded. */
   default void forgetBegun() {}
 
-  /** After a snapshot salvage: deletes the matching keys of the tables before the next entry. */
-  default void purgeStaleValues(Predicate<ValueRef> mayBeLost) {}
+  /** After a snapshot salvage: deletes outdated items before the next entry. */
+  default void purgeStaleValues(SnapshotRecovery recovery, SalvagePolicy.Loss loss) {}
 }

@@ -2,14 +2,17 @@ package io.apexkv.kernel.state;
 
 import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.mvcc.MvccItems;
 import io.apexkv.kernel.mvcc.MvccStore;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.Recount;
+import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.store.WriteBackpressure;
 import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
 import java.util.Objects;
+import java.util.function.Consumer;
 
 /** Applies a {@link Salvage}: repairs the affected MVCC keyspaces, and recounts all keys. */
 final class SalvageEntry {
@@ -19,11 +22,21 @@ final class SalvageEntry {
   final Salvage salvage;
   private final EntryMachine machine;
   private final Knobs knobs;
+
+  /** Null unless the entry completes the salvage of a snapshot. */
+  private final @Nullable SnapshotRecovery recovery;
+
   private boolean hasBegun;
   private @Nullable Recount recount;
   private long ticket = Engine.READY;
 
-  SalvageEntry(EntryMachine machine, ByteBuffer buffer, int offset, Knobs knobs) {
+  SalvageEntry(
+      EntryMachine machine,
+      ByteBuffer buffer,
+      int offset,
+      @Nullable SnapshotRecovery recovery,
+      Knobs knobs) {
+    this.recovery = recovery;
     this.machine = machine;
     this.knobs = knobs;
     entry = KeySpan.copyOf(buffer, offset, EntryCodec.bytes(buffer, offset));
@@ -37,14 +50,20 @@ final class SalvageEntry {
     MvccStore revisions = machine.revisions();
     if (recount == null && revisions != null) {
       revisions.resume(budgetBytes, snapshot);
-      if (!revisions.salvage(version, EntryCodec.logTimeMillis(entry, 0), salvage.spans())) {
+      Consumer<ValueRef> onRemoval = recovery == null ? _ -> {} : recovery::removed;
+      if (!revisions.salvage(
+          version, EntryCodec.logTimeMillis(entry, 0), salvage.spans(), onRemoval)) {
         ticket = revisions.ticket();
         return false;
       }
     }
-    recount = recount == null ? new Recount(machine.engine(), knobs) : recount;
+    recount =
+        recount == null ? new Recount(machine.engine(), knobs, MvccItems::isClientKey) : recount;
     boolean isDone = recount.resume(budgetBytes);
     ticket = isDone ? Engine.READY : recount.suspend();
+    if (isDone && recovery != null) {
+      recovery.complete(recount.clientKeys());
+    }
     return isDone;
   }
 

@@ -14,6 +14,7 @@ import io.apexkv.kernel.store.Cursor.State;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.KeySpan;
+import io.apexkv.kernel.store.SalvagePolicy;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.store.WriteBackpressure;
 import io.apexkv.kernel.wire.Clauses;
@@ -26,7 +27,6 @@ import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
-import java.util.function.Predicate;
 
 /**
  * A group's replicated state machine: keys, values and sessions. It depends only on the log entries
@@ -64,6 +64,7 @@ public final class StateMachine implements EntryMachine {
   private @Nullable SalvageEntry salvage;
 
   private @Nullable StaleValuePurge purge;
+  private @Nullable SnapshotRecovery recovery;
 
   private Salvage.Arbiter arbiter = (_, _, _) -> Salvage.Decision.WAIT;
 
@@ -181,8 +182,9 @@ public final class StateMachine implements EntryMachine {
   }
 
   @Override
-  public void purgeStaleValues(Predicate<ValueRef> mayBeLost) {
-    purge = new StaleValuePurge(engine, mayBeLost, knobs);
+  public void purgeStaleValues(SnapshotRecovery newRecovery, SalvagePolicy.Loss loss) {
+    recovery = newRecovery;
+    purge = new StaleValuePurge(engine, newRecovery, loss, knobs);
   }
 
   public DueKeys dueKeys() {
@@ -248,6 +250,9 @@ public final class StateMachine implements EntryMachine {
         return Outcome.WAITS;
       }
       purge = null;
+      if (history != null) {
+        history.revisions.forget(); // the purge has changed leases and metadata
+      }
     }
     if (rest != null) {
       return resume(rest, budgetBytes, snapshot);
@@ -313,7 +318,10 @@ public final class StateMachine implements EntryMachine {
 
   private Outcome prepareSalvage(
       long index, ByteBuffer buffer, int entry, int budgetBytes, WriteBackpressure snapshot) {
-    salvage = salvage == null ? new SalvageEntry(this, buffer, entry, knobs) : salvage;
+    if (salvage == null) {
+      boolean endsRecovery = recovery != null && recovery.entryIndex == index;
+      salvage = new SalvageEntry(this, buffer, entry, endsRecovery ? recovery : null, knobs);
+    }
     Salvage.Decision decision =
         salvage.hasBegun()
             ? Salvage.Decision.APPLY
@@ -437,6 +445,7 @@ public final class StateMachine implements EntryMachine {
     hasher = null;
     salvage = null;
     purge = null;
+    recovery = null;
     invalidator = null;
     if (running != null) {
       running.end();

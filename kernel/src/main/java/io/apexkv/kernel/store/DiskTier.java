@@ -88,6 +88,8 @@ public interface DiskTier {
 
   void giveUp(KeySpan span, long index);
 
+  void giveUpAll(long index, SalvagePolicy policy);
+
   boolean hasGivenUp();
 
   // Snapshots.

@@ -205,6 +205,14 @@ public interface Engine extends Keys, Snapshottable {
     }
   }
 
+  /** Like {@link #giveUp} for all keys, but a policy decides which older values stay. */
+  default void giveUpAll(long index, SalvagePolicy policy) {
+    DiskTier tables = diskTier();
+    if (tables != null) {
+      tables.giveUpAll(index, policy);
+    }
+  }
+
   /** Whether arbitrary keys may be missing: from {@link #giveUp} until its entry is applied. */
   default boolean hasGivenUp() {
     DiskTier tables = diskTier();

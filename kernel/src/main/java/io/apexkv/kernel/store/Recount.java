@@ -2,17 +2,21 @@ package io.apexkv.kernel.store;
 
 import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.wire.HiddenKeys;
+import java.util.function.Predicate;
 
 /** Recomputes an engine's totals with a full scan, after it has lost an unknown set of keys. */
 public final class Recount {
   private final Engine engine;
   private final RangeCursor cursor;
+  private final Predicate<ValueRef> isClientKey;
+  private long clientKeys;
   private long keys;
   private long itemBytes;
   private long digest;
 
   /** The engine must not change until {@link #resume} has returned true. */
-  public Recount(Engine engine, Knobs knobs) {
+  public Recount(Engine engine, Knobs knobs, Predicate<ValueRef> isClientKey) {
+    this.isClientKey = isClientKey;
     this.engine = engine;
     cursor = new RangeCursor(engine, knobs);
     cursor.open();
@@ -31,6 +35,7 @@ public final class Recount {
     cursor.resume();
     for (; cursor.peek() == Cursor.State.ITEM && itemBytes < endBytes; cursor.advance()) {
       add(cursor.item());
+      clientKeys += isClientKey.test(cursor.item()) ? 1 : 0;
     }
     boolean isDone = cursor.peek() == Cursor.State.END;
     if (isDone) {
@@ -48,5 +53,10 @@ public final class Recount {
   /** See {@link Cursor#suspend}. */
   public long suspend() {
     return cursor.peek() == Cursor.State.ITEM ? Engine.READY : cursor.suspend();
+  }
+
+  /** The number of keys that clients can see, as far as they are scanned. */
+  public long clientKeys() {
+    return clientKeys;
   }
 }

@@ -3,6 +3,7 @@ package io.apexkv.kernel.node;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.FileId;
@@ -18,11 +19,15 @@ import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.GroupReport;
 import io.apexkv.kernel.wire.RevisionClause;
 import io.apexkv.kernel.wire.RevisionKeys;
+import io.apexkv.kernel.wire.SalvageCounts;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.ToIntFunction;
 import org.junit.jupiter.api.Tag;
@@ -78,6 +83,15 @@ final class SnapshotSalvageTest {
     cluster.run(50);
   }
 
+  /** Writes until the memtable has just been flushed. */
+  private void flush() {
+    MemoryEngine memtable = leader().kernel.services().get(1).state().engine().memtable();
+    for (long before = 0; memtable.size() >= before; ) {
+      before = memtable.size();
+      fill("filler" + writes++ + "-", 2);
+    }
+  }
+
   /** Saves a snapshot without parity or an older one, and zeroes a block of it. */
   private void corrupt(int node, ToIntFunction<String> offset) {
     MiniServer server = cluster.server(node);
@@ -91,10 +105,39 @@ final class SnapshotSalvageTest {
     Arrays.fill(bytes, block, block + BLOCK, (byte) 0);
   }
 
-  private GroupReport report() {
+  private ByteBuffer groupFrame() {
     MiniClient client = operator.client(1);
     client.send(ClientCommand.GET_GROUP, new MiniClient.Payload().u64(1));
-    ByteBuffer frame = client.frame();
+    return client.frame();
+  }
+
+  private SalvageCounts counts() {
+    leader();
+    operator.settle(1);
+    ByteBuffer frame = groupFrame();
+    return Objects.requireNonNull(
+        SalvageCounts.inGroupReport(
+            frame, ClientFrame.HEADER_BYTES, ClientFrame.payloadBytes(frame, 0)));
+  }
+
+  private SalvageCounts refoundKeepingOlderValues() {
+    salvageMode |= GroupReport.KEEP_OLDER_VALUES;
+    refound(GroupReport.SALVAGEABLE);
+    return counts();
+  }
+
+  private String run(String transaction) {
+    return MiniTransaction.run(operator.client(1), transaction);
+  }
+
+  /** Returns the fencing token. */
+  private long lock(String name) {
+    assertEquals("THEN #0", run("LOCK " + name + " #600000"));
+    return leader().kernel.services().get(1).version();
+  }
+
+  private GroupReport report() {
+    ByteBuffer frame = groupFrame();
     return Objects.requireNonNull(
         GroupReport.decode(frame, ClientFrame.HEADER_BYTES, ClientFrame.payloadBytes(frame, 0)));
   }
@@ -177,18 +220,203 @@ final class SnapshotSalvageTest {
     loseShadowingItems(2);
     cluster.raiseLevel(3);
     refound(GroupReport.INCOMPLETE);
+    SalvageCounts counts = counts();
     int lost = lostKeys().size();
+    assertEquals(items(), counts.keptKeys());
+    assertTrue(counts.removedKeys() > KEYS / 3, counts::toString);
     assertTrue(lost > KEYS / 2 && items() > 0, lost + " lost");
   }
 
+  /** A snapshot of level 2 has no key filter, so any key may have been in its lost part. */
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void olderValuesAndDeletedKeysReturnAndNoReadableKeyIsRemoved(int level) {
+    loseShadowingItems(level);
+    cluster.raiseLevel(3);
+    SalvageCounts counts = refoundKeepingOlderValues();
+    for (int i = 0; i < 100; i++) {
+      MiniClient.assertBegins("key" + i + "@", operator.client(1).read("key" + i));
+    }
+    assertEquals(items(), counts.keptKeys());
+    assertEquals(0, counts.removedKeys());
+    assertTrue(counts.unreadableRecords() > 0);
+  }
+
+  /** A lock and a lease are flushed, and then end. Returns the lock's token. */
+  private long endFlushedLockAndLease() {
+    long token = lock("ended-lock");
+    grant("ended-lease", "ended-member");
+    run("GRANT ballast - #600000");
+    for (int i = 0; i < 150; i++) { // leased keys are flushed only if they fill the memtable
+      run("LEASE ballast #0; PUT_LEASED ballast" + i + " " + "v".repeat(1_000));
+    }
+    run("REVOKE ballast");
+    fill("key", KEYS);
+    run("UNLOCK ended-lock #" + token);
+    run("REVOKE ended-lease");
+    assertNothingRevived();
+    return token;
+  }
+
+  private void grant(String lease, String member) {
+    run("GRANT " + lease + " - #600000");
+    run("LEASE " + lease + " #0; PUT_LEASED " + member + " up");
+    assertEquals("up", operator.client(1).read(member));
+  }
+
+  private void assertNothingRevived() {
+    assertEquals(
+        "THEN absent absent absent", run("GET ended-lock; GET ended-lease; GET ended-member"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ended-lock", "ended-lease", "ended-member"})
+  void aLostTombstoneRevivesNoLockOrLeaseAndLiveOnesStay(String key) {
+    start(1, true);
+    long held = lock("held");
+    grant("live-lease", "live-member");
+    long token = endFlushedLockAndLease();
+    corrupt(1, file -> file.lastIndexOf(key));
+    assertTrue(refoundKeepingOlderValues().removedKeys() > 0);
+    assertNothingRevived();
+    assertTrue(lock("ended-lock") > token);
+    assertEquals("THEN #0 up", run("RENEW_LOCK held #" + held + "; GET live-member"));
+  }
+
   @Test
-  void anOperatorMayKeepOlderValues() {
-    loseShadowingItems(3);
-    salvageMode |= GroupReport.KEEP_OLDER_VALUES;
-    refound(GroupReport.SALVAGEABLE);
-    leader();
-    operator.settle(1);
-    MiniClient.assertBegins("key77@77", operator.client(1).read("key77"));
+  void aMissingTableCostsNoKeyOfOlderTablesAndRevivesNothing() {
+    start(1, true);
+    endFlushedLockAndLease();
+    Set<FileId> older = new HashSet<>(cluster.server(1).files.keySet());
+    flush();
+    fill("later", 20);
+    corrupt(1, file -> file.length() / 2);
+    assertTrue(
+        cluster
+            .server(1)
+            .files
+            .keySet()
+            .removeIf(file -> file.kind() == FileId.Kind.TABLE && !older.contains(file)));
+    assertEquals(3, refoundKeepingOlderValues().removedKeys());
+    assertNothingRevived();
+    List<String> lost = lostKeys();
+    for (int i = 0; i < 100; i++) {
+      assertFalse(lost.contains("key" + i), lost::toString);
+    }
+  }
+
+  @Test
+  void aLostManifestRowCostsNoOlderTableAndRevivesNothing() {
+    start(1, true);
+    endFlushedLockAndLease();
+    fill("a".repeat(4_000), 1); // the newest table's first key, so its row fills the first block
+    flush();
+    corrupt(1, _ -> BLOCK);
+    refoundKeepingOlderValues();
+    assertNothingRevived();
+    assertEquals(model.get("key1"), operator.client(1).read("key1"));
+  }
+
+  @Test
+  void aLeaseWithoutItsNameEndsBecauseTheReplayCannotRevokeIt() {
+    start(1, false);
+    grant("ended-lease", "ended-member");
+    fill("key", KEYS);
+    corrupt(1, file -> file.lastIndexOf("ended-lease"));
+    run("REVOKE ended-lease");
+    assertEquals(1, refoundKeepingOlderValues().removedKeys());
+    assertNothingRevived();
+  }
+
+  @Test
+  void anUnlockOfALostSessionStillHolds() {
+    start(1, false);
+    long token = lock("ended-lock");
+    fill("key", KEYS);
+    MiniClient client = operator.client(1);
+    long session = client.newSession();
+    corrupt(1, _ -> BLOCK);
+    MiniTransaction.send(client, session, 1, 1, "UNLOCK ended-lock #" + token);
+    MiniClient.assertBegins("THEN", MiniTransaction.answer(client));
+    assertEquals(1, refoundKeepingOlderValues().removedKeys());
+    assertNothingRevived();
+  }
+
+  @Test
+  void anOutdatedSnapshotRevivesNoLockOrLease() {
+    start(1, false);
+    long token = lock("ended-lock");
+    grant("ended-lease", "ended-member");
+    MiniHistory history = new MiniHistory(cluster, 0);
+    long lease = history.ok(MiniHistory.clause(RevisionClause.GRANT, 0, 600_000)).number();
+    history.write(MiniHistory.put("leased", "v", lease));
+    fill("key", KEYS);
+    MiniServer server = cluster.server(1);
+    LostStateTest.save(cluster, server, 1);
+    run("UNLOCK ended-lock #" + token);
+    run("REVOKE ended-lease");
+    history.ok(MiniHistory.clause(RevisionClause.REVOKE, lease, 0));
+    for (int i = 0; i < 70; i++) {
+      fill("hot", 1);
+    }
+    LostStateTest.save(cluster, server, 1);
+    cluster.restartAll();
+    fill("logged", 1);
+    SnapshotHarm.MISSING.strike(server, 1);
+    assertEquals(4, refoundKeepingOlderValues().removedKeys());
+    assertNothingRevived();
+    history.connect(leader());
+    assertEquals(List.of(), history.all(0));
+    assertEquals(0, residentItems(16), "leases");
+  }
+
+  /** Random writes and compactions, before the snapshot and in the replay. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4, 16, 17, 18})
+  void aHistoryKeyspaceKeepsItsUntouchedKeysAndRevivesNoLeasedKey(int area) {
+    start(1, true);
+    Random random = new Random(area);
+    MiniHistory history = new MiniHistory(cluster, 0);
+    long lease = history.ok(MiniHistory.clause(RevisionClause.GRANT, 0, 600_000)).number();
+    for (int i = 0; i < 50; i++) {
+      history.write(
+          MiniHistory.put("cold" + i, "cold" + i + "v".repeat(600), 0),
+          MiniHistory.put("lock" + i, "held", lease));
+    }
+    flush();
+    history.write(MiniHistory.delete("lock", "locl"));
+    for (int i = 0; i < 70; i++) {
+      if (i == 50) {
+        corrupt(
+            1, file -> file.lastIndexOf(prefix(area) + (area == 1 ? headOf(history, "lock") : "")));
+      }
+      String key = "hot" + random.nextInt(20);
+      long revision =
+          history.write(
+              random.nextInt(4) == 0
+                  ? MiniHistory.delete(key, key + "\0")
+                  : MiniHistory.put(key, key + "v".repeat(600), random.nextBoolean() ? lease : 0));
+      if (i == 60) {
+        history.ok(MiniHistory.clause(RevisionClause.COMPACT, revision, 0));
+      }
+    }
+    SalvageCounts counts = refoundKeepingOlderValues();
+    int plainKeys = model.size() - lostKeys().size();
+    history.connect(leader());
+    List<MiniHistory.Row> rows = history.all(0);
+    rows.forEach(row -> assertEquals(row.key() + "v".repeat(600), row.value()));
+    assertEquals(50, rows.stream().filter(row -> row.key().startsWith("cold")).count());
+    assertEquals(plainKeys + rows.size(), counts.keptKeys());
+    MiniHistory.Row status =
+        history.ok(MiniHistory.clause(RevisionClause.STATUS, 0, 0)).rows().getFirst();
+    assertEquals(rows.size(), status.writes());
+    if (area == 18) {
+      assertEquals("salvaged-" + history.id, status.key());
+    }
+  }
+
+  private static String headOf(MiniHistory history, String key) {
+    return ISO_8859_1.decode(ByteBuffer.allocate(Integer.BYTES).putInt(0, history.id)) + key;
   }
 
   @Test

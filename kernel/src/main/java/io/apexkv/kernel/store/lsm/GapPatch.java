@@ -7,6 +7,7 @@ import io.apexkv.kernel.base.Streams;
 import io.apexkv.kernel.store.GrowingBuffer;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.KeySpan;
+import io.apexkv.kernel.store.SalvagePolicy;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.store.lsm.version.ApplyPosition;
 import io.apexkv.kernel.store.lsm.version.LsmVersion;
@@ -240,8 +241,12 @@ public final class GapPatch {
     return held != null;
   }
 
-  /** Keeps only the keys of the next page that some peer can read, as far as it is in a range. */
-  void giveUp(KeySpan range) {
+  /**
+   * Keeps only the keys of the next page that some peer can read, as far as it is in a range.
+   *
+   * @param policy may also keep older values; null to hide them all
+   */
+  void giveUp(KeySpan range, @Nullable SalvagePolicy policy) {
     if (local == null
         || rest == null
         || !range.contains(rest.lower(), 0, rest.lower().capacity())) {
@@ -262,7 +267,25 @@ public final class GapPatch {
       oldest =
           page.items().capacity() > 0 && oldest.isAfter(page.position()) ? page.position() : oldest;
     }
+    if (policy != null && !sources.contains(held)) { // no peer has the whole page
+      sources.addFirst(keptBy(policy, local, span));
+      oldest = oldest.isAfter(local.position()) ? local.position() : oldest;
+    }
     held = overlay(oldest, span, sources);
+  }
+
+  private RangePage keptBy(SalvagePolicy policy, RangePage page, KeySpan span) {
+    GrowingBuffer kept = new GrowingBuffer();
+    for (ValueRef item : page.list()) {
+      if (!policy.hides(item)) {
+        kept.add(item);
+      } else if (!span.endsBefore(item)
+          && gap.mayContain(item.buffer(), item.keyOffset(), item.keyLength())
+          && engine.mayWait(engine.hash(item), item.buffer(), item.keyOffset(), item.keyLength())) {
+        policy.removed(item); // an upper bound, because the item may be from a newer run
+      }
+    }
+    return new RangePage(page.position(), span, kept.buffer().slice(0, kept.length()));
   }
 
   /** Adds the held page to the patch if it is valid by now; returns whether it was. */

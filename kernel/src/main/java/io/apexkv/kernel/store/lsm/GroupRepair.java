@@ -8,6 +8,7 @@ import io.apexkv.kernel.store.CopiedPage;
 import io.apexkv.kernel.store.DamagedRange;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.KeySpan;
+import io.apexkv.kernel.store.SalvagePolicy;
 import io.apexkv.kernel.store.lsm.sstable.SsTable;
 import io.apexkv.kernel.store.lsm.version.ApplyPosition;
 import io.apexkv.kernel.store.lsm.version.LsmVersion;
@@ -39,6 +40,7 @@ public final class GroupRepair {
   private final List<KeySpan> givenUp = new ArrayList<>();
   private @Nullable GapDrop drop;
   private long givenUpIndex;
+  private @Nullable SalvagePolicy policy;
   private List<Integer> peers = List.of();
   private boolean hasCorruptTables;
   private boolean isStuck;
@@ -90,7 +92,7 @@ public final class GroupRepair {
     }
     for (GapPatch patch : openPatches()) {
       if (hasGivenUp() && !patch.awaitsAnyOf(peers)) {
-        givenUp.forEach(patch::giveUp);
+        givenUp.forEach(span -> patch.giveUp(span, policy));
       }
       progress += patch.advance() ? 1 : 0;
     }
@@ -318,10 +320,16 @@ public final class GroupRepair {
     }
   }
 
+  void giveUpAll(long index, SalvagePolicy newPolicy) {
+    giveUp(KeySpan.ALL, index);
+    policy = newPolicy;
+  }
+
   /** See {@link io.apexkv.kernel.store.Engine#giveUp}. */
   void giveUp(KeySpan span, long index) {
     if (!hasGivenUp()) {
       givenUp.clear();
+      policy = null;
     }
     givenUpIndex = Math.max(givenUpIndex, index);
     if (!givenUp.contains(span)) {

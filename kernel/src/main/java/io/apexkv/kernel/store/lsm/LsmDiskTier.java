@@ -10,6 +10,7 @@ import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.LazyTicket;
 import io.apexkv.kernel.store.MemoryEngine;
 import io.apexkv.kernel.store.Presence;
+import io.apexkv.kernel.store.SalvagePolicy;
 import io.apexkv.kernel.store.TableSnapshot;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.store.lsm.version.LsmVersion;
@@ -282,6 +283,11 @@ final class LsmDiskTier implements DiskTier, Engine.ReadCallback {
   @Override
   public void giveUp(KeySpan span, long index) {
     engine.repair().giveUp(span, index);
+  }
+
+  @Override
+  public void giveUpAll(long index, SalvagePolicy policy) {
+    engine.repair().giveUpAll(index, policy);
   }
 
   @Override

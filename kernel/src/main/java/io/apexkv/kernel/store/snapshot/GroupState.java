@@ -2,9 +2,7 @@ package io.apexkv.kernel.store.snapshot;
 
 import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.store.Engine;
-import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.Configuration;
-import java.util.function.Predicate;
 
 /**
  * The state of a group, which its applied entries have made: what a snapshot saves and restores.
@@ -60,7 +58,4 @@ public interface GroupState {
 
   /** The state of an entry was loaded; the entries behind it are applied from now on. */
   void loaded(long index);
-
-  /** After a snapshot salvage: deletes the matching keys of the tables before the next entry. */
-  default void purgeStaleValues(Predicate<ValueRef> mayBeLost) {}
 }

@@ -119,9 +119,9 @@ final class SnapshotLoad {
   }
 
   /** Called once the loaded state is in use. */
-  void purgeStaleValues() {
+  void reportLoss() {
     if (salvage != null) {
-      salvage.purgeStaleValues();
+      salvage.reportLoss();
     }
   }
 

@@ -1,10 +1,11 @@
 package io.apexkv.kernel.store.snapshot;
 
-import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.session.PendingTtlReset;
 import io.apexkv.kernel.session.SavedSession;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.KeySpan;
+import io.apexkv.kernel.store.ManifestHeader;
+import io.apexkv.kernel.store.SalvagePolicy;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,37 +19,37 @@ import java.util.List;
  */
 final class SnapshotSalvage {
 
+  /** See {@link Snapshots#salvage}. */
+  record Order(long appliedIndex, long entryIndex, SalvagePolicy policy) {}
+
   private final GroupState state;
   private final SnapshotHeader header;
   private final SnapshotReader reader;
   private final SnapshotListener tables;
-  private final long entryIndex;
-  private final @Nullable UnreadKeys unread;
+  private final Order order;
+  private final UnreadKeys unread;
   private final List<ByteBuffer> manifestRows = new ArrayList<>();
 
   /** The rest of a record that began before a corrupt block. */
   private long skipBytes;
 
+  private long loadedSessionBytes;
   private boolean hasManifest;
   private boolean hasLostItems;
 
-  /**
-   * @param entryIndex the index of the SALVAGE entry
-   * @param unread null if lost keys may keep their older values
-   */
   SnapshotSalvage(
       GroupState state,
       SnapshotHeader header,
       SnapshotReader reader,
       SnapshotListener tables,
-      long entryIndex,
-      @Nullable UnreadKeys unread) {
-    this.unread = unread;
+      Order order,
+      CountingKeyFilter filter) {
+    unread = new UnreadKeys(filter, header.items());
     this.state = state;
     this.header = header;
     this.reader = reader;
     this.tables = tables;
-    this.entryIndex = entryIndex;
+    this.order = order;
   }
 
   /** Whether {@link #next} can run without a further read. */
@@ -102,19 +103,19 @@ final class SnapshotSalvage {
 
   private int loadSession() {
     state.sessions().load(reader.buffer(), reader.offset());
-    return (int) SavedSession.bytes(reader.buffer(), reader.offset());
+    int bytes = (int) SavedSession.bytes(reader.buffer(), reader.offset());
+    loadedSessionBytes += bytes;
+    return bytes;
   }
 
   private int loadItem() {
     ByteBuffer buffer = reader.buffer();
     int at = reader.offset();
     int bytes = Items.bytes(buffer, at);
-    if (unread != null) {
-      unread.markRead(buffer, at);
-    }
+    unread.markRead(buffer, at);
     if (Items.isRow(buffer, at)) {
       // The newest run comes first, so a lost row's table may shadow the tables of later rows.
-      if (unread == null || !hasLostItems) {
+      if (order.policy.keepsOlderValues() || !hasLostItems) {
         manifestRows.add(KeySpan.copyOf(buffer, at, bytes));
       }
       return bytes;
@@ -132,7 +133,7 @@ final class SnapshotSalvage {
       for (int row = 0; row < rows.capacity(); row += Items.bytes(rows, row)) {
         state.engine().load(rows, row, Items.bytes(rows, row));
       }
-      state.engine().giveUp(KeySpan.ALL, entryIndex);
+      state.engine().giveUpAll(order.entryIndex, order.policy);
     }
   }
 
@@ -146,9 +147,23 @@ final class SnapshotSalvage {
     return true;
   }
 
-  void purgeStaleValues() {
-    if (unread != null && !unread.isEmpty() && !manifestRows.isEmpty()) {
-      state.purgeStaleValues(unread.matcher());
+  void reportLoss() {
+    boolean losesLaterWrites =
+        order.appliedIndex > header.index() || loadedSessionBytes < header.sessionBytes();
+    order.policy.loaded(
+        new SalvagePolicy.Loss(unread.count(), unread.matcher(lacksTables()), losesLaterWrites));
+  }
+
+  /** Whether the row of a table may be lost, although older tables are kept. */
+  private boolean lacksTables() {
+    if (!order.policy.keepsOlderValues() || manifestRows.isEmpty()) {
+      return false;
     }
+    long readBytes = 0;
+    for (ByteBuffer row : manifestRows) {
+      readBytes += row.capacity();
+    }
+    ByteBuffer first = manifestRows.getFirst();
+    return !ManifestHeader.is(first, 0) || readBytes < ManifestHeader.manifestBytes(first, 0);
   }
 }

@@ -12,6 +12,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.TimerQueue;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.store.Items;
+import io.apexkv.kernel.store.SalvagePolicy;
 import io.apexkv.kernel.store.io.Disk;
 import io.apexkv.kernel.store.io.Halt;
 import io.apexkv.kernel.store.io.Sectors;
@@ -70,11 +71,8 @@ public final class Snapshots implements SnapshotScheduler {
   /** Those whose state is still to be loaded, in the order in which that is tried. */
   private final ArrayDeque<GroupState> unloaded = new ArrayDeque<>();
 
-  /** See {@link #salvage}. */
-  private record SalvageOrder(long appliedIndex, long entryIndex, boolean keepsOlderValues) {}
-
   /** By group, until it is loaded. */
-  private final TreeMap<Long, SalvageOrder> salvages = new TreeMap<>();
+  private final TreeMap<Long, SnapshotSalvage.Order> salvages = new TreeMap<>();
 
   private SnapshotListener tables = SnapshotListener.NONE;
   private long nextSequence;
@@ -423,11 +421,10 @@ public final class Snapshots implements SnapshotScheduler {
    *
    * @param appliedIndex the log is replayed after this index
    * @param entryIndex the index of the SALVAGE entry that makes the state consistent
-   * @param keepsOlderValues whether lost keys may fall back to their values in the tables
    */
-  public void salvage(long group, long appliedIndex, long entryIndex, boolean keepsOlderValues) {
+  public void salvage(long group, long appliedIndex, long entryIndex, SalvagePolicy policy) {
     files.salvage(group);
-    salvages.put(group, new SalvageOrder(appliedIndex, entryIndex, keepsOlderValues));
+    salvages.put(group, new SnapshotSalvage.Order(appliedIndex, entryIndex, policy));
     queueLoad(group);
   }
 
@@ -507,7 +504,7 @@ public final class Snapshots implements SnapshotScheduler {
       SnapshotHeader header = files.newest(state.group());
       if (header != null) {
         long group = state.group();
-        SalvageOrder order = salvages.get(group);
+        SnapshotSalvage.Order order = salvages.get(group);
         if (order == null
             && files.newestBytes(group) < SnapshotWriter.fileBytes(header.payloadBytes())) {
           String name = Long.toHexString(files.newestFile(group).id());
@@ -520,14 +517,10 @@ public final class Snapshots implements SnapshotScheduler {
             files.newestSequence(group),
             order == null ? header.payloadBytes() : files.latestPayloadBytes(group),
             files.newestBytes(group));
-        UnreadKeys unread =
-            order == null || order.keepsOlderValues
-                ? null
-                : new UnreadKeys(files.keyFilter(group), header.items());
         SnapshotSalvage salvage =
             order == null
                 ? null
-                : new SnapshotSalvage(state, header, reader, tables, order.entryIndex, unread);
+                : new SnapshotSalvage(state, header, reader, tables, order, files.keyFilter(group));
         load = new SnapshotLoad(state, header, reader, tables, salvage, knobs);
         return;
       }
@@ -550,9 +543,9 @@ public final class Snapshots implements SnapshotScheduler {
         if (reader.damagedAt() >= 0) { // parity has covered it; a new snapshot replaces the file
           files.damaged(files.newestFile(header.group()), reader.damagedAt());
         }
-        SalvageOrder order = salvages.remove(header.group());
-        loaded(job.state(), order == null ? header.index() : order.appliedIndex);
-        job.purgeStaleValues();
+        SnapshotSalvage.Order order = salvages.remove(header.group());
+        loaded(job.state(), order == null ? header.index() : order.appliedIndex());
+        job.reportLoss();
       }
       case DAMAGED -> {
         load = null;

@@ -32,14 +32,21 @@ final class UnreadKeys {
     }
   }
 
-  boolean isEmpty() {
-    return unread == 0;
+  long count() {
+    return unread;
   }
 
-  /** Matches every lost key. If the filter is missing or overflows, that is any key not read. */
-  Predicate<ValueRef> matcher() {
+  /**
+   * Matches every lost key. If the filter is missing or overflows, that is any key not read.
+   *
+   * @param lacksTables whether whole SSTables are lost, whose keys the filter does not know
+   */
+  Predicate<ValueRef> matcher(boolean lacksTables) {
+    if (unread == 0) {
+      return _ -> false;
+    }
     Arrays.sort(readHashes, 0, hashes);
-    boolean isFilterValid = filter.holds(unread);
+    boolean isFilterValid = !lacksTables && filter.holds(unread);
     return item -> {
       long hash = CountingKeyFilter.hash(item.buffer(), item.item());
       return (!isFilterValid || filter.mayContain(hash))

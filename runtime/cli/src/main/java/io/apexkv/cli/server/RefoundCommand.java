@@ -17,6 +17,7 @@ import io.apexkv.kernel.wire.Configuration.Row;
 import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.GroupReport;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -73,8 +74,15 @@ public final class RefoundCommand extends RecoveryCommand {
       names = "--keep-older-values",
       description =
           "With a corrupt snapshot, keeps SSTable values that may be outdated or deleted."
-              + " Default: deletes them.")
+              + " This is the default.")
   private boolean keepsOlderValues;
+
+  @Option(
+      names = "--hide-older-values",
+      description =
+          "With a corrupt snapshot, deletes SSTable values that may be outdated or deleted. That"
+              + " can be all keys in SSTables.")
+  private boolean hidesOlderValues;
 
   private List<Integer> lost = List.of();
 
@@ -84,7 +92,16 @@ public final class RefoundCommand extends RecoveryCommand {
   /** By group: the server that salvages its snapshot. */
   private final Map<Long, Integer> salvagers = new TreeMap<>();
 
+  private final SalvageResults salvaged = new SalvageResults(salvagers);
   private String lastRefusal = "";
+
+  @Override
+  void checkOptions() {
+    if (keepsOlderValues && hidesOlderValues) {
+      throw new UserMistake(
+          "--keep-older-values and --hide-older-values contradict each other.", "Give only one.");
+    }
+  }
 
   @Override
   void run(Census census) {
@@ -122,6 +139,7 @@ public final class RefoundCommand extends RecoveryCommand {
                   "refound"
                       + option
                       + (keepsOlderValues ? " --keep-older-values" : "")
+                      + (hidesOlderValues ? " --hide-older-values" : "")
                       + " --accept-loss"));
     }
     setFilesAside(census, server -> stuck.stream().anyMatch(said -> losesFiles(said, server)));
@@ -145,6 +163,7 @@ public final class RefoundCommand extends RecoveryCommand {
         next -> partitionsLead(next, ids),
         any -> "refounding partitions " + lastRefusal,
         TIMEOUT_SECONDS);
+    poll(now, salvaged::refresh, any -> "salvaging keys", Duration.ofSeconds(TIMEOUT_SECONDS));
     List<String> result = new ArrayList<>();
     result.add(
         lost.isEmpty()
@@ -154,6 +173,7 @@ public final class RefoundCommand extends RecoveryCommand {
             ? "Every group has a leader again."
             : "Every group has a leader again. The cluster has fewer copies than before. "
                 + howToAddServer());
+    result.addAll(salvaged.sentences());
     List<Long> emptied =
         stuck.stream()
             .filter(said -> said.group() != ClusterMap.GROUP && said.bestSurvivor(map).isEmpty())
@@ -258,11 +278,14 @@ public final class RefoundCommand extends RecoveryCommand {
     sentences.addAll(snapshotWarnings(stuck, map));
     if (!salvagers.isEmpty()) {
       sentences.add(
-          keepsOlderValues
-              ? "Lost keys may get an OLDER value from a table, even if they were deleted."
-              : "Values in tables are deleted if they may be older than a lost write. If a snapshot"
+          hidesOlderValues
+              ? "Values in tables are deleted if they may be older than a lost write. If a snapshot"
                   + " has lost more than about 500 keys or a table's record, or is in an older"
-                  + " format, that can be ALL keys in its tables. --keep-older-values keeps them.");
+                  + " format, that can be ALL keys in its tables. Omit --hide-older-values to"
+                  + " keep them."
+              : "Readable keys are kept, so older values and deleted keys may return."
+                  + " --hide-older-values prevents that, but may delete intact keys.");
+      sentences.add("Locks and leased keys are removed if they may have ended.");
     }
     if (!damaged.isEmpty() || !stateless.isEmpty()) {
       sentences.add(setAsideNotice());
@@ -367,7 +390,9 @@ public final class RefoundCommand extends RecoveryCommand {
         .add("lost", lost)
         .add("refounded", !done.isEmpty())
         .add("setAside", setAsideFacts())
-        .add("groups", stuck.stream().map(said -> facts(said, map)).toList());
+        .add(
+            "groups",
+            stuck.stream().map(said -> salvaged.addTo(facts(said, map), said.group())).toList());
   }
 
   private static Facts facts(Testimony said, ClusterMap map) {
@@ -434,7 +459,7 @@ public final class RefoundCommand extends RecoveryCommand {
       return; // the level rises in a moment
     }
     long salvageMode =
-        GroupReport.SALVAGE_SNAPSHOT | (keepsOlderValues ? GroupReport.KEEP_OLDER_VALUES : 0);
+        GroupReport.SALVAGE_SNAPSHOT | (hidesOlderValues ? 0 : GroupReport.KEEP_OLDER_VALUES);
     long[] fields =
         LongStream.concat(
                 salvagers.getOrDefault(said.group(), 0) == server

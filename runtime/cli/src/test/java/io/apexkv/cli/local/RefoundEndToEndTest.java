@@ -9,9 +9,11 @@ import io.apexkv.client.ApexClient;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -114,6 +116,42 @@ class RefoundEndToEndTest extends LocalClusterFixture {
         assertEquals(i + value, client.get("k" + i).orElseThrow());
       }
     }
+  }
+
+  @Test
+  void aCorruptSnapshotCostsNoKeyInTablesByDefault() throws IOException {
+    apex(
+            "up --segment-bytes 4m --log-budget 16m --memory 128m --spill-at 4m",
+            "--ports",
+            Ports.someFree(1).toString())
+        .ended(0);
+    try (ApexClient client = connect("apex")) {
+      client.put("flushed", "intact");
+      for (int i = 0; i < 400; i++) {
+        client.put("k" + Math.min(i, 100), "v".repeat(100_000)); // overwrites turn the log over
+      }
+    }
+    apex("down").ended(0);
+    try (DirectoryStream<Path> snapshots =
+        Files.newDirectoryStream(files().data(1), "snapshot-*00010[01]")) {
+      for (Path snapshot : snapshots) {
+        byte[] bytes = Files.readAllBytes(snapshot);
+        Arrays.fill(bytes, 512, 4096, (byte) 0); // the key filter
+        Arrays.fill(bytes, 16 << 10, bytes.length, (byte) 0);
+        Files.write(snapshot, bytes);
+      }
+    }
+    apex("up", "--timeout", "1");
+    awaitSays("older values and deleted keys may return", "refound");
+    apex("refound", "--hide-older-values")
+        .said("ALL keys in its tables")
+        .said("--hide-older-values --accept-loss");
+    apex("refound", "--keep-older-values", "--hide-older-values").ended(64).said("contradict");
+    apex("refound", "--accept-loss")
+        .ended(0)
+        .said("Partition 1: kept")
+        .said("removed 0 readable keys");
+    apex("cli", "GET", "flushed").said("intact");
   }
 
   private List<Path> tables() throws IOException {

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Outcome;
 import io.apexkv.client.core.Stamped;
+import io.apexkv.client.core.Transaction;
 import io.apexkv.client.history.HistoryCallback;
 import io.apexkv.client.history.HistoryCalls;
 import io.apexkv.client.history.HistoryStep;
@@ -96,6 +97,11 @@ final class DrillKeyspace {
           }
         };
     return result.isPresent();
+  }
+
+  /** Repeats a transaction on plain keys until it is acknowledged. */
+  void transact(Transaction transaction) {
+    cluster.await("a transaction", () -> submit(ClientRequest.transact(transaction)).isPresent());
   }
 
   /** Empty after an error. No key may be a prefix of another key. */

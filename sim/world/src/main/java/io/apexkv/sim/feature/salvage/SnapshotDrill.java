@@ -1,9 +1,11 @@
 package io.apexkv.sim.feature.salvage;
 
 import static io.apexkv.kernel.store.io.Sectors.BLOCK_BYTES;
+import static io.apexkv.kernel.store.io.Sectors.SECTOR_BYTES;
 import static io.apexkv.sim.feature.salvage.DrillCluster.ELECTION_NANOS;
 import static io.apexkv.sim.feature.salvage.DrillKeyspace.ABSENT;
 
+import io.apexkv.client.core.Transaction;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.Prng;
 import io.apexkv.kernel.map.MapChange;
@@ -21,6 +23,7 @@ import io.apexkv.sim.world.SimNode;
 import io.apexkv.sim.world.SubjectFactory;
 import io.apexkv.sim.world.Violation;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,8 +33,8 @@ import java.util.function.Consumer;
 
 /**
  * Erases a block and the parity of all snapshots of a partition, and refounds it. Only the keys of
- * that block may be lost. They must not get older values from the tables, and the encoded items
- * inside the values must not become keys.
+ * that block may be lost. They get older values from the tables only if the operator allows it. No
+ * ended lock may return, and the encoded items inside the values must not become keys.
  */
 final class SnapshotDrill {
   private static final int KEYS = 60;
@@ -44,14 +47,19 @@ final class SnapshotDrill {
       "\0\6\0\0\0\1" + "\0\0\0\0\0\0\0\1".repeat(2) + "forgedv";
 
   private final Prng prng;
+  private final boolean keepsOlderValues;
   private final DrillCluster cluster;
   private final DrillKeyspace keyspace;
   private final Map<String, String> model = new TreeMap<>();
+
+  /** The pairs of key and value that may return. */
+  private final List<Map.Entry<String, String>> olderValues = new ArrayList<>();
 
   SnapshotDrill(Plan parent, SubjectFactory factory, Prng prng) {
     this.prng = prng;
     cluster = new DrillCluster(parent, factory, prng, /* losesSnapshots= */ true);
     keyspace = new DrillKeyspace(cluster, DrillKeyspace.Kind.PLAIN);
+    keepsOlderValues = prng.chance(1, 2);
     model.put("forged", ABSENT);
   }
 
@@ -72,8 +80,12 @@ final class SnapshotDrill {
     if (cluster.world.size() > 1 && prng.chance(1, 2)) {
       cluster.world.node(1).crash(); // it will salvage a fetched snapshot
     }
+    flushLocks();
     for (int i = 0; i < 2 * KEYS; i++) {
       write("k" + i % KEYS, i + FORGED_ITEM.repeat(35 + (int) prng.below(150)));
+    }
+    for (int i = 0; i < KEYS; i++) {
+      write("lock" + i, ABSENT);
     }
     for (int i = 0; i < 2 * KEYS; i++) {
       write("hot", i + "v".repeat(8_000)); // the log drops its first entries
@@ -82,9 +94,26 @@ final class SnapshotDrill {
     cluster.pause(10 * ELECTION_NANOS);
   }
 
+  /** Locks reach the tables only if they and the leased keys fill the memtable. */
+  private void flushLocks() {
+    Duration timeToLive = Duration.ofHours(1);
+    keyspace.transact(new Transaction().grant("ballast", timeToLive));
+    for (int i = 0; i < KEYS; i++) {
+      keyspace.transact(
+          new Transaction()
+              .inLease("ballast", 0)
+              .takeTicket("lock" + i, timeToLive)
+              .putLeased(new byte[] {'b', (byte) i}, new byte[6_000]));
+    }
+    keyspace.transact(new Transaction().revoke("ballast"));
+  }
+
   private void write(String key, String value) {
     cluster.await("a write of " + key, () -> keyspace.write(key, value));
-    model.put(key, value);
+    String older = model.put(key, value);
+    if (keepsOlderValues && older != null) {
+      olderValues.add(Map.entry(key, older));
+    }
   }
 
   private void restart(Consumer<SimNode> whileDown) {
@@ -111,6 +140,9 @@ final class SnapshotDrill {
             node,
             new SectorRange(file, (start + prng.below(end - start)) & -BLOCK_BYTES, BLOCK_BYTES));
         erase(node, new SectorRange(file, end, size - end));
+        if (keepsOlderValues && prng.chance(1, 2)) {
+          erase(node, new SectorRange(file, SECTOR_BYTES, SECTOR_BYTES)); // the key filter
+        }
       }
     }
   }
@@ -130,6 +162,8 @@ final class SnapshotDrill {
         dropped.add(new MapChange.Stateless(1, report(node).replica()));
       }
     }
+    long mode =
+        GroupReport.SALVAGE_SNAPSHOT | (keepsOlderValues ? GroupReport.KEEP_OLDER_VALUES : 0);
     SimNode survivor = cluster.world.node(1);
     long term = report(survivor).term() + 1;
     new AdministratorLink(cluster.world)
@@ -138,11 +172,7 @@ final class SnapshotDrill {
         "the refounding",
         () ->
             cluster
-                .ask(
-                    survivor,
-                    ClientCommand.REFOUND,
-                    fields(1, term, GroupReport.SALVAGE_SNAPSHOT),
-                    ClientAnswer.OK)
+                .ask(survivor, ClientCommand.REFOUND, fields(1, term, mode), ClientAnswer.OK)
                 .isPresent());
   }
 
@@ -159,15 +189,15 @@ final class SnapshotDrill {
     return payload;
   }
 
-  /** Returns how many keys are newly absent. */
+  /** Returns how many keys have newly lost their last write. */
   private int readAll(int maxLostKeys) {
     int lostKeys = 0;
     for (Map.Entry<String, String> entry : model.entrySet()) {
       String key = entry.getKey();
       String expected = entry.getValue();
       cluster.await("a read of " + key, () -> keyspace.read(key).map(entry::setValue).isPresent());
-      if (!entry.getValue().equals(expected)
-          && (!entry.getValue().equals(ABSENT) || ++lostKeys > maxLostKeys)) {
+      boolean isLoss = entry.getValue().equals(ABSENT) || olderValues.contains(entry);
+      if (!entry.getValue().equals(expected) && (!isLoss || ++lostKeys > maxLostKeys)) {
         throw new Violation(
             SalvageFeature.NAME,
             key + " is wrong after a snapshot salvage, which lost " + lostKeys + " keys");

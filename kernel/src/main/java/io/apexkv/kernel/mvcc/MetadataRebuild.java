@@ -1,0 +1,63 @@
+package io.apexkv.kernel.mvcc;
+
+import io.apexkv.kernel.Knobs;
+import io.apexkv.kernel.base.LongLongMap;
+import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.wire.ByteRange;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * Recreates the metadata of keyspaces that have lost it in a corrupt snapshot, so that their keys
+ * survive. The name is lost with the metadata, so such a keyspace is named {@code salvaged-ID}.
+ */
+public final class MetadataRebuild {
+
+  private static final long GRACE_MILLIS = 10_000;
+
+  private final ApplyContext context;
+  private final KeyspaceMetadata metadata;
+  private final int partBytes;
+  private final ChangeId change = new ChangeId();
+
+  /** By keyspace: the highest revision of any item. */
+  private final LongLongMap revisions = new LongLongMap(0);
+
+  /**
+   * @param maxValueBytes the node's limit, at which every keyspace splits its values
+   */
+  public MetadataRebuild(Engine engine, Knobs knobs, int maxValueBytes) {
+    context = new ApplyContext(engine, knobs);
+    metadata = new KeyspaceMetadata(engine);
+    partBytes = Math.max(1, maxValueBytes);
+  }
+
+  /** Must see every item of the group. */
+  public void add(ValueRef item) {
+    int area = MvccItems.area(item);
+    if (area >= MvccKey.HEADS && area <= MvccKey.VALUES) {
+      change.read(
+          item.buffer(),
+          area == MvccKey.HEADS ? item.offset() : item.keyOffset() + MvccKey.REST_AT);
+      int keyspace = item.buffer().getInt(item.keyOffset() + MvccKey.KEYSPACE_AT);
+      revisions.put(keyspace, Math.max(revisions.get(keyspace), change.revision));
+    }
+  }
+
+  /** Stores the missing metadata. {@link KeyspaceSalvage} corrects its counts later. */
+  public void finish() {
+    for (long id : revisions.keysAscending()) {
+      if (!metadata.load((int) id)) {
+        byte[] name = ("salvaged-" + id).getBytes(StandardCharsets.US_ASCII);
+        metadata.create(
+            (int) id,
+            new ByteRange().set(ByteBuffer.wrap(name), 0, name.length),
+            partBytes,
+            GRACE_MILLIS);
+        metadata.revision = revisions.get(id);
+        metadata.save(context); // a resident item needs no pin
+      }
+    }
+  }
+}

@@ -1,0 +1,28 @@
+package io.apexkv.kernel.store;
+
+import java.util.function.Predicate;
+
+/** Decides which possibly outdated items survive the salvage of a corrupt snapshot. */
+public interface SalvagePolicy {
+
+  /**
+   * What the load could not read.
+   *
+   * @param mayBeShadowed matches each SSTable item that a lost item may have replaced or deleted
+   * @param losesLaterWrites whether the replay may miss writes, because entries or sessions are
+   *     lost
+   */
+  record Loss(long unreadItems, Predicate<ValueRef> mayBeShadowed, boolean losesLaterWrites) {}
+
+  /** Whether a key whose newest write is lost may fall back to an older value. */
+  boolean keepsOlderValues();
+
+  /** Whether an item must be deleted if a newer write of its key may be lost. */
+  boolean hides(ValueRef item);
+
+  /** Reports the deletion of a readable item. */
+  void removed(ValueRef item);
+
+  /** Called when the readable items are loaded, before the log is replayed. */
+  void loaded(Loss loss);
+}
