@@ -55,7 +55,8 @@ public final class BackupCommand extends ClusterCommand {
   private static final int MOST_SECONDS = 86_400;
   private static final int INCOMPLETE = 2;
 
-  private record Saved(BackupRun.Consistency groups, KeyspaceBackup keyspaces) {}
+  private record Saved(
+      BackupRun.Consistency groups, KeyspaceBackup keyspaces, List<String> unsavedSettings) {}
 
   @Parameters(
       index = "0",
@@ -105,7 +106,8 @@ public final class BackupCommand extends ClusterCommand {
               .add("file", file)
               .add("keyspacesLeftOut", leftOut)
               .add("pointInTime", saved.groups.isPointInTime())
-              .add("pauseMillis", pauseMillis);
+              .add("pauseMillis", pauseMillis)
+              .add("unsavedSettings", saved.unsavedSettings);
       if (json) {
         screen.say(facts.add("problems", keyspaces.problems()).json());
       } else {
@@ -117,6 +119,10 @@ public final class BackupCommand extends ClusterCommand {
         BackupFacts.historyLine(backup).ifPresent(screen::say);
         BackupFacts.keyspaceLines(backup.keyspaces()).forEach(screen::say);
         BackupFacts.userLine(backup).ifPresent(screen::say);
+        if (!saved.unsavedSettings.isEmpty()) {
+          screen.say("these settings are not in the file; set them again after a restore:");
+          UnsavedSettings.lines(saved.unsavedSettings, "").forEach(screen::say);
+        }
       }
     } catch (StartRefused refused) {
       throw new UserMistake(ExitCodes.FAILED, refused.problem(), "Check its disk, and try again.");
@@ -172,7 +178,7 @@ public final class BackupCommand extends ClusterCommand {
         writer.addUsers(users);
       }
       writer.commit();
-      return new Saved(groups, keyspaces);
+      return new Saved(groups, keyspaces, UnsavedSettings.of(known));
     }
   }
 

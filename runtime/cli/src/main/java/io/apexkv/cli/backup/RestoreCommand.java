@@ -273,6 +273,10 @@ public final class RestoreCommand extends ApexCommand {
               + Amounts.count(backup.header().groups(), "group")
               + ". Keys without a common hash tag may be separated.");
     }
+    lines.add("A backup lacks these settings. If you used them, set them after the start:");
+    lines.addAll(
+        UnsavedSettings.lines(
+            UnsavedSettings.ALL, data == null ? dir.toPaste() : " --servers ADDRESS"));
     lines.addAll(List.of(lastLines));
     if (data != null && leastNodes(backup) > 1) {
       lines.add("Its keyspaces need at least " + leastNodes(backup) + " nodes in --peers.");
@@ -288,6 +292,7 @@ public final class RestoreCommand extends ApexCommand {
         .add("groups", groups(backup))
         .add("checksum", backup.checksum())
         .add("keyspaces", BackupFacts.keyspaces(keyspaces(backup)))
-        .add("historyRecords", backup.historyItems());
+        .add("historyRecords", backup.historyItems())
+        .add("unsavedSettings", UnsavedSettings.ALL);
   }
 }
