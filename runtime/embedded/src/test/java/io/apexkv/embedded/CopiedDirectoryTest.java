@@ -20,6 +20,19 @@ class CopiedDirectoryTest {
   @TempDir private Path directory;
 
   @Test
+  void nodesThatRanAloneDoNotServeSideBySideUnderOneList() {
+    ApexNode stopped = ApexNode.start(directory.resolve("b"));
+    try (ApexNode running = ApexNode.start(directory.resolve("a"))) {
+      stopped.close();
+      ApexNodeBuilder second = ApexNode.builder(directory.resolve("b")).address(stopped.address());
+      ApexNodeTest.assertRefused(
+          "belongs to member 1", second.members(running.address() + "," + stopped.address()));
+      ApexNodeTest.assertRefused(
+          "runs another cluster", second.members(stopped.address() + "," + running.address()));
+    }
+  }
+
+  @Test
   void aCopyStartsOnlyAfterItsOriginalHasStopped() throws Exception {
     Path data = directory.resolve("data");
     Path copy = Files.createDirectory(directory.resolve("copy"));

@@ -42,8 +42,8 @@ import org.slf4j.LoggerFactory;
  * the file {@code address} stores the address that was last reconciled with the map, and only a
  * change from that address counts as a move. The file holds no address during a move.
  *
- * <p>If the configuration has seeds, a moving node contacts only the seeds. So a copy never enters
- * a cluster that its configuration does not name.
+ * <p>If the seeds have its new address, a moving node contacts only the seeds. So a copy never
+ * enters a cluster that its configuration does not name.
  */
 public final class AddressAnnouncer {
 
@@ -89,20 +89,30 @@ public final class AddressAnnouncer {
   AddressAnnouncer(
       NodeSettings settings, MemberConfig config, MemberConfig.Resolved resolved, boolean hasMap) {
     this.settings = settings;
-    seeds = config.seeds();
+
     dialer = NodeDialer.of(settings.tls());
     file = settings.dataDirectory().resolve(MetadataFiles.ADDRESS);
     String bind = settings.bind();
     boolean bindsAll = bind.equals("0.0.0.0") || bind.equals("::");
     local = settings.localAddress();
-    isInferred = resolved.mayInferAddress() && !bindsAll && !local.equals(listed(settings));
+    boolean lacksAddress =
+        config.source() == MemberConfig.Source.FIRST_START && config.address().isEmpty();
+    // Another host may be that of a NAT or a proxy, so a founder infers only a new port.
+    boolean isSameHost =
+        hostOf(local).equals(hostOf(listed(settings)))
+            || (isLoopback(local) && isLoopback(listed(settings)));
+    isInferred =
+        (resolved.mayInferAddress() || (lacksAddress && isSameHost))
+            && !bindsAll
+            && !local.equals(listed(settings));
 
     savedAddress = ChecksummedTextFile.read(file).map(String::strip).orElse(null);
     formerAddress = Objects.requireNonNullElse(savedAddress, resolved.formerAddress());
     // Without any address in the configuration, the stored one may predate a move.
     boolean keepsAddress =
-        bindsAll && !seeds.isEmpty() && config.address().isEmpty() && !formerAddress.isEmpty();
+        lacksAddress && !local.equals(listed(settings)) && !formerAddress.isEmpty();
     advertised = isInferred ? local : keepsAddress ? formerAddress : listed(settings);
+    seeds = config.seeds().contains(advertised) ? config.seeds() : List.of();
     isMoving = hasMap && !advertised.equals(formerAddress);
   }
 
@@ -132,7 +142,7 @@ public final class AddressAnnouncer {
   /** The other servers' addresses in the configuration. */
   List<String> peers() {
     return (seeds.isEmpty() ? settings.members().stream().map(Member::address) : seeds.stream())
-        .filter(address -> !address.equals(listed(settings)))
+        .filter(address -> !address.isEmpty() && !address.equals(listed(settings)))
         .toList();
   }
 

@@ -13,12 +13,21 @@ import java.util.stream.IntStream;
  *
  * @param node this node's id
  * @param peers all founders, ascending. For a server that joined, only the addresses that changed
- * @param isPositional whether the ids are only positions in a list, which may change
+ * @param source where {@code peers} come from
  * @param address this node's advertised address; empty if it is in {@code peers} or the directory
  * @param seeds addresses of members, without ids; empty if the configuration has no such list
  */
 public record MemberConfig(
-    int node, List<Member> peers, boolean isPositional, String address, List<String> seeds) {
+    int node, List<Member> peers, Source source, String address, List<String> seeds) {
+
+  public enum Source {
+    /** Options with ids, at each start. */
+    OPTIONS,
+    /** A file that the first start has saved. */
+    FIRST_START,
+    /** Positions in a list, which may change. */
+    POSITIONS
+  }
 
   /**
    * The members that a node starts with.
@@ -30,7 +39,7 @@ public record MemberConfig(
 
   /** A configuration that names servers by their ids. */
   public static MemberConfig ofIds(int node, List<Member> peers) {
-    return new MemberConfig(node, peers, false, "", List.of());
+    return new MemberConfig(node, peers, Source.OPTIONS, "", List.of());
   }
 
   /** A configuration that lists the current members, including this node's {@code address}. */
@@ -39,11 +48,17 @@ public record MemberConfig(
         IntStream.range(0, members.size())
             .mapToObj(i -> new Member(i + 1, members.get(i)))
             .toList();
-    return new MemberConfig(members.indexOf(address) + 1, numbered, true, address, members);
+    return new MemberConfig(
+        members.indexOf(address) + 1, numbered, Source.POSITIONS, address, members);
   }
 
+  boolean isPositional() {
+    return source == Source.POSITIONS;
+  }
+
+  /** Treats the peers as saved at the first start, and adds the current addresses. */
   public MemberConfig withAddresses(String newAddress, List<String> newSeeds) {
-    return new MemberConfig(node, peers, isPositional, newAddress, newSeeds);
+    return new MemberConfig(node, peers, Source.FIRST_START, newAddress, newSeeds);
   }
 
   /**
@@ -56,16 +71,16 @@ public record MemberConfig(
       List<Member> joinedWith, List<Superblock.Voter> voters, int owner, boolean hasMap)
       throws StartRefused {
     if (joinedWith.isEmpty()) {
-      return isPositional && !voters.isEmpty()
+      return isPositional() && !voters.isEmpty()
           ? readdress(owner, listedFounders(voters, owner, hasMap), hasMap, false)
-          : readdress(node, peers, hasMap, address.isEmpty() && !seeds.isEmpty());
+          : readdress(node, peers, hasMap, false);
     }
     Member self = joinedWith.getLast();
-    List<Member> members = isPositional ? joinedWith : withPeers(joinedWith);
+    List<Member> members = isPositional() ? joinedWith : withPeers(joinedWith);
     boolean isAsJoined =
         members.contains(self) && (address.isEmpty() || address.equals(self.address()));
     return readdress(
-        isPositional ? self.node() : node, members, hasMap, isAsJoined && !isPositional);
+        isPositional() ? self.node() : node, members, hasMap, isAsJoined && !isPositional());
   }
 
   private List<Member> withPeers(List<Member> joinedWith) throws StartRefused {
@@ -81,13 +96,16 @@ public record MemberConfig(
     return members;
   }
 
-  /** Once members have come or gone, positions are stale, and the map supplies the addresses. */
+  /**
+   * Once members have come or gone, positions are stale, and the map supplies the addresses. Until
+   * then founders keep their positions, so two single nodes never both accept one list.
+   */
   private List<Member> listedFounders(List<Superblock.Voter> voters, int owner, boolean hasMap)
       throws StartRefused {
     List<Integer> founders =
         voters.stream().filter(one -> !one.cameLater()).map(one -> (int) one.node()).toList();
     boolean hasChanged =
-        founders.size() != peers.size()
+        founders.size() > peers.size()
             || voters.stream().anyMatch(one -> one.cameLater() || one.isGone());
     if (hasMap && hasChanged) {
       return founders.stream().map(Member::withoutAddress).toList();
@@ -96,7 +114,8 @@ public record MemberConfig(
       throw new StartRefused(
           "the directory belongs to member %d of the founders %s, but %s is member %d of %d."
               .formatted(owner, founders, address, node, peers.size()),
-          "Give this node its own directory, and begin members with the founders in their order.");
+          "Give this node its own directory, and begin members with the founders in their order. A"
+              + " new member needs an empty directory.");
     }
     return peers.stream().filter(peer -> founders.contains(peer.node())).toList();
   }
@@ -109,7 +128,9 @@ public record MemberConfig(
     if (!address.isEmpty() && !address.equals(former)) {
       members.replaceAll(
           one ->
-              hasMap && !seeds.contains(one.address()) ? Member.withoutAddress(one.node()) : one);
+              hasMap && seeds.contains(address) && !seeds.contains(one.address())
+                  ? Member.withoutAddress(one.node())
+                  : one);
       members.replaceAll(one -> one.node() == self ? new Member(self, address) : one);
     }
     return new Resolved(self, members, former, mayInfer);

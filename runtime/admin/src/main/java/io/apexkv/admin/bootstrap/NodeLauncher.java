@@ -1,5 +1,9 @@
 package io.apexkv.admin.bootstrap;
 
+import io.apexkv.admin.AdminClient;
+import io.apexkv.admin.ClusterAffiliation;
+import io.apexkv.admin.NodeConnection;
+import io.apexkv.admin.NodeDialer;
 import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.base.Nullable;
@@ -77,7 +81,31 @@ public final class NodeLauncher {
       new CopyCheck(settings, stored)
           .run(announcer.ownAddresses(), announcer.isMoving() ? announcer.peers() : List.of());
     }
+    if (stored != null && config.isPositional() && stored.voters().size() == 1) {
+      requireNoOtherCluster(settings, stored, announcer.peers());
+    }
     return new NodeLauncher(settings, announcer);
+  }
+
+  /**
+   * A node that has only run alone is its own quorum, so it would serve beside the listed cluster.
+   */
+  private static void requireNoOtherCluster(
+      NodeSettings settings, Superblock stored, List<String> listed) throws StartRefused {
+    for (String address : listed) {
+      if (new AdminClient(NodeDialer.of(settings.tls()), address, PeerState.PATIENCE)
+          .tryCall(NodeConnection::describe)
+          .filter(other -> !ClusterAffiliation.idOf(other).equals(stored.cluster().toString()))
+          .isPresent()) {
+        throw new StartRefused(
+            "members has "
+                + address
+                + ", which runs another cluster than '"
+                + settings.dataDirectory()
+                + "'.",
+            "To join that cluster, start with an empty directory.");
+      }
+    }
   }
 
   public NodeSettings settings() {

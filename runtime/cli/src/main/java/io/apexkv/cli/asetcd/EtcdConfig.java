@@ -79,10 +79,9 @@ record EtcdConfig(EtcdFlags flags) {
     return given.size() == 1 ? given.getFirst() : "";
   }
 
-  /** The peer addresses that the flags name at this start. Never empty. */
+  /** The peer addresses that the flags name at this start. */
   List<String> seeds() {
-    List<String> listed = validAddresses("initial-cluster");
-    return listed.isEmpty() ? List.of(listeningPeer().address()) : listed;
+    return validAddresses("initial-cluster");
   }
 
   private List<String> validAddresses(String flag) {

@@ -88,7 +88,7 @@ class EtcdMemberStartTest {
   }
 
   @Test
-  void aCopyOfAStoppedMemberEntersOnlyAClusterThatItsFlagsName() throws Exception {
+  void aCopyOfAStoppedMemberMovesUnlessItListsAnotherCluster() throws Exception {
     EtcdProcess a = new EtcdProcess("a");
     EtcdProcess b = new EtcdProcess("b");
     EtcdProcess copy = new EtcdProcess("copy");
@@ -108,8 +108,13 @@ class EtcdMemberStartTest {
     drill.kill();
     assertFalse(drill.output().contains("peer connected"), drill.output());
 
-    copy.start(copy, b);
+    SpawnedNode moved = copy.start(copy, b);
     copy.await("/v3/kv/range", KEY, "kvs");
     b.await("/v3/cluster/member/list", "{}", copy.peer);
+
+    moved.terminate();
+    EtcdProcess withoutList = new EtcdProcess("copy");
+    withoutList.start();
+    withoutList.await("/v3/kv/range", KEY, "kvs");
   }
 }
