@@ -55,6 +55,11 @@
       <dependencies>
         <dependency>
           <groupId>io.apexkv</groupId>
+          <artifactId>apexkv-embedded</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.apexkv</groupId>
           <artifactId>apexkv-server</artifactId>
           <version>${project.version}</version>
           <type>test-jar</type>

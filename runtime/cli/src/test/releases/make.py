@@ -7,10 +7,16 @@ from pathlib import Path
 
 import release_7ab97695
 import release_255c56e3
+import release_346aca25
 import release_cadcf2c8
 from stored import Release
 
-MAKERS = {"cadcf2c8": release_cadcf2c8.make, "255c56e3": release_255c56e3.make, "7ab97695": release_7ab97695.make}
+MAKERS = {
+    "cadcf2c8": release_cadcf2c8.make,
+    "255c56e3": release_255c56e3.make,
+    "7ab97695": release_7ab97695.make,
+    "346aca25": release_346aca25.make,
+}
 
 
 def main(arguments: list[str]) -> None:

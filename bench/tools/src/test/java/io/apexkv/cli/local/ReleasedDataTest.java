@@ -26,6 +26,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.HashMap;
+import java.util.function.Function;
+import io.apexkv.embedded.ApexNode;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -53,6 +57,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ReleasedDataTest {
 
   private static final HexFormat HEX = HexFormat.of();
+  private static final String TRANSACTION_PREFIX = HEX.formatHex("txn:".getBytes(UTF_8));
 
   /** Log time stands still in a cluster below level 2. The maker's and this test's time pass. */
   private static final long MAX_SECONDS_PASSED = 3600;
@@ -69,7 +74,7 @@ class ReleasedDataTest {
 
   static List<String> archives() throws IOException {
     List<String> names = ReleasedArchive.names();
-    assertTrue(names.size() >= 11, () -> "an archive is gone: " + names);
+    assertTrue(names.size() >= 16, () -> "an archive is gone: " + names);
     return names;
   }
 
@@ -97,11 +102,29 @@ class ReleasedDataTest {
   void everythingIsThere(String archive) throws IOException {
     List<ExpectedKey> expected = ReleasedArchive.unpack(archive, directory);
     isLevelTwo = !archive.matches("(cadcf2c8|255c56e3)/.*");
-    if (Files.exists(directory.resolve("campaign"))) {
-      requireAnswers();
+    if (Files.exists(directory.resolve("member"))) {
+      try (ReleasedEtcdMember member = new ReleasedEtcdMember(directory)) {
+        requireAnswers(member::etcdctl);
+      }
       return;
     }
-    try (ApexClient client = connect(start())) {
+    if (Files.exists(directory.resolve("embedded"))) {
+      try (ApexNode node = ApexNode.start(directory.resolve("embedded"))) {
+        requireKeys(List.of(node.address()), expected);
+      }
+    } else if (Files.exists(directory.resolve("snapshot"))) {
+      ApexRun.on(local(), "up", "--ports", Ports.someFree(1).toString(), "--timeout", "240").ended(0);
+      ApexRun.on(local(), "import --keyspace etcd", directory.resolve("snapshot").toString()).ended(0);
+    } else if (!Files.exists(directory.resolve("campaign"))) {
+      requireKeys(start(), expected);
+    }
+    if (expected.isEmpty() || Files.exists(directory.resolve("answers.tsv"))) {
+      requireAnswers(ApexRun::of);
+    }
+  }
+
+  private void requireKeys(List<String> addresses, List<ExpectedKey> expected) {
+    try (ApexClient client = connect(addresses)) {
       List<ExpectedKey> linearizable = new ArrayList<>();
       for (ExpectedKey key : expected) {
         if (key.keyspace().equals("default")) {
@@ -113,9 +136,6 @@ class ReleasedDataTest {
       requireItems(client, linearizable);
       requireNoOtherKeys(client, linearizable);
       requireLeases(client, linearizable);
-    }
-    if (Files.exists(directory.resolve("answers.tsv"))) {
-      requireAnswers();
     }
   }
 
@@ -145,12 +165,12 @@ class ReleasedDataTest {
     return ApexClient.builder(String.join(",", addresses)).timeout(Duration.ofMinutes(2)).build();
   }
 
-  private void requireAnswers() throws IOException {
+  private void requireAnswers(Function<List<String>, ApexRun> program) throws IOException {
     for (String line : Files.readAllLines(directory.resolve("answers.tsv"))) {
       String[] row = line.split("\t", -1);
       List<String> words =
           Stream.of(row[0].split(" ")).map(word -> word.replace("@/", directory + "/")).toList();
-      String output = ApexRun.of(words).ended(Integer.parseInt(row[1])).out();
+      String output = program.apply(words).ended(Integer.parseInt(row[1])).out();
       assertTrue(output.contains(row[2].replace("\\n", "\n")), () -> line + "\n" + output);
     }
   }
@@ -190,10 +210,17 @@ class ReleasedDataTest {
   private void requireItems(ApexClient client, List<ExpectedKey> expected) {
     List<CompletableFuture<Optional<Item>>> items =
         expected.stream().map(key -> client.getItemAsync(HEX.parseHex(key.key()))).toList();
+    Map<String, Boolean> isCommitted = new HashMap<>();
     for (int i = 0; i < expected.size(); i++) {
       ExpectedKey key = expected.get(i);
       Optional<Item> item = items.get(i).join();
       requireValue(key, item.map(Item::value));
+      if (key.value().startsWith(TRANSACTION_PREFIX)) {
+        assertEquals(
+            isCommitted.computeIfAbsent(key.value(), _ -> item.isPresent()),
+            item.isPresent(),
+            () -> "half a transaction: " + name(key));
+      }
       if (key.version() != 0) {
         assertEquals(key.version(), item.orElseThrow().version(), () -> "version of " + name(key));
       }
