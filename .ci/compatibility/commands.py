@@ -24,12 +24,14 @@ class Commands:
         java = Path(os.environ["JAVA_HOME"], "bin")
         source = Path(__file__).resolve().with_name("Commands.java")
         subprocess.run([java / "javac", "-J-XX:TieredStopAtLevel=1", "-d", place, source], check=True)
+        jars = sorted(map(str, app.resolve().glob("*.jar")))  # in the order of the nodes' ahead-of-time cache
         self._line = [
             str(java / "java"),
             *JAVA_OPTIONS.split(),
             f"-Dapex.nodeOptions={JAVA_OPTIONS} -Xmx256m -XX:MaxDirectMemorySize=1t",
             f"-Dapex.home={checkout.resolve()}",
-            *("-cp", f"{app.resolve()}/*:{place}", "Commands"),
+            f"-Dapex.nodeCache={app.resolve()}/node.aot",
+            *("-cp", ":".join([*jars, str(place)]), "Commands"),
         ]
         self._place = place
         self._processes: dict[int, subprocess.Popen[str]] = {}  # by thread

@@ -6,6 +6,7 @@ import subprocess
 import tempfile
 import time
 from concurrent.futures import ThreadPoolExecutor
+from http.client import HTTPConnection
 from pathlib import Path
 
 from ports import HTTP_OFFSET, free_ports
@@ -57,8 +58,10 @@ USER_COMMANDS = (
 # These run for minutes, so only their flags are compared.
 LONG_BENCHMARKS = {
     f"bench {name}"
-    for name in ("cold", "etcd", "features", "groups", "recovery", "redis", "restart", "scale", "ycsb")
-}
+    for name in (
+        "cold", "etcd", "features", "groups", "growth", "recovery", "redis", "restart", "scale", "ycsb", "zookeeper",
+    )
+}  # fmt: skip
 FORMAT_1 = Path(__file__).resolve().parents[2] / "runtime/cli/src/test/releases/cadcf2c8/nodes-diverged.tar.gz"
 
 
@@ -89,6 +92,9 @@ def running_cluster(build: Surveyor) -> None:
         if "--http" in options:
             routes(build, ports[0] + HTTP_OFFSET)
         reports(build, f"127.0.0.1:{ports[0]}")
+        if "as-etcd" in build.flags:  # from that release on, these also report the history keyspace
+            build.request(ports[0] + HTTP_OFFSET, "GET", "/v1/keyspaces")
+            build.request(ports[0] + HTTP_OFFSET, "GET", "/metrics")
         if "--add" in build.flags["up"]:
             changes(build, spare)
     finally:
@@ -113,7 +119,7 @@ def reports(build: Surveyor, server: str) -> None:
             build.probe("cli", f"--dir up -c '{statement}'", statement)
     build.probe("cli", "--dir up --keyspace carts -c 'PUT k v' -c 'GET k'", "--keyspace")
     build.probe("logs", "--dir up 1 -n 1000")
-    for command in ("status", "keyspace list", "server list", "server policy", "explain", "refound"):
+    for command in ("status", "keyspace list", "server list", "server policy", "explain", "refound", "salvage"):
         build.probe(command, "--dir up")
     build.probe("ring", "--dir up --points")
     build.probe("ring", "--dir up --why 1", "--why")
@@ -154,20 +160,33 @@ def changes(build: Surveyor, port: int) -> None:
 
 
 def stopped_node(build: Surveyor) -> None:
-    (port,) = free_ports(1)
+    port, etcd_port = free_ports(2)
     build.require("format --cluster 5eed --id 1 data")
     options = f"--id 1 --port {port} --peers 127.0.0.1:{port}:1 --data-dir data --record recording"
-    options += " " + build.known("node", *SMALL_NODE)
+    options += " " + build.known("node", *SMALL_NODE, f"--etcd-port {etcd_port}")
     with subprocess.Popen([build.apex, "node", *options.split()], cwd=build.place, stdout=subprocess.DEVNULL) as node:
         try:
             while build.commands.run(f"cli 127.0.0.1:{port} -c 'PUT k v'").code != 0 and node.poll() is None:
                 time.sleep(0.1)
+            if "--etcd-port" in options:
+                etcd_routes(build, etcd_port)
         finally:
             node.terminate()
     build.probe("replay", "recording")
     build.probe("verify", "data")
     for kind in ("superblock", "wal"):
         build.probe("inspect", f"--all {min((build.place / 'data').glob(kind + '*'))}", kind)
+
+
+def etcd_routes(build: Surveyor, port: int) -> None:
+    for _ in range(1200):
+        with contextlib.suppress(OSError), contextlib.closing(HTTPConnection("127.0.0.1", port, 10)) as probe:
+            probe.request("GET", "/readyz")
+            if probe.getresponse().status == 200:
+                break
+        time.sleep(0.1)
+    for path in ("/livez", "/readyz", "/health", "/version", "/metrics"):
+        build.request(port, "GET", path)
 
 
 def simulator(build: Surveyor) -> None:
