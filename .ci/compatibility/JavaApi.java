@@ -99,7 +99,12 @@ public final class JavaApi {
       throw new IllegalStateException("compared " + compared.size() + " of " + names.size());
     }
     compared.forEach(this::collect);
-    System.out.println(release + ": compared " + compared.size() + " public types");
+    Set<String> spring = SpringNames.of(before.all());
+    System.out.printf(
+        "%s: compared %d public types, and %d Spring properties and beans%n",
+        release, compared.size(), spring.size());
+    spring.removeAll(SpringNames.of(now.all()));
+    spring.forEach(name -> add(name, "REMOVED_OR_CHANGED"));
   }
 
   private static List<String> withLibraries(List<File> jars) {

@@ -24,7 +24,7 @@ import java.util.zip.ZipFile;
 final class PublicTypes {
 
   private static final Pattern IN_API =
-      Pattern.compile("io/apexkv/(client|junit|sim/guest)/[\\w/$]+\\.class");
+      Pattern.compile("io/apexkv/(client|embedded|junit|sim/guest|spring)/[\\w/$]+\\.class");
 
   private final List<File> jars;
   private final ClassLoader loader;
@@ -96,7 +96,7 @@ final class PublicTypes {
     visit(member.getGenericExceptionTypes());
   }
 
-  private static boolean isVisible(Class<?> type) {
+  static boolean isVisible(Class<?> type) {
     return type == null
         || (Modifier.isPublic(type.getModifiers()) && isVisible(type.getEnclosingClass()));
   }
