@@ -1,16 +1,11 @@
 # shellcheck shell=bash
-# What .ci/run and .ci/long share. Each defines its parts as functions part_NAME, and calls `main`.
-. .mvn/find-jdk.sh
+# Runs the parts of .ci/check, .ci/run and .ci/long. Each defines functions part_NAME and `all`, and calls `main`.
+# A part stops at its first failed command. The other parts still run, and a table at the end has every result.
 
 place=$(mktemp -d)
-PATH=$PATH:$PWD/target/etcd-programs/bin
-# With CI=true, a check whose tools are missing fails instead of being skipped.
-export CI=${CI:-true}
-# All cores are busy, so the collector that needs least CPU time is the fastest.
-if [[ ${MAVEN_OPTS:-} != *GC* ]]; then export MAVEN_OPTS="-XX:+UseSerialGC -Xms1g ${MAVEN_OPTS:-}"; fi
-# Files that have not changed since this release are older than the linters, and exempt from them.
-# shellcheck disable=SC2034
-lint_base=255c56e3
+results=$place/results
+# The tests' summaries. A script that another one calls adds to that one's file.
+export APEX_CI_SUMMARY=${APEX_CI_SUMMARY:-$place/summary}
 declare -A background
 
 finish() {
@@ -19,31 +14,85 @@ finish() {
 }
 trap finish EXIT
 
-# run PART...
+# record PART RESULT
+record() { printf '%-13s %s\n' "$1" "$2" >>"$results"; }
+
+# has_passed PART
+has_passed() { [[ $(grep "^$1 " "$results" | tail -n 1) == *' passed'* ]]; }
+
+# run PART...: never call it in a condition, where bash would ignore the failed commands of a part
 run() {
-  local part
+  local part began result
   for part in "$@"; do
     echo "== [$SECONDS s] $part"
-    "part_$part"
+    began=$SECONDS
+    set +e
+    (
+      set -e
+      "part_$part"
+    )
+    case $? in
+    0) result=passed ;;
+    130) exit 130 ;; # Ctrl-C
+    *) result=FAILED ;;
+    esac
+    set -e
+    record "$part" "$(printf '%s %5d s' $result $((SECONDS - began)))"
   done
 }
 
-# start NAME COMMAND...: runs a command in the background, on the CPU time that the other parts leave
+# start NICENESS PART...: runs parts in the background, one after another
 start() {
   set -m # a process group of its own, for `finish`
-  nice -n 15 "${@:2}" >"$place/$1.log" 2>&1 </dev/null &
-  background[$1]=$!
+  (
+    set +m
+    renice -n "$1" -p $BASHPID >/dev/null 2>&1 || true
+    run "${@:2}"
+  ) >"$place/$2.log" 2>&1 </dev/null &
+  background[$2]=$!
   set +m
 }
 
-# await NAME: waits for that command, and shows its output
+# await PART: waits for the background parts that began with this one, and shows their output
 await() {
-  local code=0
-  wait "${background[$1]}" || code=$?
-  echo "== [$SECONDS s] $1, from the background"
+  wait "${background[$1]}" || record "$1" 'FAILED: it or a later part was killed'
   cat "$place/$1.log"
-  return "$code"
 }
+
+# Prints a hash of the working tree, without ignored files.
+sources() (
+  cp -p "$(git rev-parse --git-path index)" "$place/index"
+  export GIT_INDEX_FILE=$place/index
+  git add --all && git write-tree
+)
+
+# run_and_remember PART...: a pass counts only if the sources did not change meanwhile
+run_and_remember() {
+  local part before
+  mkdir -p target/ci
+  for part in "$@"; do
+    before=$(sources)
+    touch target/ci/passed
+    sed -i "/^$part $before /d" target/ci/passed
+    run "$part"
+    if has_passed "$part" && [[ $(sources) == "$before" ]]; then echo "$part $before CI=$CI" >>target/ci/passed; fi
+  done
+}
+
+# resume PART...: runs the parts that have not passed on these sources
+resume() {
+  local part
+  for part in "$@"; do
+    if grep -qsxF "$part $(sources) CI=$CI" target/ci/passed; then
+      record "$part" 'passed earlier, on the same sources'
+    else
+      run_and_remember "$part"
+    fi
+  done
+}
+
+# named PART...: runs the parts of the command line. A script may redefine it.
+named() { run "$@"; }
 
 # main [PART...]: runs these parts, or the function `all`
 main() {
@@ -54,57 +103,13 @@ main() {
       exit 64
     fi
   done
-  if (($# == 0)); then all; else run "$@"; fi
-  echo "== [$SECONDS s] passed${*:+: $*}"
-}
-
-# Installs what the Java tests need: a browser, Redis, promtool and etcd.
-install_tools() {
-  local missing=() tool
-  for tool in chromium redis-server; do command -v $tool >/dev/null || missing+=("$tool"); done
-  if ((${#missing[@]} > 0)) && [[ $(id -u) == 0 ]] && command -v apt-get >/dev/null; then
-    apt-get update -qq
-    apt-get install -y -qq --no-install-recommends "${missing[@]}" >/dev/null
+  if (($# == 0)); then all; else named "$@"; fi
+  echo
+  grep -shE '^(failed|skipped): |^[0-9]+ passed' "$APEX_CI_SUMMARY" || true
+  cat "$results"
+  if grep -q FAILED "$results"; then
+    echo "== [$SECONDS s] failed. To repeat: $0 $(awk '/FAILED/ { print $1 }' "$results" | xargs)"
+    exit 1
   fi
-  .ci/etcd-programs etcd
-  .ci/etcd-programs promtool
+  echo "== [$SECONDS s] $0 passed${*:+: $*}"
 }
-
-# verify OPTION...: the README's test command. It also fails if a test was skipped.
-verify() {
-  install_tools
-  rm -rf {*,*/*}/target/surefire-reports
-  ./mvnw -B -ntp verify -Dapex.promtool="$(command -v promtool || echo promtool)" "$@"
-  python3 .ci/skipped_tests.py {*,*/*}/target/surefire-reports || [[ $CI != true ]]
-}
-
-# verify_on_app OPTION...: the tests' nodes run on the jars of ./apex, whose ahead-of-time cache makes each start cheaper
-verify_on_app() {
-  ./apex version
-  local jars=("$PWD"/target/app/*.jar)
-  verify -Dapex.nodeCache="$PWD/target/app/node.aot" -Dapex.nodeClassPath="$(IFS=: && echo "${jars[*]}")" "$@"
-}
-
-# verify_class NAME OPTION...: one test class, which needs more than the tiers give it
-verify_class() { verify_on_app -Dtest="$1" -Dsurefire.failIfNoSpecifiedTests=false "${@:2}"; }
-
-# The commits of all releases, oldest first.
-releases() { awk '/^[0-9a-f]/ { print $1 }' .ci/compatibility/releases.txt; }
-
-# rolling_upgrade COMMIT
-rolling_upgrade() {
-  local build level
-  build=$(.ci/released "$1")
-  level=$(awk -v commit="$1" '$1 == commit { print $2 }' .ci/compatibility/releases.txt)
-  verify_class ReleaseUpgradeTest -Dapex.upgradeFrom="$build" -Dapex.upgradeLevel="$level"
-}
-
-# archive_commands OPTION...: packs the release archive, and runs its commands
-archive_commands() {
-  ./apex dist --output "$place/apexkv.tar.gz"
-  verify_class ReleaseArchiveTest -Dapex.archive="$place/apexkv.tar.gz" "$@"
-}
-
-# full_tier OPTION...: without the classes of verify_class, and as by default without nested classes
-# shellcheck disable=SC2016
-full_tier() { verify_on_app -Dtier=full -Dsurefire.excludes='**/*$*,**/ReleaseUpgradeTest.java,**/ReleaseArchiveTest.java' "$@"; }

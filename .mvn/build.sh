@@ -205,7 +205,8 @@ build() {
   mkdir -p "$home/target"
   sources=$(checksum)
   if [ ! "$stamp" -nt "$home/pom.xml" ]; then # versions may have changed, and Maven leaves the old jars
-    rm -rf "$home"/bench/*/target/lib "$home"/bench/load/target/*.jar "$home"/maelstrom/target/*.jar
+    rm -rf "$home"/bench/*/target/lib "$home"/bench/load/target/*.jar "$home"/maelstrom/target/*.jar \
+      "$home"/clients/java/target/library
   fi
   if ! compile_repaired; then
     explain_failure >&2

@@ -9,7 +9,9 @@ mode=$1
 jar=$2
 files=target/java-files.txt
 mkdir -p target
-if [ -n "${APEX_FORMAT_SINCE:-}" ]; then # a commit: only the files that differ from it
+if [ -n "${APEX_FORMAT_LIST:-}" ]; then # a file that lists the files
+  files=$APEX_FORMAT_LIST
+elif [ -n "${APEX_FORMAT_SINCE:-}" ]; then # a commit: only the files that differ from it
   git diff --name-only --diff-filter=d "$APEX_FORMAT_SINCE" -- '*.java' ':!.*' >"$files"
   git ls-files --others --exclude-standard -- '*.java' >>"$files"
   if [ ! -s "$files" ]; then exit; fi

@@ -17,7 +17,7 @@
   <properties>
     <!-- All rules share one reading of the class files. -->
     <test-java.count>1</test-java.count>
-    <test-java.more>-XX:TieredStopAtLevel=1</test-java.more>
+    <test-java.more>-XX:TieredStopAtLevel=1 -Xms1g</test-java.more>
 
     <!-- There is no jar. -->
     <maven.install.skip>true</maven.install.skip>

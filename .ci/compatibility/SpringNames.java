@@ -36,7 +36,8 @@ final class SpringNames {
   private static void addBeans(Class<?> configuration, Set<String> names) {
     for (Class<?> member : configuration.getNestMembers()) {
       for (Method method : member.getDeclaredMethods()) {
-        if (method.isAnnotationPresent(Bean.class) && PublicTypes.isVisible(method.getReturnType())) {
+        if (method.isAnnotationPresent(Bean.class)
+            && PublicTypes.isVisible(method.getReturnType())) {
           names.add("bean " + method.getName());
         }
       }
@@ -52,7 +53,8 @@ final class SpringNames {
       } else {
         DefaultValue preset = property.getAnnotation(DefaultValue.class);
         String value = preset == null ? "" : " = " + String.join(",", preset.value());
-        names.add("property " + name + ": " + property.getParameterizedType().getTypeName() + value);
+        names.add(
+            "property " + name + ": " + property.getParameterizedType().getTypeName() + value);
       }
     }
   }

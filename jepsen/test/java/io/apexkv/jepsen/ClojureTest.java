@@ -28,6 +28,7 @@ import org.junit.jupiter.api.TestFactory;
  * own. Jepsen is not on Maven Central, so nothing here may need it.
  */
 @Tag("full")
+@Tag("long")
 class ClojureTest {
 
   private static final Path TESTS = Path.of("test", "clojure");

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs a copy of {@code jepsen/run} with real namespaces, but with a fake build and Jepsen. */
 @Tag("full")
+@Tag("long")
 class RunScriptTest {
 
   private final Path root;

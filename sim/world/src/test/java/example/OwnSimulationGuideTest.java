@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
  * The guide docs/guides/own-simulation.md has the code of this package, and what that code prints.
  */
 @Tag("full")
+@Tag("long")
 class OwnSimulationGuideTest {
 
   private static final Path REPOSITORY = Path.of("..", "..");

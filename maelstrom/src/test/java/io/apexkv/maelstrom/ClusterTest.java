@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(180)
 @Tag("full")
+@Tag("long")
 class ClusterTest {
 
   private static final List<String> NODES = List.of("n1", "n2", "n3", "n4", "n5");

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(60)
 @Tag("full")
+@Tag("long")
 class DialogueTest {
 
   @TempDir private Path directory;

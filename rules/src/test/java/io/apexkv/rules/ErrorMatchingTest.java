@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Production code classifies our errors with {@link ErrorWord} and {@link ErrorCause}. This rule
  * finds comparisons with a literal error word or phrase. It does not follow constants.
  */
+@Tag("check")
 class ErrorMatchingTest {
 
   private static final Pattern COMPARISON =

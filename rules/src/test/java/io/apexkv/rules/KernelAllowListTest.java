@@ -9,10 +9,12 @@ import com.tngtech.archunit.lang.EvaluationResult;
 import io.apexkv.rules.offending.Innocent;
 import io.apexkv.rules.offending.Offenders;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("check")
 class KernelAllowListTest {
 
   private static final ArchRule FOR_OFFENDERS =

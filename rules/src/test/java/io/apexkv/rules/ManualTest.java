@@ -9,10 +9,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The manual has no dead ends, and tells of the present. Each check also finds an offender. */
+@Tag("check")
 class ManualTest {
 
   /** Apart from the names of planted pages, so that this file names no missing page. */

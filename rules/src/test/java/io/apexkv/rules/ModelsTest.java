@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The TLA+ models in {@code docs/models} hold, and each of their rules is needed. */
 @Tag("full")
+@Tag("long")
 class ModelsTest {
 
   private static final Path MODELS = Path.of("..", "docs", "models").toAbsolutePath().normalize();

@@ -9,8 +9,10 @@ import com.tngtech.archunit.lang.EvaluationResult;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("check")
 class ModuleDirectionTest {
 
   private static final String OFFENDING = "io.apexkv.rules.offending.layers";

@@ -5,9 +5,11 @@ import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nam
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.lang.syntax.elements.GivenClassesConjunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Only the store knows whether a key is in the memtable or in a table. */
+@Tag("check")
 class StoreBoundaryTest {
 
   private static final String STORE = "io.apexkv.kernel.store.";

@@ -9,11 +9,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** All packages share one version, and package managers see it as newer than every release. */
+@Tag("check")
 class VersionTest {
 
   private static final String MAVEN = "apexkv[a-z-]*</artifactId>\\s*<version>";

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("full")
+@Tag("long")
 class BenchRunTest {
 
   /** The first replica of partition 1 in a new cluster's map. */

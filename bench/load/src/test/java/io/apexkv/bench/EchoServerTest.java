@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Timeout.ThreadMode;
 
 @Timeout(value = 60, unit = TimeUnit.SECONDS, threadMode = ThreadMode.SEPARATE_THREAD)
 @Tag("full")
+@Tag("long")
 class EchoServerTest {
 
   @Test

@@ -34,6 +34,7 @@ class ReleaseArchiveTest {
   private final Map<String, String> environment = new HashMap<>();
 
   @Test
+  @Tag("check")
   void everyCommandHasARow() throws IOException {
     List<Row> rows = rows();
     assertEquals(
@@ -49,7 +50,7 @@ class ReleaseArchiveTest {
   @EnabledIfSystemProperty(
       named = "apex.archive",
       matches = ".+",
-      disabledReason = "it needs an archive: .ci/run archive")
+      disabledReason = "it needs an archive: .ci/run tests")
   void everyCommandWorksOrSaysWhatItNeeds() throws Exception {
     unpack(Path.of(System.getProperty("apex.archive")).toAbsolutePath());
     boolean includesLong = Boolean.getBoolean("apex.archive.long");

@@ -13,6 +13,7 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
@@ -30,6 +31,7 @@ class MainTest {
   }
 
   @Test
+  @Tag("check")
   void everyCommandHasHelpWithAnExampleAndExitCodes() {
     for (String command : Main.commandLine().getSubcommands().keySet()) {
       out.reset();
@@ -42,6 +44,7 @@ class MainTest {
 
   /** The rest of a help is broken between words; examples would be broken anywhere. */
   @Test
+  @Tag("check")
   void examplesFitEightyColumns() {
     for (CommandLine command : Main.commandLine().getSubcommands().values()) {
       for (String line : command.getCommandSpec().usageMessage().footer()) {
@@ -233,6 +236,7 @@ class MainTest {
   }
 
   @Test
+  @Tag("check")
   void helpBeginsWithAFirstStepAndListsEachCommandInOneGroup() {
     apex("--help");
     assertTrue(out().lines().limit(8).anyMatch(line -> line.contains("./apex up")), this::out);

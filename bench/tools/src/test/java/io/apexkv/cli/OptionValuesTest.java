@@ -9,6 +9,7 @@ import io.apexkv.console.shell.Durations;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
@@ -24,6 +25,7 @@ class OptionValuesTest {
   }
 
   @Test
+  @Tag("check")
   void everySizeAndDurationTakesAUnit() throws Exception {
     Map<String, Long> twoM =
         Map.of(

@@ -30,6 +30,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
@@ -39,6 +40,7 @@ import picocli.CommandLine.Model.OptionSpec;
  * The tables of the reference say what the code says. With {@code -Dapex.updateManual=true} this
  * test writes those of options, exit codes, log events and feature gates.
  */
+@Tag("check")
 class ReferenceTablesTest {
 
   private static final Path REFERENCE = Path.of("..", "..", "docs", "reference");

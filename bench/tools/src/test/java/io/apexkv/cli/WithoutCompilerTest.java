@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A release runs on a JRE: here this JDK, cut down to the modules that every JRE has. */
 @Tag("full")
+@Tag("long")
 class WithoutCompilerTest {
 
   @TempDir private Path directory;

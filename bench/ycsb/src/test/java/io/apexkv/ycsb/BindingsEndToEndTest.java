@@ -29,6 +29,7 @@ import site.ycsb.StringByteIterator;
 
 /** The three bindings give the same answers, each on its real system. */
 @Tag("full")
+@Tag("long")
 @Timeout(300)
 @SuppressWarnings("JdkObsolete") // YCSB wants a Vector
 class BindingsEndToEndTest {

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
  * snapshots, their superblocks and new files of the log.
  */
 @Tag("full")
+@Tag("long")
 final class MillionOperationsAllocationTest {
 
   private static final int OPERATIONS = 1_000_000;

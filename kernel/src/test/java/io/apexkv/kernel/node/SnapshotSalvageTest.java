@@ -38,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Refounding on a corrupt snapshot, when no replica has an intact one. */
 @Tag("full")
+@Tag("long")
 @SuppressWarnings("NullAway.Init")
 final class SnapshotSalvageTest {
   private static final int KEYS = 200;

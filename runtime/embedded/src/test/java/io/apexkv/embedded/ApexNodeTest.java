@@ -100,6 +100,7 @@ class ApexNodeTest {
 
   @Test
   @Tag("full")
+  @Tag("long")
   void aBusyApplicationStarvesNeitherTimersNorListeners() throws Exception {
     var done = new CompletableFuture<Void>();
     try (ApexNode node = ApexNode.start(directory)) {
@@ -141,6 +142,7 @@ class ApexNodeTest {
 
   @Test
   @Tag("full")
+  @Tag("long")
   void dataMayExceedTheMemoryBudget() {
     byte[] value = new byte[1 << 20];
     try (ApexNode node = ApexNode.start(directory)) {
@@ -158,6 +160,7 @@ class ApexNodeTest {
 
   @Test
   @Tag("full")
+  @Tag("long")
   @Timeout(60)
   void aHaltReachesACallbackThatMayCloseTheNode() throws IOException {
     Path data = directory.resolve("data");

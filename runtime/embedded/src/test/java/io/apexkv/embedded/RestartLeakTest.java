@@ -18,6 +18,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("full")
+@Tag("long")
 @EnabledOnOs(OS.LINUX)
 class RestartLeakTest {
   /** What the process holds. The JDK's own pools grow and shrink, so their threads do not count. */

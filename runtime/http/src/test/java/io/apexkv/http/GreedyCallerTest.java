@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(120)
 @Tag("full")
+@Tag("long")
 class GreedyCallerTest {
   private static final String ELSEWHERE = "127.0.0.2";
   private static final String GET = NodeWithHttp.head("GET /v1/kv/first") + "\r\n";

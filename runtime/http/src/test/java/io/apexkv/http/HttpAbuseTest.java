@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(120)
 @Tag("full")
+@Tag("long")
 class HttpAbuseTest {
 
   @AutoClose private NodeWithHttp node;

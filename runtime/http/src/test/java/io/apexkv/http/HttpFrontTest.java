@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("full")
+@Tag("long")
 class HttpFrontTest {
 
   @AutoClose private NodeWithHttp node;

@@ -30,6 +30,7 @@ import tools.jackson.databind.JsonNode;
 /** There are more groups than are asked at once. Keys are strings of ISO 8859-1 here. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("full")
+@Tag("long")
 class ListEndpointTest {
 
   @AutoClose private NodeWithHttp node;

@@ -32,6 +32,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -225,6 +226,7 @@ class MetricsPageTest {
   }
 
   @Test
+  @Tag("check")
   void grafanaTheAlertsAndTheDocsNameOnlyMetricsThatExist() throws IOException {
     for (String file :
         List.of("deploy/grafana-dashboard.json", "deploy/alerts.yml", "docs/reference/http.md")) {

@@ -30,6 +30,7 @@ import tools.jackson.databind.JsonNode;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(60)
 @Tag("full")
+@Tag("long")
 class QuorumKeysTest {
 
   @AutoClose private NodeWithHttp node;

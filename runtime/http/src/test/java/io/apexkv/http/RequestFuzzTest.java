@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Any bytes for what reads a request before the caller is let in. */
 @Tag("full")
+@Tag("long")
 public class RequestFuzzTest {
   private static final BrowserGuard GUARD =
       new BrowserGuard(

@@ -32,6 +32,7 @@ import tools.jackson.databind.JsonNode;
 /** Each test has its own node, because a closed watch keeps its place for some seconds. */
 @Timeout(120)
 @Tag("full")
+@Tag("long")
 class WatchEndpointTest {
 
   private static final int GROUPS = 4;

@@ -25,6 +25,7 @@ import org.junit.platform.testkit.engine.Events;
  * says.
  */
 @Tag("full")
+@Tag("long")
 class GuideTest {
 
   /** Code between two comments. */

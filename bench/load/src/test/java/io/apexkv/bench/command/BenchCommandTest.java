@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code apex bench} with a real cluster of one node, for a short time. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 @Tag("full")
+@Tag("long")
 class BenchCommandTest {
 
   @TempDir Path directory;

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A bench whose user does not wait for its end. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS, threadMode = ThreadMode.SEPARATE_THREAD)
 @Tag("full")
+@Tag("long")
 class EndedBenchEndToEndTest {
 
   private static final int SIGTERM_EXIT = 128 + 15;

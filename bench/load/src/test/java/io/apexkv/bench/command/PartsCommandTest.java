@@ -15,6 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -102,6 +103,7 @@ class PartsCommandTest {
   }
 
   @Test
+  @Tag("check")
   void everyBenchmarkOfThisRepositoryIsKnown() throws IOException {
     List<String> names = PartNames.below(OURS).names();
     assertTrue(names.contains("io.apexkv.bench.parts.CrcBenchmark.checksum"), names::toString);

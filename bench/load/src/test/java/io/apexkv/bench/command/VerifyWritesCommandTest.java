@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code apex bench --verify} and {@code apex bench verify} on a real cluster of one node. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 @Tag("full")
+@Tag("long")
 class VerifyWritesCommandTest {
 
   @TempDir Path directory;

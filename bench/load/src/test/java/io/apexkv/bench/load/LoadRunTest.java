@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Timeout;
 /** The load generator against servers that do as a test says. */
 @Timeout(60)
 @Tag("full")
+@Tag("long")
 class LoadRunTest {
 
   private static final long MILLI = 1_000_000;

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -95,6 +96,7 @@ class BenchmarkPageTest {
   }
 
   @Test
+  @Tag("check")
   void everyCommandOfTheManualIsValidAndTheReadmeHasOneOfThem() throws IOException {
     List<String> commands =
         new BenchmarkPage(Path.of("../../docs/reference/benchmarks.md")).commands();

@@ -18,6 +18,7 @@ import org.openjdk.jmh.runner.options.VerboseMode;
 
 /** Every benchmark runs: once, in this process, for a moment. */
 @Tag("full")
+@Tag("long")
 class SmokeTest {
 
   private static final Set<String> CLASSES =

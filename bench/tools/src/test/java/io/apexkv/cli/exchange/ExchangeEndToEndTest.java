@@ -44,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code export} and {@code import} on one real cluster. The last two tests kill its nodes. */
 @Tag("full")
+@Tag("long")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ExchangeEndToEndTest {

@@ -47,6 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Timeout(180)
 @Tag("full")
+@Tag("long")
 class HttpEndToEndTest {
 
   private static final String VALUE = "<b>hello</b>";

@@ -17,6 +17,7 @@ import io.apexkv.client.FailedException;
 import io.apexkv.client.Item;
 import io.apexkv.client.core.Scan;
 import io.apexkv.client.core.Transaction;
+import io.apexkv.embedded.ApexNode;
 import io.apexkv.kernel.wire.Clauses;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,17 +25,16 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.HashMap;
-import java.util.function.Function;
-import io.apexkv.embedded.ApexNode;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -113,8 +113,10 @@ class ReleasedDataTest {
         requireKeys(List.of(node.address()), expected);
       }
     } else if (Files.exists(directory.resolve("snapshot"))) {
-      ApexRun.on(local(), "up", "--ports", Ports.someFree(1).toString(), "--timeout", "240").ended(0);
-      ApexRun.on(local(), "import --keyspace etcd", directory.resolve("snapshot").toString()).ended(0);
+      ApexRun.on(local(), "up", "--ports", Ports.someFree(1).toString(), "--timeout", "240")
+          .ended(0);
+      ApexRun.on(local(), "import --keyspace etcd", directory.resolve("snapshot").toString())
+          .ended(0);
     } else if (!Files.exists(directory.resolve("campaign"))) {
       requireKeys(start(), expected);
     }

@@ -46,10 +46,13 @@ final class ReleasedEtcdMember implements AutoCloseable {
     process = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
   }
 
-  /** Runs a command line of etcdctl, which waits for the member. The result has the member's log. */
+  /**
+   * Runs a command line of etcdctl, which waits for the member. The result has the member's log.
+   */
   ApexRun etcdctl(List<String> words) {
     List<String> command = new ArrayList<>(words);
-    command.addAll(List.of("--endpoints=" + clientUrl, "--dial-timeout=2m", "--command-timeout=2m"));
+    command.addAll(
+        List.of("--endpoints=" + clientUrl, "--dial-timeout=2m", "--command-timeout=2m"));
     try {
       Process etcdctl = new ProcessBuilder(command).redirectErrorStream(true).start();
       String output = new String(etcdctl.getInputStream().readAllBytes(), UTF_8);

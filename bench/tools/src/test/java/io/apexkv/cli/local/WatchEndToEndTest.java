@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A watch over several groups, on real nodes and sockets. */
 @Timeout(value = 180, unit = TimeUnit.SECONDS, threadMode = ThreadMode.SEPARATE_THREAD)
 @Tag("full")
+@Tag("long")
 class WatchEndToEndTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final int GROUPS = 4;

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Copies between a real etcd and a real node. {@code .ci/etcd move} has TLS and Kubernetes. */
 @Tag("full")
+@Tag("long")
 @Timeout(300)
 @SuppressWarnings("NullAway.Init") // JUnit fills the fields
 class EtcdCopyEndToEndTest {

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code chaos --servers} and a user who breaks the cluster meanwhile. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = ThreadMode.SEPARATE_THREAD)
 @Tag("full")
+@Tag("long")
 class WitnessEndToEndTest {
 
   private static final Duration LIMIT = Duration.ofMinutes(1);

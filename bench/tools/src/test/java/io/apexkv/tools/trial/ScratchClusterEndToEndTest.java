@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(value = 120, unit = TimeUnit.SECONDS, threadMode = ThreadMode.SEPARATE_THREAD)
 @Tag("full")
+@Tag("long")
 class ScratchClusterEndToEndTest {
 
   private static final int ENDERS = 2;

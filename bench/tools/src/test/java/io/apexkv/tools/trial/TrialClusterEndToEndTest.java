@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A cluster for experiments, of real processes. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = ThreadMode.SEPARATE_THREAD)
 @Tag("full")
+@Tag("long")
 class TrialClusterEndToEndTest {
 
   private static final Duration LIMIT = Duration.ofMinutes(1);

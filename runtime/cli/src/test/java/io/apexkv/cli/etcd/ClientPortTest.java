@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The client port: lists that exceed the endpoint's memory, gRPC's framing, and plain HTTP. */
 @Tag("full")
+@Tag("long")
 @Timeout(120)
 class ClientPortTest {
 

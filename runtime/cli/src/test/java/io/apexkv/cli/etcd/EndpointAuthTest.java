@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** etcd's users, roles and passwords. */
 @Tag("full")
+@Tag("long")
 @Timeout(300)
 class EndpointAuthTest {
 

@@ -70,7 +70,7 @@ class EndpointCallsTest {
 
   @BeforeAll
   static void start(@TempDir Path directory) throws Exception {
-    own = new NodeWithEndpoint(directory, "--progress-interval=1");
+    own = NodeWithEndpoint.plain(directory, "--progress-interval=1");
     client = new RawEtcd(own.endpoint.url());
   }
 

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code apex node}, with and without {@code --etcd-port}. */
 @Tag("full")
+@Tag("long")
 @Timeout(300)
 class EndpointInNodeTest {
   @TempDir Path directory;

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The endpoint while its cluster or its keyspace is away, and when it stops itself. */
 @Tag("full")
+@Tag("long")
 @Timeout(300)
 class EndpointOutageTest {
 

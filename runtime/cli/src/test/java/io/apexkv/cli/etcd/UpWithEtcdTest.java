@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The commands of a local cluster start, show and stop its endpoint. */
 @Tag("full")
+@Tag("long")
 class UpWithEtcdTest {
 
   @TempDir private Path directory;

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What {@code ./apex} promises before any Java runs. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS, threadMode = ThreadMode.SEPARATE_THREAD)
 @Tag("full")
+@Tag("long")
 class LauncherTest {
 
   @TempDir private Path directory;

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Timeout.ThreadMode;
 /** Real nodes with more data than memory are killed, damaged, saved and restored. */
 @Timeout(value = 400, unit = TimeUnit.SECONDS, threadMode = ThreadMode.SEPARATE_THREAD)
 @Tag("full")
+@Tag("long")
 class ColdDataEndToEndTest extends LocalClusterFixture {
   private static final int KEYS = 800;
   private static final String SMALL = "up --segment-bytes 8m --memory 128m";

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Timeout.ThreadMode;
 
 /** The commands on a keyspace with history, in a real cluster. */
 @Tag("full")
+@Tag("long")
 @Timeout(value = 400, unit = TimeUnit.SECONDS, threadMode = ThreadMode.SEPARATE_THREAD)
 class HistoryEndToEndTest extends LocalClusterFixture {
 

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Timeout.ThreadMode;
 
 /** The quorum keyspaces of a real cluster are scanned, saved, and restored on fewer nodes. */
 @Tag("full")
+@Tag("long")
 @Timeout(value = 400, unit = TimeUnit.SECONDS, threadMode = ThreadMode.SEPARATE_THREAD)
 class KeyspaceBackupEndToEndTest extends LocalClusterFixture {
 

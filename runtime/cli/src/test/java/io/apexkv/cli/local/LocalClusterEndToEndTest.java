@@ -69,6 +69,7 @@ class LocalClusterEndToEndTest extends LocalClusterFixture {
   /** A write once went to whatever cluster ran on the same ports, and was answered by OK. */
   @Test
   @Tag("full")
+  @Tag("long")
   void anotherClusterOnTheSamePortsIsNeitherReadNorWritten() throws Exception {
     PortList ports = Ports.someFree(1);
     apex("up", "--ports", ports.toString(), "--timeout", "120").ended(0);
@@ -103,6 +104,7 @@ class LocalClusterEndToEndTest extends LocalClusterFixture {
 
   @Test
   @Tag("full")
+  @Tag("long")
   void aNodeThatCannotStartIsExplainedByItsOwnWords() throws Exception {
     apex("up", "--ports", Ports.someFree(1).toString(), "--timeout", "120").ended(0);
     apex("down").ended(0);
@@ -118,6 +120,7 @@ class LocalClusterEndToEndTest extends LocalClusterFixture {
 
   @Test
   @Tag("full")
+  @Tag("long")
   void restartAllBeginsWithWhoIsDownAndNeverStopsTwoNodesAtATime() throws Exception {
     String ports = Ports.someFree(3).toString();
     apex("up", "--ports", ports, "--timeout", "120", "--memory", "128m", "--log-budget", "1g")

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Timeout.ThreadMode;
 /** The commands of an operator, while a real cluster moves from its founder to a new node. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = ThreadMode.SEPARATE_THREAD)
 @Tag("full")
+@Tag("long")
 class NewNodesEndToEndTest extends LocalClusterFixture {
 
   @Test

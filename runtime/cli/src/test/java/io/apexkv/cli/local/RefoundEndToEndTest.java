@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Timeout.ThreadMode;
 /** Real servers are lost for good, and with them the majority. */
 @Timeout(value = 180, unit = TimeUnit.SECONDS, threadMode = ThreadMode.SEPARATE_THREAD)
 @Tag("full")
+@Tag("long")
 class RefoundEndToEndTest extends LocalClusterFixture {
 
   @Test

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A server moves, and its old address goes to a cluster with the same id. */
 @Tag("full")
+@Tag("long")
 @Timeout(120)
 class AddressesTest {
 

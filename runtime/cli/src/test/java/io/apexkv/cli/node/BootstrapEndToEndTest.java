@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three processes as in containers: one configuration, host names, and empty directories. */
 @Tag("full")
+@Tag("long")
 class BootstrapEndToEndTest {
 
   @TempDir Path temporary;

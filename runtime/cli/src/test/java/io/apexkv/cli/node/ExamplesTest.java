@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The programs and commands on the pages of features run on a real node, and print what is shown.
  */
 @Tag("full")
+@Tag("long")
 class ExamplesTest {
 
   private static final Path DOCS = Path.of("..", "..", "docs");

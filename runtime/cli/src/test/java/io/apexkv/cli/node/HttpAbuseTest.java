@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** HTTP clients do their worst to a process that has half the heap of a usual node. */
 @Timeout(120)
 @Tag("full")
+@Tag("long")
 class HttpAbuseTest {
 
   private static final int MIB = 1 << 20;

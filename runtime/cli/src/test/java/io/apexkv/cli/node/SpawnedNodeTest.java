@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code apex node} as an operator sees it: open files, signals, exit codes, words. */
 @Tag("full")
+@Tag("long")
 class SpawnedNodeTest {
 
   private static final int O_DSYNC = 0_010000; // on every Linux that Java runs on

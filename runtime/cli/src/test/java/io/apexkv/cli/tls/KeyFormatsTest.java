@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Commands and the Java client read the keys that OpenSSL writes, or name the cause. */
 @Tag("full")
+@Tag("long")
 class KeyFormatsTest {
 
   @TempDir Path directory;

@@ -44,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Credentials change while clients of a real node keep running. */
 @Tag("full")
+@Tag("long")
 @Timeout(300)
 class RotationTest {
 

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The steps of docs/guides/tls.md and users.md on a cluster that serves. No request may fail. */
 @Tag("full")
+@Tag("long")
 class TlsRolloutTest {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

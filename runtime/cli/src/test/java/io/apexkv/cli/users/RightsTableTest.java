@@ -168,6 +168,7 @@ class RightsTableTest {
   }
 
   @Test
+  @Tag("check")
   void eachCommandHasARow() throws Exception {
     List<String> named =
         rows().stream()

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 
 /** What many clients together, idle, slow or hostile, may not do to the others. */
 @Tag("full")
+@Tag("long")
 class CrowdTest {
 
   private static final byte[] HALF_A_HEADER = Arrays.copyOf(RawSocketClient.ping(1), 9);

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 
 /** Handshakes, credit and failures between servers; node 2 of 1, 2, 3, the others played here. */
 @Tag("full")
+@Tag("long")
 class PeerConnectionsTest {
 
   private static final int CREDIT = ToyNode.BOUNDS.peerCreditBytes();

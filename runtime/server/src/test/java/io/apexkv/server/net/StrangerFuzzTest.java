@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What anybody can send as a server: a HELLO with a claim, a PROOF, and a datagram. */
 @Tag("full")
+@Tag("long")
 public class StrangerFuzzTest {
   private static final ClusterId CLUSTER = ClusterId.parse("5eed");
   private static final Layout LAYOUT = new Layout(1, new int[] {1, 2});

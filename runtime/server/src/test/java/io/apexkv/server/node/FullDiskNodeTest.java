@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A node on a small disk of its own, a tmpfs; skipped where the user may not mount one. */
 @Tag("full")
+@Tag("long")
 class FullDiskNodeTest {
 
   @TempDir Path disk;

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A warm node serves without allocating, from socket to disk and back. */
 @Tag("full")
+@Tag("long")
 class NodeAllocationTest {
 
   private static final int ROUNDS = 8;

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The real kernel on real files and sockets, in this process. */
 @Tag("full")
+@Tag("long")
 class NodeTest {
 
   @TempDir Path temporary;

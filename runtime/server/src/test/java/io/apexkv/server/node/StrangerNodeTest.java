@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Whole nodes, and others that have their cluster's id. */
 @Tag("full")
+@Tag("long")
 class StrangerNodeTest {
 
   private static final ClusterKeys KEYS = ClusterKeys.parse(ClusterKeys.generate());

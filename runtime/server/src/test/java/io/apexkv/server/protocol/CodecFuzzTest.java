@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Any bytes for the codecs of the node's port. The kernel refuses each request. */
 @Tag("full")
+@Tag("long")
 public class CodecFuzzTest {
   private static final int MAX_ANSWERS = 100;
   private static final Protocols PROTOCOLS = new Protocols(1, Placement.dealt(2), () -> 0);

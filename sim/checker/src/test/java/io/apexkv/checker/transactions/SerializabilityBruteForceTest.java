@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The search leaves out orders, but its verdict is that of a search which tries all of them. */
 @Tag("full")
+@Tag("long")
 class SerializabilityBruteForceTest {
 
   private static final int HISTORIES = 3000;

@@ -30,6 +30,7 @@ import picocli.CommandLine;
 
 /** Campaigns from the command line. Most run a guest, because its seeds cost almost nothing. */
 @Tag("full")
+@Tag("long")
 class CampaignRunTest {
 
   private static final String GUEST =

@@ -342,6 +342,7 @@ class MutantsCommandTest {
 
   @Test
   @Tag("full")
+  @Tag("long")
   void aScenarioRunsOnTheMutantAndOnTheKernel(@TempDir Path folder) throws IOException {
     Path file = folder.resolve("quiet.scenario");
     Files.writeString(

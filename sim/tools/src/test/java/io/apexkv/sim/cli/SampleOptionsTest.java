@@ -45,6 +45,7 @@ class SampleOptionsTest {
 
   @Test
   @Tag("full")
+  @Tag("long")
   void reportsSampleAndRerunsOneOfItsMutants(@TempDir Path folder) {
     String options = " --plan split-vote --dir " + folder;
     String json = run(0, "--random 4 --json -" + options);

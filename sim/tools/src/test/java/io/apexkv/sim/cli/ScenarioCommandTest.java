@@ -22,6 +22,7 @@ import picocli.CommandLine;
 
 /** The command is usable: results line up, wrong input gets an answer, traces are compared. */
 @Tag("full")
+@Tag("long")
 final class ScenarioCommandTest {
 
   private static final String SHORT =

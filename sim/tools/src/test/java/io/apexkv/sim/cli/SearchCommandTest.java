@@ -37,6 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 @Tag("full")
+@Tag("long")
 class SearchCommandTest {
   private final StringWriter out = new StringWriter();
 

@@ -32,6 +32,7 @@ import picocli.CommandLine;
 
 /** Seeds 1 and 2 are cheap. Seed 5 has clients of all features, and costs ten times as much. */
 @Tag("full")
+@Tag("long")
 class SimCommandTest {
 
   private final StringWriter out = new StringWriter();

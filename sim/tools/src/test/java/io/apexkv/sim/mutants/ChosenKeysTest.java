@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
  * keys have one hash.
  */
 @Tag("full")
+@Tag("long")
 class ChosenKeysTest {
 
   /** The first seed in which clients choose their keys. */

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("full")
+@Tag("long")
 class EmissionTest {
 
   private static final MutantCompiler COMPILER = new MutantCompiler(Sources.packaged());

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
  * deleted to PUT as well. A kernel that refuses more than it has to is found.
  */
 @Tag("full")
+@Tag("long")
 class FullMemoryServiceTest {
 
   /** One group with few chunks, and clients whose values exceed them. */

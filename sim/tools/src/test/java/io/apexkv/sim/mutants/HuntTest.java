@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("full")
+@Tag("long")
 class HuntTest {
 
   private static final String RECEIVER = "io.apexkv.kernel.raft.AppendReceiver";

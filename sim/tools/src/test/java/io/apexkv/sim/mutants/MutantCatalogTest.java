@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,6 +67,7 @@ class MutantCatalogTest {
   }
 
   @Test
+  @Tag("check")
   void allPackagedMutantsApplyToTheSources() {
     Mutants.requireAllValid();
     assertEquals("ack-before-sync", Mutants.find("010").orElseThrow().name());

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("full")
+@Tag("long")
 class MutantLoaderTest {
 
   private static final long SEED = 2;

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("full")
+@Tag("long")
 class MutantPlansTest {
 
   private static final Mutant ACK_BEFORE_SYNC = Mutants.find("10").orElseThrow();

@@ -35,6 +35,7 @@ class MutantsTest {
   }
 
   @Test
+  @Tag("check")
   void theMatrixHasTheMutantsThatItPromises() {
     List<Integer> released =
         List.of(
@@ -57,6 +58,7 @@ class MutantsTest {
   }
 
   @Test
+  @Tag("check")
   void numbersAndNamesAreUniqueAndFindTheirMutant() {
     Set<String> known = new TreeSet<>();
     for (Mutant mutant : Mutants.ALL) {
@@ -69,6 +71,7 @@ class MutantsTest {
   }
 
   @Test
+  @Tag("check")
   void everyMutantSaysWhatIsWrongAndWhatItNeeds() {
     for (Mutant mutant : Mutants.ALL) {
       assertTrue(mutant.bug().endsWith(".") || mutant.bug().endsWith(")"), mutant.bug());
@@ -77,6 +80,7 @@ class MutantsTest {
   }
 
   @Test
+  @Tag("check")
   void aRareMutantSaysWhyAndHasAScenario() {
     for (Mutant mutant : Mutants.ALL) {
       mutant.rare().ifPresent(why -> assertTrue(why.endsWith("."), why));
@@ -86,6 +90,7 @@ class MutantsTest {
   }
 
   @Test
+  @Tag("check")
   void aCheckerHuntsAloneUnderTheNameOfARealCheck() {
     assertEquals(new TreeSet<>(Features.CHECKS), Checker.KERNEL_HALT.offWhileHunting());
     for (Checker checker : EnumSet.complementOf(EnumSet.of(Checker.KERNEL_HALT))) {
@@ -105,6 +110,7 @@ class MutantsTest {
   }
 
   @Test
+  @Tag("check")
   void everyKindOfFaultBelongsToAFamily() {
     EnumSet<FaultKind> kinds = EnumSet.noneOf(FaultKind.class);
     for (FaultFamily family : FaultFamily.values()) {

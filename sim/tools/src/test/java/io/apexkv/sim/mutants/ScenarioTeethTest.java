@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * another test's business.)
  */
 @Tag("full")
+@Tag("long")
 class ScenarioTeethTest {
 
   /**
@@ -216,6 +217,7 @@ class ScenarioTeethTest {
 
   /** A mutant's own directed scenario is hunted elsewhere. */
   @Test
+  @Tag("check")
   void everyGoldenScenarioHasATooth() {
     Set<String> biting = new TreeSet<>();
     teeth().forEach(tooth -> biting.add(tooth.scenario));

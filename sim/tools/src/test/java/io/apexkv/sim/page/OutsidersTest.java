@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What is wrong with the nodes outside the core for good is shown and told like any fault. */
 @Tag("full")
+@Tag("long")
 class OutsidersTest {
 
   private static final String QUIET =

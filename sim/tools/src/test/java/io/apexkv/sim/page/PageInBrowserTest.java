@@ -48,6 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Clicks through pages in a real browser. Without a Chromium it is skipped, and says so. */
 @Tag("full")
+@Tag("long")
 class PageInBrowserTest {
 
   /** As in lanes.js. */

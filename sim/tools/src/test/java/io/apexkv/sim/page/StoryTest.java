@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** The stories of known bugs, each told by a run that finds it. */
 @Tag("full")
+@Tag("long")
 class StoryTest {
 
   private static final long MILLI = 1_000_000L;

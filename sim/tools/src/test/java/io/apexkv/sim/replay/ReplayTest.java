@@ -41,6 +41,7 @@ import org.junit.jupiter.api.Test;
  * fresh one does again.
  */
 @Tag("full")
+@Tag("long")
 final class ReplayTest {
 
   private static final int SEED_OFFSET = 8;

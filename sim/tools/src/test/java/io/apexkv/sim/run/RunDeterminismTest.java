@@ -26,6 +26,7 @@ import org.junit.jupiter.api.TestInstance;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("full")
+@Tag("long")
 class RunDeterminismTest {
 
   /** It has clients of many features, and faults of many kinds, in a small cluster. */

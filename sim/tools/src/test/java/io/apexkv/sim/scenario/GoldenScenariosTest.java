@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -44,6 +45,7 @@ class GoldenScenariosTest {
   }
 
   @Test
+  @Tag("check")
   void theIndexNamesAllThatThereAreAndEachOnce() throws IOException {
     List<String> index = names().toList();
     Set<String> inFolder = new TreeSet<>();
@@ -60,6 +62,7 @@ class GoldenScenariosTest {
   }
 
   @Test
+  @Tag("check")
   void eachTellsAStoryOfItsOwn() {
     Set<String> titles = new TreeSet<>();
     names().forEach(name -> titles.add(read(name).title()));
@@ -68,6 +71,7 @@ class GoldenScenariosTest {
 
   @ParameterizedTest
   @MethodSource("names")
+  @Tag("check")
   void itsLinesFitAPage(String name) {
     String text = ScenarioFiles.golden(name).orElseThrow();
     text.lines().forEach(line -> assertTrue(line.length() <= COLUMNS, line));

@@ -8,9 +8,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The page about scenarios names everything that there is, and its example is real. */
+@Tag("check")
 class ScenarioDocsTest {
 
   private static final String EXAMPLE = "one-node-loses-power";

@@ -24,6 +24,7 @@ import net.jqwik.api.Tag;
 
 /** Whatever a scenario's text says, it is understood or answered; what is understood can be run. */
 @Tag("full")
+@Tag("long")
 class ScenarioFuzzTest {
 
   /** Words that golden scenarios have no reason to say. */

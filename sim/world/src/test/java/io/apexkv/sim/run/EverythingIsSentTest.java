@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Test;
 
 /** A new command, clause kind or input fails this test until a simulated client or host uses it. */
 @Tag("full")
+@Tag("long")
 class EverythingIsSentTest {
   private static final int MAX_RUNS = 8;
 

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each rule of the check {@code healed} can fail. */
 @Tag("full")
+@Tag("long")
 class HealedTest {
 
   private static final long SAFETY_NANOS = 1_000_000_000L;

@@ -85,6 +85,7 @@ class RunTest {
 
   /** Three gave an older disk to the only voter of a group; in one learners were far behind. */
   @Tag("full")
+  @Tag("long")
   @ParameterizedTest
   @ValueSource(strings = {"only-voter-1", "only-voter-2", "only-voter-3", "learners-behind"})
   void aServerThatVotesAloneRaisesNoFalseAlarm(String name) {
@@ -92,6 +93,7 @@ class RunTest {
   }
 
   @Tag("full")
+  @Tag("long")
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -113,6 +115,7 @@ class RunTest {
   }
 
   @Tag("full")
+  @Tag("long")
   @ParameterizedTest
   @ValueSource(strings = {"clocks-are-set-in-a-downtime", "clocks-of-spares-are-set"})
   void clocksThatAreSetOnStoppedNodesRaiseNoFalseAlarm(String name) {
@@ -120,6 +123,7 @@ class RunTest {
   }
 
   @Tag("full")
+  @Tag("long")
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -133,6 +137,7 @@ class RunTest {
   }
 
   @Tag("full")
+  @Tag("long")
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -151,12 +156,14 @@ class RunTest {
   }
 
   @Tag("full")
+  @Tag("long")
   @Test
   void aKeyspaceThatHasLostAllServersRefusesScans() {
     assertNull(run(SavedPlans.read("scan-without-copies")).failure());
   }
 
   @Tag("full")
+  @Tag("long")
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -209,12 +216,14 @@ class RunTest {
   }
 
   @Tag("full")
+  @Tag("long")
   @Test
   void aNewSessionBeyondAShareReplacesOnlyItsOwn() {
     assertNull(run(SavedPlans.read("new-session-replaces-only-its-own")).failure());
   }
 
   @Tag("full")
+  @Tag("long")
   @ParameterizedTest
   @ValueSource(strings = {"stall-after-a-refounding", "stall-after-uneven-memory"})
   void aReplicaPassesAnEntryAtWhichItsDataDoesNotFit(String name) {
@@ -222,6 +231,7 @@ class RunTest {
   }
 
   @Tag("full")
+  @Tag("long")
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -234,30 +244,35 @@ class RunTest {
   }
 
   @Tag("full")
+  @Tag("long")
   @Test
   void theReplayOfALongLogIsNoLackOfService() {
     assertNull(run(SavedPlans.read("slow-restart-with-full-memory")).failure());
   }
 
   @Tag("full")
+  @Tag("long")
   @Test
   void aNodeThatLoadsTellsThatItsMemoryIsShort() {
     assertNull(run(SavedPlans.read("loading-node-is-short")).failure());
   }
 
   @Tag("full")
+  @Tag("long")
   @Test
   void aLaggingVoterAndAWrongClockEndNoKeyEarly() {
     assertNull(run(SavedPlans.read("outdated-reading")).failure());
   }
 
   @Tag("full")
+  @Tag("long")
   @Test
   void aJoinerLeavesTheReserveOfAFullNodeFree() {
     assertNull(run(SavedPlans.read("full-single-node-gets-a-joiner")).failure());
   }
 
   @Tag("full")
+  @Tag("long")
   @ParameterizedTest
   @ValueSource(strings = {"all-sessions-and-full-memory", "few-sessions-and-full-memory"})
   void aFullMemoryHasRoomForANewSession(String name) {
@@ -265,24 +280,28 @@ class RunTest {
   }
 
   @Tag("full")
+  @Tag("long")
   @Test
   void aServerThatIsGoneIsStillDialled() {
     assertNull(run(SavedPlans.read("gone-server-runs-again")).failure());
   }
 
   @Tag("full")
+  @Tag("long")
   @Test
   void aFullLogForgetsNothingWhileItsNodeBoots() {
     assertNull(run(SavedPlans.read("boot-with-a-full-log")).failure());
   }
 
   @Tag("full")
+  @Tag("long")
   @Test
   void aNodeWithFullMemorySurvivesTheRiseOfTheLevel() {
     assertNull(run(SavedPlans.read("upgrade-with-full-memory")).failure());
   }
 
   @Tag("full")
+  @Tag("long")
   @Test
   void aJoinerHasAsMuchMemoryForValuesAsTheFounders() {
     assertNull(run(SavedPlans.read("joiner-with-full-memory")).failure());

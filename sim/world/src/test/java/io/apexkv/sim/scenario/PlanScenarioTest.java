@@ -15,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("full")
+@Tag("long")
 class PlanScenarioTest {
 
   private static Plan read(String text) {

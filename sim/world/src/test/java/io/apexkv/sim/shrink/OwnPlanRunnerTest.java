@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("full")
+@Tag("long")
 class OwnPlanRunnerTest {
 
   private static final String NOISY =

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Cross-partition transactions on three real nodes. Keys a and b are in different partitions. */
 @Tag("full")
+@Tag("long")
 class CrossPartitionClusterTest {
 
   private static final Duration LONG = Duration.ofMinutes(1);

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** One client behaves badly, and another one is served meanwhile. */
 @Tag("full")
+@Tag("long")
 class RedisAbuseTest {
 
   @AutoClose private static RedisNodes nodes;

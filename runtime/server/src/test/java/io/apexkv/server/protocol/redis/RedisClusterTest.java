@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes with four groups, so that most requests are forwarded. */
 @Tag("full")
+@Tag("long")
 class RedisClusterTest {
 
   private static final String CROSSSLOT = "-CROSSSLOT Keys in request don't hash to the same slot";

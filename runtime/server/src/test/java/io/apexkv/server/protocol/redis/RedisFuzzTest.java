@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Random commands and damaged bytes for a real node. {@code -Dfuzz.seeds=N} runs more of them. */
 @Tag("full")
+@Tag("long")
 class RedisFuzzTest {
 
   private static final int SEEDS = Integer.getInteger("fuzz.seeds", 300);

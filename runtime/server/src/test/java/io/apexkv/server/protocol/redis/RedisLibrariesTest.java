@@ -34,6 +34,7 @@ import redis.clients.jedis.params.SetParams;
 
 /** Jedis and Lettuce, as they come from Maven Central. */
 @Tag("full")
+@Tag("long")
 class RedisLibrariesTest {
 
   @AutoClose private static RedisNodes nodes;

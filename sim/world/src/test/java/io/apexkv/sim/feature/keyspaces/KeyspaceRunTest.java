@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("full")
+@Tag("long")
 class KeyspaceRunTest {
 
   private static final String SMALL = ",faults=crash+partition,groups=1,fault-ms=3000,rate=100";
@@ -43,6 +44,7 @@ class KeyspaceRunTest {
   }
 
   @Tag("full")
+  @Tag("long")
   @Test
   void aDeadServerThatLeavesStaysWhileItMayHaveTheOnlyHint() {
     Plan plan = SavedPlans.read("dead-leaver-has-hints");

@@ -35,6 +35,7 @@ class RevisionRunTest {
   }
 
   @Tag("full")
+  @Tag("long")
   @Test
   void aRunWithColdHistoryPassesAndRepeatsItself() {
     RunResult result =

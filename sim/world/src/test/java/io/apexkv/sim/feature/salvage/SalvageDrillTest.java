@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("full")
+@Tag("long")
 final class SalvageDrillTest {
 
   /** With these seeds, the salvaging replica crashed, blocked in its replay, and led forever. */

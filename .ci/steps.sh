@@ -1,0 +1,71 @@
+# shellcheck shell=bash
+# The settings and steps that the parts of .ci/check, .ci/run and .ci/long share.
+. .mvn/find-jdk.sh
+. .ci/parts.sh
+. .ci/cache.sh
+
+PATH=$PATH:$PWD/target/etcd-programs/bin
+# With CI=true, a check whose tools are missing fails instead of being skipped.
+export JAVA_HOME CI=${CI:-true}
+# All cores are busy, so the collector that needs least CPU time is the fastest.
+if [[ ${MAVEN_OPTS:-} != *GC* ]]; then export MAVEN_OPTS="-XX:+UseSerialGC -Xms2g -XX:MetaspaceSize=256m ${MAVEN_OPTS:-}"; fi
+
+# Installs what the Java tests need: a browser, Redis, promtool and etcd.
+install_tools() {
+  local missing=() tool
+  for tool in chromium redis-server; do command -v $tool >/dev/null || missing+=("$tool"); done
+  if ((${#missing[@]} > 0)) && [[ $(id -u) == 0 ]] && command -v apt-get >/dev/null; then
+    apt-get update -qq
+    apt-get install -y -qq --no-install-recommends "${missing[@]}" >/dev/null
+  fi
+  .ci/etcd-programs etcd
+  .ci/etcd-programs promtool
+}
+
+# verify OPTION...: the README's test command. It continues after a failed test, and also fails if one was skipped.
+verify() {
+  local code=0
+  rm -rf {*,*/*}/target/surefire-reports
+  ./mvnw -B -ntp verify --fail-at-end -Dmaven.test.failure.ignore -Dsurefire.failIfNoSpecifiedTests=false "$@" |
+    tee "$place/maven.log" || code=1
+  python3 .ci/surefire_summary.py {*,*/*}/target/surefire-reports | tee -a "$APEX_CI_SUMMARY" || code=1
+  # Maven only logs these now, and a crashed JVM leaves no report.
+  if grep -E '^\[ERROR\] (Tests run:|.*(There (are|was|were) |forked (VM|process)))' "$place/maven.log"; then code=1; fi
+  return $code
+}
+
+# verify_on_app OPTION...: the tests' nodes run on the jars of ./apex, whose ahead-of-time cache makes each start cheaper
+verify_on_app() {
+  install_tools
+  ./apex version
+  local jars=("$PWD"/target/app/*.jar)
+  verify -Dapex.promtool="$(command -v promtool || echo promtool)" \
+    -Dapex.nodeCache="$PWD/target/app/node.aot" -Dapex.nodeClassPath="$(IFS=: && echo "${jars[*]}")" "$@"
+}
+
+# The commits of all releases, oldest first.
+releases() { awk '/^[0-9a-f]/ { print $1 }' .ci/compatibility/releases.txt; }
+
+# with_release COMMIT COMMAND...: appends the options that ReleaseUpgradeTest needs
+with_release() {
+  local build level
+  build=$(.ci/released "$1")
+  level=$(awk -v commit="$1" '$1 == commit { print $2 }' .ci/compatibility/releases.txt)
+  "${@:2}" -Dapex.upgradeFrom="$build" -Dapex.upgradeLevel="$level"
+}
+
+# with_archive COMMAND...: packs the release archive, and appends the option that ReleaseArchiveTest needs
+with_archive() {
+  ./apex dist --output "$place/apexkv.tar.gz"
+  "$@" -Dapex.archive="$place/apexkv.tar.gz"
+}
+
+# A real cluster is killed and paused while clients write.
+# Where nodes start slowly, a short run may have no majority for most of its time, and proves too little.
+# It is repeated once, and must then pass. A verdict names the floors last, so any other problem fails at once.
+short_chaos() {
+  if ! ./apex chaos --seconds 20 | tee "$place/chaos"; then
+    grep -Eq '^verdict: failed: [0-9,]+ operations were acknowledged, the floor' "$place/chaos"
+    ./apex chaos --seconds 20
+  fi
+}
