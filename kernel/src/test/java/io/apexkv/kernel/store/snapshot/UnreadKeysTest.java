@@ -37,7 +37,7 @@ final class UnreadKeysTest {
     for (int key = lost; key < KEYS; key++) {
       unread.markRead(item(key).buffer(), 0);
     }
-    Predicate<ValueRef> matcher = unread.matcher();
+    Predicate<ValueRef> matcher = unread.matcher(/* lacksTables= */ false);
     int falsePositives = 0;
     for (int key = 0; key < KEYS; key++) {
       assertEquals(key < lost, matcher.test(item(key)));
