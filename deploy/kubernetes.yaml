@@ -110,7 +110,6 @@ spec:
           resources: # --memory, and 1 GiB for Java and the buffers of clients
             requests: {cpu: "1", memory: 2Gi}
             limits: {memory: 2Gi}
-          # A node with an empty volume has no HTTP while it waits. A restart after ten minutes does no harm.
           startupProbe:
             httpGet: {path: /health/live, port: http}
             periodSeconds: 2

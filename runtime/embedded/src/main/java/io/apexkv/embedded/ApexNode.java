@@ -1,12 +1,14 @@
 package io.apexkv.embedded;
 
 import io.apexkv.admin.bootstrap.NodeLauncher;
+import io.apexkv.admin.health.NodeReadiness;
 import io.apexkv.client.ApexClient;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.loop.Ending;
 import io.apexkv.server.node.Node;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -24,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 public final class ApexNode implements AutoCloseable {
   private final String address;
   private final ApexClient client;
+  final NodeReadiness readiness;
 
   /** The threads that reload certificates. They stop on an interrupt. */
   private final List<Thread> background;
@@ -45,6 +48,7 @@ public final class ApexNode implements AutoCloseable {
     this.server = server;
     this.address = address;
     this.client = client;
+    readiness = new NodeReadiness(launcher.settings());
     this.background = background;
     Thread.ofPlatform().daemon().name("apexkv-node").start(() -> run(launcher, server));
   }
@@ -72,6 +76,17 @@ public final class ApexNode implements AutoCloseable {
   /** This node's "host:port", for other clients and for {@code apex status --servers}. */
   public String address() {
     return address;
+  }
+
+  /**
+   * Why this node is not ready; empty if it is. A ready node knows a leader, has caught up, and has
+   * the votes that the cluster needs from it. Use it for the readiness probe of a rolling restart.
+   * It blocks while it queries the leaders.
+   */
+  public Optional<String> notReadyReason() {
+    return Optional.ofNullable(
+            released.isDone() ? "has stopped" : readiness.evaluate().notReadyReason())
+        .map(reason -> "the node " + reason);
   }
 
   /**

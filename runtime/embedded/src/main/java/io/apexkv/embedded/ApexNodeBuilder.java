@@ -106,7 +106,10 @@ public final class ApexNodeBuilder {
     return this;
   }
 
-  /** How long {@link #start} waits for the other members and for a leader. Default: 2 minutes. */
+  /**
+   * How long {@link #start} waits for the other members, a leader, or progress of its catch-up.
+   * Default: 2 minutes.
+   */
   public ApexNodeBuilder startTimeout(Duration timeout) {
     startTimeout = checked("startTimeout", timeout);
     return this;
@@ -135,8 +138,8 @@ public final class ApexNodeBuilder {
   }
 
   /**
-   * Starts the node, and returns when the cluster has a leader. The first start of a cluster needs
-   * all members, and later starts need a majority.
+   * Starts the node, and returns when it is {@linkplain ApexNode#notReadyReason ready}. The first
+   * start of a cluster needs all members, and later starts need a majority.
    *
    * @throws ApexNodeException if the node can't start, the timeout passes, or the thread is
    *     interrupted. Nothing is left running.

@@ -41,7 +41,9 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One start of an embedded node: bootstraps its directory, opens it, and waits for a leader. */
+/**
+ * One start of an embedded node: bootstraps its directory, opens it, and waits until it is ready.
+ */
 final class NodeStartup implements NodeLauncher.EntryPoint {
   private static final Logger LOG = LoggerFactory.getLogger(ApexNode.class);
   private static final String LOOPBACK = "127.0.0.1";
@@ -58,7 +60,7 @@ final class NodeStartup implements NodeLauncher.EntryPoint {
   private static final Duration SINGLE_ELECTION_TIMEOUT = Duration.ofMillis(150);
 
   private final ApexNodeBuilder options;
-  private final Deadline deadline;
+  private Deadline deadline;
   private String address = "";
   private String loggedReason = "";
 
@@ -96,6 +98,7 @@ final class NodeStartup implements NodeLauncher.EntryPoint {
         Thread.sleep(POLL_INTERVAL);
       }
       awaitLeader(node, settings.localAddress(), isNew && !JoinFiles.isComplete(options.directory));
+      awaitReady(node);
       if (options.crossPartitionTransactions) {
         enableTransactions(settings);
       }
@@ -213,7 +216,7 @@ final class NodeStartup implements NodeLauncher.EntryPoint {
       try {
         if (CompletableFuture.anyOf(terminated, node.client().describeAsync(localAddress)).get()
                 instanceof ClusterDescription state
-            && isReady(state, awaitsLevel)) {
+            && isServing(state, awaitsLevel)) {
           return;
         }
         failIfLate("it knows no leader. Start a majority of the members.");
@@ -225,6 +228,28 @@ final class NodeStartup implements NodeLauncher.EntryPoint {
       }
       Thread.sleep(POLL_INTERVAL);
     }
+  }
+
+  /** The timeout starts again whenever the node's catch-up progresses. */
+  private void awaitReady(ApexNode node) throws InterruptedException {
+    long progress = 0;
+    for (var reason = node.notReadyReason(); reason.isPresent(); reason = node.notReadyReason()) {
+      if (node.terminated().isCompletedExceptionally()) {
+        throw (ApexNodeException) node.terminated().exceptionNow();
+      }
+      long now = node.readiness.own().map(NodeStartup::progressOf).orElse(progress);
+      if (now != progress) {
+        progress = now;
+        deadline = Deadline.after(options.startTimeout);
+      }
+      failIfLate(reason.get());
+      Thread.sleep(MAP_POLL_INTERVAL);
+    }
+  }
+
+  private static long progressOf(ClusterDescription node) {
+    return node.snapshotBytes()
+        + node.groups().stream().mapToLong(ClusterDescription.GroupStatus::applied).sum();
   }
 
   private void enableTransactions(NodeSettings settings) throws InterruptedException {
@@ -243,7 +268,7 @@ final class NodeStartup implements NodeLauncher.EntryPoint {
     }
   }
 
-  private static boolean isReady(ClusterDescription state, boolean awaitsLevel) {
+  private static boolean isServing(ClusterDescription state, boolean awaitsLevel) {
     boolean hasIncarnation =
         state.incarnation() != 0 && state.incarnation() != ClusterDescription.NOT_KNOWN_YET;
     return state.state() == ClusterDescription.State.SERVING

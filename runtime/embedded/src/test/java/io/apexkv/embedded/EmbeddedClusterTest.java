@@ -106,6 +106,8 @@ class EmbeddedClusterTest {
     replaceOnceSilent(admin, 3);
     ApexNode replacement = start(2, "empty");
     assertEquals(4, replacement.client().describe(replacement.address()).node());
+    nodes.get(1).close(); // the replacement must have its vote
+    assertEquals(Optional.of("the node has stopped"), nodes.get(1).notReadyReason());
     assertEquals(Optional.of("60"), replacement.client().get("count"));
   }
 

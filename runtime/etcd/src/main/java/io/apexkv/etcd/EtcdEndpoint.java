@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /** A running etcd-compatible server: its event loops, services, and ports. */
 public final class EtcdEndpoint implements AutoCloseable {
@@ -50,13 +51,18 @@ public final class EtcdEndpoint implements AutoCloseable {
   private static final int MAX_THREADS = 8;
 
   private final EventLoopGroup threads;
-  private final MemberDirectory members;
-  private final EtcdServices services;
-  private final ClientPort port;
+  private final EtcdServices.Settings settings;
+  private final BooleanSupplier isLive;
+  private final @Nullable EndpointTls tls;
+
   private final List<ClientPort> ports = new ArrayList<>();
   private final Semaphore bodyBytes;
-  private final CertificateReporter reporter;
-  private final @Nullable ClientPort gateway;
+  private @Nullable ClientPort gateway;
+
+  // Null until the endpoint serves.
+  private volatile @Nullable EtcdServices services;
+  private @Nullable MemberDirectory members;
+  private @Nullable CertificateReporter reporter;
 
   /**
    * Starts serving. The caller remains responsible for closing the link.
@@ -64,58 +70,59 @@ public final class EtcdEndpoint implements AutoCloseable {
    * @throws UserMistake if a port can't be bound
    */
   public EtcdEndpoint(ClusterLink link, Settings settings) {
-    this(
-        link,
-        settings.services(),
-        List.of(new Listener("--port or --bind", settings.address(), settings.tls(), true)),
-        settings.gateway(),
-        null);
+    this(settings.services(), settings.tls(), () -> true);
+    MemberDirectory directory = startServices(link, null);
+    GatewayPort second = settings.gateway();
+    if (second != null) {
+      gateway =
+          listen(
+              new Listener("--gateway-port or --bind", second.address(), tls, true), second.urls());
+    }
+    ClientPort port = listen(new Listener("--port or --bind", settings.address(), tls, true), null);
+
+    if (settings.services().urls().isEmpty()) {
+      directory.join(
+          tls == null ? "http://" : "https://", port.address(), CertificateReporter.hostName());
+    }
+    reporter = new CertificateReporter(link.seeds(), url(), tls);
   }
 
-  /** Starts serving inside a node. The first listener is the main client port. */
-  EtcdEndpoint(
-      ClusterLink link,
-      EtcdServices.Settings settings,
-      List<Listener> listeners,
-      LocalMember local) {
-    this(link, settings, listeners, null, local);
+  /** Listens inside a node, and answers only probes until {@link #serve}. */
+  EtcdEndpoint(EtcdServices.Settings settings, List<Listener> listeners, BooleanSupplier isLive) {
+    this(settings, listeners.getFirst().tls(), isLive);
+    listeners.forEach(each -> listen(each, null));
   }
 
   private EtcdEndpoint(
-      ClusterLink link,
-      EtcdServices.Settings settings,
-      List<Listener> listeners,
-      @Nullable GatewayPort second,
-      @Nullable LocalMember local) {
+      EtcdServices.Settings settings, @Nullable EndpointTls tls, BooleanSupplier isLive) {
+    this.settings = settings;
+    this.tls = tls;
+    this.isLive = isLive;
     int count =
         Math.clamp(Runtime.getRuntime().availableProcessors() / CORES_PER_THREAD, 1, MAX_THREADS);
     threads =
         new MultiThreadIoEventLoopGroup(
             count, new DefaultThreadFactory("etcd", true), NioIoHandler.newFactory());
+
+    bodyBytes = new Semaphore(Math.clamp(settings.memoryBytes() / 2, 0, Integer.MAX_VALUE));
+  }
+
+  void serve(ClusterLink link, LocalMember local) {
+    startServices(link, local);
+    reporter = new CertificateReporter(link.seeds(), url(), tls);
+  }
+
+  private MemberDirectory startServices(ClusterLink link, @Nullable LocalMember local) {
     members = new MemberDirectory(link);
     services =
         new EtcdServices(link, threads.next(), settings, members, local, EtcdCopier::writeSnapshot);
-    bodyBytes = new Semaphore(Math.clamp(settings.memoryBytes() / 2, 0, Integer.MAX_VALUE));
-    EndpointTls tls = listeners.getFirst().tls();
-    gateway =
-        second == null
-            ? null
-            : listen(
-                new Listener("--gateway-port or --bind", second.address(), tls, true),
-                second.urls());
-    port = listen(listeners.getFirst(), null);
-    listeners.stream().skip(1).forEach(each -> listen(each, null));
-    if (local == null && settings.urls().isEmpty()) {
-      members.join(
-          tls == null ? "http://" : "https://", port.address(), CertificateReporter.hostName());
-    }
-    reporter = new CertificateReporter(link.seeds(), port.url(), tls);
+    return members;
   }
 
   private ClientPort listen(Listener listener, @Nullable List<String> gatewayUrls) {
     try {
-      Gateway json = new Gateway(services, gatewayUrls, bodyBytes, listener.hasApi());
-      ports.add(new ClientPort(listener.address(), listener.tls(), services, json, threads));
+      Gateway json = new Gateway(() -> services, isLive, gatewayUrls, bodyBytes, listener.hasApi());
+      ports.add(new ClientPort(listener.address(), listener.tls(), json, threads));
       return ports.getLast();
     } catch (IOException refused) {
       throw bindFailure(listener.address(), listener.option(), refused);
@@ -135,12 +142,12 @@ public final class EtcdEndpoint implements AutoCloseable {
 
   /** The services, for use by other transports. */
   public EtcdServices services() {
-    return services;
+    return Objects.requireNonNull(services);
   }
 
   /** The URL of the client port. */
   public String url() {
-    return port.url();
+    return ports.stream().filter(port -> port != gateway).findFirst().orElseThrow().url();
   }
 
   /** The URL of the separate gateway port, if there is one. */
@@ -151,13 +158,15 @@ public final class EtcdEndpoint implements AutoCloseable {
   /** Closes all streams immediately, and drains other calls for a few seconds. */
   @Override
   public void close() throws InterruptedException {
-    reporter.close();
-    members.close();
+    Optional.ofNullable(reporter).ifPresent(CertificateReporter::close);
+    if (members != null) {
+      members.close();
+    }
 
     for (ClientPort each : ports) {
       each.refuseNewCalls();
     }
-    services.stop();
+    Optional.ofNullable(services).ifPresent(EtcdServices::stop);
     long deadlineNanos = System.nanoTime() + ClientPort.DRAIN_TIMEOUT.toNanos();
     for (ClientPort each : ports) {
       each.drain(deadlineNanos);

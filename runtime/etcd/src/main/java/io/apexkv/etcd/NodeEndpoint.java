@@ -16,20 +16,22 @@ import io.apexkv.server.node.NodeSettings;
 import io.apexkv.server.tls.TlsMode;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs an endpoint beside the node of this process. As in etcd, its ports open once the cluster has
- * a leader. If the endpoint can't start, or its member is removed, it stops the node.
+ * Runs an endpoint beside the node of this process. Its ports answer probes from the start, and
+ * calls once the cluster has a leader. If the endpoint can't start, or its member is removed, it
+ * stops the node.
  */
 public final class NodeEndpoint {
   /**
    * @param ownsCluster whether etcd's API may add and remove servers
-   * @param onReady runs when the ports are open
    */
   public record Settings(
       String name,
@@ -38,8 +40,7 @@ public final class NodeEndpoint {
       Duration progressInterval,
       Retention retention,
       int maxTxnOps,
-      boolean ownsCluster,
-      Runnable onReady) {}
+      boolean ownsCluster) {}
 
   private static final String KEYSPACE = "etcd";
   private static final Logger LOG = LoggerFactory.getLogger(NodeEndpoint.class);
@@ -50,40 +51,71 @@ public final class NodeEndpoint {
   private static final Duration STOP_TIMEOUT = ClientPort.DRAIN_TIMEOUT.plusSeconds(2);
 
   private final CountDownLatch stopping = new CountDownLatch(1);
-  private final Thread thread;
+  private final CountDownLatch stopped = new CountDownLatch(1);
+  private final Settings settings;
+  private @Nullable EtcdEndpoint listening;
+  private volatile BooleanSupplier isLive = () -> true;
   private volatile boolean isServing;
   private volatile @Nullable UserMistake failure;
 
-  /** Starts in the background. */
-  public NodeEndpoint(Settings settings, NodeLauncher launcher, Node node) {
-    thread =
-        Thread.ofPlatform()
-            .daemon()
-            .name("etcd-endpoint")
-            .start(
-                () -> {
-                  try {
-                    while (launcher.isMoving()) {
-                      Thread.sleep(ClusterLink.POLL_INTERVAL);
-                    }
-                    serve(settings, launcher.settings(), node.meters().disk());
-                  } catch (UserMistake mistake) {
-                    failure = mistake;
-                  } catch (InterruptedException | RuntimeException bug) {
-                    LOG.error("the etcd endpoint has failed", bug);
-                    failure =
-                        new UserMistake(
-                            ExitCodes.BUG,
-                            "the etcd endpoint has failed.",
-                            "This is a bug in ApexKV; please report it with the log.");
-                  } finally {
-                    node.stop();
-                  }
-                });
+  public NodeEndpoint(Settings settings) {
+    this.settings = settings;
   }
 
-  private void serve(Settings settings, NodeSettings node, DiskTimes disk)
-      throws InterruptedException {
+  /**
+   * Opens the ports, unless they are open.
+   *
+   * @throws UserMistake if a port can't be bound
+   */
+  public void listen() {
+    if (listening == null) {
+      var services =
+          new EtcdServices.Settings(
+              List.of(),
+              settings.progressInterval,
+              CALL_MEMORY_BYTES,
+              settings.retention,
+              /* allowsStaleReads= */ true,
+              settings.maxTxnOps);
+      listening = new EtcdEndpoint(services, settings.listeners, () -> isLive.getAsBoolean());
+    }
+  }
+
+  public boolean isServing() {
+    return isServing;
+  }
+
+  /** Starts in the background. */
+  public void start(NodeLauncher launcher, Node node) {
+    isLive = node.meters()::isLive;
+    Thread.ofPlatform()
+        .daemon()
+        .name("etcd-endpoint")
+        .start(
+            () -> {
+              try {
+                listen();
+                while (launcher.isMoving()) {
+                  Thread.sleep(ClusterLink.POLL_INTERVAL);
+                }
+                serve(launcher.settings(), node.meters().disk());
+              } catch (UserMistake mistake) {
+                failure = mistake;
+              } catch (InterruptedException | RuntimeException bug) {
+                LOG.error("the etcd endpoint has failed", bug);
+                failure =
+                    new UserMistake(
+                        ExitCodes.BUG,
+                        "the etcd endpoint has failed.",
+                        "This is a bug in ApexKV; please report it with the log.");
+              } finally {
+                stopped.countDown();
+                node.stop();
+              }
+            });
+  }
+
+  private void serve(NodeSettings node, DiskTimes disk) throws InterruptedException {
     var own =
         new LocalMember.Settings(
             node.node(),
@@ -94,20 +126,13 @@ public final class NodeEndpoint {
             settings.name,
             settings.clientUrls,
             settings.ownsCluster);
-    var services =
-        new EtcdServices.Settings(
-            List.of(),
-            settings.progressInterval,
-            CALL_MEMORY_BYTES,
-            settings.retention,
-            /* allowsStaleReads= */ true,
-            settings.maxTxnOps);
     try (ClusterLink link = ClusterLink.await(List.of(own.address()), KEYSPACE);
         LocalMember member = LocalMember.start(link, own, this::removed);
-        EtcdEndpoint endpoint = new EtcdEndpoint(link, services, settings.listeners, member)) {
+        EtcdEndpoint endpoint = Objects.requireNonNull(listening)) {
+      endpoint.serve(link, member);
       isServing = true;
       LOG.info("serves the keyspace '{}' to etcd's clients at {}", KEYSPACE, endpoint.url());
-      settings.onReady.run();
+
       stopping.await();
     }
   }
@@ -125,7 +150,9 @@ public final class NodeEndpoint {
   public void stop() {
     stopping.countDown();
     if (isServing) {
-      Uninterruptibles.joinUninterruptibly(thread, STOP_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+      var _ =
+          Uninterruptibles.awaitUninterruptibly(
+              stopped, STOP_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
   }
 

@@ -1,5 +1,7 @@
 package io.apexkv.http;
 
+import io.apexkv.admin.health.GroupReadiness;
+import io.apexkv.admin.health.ReplicaLag;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
 import java.util.HashMap;

@@ -3,17 +3,14 @@ package io.apexkv.http;
 import io.apexkv.admin.ClusterDiscovery;
 import io.apexkv.admin.ClusterDiscovery.Probed;
 import io.apexkv.admin.ClusterStatus;
-import io.apexkv.admin.NodeConnection;
 import io.apexkv.admin.NodeProbe.Answer;
+import io.apexkv.admin.health.NodeReadiness;
+import io.apexkv.admin.health.ReplicaLag;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
 import io.apexkv.kernel.Member;
-import io.apexkv.kernel.RepairReport;
-import io.apexkv.kernel.wire.ClientAnswer;
-import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.RevisionKeys;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -26,8 +23,7 @@ import tools.jackson.databind.node.ObjectNode;
 /** Caches the nodes' descriptions for the HTTP endpoints, and renders {@code /v1/cluster}. */
 final class ClusterSurvey {
 
-  /** Below a second, which is how long health checks usually wait. */
-  static final Duration PATIENCE = Duration.ofMillis(700);
+  static final Duration PATIENCE = NodeReadiness.TIMEOUT;
 
   private final ServedNode node;
 
@@ -54,7 +50,7 @@ final class ClusterSurvey {
   }
 
   /** The same, and not from a moment ago. */
-  Optional<ClusterDescription> ownNow() {
+  private Optional<ClusterDescription> ownNow() {
     return describeAll(List.of(new Member(node.settings().node(), node.localAddress()))).stream()
         .findAny();
   }
@@ -62,31 +58,6 @@ final class ClusterSurvey {
   /** What these servers say, without those that do not answer. */
   List<ClusterDescription> of(List<ClusterDescription.Member> servers) {
     return describeAll(servers.stream().map(one -> new Member(one.node(), one.address())).toList());
-  }
-
-  /** How far the leader of a replica has committed, asked over the connection between servers. */
-  Optional<GroupStatus> leaderThroughOwnNode(GroupStatus replica) {
-    try (NodeConnection own = node.admin(node.localAddress()).connect()) {
-      NodeConnection.AnswerFrame answer = own.ask(ClientCommand.READ_INDEX, replica.group());
-      if (answer.code() != ClientAnswer.INDEX) {
-        return Optional.empty();
-      }
-      long index = answer.payload().getLong(0);
-      return Optional.of(
-          new GroupStatus(
-              replica.group(),
-              ClusterDescription.Role.LEADER,
-              replica.leader(),
-              replica.term(),
-              index,
-              index,
-              index,
-              false,
-              false,
-              false));
-    } catch (IOException silent) {
-      return Optional.empty();
-    }
   }
 
   /** The history keyspaces. Empty if their group has no leader, or the leader does not answer. */
@@ -164,14 +135,6 @@ final class ClusterSurvey {
     return discover(members, this::probe).descriptions();
   }
 
-  Optional<RepairReport> ownRepairs() {
-    return NodeRepairs.own(node);
-  }
-
-  static boolean isDiskFull(ClusterDescription told) {
-    return told.diskMode().startsWith("full");
-  }
-
   private void describe(ObjectNode json, ClusterDescription told) {
     json.put("state", HttpCall.label(told.state()))
         .put("durability", HttpCall.label(told.durability()))
@@ -179,7 +142,7 @@ final class ClusterSurvey {
         .put("upMillis", TimeUnit.NANOSECONDS.toMillis(told.upNanos()))
         .put("logBytes", told.logBytes())
         .put("logBudgetBytes", told.logBudgetBytes())
-        .put("diskFull", isDiskFull(told))
+        .put("diskFull", NodeReadiness.isDiskFull(told))
         .put("behind", lag.behind(told))
         .put("lagging", lag.isLagging(told.node()))
         .put("reads", told.metrics().gets())

@@ -9,12 +9,10 @@ import tools.jackson.databind.node.ObjectNode;
 /** The two questions of a supervisor: should this node be restarted, and should it get requests? */
 record HealthEndpoint(ServedNode node, ReadinessCheck readiness) {
 
-  private static final long STUCK_SECONDS = 10;
-
   /** The event loop runs. This needs no other node, and no place among the clients. */
   JsonNode live() throws HttpRefusal {
     long seconds = TimeUnit.NANOSECONDS.toSeconds(node.meters().silentNanos());
-    if (seconds >= STUCK_SECONDS) {
+    if (!node.meters().isLive()) {
       throw new HttpRefusal(
           503, "STUCK", "The event loop has not run for " + seconds + " s. Restart the node.");
     }

@@ -1,6 +1,9 @@
 package io.apexkv.http;
 
+import io.apexkv.server.access.AuthState;
 import io.apexkv.server.node.Node;
+import io.apexkv.server.node.NodeSettings;
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -79,6 +82,27 @@ public final class HttpFront implements AutoCloseable {
             forAnswer,
             call -> routes.get().handle(call)),
         routes);
+  }
+
+  /** Answers the probes of a node that waits with an empty directory: it is live, but not ready. */
+  public static Closeable openForBootstrap(HttpSettings settings, NodeSettings node)
+      throws IOException {
+    HttpListener listener =
+        new HttpListener(
+            new InetSocketAddress(node.bind(), settings.port().of(node.port())),
+            node.tls(),
+            node.audit(),
+            new AuthState(node.audit()),
+            connections(HEAP_BYTES_A_CONNECTION + HEAP_BYTES_FOR_TLS),
+            FOR_ANSWER,
+            call -> {
+              if (call.path().equals("/health/live")) {
+                call.send(200, HttpCall.JSON.createObjectNode().put("status", "live"));
+              } else {
+                HealthEndpoint.notReady("waits with an empty directory").answer(call);
+              }
+            });
+    return listener::close;
   }
 
   /** The port on which it listens. */

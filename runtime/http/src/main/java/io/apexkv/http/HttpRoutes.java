@@ -50,7 +50,7 @@ final class HttpRoutes {
     watches = new WatchEndpoint(client, mostWatches);
     survey = new ClusterSurvey(node);
     keyspaces = new KeyspacesEndpoint(node, survey);
-    health = new HealthEndpoint(node, new ReadinessCheck(survey, keyspaces));
+    health = new HealthEndpoint(node, new ReadinessCheck(node, survey, keyspaces));
     metrics = new OnFirstUse<>(() -> new MetricsPage(node, survey, keyspaces));
     dashboard = new DashboardState(settings, node, survey, keyspaces);
   }

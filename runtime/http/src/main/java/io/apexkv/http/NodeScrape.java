@@ -2,6 +2,7 @@ package io.apexkv.http;
 
 import static io.apexkv.http.HttpCall.label;
 
+import io.apexkv.admin.health.NodeReadiness;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
 import io.apexkv.client.core.ClusterDescription.Role;
@@ -234,7 +235,7 @@ final class NodeScrape {
     metrics.gauge(
         "disk_full",
         "1 if the disk has no free space for the log or for the next snapshot.",
-        ClusterSurvey.isDiskFull(told) ? 1 : 0);
+        NodeReadiness.isDiskFull(told) ? 1 : 0);
   }
 
   private void groups(List<GroupStatus> groups) {

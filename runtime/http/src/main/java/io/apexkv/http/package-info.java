@@ -12,7 +12,7 @@
  *     KeyEndpoint       /v1/kv/{key}, with QuorumKeys for ?keyspace=
  *     ListEndpoint      /v1/kv?prefix=, with FirstKeys to merge the groups
  *     WatchEndpoint     /v1/watch
- *     HealthEndpoint    /health/live; /health/ready, with Readiness and GroupReadiness
+ *     HealthEndpoint    /health/live; /health/ready, with ReadinessCheck
  *     ClusterSurvey     /v1/cluster
  *     KeyspacesEndpoint /v1/keyspaces; it asks by NodeConnection, as the command line does
  *     MetricsPage       /metrics

@@ -357,7 +357,8 @@ class HttpFrontTest {
             List::of);
     clock.set(TimeUnit.SECONDS.toNanos(10));
     ClusterSurvey survey = new ClusterSurvey(stuck);
-    ReadinessCheck readiness = new ReadinessCheck(survey, new KeyspacesEndpoint(stuck, survey));
+    ReadinessCheck readiness =
+        new ReadinessCheck(stuck, survey, new KeyspacesEndpoint(stuck, survey));
     assertThrows(HttpRefusal.class, new HealthEndpoint(stuck, readiness)::live);
   }
 

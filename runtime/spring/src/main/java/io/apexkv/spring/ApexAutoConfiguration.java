@@ -10,6 +10,7 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -32,7 +33,7 @@ public final class ApexAutoConfiguration {
   ApexAutoConfiguration() {}
 
   /** An embedded node, for the beans that must also load without {@code apexkv-embedded}. */
-  record LocalNode(ApexClient client, String address) {
+  record LocalNode(ApexClient client, String address, Supplier<Optional<String>> notReadyReason) {
     static @Nullable String addressOf(ObjectProvider<LocalNode> node) {
       return node.stream().map(LocalNode::address).findAny().orElse(null);
     }
@@ -91,7 +92,7 @@ public final class ApexAutoConfiguration {
 
     @Bean
     LocalNode apexLocalNode(ApexNode node) {
-      return new LocalNode(node.client(), node.address());
+      return new LocalNode(node.client(), node.address(), node::notReadyReason);
     }
   }
 
@@ -102,7 +103,7 @@ public final class ApexAutoConfiguration {
     @ConditionalOnEnabledHealthIndicator("apexkv")
     @ConditionalOnMissingBean(name = "apexkvHealthIndicator")
     HealthIndicator apexkvHealthIndicator(ApexClient client, ObjectProvider<LocalNode> node) {
-      return new ApexHealthIndicator(client, LocalNode.addressOf(node));
+      return new ApexHealthIndicator(client, node.getIfAvailable());
     }
   }
 

@@ -3,29 +3,36 @@ package io.apexkv.spring;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.kernel.base.Nullable;
+import java.util.Optional;
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.Status;
 
-/** Reports UP if a node serves and knows a leader of every partition. */
+/**
+ * Reports UP if a node serves and knows a leader of every partition. An embedded node must also be
+ * ready.
+ */
 final class ApexHealthIndicator extends AbstractHealthIndicator {
   private final ApexClient client;
-  private final @Nullable String address;
+  private final ApexAutoConfiguration.@Nullable LocalNode local;
 
   /**
-   * @param address of the embedded node; null to ask any node
+   * @param local the embedded node; null to ask any node
    */
-  ApexHealthIndicator(ApexClient client, @Nullable String address) {
+  ApexHealthIndicator(ApexClient client, ApexAutoConfiguration.@Nullable LocalNode local) {
     super("ApexKV health check failed");
     this.client = client;
-    this.address = address;
+    this.local = local;
   }
 
   @Override
   protected void doHealthCheck(Health.Builder health) {
-    ClusterDescription node = address == null ? client.describe() : client.describe(address);
+    ClusterDescription node = local == null ? client.describe() : client.describe(local.address());
     long leaderless = node.groups().stream().filter(group -> group.leader() == 0).count();
-    boolean isUp = node.state() == ClusterDescription.State.SERVING && leaderless == 0;
+    Optional<String> reason = local == null ? Optional.empty() : local.notReadyReason().get();
+    reason.ifPresent(text -> health.withDetail("reason", text));
+    boolean isUp =
+        node.state() == ClusterDescription.State.SERVING && leaderless == 0 && reason.isEmpty();
     health
         .status(isUp ? Status.UP : Status.DOWN)
         .withDetail("node", node.node())

@@ -64,7 +64,7 @@ public final class AsEtcdCommand extends ApexCommand {
     }
     List<String> node = new ArrayList<>(config.nodeArguments());
     NodeCommand.shortenDnsCache();
-    NodeEndpoint.Settings endpoint = config.endpoint(SystemdNotifier::ready);
+    NodeEndpoint.Settings endpoint = config.endpoint();
     ServerTls peerTls = config.peerTls();
     NodeDialer dialer = NodeDialer.of(peerTls);
     NodeConnector.configure(_ -> dialer);

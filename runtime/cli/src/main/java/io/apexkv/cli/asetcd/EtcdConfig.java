@@ -115,7 +115,7 @@ record EtcdConfig(EtcdFlags flags) {
     return tls;
   }
 
-  NodeEndpoint.Settings endpoint(Runnable onReady) {
+  NodeEndpoint.Settings endpoint() {
     Map<EtcdUrl, String> urls = new LinkedHashMap<>();
     for (String flag : List.of("listen-client-urls", "listen-client-http-urls", METRICS)) {
       EtcdUrl.listOf(flags, flag, urls.isEmpty() ? CLIENT_URL : "")
@@ -149,8 +149,7 @@ record EtcdConfig(EtcdFlags flags) {
                 flags.get("auto-compaction-retention", AutoCompactionFlags.DEFAULT.amount()))
             .retention(),
         number("max-txn-ops", EtcdServices.DEFAULT_MAX_TXN_OPS),
-        /* ownsCluster= */ true,
-        onReady);
+        /* ownsCluster= */ true);
   }
 
   private int number(String flag, int otherwise) {

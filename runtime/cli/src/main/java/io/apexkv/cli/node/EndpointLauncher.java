@@ -11,22 +11,29 @@ import java.util.Optional;
  * this class keeps the etcd module out of them: a node without an endpoint does not need its jars.
  */
 public final class EndpointLauncher {
-  private final NodeEndpoint.Settings settings;
-  private volatile Optional<NodeEndpoint> started = Optional.empty();
+  private final NodeEndpoint endpoint;
 
   public EndpointLauncher(NodeEndpoint.Settings settings) {
-    this.settings = settings;
+    endpoint = new NodeEndpoint(settings);
+  }
+
+  void listen() {
+    endpoint.listen();
   }
 
   void start(NodeLauncher launcher, Node node) {
-    started = Optional.of(new NodeEndpoint(settings, launcher, node));
+    endpoint.start(launcher, node);
+  }
+
+  boolean isServing() {
+    return endpoint.isServing();
   }
 
   void stop() {
-    started.ifPresent(NodeEndpoint::stop);
+    endpoint.stop();
   }
 
   Optional<UserMistake> failure() {
-    return started.flatMap(NodeEndpoint::failure);
+    return endpoint.failure();
   }
 }

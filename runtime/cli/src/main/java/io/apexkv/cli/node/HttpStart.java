@@ -9,6 +9,7 @@ import io.apexkv.http.HttpSettings;
 import io.apexkv.http.ServedNode;
 import io.apexkv.server.node.Node;
 import io.apexkv.server.node.NodeSettings;
+import java.io.Closeable;
 import java.io.IOException;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -34,6 +35,15 @@ final class HttpStart {
   /** How many file descriptors the node must leave to HTTP. */
   int files() {
     return obstacle.isPresent() ? 0 : HttpFront.files(settings.members().size());
+  }
+
+  /** Answers probes until it is closed. {@link #open} reports a port that is in use. */
+  Closeable openForBootstrap() {
+    try {
+      return obstacle.isPresent() ? () -> {} : HttpFront.openForBootstrap(http, settings);
+    } catch (IOException refused) {
+      return () -> {};
+    }
   }
 
   /** Empty if the node runs without HTTP. */

@@ -33,6 +33,7 @@ import io.apexkv.server.node.Node;
 import io.apexkv.server.node.NodeSettings;
 import io.apexkv.server.node.StartRefused;
 import io.apexkv.server.tls.ServerTls;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.Security;
@@ -246,9 +247,14 @@ public final class NodeCommand extends ApexCommand {
     Translation entry = new Translation(config, keys, tls);
     if (bootstrap.isOn() && cluster == null && Bootstrap.isNeeded(directory())) {
       var first = new NodeLauncher.FirstStart(bootstrap.groups(), mapOptions.zone(), false);
-      entry.settings(node, founders(config)); // validates the options of the log
+      NodeSettings founder = entry.settings(node, founders(config));
       startLogs();
-      NodeLauncher.bootstrap(entry, first, reason -> Bootstrap.logWait(node, reason));
+      if (asEtcd != null) {
+        asEtcd.endpoint.listen();
+      }
+      try (Closeable _ = new HttpStart(options.http(), founder).openForBootstrap()) {
+        NodeLauncher.bootstrap(entry, first, reason -> Bootstrap.logWait(node, reason));
+      }
     }
     NodeLauncher launcher = NodeLauncher.prepare(directory(), entry);
     NodeSettings settings = audit.applyTo(launcher.settings(), options.logFileBytes());
@@ -284,6 +290,8 @@ public final class NodeCommand extends ApexCommand {
     System.gc();
 
     mapOptions.applyInBackground(settings);
+    SystemdNotifier.notifyWhenReady(
+        settings, () -> endpoint.map(EndpointLauncher::isServing).orElse(true));
     Ending ending = launcher.run(running);
     endpoint.ifPresent(EndpointLauncher::stop);
     front.ifPresent(HttpFront::close);

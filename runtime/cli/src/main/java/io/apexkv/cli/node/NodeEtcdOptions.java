@@ -56,7 +56,6 @@ final class NodeEtcdOptions {
             PROGRESS_INTERVAL,
             compaction.flags().retention(),
             EtcdServices.DEFAULT_MAX_TXN_OPS,
-            /* ownsCluster= */ false,
-            () -> {}));
+            /* ownsCluster= */ false));
   }
 }

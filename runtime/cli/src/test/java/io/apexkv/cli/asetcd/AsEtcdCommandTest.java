@@ -79,8 +79,7 @@ class AsEtcdCommandTest {
             """);
     assertFalse(flags.isSet("name"));
     assertTrue(flags.isSet("peer-client-cert-auth"));
-    assertEquals(
-        Duration.ofSeconds(5), new EtcdConfig(flags).endpoint(() -> {}).progressInterval());
+    assertEquals(Duration.ofSeconds(5), new EtcdConfig(flags).endpoint().progressInterval());
     assertThrows(UserMistake.class, () -> ofFile("peer-transport-security: {allowed-cn: [a]}"));
     assertThrows(UserMistake.class, () -> ofFile("name: ["));
   }

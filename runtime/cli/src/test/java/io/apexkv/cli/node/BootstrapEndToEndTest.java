@@ -51,8 +51,11 @@ class BootstrapEndToEndTest {
     start(2);
     await(1, "there is no answer from node3:");
     String token = Files.readString(data(1).resolve("founding"));
-    start(1); // an interrupted first start
+    String http = RunningNode.members(1).getFirst().address();
+    start(1, "--http=" + Address.parse(http).port()); // an interrupted first start
     await(1, "there is no answer from node3:");
+    assertTrue(HttpText.of("http://" + http + "/health/live", "").startsWith("200 "));
+    assertTrue(HttpText.of("http://" + http + "/health/ready", "").startsWith("503 "));
     assertEquals(token, Files.readString(data(1).resolve("founding")));
 
     start(3);

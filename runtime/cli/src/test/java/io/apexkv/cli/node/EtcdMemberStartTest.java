@@ -8,6 +8,11 @@ import io.apexkv.cli.DirectoryCopies;
 import io.apexkv.server.node.Opened;
 import io.apexkv.server.node.RunningNode;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -85,6 +90,31 @@ class EtcdMemberStartTest {
     live.await("/readyz", "", "200 ");
     copy.await("/v3/kv/deleterange", KEY, "200 ");
     assertTrue(HttpText.of(live.client + "/v3/kv/range", KEY).contains("kvs"));
+  }
+
+  @Test
+  void withoutAQuorumProbesAreAnsweredAndCallsWait() throws Exception {
+    EtcdProcess a = new EtcdProcess("a");
+    EtcdProcess b = new EtcdProcess("b");
+    for (int boot = 1; boot <= 2; boot++) {
+      try (SpawnedNode _ = a.start(a, b);
+          Socket grpc = new Socket()) {
+        a.await("/livez", "", "200 ok");
+        assertTrue(HttpText.of(a.client + "/readyz", "").startsWith("503 "));
+        assertTrue(HttpText.of(a.client + "/metrics", "").contains("etcd_server_has_leader 0"));
+        grpc.connect(
+            new InetSocketAddress(
+                InetAddress.getLoopbackAddress(), URI.create(a.client).getPort()));
+        grpc.getOutputStream()
+            .write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+        a.await("/health?serializable=true", "", "200 ");
+        assertEquals(0, grpc.getInputStream().available());
+        try (SpawnedNode _ = b.start(a, b)) {
+          a.await("/v3/kv/put", KEY, "200 ");
+          assertEquals(4, grpc.getInputStream().readNBytes(4)[3], "the type of a SETTINGS frame");
+        }
+      }
+    }
   }
 
   @Test

@@ -8,8 +8,10 @@ import io.netty.channel.ChannelHandler;
 import io.netty.handler.codec.http.HttpServerExpectContinueHandler;
 import io.netty.handler.timeout.IdleStateHandler;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** Serves the etcd services as JSON, like etcd's gRPC gateway, with probes and metrics. */
@@ -20,7 +22,13 @@ public final class Gateway {
 
   private static final int IDLE_SECONDS = 120;
 
-  final EtcdServices services;
+  private static final int START_POLL_MILLIS = 50;
+
+  /** Yields null until the endpoint serves. */
+  private final Supplier<@Nullable EtcdServices> services;
+
+  /** Whether the event loop of the endpoint's node runs. */
+  final BooleanSupplier isLive;
 
   /** The member list's URLs on a separate gateway port; null on the client port. */
   final @Nullable List<String> urls;
@@ -36,11 +44,38 @@ public final class Gateway {
   private final boolean hasApi;
 
   public Gateway(
-      EtcdServices services, @Nullable List<String> urls, Semaphore bodyBytes, boolean hasApi) {
+      Supplier<@Nullable EtcdServices> services,
+      BooleanSupplier isLive,
+      @Nullable List<String> urls,
+      Semaphore bodyBytes,
+      boolean hasApi) {
     this.hasApi = hasApi;
     this.services = services;
+    this.isLive = isLive;
     this.urls = urls;
     this.bodyBytes = bodyBytes;
+  }
+
+  /** Whether the endpoint still waits for its first leader, and answers only probes. */
+  public boolean isStarting() {
+    return services.get() == null;
+  }
+
+  public EtcdServices services() {
+    return Objects.requireNonNull(services.get());
+  }
+
+  /** Runs an action once the endpoint serves, unless the channel closes first. */
+  public void afterStart(Channel channel, Runnable action) {
+    if (channel.isActive() && isStarting()) {
+      var _ =
+          channel
+              .eventLoop()
+              .schedule(
+                  () -> afterStart(channel, action), START_POLL_MILLIS, TimeUnit.MILLISECONDS);
+    } else if (channel.isActive()) {
+      action.run();
+    }
   }
 
   /** False on a port for probes and metrics only. */

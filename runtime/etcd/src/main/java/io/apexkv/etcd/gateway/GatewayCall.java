@@ -48,7 +48,7 @@ final class GatewayCall<Q extends Message, R extends Message> implements Outboun
     }
     GatewayCall<Q, R> call =
         new GatewayCall<>(answer, !method.getType().serverSendsOneMessage(), requests, printer);
-    InboundStream<Q> inbound = gateway.services.start(method, route.caller(), call);
+    InboundStream<Q> inbound = gateway.services().start(method, route.caller(), call);
     call.inbound = inbound;
     answer.onReady = () -> answer.later(inbound::ready);
     answer.onComplete =

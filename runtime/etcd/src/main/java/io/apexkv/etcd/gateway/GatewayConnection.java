@@ -66,7 +66,11 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
       pending.fail(GatewayErrors.own(Status.INVALID_ARGUMENT, "expected HTTP/1.1 or HTTP/2"));
     } else if (part instanceof HttpContent content) {
       add(content.content());
-      if (content instanceof LastHttpContent) {
+      if (content instanceof LastHttpContent
+          && gateway.isStarting()
+          && !GatewayRoutes.isProbe(pending.request.uri())) {
+        gateway.afterStart(context.channel(), () -> serve(pending));
+      } else if (content instanceof LastHttpContent) {
         serve(pending);
       }
     }

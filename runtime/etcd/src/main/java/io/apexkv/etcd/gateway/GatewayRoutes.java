@@ -16,6 +16,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -29,6 +30,21 @@ record GatewayRoutes(Gateway gateway, EtcdCaller caller, GatewayResponse answer)
   private static final int SERVING = 1;
 
   private static final String TEXT = "text/plain; charset=utf-8";
+
+  private static final Set<String> PROBES =
+      Set.of("/health", "/livez", "/readyz", "/readyz/linearizable_read", "/metrics");
+
+  /** The permissions are not known yet, so this reveals no more than the probes do. */
+  private static final String STARTING_METRICS =
+      """
+      # TYPE etcd_server_has_leader gauge
+      etcd_server_has_leader 0
+      """;
+
+  /** Whether a request is answered while the endpoint starts. */
+  static boolean isProbe(String uri) {
+    return PROBES.contains(new QueryStringDecoder(uri).rawPath());
+  }
 
   void serve(String body) {
     // Browsers send Origin with every POST, even after DNS rebinding.
@@ -46,17 +62,23 @@ record GatewayRoutes(Gateway gateway, EtcdCaller caller, GatewayResponse answer)
       case "/livez" -> probe(_ -> answer.sendText(HttpResponseStatus.OK, TEXT, "ok\n"));
       case "/readyz", "/readyz/linearizable_read" ->
           probe(hasLeader -> readiness(hasLeader, query));
-      case "/metrics" ->
-          GatewayCall.start(
-              this,
-              ProtocolExtensions.METRICS,
-              List.of(Empty.getDefaultInstance()),
-              text ->
-                  answer.sendText(
-                      HttpResponseStatus.OK,
-                      PrometheusTextFormatWriter.CONTENT_TYPE,
-                      text.getValue()));
+      case "/metrics" -> metrics();
       default -> call(methodAt(path), body);
+    }
+  }
+
+  private void metrics() {
+    Consumer<String> send =
+        text ->
+            answer.sendText(HttpResponseStatus.OK, PrometheusTextFormatWriter.CONTENT_TYPE, text);
+    if (gateway.isStarting()) {
+      send.accept(STARTING_METRICS);
+    } else {
+      GatewayCall.start(
+          this,
+          ProtocolExtensions.METRICS,
+          List.of(Empty.getDefaultInstance()),
+          text -> send.accept(text.getValue()));
     }
   }
 
@@ -70,6 +92,13 @@ record GatewayRoutes(Gateway gateway, EtcdCaller caller, GatewayResponse answer)
 
   /** Asks the services whether they reach a leader. Any answer shows that their thread is alive. */
   private void probe(Consumer<Boolean> then) {
+    if (!gateway.isLive.getAsBoolean()) {
+      throw GatewayErrors.refusal(Status.UNAVAILABLE, "the node's event loop is stuck; restart it");
+    }
+    if (gateway.isStarting()) {
+      then.accept(false);
+      return;
+    }
     GatewayCall.start(
         this,
         ProtocolExtensions.HEALTH,
@@ -136,7 +165,7 @@ record GatewayRoutes(Gateway gateway, EtcdCaller caller, GatewayResponse answer)
     Matcher api = API.matcher(path);
     String rest = api.matches() && gateway.hasApi() ? api.group(1) : "";
     String name = nameAt(rest);
-    for (var method : gateway.services.methods().values()) {
+    for (var method : gateway.services().methods().values()) {
       if (name.equals(method.getBareMethodName())) {
         return method;
       }

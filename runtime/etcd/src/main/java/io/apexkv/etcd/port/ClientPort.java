@@ -4,10 +4,10 @@ import io.apexkv.admin.tls.EndpointTls;
 import io.apexkv.etcd.gateway.ConnectionErrors;
 import io.apexkv.etcd.gateway.Gateway;
 import io.apexkv.etcd.service.EtcdCaller;
-import io.apexkv.etcd.service.EtcdServices;
 import io.apexkv.kernel.base.Nullable;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -41,10 +41,11 @@ public final class ClientPort {
   /** Unlike our own clients, etcdctl 3.4 knows no TLS 1.3. */
   private static final String[] TLS_VERSIONS = {"TLSv1.3", "TLSv1.2"};
 
+  /** While the endpoint starts, HTTP/2 waits, so probes get HTTP/1.1. */
   private static final List<String> ALPN_PROTOCOLS = List.of("h2", "http/1.1");
+
   private static final int FIRST_BYTES_TIMEOUT_SECONDS = 120;
 
-  final EtcdServices services;
   final Gateway gateway;
 
   private final @Nullable EndpointTls tls;
@@ -53,14 +54,10 @@ public final class ClientPort {
 
   /** Starts listening. */
   public ClientPort(
-      InetSocketAddress address,
-      @Nullable EndpointTls tls,
-      EtcdServices services,
-      Gateway gateway,
-      EventLoopGroup threads)
+      InetSocketAddress address, @Nullable EndpointTls tls, Gateway gateway, EventLoopGroup threads)
       throws IOException {
     this.tls = tls;
-    this.services = services;
+
     this.gateway = gateway;
     http2Connections = new DefaultChannelGroup(threads.next(), /* stayClosed= */ true);
     ChannelFuture bound =
@@ -130,7 +127,8 @@ public final class ClientPort {
                   .toArray(String[]::new));
           engine.setHandshakeApplicationProtocolSelector(
               (_, offered) ->
-                  ALPN_PROTOCOLS.stream().filter(offered::contains).findFirst().orElse(""));
+                  (gateway.isStarting() ? ALPN_PROTOCOLS.reversed() : ALPN_PROTOCOLS)
+                      .stream().filter(offered::contains).findFirst().orElse(""));
         }
         connection.pipeline().addLast(new SslHandler(engine));
       }
@@ -144,6 +142,9 @@ public final class ClientPort {
   private final class VersionDetector extends ByteToMessageDecoder {
 
     private static final String PREFACE = "PRI ";
+    private static final int MAX_HELD_BYTES = 128 << 10;
+
+    private boolean isHeld;
 
     @Override
     protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> unused) {
@@ -151,15 +152,38 @@ public final class ClientPort {
         return;
       }
       Channel connection = context.channel();
+      boolean isHttp2 =
+          in.toString(in.readerIndex(), PREFACE.length(), StandardCharsets.US_ASCII)
+              .equals(PREFACE);
+      if (isHttp2 && gateway.hasApi() && gateway.isStarting()) {
+        hold(context, in);
+        return;
+      }
       context.pipeline().remove(ReadTimeoutHandler.class);
-      if (in.toString(in.readerIndex(), PREFACE.length(), StandardCharsets.US_ASCII)
-          .equals(PREFACE)) {
+      if (isHttp2) {
         Http2Pipeline.install(connection, ClientPort.this);
         http2Connections.add(connection);
       } else {
         gateway.serve(connection, new HttpServerCodec(), () -> callerOf(connection));
       }
       context.pipeline().remove(this);
+    }
+
+    /** Without the server's preface, a gRPC client sends its calls to other members. */
+    private void hold(ChannelHandlerContext context, ByteBuf in) {
+      if (in.readableBytes() > MAX_HELD_BYTES) {
+        var _ = context.close();
+      } else if (!isHeld) {
+        isHeld = true;
+        gateway.afterStart(context.channel(), () -> resume(context));
+      }
+    }
+
+    private void resume(ChannelHandlerContext context) {
+      ChannelHandlerContext previous = context.pipeline().context(ReadTimeoutHandler.class);
+      if (previous != null) { // else more bytes have resumed the connection
+        previous.fireChannelRead(Unpooled.EMPTY_BUFFER).fireChannelReadComplete();
+      }
     }
 
     @Override

@@ -99,7 +99,7 @@ final class Http2Pipeline {
       if (port.gateway.hasApi()
           && frame instanceof Http2HeadersFrame first
           && GrpcWire.isGrpc(first.headers())) {
-        GrpcStream.serve(stream, first, port.services, caller);
+        GrpcStream.serve(stream, first, port.gateway.services(), caller);
       } else {
         port.gateway.serve(
             stream,

@@ -13,6 +13,8 @@ import java.util.function.LongSupplier;
 /** What one node has counted since its start. */
 public final class NodeMeters {
 
+  private static final long STUCK_NANOS = 10_000_000_000L;
+
   private final LongSupplier nanoClock;
   private final RequestTimes requests = new RequestTimes();
   private final DiskTimes disk = new DiskTimes();
@@ -87,6 +89,11 @@ public final class NodeMeters {
   /** The time since the event loop's last batch. Even an idle node has one within 2 s. */
   public long silentNanos() {
     return nanoClock.getAsLong() - flushedNanos.get();
+  }
+
+  /** Whether the event loop has run recently. Otherwise the node needs a restart. */
+  public boolean isLive() {
+    return silentNanos() < STUCK_NANOS;
   }
 
   /** For the host: the kernel answered a client. */

@@ -1,10 +1,12 @@
-package io.apexkv.cli.asetcd;
+package io.apexkv.cli.node;
 
 import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
+import io.apexkv.admin.health.NodeReadiness;
+import io.apexkv.server.node.NodeSettings;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
@@ -14,27 +16,42 @@ import java.lang.invoke.MethodHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports readiness to systemd, for etcd's units with {@code Type=notify}. Java has no Unix
- * datagram sockets, so it calls the C library.
+ * Reports readiness to systemd, for units with {@code Type=notify}. Java has no Unix datagram
+ * sockets, so it calls the C library.
  */
 final class SystemdNotifier {
   private static final short AF_UNIX = 1;
   private static final int SOCK_DGRAM = 2;
   private static final String READY = "READY=1";
 
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
   private SystemdNotifier() {}
 
-  static void ready() {
+  /** Waits in the background, if systemd expects a notification. */
+  static void notifyWhenReady(NodeSettings node, BooleanSupplier endpointServes) {
     String path = System.getenv().getOrDefault("NOTIFY_SOCKET", "");
+    if (!path.isEmpty()) {
+      Thread.ofPlatform()
+          .daemon()
+          .name("systemd")
+          .start(() -> run(path, new NodeReadiness(node), endpointServes));
+    }
+  }
+
+  private static void run(String path, NodeReadiness readiness, BooleanSupplier endpointServes) {
     try {
-      if (!path.isEmpty()) {
-        send(path.replaceFirst("^@", "\0").getBytes(StandardCharsets.UTF_8));
+      while (!endpointServes.getAsBoolean() || readiness.evaluate().notReadyReason() != null) {
+        Thread.sleep(POLL_INTERVAL);
       }
+      send(path.replaceFirst("^@", "\0").getBytes(StandardCharsets.UTF_8));
     } catch (Throwable failed) {
-      LoggerFactory.getLogger(SystemdNotifier.class)
+      LoggerFactory.getLogger("io.apexkv.cli.asetcd.SystemdNotifier")
           .warn("can't notify systemd at {}: {}", path, failed.toString());
     }
   }

@@ -1,4 +1,4 @@
-package io.apexkv.http;
+package io.apexkv.admin.health;
 
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
@@ -13,13 +13,13 @@ import java.util.Map;
  * The readiness check for a node's Raft groups. Only problems local to this node count. A group
  * that is down everywhere would otherwise take all nodes out of service, even for healthy groups.
  */
-final class GroupReadiness {
+public final class GroupReadiness {
 
   /**
    * @param notReadyReason completes "This node ..."; null if the node is ready
    * @param leaderless the groups for which no server claims leadership
    */
-  record Verdict(@Nullable String notReadyReason, List<Long> leaderless) {
+  public record Verdict(@Nullable String notReadyReason, List<Long> leaderless) {
     static Verdict notReady(String notReadyReason) {
       return new Verdict(notReadyReason, List.of());
     }
@@ -33,7 +33,7 @@ final class GroupReadiness {
   /**
    * @param leaders each group's status, freshly reported by its leader
    */
-  Verdict evaluate(long nowNanos, ClusterDescription own, Map<Long, GroupStatus> leaders) {
+  public Verdict evaluate(long nowNanos, ClusterDescription own, Map<Long, GroupStatus> leaders) {
     List<Long> leaderless = new ArrayList<>();
     String first = null;
     for (GroupStatus group : own.groups()) {
@@ -43,7 +43,7 @@ final class GroupReadiness {
         leaderless.add(group.group());
       } else {
         String notReadyReason =
-            notReadyReason(nowNanos, group, leader, ClusterSurvey.isDiskFull(own));
+            notReadyReason(nowNanos, group, leader, NodeReadiness.isDiskFull(own));
         first = first == null ? notReadyReason : first;
       }
     }
@@ -62,7 +62,7 @@ final class GroupReadiness {
     return lag == null || !lag.hasCaughtUp();
   }
 
-  static Map<Long, GroupStatus> leaders(List<ClusterDescription> servers) {
+  public static Map<Long, GroupStatus> leaders(List<ClusterDescription> servers) {
     Map<Long, GroupStatus> leaders = new HashMap<>();
     for (ClusterDescription server : servers) {
       for (GroupStatus group : server.groups()) {

@@ -1,4 +1,4 @@
-package io.apexkv.http;
+package io.apexkv.admin.health;
 
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
 import java.util.concurrent.TimeUnit;
@@ -7,10 +7,10 @@ import java.util.concurrent.TimeUnit;
  * Whether one replica has caught up with its leader. Under load a follower is always a little
  * behind. So once it has caught up, it only falls back if it takes long to reach an index.
  */
-final class ReplicaLag {
+public final class ReplicaLag {
 
   /** A follower learns of a commit only with its leader's next message. */
-  static final long SECOND_LOOK_NANOS = 200_000_000;
+  public static final long SECOND_LOOK_NANOS = 200_000_000;
 
   private static final long MAX_LAG_NANOS = TimeUnit.SECONDS.toNanos(3);
 
@@ -29,12 +29,12 @@ final class ReplicaLag {
   /** The leader's commit index at {@link #targetSetNanos}, whether or not the replica had it. */
   private long sampledCommit;
 
-  boolean hasCaughtUp() {
+  public boolean hasCaughtUp() {
     return hasCaughtUp;
   }
 
   /** Compares the replica's applied index with the leader's freshly reported commit index. */
-  void compare(long nowNanos, GroupStatus replica, long leaderCommit) {
+  public void compare(long nowNanos, GroupStatus replica, long leaderCommit) {
     long elapsedNanos = nowNanos - targetSetNanos;
     boolean isLate = elapsedNanos > MAX_LAG_NANOS;
     long gap = leaderCommit - replica.applied();
