@@ -55,6 +55,14 @@ public final class MapClient {
     }
   }
 
+  /** Sets the replication factor, and keeps the rest of a map's policy. */
+  public void setCopies(ClusterMap map, int copies) {
+    ClusterMap.Policy old = map.policy();
+    change(
+        new MapChange.SetPolicy(
+            new ClusterMap.Policy(copies, old.deadAfterMillis(), old.minVoters())));
+  }
+
   private static AnswerFrame send(NodeConnection node, MapChange change) throws IOException {
     AnswerFrame answer = node.ask(ClientCommand.CHANGE_MAP, MapCodec.encode(change));
     if (answer.code() != ClientAnswer.OK && ErrorWord.of(answer.message()) != ErrorWord.REFUSED) {

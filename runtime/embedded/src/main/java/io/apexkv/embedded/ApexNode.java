@@ -1,15 +1,29 @@
 package io.apexkv.embedded;
 
+import io.apexkv.admin.AdminClient;
+import io.apexkv.admin.MapClient;
+import io.apexkv.admin.NodeConnection;
+import io.apexkv.admin.NodeDialer;
 import io.apexkv.admin.bootstrap.NodeLauncher;
 import io.apexkv.admin.health.NodeReadiness;
 import io.apexkv.client.ApexClient;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.shell.Deadline;
+import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.MapChange;
+import io.apexkv.kernel.map.MapReport;
+import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.server.loop.Ending;
 import io.apexkv.server.node.Node;
+import io.apexkv.server.node.NodeSettings;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 
 /**
  * A durable ApexKV server in this JVM, with a client of its cluster. Thread-safe.
@@ -24,6 +38,10 @@ import java.util.concurrent.CompletableFuture;
  * JVM.
  */
 public final class ApexNode implements AutoCloseable {
+  private static final Duration MAP_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration RECONNECT_TIMEOUT = Duration.ofSeconds(5);
+
+  private final NodeSettings settings;
   private final String address;
   private final ApexClient client;
   final NodeReadiness readiness;
@@ -32,7 +50,7 @@ public final class ApexNode implements AutoCloseable {
   private final List<Thread> background;
 
   /** Completes before {@link #terminated}, whose callbacks may call {@link #close}. */
-  private final CompletableFuture<Void> released = new CompletableFuture<>();
+  private final CompletableFuture<Ending> released = new CompletableFuture<>();
 
   private final CompletableFuture<Void> terminated = new CompletableFuture<>();
 
@@ -48,7 +66,8 @@ public final class ApexNode implements AutoCloseable {
     this.server = server;
     this.address = address;
     this.client = client;
-    readiness = new NodeReadiness(launcher.settings());
+    settings = launcher.settings();
+    readiness = new NodeReadiness(settings);
     this.background = background;
     Thread.ofPlatform().daemon().name("apexkv-node").start(() -> run(launcher, server));
   }
@@ -98,6 +117,53 @@ public final class ApexNode implements AutoCloseable {
   }
 
   /**
+   * Removes this member from its cluster permanently, waits until the others have its data, and
+   * closes it. The replication factor falls if it would exceed the number of members. Remove one
+   * member at a time, and delete its directory afterwards.
+   *
+   * @throws ApexNodeException if this is the last member, another member is down, or the thread is
+   *     interrupted. After an interrupt, the removal continues.
+   */
+  public void leave() {
+    NodeDialer dialer = NodeDialer.of(settings.tls());
+    MapClient cluster = new MapClient(dialer, List.of(settings.localAddress()), MAP_TIMEOUT);
+    try {
+      AdminClient local = new AdminClient(dialer, settings.localAddress(), MAP_TIMEOUT);
+      Deadline deadline = Deadline.after(RECONNECT_TIMEOUT);
+      MapReport report;
+      List<Integer> others;
+      do {
+        report = local.call(NodeConnection::map);
+        others =
+            report.map().servers().stream()
+                .filter(ServerRow::isMember)
+                .map(ServerRow::id)
+                .filter(id -> id != settings.node())
+                .toList();
+      } while (!report.connected().containsAll(others) && deadline.pause(Duration.ofMillis(100)));
+      if (!report.connected().containsAll(others)) {
+        throw new ApexNodeException(
+            "can't leave: of the members %s, only %s are connected. Start or replace the others."
+                .formatted(others, report.connected()));
+      }
+      if (!others.isEmpty() && others.size() < report.map().policy().copies()) {
+        cluster.setCopies(report.map(), others.size());
+      }
+      cluster.change(new MapChange.Leave(settings.node()));
+      if (!(released.get() instanceof Ending.Halted halted
+          && halted.reason() == HaltReason.REMOVED)) {
+        throw new ApexNodeException("the node has stopped before it had left. Start it again.");
+      }
+      close();
+    } catch (UserMistake | IOException | ExecutionException failed) {
+      throw new ApexNodeException("can't leave: " + failed.getMessage(), failed);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw new ApexNodeException("the wait for the removal was interrupted", interrupted);
+    }
+  }
+
+  /**
    * Closes the client, transfers Raft leadership, and waits until the node has released its
    * directory, ports and memory. Close locks and elections first, or they stay until their TTL
    * expires. Idempotent.
@@ -122,7 +188,7 @@ public final class ApexNode implements AutoCloseable {
     }
     stopBackground();
     server = null;
-    released.complete(null);
+    released.complete(ending);
     switch (ending) {
       case Ending.Stopped _ -> terminated.complete(null);
       case Ending.Halted halted ->

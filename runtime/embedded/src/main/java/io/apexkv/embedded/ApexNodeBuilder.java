@@ -43,8 +43,9 @@ public final class ApexNodeBuilder {
   }
 
   /**
-   * The initial members, "host:port,host:port", including this node's {@link #address}. Their
-   * positions are their ids, so all instances need the same order. Default: this node alone.
+   * The members, "host:port,host:port", including this node's {@link #address}. All instances need
+   * the same order. Append addresses to grow the cluster; only {@link ApexNode#leave} removes a
+   * member. Default: this node alone.
    */
   public ApexNodeBuilder members(String addresses) {
     List<String> parsed =

@@ -28,7 +28,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -36,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three members with TLS in one JVM. */
+/** Members with TLS in one JVM. */
 @Tag("full")
 @Timeout(180)
 class EmbeddedClusterTest {
@@ -47,11 +46,17 @@ class EmbeddedClusterTest {
   @BeforeEach
   void prepare() throws IOException {
     Files.writeString(directory.resolve("key"), ClusterKeys.generate());
-    InetAddress loopback = InetAddress.getLoopbackAddress();
-    try (var a = new ServerSocket(0, 1, loopback);
-        var b = new ServerSocket(0, 1, loopback);
-        var c = new ServerSocket(0, 1, loopback)) {
-      Stream.of(a, b, c).forEach(free -> addresses.add("127.0.0.1:" + free.getLocalPort()));
+    addAddresses(3);
+  }
+
+  private void addAddresses(int total) throws IOException {
+    while (addresses.size() < total) {
+      try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        String address = "127.0.0.1:" + free.getLocalPort();
+        if (!addresses.contains(address)) {
+          addresses.add(address);
+        }
+      }
     }
   }
 
@@ -109,6 +114,29 @@ class EmbeddedClusterTest {
     nodes.get(1).close(); // the replacement must have its vote
     assertEquals(Optional.of("the node has stopped"), nodes.get(1).notReadyReason());
     assertEquals(Optional.of("60"), replacement.client().get("count"));
+  }
+
+  @Test
+  @Tag("long")
+  void oneInstanceGrowsToFiveAndShrinksToAnother() throws Exception {
+    try (ApexNode single = ApexNode.start(directory.resolve("data0"))) {
+      single.client().put("k", "kept");
+    }
+    addAddresses(5);
+    List<ApexNode> nodes =
+        new ArrayList<>(AdminClient.fanOut(List.of(0, 1, 2, 3, 4), i -> start(i, "data")));
+    nodes.subList(0, 2).forEach(ApexNode::close);
+    nodes.getLast().client().put("five", "survive two failures");
+    assertThrows(ApexNodeException.class, nodes.getLast()::leave);
+    nodes.set(0, start(0, "data"));
+    nodes.set(1, start(1, "data"));
+
+    nodes.subList(0, 4).forEach(ApexNode::leave);
+    assertThrows(ApexNodeException.class, nodes.getLast()::leave);
+    nodes.getLast().close();
+    try (ApexNode last = member(4, "data").members(addresses.getLast()).start()) {
+      assertEquals(Optional.of("kept"), last.client().get("k"));
+    }
   }
 
   private static void replaceOnceSilent(MapClient admin, int server) throws InterruptedException {

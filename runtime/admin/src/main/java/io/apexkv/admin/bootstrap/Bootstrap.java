@@ -36,11 +36,14 @@ public final class Bootstrap {
   private final List<Member> others;
   private final boolean skipsListening;
   private final String zone;
+  private final boolean isPositional;
 
   /**
    * @param settings of a founder
+   * @param isPositional see {@link MemberConfig}
    */
-  Bootstrap(NodeSettings settings, NodeLauncher.FirstStart first) {
+  Bootstrap(NodeSettings settings, NodeLauncher.FirstStart first, boolean isPositional) {
+    this.isPositional = isPositional;
     this.settings = settings;
     dialer = NodeDialer.of(settings.tls());
     groups = first.groups();
@@ -100,7 +103,10 @@ public final class Bootstrap {
           }
           BootstrapStep step =
               BootstrapStep.next(
-                  self, address, AdminClient.fanOut(others, peer -> PeerState.of(dialer, peer)));
+                  self,
+                  address,
+                  isPositional,
+                  AdminClient.fanOut(others, peer -> PeerState.of(dialer, peer)));
           switch (step) {
             case BootstrapStep.Agree _ when !hasListened -> Thread.sleep(PAUSE);
             case BootstrapStep.Agree(ClusterId cluster) -> {
@@ -142,7 +148,14 @@ public final class Bootstrap {
     if (servers.isEmpty()) {
       JoinFiles.refuseIfInterrupted(settings.dataDirectory());
     }
-    ClusterMap map = new MapClient(dialer, servers, MAP_TIMEOUT).await("read the map", _ -> true);
+    MapClient cluster = new MapClient(dialer, servers, MAP_TIMEOUT);
+    ClusterMap map = cluster.await("read the map", _ -> true);
+    int copies = map.policy().copies();
+    int listed = Math.min(settings.members().size(), ClusterMap.Policy.MAX_COPIES);
+    // As if the list had founded the cluster, unless an operator has chosen fewer replicas.
+    if (isPositional && copies < listed && copies >= map.servers().size()) {
+      cluster.setCopies(map, listed);
+    }
     Superblock made = Joining.run(dialer, settings.dataDirectory(), servers, address, labels(map));
     LOG.info("joined cluster {} as server {}", made.cluster(), made.node());
   }

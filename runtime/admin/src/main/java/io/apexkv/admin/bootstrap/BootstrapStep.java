@@ -23,6 +23,9 @@ import java.util.List;
  *   a founder has not agreed to it                             Wait
  *   else                                                       Format
  * </pre>
+ *
+ * <p>If the ids are only positions in a list, the two rows that compare ids do not apply. The node
+ * waits instead until the map has a leader.
  */
 sealed interface BootstrapStep {
 
@@ -44,7 +47,8 @@ sealed interface BootstrapStep {
    * @param address this node's
    * @param others one for each other founder
    */
-  static BootstrapStep next(Founder self, String address, List<PeerState> others) {
+  static BootstrapStep next(
+      Founder self, String address, boolean isPositional, List<PeerState> others) {
     List<PeerState.Serving> servers = new ArrayList<>();
     for (PeerState other : others) {
       if (other instanceof PeerState.Serving server) {
@@ -54,7 +58,9 @@ sealed interface BootstrapStep {
         servers.add(server);
       }
     }
-    return servers.isEmpty() ? found(self, others) : enter(self, address, others, servers);
+    return servers.isEmpty()
+        ? found(self, others)
+        : enter(self, address, isPositional, others, servers);
   }
 
   private static BootstrapStep found(Founder self, List<PeerState> others) {
@@ -96,7 +102,11 @@ sealed interface BootstrapStep {
   }
 
   private static BootstrapStep enter(
-      Founder self, String address, List<PeerState> others, List<PeerState.Serving> servers) {
+      Founder self,
+      String address,
+      boolean isPositional,
+      List<PeerState> others,
+      List<PeerState.Serving> servers) {
     MapReport newest = null;
     String through = servers.getFirst().peer().address();
     for (PeerState.Serving server : servers) {
@@ -112,12 +122,7 @@ sealed interface BootstrapStep {
               + through
               + ", but that server is still starting, or has another address in its --peers.");
     }
-    return joinIfFree(self, address, others, newest.map(), through);
-  }
-
-  private static BootstrapStep joinIfFree(
-      Founder self, String address, List<PeerState> others, ClusterMap map, String through) {
-    for (ServerRow row : map.servers()) {
+    for (ServerRow row : newest.map().servers()) {
       if (row.address().equals(address) && row.state() != ServerRow.State.LOST) {
         return new Wait(
             ("the cluster already has server %1$d, which must not return without its data."
@@ -127,6 +132,17 @@ sealed interface BootstrapStep {
                 .formatted(row.id(), through));
       }
     }
+    if (!isPositional) {
+      return joinIfIdsAgree(self, address, others, newest.map(), through);
+    }
+    return newest.mapLeader() != 0
+        ? new Join(through)
+        : new Wait(
+            "the cluster at " + through + " has no quorum. Start a majority of its members.");
+  }
+
+  private static BootstrapStep joinIfIdsAgree(
+      Founder self, String address, List<PeerState> others, ClusterMap map, String through) {
     // Only a founder's id is its --id. The cluster chose the others, in the order of the joins.
     ServerRow namesake = map.server(self.node());
     if (namesake != null && isFounder(namesake) && namesake.state() != ServerRow.State.LOST) {

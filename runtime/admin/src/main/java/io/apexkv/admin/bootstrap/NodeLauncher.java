@@ -62,7 +62,8 @@ public final class NodeLauncher {
   public static void bootstrap(EntryPoint entry, FirstStart first, Consumer<String> onWait)
       throws StartRefused, IOException, InterruptedException {
     MemberConfig config = entry.members(null);
-    new Bootstrap(entry.settings(config.node(), config.peers()), first).run(onWait);
+    new Bootstrap(entry.settings(config.node(), config.peers()), first, config.isPositional())
+        .run(onWait);
   }
 
   /** Resolves the settings with which to open a formatted directory. It changes no file. */

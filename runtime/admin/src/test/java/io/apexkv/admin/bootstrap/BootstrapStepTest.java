@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /** The rule by which empty directories are formatted. */
@@ -53,7 +54,7 @@ class BootstrapStepTest {
         return;
       }
       List<PeerState> others = heard.stream().filter(one -> !one.peer().equals(member)).toList();
-      switch (BootstrapStep.next(self, member.address(), others)) {
+      switch (BootstrapStep.next(self, member.address(), false, others)) {
         case BootstrapStep.Agree(ClusterId id) ->
             set(at, new PeerState.Empty(member, self.agreeing(id)));
         case BootstrapStep.Format(ClusterId id) -> {
@@ -141,10 +142,10 @@ class BootstrapStepTest {
     List<PeerState> founders = List.of(serving(ALL.get(0), OTHER, 1, four));
     assertEquals(
         new BootstrapStep.Join("a:1"),
-        BootstrapStep.next(Founder.fresh(4, ALL, 1), "d:1", founders));
+        BootstrapStep.next(Founder.fresh(4, ALL, 1), "d:1", false, founders));
     assertWaits(
         "--id 3 is the founder at c:1, but this node is at d:1",
-        BootstrapStep.next(Founder.fresh(3, ALL, 1), "d:1", founders));
+        BootstrapStep.next(Founder.fresh(3, ALL, 1), "d:1", false, founders));
   }
 
   @Test
@@ -154,15 +155,31 @@ class BootstrapStepTest {
       List<PeerState> others =
           List.of(serving(ALL.get(0), OTHER, 1, four), new PeerState.Absent(stranger));
       assertWaits(
-          "--peers has " + stranger, BootstrapStep.next(Founder.fresh(5, ALL, 1), "d:1", others));
+          "--peers has " + stranger,
+          BootstrapStep.next(Founder.fresh(5, ALL, 1), "d:1", false, others));
     }
+  }
+
+  @Test
+  void aLongerListJoinsOnlyThroughTheExistingQuorum() {
+    ClusterMap alone = ClusterMap.ofFounders(ALL.subList(0, 1), 1);
+    Function<PeerState, BootstrapStep> second =
+        first ->
+            BootstrapStep.next(Founder.fresh(2, ALL, 1), "b:1", true, List.of(first, empty(3, 1)));
+    assertWaits("no answer from a:1", second.apply(new PeerState.Absent(ALL.getFirst())));
+    assertWaits("has no quorum", second.apply(serving(ALL.getFirst(), OTHER, 1, alone)));
+    MapReport led = new MapReport(1, 1, List.of(), alone, List.of(), 0);
+    assertEquals(
+        new BootstrapStep.Join("a:1"),
+        second.apply(new PeerState.Serving(ALL.getFirst(), OTHER, led)));
   }
 
   @Test
   void emptyFoundersThatAnOlderClusterMissesFoundNothing() {
     Founder missed = Founder.fresh(1, ALL, 1).missed();
     assertWaits(
-        "founds no new one", BootstrapStep.next(missed, "a:1", List.of(empty(2, 1), empty(3, 1))));
+        "founds no new one",
+        BootstrapStep.next(missed, "a:1", false, List.of(empty(2, 1), empty(3, 1))));
   }
 
   @Test
@@ -179,7 +196,7 @@ class BootstrapStepTest {
   }
 
   private static BootstrapStep next(PeerState... others) {
-    return BootstrapStep.next(Founder.fresh(1, ALL, 1), "a:1", List.of(others));
+    return BootstrapStep.next(Founder.fresh(1, ALL, 1), "a:1", false, List.of(others));
   }
 
   private static void assertWaits(String words, PeerState... others) {
