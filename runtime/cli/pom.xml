@@ -115,6 +115,11 @@
           <scope>test</scope>
         </dependency>
         <dependency>
+          <groupId>io.apexkv</groupId>
+          <artifactId>apexkv-embedded</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
           <groupId>io.etcd</groupId>
           <artifactId>jetcd-core</artifactId>
           <version>${jetcd.version}</version>

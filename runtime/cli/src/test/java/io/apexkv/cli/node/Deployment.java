@@ -1,0 +1,181 @@
+package io.apexkv.cli.node;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.cli.ApexRun;
+import io.apexkv.client.ApexClient;
+import io.apexkv.console.shell.Deadline;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.server.node.RunningNode;
+import io.apexkv.server.node.SuperblockPaths;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.Executors;
+import java.util.stream.Stream;
+
+/** A cluster of real nodes under one entry point, operated as the manual describes. */
+abstract class Deployment implements AutoCloseable {
+
+  /** A data directory, and the addresses at which it is started. */
+  static final class Instance {
+    final Path directory;
+    String address = freeAddress();
+    final String http = freeAddress();
+    @Nullable AutoCloseable running;
+
+    Instance(Path directory) {
+      this.directory = directory;
+    }
+  }
+
+  final Path root;
+  final List<Instance> members = new ArrayList<>();
+
+  /** Also those that have left. */
+  final List<Instance> founders = new ArrayList<>();
+
+  private final List<Instance> all = new ArrayList<>();
+
+  Deployment(Path root) {
+    this.root = root;
+  }
+
+  /** Starts an instance, and waits until it is ready. Throws with the node's words if it exits. */
+  abstract void start(Instance instance) throws Exception;
+
+  /** Prepares the first start of an instance that is not among the members yet. */
+  abstract void admit(Instance instance) throws Exception;
+
+  /** Removes a running instance, which is no longer among the members. */
+  abstract void remove(Instance instance) throws Exception;
+
+  /** Declares a stopped instance lost, which is no longer among the members. */
+  void declareLost(Instance instance) throws Exception {
+    await(() -> apex("server", "replace", "" + idOf(instance)).exitCode() == 0);
+  }
+
+  /** Replaces the cluster with a new one from its backup. */
+  void restore() throws Exception {
+    String file = newInstance().directory.toString();
+    apex("backup", file).ended(0);
+    renew(3);
+    for (int id = 1; id <= members.size(); id++) {
+      ApexRun.apex(
+              "restore",
+              file,
+              "--cluster=" + all.size(),
+              "--id=" + id,
+              "" + members.get(id - 1).directory)
+          .ended(0);
+    }
+    startAll(members);
+  }
+
+  void put(Instance through, String key) throws Exception {
+    try (ApexClient client = connect(through)) {
+      client.put(key, "");
+    }
+  }
+
+  boolean has(Instance through, String key) throws Exception {
+    try (ApexClient client = connect(through)) {
+      return client.get(key).isPresent();
+    }
+  }
+
+  private static ApexClient connect(Instance instance) {
+    return ApexClient.builder(instance.address).timeout(Duration.ofMinutes(1)).build();
+  }
+
+  final Instance newInstance() {
+    all.add(new Instance(root.resolve("i" + all.size())));
+    return all.getLast();
+  }
+
+  /** Stops all instances, and configures the founders of a new cluster. */
+  final void renew(int size) throws Exception {
+    close();
+    members.clear();
+    founders.clear();
+    Stream.generate(this::newInstance).limit(size).forEach(members::add);
+    founders.addAll(members);
+  }
+
+  final void startAll(List<Instance> instances) throws Exception {
+    try (var threads = Executors.newCachedThreadPool()) {
+      var starts = new ExecutorCompletionService<Instance>(threads);
+      for (Instance instance : instances) {
+        var _ =
+            starts.submit(
+                () -> {
+                  start(instance);
+                  return instance;
+                });
+      }
+      try {
+        for (Instance _ : instances) {
+          starts.take().get();
+        }
+      } finally {
+        threads.shutdownNow();
+      }
+    }
+  }
+
+  final void spawn(Instance instance, List<String> arguments, String probe) throws Exception {
+    SpawnedNode node = SpawnedNode.start(root, System.getProperty("java.class.path"), arguments);
+    instance.running = node;
+    await(
+        () -> {
+          if (!node.isAlive()) {
+            throw new IOException(node.errors());
+          }
+          return HttpText.of("http://" + instance.http + probe, "").startsWith("200 ");
+        });
+  }
+
+  static void stop(List<Instance> instances) throws Exception {
+    for (Instance instance : instances) {
+      if (instance.running != null) {
+        instance.running.close();
+        instance.running = null;
+      }
+    }
+  }
+
+  final ApexRun apex(String... words) {
+    return ApexRun.of(
+        Stream.concat(Stream.of(words), Stream.of("--servers=" + members.getFirst().address))
+            .toList());
+  }
+
+  static long idOf(Instance instance) {
+    return SuperblockPaths.peek(instance.directory).orElseThrow().node();
+  }
+
+  static void await(Callable<Boolean> condition) throws Exception {
+    Deadline deadline = Deadline.after(Duration.ofMinutes(3));
+    while (!condition.call()) {
+      assertTrue(deadline.pause(Duration.ofMillis(200)), "the cluster makes no progress");
+    }
+  }
+
+  static String freeAddress() {
+    try {
+      return RunningNode.members(1).getFirst().address();
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
+  }
+
+  @Override
+  public final void close() throws Exception {
+    stop(all);
+  }
+}

@@ -1,0 +1,112 @@
+package io.apexkv.cli.node;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Base64;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Processes of {@code as-etcd}, operated through the JSON form of etcdctl's calls. */
+final class EtcdDeployment extends Deployment {
+
+  EtcdDeployment(Path root) {
+    super(root);
+  }
+
+  @Override
+  void start(Instance instance) throws Exception {
+    spawn(
+        instance,
+        List.of(
+            "as-etcd",
+            "--name=" + instance.directory.getFileName(),
+            "--data-dir=" + instance.directory,
+            "--listen-client-urls=http://" + instance.http,
+            "--advertise-client-urls=http://" + instance.http,
+            "--listen-peer-urls=http://" + instance.address,
+            "--initial-advertise-peer-urls=http://" + instance.address,
+            "--initial-cluster-state=" + (founders.contains(instance) ? "new" : "existing"),
+            members.stream()
+                .map(one -> one.directory.getFileName() + "=http://" + one.address)
+                .collect(Collectors.joining(",", "--initial-cluster=", ""))),
+        "/readyz");
+  }
+
+  @Override
+  void admit(Instance instance) throws Exception {
+    call(
+        members.getFirst(),
+        "cluster/member/add",
+        "{'peerURLs':['http://" + instance.address + "']}");
+  }
+
+  @Override
+  void remove(Instance instance) throws Exception {
+    Matcher member =
+        Pattern.compile("\"ID\":\"(\\d+)\",\"name\":\"" + instance.directory.getFileName() + "\"")
+            .matcher(call(members.getFirst(), "cluster/member/list", "{}"));
+    assertTrue(member.find());
+    call(members.getFirst(), "cluster/member/remove", "{'ID':'" + member.group(1) + "'}");
+  }
+
+  @Override
+  void declareLost(Instance instance) throws Exception {
+    remove(instance);
+  }
+
+  @Override
+  void restore() throws Exception {
+    Path file = Files.createTempFile(root, "snapshot", ".db");
+    Matcher blobs =
+        Pattern.compile("\"blob\":\"([^\"]+)")
+            .matcher(call(members.getFirst(), "maintenance/snapshot", "{}"));
+    while (blobs.find()) {
+      Files.write(file, Base64.getDecoder().decode(blobs.group(1)), StandardOpenOption.APPEND);
+    }
+    renew(3);
+    startAll(members);
+    apex("keyspace", "drop", "etcd", "--yes").ended(0);
+    apex("import", file.toString(), "--keyspace=etcd").ended(0);
+    for (Instance member : members) { // each endpoint polls for the new keyspace
+      await(
+          () ->
+              HttpText.of("http://" + member.http + "/v3/maintenance/status", "{}")
+                  .startsWith("200 "));
+    }
+  }
+
+  @Override
+  void put(Instance through, String key) throws Exception {
+    call(through, "kv/put", request(key));
+  }
+
+  @Override
+  boolean has(Instance through, String key) throws Exception {
+    return call(through, "kv/range", request(key)).contains("kvs");
+  }
+
+  private static String request(String key) {
+    return "{'key':'"
+        + Base64.getEncoder().encodeToString(key.getBytes(StandardCharsets.UTF_8))
+        + "'}";
+  }
+
+  /** Repeats a call while the member is unavailable. */
+  private static String call(Instance member, String path, String json) throws Exception {
+    String[] response = {""};
+    await(
+        () -> {
+          response[0] =
+              HttpText.of("http://" + member.http + "/v3/" + path, json.replace('\'', '"'));
+          return !response[0].startsWith("503 ");
+        });
+    assertTrue(response[0].startsWith("200 "), path + ": " + response[0]);
+    return response[0];
+  }
+}
