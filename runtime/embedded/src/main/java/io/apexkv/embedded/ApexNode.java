@@ -11,8 +11,11 @@ import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.shell.Deadline;
 import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.Liveness;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.map.MapReport;
+import io.apexkv.kernel.map.MapRules;
 import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.server.loop.Ending;
 import io.apexkv.server.node.Node;
@@ -56,6 +59,8 @@ public final class ApexNode implements AutoCloseable {
 
   /** Null once it has stopped, so that this handle does not retain its buffers. */
   private volatile @Nullable Node server;
+
+  private volatile boolean isLeaving;
 
   ApexNode(
       NodeLauncher launcher,
@@ -110,7 +115,7 @@ public final class ApexNode implements AutoCloseable {
 
   /**
    * Completes when the node has stopped. It fails with {@link ApexNodeException} if the node has
-   * halted, as after a disk failure or its removal from the cluster.
+   * halted, as after a disk failure or a removal that {@link #leave} did not request.
    */
   public CompletableFuture<Void> terminated() {
     return terminated.copy();
@@ -146,10 +151,25 @@ public final class ApexNode implements AutoCloseable {
             "can't leave: of the members %s, only %s are connected. Start or replace the others."
                 .formatted(others, report.connected()));
       }
-      if (!others.isEmpty() && others.size() < report.map().policy().copies()) {
+      MapChange leave = new MapChange.Leave(settings.node());
+      // A dry run, so that a refusal does not leave the replication factor lowered.
+      String refusal =
+          MapRules.apply(report.map().with(new ClusterMap.Policy(1, 0)), leave, _ -> Liveness.READY)
+              .refusal();
+      if (!refusal.isEmpty()) {
+        throw new ApexNodeException("can't leave: " + refusal);
+      }
+      if (others.size() < report.map().policy().copies()) {
         cluster.setCopies(report.map(), others.size());
       }
-      cluster.change(new MapChange.Leave(settings.node()));
+      isLeaving = true;
+      try {
+        cluster.change(leave);
+      } catch (UserMistake refused) { // the map has changed since the dry run
+        isLeaving = false;
+        cluster.setCopies(report.map(), report.map().policy().copies());
+        throw refused;
+      }
       if (!(released.get() instanceof Ending.Halted halted
           && halted.reason() == HaltReason.REMOVED)) {
         throw new ApexNodeException("the node has stopped before it had left. Start it again.");
@@ -191,6 +211,8 @@ public final class ApexNode implements AutoCloseable {
     released.complete(ending);
     switch (ending) {
       case Ending.Stopped _ -> terminated.complete(null);
+      case Ending.Halted halted when isLeaving && halted.reason() == HaltReason.REMOVED ->
+          terminated.complete(null);
       case Ending.Halted halted ->
           terminated.completeExceptionally(new ApexNodeException(halted.message()));
       case Ending.Broken(Throwable cause) ->

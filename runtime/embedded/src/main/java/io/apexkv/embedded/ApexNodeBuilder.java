@@ -44,8 +44,8 @@ public final class ApexNodeBuilder {
 
   /**
    * The members, "host:port,host:port", including this node's {@link #address}. All instances need
-   * the same order. Append addresses to grow the cluster; only {@link ApexNode#leave} removes a
-   * member. Default: this node alone.
+   * the same order. Append addresses to grow the cluster. A shorter list removes no member; see
+   * {@link ApexNode#leave}. Default: this node alone.
    */
   public ApexNodeBuilder members(String addresses) {
     List<String> parsed =

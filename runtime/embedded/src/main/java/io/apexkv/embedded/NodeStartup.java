@@ -8,6 +8,7 @@ import io.apexkv.admin.bootstrap.StartupMapChange;
 import io.apexkv.admin.tls.ClusterKeyFile;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.ApexClientBuilder;
+import io.apexkv.client.ApexException;
 import io.apexkv.client.core.Address;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.console.command.UserMistake;
@@ -230,26 +231,41 @@ final class NodeStartup implements NodeLauncher.EntryPoint {
     }
   }
 
-  /** The timeout starts again whenever the node's catch-up progresses. */
+  /** The timeout starts again whenever the node gets closer to what was committed at its start. */
   private void awaitReady(ApexNode node) throws InterruptedException {
     long progress = 0;
+    long committed = 0;
     for (var reason = node.notReadyReason(); reason.isPresent(); reason = node.notReadyReason()) {
       if (node.terminated().isCompletedExceptionally()) {
         throw (ApexNodeException) node.terminated().exceptionNow();
       }
-      long now = node.readiness.own().map(NodeStartup::progressOf).orElse(progress);
-      if (now != progress) {
-        progress = now;
-        deadline = Deadline.after(options.startTimeout);
+      ClusterDescription own = node.readiness.own().orElse(null);
+      if (own != null) {
+        committed = committed == 0 ? committedAtLeader(node, own) : committed;
+        long applied =
+            own.groups().stream().mapToLong(ClusterDescription.GroupStatus::applied).sum();
+        if (applied < committed && applied + own.snapshotBytes() != progress) {
+          progress = applied + own.snapshotBytes();
+          deadline = Deadline.after(options.startTimeout);
+        }
       }
       failIfLate(reason.get());
       Thread.sleep(MAP_POLL_INTERVAL);
     }
   }
 
-  private static long progressOf(ClusterDescription node) {
-    return node.snapshotBytes()
-        + node.groups().stream().mapToLong(ClusterDescription.GroupStatus::applied).sum();
+  /** The sum of the commit indexes on the first partition's leader; 0 if it does not answer. */
+  private static long committedAtLeader(ApexNode node, ClusterDescription own) {
+    String leader = own.addressOf(own.groups().getFirst().leader());
+    try {
+      return leader == null
+          ? 0
+          : node.client().describe(leader).groups().stream()
+              .mapToLong(ClusterDescription.GroupStatus::commit)
+              .sum();
+    } catch (ApexException unavailable) {
+      return 0;
+    }
   }
 
   private void enableTransactions(NodeSettings settings) throws InterruptedException {

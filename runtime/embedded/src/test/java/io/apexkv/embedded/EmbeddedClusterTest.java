@@ -14,6 +14,7 @@ import io.apexkv.client.ClientTls;
 import io.apexkv.client.FailedException;
 import io.apexkv.client.FencedLock;
 import io.apexkv.console.command.UserMistake;
+import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.server.net.ClusterKeys;
 import io.apexkv.server.tls.PeerTlsIdentity;
@@ -131,7 +132,26 @@ class EmbeddedClusterTest {
     nodes.set(0, start(0, "data"));
     nodes.set(1, start(1, "data"));
 
+    var identity = ClusterKeyFile.identity(ClusterKeyFile.read(directory.resolve("key")));
+    MapClient admin =
+        new MapClient(NodeDialer.of(identity), addresses.subList(0, 1), Duration.ofMinutes(1));
+    admin.change(
+        new MapChange.CreateKeyspace(new KeyspaceSettings("wide", 5, 3, 3, false, 3_600_000)));
+    int wide =
+        admin
+            .await(
+                "create",
+                map -> map.keyspaces().rows().stream().anyMatch(row -> row.partitionsOn(1) != 0))
+            .keyspaces()
+            .rows()
+            .getFirst()
+            .id();
+    assertThrows(ApexNodeException.class, nodes.getFirst()::leave);
+    admin.change(new MapChange.DropKeyspace(wide));
+    assertEquals(5, admin.await("drop", map -> map.keyspaces().rows().isEmpty()).policy().copies());
+
     nodes.subList(0, 4).forEach(ApexNode::leave);
+    nodes.getFirst().terminated().join();
     assertThrows(ApexNodeException.class, nodes.getLast()::leave);
     nodes.getLast().close();
     try (ApexNode last = member(4, "data").members(addresses.getLast()).start()) {

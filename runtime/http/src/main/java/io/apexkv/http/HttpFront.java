@@ -97,7 +97,12 @@ public final class HttpFront implements AutoCloseable {
             FOR_ANSWER,
             call -> {
               if (call.path().equals("/health/live")) {
-                call.send(200, HttpCall.JSON.createObjectNode().put("status", "live"));
+                call.send(
+                    200,
+                    HttpCall.JSON
+                        .createObjectNode()
+                        .put("node", node.node())
+                        .put("status", "live"));
               } else {
                 HealthEndpoint.notReady("waits with an empty directory").answer(call);
               }

@@ -150,14 +150,14 @@ public final class Bootstrap {
     }
     MapClient cluster = new MapClient(dialer, servers, MAP_TIMEOUT);
     ClusterMap map = cluster.await("read the map", _ -> true);
+    Superblock made = Joining.run(dialer, settings.dataDirectory(), servers, address, labels(map));
+    LOG.info("joined cluster {} as server {}", made.cluster(), made.node());
     int copies = map.policy().copies();
     int listed = Math.min(settings.members().size(), ClusterMap.Policy.MAX_COPIES);
     // As if the list had founded the cluster, unless an operator has chosen fewer replicas.
     if (isPositional && copies < listed && copies >= map.servers().size()) {
       cluster.setCopies(map, listed);
     }
-    Superblock made = Joining.run(dialer, settings.dataDirectory(), servers, address, labels(map));
-    LOG.info("joined cluster {} as server {}", made.cluster(), made.node());
   }
 
   /**

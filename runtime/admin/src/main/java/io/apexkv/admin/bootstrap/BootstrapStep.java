@@ -135,6 +135,9 @@ sealed interface BootstrapStep {
     if (!isPositional) {
       return joinIfIdsAgree(self, address, others, newest.map(), through);
     }
+    if (servers.stream().map(PeerState.Serving::cluster).distinct().count() > 1) {
+      return new Wait("the members run different clusters. List only the members of one cluster.");
+    }
     return newest.mapLeader() != 0
         ? new Join(through)
         : new Wait(
