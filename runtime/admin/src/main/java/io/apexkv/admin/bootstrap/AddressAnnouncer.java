@@ -26,8 +26,10 @@ import io.apexkv.server.node.NodeSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
@@ -188,21 +190,30 @@ public final class AddressAnnouncer {
 
   /**
    * Asks the seeds for their ids, because without a quorum no server can announce a new address.
-   * Returns true once the map has a leader.
+   * Returns true once this node is announced, knows a leader, and lacks no address.
    */
   private boolean locatePeers(PeerLocations locations) {
     try (NodeConnection node = dialer.connection(local, RESPONSE_TIMEOUT)) {
-      if (node.map().mapLeader() != 0) {
+      MapReport report = node.map();
+      ClusterDescription self = node.describe();
+      if (!isMoving
+          && report.mapLeader() != 0
+          && self.members().stream()
+              .allMatch(
+                  one ->
+                      seeds.contains(one.address()) || report.connected().contains(one.node()))) {
         locations.forgetFound();
         return true;
       }
-      ClusterDescription self = node.describe();
       HandshakeClaim claim = node.claim();
+      Map<Integer, String> found = new HashMap<>();
       for (String seed : peers()) {
         new AdminClient(dialer, seed, RESPONSE_TIMEOUT)
             .tryCall(other -> wouldConnect(self, claim, other) ? other.describe().node() : 0)
-            .ifPresent(server -> locations.found(server, seed));
+            .ifPresent(server -> found.put(server, seed));
       }
+      locations.forgetFound();
+      found.forEach(locations::found);
       return false;
     } catch (IOException recovering) {
       return false;
