@@ -46,6 +46,12 @@ public final class Levels implements PeerReceiver {
 
   private @Nullable ClusterMap lowestOf;
 
+  /**
+   * Whether the cluster is just being founded: this node booted without data, and no peer has held
+   * it back since. Otherwise a peer that is down may be in the middle of a downgrade.
+   */
+  private boolean isFounding;
+
   public Levels(Config config, int own, Wal wal, Outbox outbox) {
     this.config = config;
     this.own = own;
@@ -58,6 +64,12 @@ public final class Levels implements PeerReceiver {
     return offered;
   }
 
+  /** The log is read. */
+  void recovered(boolean hasData) {
+    isFounding = !hasData;
+    lowestOf = null;
+  }
+
   /** Takes POSITION, which has the level in place of a term. */
   @Override
   public @Nullable FrameError accept(
@@ -67,6 +79,7 @@ public final class Levels implements PeerReceiver {
       return FrameError.TERM;
     }
     peerLevels.put(peer, level);
+    isFounding &= FeatureGate.IDENTITY.isOpenAt((int) level);
     lowestOf = null;
     return null;
   }
@@ -135,8 +148,9 @@ public final class Levels implements PeerReceiver {
   }
 
   /**
-   * Whether a server is a founder that this node has never heard, in a cluster that this program
-   * has founded. A majority does not wait for it, because the cluster needs its identity at once.
+   * Whether a server is a founder that this node has never heard, or that went down during the
+   * founding, in a cluster that this program has founded. A majority does not wait for it, because
+   * the cluster needs its identity at once.
    */
   private boolean isLateFounder(int server) {
     SuperblockNotes notes = wal.notes();
@@ -145,7 +159,8 @@ public final class Levels implements PeerReceiver {
     }
     for (Superblock.Voter voter : notes.voters()) {
       if (voter.node() == server) {
-        return !voter.cameLater() && voter.heardBootId() == 0;
+        return !voter.cameLater()
+            && (voter.heardBootId() == 0 || (isFounding && !outbox.isUp(server)));
       }
     }
     return false;

@@ -171,6 +171,26 @@ public final class MapKeeper implements PeerReceiver {
     }
   }
 
+  /**
+   * Hands each partition that this node leads to its planned leader. The founders' map already
+   * spreads them evenly, so it needs no rebalancing. A single partition has nothing to balance.
+   */
+  void balanceFoundersLeaders(long nowNanos, ClusterMap map) {
+    if (config.groups() == 1) {
+      return;
+    }
+    GroupSet led = groups.led();
+    for (int place = led.first(); place >= 0; place = led.next(place)) {
+      Group group = groups.at(place);
+      if (group.view().group() != ClusterMap.GROUP) {
+        Assignment plan = map.assignment(group.view().group());
+        group
+            .reconfiguration()
+            .steer(nowNanos, clock.wallMillis(), plan.target(), plan.reported().index());
+      }
+    }
+  }
+
   private Group mapGroup() {
     return groups.group(ClusterMap.GROUP);
   }

@@ -18,7 +18,7 @@ import java.util.List;
 /**
  * Applies the cluster map to this node: hosts the assigned replicas, moves the groups that it leads
  * toward their targets, and rejects removed servers. In a cluster that was never changed it moves
- * nothing.
+ * only leaders.
  */
 public final class Membership {
 
@@ -66,6 +66,9 @@ public final class Membership {
 
   /** Gossip begins. */
   public void recovered(long nowNanos, long bootCounter) {
+    levels.recovered(
+        wal.notes().mapCommitIndex() > 0
+            || groups.isAny(view -> view.group() != ClusterMap.GROUP && view.lastIndex() > 0));
     updateGossip();
     gossip.begin(nowNanos, bootCounter);
   }
@@ -159,6 +162,7 @@ public final class Membership {
   private void tick(long nowNanos) {
     noteCommitted(version);
     if (isAsFounded) {
+      keeper.balanceFoundersLeaders(nowNanos, map);
       return;
     }
     keeper.steer(nowNanos, map);

@@ -247,7 +247,7 @@ public record ClusterMap(
 
   /**
    * Whether nothing but level, identity, flags and addresses has changed since the cluster was
-   * founded. Then the cluster moves neither replicas nor leaders by itself.
+   * founded. Then the cluster moves no replica and no vote by itself.
    */
   public boolean isAsFounded() {
     if (servers.isEmpty() || servers.size() != assignment(GROUP).target().size()) {

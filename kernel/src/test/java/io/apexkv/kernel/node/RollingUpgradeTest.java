@@ -15,9 +15,11 @@ import io.apexkv.kernel.wire.PeerFrame;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whole kernels, whose programs are exchanged one by one. */
 final class RollingUpgradeTest {
@@ -233,8 +235,24 @@ final class RollingUpgradeTest {
     assertEquals("", cluster.server(2).halted);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {3, 4})
+  void anUnchangedClusterBalancesItsLeadersAndKeepsItsMap(int size) {
+    cluster = new MiniCluster(size, size);
+    for (int node = 1; node <= size; node++) {
+      start(node, 3);
+    }
+    cluster.kill(cluster.server(3));
+    cluster.run(2_000);
+    start(3, 3);
+    cluster.run(30_000);
+    assertEquals(size, IntStream.rangeClosed(1, size).mapToObj(cluster::elect).distinct().count());
+    assertTrue(cluster.server(1).kernel.map().isAsFounded());
+  }
+
   @Test
-  void aHigherLevelAloneMovesNoLeader() {
+  void aHigherLevelAloneMovesNoLeaderOfASinglePartition() {
+    cluster = new MiniCluster(3, 1);
     for (int node = 1; node <= 3; node++) {
       start(node, 1);
     }

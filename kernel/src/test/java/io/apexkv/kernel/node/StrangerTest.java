@@ -12,11 +12,14 @@ import io.apexkv.kernel.store.superblock.BootRecord;
 import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.kernel.store.superblock.SuperblockFile;
 import io.apexkv.kernel.store.superblock.SuperblockFiles;
+import io.apexkv.kernel.wire.PeerFrame;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two clusters with one id, and a server of one at an address of the other. */
 class StrangerTest {
@@ -118,6 +121,47 @@ class StrangerTest {
     assertEquals(2, cluster.server(1).kernel.map().level());
     cluster.restart(cluster.server(3));
     cluster.await(() -> cluster.server(1).kernel.map().level() == 3, "the level rises");
+  }
+
+  /** Three founders, of which the last dies after the others have heard it, before any election. */
+  private static MiniCluster withEarlyCrash(int levelOfLast) {
+    MiniCluster cluster = formatted(1, 3, 2);
+    cluster.lose(PeerFrame.PRE_VOTE);
+    cluster.server(3).level = levelOfLast;
+    cluster.restart(cluster.server(3));
+    cluster.run(50);
+    cluster.kill(cluster.server(3));
+    cluster.run(50);
+    assertEquals(0, cluster.server(1).kernel.map().level());
+    return cluster;
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aFounderThatDiesEarlyCostsNoMoreThanALateOne(boolean othersRestart) {
+    MiniCluster cluster = withEarlyCrash(3);
+    if (othersRestart) {
+      cluster.restart(cluster.server(1));
+      cluster.restart(cluster.server(2));
+    }
+    cluster.healAll();
+    cluster.run(2_000);
+    assertEquals(2, cluster.server(1).kernel.map().level());
+    cluster.restart(cluster.server(3));
+    cluster.await(() -> cluster.server(3).kernel.map().level() == 3, "the level rises");
+  }
+
+  @Test
+  void anOlderFounderThatDiesEarlyStillHoldsTheLevel() {
+    MiniCluster cluster = withEarlyCrash(0);
+    cluster.healAll();
+    assertServes(cluster);
+    assertEquals(0, cluster.server(1).kernel.map().level());
+
+    cluster.restart(cluster.server(1));
+    cluster.restart(cluster.server(2));
+    assertServes(cluster);
+    assertEquals(0, cluster.server(1).kernel.map().level());
   }
 
   @Test

@@ -36,8 +36,8 @@ import picocli.CommandLine.Parameters;
       "Each leader finishes its in-flight requests and transfers leadership to a"
           + " follower. New requests wait briefly. A graceful shutdown does this"
           + " automatically.",
-      "Once its map has been changed, a cluster balances its leaders, and reverts a"
-          + " transfer after about 10 seconds."
+      "A cluster balances its leaders, and reverts a transfer after about 10 seconds. Only a"
+          + " single partition keeps its leader, until the cluster's map is changed."
     },
     sortOptions = false,
     exitCodeList = {

@@ -1,7 +1,5 @@
 package io.apexkv.sim.feature.placement;
 
-import io.apexkv.kernel.map.MapChange;
-import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.sim.network.ClientConnection;
 import io.apexkv.sim.network.FrameListener;
@@ -57,9 +55,6 @@ public final class ScaleProbe implements FrameListener {
   public static Work measure(long seed, SubjectFactory factory, int servers) {
     Plan parent = Planner.base(SwarmConfig.drawn(seed));
     GrowingCluster cluster = new GrowingCluster(parent, factory, servers, GROUPS);
-    // Only a cluster that was changed balances its leaders.
-    cluster.change(
-        "setting a zone", new MapChange.Relabel(1, "a", ServerRow.DEFAULT_VIRTUAL_NODES));
     for (int id = GrowingCluster.FOUNDERS + 1; id <= servers; id++) {
       cluster.join(World.address(id), 0);
     }
