@@ -14,7 +14,6 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.tools.trial.ScratchCluster;
-import io.apexkv.tools.trial.TrialChanges;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -138,7 +137,7 @@ public final class BenchRun implements AutoCloseable {
   }
 
   /** The same cluster in another protocol. That run ends with this one. */
-  public BenchRun speaking(LoadProtocol other) throws IOException, InterruptedException {
+  public BenchRun speaking(LoadProtocol other) {
     BenchRun run = new BenchRun(own, servers, directory, other, progress);
     run.prepareKeyspace();
     return run;
@@ -148,14 +147,15 @@ public final class BenchRun implements AutoCloseable {
    * Creates that keyspace if this run needs it and the cluster has none, and waits until it is
    * served.
    */
-  public void prepareKeyspace() throws IOException, InterruptedException {
+  public void prepareKeyspace() {
     if (protocol != LoadProtocol.QUORUM) {
       return;
     }
     prepareKeyspace(servers, ApexTarget.KEYSPACE);
-    if (own != null) {
-      // The first change of the map starts leader balancing, and a transfer would end a load.
-      new TrialChanges(own.cluster()).awaitPlannedLeaders();
+    // With a keyspace in the map, even a single partition moves to its planned leader.
+    progress.accept("waiting for leader balancing");
+    if (!PlannedLeaders.await(servers)) {
+      progress.accept("the leaders may still move");
     }
   }
 

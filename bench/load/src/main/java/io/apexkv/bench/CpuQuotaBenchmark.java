@@ -44,11 +44,11 @@ public final class CpuQuotaBenchmark {
         changes.join();
       }
       changes.awaitRest();
-      new TrialChanges(few.nodes()).balanceLeaders();
+      PlannedLeaders.require(few.nodes().addresses());
       warmUp(few, progress);
-      changes.awaitPlannedLeaders();
+      PlannedLeaders.require(many.nodes().addresses());
       warmUp(many, progress);
-      changes.awaitPlannedLeaders();
+      PlannedLeaders.require(many.nodes().addresses());
       quotas.limit(many.pids());
       quotas.limit(few.pids());
       Side six = new Side(many);

@@ -4,9 +4,7 @@ import io.apexkv.admin.MapClient;
 import io.apexkv.bench.load.Load;
 import io.apexkv.bench.load.Target;
 import io.apexkv.kernel.map.MapChange;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.Placement;
-import io.apexkv.tools.trial.TrialChanges;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,13 +28,13 @@ public final class CrossPartitionBenchmark {
   private CrossPartitionBenchmark() {}
 
   public static List<Figure> measure(Path dataDir, int rounds, Consumer<String> progress)
-      throws IOException, InterruptedException {
+      throws IOException {
     try (BenchmarkCluster cluster =
             new BenchmarkCluster(dataDir, NODES, PLACEMENT.partitions(), MEMORY_BYTES, progress);
         HotKeyClients hot = new HotKeyClients(cluster.nodes().addresses(), PLACEMENT)) {
       enableTransactions(cluster.nodes().addresses());
       cluster.fill(ROUND);
-      new TrialChanges(cluster.nodes()).balanceLeaders(); // so that the steps cross the network
+      PlannedLeaders.require(cluster.nodes().addresses()); // so that the steps cross the network
       rate(cluster, FIRST_WARM_UP, true);
       rate(cluster, WARM_UP, true);
       rate(cluster, WARM_UP, false);
@@ -60,7 +58,6 @@ public final class CrossPartitionBenchmark {
   private static void enableTransactions(List<String> addresses) {
     for (String address : addresses) {
       MapClient node = new MapClient(List.of(address), Duration.ofMinutes(1));
-      node.await("reach level 3", map -> map.allows(FeatureGate.CROSS_PARTITION_TRANSACTIONS));
       node.change(new MapChange.EnableCrossPartitionTransactions());
       node.await("enable transactions", map -> map.policy().crossPartitionTransactions());
     }

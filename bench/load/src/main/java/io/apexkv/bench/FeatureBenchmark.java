@@ -16,7 +16,7 @@ public record FeatureBenchmark(BenchRun plain, int rounds) {
   private static final int WATCHING_CLIENTS = 10;
 
   /** The throughput of transactions, RESP and quorum keyspaces, relative to plain requests. */
-  public List<Figure> rates() throws IOException, InterruptedException {
+  public List<Figure> rates() throws IOException {
     BenchRun quorum = plain.speaking(LoadProtocol.QUORUM);
     return List.of(
         rate(plain.speaking(LoadProtocol.TRANSACTIONS), PUTS)

@@ -24,12 +24,11 @@ class BenchRunTest {
         BenchRun.onNewCluster(
             directory, 3, Map.of("memory", "128m"), LoadProtocol.BINARY, _ -> {})) {
       TrialCluster cluster = run.ownCluster().cluster();
-      while (leader(run) == PLANNED_LEADER) {
-        cluster.kill(PLANNED_LEADER);
-        assertTrue(cluster.heal(Duration.ofMinutes(1)));
-      }
+      cluster.kill(PLANNED_LEADER);
+      run.target(); // waits for another leader
+      assertTrue(cluster.heal(Duration.ofMinutes(1)));
 
-      run.speaking(LoadProtocol.QUORUM);
+      BenchRun.onServers(run.servers(), LoadProtocol.QUORUM, _ -> {}).prepareKeyspace();
 
       assertEquals(PLANNED_LEADER, leader(run));
     }

@@ -61,7 +61,7 @@ final class QuorumBenchCommand extends ApexCommand {
   @Mixin private ReportOptions report;
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Integer call() throws IOException {
     OptionRange.require("--rounds", rounds, 1, MOST_ROUNDS);
     Screen screen = Screen.of(spec);
     Map<String, Load> loads = options.loads(names, List.of(Preset.PUT_32, Preset.GET_32), false);

@@ -1,13 +1,12 @@
 package io.apexkv.tools.trial;
 
+import io.apexkv.admin.MapClient;
 import io.apexkv.admin.NodeConnector;
 import io.apexkv.admin.NodeDialer;
 import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.process.LocalTls;
 import io.apexkv.cli.process.Wipe;
-import io.apexkv.console.shell.Deadline;
 import io.apexkv.console.shell.ShutdownHooks;
-import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -25,7 +24,6 @@ import java.util.Objects;
 public final class ScratchCluster implements AutoCloseable {
 
   private static final Duration START_LIMIT = Duration.ofSeconds(60);
-  private static final Duration LEVEL_TIMEOUT = Duration.ofSeconds(10);
 
   private final Path root;
   private final Thread onExit = new Thread(() -> endWithProcess(System.err), "end-scratch-cluster");
@@ -37,7 +35,7 @@ public final class ScratchCluster implements AutoCloseable {
   }
 
   /**
-   * Starts a cluster and waits until it is healthy, and at this program's level.
+   * Starts a cluster and waits until it is healthy, and at the level that its nodes offer.
    *
    * @param parent where its directory is made
    * @param nodes 1 to 9
@@ -68,21 +66,10 @@ public final class ScratchCluster implements AutoCloseable {
         throw cluster.failedStart();
       }
     }
-    awaitLevel(cluster);
+    // The highest level needs all founders, and a benchmark may kill one at once.
+    new MapClient(cluster.addresses(), START_LIMIT)
+        .await("raise the cluster's level", map -> map.level() >= cluster.offeredLevel());
     return scratch;
-  }
-
-  /**
-   * A new cluster raises its level only while all founders run, so a benchmark must not kill one
-   * earlier. The timeout is no error, because the nodes may hold their level.
-   */
-  private static void awaitLevel(TrialCluster cluster) throws IOException {
-    Deadline deadline = Deadline.after(LEVEL_TIMEOUT);
-    while (cluster.view().level() < Compatibility.PROGRAM_LEVEL) {
-      if (!deadline.pause(TrialCluster.POLL_INTERVAL)) {
-        return;
-      }
-    }
   }
 
   /** Synchronized, so that {@link #end} waits for it and finds the cluster. */

@@ -10,7 +10,6 @@ import io.apexkv.console.command.UserMistake;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Liveness;
 import io.apexkv.kernel.map.MapChange;
-import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.ring.Rebalancer;
 import java.io.IOException;
 import java.time.Duration;
@@ -97,16 +96,6 @@ public final class TrialChanges {
     return awaitRest().partitions().stream().filter(group -> group.hasServer(node)).count();
   }
 
-  /** Spreads the leaders. A cluster does that only after a change, so each server gets a zone. */
-  public void balanceLeaders() throws IOException, InterruptedException {
-    MapClient map = new MapClient(cluster.presentAddresses(), LIMIT);
-    for (int node = 1; node <= cluster.nodes(); node++) {
-      map.change(new MapChange.Relabel(node, "zone-" + node, ServerRow.DEFAULT_VIRTUAL_NODES));
-    }
-    awaitRest();
-    awaitPlannedLeaders();
-  }
-
   /** Stops a server cleanly, starts it, and waits until it has caught up. */
   public void restart(int node) throws IOException, InterruptedException {
     cluster.stop(node);
@@ -121,18 +110,6 @@ public final class TrialChanges {
   public ClusterMap awaitRest() throws IOException, InterruptedException {
     ClusterView view = await("the replicas did not come to rest", TrialChanges::isAtRest);
     return Objects.requireNonNull(view.map());
-  }
-
-  /** Waits until each partition has the leader that the map plans. */
-  public void awaitPlannedLeaders() throws IOException, InterruptedException {
-    await(
-        "the leaders were not balanced",
-        view ->
-            view.map() != null
-                && view.map().partitions().stream()
-                    .allMatch(
-                        group ->
-                            view.leaderOf(group.group()) == group.target().getFirst().server()));
   }
 
   private static boolean isAtRest(ClusterView view) {

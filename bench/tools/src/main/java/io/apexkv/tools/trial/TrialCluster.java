@@ -39,7 +39,7 @@ import java.util.TreeMap;
  */
 public final class TrialCluster implements AutoCloseable {
 
-  static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
   private final ClusterFiles files;
   private final ClusterLock lock;
@@ -110,6 +110,10 @@ public final class TrialCluster implements AutoCloseable {
   /** Overrides options of {@code apex node}, from each node's next start on. */
   public synchronized void setNodeOptions(Map<String, String> options) {
     cluster = cluster.withNodeOptions(options);
+  }
+
+  int offeredLevel() {
+    return cluster.offeredLevel();
   }
 
   /** How many nodes it has. */

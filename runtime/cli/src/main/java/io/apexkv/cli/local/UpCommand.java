@@ -35,6 +35,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -200,7 +201,7 @@ public final class UpCommand extends ApexCommand {
         : saved;
   }
 
-  /** Waits until all nodes take part that have their data. */
+  /** Waits until all nodes take part that have their data, and the level has risen. */
   private ClusterView await(
       ClusterFiles files,
       LocalCluster cluster,
@@ -227,11 +228,14 @@ public final class UpCommand extends ApexCommand {
     CatchUp catchUp =
         new CatchUp(started.stream().map(Started::node).filter(result.view()::expects).toList());
     Duration left = Duration.ofSeconds(timeoutSeconds).minusNanos(System.nanoTime() - began);
-    return catchUp.isDone(result.view().serving())
+    // A server that was not started here may hold the level, or run an older program.
+    boolean startedAll = started.size() == result.view().nodes().size();
+    Predicate<ClusterView> isReady =
+        view ->
+            catchUp.isDone(view.serving()) && !(startedAll && view.isBelow(cluster.offeredLevel()));
+    return isReady.test(result.view())
         ? result.view()
-        : new HealthWait(files, cluster, Screen.of(spec))
-            .await(started, left, view -> catchUp.isDone(view.serving()))
-            .view();
+        : new HealthWait(files, cluster, Screen.of(spec)).await(started, left, isReady).view();
   }
 
   /** A node that left while it was down may never hear of it, because nobody dials it any more. */

@@ -3,6 +3,7 @@ package io.apexkv.cli.process;
 import io.apexkv.cli.config.NodeOptions;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.shell.TextInput;
+import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.wire.FeatureGate;
 import java.io.IOException;
@@ -144,8 +145,15 @@ public record LocalCluster(
 
   /** Whether its nodes were told to hold the cluster's level below a feature's. */
   public boolean holdsLevelBelow(FeatureGate gate) {
-    String held = nodeOptions.get("hold-level");
-    return held != null && held.matches("[0-9]{1,9}") && !gate.isOpenAt(Integer.parseInt(held));
+    return !gate.isOpenAt(offeredLevel());
+  }
+
+  /** The level that its nodes offer when this program starts them. */
+  public int offeredLevel() {
+    String held = nodeOptions.getOrDefault("hold-level", "");
+    return held.matches("[0-9]{1,9}")
+        ? Math.min(Integer.parseInt(held), Compatibility.PROGRAM_LEVEL)
+        : Compatibility.PROGRAM_LEVEL;
   }
 
   /** The same for the clients of the release that wrote disk format 1. */

@@ -15,7 +15,6 @@ import io.apexkv.client.core.ClusterDescription.Role;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.shell.Deadline;
-import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Keyspace;
@@ -38,10 +37,14 @@ import java.util.stream.Stream;
  * @param nodes every node, ascending by its number
  * @param map the newest map of those that serve; null if the cluster was never changed
  * @param halts of the local nodes that are down because they have halted
- * @param level the cluster's compatibility level; this program's if no node has reported one
+ * @param level the cluster's compatibility level; {@link #UNKNOWN_LEVEL} if no node has reported
+ *     one
  */
 public record ClusterView(
     List<NodeView> nodes, @Nullable ClusterMap map, List<LastHalt> halts, int level) {
+
+  /** The level of a view in which no node has reported a map. */
+  public static final int UNKNOWN_LEVEL = -1;
 
   /** How long a node may take to answer before it counts as silent. */
   public static final Duration PATIENCE = Duration.ofMillis(800);
@@ -56,9 +59,9 @@ public record ClusterView(
     halts = List.copyOf(halts);
   }
 
-  /** The view of a cluster at this program's level. */
+  /** The view of a cluster whose level is unknown. */
   public ClusterView(List<NodeView> nodes, @Nullable ClusterMap map, List<LastHalt> halts) {
-    this(nodes, map, halts, Compatibility.PROGRAM_LEVEL);
+    this(nodes, map, halts, UNKNOWN_LEVEL);
   }
 
   /** The view of a cluster in which no node is known to have halted. */
@@ -142,7 +145,7 @@ public record ClusterView(
         }
       }
     }
-    int level = found.level().orElse(Compatibility.PROGRAM_LEVEL);
+    int level = found.level().orElse(UNKNOWN_LEVEL);
     return new ClusterView(List.copyOf(nodes.values()), map, List.of(), level);
   }
 
@@ -280,6 +283,11 @@ public record ClusterView(
   /** What those nodes that serve said. */
   public List<ClusterDescription> serving() {
     return descriptions().filter(node -> node.state() == ClusterDescription.State.SERVING).toList();
+  }
+
+  /** Whether the cluster is known to be below a level. */
+  public boolean isBelow(int wanted) {
+    return level != UNKNOWN_LEVEL && level < wanted;
   }
 
   /** Which nodes are a majority of each group. */

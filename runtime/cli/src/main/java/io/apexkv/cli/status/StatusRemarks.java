@@ -100,7 +100,9 @@ public record StatusRemarks(ClusterView view, boolean local, String toPaste, Scr
         view.serving().stream()
             .flatMap(one -> one.groups().stream())
             .anyMatch(GroupStatus::refusing);
-    if (isMemoryFull && !FeatureGate.SSTABLES.isOpenAt(view.level())) {
+    if (isMemoryFull
+        && view.level() != ClusterView.UNKNOWN_LEVEL
+        && !FeatureGate.SSTABLES.isOpenAt(view.level())) {
       remarks.add(
           "at level "
               + view.level()

@@ -10,10 +10,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apexkv.cli.ApexRun;
 import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.process.ClusterPlan;
+import io.apexkv.cli.process.LocalCluster;
 import io.apexkv.cli.process.NewCluster;
 import io.apexkv.cli.process.NodeProcess;
 import io.apexkv.cli.process.PortList;
+import io.apexkv.cli.status.ClusterView;
 import io.apexkv.cli.status.Reachable;
+import io.apexkv.kernel.Compatibility;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -37,6 +40,8 @@ class LocalClusterEndToEndTest extends LocalClusterFixture {
   void acknowledgedWritesSurviveTheLeadersDeathAndThatOfAllNodes() throws Exception {
     String ports = Ports.someFree(3).toString();
     ApexRun up = apex("up", "--ports", ports, "--timeout", "120").ended(0);
+    assertEquals(
+        Compatibility.PROGRAM_LEVEL, ClusterView.of(files(), LocalCluster.read(files())).level());
     assertTrue(up.out().startsWith("Making a cluster of 3"), up::toString);
     assertTrue(up.out().contains("./apex cli --dir"), up::toString);
 

@@ -224,6 +224,9 @@ class StatusTableTest {
       assertEquals(
           level < 2, text.contains("at level " + level + " the cluster can't flush"), text);
     }
+    ClusterView withoutMap = new ClusterView(nodes);
+    assertEquals(ClusterView.UNKNOWN_LEVEL, withoutMap.level());
+    assertFalse(String.join(" ", print(withoutMap, WIDE)).contains("at level"));
   }
 
   private static ClusterView withFullDisks(Integer... full) {
