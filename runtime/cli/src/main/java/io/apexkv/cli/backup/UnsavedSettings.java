@@ -18,7 +18,7 @@ final class UnsavedSettings {
 
   private UnsavedSettings() {}
 
-  /** The commands for those settings in which a new cluster of the same size would differ. */
+  /** The commands for those settings in which a new cluster may differ. */
   static List<String> of(ClusterMap map) {
     List<String> commands = new ArrayList<>();
     if (map.servers().isEmpty()) {
@@ -28,7 +28,9 @@ final class UnsavedSettings {
     if (policy.crossPartitionTransactions()) {
       commands.add("server policy --cross-partition-transactions");
     }
-    if (policy.copies() != Math.max(ClusterMap.Policy.DEFAULT_COPIES, map.servers().size())) {
+    // A new cluster with more founders than the default has one copy for each founder.
+    if (policy.copies() != ClusterMap.Policy.DEFAULT_COPIES
+        || map.servers().size() > policy.copies()) {
       commands.add("server policy --copies " + policy.copies());
     }
     if (policy.deadAfterMillis() != ClusterMap.Policy.DEFAULT_DEAD_AFTER_MILLIS) {
