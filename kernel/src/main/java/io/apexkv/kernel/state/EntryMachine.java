@@ -104,9 +104,9 @@ public interface EntryMachine {
     return false;
   }
 
-  /** Forgets the entry in progress: it is done, or the state is discarded. */
+  /** Forgets the entry in progress, because the state is discarded. */
   default void forgetBegun() {}
 
-  /** After a snapshot salvage: deletes outdated items before the next entry. */
+  /** After a snapshot salvage: deletes outdated items before and after the replay. */
   default void purgeStaleValues(SnapshotRecovery recovery, SalvagePolicy.Loss loss) {}
 }

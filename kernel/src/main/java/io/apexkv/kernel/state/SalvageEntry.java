@@ -24,7 +24,7 @@ final class SalvageEntry {
   private final Knobs knobs;
 
   /** Null unless the entry completes the salvage of a snapshot. */
-  private final @Nullable SnapshotRecovery recovery;
+  private final @Nullable StaleValuePurge purge;
 
   private boolean hasBegun;
   private @Nullable Recount recount;
@@ -34,9 +34,9 @@ final class SalvageEntry {
       EntryMachine machine,
       ByteBuffer buffer,
       int offset,
-      @Nullable SnapshotRecovery recovery,
+      @Nullable StaleValuePurge purge,
       Knobs knobs) {
-    this.recovery = recovery;
+    this.purge = purge;
     this.machine = machine;
     this.knobs = knobs;
     entry = KeySpan.copyOf(buffer, offset, EntryCodec.bytes(buffer, offset));
@@ -48,9 +48,18 @@ final class SalvageEntry {
   boolean resume(long version, int budgetBytes, WriteBackpressure snapshot) {
     hasBegun = true;
     MvccStore revisions = machine.revisions();
+    if (purge != null && !purge.isDone()) {
+      if (!purge.resumeAfterReplay(budgetBytes, snapshot)) {
+        ticket = purge.ticket();
+        return false;
+      }
+      if (revisions != null) {
+        revisions.forget(); // the purge has changed leases
+      }
+    }
     if (recount == null && revisions != null) {
       revisions.resume(budgetBytes, snapshot);
-      Consumer<ValueRef> onRemoval = recovery == null ? _ -> {} : recovery::removed;
+      Consumer<ValueRef> onRemoval = purge == null ? _ -> {} : purge.recovery::removed;
       if (!revisions.salvage(
           version, EntryCodec.logTimeMillis(entry, 0), salvage.spans(), onRemoval)) {
         ticket = revisions.ticket();
@@ -61,8 +70,8 @@ final class SalvageEntry {
         recount == null ? new Recount(machine.engine(), knobs, MvccItems::isClientKey) : recount;
     boolean isDone = recount.resume(budgetBytes);
     ticket = isDone ? Engine.READY : recount.suspend();
-    if (isDone && recovery != null) {
-      recovery.complete(recount.clientKeys());
+    if (isDone && purge != null) {
+      purge.recovery.complete(recount.clientKeys());
     }
     return isDone;
   }

@@ -14,6 +14,9 @@ public final class SnapshotRecovery implements SalvagePolicy {
   /** The index of the SALVAGE entry that completes the recovery. */
   final long entryIndex;
 
+  /** Whether the log may lack acknowledged entries at its end. */
+  final boolean losesLogTail;
+
   final int maxValueBytes;
 
   private final EntryMachine machine;
@@ -23,9 +26,14 @@ public final class SnapshotRecovery implements SalvagePolicy {
   private long unreadItems;
 
   public SnapshotRecovery(
-      EntryMachine machine, long entryIndex, boolean keepsOlderValues, int maxValueBytes) {
+      EntryMachine machine,
+      long entryIndex,
+      boolean losesLogTail,
+      boolean keepsOlderValues,
+      int maxValueBytes) {
     this.machine = machine;
     this.entryIndex = entryIndex;
+    this.losesLogTail = losesLogTail;
     this.keepsOlderValues = keepsOlderValues;
     this.maxValueBytes = maxValueBytes;
   }

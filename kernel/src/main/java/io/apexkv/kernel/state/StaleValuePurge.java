@@ -14,25 +14,35 @@ import java.nio.ByteBuffer;
 import java.util.BitSet;
 
 /**
- * Deletes the possibly outdated items of a salvaged snapshot that its {@link SnapshotRecovery}
- * hides. It runs before the log is replayed, so no entry builds on them.
+ * Deletes the possibly outdated items of a salvaged snapshot, in two scans.
  *
- * <p>A second scan ends the leases that have lost their name key, because a replayed REVOKE would
- * not find their other keys.
+ * <p>The scan before the replay deletes the older values that the {@link SnapshotRecovery} hides,
+ * so no entry builds on them. The scan after the replay deletes the locks and leases whose end the
+ * replay may have missed. They must stay until then, because they guard replayed writes.
  */
 final class StaleValuePurge {
+
+  private enum Phase {
+    BEFORE_REPLAY,
+    REPLAY,
+    AFTER_REPLAY,
+    DONE
+  }
 
   /** Bounds the heap. If two lease ids collide, a lease without a name only ends with its TTL. */
   private static final int LEASE_MASK = (1 << 24) - 1;
 
+  final SnapshotRecovery recovery;
   private final Engine engine;
-  private final SnapshotRecovery recovery;
   private final SalvagePolicy.Loss loss;
   private final MetadataRebuild keyspaces;
   private final RangeCursor cursor;
   private final BitSet namedLeases = new BitSet();
-  private boolean hasLeases;
-  private boolean isSecondScan;
+
+  /** The highest lease id before the replay. A replayed GRANT gives a higher id. */
+  private long lastLease = Items.NO_LEASE;
+
+  private Phase phase = Phase.BEFORE_REPLAY;
   private long ticket = Engine.READY;
 
   StaleValuePurge(Engine engine, SnapshotRecovery recovery, SalvagePolicy.Loss loss, Knobs knobs) {
@@ -44,20 +54,36 @@ final class StaleValuePurge {
     cursor.open();
   }
 
-  /** Returns true when done. */
-  boolean resume(int budgetBytes, WriteBackpressure backpressure) {
+  boolean blocksReplay() {
+    return phase == Phase.BEFORE_REPLAY;
+  }
+
+  boolean isDone() {
+    return phase == Phase.DONE;
+  }
+
+  /** Returns true when the replay may start. */
+  boolean resumeBeforeReplay(int budgetBytes, WriteBackpressure backpressure) {
     if (!scan(budgetBytes, backpressure)) {
-      return false;
-    }
-    if (hasLeases && !isSecondScan) {
-      isSecondScan = true;
-      cursor.open();
       return false;
     }
     if (recovery.keepsOlderValues()) { // else a dropped keyspace must not return
       keyspaces.finish();
     }
+    phase = losesLaterWrites() || lastLease != Items.NO_LEASE ? Phase.REPLAY : Phase.DONE;
     return true;
+  }
+
+  /** Returns true when done. */
+  boolean resumeAfterReplay(int budgetBytes, WriteBackpressure backpressure) {
+    if (phase == Phase.REPLAY) {
+      cursor.open();
+      phase = Phase.AFTER_REPLAY;
+    }
+    if (scan(budgetBytes, backpressure)) {
+      phase = Phase.DONE;
+    }
+    return isDone();
   }
 
   private boolean scan(int budgetBytes, WriteBackpressure backpressure) {
@@ -65,10 +91,12 @@ final class StaleValuePurge {
     for (int left = budgetBytes; cursor.peek() == State.ITEM && left > 0; cursor.advance()) {
       ValueRef item = cursor.item();
       left -= item.itemBytes() + PageDigest.KEY_WORK_BYTES;
-      if (!(isSecondScan ? isOfNamelessLease(item) : isStale(item))) {
+      if (blocksReplay() ? isStale(item) : mayHaveEnded(item)) {
+        if (!delete(item, backpressure)) {
+          return false;
+        }
+      } else if (blocksReplay()) {
         keep(item);
-      } else if (!delete(item, backpressure)) {
-        return false;
       }
     }
     State state = cursor.peek();
@@ -77,23 +105,32 @@ final class StaleValuePurge {
   }
 
   private boolean isStale(ValueRef item) {
-    if (loss.losesLaterWrites() && SnapshotRecovery.isLockOrLease(item)) {
-      return true;
-    }
     return recovery.hides(item)
         && loss.mayBeShadowed().test(item)
         && engine.mayWait(engine.hash(item), item.buffer(), item.keyOffset(), item.keyLength());
   }
 
+  private boolean losesLaterWrites() {
+    return loss.losesLaterWrites() || recovery.losesLogTail;
+  }
+
+  private boolean mayHaveEnded(ValueRef item) {
+    return losesLaterWrites() ? SnapshotRecovery.isLockOrLease(item) : isOfNamelessLease(item);
+  }
+
+  /** A replayed REVOKE does not find the keys of a lease that has lost its name key. */
   private boolean isOfNamelessLease(ValueRef item) {
-    return item.lease() != Items.NO_LEASE && !namedLeases.get((int) item.lease() & LEASE_MASK);
+    long lease = item.lease();
+    return lease != Items.NO_LEASE
+        && lease <= lastLease
+        && !namedLeases.get((int) lease & LEASE_MASK);
   }
 
   private void keep(ValueRef item) {
     keyspaces.add(item);
     long lease = item.lease();
     if (lease != Items.NO_LEASE) {
-      hasLeases = true;
+      lastLease = Math.max(lastLease, lease);
       if (lease == item.changed() || lease == item.created()) { // the GRANT has written this key
         namedLeases.set((int) lease & LEASE_MASK);
       }
@@ -113,7 +150,7 @@ final class StaleValuePurge {
     return true;
   }
 
-  /** What the last {@link #resume} waits for, or {@link Engine#READY}. */
+  /** What the current scan waits for, or {@link Engine#READY}. */
   long ticket() {
     return ticket;
   }

@@ -63,8 +63,8 @@ public final class StateMachine implements EntryMachine {
   /** The next entry, if it is a SALVAGE. */
   private @Nullable SalvageEntry salvage;
 
+  /** From the salvage of a snapshot until its SALVAGE entry takes the purge over. */
   private @Nullable StaleValuePurge purge;
-  private @Nullable SnapshotRecovery recovery;
 
   private Salvage.Arbiter arbiter = (_, _, _) -> Salvage.Decision.WAIT;
 
@@ -182,9 +182,8 @@ public final class StateMachine implements EntryMachine {
   }
 
   @Override
-  public void purgeStaleValues(SnapshotRecovery newRecovery, SalvagePolicy.Loss loss) {
-    recovery = newRecovery;
-    purge = new StaleValuePurge(engine, newRecovery, loss, knobs);
+  public void purgeStaleValues(SnapshotRecovery recovery, SalvagePolicy.Loss loss) {
+    purge = new StaleValuePurge(engine, recovery, loss, knobs);
   }
 
   public DueKeys dueKeys() {
@@ -244,12 +243,11 @@ public final class StateMachine implements EntryMachine {
     int payload = entry + EntryCodec.HEADER_BYTES;
     ticket = Engine.READY;
     workBytes = 0;
-    if (purge != null) {
-      if (!purge.resume(budgetBytes, snapshot)) {
+    if (purge != null && purge.blocksReplay()) {
+      if (!purge.resumeBeforeReplay(budgetBytes, snapshot)) {
         ticket = purge.ticket();
         return Outcome.WAITS;
       }
-      purge = null;
       if (history != null) {
         history.revisions.forget(); // the purge has changed leases and metadata
       }
@@ -319,8 +317,9 @@ public final class StateMachine implements EntryMachine {
   private Outcome prepareSalvage(
       long index, ByteBuffer buffer, int entry, int budgetBytes, WriteBackpressure snapshot) {
     if (salvage == null) {
-      boolean endsRecovery = recovery != null && recovery.entryIndex == index;
-      salvage = new SalvageEntry(this, buffer, entry, endsRecovery ? recovery : null, knobs);
+      boolean endsRecovery = purge != null && purge.recovery.entryIndex == index;
+      salvage = new SalvageEntry(this, buffer, entry, endsRecovery ? purge : null, knobs);
+      purge = endsRecovery ? null : purge;
     }
     Salvage.Decision decision =
         salvage.hasBegun()
@@ -437,6 +436,11 @@ public final class StateMachine implements EntryMachine {
 
   @Override
   public void forgetBegun() {
+    purge = null;
+    forgetEntry();
+  }
+
+  private void forgetEntry() {
     if (history != null) {
       history.revisions.forget();
     }
@@ -444,8 +448,6 @@ public final class StateMachine implements EntryMachine {
     rest = null;
     hasher = null;
     salvage = null;
-    purge = null;
-    recovery = null;
     invalidator = null;
     if (running != null) {
       running.end();
@@ -647,7 +649,7 @@ public final class StateMachine implements EntryMachine {
     String problem = done.refusal();
     refusal = problem == null ? "" : problem;
     drafts.results = done.results();
-    forgetBegun();
+    forgetEntry();
     return problem == null ? Outcome.RESULTS : Outcome.REFUSED;
   }
 

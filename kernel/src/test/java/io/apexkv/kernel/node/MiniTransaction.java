@@ -69,10 +69,13 @@ final class MiniTransaction {
 
   /** Stores the clauses as one padded part; returns the payload of LONG_TXN. */
   static Payload stage(MiniClient client, String text) {
+    return stage(client, text, PART_BYTES);
+  }
+
+  static Payload stage(MiniClient client, String text, int partBytes) {
     ByteBuffer frame = append(new Payload(), text).frame(0, 0, 0);
     int bytes = frame.position(ClientFrame.HEADER_BYTES).remaining();
-    Payload put =
-        firstPart().u32(PART_BYTES).raw(frame).raw(ByteBuffer.allocate(PART_BYTES - bytes));
+    Payload put = firstPart().u32(partBytes).raw(frame).raw(ByteBuffer.allocate(partBytes - bytes));
     assertEquals("OK", client.ask(ClientCommand.PUT, put));
     return firstPart().u32(1).u32(bytes);
   }

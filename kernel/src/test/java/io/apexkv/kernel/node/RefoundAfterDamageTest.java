@@ -62,7 +62,7 @@ final class RefoundAfterDamageTest {
   }
 
   /** Flips a bit in each sector of the batch that has the lost value, or in the last one alone. */
-  private static void damageLog(MiniServer server, boolean isHole) {
+  static void damageLog(MiniServer server, boolean isHole) {
     for (Map.Entry<FileId, byte[]> file : server.files.entrySet()) {
       int at = new String(file.getValue(), StandardCharsets.ISO_8859_1).lastIndexOf("<lost>");
       if (file.getKey().kind() == FileId.Kind.WAL && at >= 0) {

@@ -148,6 +148,12 @@ final class SnapshotSalvageTest {
     cluster.restartAll();
     cluster.run(100);
     cluster.await(() -> report().has(flag), "the snapshot is salvageable");
+    if (report().has(GroupReport.IN_DOUBT)) { // group 0 shares the corrupt log
+      MiniClient.Payload ofMap =
+          new MiniClient.Payload().u64(0).u64(50).u64(1 | GroupReport.DAMAGED_SERVER);
+      assertEquals("OK", operator.client(1).ask(ClientCommand.REFOUND, ofMap));
+      cluster.await(() -> cluster.leader(0) != null, "a leader of group 0");
+    }
     int mapLeader = Objects.requireNonNull(cluster.leader(0)).node;
     assertEquals(
         "OK",
@@ -324,8 +330,11 @@ final class SnapshotSalvageTest {
     grant("ended-lease", "ended-member");
     fill("key", KEYS);
     corrupt(1, file -> file.lastIndexOf("ended-lease"));
+    run("VALUE ended-member up; PUT guarded 1");
     run("REVOKE ended-lease");
+    grant("live-lease", "live-member");
     assertEquals(1, refoundKeepingOlderValues().removedKeys());
+    assertEquals("THEN 1 up", run("GET guarded; GET live-member"));
     assertNothingRevived();
   }
 
@@ -341,6 +350,70 @@ final class SnapshotSalvageTest {
     MiniClient.assertBegins("THEN", MiniTransaction.answer(client));
     assertEquals(1, refoundKeepingOlderValues().removedKeys());
     assertNothingRevived();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void locksAndLeasesGuardReplayedWritesAfterALossOfSessions(int size) {
+    start(size, false);
+    if (size > 1) {
+      cluster.kill(cluster.server(3));
+    }
+    fill("key", KEYS);
+    MiniClient client = operator.client(leader().node);
+    MiniTransaction.run(client, "LOCK ended-lock #600000");
+    long token = leader().kernel.services().get(1).version();
+    MiniTransaction.run(client, "GRANT ended-lease - #600000");
+    client.newSession();
+    cluster.run(50);
+    for (int node = 1; node <= Math.min(size, 2); node++) {
+      corrupt(node, _ -> BLOCK);
+    }
+    MiniTransaction.run(client, "FENCE ended-lock #" + token + "; PUT fenced 1");
+    MiniTransaction.run(client, "LEASE ended-lease #0; PUT guarded 2; PUT_LEASED ended-member up");
+    cluster.run(50);
+    salvageMode |= GroupReport.KEEP_OLDER_VALUES;
+    if (size > 1) {
+      refound(GroupReport.SALVAGEABLE, new MapChange.Stateless(1, 2));
+    } else {
+      refound(GroupReport.SALVAGEABLE);
+    }
+    lostKeys();
+    assertEquals(
+        "THEN 1 2 absent absent absent",
+        MiniTransaction.run(
+            operator.client(leader().node),
+            "GET fenced; GET guarded; GET ended-lock; GET ended-lease; GET ended-member"));
+  }
+
+  @Test
+  void aSalvageCompletesAfterAReplayedLongTransaction() {
+    start(1, false);
+    fill("key", KEYS);
+    corrupt(1, file -> file.length() / 2);
+    MiniClient client = operator.client(1);
+    client.send(ClientCommand.LONG_TXN, MiniTransaction.stage(client, "PUT long 1", BLOCK));
+    MiniClient.assertBegins("THEN", MiniTransaction.answer(client));
+    assertFalse(refoundKeepingOlderValues().isRunning());
+    assertEquals("THEN 1", run("GET long"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aCorruptLogRevivesNoLockOrLease(boolean isHole) {
+    start(1, true);
+    long token = lock("ended-lock");
+    fill("key", KEYS);
+    corrupt(1, file -> file.length() / 2);
+    grant("ended-lease", "ended-member");
+    run("PUT lost <lost>");
+    run("UNLOCK ended-lock #" + token);
+    run("REVOKE ended-lease");
+    fill("later", 2);
+    RefoundAfterDamageTest.damageLog(cluster.server(1), isHole);
+    SalvageCounts counts = refoundKeepingOlderValues();
+    assertNothingRevived();
+    assertEquals(3, counts.removedKeys());
   }
 
   @Test
