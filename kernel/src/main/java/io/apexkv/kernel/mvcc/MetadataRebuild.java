@@ -5,12 +5,14 @@ import io.apexkv.kernel.base.LongLongMap;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.ByteRange;
+import io.apexkv.kernel.wire.RevisionKeys;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
  * Recreates the metadata of keyspaces that have lost it in a corrupt snapshot, so that their keys
- * survive. The name is lost with the metadata, so such a keyspace is named {@code salvaged-ID}.
+ * survive. The name is lost with the metadata, so such a keyspace is named {@code salvaged-ID}. Its
+ * state is lost too, so an unfinished import or a dropped keyspace returns as an open keyspace.
  */
 public final class MetadataRebuild {
 
@@ -49,7 +51,7 @@ public final class MetadataRebuild {
   public void finish() {
     for (long id : revisions.keysAscending()) {
       if (!metadata.load((int) id)) {
-        byte[] name = ("salvaged-" + id).getBytes(StandardCharsets.US_ASCII);
+        byte[] name = RevisionKeys.salvagedName((int) id).getBytes(StandardCharsets.US_ASCII);
         metadata.create(
             (int) id,
             new ByteRange().set(ByteBuffer.wrap(name), 0, name.length),

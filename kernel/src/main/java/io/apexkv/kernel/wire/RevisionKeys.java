@@ -26,6 +26,11 @@ public final class RevisionKeys {
 
   private RevisionKeys() {}
 
+  /** The name that a snapshot salvage gives a keyspace whose metadata is lost. */
+  public static String salvagedName(int keyspace) {
+    return "salvaged-" + keyspace;
+  }
+
   /** The lowest reserved key, in a new buffer. */
   public static ByteBuffer prefix() {
     return ByteBuffer.allocate(PREFIX_BYTES).putLong(0, PREFIX_HEAD).putInt(8, PREFIX_TAIL);

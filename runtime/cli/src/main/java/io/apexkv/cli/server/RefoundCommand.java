@@ -284,8 +284,12 @@ public final class RefoundCommand extends RecoveryCommand {
                   + " format, that can be ALL keys in its tables. Omit --hide-older-values to"
                   + " keep them."
               : "Readable keys are kept, so older values and deleted keys may return."
-                  + " --hide-older-values prevents that, but may delete intact keys.");
-      sentences.add("Locks and leased keys are removed if they may have ended.");
+                  + " --hide-older-values prevents that, but may delete intact keys."
+                  + " A history keyspace that has lost its record returns as salvaged-ID.");
+      sentences.add(
+          "Locks and leased keys are removed if they may have ended, even if their holder still"
+              + " runs. A server of version 0.2.0 may revive ended locks and leases instead, so"
+              + " upgrade it first.");
     }
     if (!damaged.isEmpty() || !stateless.isEmpty()) {
       sentences.add(setAsideNotice());
@@ -390,6 +394,7 @@ public final class RefoundCommand extends RecoveryCommand {
         .add("lost", lost)
         .add("refounded", !done.isEmpty())
         .add("setAside", setAsideFacts())
+        .add("renamedKeyspaces", salvaged.renamedKeyspaces())
         .add(
             "groups",
             stuck.stream().map(said -> salvaged.addTo(facts(said, map), said.group())).toList());

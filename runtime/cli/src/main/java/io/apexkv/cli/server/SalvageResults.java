@@ -2,22 +2,27 @@ package io.apexkv.cli.server;
 
 import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.NodeConnection;
+import io.apexkv.cli.status.HistoryCatalog;
+import io.apexkv.client.history.HistoryName;
 import io.apexkv.console.text.Amounts;
 import io.apexkv.console.text.Facts;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.RevisionKeys;
 import io.apexkv.kernel.wire.SalvageCounts;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Collects and describes the key counts of the snapshots that {@code refound} salvages. */
+/** Collects and describes the results of the snapshots that {@code refound} salvages. */
 final class SalvageResults {
 
   private final Map<Long, Integer> salvagers;
   private final Map<Long, SalvageCounts> counts = new TreeMap<>();
+  private HistoryCatalog catalog = HistoryCatalog.NONE;
 
   /**
    * @param salvagers by group: the server that salvages its snapshot
@@ -32,6 +37,10 @@ final class SalvageResults {
     for (Map.Entry<Long, Integer> salvager : salvagers.entrySet()) {
       Census.Voice voice = census.voice(salvager.getValue());
       isDone &= voice != null && refresh(salvager.getKey(), voice.address());
+    }
+    if (isDone && salvagers.containsKey(RevisionKeys.GROUP)) {
+      catalog = census.histories();
+      return catalog.isKnown();
     }
     return isDone;
   }
@@ -55,10 +64,31 @@ final class SalvageResults {
     }
   }
 
-  List<String> sentences() {
-    return salvagers.keySet().stream()
-        .map(group -> "Partition " + group + outcome(counts.get(group)))
+  /** The new names of the history keyspaces that have lost their metadata. */
+  List<String> renamedKeyspaces() {
+    return catalog.names().stream()
+        .filter(each -> each.name().equals(RevisionKeys.salvagedName(each.id())))
+        .map(HistoryName::name)
         .toList();
+  }
+
+  List<String> sentences() {
+    List<String> sentences = new ArrayList<>();
+    salvagers
+        .keySet()
+        .forEach(group -> sentences.add("Partition " + group + outcome(counts.get(group))));
+    if (!renamedKeyspaces().isEmpty()) {
+      sentences.add(
+          "History keyspaces that have lost their names: "
+              + String.join(", ", renamedKeyspaces())
+              + ". Check each before use: it may be an unfinished import or a dropped keyspace."
+              + " After a restart, an etcd endpoint waits for its old keyspace name, and logs what"
+              + " to do.");
+    }
+    if (!catalog.isKnown()) {
+      sentences.add(catalog.unavailableMessage());
+    }
+    return sentences;
   }
 
   private static String outcome(@Nullable SalvageCounts result) {

@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.cli.ApexRun;
+import io.apexkv.cli.status.HistoryCatalog;
 import io.apexkv.client.ApexClient;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -120,12 +122,16 @@ class RefoundEndToEndTest extends LocalClusterFixture {
   }
 
   @Test
-  void aCorruptSnapshotCostsNoKeyInTablesByDefault() throws IOException {
+  void aCorruptSnapshotCostsNoKeyInTablesByDefault() throws Exception {
     apex(
             "up --segment-bytes 4m --log-budget 16m --memory 128m --spill-at 4m",
             "--ports",
             Ports.someFree(1).toString())
         .ended(0);
+    apex("keyspace create etcd --kind history").ended(0);
+    String salvaged =
+        "salvaged-" + HistoryCatalog.ask(cluster("apex").addresses(), null).require("etcd").id();
+    apex("cli --keyspace etcd PUT pod running").ended(0);
     try (ApexClient client = connect("apex")) {
       client.put("flushed", "intact");
       for (int i = 0; i < 400; i++) {
@@ -144,6 +150,7 @@ class RefoundEndToEndTest extends LocalClusterFixture {
     }
     apex("up", "--timeout", "1");
     awaitSays("older values and deleted keys may return", "refound");
+    apex("refound").said("salvaged-ID").said("holder still runs").said("0.2.0 may revive");
     apex("refound", "--hide-older-values")
         .said("ALL keys in its tables")
         .said("--hide-older-values --accept-loss");
@@ -151,8 +158,38 @@ class RefoundEndToEndTest extends LocalClusterFixture {
     apex("refound", "--accept-loss")
         .ended(0)
         .said("Partition 1: kept")
-        .said("removed 0 readable keys");
+        .said("removed 0 readable keys")
+        .said("lost their names: " + salvaged)
+        .said("unfinished import or a dropped keyspace");
     apex("cli", "GET", "flushed").said("intact");
+    assertEndpointWaitsForACopyOf(salvaged);
+  }
+
+  private void assertEndpointWaitsForACopyOf(String salvaged) throws Exception {
+    Process endpoint =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                System.getProperty("java.class.path"),
+                "io.apexkv.cli.Main",
+                "etcd",
+                "--port=0",
+                "--servers=" + cluster("apex").addresses().getFirst())
+            .redirectErrorStream(true)
+            .start();
+    try (BufferedReader log = endpoint.inputReader()) {
+      String first =
+          log.lines().filter(line -> line.contains("keyspace 'etcd'")).findFirst().orElseThrow();
+      assertTrue(first.contains("renamed it to " + salvaged), first);
+      String file = directory.resolve("copy.db").toString();
+      apex("export --etcd-snapshot --keyspace " + salvaged, file).ended(0);
+      apex("import --keyspace etcd", file).ended(0);
+      assertTrue(log.lines().anyMatch(line -> line.contains("serves the keyspace")));
+      apex("cli --keyspace etcd GET pod").said("running");
+    } finally {
+      endpoint.destroyForcibly().waitFor();
+    }
   }
 
   private List<Path> tables() throws IOException {

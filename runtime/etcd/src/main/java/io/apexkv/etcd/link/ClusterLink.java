@@ -16,6 +16,7 @@ import io.apexkv.client.history.HistorySender;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ErrorCause;
+import io.apexkv.kernel.wire.RevisionKeys;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -195,6 +196,7 @@ public final class ClusterLink implements AutoCloseable {
         return each.id();
       }
     }
+    requireNoSalvaged(all);
     HistoryCalls created =
         resultOf(
             then ->
@@ -202,6 +204,27 @@ public final class ClusterLink implements AutoCloseable {
                     this::submit, name, HistoryCalls.USUAL_GRACE_MILLIS, false, then));
     LOG.info("has created the keyspace '{}'", name);
     return created.keyspace();
+  }
+
+  /**
+   * A salvaged keyspace may be the endpoint's own, which an empty one without authentication must
+   * not replace. The endpoint waits instead of failing, because the remedy needs its node.
+   */
+  private void requireNoSalvaged(List<HistoryName> all) throws IOException {
+    String salvaged =
+        all.stream()
+            .filter(each -> each.name().equals(RevisionKeys.salvagedName(each.id())))
+            .map(HistoryName::name)
+            .collect(Collectors.joining(" or "));
+    if (!salvaged.isEmpty()) {
+      throw new IOException(
+          ("the keyspace '%1$s' is missing, and refound may have renamed it to %2$s. Serve it with"
+                  + " 'apex etcd --keyspace NAME'. Or copy it back, which DISABLES etcd's"
+                  + " authentication: 'apex export --etcd-snapshot --keyspace NAME FILE', then"
+                  + " 'apex import FILE --keyspace %1$s'. To start empty: 'apex keyspace create"
+                  + " %1$s --kind history'")
+              .formatted(name, salvaged));
+    }
   }
 
   private static <T> T resultOf(Consumer<HistoryCallback<T>> call) throws IOException {
