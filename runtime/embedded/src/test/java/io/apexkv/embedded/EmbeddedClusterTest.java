@@ -1,12 +1,15 @@
 package io.apexkv.embedded;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.MapClient;
 import io.apexkv.admin.NodeDialer;
+import io.apexkv.admin.bootstrap.Joining;
+import io.apexkv.admin.bootstrap.Labels;
 import io.apexkv.admin.tls.ClusterKeyFile;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.ApexClientBuilder;
@@ -17,6 +20,7 @@ import io.apexkv.console.command.UserMistake;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.server.net.ClusterKeys;
+import io.apexkv.server.node.SuperblockPaths;
 import io.apexkv.server.tls.PeerTlsIdentity;
 import io.apexkv.server.tls.TlsContexts;
 import java.io.IOException;
@@ -29,6 +33,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -36,7 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members with TLS in one JVM. */
+/** Members in one JVM, with TLS by default. */
 @Tag("full")
 @Timeout(180)
 class EmbeddedClusterTest {
@@ -67,14 +72,21 @@ class EmbeddedClusterTest {
   }
 
   private ApexNodeBuilder member(int index, String folder) {
+    return plainMember(index, folder).tls(directory.resolve("key"));
+  }
+
+  private ApexNodeBuilder plainMember(int index, String folder) {
     return ApexNode.builder(directory.resolve(folder + index))
         .address(addresses.get(index))
-        .members(String.join(",", addresses))
-        .tls(directory.resolve("key"));
+        .members(String.join(",", addresses));
   }
 
   private ApexNode start(int index, String folder) {
-    ApexNode node = member(index, folder).start();
+    return start(member(index, folder));
+  }
+
+  private ApexNode start(ApexNodeBuilder member) {
+    ApexNode node = member.start();
     started.add(node);
     return node;
   }
@@ -157,6 +169,46 @@ class EmbeddedClusterTest {
     try (ApexNode last = member(4, "data").members(addresses.getLast()).start()) {
       assertEquals(Optional.of("kept"), last.client().get("k"));
     }
+  }
+
+  /** Server 2 has joined, but has stored no map. It dials server 1, and server 3 dials it. */
+  @Test
+  @Tag("long")
+  void aMemberWithoutAMapFollowsAChangeOfAllAddresses() throws Exception {
+    start(plainMember(0, "data").members(addresses.getFirst())).client().put("k", "kept");
+    for (int i = 1; i < 3; i++) {
+      Joining.run(
+          directory.resolve("data" + i),
+          addresses.subList(0, 1),
+          addresses.get(i),
+          new Labels("", 1));
+    }
+    start(plainMember(2, "data"));
+    long version = admin(2).call(node -> node.map().version());
+    while (SuperblockPaths.peek(directory.resolve("data2")).orElseThrow().mapCommitIndex()
+        < version) {
+      Thread.sleep(50);
+    }
+    close();
+    addAddresses(6);
+    addresses.subList(0, 3).clear();
+
+    try (var threads = Executors.newCachedThreadPool()) {
+      var second = threads.submit(() -> start(plainMember(1, "data")));
+      var third = threads.submit(() -> start(plainMember(2, "data")));
+      while (!admin(2).tryCall(node -> node.map().connected().contains(2)).orElse(false)) {
+        assertFalse(third.isDone(), "server 3 did not find server 2");
+        Thread.sleep(50);
+      }
+      start(plainMember(0, "data"));
+      assertEquals(Optional.of("kept"), second.get().client().get("k"));
+      assertEquals(Optional.of("kept"), third.get().client().get("k"));
+      assertEquals(addresses.get(1), admin(0).call(node -> node.describe()).addressOf(2));
+    }
+  }
+
+  private AdminClient admin(int index) {
+    return AdminClient.of(addresses.get(index), Duration.ofMinutes(1));
   }
 
   private static void replaceOnceSilent(MapClient admin, int server) throws InterruptedException {

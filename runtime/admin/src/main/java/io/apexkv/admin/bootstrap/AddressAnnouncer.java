@@ -194,22 +194,16 @@ public final class AddressAnnouncer {
    */
   private boolean locatePeers(PeerLocations locations) {
     try (NodeConnection node = dialer.connection(local, RESPONSE_TIMEOUT)) {
-      MapReport report = node.map();
       ClusterDescription self = node.describe();
-      if (!isMoving
-          && report.mapLeader() != 0
-          && self.members().stream()
-              .allMatch(
-                  one ->
-                      seeds.contains(one.address()) || report.connected().contains(one.node()))) {
+      if (!isMoving && !awaitsMap(self) && knowsLeaderAndPeers(self, node.map())) {
         locations.forgetFound();
         return true;
       }
-      HandshakeClaim claim = node.claim();
+      HandshakeClaim claim = awaitsMap(self) ? null : node.claim();
       Map<Integer, String> found = new HashMap<>();
       for (String seed : peers()) {
         new AdminClient(dialer, seed, RESPONSE_TIMEOUT)
-            .tryCall(other -> wouldConnect(self, claim, other) ? other.describe().node() : 0)
+            .tryCall(other -> peerIdOf(self, claim, other))
             .ifPresent(server -> found.put(server, seed));
       }
       locations.forgetFound();
@@ -218,6 +212,36 @@ public final class AddressAnnouncer {
     } catch (IOException recovering) {
       return false;
     }
+  }
+
+  private boolean knowsLeaderAndPeers(ClusterDescription self, MapReport report) {
+    return report.mapLeader() != 0
+        && self.members().stream()
+            .allMatch(
+                one -> seeds.contains(one.address()) || report.connected().contains(one.node()));
+  }
+
+  /**
+   * The id of a seed; 0 if it is in another cluster. If either side awaits its map, only the peer
+   * handshake can compare the claims.
+   */
+  private static int peerIdOf(
+      ClusterDescription self, @Nullable HandshakeClaim claim, NodeConnection seed)
+      throws IOException {
+    ClusterDescription other = seed.describe();
+    boolean isPeer =
+        claim == null || awaitsMap(other)
+            ? hasSameId(self, other)
+            : wouldConnect(self, claim, seed);
+    return isPeer ? other.node() : 0;
+  }
+
+  /**
+   * Whether a joined server has read its log, but has no committed map that includes it. It refuses
+   * GET_MAP and GET_CLAIM until the leader reaches it.
+   */
+  private static boolean awaitsMap(ClusterDescription node) {
+    return node.state() == ClusterDescription.State.RECOVERING && node.bootCounter() > 0;
   }
 
   /** Makes one attempt. Returns true once the address is reconciled with the map. */
