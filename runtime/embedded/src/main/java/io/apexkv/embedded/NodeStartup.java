@@ -95,7 +95,7 @@ final class NodeStartup implements NodeLauncher.EntryPoint {
     ApexNode node = open(launcher);
     try {
       while (launcher.isMoving() && !node.terminated().isDone()) {
-        failIfLate("the cluster does not know its new address. Start a majority of the members.");
+        keepWaiting("the cluster does not know its new address. Start a majority of the members.");
         Thread.sleep(POLL_INTERVAL);
       }
       awaitLeader(node, settings.localAddress(), isNew && !JoinFiles.isComplete(options.directory));
@@ -220,12 +220,12 @@ final class NodeStartup implements NodeLauncher.EntryPoint {
             && isServing(state, awaitsLevel)) {
           return;
         }
-        failIfLate("it knows no leader. Start a majority of the members.");
+        keepWaiting("it knows no leader. Start a majority of the members.");
       } catch (ExecutionException failed) {
         if (failed.getCause() instanceof ApexNodeException halted) {
           throw halted;
         }
-        failIfLate(String.valueOf(failed.getCause()));
+        keepWaiting(String.valueOf(failed.getCause()));
       }
       Thread.sleep(POLL_INTERVAL);
     }
@@ -249,7 +249,7 @@ final class NodeStartup implements NodeLauncher.EntryPoint {
           deadline = Deadline.after(options.startTimeout);
         }
       }
-      failIfLate(reason.get());
+      keepWaiting(reason.get());
       Thread.sleep(MAP_POLL_INTERVAL);
     }
   }
@@ -276,9 +276,9 @@ final class NodeStartup implements NodeLauncher.EntryPoint {
           return;
         }
         change.apply();
-        failIfLate("its cluster map lags behind the leader's");
+        keepWaiting("its cluster map lags behind the leader's");
       } catch (IOException notYet) {
-        failIfLate("can't enable cross-partition transactions: " + notYet.getMessage());
+        keepWaiting("can't enable cross-partition transactions: " + notYet.getMessage());
       }
       Thread.sleep(MAP_POLL_INTERVAL);
     }
@@ -290,6 +290,16 @@ final class NodeStartup implements NodeLauncher.EntryPoint {
     return state.state() == ClusterDescription.State.SERVING
         && state.groups().stream().allMatch(group -> group.leader() != 0)
         && (hasIncarnation || !awaitsLevel);
+  }
+
+  /** Logs each new reason. A change of numbers, as during catch-up, is no new reason. */
+  private void keepWaiting(String reason) {
+    failIfLate(reason);
+    String withoutNumbers = reason.replaceAll("\\d+", "");
+    if (!withoutNumbers.equals(loggedReason)) {
+      loggedReason = withoutNumbers;
+      LOG.info("the node is not ready yet: {}", reason);
+    }
   }
 
   private void failIfLate(String reason) {
