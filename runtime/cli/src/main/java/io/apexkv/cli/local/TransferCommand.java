@@ -2,7 +2,6 @@ package io.apexkv.cli.local;
 
 import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.NodeConnection;
-import io.apexkv.admin.NodeProbe;
 import io.apexkv.cli.local.LeaderMoves.Move;
 import io.apexkv.cli.status.ClusterCommand;
 import io.apexkv.cli.status.ClusterView;
@@ -17,7 +16,6 @@ import io.apexkv.console.text.Amounts;
 import io.apexkv.console.text.Facts;
 import io.apexkv.console.text.Screen;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.map.ClusterMap;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,7 +35,7 @@ import picocli.CommandLine.Parameters;
           + " follower. New requests wait briefly. A graceful shutdown does this"
           + " automatically.",
       "A cluster balances its leaders, and reverts a transfer after about 10 seconds. Only a"
-          + " single partition keeps its leader, until the cluster's map is changed."
+          + " cluster with one partition keeps its leader, until its map is changed."
     },
     sortOptions = false,
     exitCodeList = {
@@ -76,8 +74,8 @@ public final class TransferCommand extends ClusterCommand {
     Reachable nodes = servers.reach(dir);
     ClusterDescription cluster = describe(nodes.addresses().getFirst());
     int target = target(cluster);
-    ClusterMap map = NodeProbe.newestMap(nodes.addresses(), ClusterView.PATIENCE);
-    Quorums quorums = new Quorums(cluster.members().size(), map);
+    ClusterView view = ClusterView.of(nodes.addresses());
+    Quorums quorums = new Quorums(cluster.members().size(), view == null ? null : view.map());
     List<Move> moves =
         new LeaderMoves(
                 withVoteOf(target, quorums, chosen(cluster)),
@@ -99,7 +97,9 @@ public final class TransferCommand extends ClusterCommand {
                 + target
                 + " has no vote there");
       }
-      if (map != null && moves.stream().anyMatch(move -> move.leader != move.from)) {
+      if (view != null
+          && view.balancesLeaders()
+          && moves.stream().anyMatch(move -> move.leader != move.from)) {
         screen.say("This cluster spreads its leaders evenly, so it soon moves them back.");
       }
     }

@@ -290,6 +290,11 @@ public record ClusterView(
     return level != UNKNOWN_LEVEL && level < wanted;
   }
 
+  /** Whether the cluster moves each partition's leadership to its planned leader. */
+  public boolean balancesLeaders() {
+    return map != null || (groups() > 1 && level > 0);
+  }
+
   /** Which nodes are a majority of each group. */
   public Quorums quorums() {
     return new Quorums(nodes.size(), map);

@@ -88,7 +88,8 @@ class BackupEndToEndTest extends LocalClusterFixture {
     refused(64, "there is no group 4", on("old", "transfer", "4"));
     refused(64, "there is no node 4", on("old", "transfer", "--to", "4"));
     String moved = on("old", "transfer", "1", "--timeout", "60").ended(0).out();
-    assertTrue(moved.matches("group 1: node . took over from node .\\R"), moved);
+    assertTrue(
+        moved.matches("group 1: node . took over from node .\\R.*moves them back\\.\\R"), moved);
     String json = on("old", "transfer", "--to", "1", "--json", "--timeout", "60").ended(0).out();
     assertEquals(4, json.split("\"leader\":1,\"done\":true", -1).length, json);
   }
@@ -112,13 +113,16 @@ class BackupEndToEndTest extends LocalClusterFixture {
         client.put("k" + i, i + VALUE);
       }
       client.put("expiring", "v", Duration.ofDays(1));
+      // Node 2 is the planned leader of group 1, so leader balancing does not revert this.
+      on("old", "transfer", "1", "--to", "2", "--timeout", "60").ended(0);
+      String servers = String.join(",", Stream.of(2, 1, 3).map(cluster("old")::address).toList());
       CompletableFuture<ApexRun> backup =
-          CompletableFuture.supplyAsync(() -> on("old", "backup", file));
+          CompletableFuture.supplyAsync(() -> ApexRun.apex("backup", "--servers", servers, file));
       while (!backup.isDone() && !hasFile(".part")) {
         Thread.sleep(1);
       }
-      // The backup asks node 1 first, and that node leads.
-      Objects.requireNonNull(files("old").pid(1).living()).signal(Signal.KILL);
+      // The backup asks node 2 first, and that node leads group 1.
+      Objects.requireNonNull(files("old").pid(2).living()).signal(Signal.KILL);
       for (; !backup.isDone(); writesDuringBackup++) {
         client.put("load", VALUE);
         client.put("chain" + writesDuringBackup, "v");
@@ -129,9 +133,9 @@ class BackupEndToEndTest extends LocalClusterFixture {
   }
 
   private void aMinorityGivesNoBackup() throws IOException {
-    refused(1, "no new leader within 1 s", on("old", "transfer", "--to", "1", "--timeout", "1"));
-    on("old", "kill", "2").ended(0);
-    on("old", "scrub", "2").ended(1).printed("node 2: not scrubbed: it does not answer");
+    refused(1, "no new leader within 1 s", on("old", "transfer", "--to", "2", "--timeout", "1"));
+    on("old", "kill", "1").ended(0);
+    on("old", "scrub", "1").ended(1).printed("node 1: not scrubbed: it does not answer");
     String file = directory.resolve("tuesday").toString();
     String last = cluster("old").address(3);
     refused(
