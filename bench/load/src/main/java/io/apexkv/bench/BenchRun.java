@@ -145,18 +145,14 @@ public final class BenchRun implements AutoCloseable {
 
   /**
    * Creates that keyspace if this run needs it and the cluster has none, and waits until it is
-   * served.
+   * served. With any protocol, it then waits for leader balancing.
    */
   public void prepareKeyspace() {
-    if (protocol != LoadProtocol.QUORUM) {
-      return;
+    if (protocol == LoadProtocol.QUORUM) {
+      prepareKeyspace(servers, ApexTarget.KEYSPACE);
     }
-    prepareKeyspace(servers, ApexTarget.KEYSPACE);
-    // With a keyspace in the map, even a single partition moves to its planned leader.
-    progress.accept("waiting for leader balancing");
-    if (!PlannedLeaders.await(servers)) {
-      progress.accept("the leaders may still move");
-    }
+    target(); // fails early if the cluster has no leader
+    PlannedLeaders.awaitIfBalancing(servers, progress);
   }
 
   public static void prepareKeyspace(List<String> servers, KeyspaceSettings settings) {

@@ -11,6 +11,7 @@ import io.apexkv.client.ApexClient;
 import io.apexkv.client.ApexException;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
 import io.apexkv.client.core.Scan;
+import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.text.Amounts;
 import io.apexkv.kernel.LsmStats;
 import io.apexkv.kernel.RepairReport;
@@ -55,6 +56,12 @@ public final class BenchmarkCluster implements AutoCloseable {
     this.progress = progress;
     progress.accept("starting " + Amounts.count(nodes, "node"));
     cluster = ScratchCluster.start(directory, nodes, groups, options);
+    try {
+      PlannedLeaders.awaitIfBalancing(cluster.addresses(), progress);
+    } catch (UserMistake unreachable) {
+      cluster.close();
+      throw unreachable;
+    }
   }
 
   public Path directory() {

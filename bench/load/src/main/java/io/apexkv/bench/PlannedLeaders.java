@@ -8,6 +8,7 @@ import io.apexkv.kernel.map.ClusterMap;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** Waits for leader balancing, because a transfer ends a load that is sent to the leader. */
 final class PlannedLeaders {
@@ -17,8 +18,18 @@ final class PlannedLeaders {
 
   private PlannedLeaders() {}
 
+  /** Waits only if the cluster balances its leaders. A timeout is reported as progress. */
+  static void awaitIfBalancing(List<String> servers, Consumer<String> progress) {
+    if (ApexTarget.view(servers).balancesLeaders()) {
+      progress.accept("waiting for leader balancing");
+      if (!await(servers)) {
+        progress.accept("the leaders may still move");
+      }
+    }
+  }
+
   /** Whether each partition gets its planned leader in time, unless that server is down. */
-  static boolean await(List<String> servers) {
+  private static boolean await(List<String> servers) {
     return Deadline.after(TIMEOUT).await(POLL_INTERVAL, () -> areLeading(servers));
   }
 

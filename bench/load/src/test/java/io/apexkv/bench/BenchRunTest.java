@@ -34,6 +34,22 @@ class BenchRunTest {
     }
   }
 
+  @Test
+  void theLeadersOfSeveralGroupsMoveBeforeAnyLoad(@TempDir Path directory) throws Exception {
+    try (var cluster = new BenchmarkCluster(directory, 3, 3, 128L << 20, _ -> {});
+        BenchRun run =
+            BenchRun.onServers(cluster.nodes().addresses(), LoadProtocol.BINARY, _ -> {})) {
+      assertEquals(PLANNED_LEADER, leader(run));
+      cluster.nodes().kill(PLANNED_LEADER);
+      run.target(); // waits for another leader
+      cluster.heal();
+
+      run.prepareKeyspace();
+
+      assertEquals(PLANNED_LEADER, leader(run));
+    }
+  }
+
   private static int leader(BenchRun run) {
     return ApexTarget.view(run.servers()).leaderOf(1);
   }
