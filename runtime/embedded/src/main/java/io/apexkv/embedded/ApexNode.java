@@ -7,6 +7,7 @@ import io.apexkv.admin.NodeDialer;
 import io.apexkv.admin.bootstrap.NodeLauncher;
 import io.apexkv.admin.health.NodeReadiness;
 import io.apexkv.client.ApexClient;
+import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.shell.Deadline;
 import io.apexkv.kernel.HaltReason;
@@ -127,7 +128,8 @@ public final class ApexNode implements AutoCloseable {
    * member at a time, and delete its directory afterwards.
    *
    * @throws ApexNodeException if this is the last member, another member is down, or the thread is
-   *     interrupted. After an interrupt, the removal continues.
+   *     interrupted. After an interrupt, the removal continues. After a timeout, it may still take
+   *     effect, and the replication factor stays lowered: call this method again.
    */
   public void leave() {
     NodeDialer dialer = NodeDialer.of(settings.tls());
@@ -159,17 +161,7 @@ public final class ApexNode implements AutoCloseable {
       if (!refusal.isEmpty()) {
         throw new ApexNodeException("can't leave: " + refusal);
       }
-      if (others.size() < report.map().policy().copies()) {
-        cluster.setCopies(report.map(), others.size());
-      }
-      isLeaving = true;
-      try {
-        cluster.change(leave);
-      } catch (UserMistake refused) { // the map has changed since the dry run
-        isLeaving = false;
-        cluster.setCopies(report.map(), report.map().policy().copies());
-        throw refused;
-      }
+      requestLeave(cluster, report.map(), others.size());
       if (!(released.get() instanceof Ending.Halted halted
           && halted.reason() == HaltReason.REMOVED)) {
         throw new ApexNodeException("the node has stopped before it had left. Start it again.");
@@ -180,6 +172,28 @@ public final class ApexNode implements AutoCloseable {
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new ApexNodeException("the wait for the removal was interrupted", interrupted);
+    }
+  }
+
+  private void requestLeave(MapClient cluster, ClusterMap map, int remainingMembers) {
+    boolean lowersCopies = remainingMembers < map.policy().copies();
+    if (lowersCopies) {
+      cluster.setCopies(map, remainingMembers);
+    }
+    isLeaving = true;
+    try {
+      cluster.change(new MapChange.Leave(settings.node()));
+    } catch (UserMistake failed) {
+      if (failed.exitCode() != ExitCodes.WRONG_USE) {
+        throw new ApexNodeException(
+            "the removal is unconfirmed, and may still take effect: " + failed.getMessage(),
+            failed);
+      }
+      isLeaving = false; // refused: the map has changed since the dry run
+      if (lowersCopies) {
+        cluster.setCopies(map, map.policy().copies());
+      }
+      throw failed;
     }
   }
 
