@@ -27,8 +27,10 @@ class CopiedDirectoryTest {
       ApexNodeBuilder second = ApexNode.builder(directory.resolve("b")).address(stopped.address());
       ApexNodeTest.assertRefused(
           "belongs to member 1", second.members(running.address() + "," + stopped.address()));
+      ApexNodeTest.assertRefused("can't be merged", second);
       ApexNodeTest.assertRefused(
           "runs another cluster", second.members(stopped.address() + "," + running.address()));
+      ApexNodeTest.assertRefused("can't be merged", second);
     }
   }
 

@@ -20,6 +20,13 @@ import java.util.stream.IntStream;
 public record MemberConfig(
     int node, List<Member> peers, Source source, String address, List<String> seeds) {
 
+  /** Either cluster may have the data that matters, so the operator must choose. */
+  static final String NO_MERGE_REMEDY =
+      "Instances that ran alone are separate clusters, and two clusters can't be merged. Choose"
+          + " the cluster whose data you need, keep its directories, and list its founders first in"
+          + " members. Stop the other instances, move their directories aside, and restart them"
+          + " to join.";
+
   public enum Source {
     /** Options with ids, at each start. */
     OPTIONS,
@@ -114,8 +121,8 @@ public record MemberConfig(
       throw new StartRefused(
           "the directory belongs to member %d of the founders %s, but %s is member %d of %d."
               .formatted(owner, founders, address, node, peers.size()),
-          "Give this node its own directory, and begin members with the founders in their order. A"
-              + " new member needs an empty directory.");
+          "Give this node its own directory, and begin members with the founders in their order."
+              + (founders.size() == 1 ? " " + NO_MERGE_REMEDY : ""));
     }
     return peers.stream().filter(peer -> founders.contains(peer.node())).toList();
   }

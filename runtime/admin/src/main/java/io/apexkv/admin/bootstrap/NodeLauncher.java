@@ -104,7 +104,7 @@ public final class NodeLauncher {
                 + ", which runs another cluster than '"
                 + settings.dataDirectory()
                 + "'.",
-            "To join that cluster, start with an empty directory.");
+            MemberConfig.NO_MERGE_REMEDY);
       }
     }
   }
