@@ -150,12 +150,24 @@ public final class Bootstrap {
     }
     MapClient cluster = new MapClient(dialer, servers, MAP_TIMEOUT);
     ClusterMap map = cluster.await("read the map", _ -> true);
-    Superblock made = Joining.run(dialer, settings.dataDirectory(), servers, address, labels(map));
+    Superblock made =
+        Joining.run(
+            dialer,
+            settings.dataDirectory(),
+            servers,
+            address,
+            labels(map),
+            (joined, id) -> raiseCopies(cluster, joined, id));
     LOG.info("joined cluster {} as server {}", made.cluster(), made.node());
+  }
+
+  /** Counts only the earlier servers, so that a resumed join decides like its first attempt. */
+  private void raiseCopies(MapClient cluster, ClusterMap map, int self) {
+    long earlier = map.servers().stream().filter(row -> row.id() < self).count();
     int copies = map.policy().copies();
     int listed = Math.min(settings.members().size(), ClusterMap.Policy.MAX_COPIES);
     // As if the list had founded the cluster, unless an operator has chosen fewer replicas.
-    if (isPositional && copies < listed && copies >= map.servers().size()) {
+    if (isPositional && copies < listed && copies >= earlier) {
       cluster.setCopies(map, listed);
     }
   }

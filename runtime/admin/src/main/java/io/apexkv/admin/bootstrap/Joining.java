@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.ObjIntConsumer;
 
 /** Adds a server to a cluster's map, and makes its data directory. It can be repeated. */
 public final class Joining {
@@ -39,11 +40,21 @@ public final class Joining {
    */
   public static Superblock run(Path directory, List<String> nodes, String address, Labels labels)
       throws IOException {
-    return run(NodeConnector.dialer(nodes.getFirst()), directory, nodes, address, labels);
+    return run(
+        NodeConnector.dialer(nodes.getFirst()), directory, nodes, address, labels, (_, _) -> {});
   }
 
+  /**
+   * @param onAdded gets the map and the new server's id. It runs before the directory is complete,
+   *     so it is repeated after a crash.
+   */
   static Superblock run(
-      NodeDialer dialer, Path directory, List<String> nodes, String address, Labels labels)
+      NodeDialer dialer,
+      Path directory,
+      List<String> nodes,
+      String address,
+      Labels labels,
+      ObjIntConsumer<ClusterMap> onAdded)
       throws IOException {
     MapClient cluster = new MapClient(dialer, nodes, TIMEOUT);
     ClusterDescription told = cluster.describe();
@@ -53,6 +64,7 @@ public final class Joining {
       ClusterMap map = cluster.await("find the new server", one -> rowOf(one, token).isPresent());
       ServerRow row = rowOf(map, token).orElseThrow();
       requireSame(directory, row, address, labels);
+      onAdded.accept(map, row.id());
       Superblock first =
           Superblock.joined(
                   new ClusterId(told.clusterHigh(), told.clusterLow()),
