@@ -64,7 +64,7 @@ public final class Levels implements PeerReceiver {
     return offered;
   }
 
-  /** The log is read. */
+  /** Called after log recovery. A node without data assumes that the cluster is being founded. */
   void recovered(boolean hasData) {
     isFounding = !hasData;
     lowestOf = null;

@@ -172,8 +172,9 @@ public final class MapKeeper implements PeerReceiver {
   }
 
   /**
-   * Hands each partition that this node leads to its planned leader. The founders' map already
-   * spreads them evenly, so it needs no rebalancing. A single partition has nothing to balance.
+   * Transfers leadership of each partition that this node leads to its planned leader. The
+   * founders' map already spreads them evenly, so it needs no rebalancing. A cluster with one
+   * partition has nothing to balance.
    */
   void balanceFoundersLeaders(long nowNanos, ClusterMap map) {
     if (config.groups() == 1) {
