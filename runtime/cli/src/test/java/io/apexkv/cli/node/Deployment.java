@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.Executors;
@@ -77,15 +78,21 @@ abstract class Deployment implements AutoCloseable {
     startAll(members);
   }
 
-  void put(Instance through, String key) throws Exception {
+  void put(Instance through, String key, String value) throws Exception {
     try (ApexClient client = connect(through)) {
-      client.put(key, "");
+      client.put(key, value);
     }
   }
 
-  boolean has(Instance through, String key) throws Exception {
+  void delete(Instance through, String key) throws Exception {
     try (ApexClient client = connect(through)) {
-      return client.get(key).isPresent();
+      client.delete(key);
+    }
+  }
+
+  Optional<String> get(Instance through, String key) throws Exception {
+    try (ApexClient client = connect(through)) {
+      return client.get(key);
     }
   }
 

@@ -31,8 +31,8 @@ final class EmbeddedDeployment extends Deployment {
   }
 
   @Override
-  void put(Instance through, String key) {
-    nodeOf(through).client().put(key, "");
+  void put(Instance through, String key, String value) {
+    nodeOf(through).client().put(key, value);
   }
 
   private static ApexNode nodeOf(Instance instance) {

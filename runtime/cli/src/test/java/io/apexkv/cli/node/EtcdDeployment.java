@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -82,19 +83,33 @@ final class EtcdDeployment extends Deployment {
   }
 
   @Override
-  void put(Instance through, String key) throws Exception {
-    call(through, "kv/put", request(key));
+  void put(Instance through, String key, String value) throws Exception {
+    call(through, "kv/put", "{'key':'%s','value':'%s'}".formatted(base64(key), base64(value)));
   }
 
   @Override
-  boolean has(Instance through, String key) throws Exception {
-    return call(through, "kv/range", request(key)).contains("kvs");
+  void delete(Instance through, String key) throws Exception {
+    call(through, "kv/deleterange", request(key));
+  }
+
+  @Override
+  Optional<String> get(Instance through, String key) throws Exception {
+    String response = call(through, "kv/range", request(key));
+    if (!response.contains("\"kvs\"")) {
+      return Optional.empty();
+    }
+    Matcher value = Pattern.compile("\"value\":\"([^\"]+)").matcher(response);
+    assertTrue(value.find(), response);
+    return Optional.of(
+        new String(Base64.getDecoder().decode(value.group(1)), StandardCharsets.UTF_8));
   }
 
   private static String request(String key) {
-    return "{'key':'"
-        + Base64.getEncoder().encodeToString(key.getBytes(StandardCharsets.UTF_8))
-        + "'}";
+    return "{'key':'" + base64(key) + "'}";
+  }
+
+  private static String base64(String text) {
+    return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
   }
 
   /** Repeats a call while the member is unavailable. */

@@ -11,7 +11,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -45,6 +48,9 @@ class LifecycleTest {
   Path directory;
 
   private final SplittableRandom random = new SplittableRandom(SEED);
+
+  /** The last write of each key; empty for a deletion. */
+  private final Map<String, Optional<String>> expected = new TreeMap<>();
 
   @Test
   void aShortSequence() throws Exception {
@@ -87,14 +93,17 @@ class LifecycleTest {
         }) {
       cluster.renew(founders);
       cluster.startAll(cluster.members);
-      cluster.put(anyOf(cluster), "k0");
+      write(cluster, 0);
       for (int count = 1; count <= steps.size(); count++) {
         try {
           take(steps.get(count - 1), cluster);
-          cluster.put(anyOf(cluster), "k" + count);
+          write(cluster, count);
           for (Instance member : cluster.members) {
-            for (int key = 0; key <= count; key++) {
-              assertTrue(cluster.has(member, "k" + key), member.directory + " lacks k" + key);
+            for (var entry : expected.entrySet()) {
+              assertEquals(
+                  entry.getValue(),
+                  cluster.get(member, entry.getKey()),
+                  entry.getKey() + " at " + member.directory);
             }
           }
         } catch (Exception | AssertionError failed) {
@@ -103,6 +112,21 @@ class LifecycleTest {
         }
       }
     }
+  }
+
+  /** Creates three keys. Of the previous step's keys, it overwrites one and deletes one. */
+  private void write(Deployment cluster, int step) throws Exception {
+    Instance through = anyOf(cluster);
+    for (String key :
+        List.of(
+            "kept" + step, "deleted" + step, "overwritten" + step, "overwritten" + (step - 1))) {
+      String value = key + " of step " + step;
+      cluster.put(through, key, value);
+      expected.put(key, Optional.of(value));
+    }
+    String deleted = "deleted" + (step - 1);
+    cluster.delete(through, deleted);
+    expected.put(deleted, Optional.empty());
   }
 
   private Instance anyOf(Deployment cluster) {
