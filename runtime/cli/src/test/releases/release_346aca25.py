@@ -7,7 +7,12 @@ import socket
 import subprocess
 from concurrent.futures import ThreadPoolExecutor
 
-from release_7ab97695 import LATEST_STATE, PAST_REVISIONS, add_history_and_users, record_answers
+from release_7ab97695 import (
+    LATEST_STATE,
+    PAST_REVISIONS,
+    add_history_and_users,
+    record_answers,
+)
 from release_255c56e3 import TEN_YEARS, Cluster
 from stored import SMALLEST_SEGMENT, Expected, Release, plain_keys, wait_until
 

@@ -18,7 +18,9 @@ public final class DirectoryCopies {
   /** A running node may delete files meanwhile, so a failed attempt is repeated. */
   public static void copy(Path source, Path target) throws IOException {
     ProcessBuilder copy = new ProcessBuilder("cp", "-a", source + "/.", target.toString());
-    assertTrue(Subprocess.run(copy).succeeded() || Subprocess.run(copy).succeeded());
+    if (!Subprocess.run(copy).succeeded()) {
+      assertTrue(Subprocess.run(copy).succeeded());
+    }
   }
 
   /** The modification time of each file. */
