@@ -188,7 +188,7 @@ EOF
 
 part_kubeadm() {
   start_member 5
-  await listens_at 5
+  await curl -sf "$(metrics_url 5)/readyz"
   preflight >"$place/kubeadm.log" 2>&1
   if grep ExternalEtcd "$place/kubeadm.log"; then fail 'kubeadm refuses the member'; fi
   stop "${pids[5]}"
