@@ -80,9 +80,6 @@
     <!-- The tests of the quick tier end before optimized code would pay for itself. -->
     <tests.compiler>-XX:TieredStopAtLevel=1</tests.compiler>
 
-    <!-- For modules whose full tier computes for minutes: the optimizing compiler, as `./apex sim` tunes it. -->
-    <tests.optimized>-XX:+IgnoreUnrecognizedVMOptions -XX:TieredStopAtLevel=4 -XX:FreqInlineSize=60 -XX:InlineSmallCode=600 -XX:TypeProfileLevel=0 -XX:-UseProfiledLoopPredicate -XX:LoopOptsCount=5 -Xms1g</tests.optimized>
-
     <archunit.version>1.5.0</archunit.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <commons-compress.version>1.28.0</commons-compress.version>

@@ -69,16 +69,5 @@
         </plugins>
       </build>
     </profile>
-    <profile>
-      <id>optimized</id>
-      <activation>
-        <property>
-          <name>tier</name>
-        </property>
-      </activation>
-      <properties>
-        <test-java.more>${tests.optimized}</test-java.more>
-      </properties>
-    </profile>
   </profiles>
 </project>
