@@ -19,7 +19,8 @@ def is_expected(test: str) -> bool:
 
 def with_outcome(cases: list[ElementTree.Element], *outcomes: str) -> list[str]:
     return [
-        f"{case.get('classname')}#{case.get('name')}: {found.get('message') or found.text}".splitlines()[0][:300]
+        f"{case.get('classname')}#{case.get('name')}: "
+        f"{(found.get('message') or found.text or '').strip()}".splitlines()[0][:300]
         for case in cases
         for found in case
         if found.tag in outcomes

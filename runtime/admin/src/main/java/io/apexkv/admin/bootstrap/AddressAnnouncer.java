@@ -230,7 +230,7 @@ public final class AddressAnnouncer {
       throws IOException {
     ClusterDescription other = seed.describe();
     boolean isPeer =
-        claim == null || awaitsMap(other)
+        (claim == null || awaitsMap(other))
             ? hasSameId(self, other)
             : wouldConnect(self, claim, seed);
     return isPeer ? other.node() : 0;

@@ -19,6 +19,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.ServerRow;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.server.disk.DirectoryLock;
 import java.io.IOException;
 import java.time.Duration;
@@ -290,9 +291,12 @@ public record ClusterView(
     return level != UNKNOWN_LEVEL && level < wanted;
   }
 
-  /** Whether the cluster moves each partition's leadership to its planned leader. */
+  /**
+   * Whether the cluster is known to move each partition's leadership to its planned leader. That
+   * needs a stored map, which every cluster with an identity has.
+   */
   public boolean balancesLeaders() {
-    return map != null || (groups() > 1 && level > 0);
+    return map != null || (groups() > 1 && FeatureGate.IDENTITY.isOpenAt(level));
   }
 
   /** Which nodes are a majority of each group. */
