@@ -67,6 +67,8 @@
     <!-- How many Javas share the test classes of one module. -->
     <test-java.count>2</test-java.count>
 
+    <test-java.options>-XX:+UseSerialGC -XX:MetaspaceSize=128m -Xshare:auto --enable-native-access=ALL-UNNAMED -Djqwik.database=target/jqwik-database-${surefire.forkNumber}</test-java.options>
+
     <!-- More options for the Java that runs the tests of one module. -->
     <test-java.more></test-java.more>
 
@@ -79,6 +81,9 @@
 
     <!-- The tests of the quick tier end before optimized code would pay for itself. -->
     <tests.compiler>-XX:TieredStopAtLevel=1</tests.compiler>
+
+    <!-- For tests that compute for minutes: the optimizing compiler, as `./apex sim` tunes it. -->
+    <tests.optimized>-XX:+IgnoreUnrecognizedVMOptions -XX:TieredStopAtLevel=4 -XX:FreqInlineSize=60 -XX:InlineSmallCode=600 -XX:TypeProfileLevel=0 -XX:-UseProfiledLoopPredicate -XX:LoopOptsCount=5 -Xms1g</tests.optimized>
 
     <archunit.version>1.5.0</archunit.version>
     <bouncycastle.version>1.87</bouncycastle.version>
@@ -438,7 +443,7 @@
             <forkCount>${test-java.count}</forkCount>
             <groups>${tests.with}</groups>
             <excludedGroups>${tests.without}</excludedGroups>
-            <argLine>-XX:+UseSerialGC -XX:MetaspaceSize=128m -Xshare:auto --enable-native-access=ALL-UNNAMED -Djqwik.database=target/jqwik-database-${surefire.forkNumber} ${tests.compiler} ${test-java.more}</argLine>
+            <argLine>${test-java.options} ${tests.compiler} ${test-java.more}</argLine>
             <systemPropertyVariables>
               <!-- The nodes of tests end before optimized code would pay for itself. -->
               <apex.nodeOptions>--enable-native-access=ALL-UNNAMED -XX:+UseSerialGC -Xms256m -Xmx256m -XX:TieredStopAtLevel=1</apex.nodeOptions>

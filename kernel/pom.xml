@@ -69,5 +69,43 @@
         </plugins>
       </build>
     </profile>
+
+    <!-- Each tier gets its own JVMs: the full tier is slow without C2, and the quick tier's allocation counts vary with it. -->
+    <profile>
+      <id>tier-all</id>
+      <activation>
+        <property>
+          <name>tier</name>
+          <value>all</value>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-test</id>
+                <configuration>
+                  <excludedGroups>full,${tests.without}</excludedGroups>
+                  <argLine>${test-java.options} -XX:TieredStopAtLevel=1</argLine>
+                </configuration>
+              </execution>
+              <execution>
+                <id>full</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <groups>full</groups>
+                  <argLine>${test-java.options} ${tests.optimized}</argLine>
+                  <reportNameSuffix>full</reportNameSuffix>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
   </profiles>
 </project>

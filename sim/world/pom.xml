@@ -116,7 +116,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- The full tier simulates for minutes, so it gets the optimizing compiler, as `./apex sim` tunes it. -->
+    <!-- The full tier simulates for minutes. -->
     <profile>
       <id>optimized</id>
       <activation>
@@ -125,7 +125,7 @@
         </property>
       </activation>
       <properties>
-        <test-java.more>-XX:+IgnoreUnrecognizedVMOptions -XX:TieredStopAtLevel=4 -XX:FreqInlineSize=60 -XX:InlineSmallCode=600 -XX:TypeProfileLevel=0 -XX:-UseProfiledLoopPredicate -XX:LoopOptsCount=5 -Xms1g</test-java.more>
+        <test-java.more>${tests.optimized}</test-java.more>
       </properties>
     </profile>
   </profiles>
