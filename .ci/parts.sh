@@ -108,7 +108,7 @@ main() {
   grep -shE '^(failed|skipped): |^[0-9]+ passed' "$APEX_CI_SUMMARY" || true
   cat "$results"
   if grep -q FAILED "$results"; then
-    echo "== [$SECONDS s] failed. To repeat: $0 $(awk '/FAILED/ { print $1 }' "$results" | xargs)"
+    echo "== [$SECONDS s] $0 failed. To repeat: $0 $(awk '/FAILED/ { print $1 }' "$results" | xargs)"
     exit 1
   fi
   echo "== [$SECONDS s] $0 passed${*:+: $*}"

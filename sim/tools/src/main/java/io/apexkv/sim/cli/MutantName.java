@@ -10,21 +10,24 @@ final class MutantName {
 
   private MutantName() {}
 
-  /** That mutant, or the names of those that there are. */
+  /** That mutant, or an error that says where mutants are. */
   static Mutant find(CommandLine line, String name) {
     Mutant mutant =
         Mutants.find(name)
             .orElseThrow(
                 () ->
                     WrongUse.found(
-                        line, "mutant '" + name + "', which is unknown", "one of " + all()));
+                        line, "mutant '" + name + "', which is unknown", "one of " + examples()));
     Mutants.requireCompiles(mutant);
     return mutant;
   }
 
-  private static String all() {
+  private static String examples() {
     return Mutants.ALL.stream()
-        .map(mutant -> mutant.number() + " (" + mutant.name() + ")")
-        .collect(Collectors.joining(", "));
+            .limit(2)
+            .map(mutant -> mutant.number() + " (" + mutant.name() + ")")
+            .collect(Collectors.joining(", "))
+        + " and the others in docs/reference/mutants.md, or a file NUMBER-NAME.mutant in "
+        + Mutants.installedFolder();
   }
 }

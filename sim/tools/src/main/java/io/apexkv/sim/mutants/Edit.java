@@ -24,6 +24,8 @@ public record Edit(String className, String fragment, String replacement) {
   public String in(String source) {
     int first = source.indexOf(fragment);
     if (first < 0 || source.indexOf(fragment, first + 1) >= 0) {
+      boolean differsInWhitespace =
+          first < 0 && source.replaceAll("\\s", "").contains(fragment.replaceAll("\\s", ""));
       throw new IllegalStateException(
           "the fragment '"
               + fragment
@@ -31,7 +33,8 @@ public record Edit(String className, String fragment, String replacement) {
               + (first < 0 ? "nowhere" : "more than once")
               + " in "
               + className
-              + ", expected exactly once");
+              + ", expected exactly once"
+              + (differsInWhitespace ? "; it matches except for whitespace" : ""));
     }
     return source.substring(0, first) + replacement + source.substring(first + fragment.length());
   }

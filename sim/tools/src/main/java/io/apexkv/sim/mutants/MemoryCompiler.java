@@ -62,7 +62,7 @@ final class MemoryCompiler {
       List<JavaFileObject> units = new ArrayList<>();
       sources.forEach((className, text) -> units.add(new Source(className, text)));
       if (!compiler.getTask(errors, output, null, OPTIONS, null, units).call()) {
-        throw new IllegalStateException("a mutant is not Java:\n" + errors);
+        throw new IllegalStateException("the edited class does not compile:\n" + errors);
       }
       return output.classFiles();
     } catch (IOException broken) {

@@ -2,6 +2,7 @@ package io.apexkv.sim.mutants;
 
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.shell.TextInput;
+import io.apexkv.sim.run.Features;
 import io.apexkv.sim.scenario.Scenario;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -104,6 +105,12 @@ final class MutantParser {
     for (Checker checker : Checker.values()) {
       known.put(checker.check(), checker);
     }
+    if (!known.containsKey(field.text()) && Features.CHECKS.contains(field.text())) {
+      throw error(
+          field.number(),
+          "the check '" + field.text() + "' cannot hunt a mutant alone",
+          "Use one of: " + String.join(", ", known.keySet()) + ".");
+    }
     return lookUp("check", field, known);
   }
 
@@ -138,7 +145,8 @@ final class MutantParser {
       throw error(
           field.number(),
           "unknown scenario '" + field.text() + "'",
-          "Name one in sim/scenarios, without its extension.");
+          "Name a built-in scenario, without its extension. To run your own: ./apex scenario FILE"
+              + " --mutant NAME");
     }
     return field.text();
   }
@@ -196,7 +204,10 @@ final class MutantParser {
   }
 
   private UserMistake unexpected(String expected) {
-    String found = next().text().isEmpty() ? "the end of the file" : "'" + next().text() + "'";
+    String found =
+        next().text().isEmpty()
+            ? "the end of the file"
+            : "'" + next().text().replace("\t", "\\t") + "'";
     return error(
         next().number(),
         "found " + found + ", expected " + expected,

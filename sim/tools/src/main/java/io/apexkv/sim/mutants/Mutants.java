@@ -47,6 +47,11 @@ public final class Mutants {
     CATALOG.requireCompiles(mutant);
   }
 
+  /** The folder to which users add their files. */
+  public static Path installedFolder() {
+    return Installation.current().root().resolve(FOLDER);
+  }
+
   private static MutantCatalog load() {
     try {
       Path classes =
@@ -63,7 +68,6 @@ public final class Mutants {
   }
 
   private static MutantCatalog load(Path packaged) throws IOException {
-    Path installed = Installation.current().root().resolve(FOLDER);
-    return new MutantCatalog(List.of(packaged, installed), Sources.packaged());
+    return new MutantCatalog(List.of(packaged, installedFolder()), Sources.packaged());
   }
 }

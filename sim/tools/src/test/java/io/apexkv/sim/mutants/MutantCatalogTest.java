@@ -103,6 +103,7 @@ class MutantCatalogTest {
       textBlock =
           """
           durability  | durable      | 5: unknown check 'durable'. Use one of: authorized,
+          durability  | replay       | 5: the check 'replay' cannot hunt a mutant alone
           power-loss  | flood        | 6: unknown fault family 'flood'
           rule:       | law:         | 4: found 'law: Doors open.', expected 'bug:'
           rule:       | bug:         | 4: 'bug:' occurs twice
@@ -141,10 +142,19 @@ class MutantCatalogTest {
   }
 
   @Test
+  void invisibleMistakesAreNamed() {
+    assertRefused(
+        "except for whitespace",
+        () -> add("7-a.mutant", TEXT.replace("width;", "width; ")).find("7"));
+    assertRefused(
+        "found '+\\tsize;'", () -> add("7-a.mutant", TEXT.replace("+ ", "+\t")).find("7"));
+  }
+
+  @Test
   void aCompilerErrorNamesTheFile() throws IOException {
     MutantCatalog catalog = add("7-flat.mutant", TEXT.replace("size;", "size"));
     assertRefused(
-        "7-flat.mutant: a mutant is not Java",
+        "7-flat.mutant: the edited class does not compile",
         () -> catalog.requireCompiles(catalog.valid().getFirst()));
   }
 }
