@@ -4,6 +4,7 @@ import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.Memory;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.store.io.Disk;
 import io.apexkv.kernel.store.io.Halt;
 import java.util.List;
@@ -32,6 +33,7 @@ final class Ballast {
    * Creates a file of about this size, at least a block. Runs {@code refused} if the disk is full.
    */
   void add(long bytes, Runnable added, Runnable refused) {
+    Check.that(bytes >= Memory.ALIGNMENT_BYTES, "a ballast file has at least a block", bytes);
     List<FileId> files = files();
     FileId file = new FileId(FileId.Kind.BALLAST, files.isEmpty() ? 1 : files.getLast().id() + 1);
     disk.create(

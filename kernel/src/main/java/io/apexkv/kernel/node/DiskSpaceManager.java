@@ -6,6 +6,7 @@ import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.Lifecycle;
 import io.apexkv.kernel.LsmStats;
 import io.apexkv.kernel.Memory;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.raft.Groups;
 import io.apexkv.kernel.store.io.Disk;
@@ -256,6 +257,7 @@ final class DiskSpaceManager implements SnapshotSpaceBudget, TableSpaceBudget {
       int files = (int) (logBytes() / segmentBytes);
       maxFiles = Math.clamp(files, maxFiles(logBytes()), maxFiles);
     }
+    Check.that(maxFiles >= LogLimit.MIN_FILES, "the log may always have two files", maxFiles);
     LogLimit limit = wal.limit();
     if (limit.budgetBytes() != plan.budgetBytes()
         || limit.wantedFiles() != plan.wantedFiles()
@@ -334,6 +336,7 @@ final class DiskSpaceManager implements SnapshotSpaceBudget, TableSpaceBudget {
   }
 
   private void done() {
+    Check.that(isBusy, "one file is created or deleted at a time");
     isBusy = false;
     grantSpaceRequests();
   }

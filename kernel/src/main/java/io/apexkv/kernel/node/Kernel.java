@@ -21,6 +21,7 @@ import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.SectorListener;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.KeyspaceReport;
@@ -639,6 +640,7 @@ public final class Kernel implements Inputs {
 
     @Override
     public void recovered(long bootCounter, long entries) {
+      Check.that(!life.isRecovered(), "the log is recovered once in a boot");
       life.recovered(BootId.of(bootCounter, seed, wal.notes().own().firstBootId()));
       traces.add(Trace.RECOVERED, 0, bootCounter, entries);
       raft.outbox.logReached(wal.notes().logPosition());

@@ -7,6 +7,7 @@ import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.raft.Groups;
 import io.apexkv.kernel.raft.RoomLevel;
@@ -113,6 +114,7 @@ final class LogAccess implements LogSink, LogReads, LogView {
 
   @Override
   public void readForApply(Group reader, long index, Run run) {
+    Check.that(index <= reader.view().commitIndex(), "only committed entries are applied", index);
     long group = reader.view().group();
     ReadHandler handler =
         (first, count, buffer, offset, length) -> {

@@ -1,6 +1,7 @@
 package io.apexkv.kernel.quorum;
 
 import io.apexkv.kernel.KeptFrames;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.wire.PeerFrame;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -76,6 +77,7 @@ final class CallSender {
     if ((role.unsent & server) == 0 || lists == null) {
       return true;
     }
+    Check.that(server != lists.self, "a coordinator sends no frame to itself");
     int row = out.add(Copies.ASK_HEAD_BYTES + call.opBytes(kept));
     if (row < 0) {
       return false;

@@ -7,6 +7,7 @@ import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.map.KeyspaceReport;
 import io.apexkv.kernel.quorum.storage.CopyAnswer;
@@ -118,6 +119,7 @@ final class Coordinator implements Copies.AnswerSink {
       return false;
     }
     QuorumCall call = free.isEmpty() ? new QuorumCall() : free.removeLast();
+    Check.that(call.isIdle(), "a pooled call is not in use");
     call.listener = listener;
     call.cookie = cookie;
     call.kind = RegisterOp.kind(op, 0);
@@ -302,6 +304,7 @@ final class Coordinator implements Copies.AnswerSink {
   }
 
   private void advance(QuorumCall call) {
+    Check.that(call.listener != null, "an ended call does not advance");
     PreferenceLists lists = copyMap.placed().get(call.keyspace);
     long ageNanos = clock.nowNanos() - call.beganNanos;
     if (lists == null || (call.id == 0 && ageNanos >= timing.patienceNanos() / 2)) {
@@ -422,6 +425,7 @@ final class Coordinator implements Copies.AnswerSink {
   }
 
   private void succeed(QuorumCall call, boolean isSloppy) {
+    Check.that(isSloppy || call.hasQuorum(), "R or W copies confirm a strict answer");
     boolean hasValue = call.isRead() && !Stamp.isTombstone(call.origin);
     call.copy(kept, scratch, 0, hasValue ? kept.length(call.frame) : call.headBytes);
     reads += call.isRead() ? 1 : 0;

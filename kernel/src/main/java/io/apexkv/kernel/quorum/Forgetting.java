@@ -1,5 +1,6 @@
 package io.apexkv.kernel.quorum;
 
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Holding;
@@ -41,6 +42,22 @@ final class Forgetting {
    * @param reports by server: what it has said lately, or null
    */
   static Horizons next(
+      ClusterMap map, Keyspace keyspace, IntFunction<@Nullable KeyspaceReport> reports) {
+    Horizons now = keyspace.horizons();
+    Horizons next = step(map, keyspace, reports);
+    Check.that(
+        next.sealed() >= now.sealed()
+            && next.closed() >= now.closed()
+            && next.forgotten() >= now.forgotten(),
+        "horizons never go back");
+    Check.that(
+        next.closed() <= Math.max(now.closed(), now.sealed())
+            && next.forgotten() <= Math.max(now.forgotten(), now.closed()),
+        "a time is sealed, closed and forgotten in separate maps");
+    return next;
+  }
+
+  private static Horizons step(
       ClusterMap map, Keyspace keyspace, IntFunction<@Nullable KeyspaceReport> reports) {
     Horizons now = keyspace.horizons();
     long slowestMillis = Long.MAX_VALUE;

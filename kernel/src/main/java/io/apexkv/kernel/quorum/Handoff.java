@@ -4,6 +4,7 @@ import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.quorum.storage.KeyCursor;
 import io.apexkv.kernel.quorum.storage.LocalLog;
@@ -156,5 +157,7 @@ final class Handoff implements CallListener {
   private void ended(int bytes) {
     underWay--;
     underWayBytes -= bytes;
+    Check.that(underWay >= 0, "a hint's delivery ends once", underWay);
+    Check.that(underWay > 0 || underWayBytes == 0, "only hints in flight fill the window");
   }
 }

@@ -1,5 +1,6 @@
 package io.apexkv.kernel.quorum;
 
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongMap;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
@@ -53,9 +54,12 @@ final class KeyLanes {
       return;
     }
     call.lane = null;
+    Check.that(lane.running > 0, "only a running call leaves its lane");
+    Check.that(call.isRead() == lane.areReads, "a lane runs either reads or writes");
     lane.running--;
     goOn(lane);
     if (lane.running == 0) {
+      Check.that(lane.waiting.isEmpty(), "no call waits in an idle lane");
       lanes.remove(lane.name);
       free.addLast(lane);
     }

@@ -5,6 +5,7 @@ import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.quorum.storage.DamagedLeaves;
 import io.apexkv.kernel.quorum.storage.KeyCursor;
@@ -279,6 +280,7 @@ final class Pull {
     for (long answeredEnd = wantedFrom + answeredBytes; wantedFrom < answeredEnd; ) {
       wantedFrom += RegisterOp.bytes(wanted, wantedFrom);
     }
+    Check.that(wantedFrom <= wantedEnd, "a pull fetches only listed items", wantedFrom);
     state = State.STORING;
     return true;
   }
@@ -335,6 +337,7 @@ final class Pull {
   }
 
   private void askToList(PreferenceLists lists, Shelf shelf) {
+    Check.that(lookups <= 0 && wantedFrom == wantedEnd, "a pull finishes a list before the next");
     int at = ask(lists, Comparison.LIST, Comparison.LEAVES_BYTES + cursor.length());
     if (at >= 0) {
       ByteBuffer buffer = out.buffer();

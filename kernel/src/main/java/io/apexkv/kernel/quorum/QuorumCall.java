@@ -1,6 +1,7 @@
 package io.apexkv.kernel.quorum;
 
 import io.apexkv.kernel.KeptFrames;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.quorum.storage.CopyAnswer;
@@ -95,6 +96,18 @@ final class QuorumCall {
     return kind == RegisterOp.Kind.READ || kind == RegisterOp.Kind.REPAIR;
   }
 
+  /** Whether it has ended, and no queue refers to it. */
+  boolean isIdle() {
+    return listener == null && id == 0 && lane == null && !isDue && !isSending;
+  }
+
+  /** Whether R or W copies have the call's stamp. For an absent key, their answers suffice. */
+  boolean hasQuorum() {
+    long confirming = kind == RegisterOp.Kind.READ && time > absentUpTo ? holders : copies.answered;
+    return lists != null
+        && lists.isMet(partition, confirming, 0, needed(lists.keyspace.settings()));
+  }
+
   /** One more server gets the operation, or one gets it again. */
   void sent() {
     isSent = true;
@@ -124,6 +137,7 @@ final class QuorumCall {
 
   /** The read writes its result back, so that no later read finds an older one. */
   void beginRepair() {
+    Check.that(kind == RegisterOp.Kind.READ && !isStampOnly, "read repair has read the value");
     kind = RegisterOp.Kind.REPAIR;
     copies.clear();
     standIns.clear();

@@ -1,6 +1,7 @@
 package io.apexkv.kernel.quorum;
 
 import io.apexkv.kernel.KeptFrames;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.quorum.storage.RegisterOp;
 import io.apexkv.kernel.quorum.storage.Stamp;
@@ -86,6 +87,7 @@ final class ScanPageReader implements CallListener {
     hasProgress = true;
     if (number < end) {
       byte[] row = Stamp.isTombstone(RegisterOp.origin(op, 0)) ? ABSENT : row(keys.get(number), op);
+      Check.that(rows[number] == null, "each key of a page is read once", number);
       rows[number] = row;
       bytes += row.length;
       while (end > 1 && bytes > maxBytes) {
@@ -161,12 +163,14 @@ final class ScanPageReader implements CallListener {
     int count = 0;
     for (int i = 0; i < end; i++) {
       byte[] row = rows[i];
+      Check.that(row != null, "a page skips no unread key", i);
       if (row != null && row.length > 0) {
         page.put(row);
         count++;
       }
     }
     page.putInt(rest.length).put(rest);
+    Check.that(!page.hasRemaining(), "a page is as long as its rows", page.remaining());
     return page.put(Long.BYTES, (byte) options).putInt(Long.BYTES + 1, count);
   }
 }

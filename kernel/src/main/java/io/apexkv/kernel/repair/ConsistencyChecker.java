@@ -3,6 +3,7 @@ package io.apexkv.kernel.repair;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.RepairTracker;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.peer.PeerReceiver;
@@ -139,6 +140,7 @@ public final class ConsistencyChecker implements PeerReceiver, PageDigest.Listen
     if (tallies.size() > KEPT_CHECKS) {
       tallies.pollFirstEntry();
     }
+    Check.that(tallies.size() <= KEPT_CHECKS, "old digests are dropped", tallies.size());
   }
 
   private void compareDigests(int group, long index, Map<Integer, Long> digests) {
@@ -153,6 +155,7 @@ public final class ConsistencyChecker implements PeerReceiver, PageDigest.Listen
     for (long digest : digests.values()) {
       differs |= digest != own;
       if (digest != own && hasMajority(rows, digests, digest)) {
+        Check.that(!isRight, "only one digest has a majority", group);
         checks[group].tallies.clear();
         checks[group].isPassClean = false;
         outvoted.add(group);

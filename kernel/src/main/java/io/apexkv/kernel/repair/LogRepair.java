@@ -5,6 +5,7 @@ import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.StallDetector;
 import io.apexkv.kernel.Timing;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.TimerQueue;
 import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.raft.GroupSet;
@@ -138,6 +139,7 @@ public final class LogRepair {
     SnapshotHeader newest = snapshots.newest(view.group());
     if (newest != null && newest.index() >= index) {
       long last = Math.min(newest.index(), view.durableIndex());
+      Check.that(last >= index, "a snapshot covers the corrupt entry that is dropped", index);
       groups.forgetTo(view.group(), last, view.termAt(last));
       wal.salvage().settled(view.group());
       group.visitAgain();

@@ -7,6 +7,7 @@ import io.apexkv.kernel.Lifecycle;
 import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.StallDetector;
 import io.apexkv.kernel.Timing;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.TimerQueue;
 import io.apexkv.kernel.quorum.LeafRepair;
@@ -190,6 +191,7 @@ public final class QuorumBlockRepair {
 
   /** Until then a restart would find the leaves damaged again. */
   private void awaitSnapshot(GroupView view) {
+    Check.that(!leaves().hasDamagedLeaves(), "a repair ends only without damaged leaves");
     SnapshotHeader newest = snapshots.newest(GROUP);
     if (barrierIndex == 0) {
       barrierIndex = leaves().appendBarrier();

@@ -1,5 +1,6 @@
 package io.apexkv.kernel.txn;
 
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.txn.StepCalls.Reply;
@@ -31,6 +32,7 @@ final class CommitPhase implements PendingTxn.Phase {
   private @Nullable ByteBuffer results;
 
   CommitPhase(TxnCoordinator coordinator, PendingTxn txn, TxnDecision decision) {
+    Check.that(txn.mayCommit, "COMMIT follows DECIDE");
     this.coordinator = coordinator;
     this.txn = txn;
     this.decision = decision;
@@ -66,6 +68,7 @@ final class CommitPhase implements PendingTxn.Phase {
       unsent.add(() -> commit(participant));
       return;
     }
+    Check.that(receipts[participant] == null, "a receipt is counted once", participant);
     receipts[participant] = reply.payload();
     if (++receiptCount == receipts.length) {
       results = decision.merge(receipts);
@@ -82,6 +85,7 @@ final class CommitPhase implements PendingTxn.Phase {
   }
 
   private void complete() {
+    Check.that(receiptCount == receipts.length, "COMPLETE follows all receipts", receiptCount);
     if (!txn.isLedHere()) {
       coordinator.end(txn, TxnCoordinator.IN_DOUBT);
       return;

@@ -1,5 +1,6 @@
 package io.apexkv.kernel.txn;
 
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.txn.StepCalls.Reply;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ErrorCause;
@@ -29,6 +30,9 @@ final class PreparePhase implements PendingTxn.Phase {
   private boolean hasStarted;
   private boolean isAborted;
   private int voteCount;
+
+  /** Whether DECIDE was sent, and is not known to have failed. */
+  private boolean mayBeDecided;
 
   PreparePhase(TxnCoordinator coordinator, PendingTxn txn, TxnPlan plan, boolean isOrdered) {
     this.coordinator = coordinator;
@@ -65,6 +69,7 @@ final class PreparePhase implements PendingTxn.Phase {
   }
 
   private void prepare(int participant) {
+    Check.that(!isOrdered || participant == voteCount, "queued locks are taken in ascending order");
     ByteBuffer frame =
         txn.frame(TxnStep.PREPARE, plan.groups[participant], plan.parts[participant]);
     calls.send(isOrdered ? TxnStep.waiting(frame) : frame, reply -> voted(participant, reply));
@@ -82,6 +87,7 @@ final class PreparePhase implements PendingTxn.Phase {
       retryOrFail(reply.error());
       return;
     }
+    Check.that(votes[participant] == null, "a participant votes once", participant);
     votes[participant] = reply.payload();
     if (++voteCount == votes.length) {
       decide();
@@ -91,6 +97,8 @@ final class PreparePhase implements PendingTxn.Phase {
   }
 
   private void decide() {
+    Check.that(!isAborted && txn.id == id, "only the current attempt is decided");
+    Check.that(!txn.mayCommit, "a transaction sends one DECIDE");
     TxnDecision decision = plan.decide(txn.command, votes);
     String rejection =
         txn.isLedHere() ? coordinator.reserveResults(txn, decision) : TxnCoordinator.NOT_RUN;
@@ -99,11 +107,13 @@ final class PreparePhase implements PendingTxn.Phase {
       return;
     }
     txn.mayCommit = true;
+    mayBeDecided = true;
     calls.send(
         txn.frame(TxnStep.DECIDE, txn.group, decision.encode()), reply -> decided(decision, reply));
   }
 
   private void decided(TxnDecision decision, Reply reply) {
+    mayBeDecided = reply.code() == ClientAnswer.OK || reply.isInDoubt();
     if (reply.code() == ClientAnswer.OK) {
       coordinator.committed += ResultCodes.isAbort(decision.status()) ? 0 : 1;
       txn.phase = new CommitPhase(coordinator, txn, decision);
@@ -146,6 +156,7 @@ final class PreparePhase implements PendingTxn.Phase {
   }
 
   private void abort() {
+    Check.that(!mayBeDecided, "intents stay while a decision may be stored");
     isAborted = true;
     for (int i = 0; i < votes.length; i++) {
       if (votes[i] != null) {

@@ -3,6 +3,7 @@ package io.apexkv.kernel.txn;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Lifecycle;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.Streams;
@@ -119,6 +120,7 @@ public final class TxnCoordinator {
 
   /** Ends a transaction's current attempt, and returns the id of its next one. */
   long beginAttempt(PendingTxn txn) {
+    Check.that(!txn.mayCommit, "no attempt follows a DECIDE");
     remove(byAttempt, txn.id, txn);
     register(txn, Streams.draw(seed, PURPOSE_ID, life.bootId(), config.node(), ++attempts));
     return txn.id;
@@ -184,6 +186,11 @@ public final class TxnCoordinator {
     remove(byCommand, txn.command.hash(), txn);
     reservedBytes -= txn.reservedBytes;
     txn.reservedBytes = 0;
+    Check.that(
+        !byAttempt.isEmpty() || reservedBytes == 0,
+        "only running transactions reserve memory",
+        reservedBytes);
+    Check.that(byCommand.size() <= byAttempt.size(), "retries join only running transactions");
   }
 
   private static void remove(LongMap<PendingTxn> map, long key, PendingTxn txn) {
