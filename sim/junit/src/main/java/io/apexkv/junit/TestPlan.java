@@ -91,7 +91,8 @@ final class TestPlan {
             ValueShape.values()[0],
             /* transactionClients= */ 0,
             /* keyspaceClients= */ 0,
-            ExtraWorkload.USUAL);
+            ExtraWorkload.USUAL,
+            /* pace= */ 1);
     return new Plan(
         seed,
         cluster.withLevel(level),

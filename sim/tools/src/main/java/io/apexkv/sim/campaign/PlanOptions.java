@@ -1,6 +1,7 @@
 package io.apexkv.sim.campaign;
 
 import io.apexkv.sim.plan.Plan;
+import io.apexkv.sim.plan.SwarmConfig;
 import io.apexkv.sim.plan.Variants;
 import io.apexkv.sim.run.Features;
 import java.io.Serializable;
@@ -16,14 +17,22 @@ public record PlanOptions(boolean membership, boolean features, boolean keyspace
   public static final String KEYSPACES = "--keyspaces";
   public static final String VARIANT = "--variant";
 
+  /** Short for the {@code focus} field of a variant. */
+  public static final String FOCUS = "--focus";
+
   /** No option is given. */
   public static final PlanOptions NONE = new PlanOptions(false, false, false, "");
 
   /** The plan of a seed. */
   public Plan plan(long seed) {
+    return Features.plan(config(seed));
+  }
+
+  /** The planner's input for a seed. */
+  public SwarmConfig config(long seed) {
     return variant.isEmpty()
-        ? Features.plan(seed, membership, features, keyspaces)
-        : Features.plan(Variants.parse(seed, variant));
+        ? SwarmConfig.withFlags(seed, membership, features, keyspaces)
+        : Variants.parse(seed, variant);
   }
 
   /** The options as command-line arguments. */

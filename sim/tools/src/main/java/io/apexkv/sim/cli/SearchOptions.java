@@ -74,7 +74,8 @@ final class SearchOptions {
           PlanOptions.MEMBERSHIP,
           PlanOptions.FEATURES,
           PlanOptions.KEYSPACES,
-          PlanOptions.VARIANT);
+          PlanOptions.VARIANT,
+          PlanOptions.FOCUS);
     }
     if (!searches) {
       WrongUse.alone(line, CORPUS, CampaignOptions.SEEDS, CampaignOptions.MINUTES);

@@ -73,6 +73,8 @@ import picocli.CommandLine.Spec;
       "  ./apex sim --seeds 1..200    a campaign",
       "  ./apex sim --minutes 60 --dir night",
       "                               an hour of new seeds; the same line resumes it",
+      "  ./apex sim --focus tables --seeds 1..50",
+      "                               a campaign on one subsystem",
       "  ./apex sim --search --minutes 10",
       "                               a coverage-guided search",
       "  ./apex sim --corpus          the best plans of earlier searches",
@@ -132,6 +134,15 @@ public final class SimCommand implements Callable<Integer> {
           "Fixes parts of each seed's plan, such as groups=2,faults=crash+pause. A search prints"
               + " the variant of each failure.")
   private String variant = "";
+
+  @Option(
+      names = PlanOptions.FOCUS,
+      paramLabel = "NAME",
+      completionCandidates = ProfileNames.class,
+      description =
+          "Gives every seed the profile of one subsystem: ${COMPLETION-CANDIDATES}. Default: seeds"
+              + " take turns.")
+  private String focus = "";
 
   @Mixin private GuestOptions guest = new GuestOptions();
 
@@ -193,6 +204,12 @@ public final class SimCommand implements Callable<Integer> {
   }
 
   private void checkVariant(CommandLine line) {
+    if (WrongUse.isGiven(line, PlanOptions.FOCUS) && !ProfileNames.ALL.contains(focus)) {
+      throw WrongUse.found(
+          line,
+          PlanOptions.FOCUS + " '" + Printable.of(focus) + "'",
+          "one of " + String.join(", ", ProfileNames.ALL));
+    }
     try {
       if (WrongUse.isGiven(line, PlanOptions.VARIANT)) {
         Variants.parse(0, variant);
@@ -205,8 +222,9 @@ public final class SimCommand implements Callable<Integer> {
 
   private void refuseCombinations(CommandLine line) {
     campaign.search().refuseCombinations(line);
-    WrongUse.alone(
-        line, PlanOptions.VARIANT, MERGE, SIMULATION, MUTANT, MEMBERSHIP, FEATURES, KEYSPACES);
+    for (String option : List.of(PlanOptions.VARIANT, PlanOptions.FOCUS)) {
+      WrongUse.alone(line, option, MERGE, SIMULATION, MUTANT, MEMBERSHIP, FEATURES, KEYSPACES);
+    }
     if (seed == null && !campaign.hasSeeds() && !campaign.isMerge()) {
       throw WrongUse.found(
           line, "no seeds", "--seed S, --seeds A..B, --minutes N or --merge DIR...");
@@ -262,6 +280,7 @@ public final class SimCommand implements Callable<Integer> {
     PrintWriter out = line.getOut();
     if (!json) {
       out.print(plan.print());
+      out.println("profile: " + plans().config(number).overrides().profile().label());
       out.flush();
     }
     List<String> options = KernelWork.options(plans(), off);
@@ -289,7 +308,8 @@ public final class SimCommand implements Callable<Integer> {
   }
 
   private PlanOptions plans() {
-    return new PlanOptions(membership, features, keyspaces, variant);
+    String focused = Variants.FOCUS + focus + (variant.isEmpty() ? "" : "," + variant);
+    return new PlanOptions(membership, features, keyspaces, focus.isEmpty() ? variant : focused);
   }
 
   /** An unknown verdict counts as a failure. */

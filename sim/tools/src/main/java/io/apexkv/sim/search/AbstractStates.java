@@ -37,8 +37,6 @@ public final class AbstractStates implements WorldObserver {
 
   // The cost model, fitted to the CPU time of runs.
   private static final int BASE_COST = 35_000;
-  private static final int STEPS_PER_COST = 2;
-  private static final int BYTES_PER_COST = 300;
 
   private enum LogRelation {
     EQUAL,
@@ -68,10 +66,7 @@ public final class AbstractStates implements WorldObserver {
               }
             });
     TraceHash trace = world.traceHash();
-    return new Feedback(
-        states,
-        sightings,
-        BASE_COST + trace.folded() / STEPS_PER_COST + trace.foldedBytes() / BYTES_PER_COST);
+    return new Feedback(states, sightings, BASE_COST + trace.cost());
   }
 
   @Override

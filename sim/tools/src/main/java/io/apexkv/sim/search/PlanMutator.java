@@ -7,6 +7,7 @@ import io.apexkv.sim.plan.PlanOverrides;
 import io.apexkv.sim.plan.PlanOverrides.Injection;
 import io.apexkv.sim.plan.PlanParameter;
 import io.apexkv.sim.plan.Planner;
+import io.apexkv.sim.plan.Profile;
 import io.apexkv.sim.plan.SwarmConfig;
 import io.apexkv.sim.plan.SwarmOption;
 import java.util.ArrayList;
@@ -62,12 +63,13 @@ public final class PlanMutator {
     return new SwarmConfig(
         below(MAX_SEED),
         options,
-        new PlanOverrides(values, Optional.of(faults()), Optional.of(clients()), List.of()));
+        new PlanOverrides(
+            Profile.MIXED, values, Optional.of(faults()), Optional.of(clients()), List.of()));
   }
 
   /** The plan of a random plain seed. */
   SwarmConfig plain() {
-    return SwarmConfig.drawn(below(MAX_SEED));
+    return SwarmConfig.plain(below(MAX_SEED));
   }
 
   /** A similar plan, with another fault schedule and a few other changes. */
@@ -91,7 +93,12 @@ public final class PlanMutator {
     return new SwarmConfig(
         prng.chance(1, 2) ? parent.seed() : below(MAX_SEED),
         options,
-        new PlanOverrides(values, Optional.of(faults), Optional.of(clients), List.of()));
+        new PlanOverrides(
+            parent.overrides().profile(),
+            values,
+            Optional.of(faults),
+            Optional.of(clients),
+            List.of()));
   }
 
   /**
@@ -111,7 +118,7 @@ public final class PlanMutator {
     return new SwarmConfig(
         parent.seed(),
         parent.wanted(),
-        new PlanOverrides(old.values(), old.faults(), old.clients(), injections));
+        new PlanOverrides(old.profile(), old.values(), old.faults(), old.clients(), injections));
   }
 
   private static int percent(SwarmOption option) {

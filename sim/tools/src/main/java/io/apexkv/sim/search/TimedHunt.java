@@ -104,7 +104,7 @@ public final class TimedHunt {
       var _ = coverage.get(); // discards the probes of earlier runs
       long start = cpuMillis();
       long seed = firstSeed + runs++;
-      SwarmConfig config = isGuided ? search.next(seed) : SwarmConfig.drawn(seed);
+      SwarmConfig config = isGuided ? search.next(seed) : SwarmConfig.plain(seed);
       Task task = new Task(Variants.recipe(config), off, isGuided);
       Outcome outcome = task.runIn(loader);
       if (outcome.feedback != null) {

@@ -3,6 +3,7 @@ package io.apexkv.sim.client;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Completion;
 import io.apexkv.client.core.Outcome;
+import io.apexkv.kernel.base.Prng;
 import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.sim.world.Violation;
 import io.apexkv.sim.world.World;
@@ -15,6 +16,10 @@ public abstract class SimClient {
 
   /** The check that nodes reject invalid requests, and no others. */
   public static final String VALIDATION = "validation";
+
+  // The budget of a dense workload.
+  private static final long PERIOD_NANOS = 500_000_000;
+  private static final long COST_PER_PERIOD = 30_000;
 
   protected final World world;
   private int submitted;
@@ -72,6 +77,19 @@ public abstract class SimClient {
 
   protected final boolean isStopped() {
     return isStopped;
+  }
+
+  /**
+   * Draws the time between two operations. During the faults, the plan's pace divides it. While the
+   * run is over its budget, the pace multiplies it instead, so an expensive workload comes in
+   * bursts.
+   */
+  protected final long thinkNanos(Prng prng, long meanNanos) {
+    long nanos = prng.below(2 * meanNanos);
+    long now = world.nowNanos();
+    int pace = now < world.plan().safetyNanos() ? world.plan().workload().pace() : 1;
+    boolean isOverBudget = world.traceHash().cost() > (1 + now / PERIOD_NANOS) * COST_PER_PERIOD;
+    return 1 + (isOverBudget ? nanos * pace : nanos / pace);
   }
 
   /** Does something after a delay, unless it is stopped by then. */

@@ -38,7 +38,8 @@ public final class ChosenKeys {
         usual.valueShape(),
         usual.transactionClients(),
         usual.keyspaceClients(),
-        usual.activities());
+        usual.activities(),
+        usual.pace());
   }
 
   /** Whether a workload is such an attack. */

@@ -37,7 +37,51 @@ public enum FaultTrigger {
   /** A parked file has just been completed. */
   PARKED,
   /** A snapshot offer is in flight. Its recipient counts as the triggering node. */
-  OFFERED;
+  OFFERED,
+  /** A vote is in flight. For this and the following frames, the fault hits either end. */
+  VOTING,
+  /** A node forwards a client's request. */
+  FORWARDING,
+  /** A piece of a snapshot or SSTable is in flight. */
+  FETCHING,
+  /** The PREPARE of a cross-partition transaction is in flight. */
+  TXN_PREPARE,
+  /** Its COMMIT is in flight. */
+  TXN_COMMIT,
+  /** Its RELEASE or RESOLVE is in flight. */
+  TXN_CLEANUP,
+  /** The coordinator of a quorum keyspace asks a copy. */
+  COORDINATING,
+  /** Copies compare their keys, deliver hints, or begin an epoch. */
+  ANTI_ENTROPY,
+  /** Replicas exchange data for a repair. */
+  PATCHING,
+  /** A digest is in flight, or a scrub has ended. */
+  SCRUBBING,
+  /** Two logs conflict, or one is truncated. */
+  TRUNCATING,
+  /** A node has fetched a whole snapshot. */
+  INSTALLED,
+  /** An SSTable write is in flight. */
+  FLUSHING,
+  /** A compaction of SSTables has ended. */
+  COMPACTED,
+  /** A session opens, expires, or answers a retry. */
+  SESSION_CHANGE,
+  /** A quorum keyspace drops tombstones. */
+  PURGING,
+  /** Gossip suspects a server or declares it dead, or the server refutes that. */
+  SUSPECTING,
+  /** A log, disk or memory is full. */
+  FULL,
+  /** A node receives a request for a history keyspace. */
+  HISTORY_REQUEST,
+  /** A node receives a watch, or credit for one. */
+  WATCH_REQUEST,
+  /** A node receives a change of users. */
+  USER_REQUEST,
+  /** A node receives a request of a backup. */
+  BACKUP_REQUEST;
 
   /** How many election timeouts a fault waits at most. */
   public static final int MAX_WAIT_TIMEOUTS = 4;

@@ -27,6 +27,8 @@ final class FaultWaves {
   /** The maximum duration of a follow-up, in election timeouts. */
   private static final int FOLLOW_UP_TIMEOUTS = 4;
 
+  private static final int MAX_NOISE_PER_MILLION = 128_000;
+
   private static final List<FaultTrigger> AT_WORK =
       List.of(
           FaultTrigger.REPLICATING,
@@ -55,6 +57,8 @@ final class FaultWaves {
   private final List<FaultTrigger> openings = new ArrayList<>(AT_WORK);
   private final List<Fault> placed = new ArrayList<>();
 
+  private List<FaultTrigger> steps = List.of();
+
   // Round-robin queues: a disruption that is taken moves to the back.
   private final ArrayDeque<Fault> openers = new ArrayDeque<>();
   private final ArrayDeque<Fault> followUps = new ArrayDeque<>();
@@ -64,6 +68,12 @@ final class FaultWaves {
     this.cluster = cluster;
     this.intensity = intensity;
     electionNanos = cluster.timing().electionTimeoutNanos();
+  }
+
+  /** Makes the waves short, and aims most of them at these steps. No steps change nothing. */
+  FaultWaves aimAt(List<FaultTrigger> triggers) {
+    steps = triggers;
+    return this;
   }
 
   /** The faults with their new times, in no order. To be called once. */
@@ -78,9 +88,17 @@ final class FaultWaves {
                 .filter(disruption -> !isMultiStep(disruption))
                 .toList()));
     addOpenings(drawn);
+    boolean hasStalls = drawn.stream().anyMatch(fault -> fault.kind() == FaultKind.SLOW_DISK);
     long atNanos = MARGIN_NANOS + prng.below(3 * electionNanos);
     while (!openers.isEmpty() && atNanos < safetyNanos - MARGIN_NANOS) {
-      atNanos = wave(atNanos) + gapNanos();
+      boolean isAimed = !steps.isEmpty() && !followUps.isEmpty() && prng.chance(3, 4);
+      atNanos = isAimed ? interruptStep(atNanos, hasStalls) : wave(atNanos) + gapNanos();
+    }
+    if (!steps.isEmpty()) {
+      placed.replaceAll(fault -> sustained(fault, safetyNanos));
+      if (hasStalls) {
+        stretchSteps(safetyNanos);
+      }
     }
     if (cluster.spares() > 0) {
       disruptions.stream()
@@ -162,6 +180,48 @@ final class FaultWaves {
       endNanos = Math.max(endNanos, overNanos);
     }
     return endNanos;
+  }
+
+  /** Schedules one short disruption at a step, and returns when the next wave may begin. */
+  private long interruptStep(long atNanos, boolean hasStalls) {
+    Fault disruption = take(followUps);
+    boolean canAim =
+        switch (disruption.kind()) {
+          case POWER_LOSS, RING, SWIZZLE, OLD_DISK, STRANGER -> false;
+          default -> true;
+        };
+    Fault aimed = canAim && prng.chance(3, 4) ? disruption.on(0) : disruption;
+    long nanos = Math.min(nanosOf(disruption), FOLLOW_UP_TIMEOUTS * electionNanos);
+    nanos >>= prng.chance(1, 2) ? 0 : prng.below(5);
+    FaultTrigger step = oneOf(steps);
+    place(aimed, atNanos, nanos, step);
+    if (hasStalls && prng.chance(1, 3)) { // the node returns with its I/O still in flight
+      nanos += electionNanos;
+      stall(aimed.nodes(), atNanos, nanos, step);
+    }
+    return atNanos
+        + nanos
+        + (intensity == FaultPlanner.Intensity.WILD ? gapNanos() / 2 : gapNanos());
+  }
+
+  /** Stalls a disk at steps, too briefly for an election, so that other work overtakes them. */
+  private void stretchSteps(long safetyNanos) {
+    for (long at = MARGIN_NANOS; at < safetyNanos - MARGIN_NANOS; at += gapNanos()) {
+      stall(0, at, 1 + prng.below(electionNanos / 2), oneOf(steps));
+    }
+  }
+
+  private void stall(int nodes, long atNanos, long nanos, FaultTrigger step) {
+    placed.add(new Fault(FaultKind.SLOW_DISK, atNanos, atNanos + nanos, nodes, 1, 0, 0, step));
+  }
+
+  /** Makes half of the noise strong and lasting, so that it also hits a protocol's rare frames. */
+  private Fault sustained(Fault fault, long safetyNanos) {
+    return Strike.isNoise(fault.kind()) && prng.chance(1, 2)
+        ? fault
+            .during(MARGIN_NANOS, safetyNanos)
+            .withMagnitude(MAX_NOISE_PER_MILLION >> prng.below(3))
+        : fault;
   }
 
   /** Schedules a crash outside the waves, because the time of a replica drop is unpredictable. */

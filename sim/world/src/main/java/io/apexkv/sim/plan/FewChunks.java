@@ -98,6 +98,7 @@ final class FewChunks {
         usual.valueShape(),
         usual.transactionClients(),
         usual.keyspaceClients(),
-        usual.activities());
+        usual.activities(),
+        usual.pace());
   }
 }

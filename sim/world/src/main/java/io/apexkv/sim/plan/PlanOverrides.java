@@ -10,16 +10,19 @@ import java.util.TreeMap;
  * Decisions that replace some of the planner's random draws. They are inputs of the planner, which
  * still applies all {@link Exclusions}. So any overrides give a plan within the fault model.
  *
+ * @param profile decides the triggers of faults, and the pace of the extra workloads
  * @param faults the enabled fault kinds
  * @param injections additional faults at exact times
  */
 public record PlanOverrides(
+    Profile profile,
     SortedMap<PlanParameter, Integer> values,
     Optional<List<FaultKind>> faults,
     Optional<List<ExtraWorkload>> clients,
     List<Injection> injections) {
   public static final PlanOverrides NONE =
-      new PlanOverrides(new TreeMap<>(), Optional.empty(), Optional.empty(), List.of());
+      new PlanOverrides(
+          Profile.MIXED, new TreeMap<>(), Optional.empty(), Optional.empty(), List.of());
 
   /** A fault of one node at an exact time. */
   public record Injection(FaultKind kind, int node, int atMicros, int millis) {

@@ -65,6 +65,9 @@ final class PlanText {
     if (!activities.isEmpty()) {
       row("activities", String.join(", ", activities));
     }
+    if (workload.pace() > 1) {
+      row("pace of features", workload.pace() + " times the usual");
+    }
     row("window", workload.window() + " operations");
     row("keys", workload.keys() + ", " + word(workload.keyShape()));
     row("time to think", duration(workload.thinkNanos()) + ", " + word(workload.arrival()));

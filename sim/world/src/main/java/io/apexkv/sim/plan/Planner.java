@@ -31,7 +31,7 @@ public final class Planner {
   static final int MEMORY_CHUNKS = 1024;
 
   /** Log between the snapshots of a group: a dozen batches. */
-  private static final long MANY_SNAPSHOTS_BYTES = 64 << 10;
+  static final long MANY_SNAPSHOTS_BYTES = 64 << 10;
 
   /** Enough for the map of five founders. */
   private static final int MAP_BYTES = 512;
@@ -44,6 +44,9 @@ public final class Planner {
 
   /** Few seeds draw more, but they would take most of a campaign's time. */
   private static final long USUAL_OPERATIONS_A_SECOND = 2_000;
+
+  /** Not every plan is this dense, because expiry and idle timers need pauses between requests. */
+  private static final int MAX_PACE = 6;
 
   /** The fault kinds that are enabled one by one. The others follow from swarm options. */
   public static final List<FaultKind> SWARM_FAULTS =
@@ -114,6 +117,11 @@ public final class Planner {
       cluster = withAppends(cluster, 1, 1 << messages.below(10));
     }
     cluster = withSnapshots(cluster, section(limits, 16));
+    Profile profile = overrides.profile();
+    if (profile != Profile.MIXED) {
+      cluster = profile.focus().adapt(cluster, section(limits, 1201));
+      workload = workload.withPace(2 + (int) section(load, 1202).below(MAX_PACE - 1));
+    }
     cluster = cluster.with(durability(section(limits, 17), recipe));
     if (recipe.has(SwarmOption.LEVEL_2)) {
       cluster =
@@ -163,7 +171,10 @@ public final class Planner {
           fault ->
               fault.kind() == FaultKind.UPGRADE ? fault.withMagnitude(ClusterLevel.TWO) : fault);
     }
-    faults = new FaultWaves(section(schedule, 8), cluster, intensity).arrange(faults, safetyNanos);
+    faults =
+        new FaultWaves(section(schedule, 8), cluster, intensity)
+            .aimAt(profile.focus().triggers())
+            .arrange(faults, safetyNanos);
     if (cluster.isUnsafe()) {
       faults.addAll(stallsBeforeCrashes(faults));
     }
@@ -353,7 +364,8 @@ public final class Planner {
         oneOf(prng, ValueShape.values()),
         /* transactionClients= */ 0,
         /* keyspaceClients= */ 0,
-        List.of());
+        List.of(),
+        /* pace= */ 1);
   }
 
   /** What clients mostly do; what is left to a hundred are CAS. */

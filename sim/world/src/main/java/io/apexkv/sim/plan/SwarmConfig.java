@@ -21,7 +21,21 @@ public record SwarmConfig(long seed, List<SwarmOption> wanted, PlanOverrides ove
     return new SwarmConfig(seed, List.of(options), PlanOverrides.NONE);
   }
 
-  /** A configuration with the options that the seed picks at random. */
+  /** The configuration of a plain seed, which has the seed's {@link Profile}. */
+  public static SwarmConfig plain(long seed) {
+    return Profile.of(seed).config(seed);
+  }
+
+  /** The configuration for the flags of {@code apex sim}. Each flag implies a mixed plan. */
+  public static SwarmConfig withFlags(
+      long seed, boolean membership, boolean features, boolean keyspaces) {
+    SwarmConfig swarm = membership || features || keyspaces ? drawn(seed) : plain(seed);
+    swarm = membership ? swarm.with(SwarmOption.MEMBERSHIP) : swarm;
+    swarm = features ? swarm.with(SwarmOption.TRANSACTIONS, SwarmOption.EVERY_ACTIVITY) : swarm;
+    return keyspaces ? swarm.with(SwarmOption.KEYSPACES) : swarm;
+  }
+
+  /** A mixed configuration, with the options that the seed picks at random. */
   public static SwarmConfig drawn(long seed) {
     Prng prng = Planner.section(new Luck(seed), 78);
     List<SwarmOption> drawn = new ArrayList<>();

@@ -15,6 +15,9 @@ import java.util.stream.Stream;
  * variant.
  */
 public final class Variants {
+  /** The start of the field that names a {@link Profile}. Without it, a variant is mixed. */
+  public static final String FOCUS = "focus=";
+
   private static final int MAX_NODE = 9;
 
   private Variants() {}
@@ -26,6 +29,9 @@ public final class Variants {
   public static String variant(SwarmConfig config) {
     PlanOverrides overrides = config.overrides();
     List<String> fields = new ArrayList<>();
+    if (overrides.profile() != Profile.MIXED) {
+      fields.add(FOCUS + label(overrides.profile()));
+    }
     fields.add("options=" + labels(config.wanted(), "+"));
     overrides.clients().ifPresent(clients -> fields.add("clients=" + labels(clients, "+")));
     overrides.faults().ifPresent(faults -> fields.add("faults=" + labels(faults, "+")));
@@ -56,10 +62,12 @@ public final class Variants {
    * @throws IllegalArgumentException with a message for the user
    */
   public static SwarmConfig parse(long seed, String variant) {
-    List<SwarmOption> options = SwarmConfig.drawn(seed).wanted();
-    SortedMap<PlanParameter, Integer> values = new TreeMap<>();
-    Optional<List<FaultKind>> faults = Optional.empty();
-    Optional<List<ExtraWorkload>> clients = Optional.empty();
+    Profile profile = profileOf(variant);
+    SwarmConfig drawn = profile.config(seed);
+    List<SwarmOption> options = drawn.wanted();
+    SortedMap<PlanParameter, Integer> values = new TreeMap<>(drawn.overrides().values());
+    Optional<List<FaultKind>> faults = drawn.overrides().faults();
+    Optional<List<ExtraWorkload>> clients = drawn.overrides().clients();
     List<Injection> injections = new ArrayList<>();
     for (String field : variant.split(",", -1)) {
       String[] parts = field.split("=", -1);
@@ -67,6 +75,7 @@ public final class Variants {
         throw invalid(field, "NAME=VALUE, such as groups=2");
       }
       switch (parts[0]) {
+        case "focus" -> {}
         case "options" -> options = listOf(parts[1], List.of(SwarmOption.values()));
         case "faults" -> faults = Optional.of(listOf(parts[1], Planner.SWARM_FAULTS));
         case "clients" -> clients = Optional.of(listOf(parts[1], ExtraWorkload.DRAWN));
@@ -74,12 +83,25 @@ public final class Variants {
         default -> {
           PlanParameter parameter =
               oneOf(
-                  parts[0], List.of(PlanParameter.values()), "options, clients, faults, inject, ");
+                  parts[0],
+                  List.of(PlanParameter.values()),
+                  "focus, options, clients, faults, inject, ");
           values.put(parameter, number(parts[1], parameter.min(), parameter.max()));
         }
       }
     }
-    return new SwarmConfig(seed, options, new PlanOverrides(values, faults, clients, injections));
+    return new SwarmConfig(
+        seed, options, new PlanOverrides(profile, values, faults, clients, injections));
+  }
+
+  private static Profile profileOf(String variant) {
+    Profile profile = Profile.MIXED;
+    for (String field : variant.split(",", -1)) {
+      if (field.startsWith(FOCUS)) {
+        profile = oneOf(field.substring(FOCUS.length()), List.of(Profile.values()), "");
+      }
+    }
+    return profile;
   }
 
   private static Injection injection(String text) {

@@ -24,6 +24,7 @@ import java.util.List;
  * @param transactionClients further clients, which make transactions on keys of their own
  * @param keyspaceClients further clients, which use {@linkplain Plan#keyspaces quorum keyspaces}
  * @param activities what clients do besides, in the order of their enum
+ * @param pace divides the think time of all but the plain clients during the faults
  */
 public record Workload(
     int sessionClients,
@@ -43,7 +44,8 @@ public record Workload(
     ValueShape valueShape,
     int transactionClients,
     int keyspaceClients,
-    List<ExtraWorkload> activities) {
+    List<ExtraWorkload> activities,
+    int pace) {
 
   public Workload {
     activities = activities.stream().distinct().sorted().toList();
@@ -57,36 +59,41 @@ public record Workload(
 
   /** The same with other activities. */
   public Workload withActivities(List<ExtraWorkload> others) {
-    return with(thinkNanos, transactionClients, keyspaceClients, others);
+    return with(thinkNanos, transactionClients, keyspaceClients, others, pace);
   }
 
   /** The same, whose plain clients think for long enough to keep below a rate. */
   Workload atMost(long operationsASecond) {
     long leastMillis = Math.ceilDiv(1000L * clients() * window, operationsASecond);
     long nanos = Math.max(thinkNanos, leastMillis * 1_000_000);
-    return with(nanos, transactionClients, keyspaceClients, activities);
+    return with(nanos, transactionClients, keyspaceClients, activities, pace);
   }
 
   /** The same, whose plain clients think so many times as long. */
   public Workload slower(int times) {
-    return with(times * thinkNanos, transactionClients, keyspaceClients, activities);
+    return with(times * thinkNanos, transactionClients, keyspaceClients, activities, pace);
   }
 
   /** The same with so many clients of transactions. */
   public Workload withTransactionClients(int count) {
-    return with(thinkNanos, count, keyspaceClients, activities);
+    return with(thinkNanos, count, keyspaceClients, activities, pace);
   }
 
   /** The same with so many clients of keyspaces. */
   public Workload withKeyspaceClients(int count) {
-    return with(thinkNanos, transactionClients, count, activities);
+    return with(thinkNanos, transactionClients, count, activities, pace);
+  }
+
+  Workload withPace(int newPace) {
+    return with(thinkNanos, transactionClients, keyspaceClients, activities, newPace);
   }
 
   private Workload with(
       long newThinkNanos,
       int newTransactionClients,
       int newKeyspaceClients,
-      List<ExtraWorkload> newActivities) {
+      List<ExtraWorkload> newActivities,
+      int newPace) {
     return new Workload(
         sessionClients,
         rawClients,
@@ -105,7 +112,8 @@ public record Workload(
         valueShape,
         newTransactionClients,
         newKeyspaceClients,
-        newActivities);
+        newActivities,
+        newPace);
   }
 
   /** All clients but those of transactions and keyspaces. */

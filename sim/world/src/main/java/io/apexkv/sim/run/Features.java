@@ -96,15 +96,12 @@ public final class Features {
 
   /** The plan of a seed. */
   public static Plan plan(long seed) {
-    return plan(SwarmConfig.drawn(seed));
+    return plan(SwarmConfig.plain(seed));
   }
 
   /** The plan of a seed, with the flags of {@code apex sim} that force some swarm options on. */
   public static Plan plan(long seed, boolean membership, boolean features, boolean keyspaces) {
-    SwarmConfig swarm = SwarmConfig.drawn(seed);
-    swarm = membership ? swarm.with(SwarmOption.MEMBERSHIP) : swarm;
-    swarm = features ? swarm.with(SwarmOption.TRANSACTIONS, SwarmOption.EVERY_ACTIVITY) : swarm;
-    return plan(keyspaces ? swarm.with(SwarmOption.KEYSPACES) : swarm);
+    return plan(SwarmConfig.withFlags(seed, membership, features, keyspaces));
   }
 
   /** The plan of a swarm configuration. */

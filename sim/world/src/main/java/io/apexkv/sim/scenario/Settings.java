@@ -165,6 +165,8 @@ final class Settings {
           ValueFormats.ACTIVITIES,
           ExtraWorkload.USUAL,
           p -> p.workload().activities());
+  private static final Setting<Integer> PACE =
+      add("pace", ValueFormats.number(1, 32), 1, plan -> plan.workload().pace());
   private static final Setting<Integer> READERS =
       add("readers", ValueFormats.number(0, 15), 0, plan -> plan.workload().readers());
   private static final Setting<Integer> WINDOW =
@@ -212,6 +214,7 @@ final class Settings {
           PLAIN_CLIENTS.name(),
           KEYSPACE_CLIENTS.name(),
           ACTIVITIES.name(),
+          PACE.name(),
           READERS.name(),
           WINDOW.name(),
           KEYS.name(),
@@ -476,7 +479,8 @@ final class Settings {
             get(VALUE_SHAPE),
             get(TRANSACTION_CLIENTS),
             get(KEYSPACE_CLIENTS),
-            get(ACTIVITIES));
+            get(ACTIVITIES),
+            get(PACE));
     Plan plan =
         new Plan(
             get(SEED),

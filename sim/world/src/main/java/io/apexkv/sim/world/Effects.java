@@ -136,7 +136,7 @@ final class Effects implements Host {
     if (happens(1, peer, frames, offset, length)) {
       if (!node.isStranger()) {
         world.observer().sent(node, peer, frames, offset, length);
-        world.faults().sent(peer, frames, offset, length);
+        world.faults().sent(node, peer, frames, offset, length);
       }
       world.peers().send(startNanos, node.id(), peer, frames, offset, length);
     }

@@ -383,8 +383,13 @@ public final class FaultDirector {
   }
 
   /** Some faults wait for a frame. */
-  void sent(int peer, ByteBuffer frames, int offset, int length) {
-    ambush.sent(peer, frames, offset, length);
+  void sent(SimNode node, int peer, ByteBuffer frames, int offset, int length) {
+    ambush.sent(node, peer, frames, offset, length);
+  }
+
+  /** Some faults wait for a client's request. */
+  void received(SimNode node, ByteBuffer request) {
+    ambush.received(node, request);
   }
 
   /** Some faults wait for what kernels report. */

@@ -444,6 +444,7 @@ final class Process implements DiskListener, Lateness {
     ByteBuffer frame = ByteBuffer.wrap(bytes);
     hash.fold(Input.REQUEST, node.id(), id, frame, 0, bytes.length);
     connection.delivered(frame);
+    world.faults().received(node, frame);
     kernel.request(now, id, frame, 0, bytes.length);
   }
 }

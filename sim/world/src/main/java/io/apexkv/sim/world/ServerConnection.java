@@ -41,7 +41,7 @@ final class ServerConnection {
   }
 
   /** Guest state machines have their own protocols. */
-  private static boolean isClientFrame(ByteBuffer frame) {
+  static boolean isClientFrame(ByteBuffer frame) {
     return frame.capacity() >= ClientFrame.HEADER_BYTES && frame.getInt(0) == ClientFrame.MAGIC;
   }
 }

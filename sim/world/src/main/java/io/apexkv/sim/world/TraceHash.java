@@ -13,6 +13,10 @@ public final class TraceHash {
 
   private static final ByteBuffer NO_BYTES = ByteBuffer.allocate(0);
 
+  // Fitted to the CPU time of runs.
+  private static final int STEPS_PER_COST = 2;
+  private static final int BYTES_PER_COST = 300;
+
   /** Hears of everything that is folded in, in order. */
   public interface Listener {
 
@@ -47,9 +51,9 @@ public final class TraceHash {
     return folded;
   }
 
-  /** The total size of the payloads that were folded in. */
-  public long foldedBytes() {
-    return foldedBytes;
+  /** An estimate of the CPU time so far, which is the same on every machine. */
+  public long cost() {
+    return folded / STEPS_PER_COST + foldedBytes / BYTES_PER_COST;
   }
 
   /** Folds in something that consists of numbers. */

@@ -68,7 +68,39 @@ final class TriggeredFaults {
         });
   }
 
+  void received(SimNode node, ByteBuffer request) {
+    if (awaitsStep() && ServerConnection.isClientFrame(request)) {
+      fireFirst(ProtocolSteps.ofRequest(request), node, node, 0);
+    }
+  }
+
+  /** Never true for guest state machines, whose frames have other formats. */
+  private boolean awaitsStep() {
+    for (int i = 0; i < armed.size(); i++) {
+      if (armed.get(i).fault.cue().compareTo(FaultTrigger.OFFERED) > 0) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Faults pile up while they wait for a rare step, so each occurrence fires only the oldest, and
+   * those that were planned for the same time.
+   */
+  private void fireFirst(FaultTrigger step, SimNode node, SimNode peer, long group) {
+    Fault oldest = null;
+    for (int i = 0; i < armed.size(); i++) {
+      Fault fault = armed.get(i).fault;
+      if (fault.cue() == step && (oldest == null || oldest.atNanos() == fault.atNanos())) {
+        oldest = oldest == null ? fault : oldest;
+        fire(armed.remove(i--).fault, draw(2, oldest, 3) == 0 ? node : peer, group);
+      }
+    }
+  }
+
   void traced(SimNode node, Trace event, long group) {
+    fireFirst(ProtocolSteps.ofEvent(event), node, node, group);
     for (int i = 0; i < armed.size(); i++) {
       if (armed.get(i).fault.cue() == triggerOf(node, event)) {
         fire(armed.remove(i--).fault, node, group);
@@ -94,7 +126,10 @@ final class TriggeredFaults {
     };
   }
 
-  void sent(int peer, ByteBuffer frames, int offset, int length) {
+  void sent(SimNode node, int peer, ByteBuffer frames, int offset, int length) {
+    for (int at = offset; at < offset + length && awaitsStep(); at += frames.getInt(at)) {
+      fireFirst(ProtocolSteps.ofFrame(frames, at), node, world.node(peer), 0);
+    }
     for (int i = 0; i < armed.size(); i++) {
       if (armed.get(i).fault.cue() == FaultTrigger.OFFERED && hasOffer(frames, offset, length)) {
         fire(armed.remove(i--).fault, world.node(peer), 0);
@@ -131,6 +166,7 @@ final class TriggeredFaults {
       case SYNCING -> node.disk().writesInFlight() > 0 ? 0 : NO_GROUP;
       case SNAPSHOTTING -> node.disk().isWriting(FileId.Kind.SNAPSHOT) ? 0 : NO_GROUP;
       case PARKING -> node.disk().isWriting(FileId.Kind.PARKED) ? 0 : NO_GROUP;
+      case FLUSHING -> node.disk().isWriting(FileId.Kind.TABLE) ? 0 : NO_GROUP;
       case REPLICATING, COMMITTING -> ledGroup(one, node, subject);
       default -> NO_GROUP;
     };

@@ -103,6 +103,6 @@ final class BankClient extends SimClient {
   }
 
   private void think(Runnable action) {
-    later(1 + prng.below(2 * MEAN_THINK_NANOS), action);
+    later(thinkNanos(prng, MEAN_THINK_NANOS), action);
   }
 }

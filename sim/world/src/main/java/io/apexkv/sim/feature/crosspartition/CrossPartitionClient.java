@@ -101,7 +101,7 @@ final class CrossPartitionClient extends JournalingClient {
 
   private void think() {
     later(
-        1 + prng.below(2 * MEAN_THINK_NANOS),
+        thinkNanos(prng, MEAN_THINK_NANOS),
         CrossPartitionFeature.isEnabled(world) ? this::act : this::think);
   }
 

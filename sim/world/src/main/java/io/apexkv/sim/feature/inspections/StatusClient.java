@@ -101,7 +101,7 @@ final class StatusClient extends SimClient {
 
   @Override
   public void start() {
-    later(1 + prng.below(2 * MEAN_THINK_NANOS), this::ask);
+    later(thinkNanos(prng, MEAN_THINK_NANOS), this::ask);
   }
 
   @Override

@@ -80,7 +80,7 @@ final class QuorumScanClient extends SimClient implements ClientPort {
 
   @Override
   public void start() {
-    later(1 + prng.below(2 * MEAN_THINK_NANOS), this::act);
+    later(thinkNanos(prng, MEAN_THINK_NANOS), this::act);
   }
 
   @Override

@@ -44,7 +44,7 @@ final class StampedClient extends SimClient {
 
   @Override
   public void start() {
-    later(1 + prng.below(2 * MEAN_THINK_NANOS), this::act);
+    later(thinkNanos(prng, MEAN_THINK_NANOS), this::act);
   }
 
   @Override

@@ -80,7 +80,7 @@ final class LockClient extends SimClient {
   }
 
   private void think(Runnable action) {
-    later(1 + prng.below(2 * MEAN_THINK_NANOS), action);
+    later(thinkNanos(prng, MEAN_THINK_NANOS), action);
   }
 
   private void useLock() {

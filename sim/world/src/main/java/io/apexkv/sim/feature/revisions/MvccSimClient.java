@@ -56,8 +56,8 @@ abstract class MvccSimClient extends SimClient {
 
   /** After a pause, acts on an open keyspace: mostly on the oldest one. */
   final void inSomeKeyspace(Consumer<MvccChecker> action) {
-    think(
-        profile.thinkNanos(),
+    later(
+        thinkNanos(prng, profile.thinkNanos()),
         () -> {
           List<MvccChecker> open = checkers.stream().filter(each -> !each.mayBeDropped()).toList();
           if (open.isEmpty()) {

@@ -32,6 +32,16 @@ final class MvccWorkloadClient extends MvccSimClient {
     for (int lane = 0; lane < CONCURRENCY; lane++) {
       inSomeKeyspace(this::act);
     }
+    if (context.plan().workload().pace() > 1) {
+      inSomeKeyspace(this::readRecentPast);
+    }
+  }
+
+  /** Reads cost little, and the leader's caches are most often wrong just behind a change. */
+  private void readRecentPast(MvccChecker checker) {
+    long revision = Math.max(1, checker.revision() - prng.below(2L << prng.below(6)));
+    new CheckedCalls(context, checker, calls(checker), () -> inSomeKeyspace(this::readRecentPast))
+        .range(generator.query(revision));
   }
 
   private void act(MvccChecker checker) {

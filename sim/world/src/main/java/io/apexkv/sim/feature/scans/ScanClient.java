@@ -253,7 +253,7 @@ final class ScanClient extends SimClient {
   }
 
   private void think(Runnable action) {
-    later(1 + prng.below(2 * MEAN_THINK_NANOS), action);
+    later(thinkNanos(prng, MEAN_THINK_NANOS), action);
   }
 
   private static byte[] bytes(String text) {

@@ -61,7 +61,7 @@ final class HiddenKeyClient extends SimClient {
 
   @Override
   public void start() {
-    world.after(1 + prng.below(2 * MEAN_THINK_NANOS), this::act);
+    world.after(thinkNanos(prng, MEAN_THINK_NANOS), this::act);
   }
 
   private void act() {

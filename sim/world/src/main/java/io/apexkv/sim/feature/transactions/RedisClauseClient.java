@@ -43,7 +43,7 @@ final class RedisClauseClient extends SimClient {
 
   @Override
   public void start() {
-    later(1 + prng.below(2 * MEAN_THINK_NANOS), this::act);
+    later(thinkNanos(prng, MEAN_THINK_NANOS), this::act);
   }
 
   private void act() {

@@ -69,7 +69,7 @@ final class TransactionClient extends JournalingClient {
   }
 
   private void think() {
-    later(1 + prng.below(2 * MEAN_THINK_NANOS), this::act);
+    later(thinkNanos(prng, MEAN_THINK_NANOS), this::act);
   }
 
   private void act() {

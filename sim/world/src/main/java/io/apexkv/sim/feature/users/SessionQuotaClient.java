@@ -61,7 +61,7 @@ final class SessionQuotaClient extends SimClient {
 
   @Override
   public void start() {
-    later(1 + prng.below(2 * MEAN_THINK_NANOS), this::open);
+    later(thinkNanos(prng, MEAN_THINK_NANOS), this::open);
   }
 
   private void open() {

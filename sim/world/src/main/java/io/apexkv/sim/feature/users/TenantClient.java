@@ -79,7 +79,7 @@ final class TenantClient extends SimClient implements ClientPort {
 
   @Override
   public void start() {
-    later(1 + prng.below(2 * MEAN_THINK_NANOS), this::connect);
+    later(thinkNanos(prng, MEAN_THINK_NANOS), this::connect);
   }
 
   @Override
@@ -174,7 +174,7 @@ final class TenantClient extends SimClient implements ClientPort {
     if (prng.chance(1, 12)) {
       reconnect();
     } else {
-      later(1 + prng.below(2 * MEAN_THINK_NANOS), () -> ask(from));
+      later(thinkNanos(prng, MEAN_THINK_NANOS), () -> ask(from));
     }
   }
 

@@ -46,7 +46,7 @@ final class UserAdmin extends SimClient {
 
   @Override
   public void start() {
-    later(1 + prng.below(2 * MEAN_THINK_NANOS), this::act);
+    later(thinkNanos(prng, MEAN_THINK_NANOS), this::act);
   }
 
   private void act() {

@@ -31,7 +31,25 @@ class RequestGeneratorTest {
 
   private static Workload workload(KeyShape keys, Arrival arrival, ValueShape values) {
     return new Workload(
-        1, 1, 0, 1, KEYS, 10 * MILLI, 0, 100, 0, 40, 0, 0, keys, arrival, values, 0, 0, List.of());
+        1,
+        1,
+        0,
+        1,
+        KEYS,
+        10 * MILLI,
+        0,
+        100,
+        0,
+        40,
+        0,
+        0,
+        keys,
+        arrival,
+        values,
+        0,
+        0,
+        List.of(),
+        1);
   }
 
   private static int[] keyCounts(KeyShape shape, long nowNanos) {
@@ -105,7 +123,8 @@ class RequestGeneratorTest {
             ValueShape.FIXED,
             0,
             0,
-            List.of());
+            List.of(),
+            1);
     Plan shaped = plan.with(plan.cluster(), oneWrites);
     RequestGenerator writer = new RequestGenerator(shaped, new Luck(1), 0);
     RequestGenerator reader = new RequestGenerator(shaped, new Luck(1), 1);

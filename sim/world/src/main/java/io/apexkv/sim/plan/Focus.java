@@ -1,0 +1,155 @@
+package io.apexkv.sim.plan;
+
+import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.base.Prng;
+import io.apexkv.sim.event.Luck;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
+
+/**
+ * The distribution from which a {@link Profile} draws the planner's inputs. The profile declares it
+ * once, and it never changes later.
+ */
+final class Focus {
+  private static final int SECTION = 1200;
+
+  /** These can interrupt any step. */
+  private static final List<FaultKind> COMMON_FAULTS =
+      List.of(
+          FaultKind.CRASH,
+          FaultKind.PARTITION,
+          FaultKind.PAUSE,
+          FaultKind.SLOW_DISK,
+          FaultKind.CONNECTION_RESET);
+
+  // The percentage of plans that have each option, fault kind and extra workload.
+  private final SortedMap<SwarmOption, Integer> options = new TreeMap<>();
+  private final SortedMap<FaultKind, Integer> faults = new TreeMap<>();
+  private final SortedMap<ExtraWorkload, Integer> clients = new TreeMap<>();
+
+  private List<FaultTrigger> steps = List.of();
+  private BiFunction<Limits, Prng, Limits> limits = (drawn, _) -> drawn;
+  private int minGroups = 1;
+  private int maxGroups = 2;
+  private int fiveNodesPercent = 5;
+  private int plainRate = 150;
+
+  Focus() {
+    always(SwarmOption.LEVEL_2, SwarmOption.LEVEL_3);
+    often(SwarmOption.TABLES, SwarmOption.TINY_KNOBS);
+    sometimes(SwarmOption.READ_LEASES);
+    Planner.SWARM_FAULTS.forEach(kind -> faults.put(kind, COMMON_FAULTS.contains(kind) ? 70 : 3));
+  }
+
+  Focus always(SwarmOption... wanted) {
+    return set(options, wanted, 100);
+  }
+
+  Focus often(SwarmOption... wanted) {
+    return set(options, wanted, 70);
+  }
+
+  Focus sometimes(SwarmOption... wanted) {
+    return set(options, wanted, 20);
+  }
+
+  Focus clients(ExtraWorkload... wanted) {
+    return set(clients, wanted, 100);
+  }
+
+  Focus someClients(ExtraWorkload... wanted) {
+    return set(clients, wanted, 50);
+  }
+
+  /** For a subsystem that stores or moves the data of the others. */
+  Focus anyData() {
+    options.put(SwarmOption.TRANSACTIONS, 45);
+    options.put(SwarmOption.HISTORY, 35);
+    options.put(SwarmOption.CROSS_PARTITION, 25);
+    ExtraWorkload.USUAL.forEach(workload -> clients.put(workload, 50));
+    return plainRate(300);
+  }
+
+  /** Each plan has about half of these kinds, because one fault can mask another. */
+  Focus faults(FaultKind... kinds) {
+    return set(faults, kinds, 50);
+  }
+
+  Focus alwaysFault(FaultKind... kinds) {
+    return set(faults, kinds, 100);
+  }
+
+  Focus steps(FaultTrigger... triggers) {
+    steps = List.of(triggers);
+    return this;
+  }
+
+  Focus limits(BiFunction<Limits, Prng, Limits> change) {
+    limits = change;
+    return this;
+  }
+
+  Focus groups(int min, int max) {
+    minGroups = min;
+    maxGroups = max;
+    return this;
+  }
+
+  Focus fiveNodesPercent(int percent) {
+    fiveNodesPercent = percent;
+    return this;
+  }
+
+  /** The maximum operations per second of the plain clients. */
+  Focus plainRate(int rate) {
+    plainRate = rate;
+    return this;
+  }
+
+  private <E> Focus set(SortedMap<E, Integer> percents, E[] keys, int percent) {
+    Stream.of(keys).forEach(key -> percents.put(key, percent));
+    return this;
+  }
+
+  /** The protocol steps that trigger faults. */
+  List<FaultTrigger> triggers() {
+    return steps;
+  }
+
+  Cluster adapt(Cluster cluster, Prng prng) {
+    return cluster.with(limits.apply(cluster.limits(), prng));
+  }
+
+  SwarmConfig draw(long seed, Profile profile) {
+    Prng prng = Planner.section(new Luck(seed), SECTION);
+    SortedMap<PlanParameter, Integer> values = new TreeMap<>();
+    values.put(PlanParameter.NODES, prng.chance(fiveNodesPercent, 100) ? 5 : 3);
+    values.put(PlanParameter.GROUPS, minGroups + (int) prng.below(maxGroups - minGroups + 1));
+    // Faults are spaced in election timeouts, so a short timeout fits more of them.
+    values.put(PlanParameter.ELECTION_MS, 50 + (int) prng.below(40));
+    values.put(PlanParameter.FAULT_MS, 3_000 + (int) prng.below(2_000));
+    values.put(PlanParameter.RATE, plainRate);
+    Optional<List<FaultKind>> kinds = Optional.of(subset(faults, prng));
+    Optional<List<ExtraWorkload>> workloads = Optional.of(subset(clients, prng));
+    return new SwarmConfig(
+        seed,
+        subset(options, prng),
+        new PlanOverrides(profile, values, kinds, workloads, List.of()));
+  }
+
+  private static <E> List<E> subset(SortedMap<E, Integer> percents, Prng prng) {
+    List<E> chosen = new ArrayList<>();
+    percents.forEach(
+        (each, percent) -> {
+          if (prng.chance(percent, 100)) {
+            chosen.add(each);
+          }
+        });
+    return chosen;
+  }
+}

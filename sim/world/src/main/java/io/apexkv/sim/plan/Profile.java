@@ -1,0 +1,264 @@
+package io.apexkv.sim.plan;
+
+import static io.apexkv.sim.plan.ExtraWorkload.HIDDEN_KEYS;
+import static io.apexkv.sim.plan.ExtraWorkload.INSPECTIONS;
+import static io.apexkv.sim.plan.ExtraWorkload.LOCKS;
+import static io.apexkv.sim.plan.ExtraWorkload.REDIS_CLAUSES;
+import static io.apexkv.sim.plan.ExtraWorkload.REPLICA_READS;
+import static io.apexkv.sim.plan.ExtraWorkload.SCANS;
+import static io.apexkv.sim.plan.FaultKind.CLIENT_PARTITION;
+import static io.apexkv.sim.plan.FaultKind.CLOCK_DRIFT;
+import static io.apexkv.sim.plan.FaultKind.CLOCK_STEP;
+import static io.apexkv.sim.plan.FaultKind.CRASH_ELECTING;
+import static io.apexkv.sim.plan.FaultKind.CRASH_RECOVERING;
+import static io.apexkv.sim.plan.FaultKind.CRASH_WRITING;
+import static io.apexkv.sim.plan.FaultKind.DELAY;
+import static io.apexkv.sim.plan.FaultKind.DEPOSE;
+import static io.apexkv.sim.plan.FaultKind.DISK_ERROR;
+import static io.apexkv.sim.plan.FaultKind.DISK_FULL;
+import static io.apexkv.sim.plan.FaultKind.DOWNTIME;
+import static io.apexkv.sim.plan.FaultKind.DROP;
+import static io.apexkv.sim.plan.FaultKind.DUPLICATE;
+import static io.apexkv.sim.plan.FaultKind.HOARD_SESSIONS;
+import static io.apexkv.sim.plan.FaultKind.LATE_ENGINE;
+import static io.apexkv.sim.plan.FaultKind.OLD_DISK;
+import static io.apexkv.sim.plan.FaultKind.ONE_WAY_PARTITION;
+import static io.apexkv.sim.plan.FaultKind.POWER_LOSS;
+import static io.apexkv.sim.plan.FaultKind.REORDER;
+import static io.apexkv.sim.plan.FaultKind.RESTORE;
+import static io.apexkv.sim.plan.FaultKind.RING;
+import static io.apexkv.sim.plan.FaultKind.SLOW_LINK;
+import static io.apexkv.sim.plan.FaultKind.STOP;
+import static io.apexkv.sim.plan.FaultKind.STRANGER;
+import static io.apexkv.sim.plan.FaultKind.SWIZZLE;
+import static io.apexkv.sim.plan.FaultKind.TRANSFER;
+import static io.apexkv.sim.plan.FaultTrigger.ANTI_ENTROPY;
+import static io.apexkv.sim.plan.FaultTrigger.BACKUP_REQUEST;
+import static io.apexkv.sim.plan.FaultTrigger.CAMPAIGNING;
+import static io.apexkv.sim.plan.FaultTrigger.CATCHING_UP;
+import static io.apexkv.sim.plan.FaultTrigger.COMMITTING;
+import static io.apexkv.sim.plan.FaultTrigger.COMPACTED;
+import static io.apexkv.sim.plan.FaultTrigger.COORDINATING;
+import static io.apexkv.sim.plan.FaultTrigger.DROPPING;
+import static io.apexkv.sim.plan.FaultTrigger.ELECTED;
+import static io.apexkv.sim.plan.FaultTrigger.FETCHING;
+import static io.apexkv.sim.plan.FaultTrigger.FLUSHING;
+import static io.apexkv.sim.plan.FaultTrigger.FORWARDING;
+import static io.apexkv.sim.plan.FaultTrigger.FULL;
+import static io.apexkv.sim.plan.FaultTrigger.HANDING_OVER;
+import static io.apexkv.sim.plan.FaultTrigger.HISTORY_REQUEST;
+import static io.apexkv.sim.plan.FaultTrigger.INSTALLED;
+import static io.apexkv.sim.plan.FaultTrigger.OFFERED;
+import static io.apexkv.sim.plan.FaultTrigger.PARKED;
+import static io.apexkv.sim.plan.FaultTrigger.PARKING;
+import static io.apexkv.sim.plan.FaultTrigger.PATCHING;
+import static io.apexkv.sim.plan.FaultTrigger.PURGING;
+import static io.apexkv.sim.plan.FaultTrigger.RECONFIGURING;
+import static io.apexkv.sim.plan.FaultTrigger.RECOVERED;
+import static io.apexkv.sim.plan.FaultTrigger.REPAIRING;
+import static io.apexkv.sim.plan.FaultTrigger.REPLICATING;
+import static io.apexkv.sim.plan.FaultTrigger.SCRUBBING;
+import static io.apexkv.sim.plan.FaultTrigger.SESSION_CHANGE;
+import static io.apexkv.sim.plan.FaultTrigger.SNAPSHOTTING;
+import static io.apexkv.sim.plan.FaultTrigger.SUSPECTING;
+import static io.apexkv.sim.plan.FaultTrigger.SYNCING;
+import static io.apexkv.sim.plan.FaultTrigger.TRUNCATING;
+import static io.apexkv.sim.plan.FaultTrigger.TXN_CLEANUP;
+import static io.apexkv.sim.plan.FaultTrigger.TXN_COMMIT;
+import static io.apexkv.sim.plan.FaultTrigger.TXN_PREPARE;
+import static io.apexkv.sim.plan.FaultTrigger.USER_REQUEST;
+import static io.apexkv.sim.plan.FaultTrigger.VOTING;
+import static io.apexkv.sim.plan.FaultTrigger.WATCH_REQUEST;
+import static io.apexkv.sim.plan.SwarmOption.COST;
+import static io.apexkv.sim.plan.SwarmOption.DAMAGE;
+import static io.apexkv.sim.plan.SwarmOption.FULL_MEMORY;
+import static io.apexkv.sim.plan.SwarmOption.GOSSIP;
+import static io.apexkv.sim.plan.SwarmOption.KEYSPACES;
+import static io.apexkv.sim.plan.SwarmOption.LOST_MAJORITY;
+import static io.apexkv.sim.plan.SwarmOption.READ_LEASES;
+import static io.apexkv.sim.plan.SwarmOption.SALVAGE;
+import static io.apexkv.sim.plan.SwarmOption.SMALL_DISKS;
+import static io.apexkv.sim.plan.SwarmOption.SMALL_LOG;
+import static io.apexkv.sim.plan.SwarmOption.UNEVEN_MEMORY;
+import static io.apexkv.sim.plan.SwarmOption.UNSAFE;
+import static io.apexkv.sim.plan.SwarmOption.UPGRADE;
+import static io.apexkv.sim.plan.SwarmOption.UPGRADE_TO_3;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The subsystem on which a plan concentrates: a small cluster, a dense workload, and short faults
+ * that the subsystem's own steps trigger. A profile only chooses the planner's inputs, so {@link
+ * Exclusions} and all checks apply as in any plan.
+ */
+public enum Profile {
+  /** Draws all options independently, so it also finds bugs between subsystems. */
+  MIXED(new Focus()),
+  HISTORY(
+      new Focus()
+          .always(SwarmOption.HISTORY)
+          .sometimes(LOST_MAJORITY, COST)
+          .groups(1, 1)
+          .faults(LATE_ENGINE, TRANSFER, DOWNTIME, RESTORE, CLOCK_STEP)
+          .steps(HISTORY_REQUEST, COMMITTING, ELECTED, SNAPSHOTTING, FLUSHING)),
+  TABLES(
+      new Focus()
+          .always(SwarmOption.TABLES, SwarmOption.TRANSACTIONS)
+          .sometimes(COST)
+          .clients(SCANS)
+          .someClients(LOCKS, HIDDEN_KEYS, REDIS_CLAUSES)
+          .groups(1, 1)
+          .faults(LATE_ENGINE, CRASH_WRITING, POWER_LOSS, DISK_ERROR, DISK_FULL)
+          .steps(FLUSHING, COMPACTED, SNAPSHOTTING, FETCHING)),
+  QUORUM(
+      new Focus()
+          .always(KEYSPACES)
+          .sometimes(SwarmOption.MEMBERSHIP, GOSSIP, DAMAGE)
+          .groups(1, 1)
+          .fiveNodesPercent(40)
+          .faults(DROP, DELAY, REORDER, DUPLICATE, CLOCK_STEP, ONE_WAY_PARTITION, POWER_LOSS)
+          .steps(COORDINATING, ANTI_ENTROPY, PURGING, CATCHING_UP)),
+  ELECTIONS(
+      new Focus()
+          .sometimes(UNSAFE, GOSSIP)
+          .plainRate(800)
+          .fiveNodesPercent(50)
+          .faults(DEPOSE, CRASH_ELECTING, ONE_WAY_PARTITION, SWIZZLE, RING, TRANSFER)
+          .faults(DROP, DUPLICATE, REORDER, DELAY, OLD_DISK, STRANGER)
+          .steps(CAMPAIGNING, VOTING, ELECTED, REPLICATING, TRUNCATING)),
+  CROSS_PARTITION(
+      new Focus()
+          .always(SwarmOption.CROSS_PARTITION)
+          .sometimes(FULL_MEMORY)
+          .groups(2, 3)
+          .faults(DROP, DELAY, DUPLICATE, ONE_WAY_PARTITION, TRANSFER, DEPOSE, RESTORE)
+          .steps(TXN_PREPARE, TXN_COMMIT, TXN_CLEANUP, REPLICATING)),
+  REPAIR(
+      new Focus()
+          .always(DAMAGE)
+          .sometimes(SALVAGE, KEYSPACES)
+          .anyData()
+          .faults(DELAY, DROP, CRASH_RECOVERING, POWER_LOSS)
+          .steps(REPAIRING, PATCHING, SCRUBBING, FETCHING)),
+  USERS(
+      new Focus()
+          .sometimes(SwarmOption.HISTORY, KEYSPACES)
+          .clients(ExtraWorkload.USERS, INSPECTIONS)
+          .faults(ONE_WAY_PARTITION, SLOW_LINK, DELAY, HOARD_SESSIONS)
+          .steps(USER_REQUEST, FORWARDING, RECOVERED)),
+  TRANSACTIONS(
+      new Focus()
+          .always(SwarmOption.TRANSACTIONS)
+          .clients(HIDDEN_KEYS, REDIS_CLAUSES, LOCKS)
+          .faults(CLOCK_STEP, CLOCK_DRIFT, DOWNTIME, LATE_ENGINE, DEPOSE, TRANSFER)
+          .steps(REPLICATING, COMMITTING, ELECTED, SNAPSHOTTING)),
+  SNAPSHOTS(
+      new Focus()
+          .sometimes(SMALL_LOG)
+          .anyData()
+          .limits((limits, _) -> limits.but().keptLogBytes(Planner.MANY_SNAPSHOTS_BYTES).build())
+          .faults(CRASH_WRITING, POWER_LOSS, DISK_ERROR, DROP, DUPLICATE, REORDER, DEPOSE)
+          .steps(SNAPSHOTTING, OFFERED, FETCHING, INSTALLED)),
+  READS(
+      new Focus()
+          .often(READ_LEASES)
+          .sometimes(SwarmOption.HISTORY, SwarmOption.TRANSACTIONS)
+          .someClients(REPLICA_READS, SCANS)
+          .plainRate(800)
+          .faults(SLOW_LINK, DEPOSE, CLOCK_DRIFT, TRANSFER, ONE_WAY_PARTITION, DELAY, STOP)
+          .steps(FORWARDING, HANDING_OVER, ELECTED, COMMITTING)),
+  MEMBERSHIP(
+      new Focus()
+          .always(SwarmOption.MEMBERSHIP)
+          .sometimes(LOST_MAJORITY, KEYSPACES)
+          .faults(DEPOSE, ONE_WAY_PARTITION, DROP, DELAY, POWER_LOSS, STOP)
+          .steps(RECONFIGURING, DROPPING, SUSPECTING, HANDING_OVER, FETCHING)),
+  LOG(
+      new Focus()
+          .often(SMALL_LOG)
+          .sometimes(UNSAFE)
+          .plainRate(800)
+          .groups(2, 4)
+          .faults(CRASH_WRITING, CRASH_RECOVERING, POWER_LOSS, DISK_ERROR, DEPOSE, DISK_FULL)
+          .steps(SYNCING, TRUNCATING, RECOVERED, PARKING, PARKED)),
+  WATCHES(
+      new Focus()
+          .always(SwarmOption.TRANSACTIONS)
+          .clients(ExtraWorkload.WATCHES)
+          .someClients(LOCKS, HIDDEN_KEYS)
+          .faults(CLIENT_PARTITION, DEPOSE, DELAY, STOP)
+          .steps(WATCH_REQUEST, COMMITTING, INSTALLED)),
+  SESSIONS(
+      new Focus()
+          .often(SwarmOption.TRANSACTIONS)
+          .clients(INSPECTIONS)
+          .plainRate(600)
+          .limits((limits, prng) -> limits.but().sessionMillis(300 + prng.below(500)).build())
+          .faults(HOARD_SESSIONS, CLIENT_PARTITION, DEPOSE, DELAY, CLOCK_STEP)
+          .steps(SESSION_CHANGE, COMMITTING, SNAPSHOTTING)),
+  MEMORY(
+      new Focus()
+          .always(UNEVEN_MEMORY)
+          .often(FULL_MEMORY)
+          .anyData()
+          .plainRate(800)
+          .faults(LATE_ENGINE, HOARD_SESSIONS, POWER_LOSS)
+          .steps(FULL, RECOVERED, FETCHING, FLUSHING)),
+  BACKUPS(
+      new Focus()
+          .anyData()
+          .alwaysFault(RESTORE)
+          .faults(TRANSFER, LATE_ENGINE, DOWNTIME)
+          .steps(BACKUP_REQUEST, SNAPSHOTTING, COMPACTED)),
+  DISK_SPACE(
+      new Focus()
+          .always(SMALL_DISKS)
+          .sometimes(SMALL_LOG, KEYSPACES)
+          .anyData()
+          .faults(DISK_FULL, CRASH_WRITING, POWER_LOSS)
+          .steps(FULL, SNAPSHOTTING, FLUSHING, FETCHING)),
+  UPGRADES(
+      new Focus()
+          .always(UPGRADE_TO_3)
+          .sometimes(UPGRADE, KEYSPACES)
+          .anyData()
+          .faults(POWER_LOSS, CRASH_WRITING, STOP, DEPOSE)
+          .steps(RECONFIGURING, RECOVERED, SNAPSHOTTING));
+
+  /** A mixed plan costs more, so this gives mixed plans about a third of the CPU time. */
+  private static final int MIXED_EVERY = 6;
+
+  /** The largest subsystems have two turns. */
+  private static final List<Profile> ROTATION =
+      Stream.concat(
+              Stream.of(values()).filter(profile -> profile != MIXED),
+              Stream.of(HISTORY, TABLES, REPAIR, QUORUM, ELECTIONS))
+          .toList();
+
+  private final Focus focus;
+
+  Profile(Focus focus) {
+    this.focus = focus;
+  }
+
+  /** The profile of a plain seed. Seeds take turns, so even a short range has every profile. */
+  public static Profile of(long seed) {
+    long turn = seed - 1 - Math.floorDiv(seed, MIXED_EVERY);
+    return seed % MIXED_EVERY == 0 ? MIXED : ROTATION.get(Math.floorMod(turn, ROTATION.size()));
+  }
+
+  /** The planner's input for a seed with this profile. */
+  public SwarmConfig config(long seed) {
+    return this == MIXED ? SwarmConfig.drawn(seed) : focus.draw(seed, this);
+  }
+
+  Focus focus() {
+    return focus;
+  }
+
+  /** The name on the command line: {@code cross-partition}. */
+  public String label() {
+    return FaultKind.labelOf(name());
+  }
+}

@@ -1,0 +1,58 @@
+package io.apexkv.sim.plan;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.sim.run.Features;
+import io.apexkv.sim.scenario.ScenarioReader;
+import io.apexkv.sim.scenario.ScenarioWriter;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ProfileTest {
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, -15, 1_000_001, Long.MIN_VALUE, Long.MAX_VALUE - 30})
+  void thirtyConsecutiveSeedsHaveEveryProfile(long first) {
+    assertEquals(
+        List.of(Profile.values()),
+        LongStream.range(first, first + 30).mapToObj(Profile::of).distinct().sorted().toList());
+  }
+
+  @ParameterizedTest
+  @EnumSource(Profile.class)
+  void aPlanIsTheSameAsARecipeAndAsAScenario(Profile profile) {
+    for (long seed = 1; seed <= 5; seed++) {
+      SwarmConfig config = profile.config(seed);
+      assertEquals(config, Variants.parse(seed, "focus=" + profile.label()));
+      assertEquals(config, Variants.parseRecipe(Variants.recipe(config)));
+      Plan plan = Features.plan(config);
+      assertEquals(plan, ScenarioReader.read("a", ScenarioWriter.write("A plan.", plan)).plan());
+    }
+  }
+
+  @Test
+  void aVariantWithoutAFocusIsMixed() {
+    SwarmConfig config = Variants.parse(1, "groups=2");
+    assertEquals(Profile.MIXED, config.overrides().profile());
+    assertEquals(SwarmConfig.drawn(1).wanted(), config.wanted());
+  }
+
+  @Test
+  void otherFieldsOverrideTheProfileInAnyOrder() {
+    Plan plan = Features.plan(Variants.parse(1, "groups=5,focus=watches,faults=crash"));
+    assertEquals(5, plan.cluster().groups());
+    assertTrue(plan.workload().has(ExtraWorkload.WATCHES));
+    assertEquals(
+        List.of(FaultKind.CRASH),
+        plan.faults().stream()
+            .map(Fault::kind)
+            .filter(Planner.SWARM_FAULTS::contains)
+            .distinct()
+            .toList());
+  }
+}
