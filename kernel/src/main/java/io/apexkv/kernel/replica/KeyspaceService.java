@@ -114,8 +114,9 @@ public final class KeyspaceService implements PeerReceiver {
     }
   }
 
+  /** The timers start with {@link #recovered}. */
   public long nextDeadlineNanos() {
-    return node == null ? Long.MAX_VALUE : node.nextDeadlineNanos();
+    return node == null || !life.isRecovered() ? Long.MAX_VALUE : node.nextDeadlineNanos();
   }
 
   /** On the leader of group 0: the map with the next step of each keyspace. */

@@ -23,6 +23,12 @@ record BothObservers(WorldObserver first, WorldObserver second) implements World
   }
 
   @Override
+  public void spins(SimNode node, int emptyFlushes) {
+    first.spins(node, emptyFlushes);
+    second.spins(node, emptyFlushes);
+  }
+
+  @Override
   public void sent(SimNode node, int peer, ByteBuffer frames, int offset, int length) {
     first.sent(node, peer, frames, offset, length);
     second.sent(node, peer, frames, offset, length);

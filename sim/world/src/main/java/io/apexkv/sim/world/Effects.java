@@ -80,6 +80,10 @@ final class Effects implements Host {
     armedForWrite = onlyIfWriting;
   }
 
+  long count() {
+    return effectsSoFar;
+  }
+
   boolean crashed() {
     return crashed;
   }

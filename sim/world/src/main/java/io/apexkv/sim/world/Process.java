@@ -73,6 +73,7 @@ final class Process implements DiskListener, Lateness {
   private long tellsRoomAtNanos = Long.MIN_VALUE;
   private long lastNowNanos = Long.MIN_VALUE;
   private long freezeNanos;
+  private int emptyFlushes;
   private boolean booted;
   private boolean ended;
 
@@ -241,6 +242,8 @@ final class Process implements DiskListener, Lateness {
       wake(node.pausedUntilNanos);
       return;
     }
+    boolean hadInput = !inbox.isEmpty();
+    long workBefore = work();
     try {
       batch();
     } catch (InvariantViolation broken) {
@@ -250,6 +253,7 @@ final class Process implements DiskListener, Lateness {
     } catch (RuntimeException bug) {
       throw new Violation("kernel-exception", "node " + node.id() + ": " + bug, bug);
     }
+    boolean wasEmpty = !hadInput && work() == workBefore;
     world.maps().flushed(node);
     world.faults().flushed(node);
     // also if it dies now: some of its answers may be on their way
@@ -261,12 +265,21 @@ final class Process implements DiskListener, Lateness {
 
     callWaiting();
     long deadline = kernel.nextDeadlineNanos();
+    emptyFlushes = deadline > lastNowNanos ? 0 : emptyFlushes + (wasEmpty ? 1 : 0);
+    if (emptyFlushes > 0 && wasEmpty) {
+      world.observerOf(node).spins(node, emptyFlushes);
+    }
     if (deadline != Long.MAX_VALUE) {
       wake(node.clock().worldNanos(deadline));
     }
     if (!inbox.isEmpty()) {
       wake(busyUntilNanos);
     }
+  }
+
+  /** Grows with each effect, and each time that a job uses up its budget for a flush. */
+  private long work() {
+    return effects.count() + world.limitsReached();
   }
 
   private void batch() {

@@ -4,6 +4,7 @@ import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.ClusterIdentity;
 import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.Config;
+import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.MemoryPools;
 import io.apexkv.kernel.Trace;
@@ -66,6 +67,7 @@ public final class World {
   private final long[] rarePaths = new long[RarePath.values().length];
   private final long[] reachedKnobs = new long[KnobMark.ALL.size()];
   private final SortedMap<String, Long> marks = new TreeMap<>();
+  private long limitsReached;
 
   /** Formats the nodes' disks and schedules their first boot and the plan's faults. */
   public World(Plan plan, SubjectFactory factory) {
@@ -367,7 +369,17 @@ public final class World {
         node.id() > cluster.founders(),
         new Compatibility(node.maxLevel(), false),
         cluster.spilling(),
-        cluster.knobsOf(node.id()).onReached(knob -> reachedKnobs[knob.ordinal()]++));
+        cluster.knobsOf(node.id()).onReached(this::reached));
+  }
+
+  private void reached(Knob knob) {
+    reachedKnobs[knob.ordinal()]++;
+    limitsReached++;
+  }
+
+  /** How often kernels have reached the limit of any knob. */
+  long limitsReached() {
+    return limitsReached;
   }
 
   void traced(SimNode node, Trace event, long group, long first, long second) {

@@ -19,6 +19,14 @@ public interface WorldObserver {
   /** A batch has ended: the kernel of this node, and no other, may have changed. */
   default void flushed(SimNode node) {}
 
+  /**
+   * A flush had no input, no effect and no budgeted work, yet the kernel wants the next one at
+   * once.
+   *
+   * @param emptyFlushes the number of such flushes since the kernel last let its host sleep
+   */
+  default void spins(SimNode node, int emptyFlushes) {}
+
   /** A kernel sends whole frames to a peer. */
   default void sent(SimNode node, int peer, ByteBuffer frames, int offset, int length) {}
 

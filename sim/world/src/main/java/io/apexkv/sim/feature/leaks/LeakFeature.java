@@ -25,12 +25,16 @@ public final class LeakFeature implements Feature {
   private static final long TIMEOUT_NANOS = 20_000_000_000L;
   private static final long STEP_NANOS = 7_000_000;
 
-  public static final FeatureKind KIND = new FeatureKind(Needs.NOTHING, LeakFeature::new, NAME);
+  public static final FeatureKind KIND =
+      new FeatureKind(Needs.NOTHING, LeakFeature::new, NAME, BusyLoopCheck.NAME);
 
   private final RunContext context;
 
   private LeakFeature(RunContext context) {
     this.context = context;
+    if (context.isOn(BusyLoopCheck.NAME)) {
+      context.world().observe(new BusyLoopCheck());
+    }
   }
 
   @Override
