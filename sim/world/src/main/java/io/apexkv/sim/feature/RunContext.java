@@ -280,11 +280,6 @@ public final class RunContext {
     return plan().cluster().hasFewChunks() && world.traced(Trace.MEMORY_FULL) > 0;
   }
 
-  /** Whether the cluster must serve all clients. False if they may exceed the session limit. */
-  public boolean isServiceRequired() {
-    return sum(SimClient::sessions) <= plan().cluster().limits().sessions();
-  }
-
   /**
    * Whether the data has outgrown disks of a fixed size, so that the cluster must refuse values.
    */
@@ -299,9 +294,7 @@ public final class RunContext {
 
   /** The operations that count for liveness: only GET and DEL if memory is full. */
   public Journal.Service requiredService() {
-    if (!isServiceRequired()) {
-      return Journal.Service.NONE;
-    }
+
     return isMemoryFull() ? journal.serviceWithoutRoom() : journal.service();
   }
 

@@ -1,16 +1,20 @@
 package io.apexkv.sim.run;
 
+import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Trace;
 import io.apexkv.sim.client.Journal;
+import io.apexkv.sim.client.SimClient;
 import io.apexkv.sim.feature.RunContext;
 import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.world.World;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * The phase after the faults, in which the healed nodes must serve clients. A third of its
  * operations must succeed. It ends early only on much stronger evidence: for the plan's {@linkplain
  * Plan#enoughServiceNanos time}, no leader changed and 90% of operations succeeded, and two thirds
- * succeeded overall. If service is not required, no operation counts.
+ * succeeded overall.
  */
 final class LivenessPhase {
 
@@ -18,6 +22,9 @@ final class LivenessPhase {
 
   /** The minimum sample size of a window. */
   private static final long MIN_OPERATIONS = 50;
+
+  /** A session can be evicted once it has been idle for a tenth of its TTL. */
+  private static final int EVICTION_TTL_DIVISOR = 10;
 
   /** The counters at the start of an observation window. */
   private record Window(long atNanos, long leaders, Journal.Service service) {}
@@ -34,6 +41,7 @@ final class LivenessPhase {
 
   /** Runs the phase, and counts its operations. */
   void run() {
+    endSessionOverload();
     long deadlineNanos = context.livenessBeganNanos() + plan.livenessNanos();
     context.journal().beginCounting(context::areMostDisksFull);
     if (plan.enoughServiceNanos() == 0) {
@@ -42,6 +50,30 @@ final class LivenessPhase {
       runUntilServed(deadlineNanos);
     }
     context.journal().endCounting();
+  }
+
+  /**
+   * Stops the clients that exceed the session limit, and waits until their sessions can be evicted.
+   * The cluster then owes service to all other clients.
+   */
+  private void endSessionOverload() {
+    Limits limits = plan.cluster().limits();
+    int freeSessions = limits.sessions();
+    List<SimClient> surplus = new ArrayList<>();
+    for (SimClient client : context.clients()) {
+      if (client.sessions() <= freeSessions) {
+        freeSessions -= client.sessions();
+      } else {
+        surplus.add(client);
+      }
+    }
+    if (surplus.isEmpty()) {
+      return;
+    }
+    long beganNanos = world.nowNanos();
+    surplus.forEach(SimClient::stop);
+    world.runUntil(beganNanos + limits.sessionMillis() * 1_000_000 / EVICTION_TTL_DIVISOR);
+    context.delayLiveness(world.nowNanos() - beganNanos);
   }
 
   private void runUntilServed(long deadlineNanos) {

@@ -56,7 +56,7 @@ final class Hoarder extends SimClient implements ClientPort {
 
   @Override
   public int sessions() {
-    return MOST_USED;
+    return isGreedy() && world.nowNanos() > fault.untilNanos() ? 0 : MOST_USED;
   }
 
   private void connectLater(long delayNanos) {
@@ -70,7 +70,7 @@ final class Hoarder extends SimClient implements ClientPort {
   }
 
   private void whileHoarding(long delayNanos, Runnable action) {
-    world.after(
+    later(
         delayNanos,
         () -> {
           if (world.nowNanos() <= fault.untilNanos()) {

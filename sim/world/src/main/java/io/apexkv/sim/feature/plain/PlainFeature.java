@@ -1,5 +1,6 @@
 package io.apexkv.sim.feature.plain;
 
+import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Trace;
 import io.apexkv.sim.client.Journal;
 import io.apexkv.sim.feature.Feature;
@@ -22,6 +23,11 @@ public final class PlainFeature implements Feature {
   /** Time for the last write, including all retries until the client times out. */
   private static final long WRITE_NANOS = 20_000_000_000L;
 
+  /** The clients of most plans exceed a session limit below this one. */
+  private static final int FEW_SESSIONS = 8;
+
+  private static final long FEW_SESSIONS_TTL_MILLIS = 5_000;
+
   /** Plans with clients that have no session. */
   private static final Predicate<Plan> PLAIN = plan -> plan.workload().rawClients() > 0;
 
@@ -31,12 +37,13 @@ public final class PlainFeature implements Feature {
 
   public static final FeatureKind KIND =
       new FeatureKind(
-          Needs.NOTHING,
-          PlainFeature::new,
-          "connection-order",
-          "exactly-once",
-          "linearizable",
-          "sessions-in-use");
+              Needs.NOTHING,
+              PlainFeature::new,
+              "connection-order",
+              "exactly-once",
+              "linearizable",
+              "sessions-in-use")
+          .drawing(PlainFeature::withEvictableSessions);
 
   static final Mark READ_WAITED_FOR_DEPOSED_LEADER =
       KIND.mark(
@@ -78,6 +85,16 @@ public final class PlainFeature implements Feature {
     }
   }
 
+  /** With few sessions, the liveness phase must first wait until abandoned ones can be evicted. */
+  private static Plan withEvictableSessions(Plan plan) {
+    Limits limits = plan.cluster().limits();
+    if (limits.sessions() >= FEW_SESSIONS || limits.sessionMillis() <= FEW_SESSIONS_TTL_MILLIS) {
+      return plan;
+    }
+    Limits shorter = limits.but().sessionMillis(FEW_SESSIONS_TTL_MILLIS).build();
+    return plan.with(plan.cluster().with(shorter), plan.workload());
+  }
+
   /**
    * Checks that a full memory allowed all keys to be deleted, private keys too, and accepts writes
    * again. With several groups it may still reject writes: each leader reserves the whole headroom
@@ -87,7 +104,7 @@ public final class PlainFeature implements Feature {
   public void settle() {
     Cluster cluster = context.plan().cluster();
     if (context.isMemoryFull()) {
-      context.convergence().deletable(unserved());
+      context.convergence().deletable(lastClient.unserved());
       if (cluster.groups() == 1) {
         write();
       }
@@ -100,11 +117,7 @@ public final class PlainFeature implements Feature {
   private void write() {
     lastClient.writeLongest();
     context.drain(WRITE_NANOS);
-    context.convergence().writable(unserved());
-  }
-
-  private int unserved() {
-    return context.isServiceRequired() ? lastClient.unserved() : 0;
+    context.convergence().writable(lastClient.unserved());
   }
 
   @Override

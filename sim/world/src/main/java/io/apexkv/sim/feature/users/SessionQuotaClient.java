@@ -53,7 +53,7 @@ final class SessionQuotaClient extends SimClient {
     group = TenantClient.groupOfKeys(context.plan());
   }
 
-  /** Claims all sessions to waive liveness, because its quota leaves the other clients too few. */
+  /** Claims all sessions, because its quota leaves the other clients too few. */
   @Override
   public int sessions() {
     return world.plan().cluster().limits().sessions();
