@@ -192,10 +192,12 @@ final class FaultWaves {
         };
     Fault aimed = canAim && prng.chance(3, 4) ? disruption.on(0) : disruption;
     long nanos = Math.min(nanosOf(disruption), FOLLOW_UP_TIMEOUTS * electionNanos);
-    nanos >>= prng.chance(1, 2) ? 0 : prng.below(5);
+    boolean isPartition = aimed.kind() == FaultKind.PARTITION;
+    nanos >>= isPartition || prng.chance(1, 3) ? 0 : prng.below(5);
     FaultTrigger step = oneOf(steps);
     place(aimed, atNanos, nanos, step);
-    if (hasStalls && prng.chance(1, 3)) { // the node returns with its I/O still in flight
+    if (hasStalls
+        && prng.chance(isPartition ? 2 : 1, 4)) { // the node returns with its I/O still in flight
       nanos += electionNanos;
       stall(aimed.nodes(), atNanos, nanos, step);
     }

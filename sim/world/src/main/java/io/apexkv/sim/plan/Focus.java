@@ -41,7 +41,8 @@ final class Focus {
 
   Focus() {
     always(SwarmOption.LEVEL_2, SwarmOption.LEVEL_3);
-    often(SwarmOption.TABLES, SwarmOption.TINY_KNOBS);
+    options.put(SwarmOption.TINY_KNOBS, 90);
+    often(SwarmOption.TABLES);
     sometimes(SwarmOption.READ_LEASES);
     Planner.SWARM_FAULTS.forEach(kind -> faults.put(kind, COMMON_FAULTS.contains(kind) ? 70 : 3));
   }

@@ -49,6 +49,9 @@ final class KeyspacePlanner {
     int servers = lastServers(plan);
     List<Quorums> fitting = QUORUMS.stream().filter(each -> each.copies <= servers).toList();
     Quorums drawn = fitting.get((int) prng.below(fitting.size()));
+    if (plan.workload().isDense() && name.equals("carts") && fitting.contains(USUAL)) {
+      drawn = USUAL; // it has all guarantees, and still serves without one copy
+    }
     boolean isSloppy = prng.chance(1, 2);
     long graceMillis = KeyspaceSettings.MIN_GRACE_MILLIS << prng.below(4);
     return new KeyspaceSettings(name, drawn.copies, drawn.read, drawn.write, isSloppy, graceMillis);

@@ -26,7 +26,12 @@ public final class KnobPlanner {
     for (Knob knob : Knob.values()) {
       // Seeded by name, so that adding a knob does not change the others.
       Prng prng = new Prng(Mix.mix64(salt + knob.name().hashCode()));
-      if (isUsed.test(knob) && prng.chance(onOfFour, 4)) {
+      if (config.overrides().profile() != Profile.MIXED && knob.scope() == Knob.Scope.NODE) {
+        int nodes = someNodes(plan.cluster().nodes(), onOfFour, prng);
+        if (isUsed.test(knob) && nodes != 0) {
+          overrides.add(new KnobOverride(knob, value(knob, prng), nodes));
+        }
+      } else if (isUsed.test(knob) && prng.chance(onOfFour, 4)) {
         boolean isUneven = knob.scope() == Knob.Scope.NODE && prng.chance(1, 4);
         int nodes =
             isUneven ? (int) prng.below(plan.cluster().everyNode()) : KnobOverride.ALL_NODES;
@@ -34,6 +39,18 @@ public final class KnobPlanner {
       }
     }
     return plan.with(plan.cluster().withKnobs(overrides), plan.workload());
+  }
+
+  /**
+   * A profile has few seeds, so each of its nodes draws its own subset: about a quarter, a half or
+   * three quarters of the knobs.
+   */
+  private static int someNodes(int count, int offset, Prng prng) {
+    int nodes = 0;
+    for (int node = 0; node < count; node++) {
+      nodes |= prng.chance(1 + (node + offset) % 3, 4) ? 1 << node : 0;
+    }
+    return nodes;
   }
 
   /** The floor, plus a log-uniform part of up to about the square root of the default. */

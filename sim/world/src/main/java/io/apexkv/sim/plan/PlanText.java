@@ -65,7 +65,7 @@ final class PlanText {
     if (!activities.isEmpty()) {
       row("activities", String.join(", ", activities));
     }
-    if (workload.pace() > 1) {
+    if (workload.isDense()) {
       row("pace of features", workload.pace() + " times the usual");
     }
     row("window", workload.window() + " operations");

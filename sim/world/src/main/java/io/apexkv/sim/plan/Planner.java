@@ -260,7 +260,8 @@ public final class Planner {
     groups = (int) overrides.valueOr(PlanParameter.GROUPS, groups);
     long electionNanos = overrides.valueOr(PlanParameter.ELECTION_MS, 50 + prng.below(150)) * MILLI;
     Timing timing = new Timing(electionNanos, electionNanos / (3 + prng.below(5)));
-    int segmentBytes = CHUNK_BYTES << prng.below(4);
+    // SSTables grow with the segments, and a short plan must fill several of each.
+    int segmentBytes = CHUNK_BYTES << prng.below(overrides.profile() == Profile.MIXED ? 4 : 2);
     prng.below(20); // not needed any more either
     long logBytes = recipe.has(SwarmOption.SMALL_LOG) ? 4L * segmentBytes : 1L << 30;
     Limits limits =

@@ -23,10 +23,12 @@ import static io.apexkv.sim.plan.FaultKind.HOARD_SESSIONS;
 import static io.apexkv.sim.plan.FaultKind.LATE_ENGINE;
 import static io.apexkv.sim.plan.FaultKind.OLD_DISK;
 import static io.apexkv.sim.plan.FaultKind.ONE_WAY_PARTITION;
+import static io.apexkv.sim.plan.FaultKind.PARTITION;
 import static io.apexkv.sim.plan.FaultKind.POWER_LOSS;
 import static io.apexkv.sim.plan.FaultKind.REORDER;
 import static io.apexkv.sim.plan.FaultKind.RESTORE;
 import static io.apexkv.sim.plan.FaultKind.RING;
+import static io.apexkv.sim.plan.FaultKind.SLOW_DISK;
 import static io.apexkv.sim.plan.FaultKind.SLOW_LINK;
 import static io.apexkv.sim.plan.FaultKind.STOP;
 import static io.apexkv.sim.plan.FaultKind.STRANGER;
@@ -49,8 +51,6 @@ import static io.apexkv.sim.plan.FaultTrigger.HANDING_OVER;
 import static io.apexkv.sim.plan.FaultTrigger.HISTORY_REQUEST;
 import static io.apexkv.sim.plan.FaultTrigger.INSTALLED;
 import static io.apexkv.sim.plan.FaultTrigger.OFFERED;
-import static io.apexkv.sim.plan.FaultTrigger.PARKED;
-import static io.apexkv.sim.plan.FaultTrigger.PARKING;
 import static io.apexkv.sim.plan.FaultTrigger.PATCHING;
 import static io.apexkv.sim.plan.FaultTrigger.PURGING;
 import static io.apexkv.sim.plan.FaultTrigger.RECONFIGURING;
@@ -100,7 +100,8 @@ public enum Profile {
           .always(SwarmOption.HISTORY)
           .sometimes(LOST_MAJORITY, COST)
           .groups(1, 1)
-          .faults(LATE_ENGINE, TRANSFER, DOWNTIME, RESTORE, CLOCK_STEP)
+          .alwaysFault(TRANSFER)
+          .faults(LATE_ENGINE, DOWNTIME, RESTORE, CLOCK_STEP)
           .steps(HISTORY_REQUEST, COMMITTING, ELECTED, SNAPSHOTTING, FLUSHING)),
   TABLES(
       new Focus()
@@ -109,7 +110,7 @@ public enum Profile {
           .clients(SCANS)
           .someClients(LOCKS, HIDDEN_KEYS, REDIS_CLAUSES)
           .groups(1, 1)
-          .faults(LATE_ENGINE, CRASH_WRITING, POWER_LOSS, DISK_ERROR, DISK_FULL)
+          .faults(LATE_ENGINE, CRASH_WRITING, POWER_LOSS, DISK_ERROR, TRANSFER)
           .steps(FLUSHING, COMPACTED, SNAPSHOTTING, FETCHING)),
   QUORUM(
       new Focus()
@@ -117,7 +118,8 @@ public enum Profile {
           .sometimes(SwarmOption.MEMBERSHIP, GOSSIP, DAMAGE)
           .groups(1, 1)
           .fiveNodesPercent(40)
-          .faults(DROP, DELAY, REORDER, DUPLICATE, CLOCK_STEP, ONE_WAY_PARTITION, POWER_LOSS)
+          .alwaysFault(DROP)
+          .faults(DELAY, REORDER, DUPLICATE, CLOCK_STEP, ONE_WAY_PARTITION, POWER_LOSS)
           .steps(COORDINATING, ANTI_ENTROPY, PURGING, CATCHING_UP)),
   ELECTIONS(
       new Focus()
@@ -176,12 +178,12 @@ public enum Profile {
           .steps(RECONFIGURING, DROPPING, SUSPECTING, HANDING_OVER, FETCHING)),
   LOG(
       new Focus()
-          .often(SMALL_LOG)
-          .sometimes(UNSAFE)
+          .sometimes(SMALL_LOG, UNSAFE)
           .plainRate(800)
-          .groups(2, 4)
+          .groups(2, 3)
+          .alwaysFault(SLOW_DISK, PARTITION)
           .faults(CRASH_WRITING, CRASH_RECOVERING, POWER_LOSS, DISK_ERROR, DEPOSE, DISK_FULL)
-          .steps(SYNCING, TRUNCATING, RECOVERED, PARKING, PARKED)),
+          .steps(SYNCING, TRUNCATING, RECOVERED, REPLICATING)),
   WATCHES(
       new Focus()
           .always(SwarmOption.TRANSACTIONS)

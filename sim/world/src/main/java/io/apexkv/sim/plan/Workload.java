@@ -57,6 +57,11 @@ public record Workload(
         && (transactionClients > 0 || !activity.needsTransactions());
   }
 
+  /** Whether it has the pace of a {@link Profile}. */
+  public boolean isDense() {
+    return pace > 1;
+  }
+
   /** The same with other activities. */
   public Workload withActivities(List<ExtraWorkload> others) {
     return with(thinkNanos, transactionClients, keyspaceClients, others, pace);

@@ -32,7 +32,7 @@ final class MvccWorkloadClient extends MvccSimClient {
     for (int lane = 0; lane < CONCURRENCY; lane++) {
       inSomeKeyspace(this::act);
     }
-    if (context.plan().workload().pace() > 1) {
+    if (context.plan().workload().isDense()) {
       inSomeKeyspace(this::readRecentPast);
     }
   }
