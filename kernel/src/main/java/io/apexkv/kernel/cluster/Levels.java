@@ -16,6 +16,7 @@ import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.FrameError;
 import io.apexkv.kernel.wire.PeerFrame;
 import java.nio.ByteBuffer;
+import java.util.BitSet;
 
 /**
  * Supports rolling upgrades. A program's <em>level</em> says which entries, frames and fields it
@@ -52,6 +53,9 @@ public final class Levels implements PeerReceiver {
    */
   private boolean isFounding;
 
+  /** The peers that offered level 2 during the founding, and have disconnected since. */
+  private final BitSet departed = new BitSet();
+
   public Levels(Config config, int own, Wal wal, Outbox outbox) {
     this.config = config;
     this.own = own;
@@ -79,6 +83,7 @@ public final class Levels implements PeerReceiver {
       return FrameError.TERM;
     }
     peerLevels.put(peer, level);
+    departed.clear(peer);
     isFounding &= FeatureGate.IDENTITY.isOpenAt((int) level);
     lowestOf = null;
     return null;
@@ -86,8 +91,24 @@ public final class Levels implements PeerReceiver {
 
   /** The peer may come back with another program. */
   public void peerDown(int peer) {
+    if (isFounding && peerLevels.get(peer) != UNKNOWN) {
+      departed.set(peer);
+    }
     peerLevels.remove(peer);
     lowestOf = null;
+  }
+
+  /**
+   * Raises the directory before the map, once the cluster stops waiting for a departed founder.
+   * After a restart, nothing else shows that the founder did not hold the level back.
+   */
+  void saveFoundingLevel(ClusterMap map) {
+    if (!departed.isEmpty()
+        && !map.allows(FeatureGate.IDENTITY)
+        && FeatureGate.IDENTITY.isOpenAt(due(map))
+        && !wal.notes().isClosing()) {
+      wal.notes().riseTo(FeatureGate.IDENTITY.level());
+    }
   }
 
   /** Sends POSITION; false if the send buffer is full. */
@@ -160,7 +181,8 @@ public final class Levels implements PeerReceiver {
     for (Superblock.Voter voter : notes.voters()) {
       if (voter.node() == server) {
         return !voter.cameLater()
-            && (voter.heardBootId() == 0 || (isFounding && !outbox.isUp(server)));
+            && (voter.heardBootId() == 0
+                || (isFounding && departed.get(server) && !outbox.isUp(server)));
       }
     }
     return false;

@@ -91,6 +91,7 @@ public final class Membership {
 
   /** Acts on a new map, and on time. Entries were applied, and the log is not staged yet. */
   public void flush(long nowNanos) {
+    levels.saveFoundingLevel(maps.map());
     int level = levels.due(maps.map());
     if (level > maps.map().level()) {
       keeper.raiseLevel(level);

@@ -152,6 +152,34 @@ class StrangerTest {
   }
 
   @Test
+  void survivorsThatRestartWithDataDoNotWaitForAFounderThatDiedEarly() {
+    MiniCluster cluster = withEarlyCrash(3);
+    cluster.healAll();
+    cluster.lose(PeerFrame.APPEND_ANSWER); // the logs get entries, but nothing commits
+    cluster.run(2_000);
+    assertEquals(0, cluster.server(1).kernel.map().level());
+    cluster.restart(cluster.server(1));
+    cluster.restart(cluster.server(2));
+    cluster.healAll();
+    assertServes(cluster);
+    assertEquals(2, cluster.server(1).kernel.map().level());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, HELD})
+  void anOlderFounderReturnsToAnEmptyClusterThatHasRestarted(int level) {
+    MiniCluster cluster = withEarlyCrash(level);
+    cluster.restart(cluster.server(1));
+    cluster.restart(cluster.server(2));
+    cluster.healAll();
+    assertServes(cluster);
+    cluster.restart(cluster.server(3));
+    cluster.run(2_000);
+    assertEquals(level, cluster.server(1).kernel.map().level());
+    assertEquals("", cluster.server(3).halted);
+  }
+
+  @Test
   void anOlderFounderThatDiesEarlyStillHoldsTheLevel() {
     MiniCluster cluster = withEarlyCrash(0);
     cluster.healAll();
