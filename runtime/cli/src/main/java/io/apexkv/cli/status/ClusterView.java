@@ -19,7 +19,6 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.ServerRow;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.server.disk.DirectoryLock;
 import java.io.IOException;
 import java.time.Duration;
@@ -292,11 +291,19 @@ public record ClusterView(
   }
 
   /**
-   * Whether the cluster is known to move each partition's leadership to its planned leader. That
-   * needs a stored map, which every cluster with an identity has.
+   * Whether the cluster is known to move each partition's leadership to its planned leader. In an
+   * unchanged cluster that depends on the level and the release, so this method asks the nodes.
    */
   public boolean balancesLeaders() {
-    return map != null || (groups() > 1 && FeatureGate.IDENTITY.isOpenAt(level));
+    if (map != null) {
+      return true;
+    }
+    List<String> infos =
+        AdminClient.fanOut(
+            nodes.stream().filter(NodeView::isServing).toList(),
+            node -> AdminClient.of(node.address(), KEYSPACE_PATIENCE).info());
+    return !infos.isEmpty()
+        && infos.stream().allMatch(info -> info.contains("apexkv_leader_balancing:yes"));
   }
 
   /** Which nodes are a majority of each group. */

@@ -35,6 +35,10 @@ final class RedisInfoSupplier implements Supplier<RedisNodeInfo> {
   private final boolean isExposedWithDefault;
   private final boolean isExposedWithoutDefault;
 
+  /** Cached by map version, because the check reads the whole map. */
+  private boolean balancesLeaders;
+
+  private long mapVersion;
   private boolean hasRecovered;
   private long policyDeadlineNanos;
 
@@ -59,12 +63,17 @@ final class RedisInfoSupplier implements Supplier<RedisNodeInfo> {
   @Override
   public RedisNodeInfo get() {
     ClusterMap map = kernel.map();
+    if (mapVersion != kernel.mapVersion()) {
+      mapVersion = kernel.mapVersion();
+      balancesLeaders = map.partitions().size() > 1 || !map.isAsFounded();
+    }
     long upSeconds = TimeUnit.NANOSECONDS.toSeconds(clock.nowNanos() - startedNanos);
     boolean mayRise = FeatureGate.LONG_TRANSACTIONS.isOpenAt(settings.compatibility().heldLevel());
     return new RedisNodeInfo(
         settings.node(),
         settings.port(),
         map.level(),
+        balancesLeaders,
         mayRise && kernel.mapVersion() == 0 && upSeconds < BOOTSTRAP_SECONDS,
         map.policy().crossPartitionTransactions(),
         awaitsPolicy(),

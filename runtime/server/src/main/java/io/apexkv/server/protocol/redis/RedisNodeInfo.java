@@ -6,6 +6,7 @@ import java.util.List;
  * A snapshot of a node's status, for its Redis port.
  *
  * @param level the cluster level in this node's map
+ * @param balancesLeaders whether the node transfers partitions to their planned leaders
  * @param awaitsLevel whether the node has just started, and expects a map with a higher level
  * @param crossPartitionTransactions whether the policy in this node's map allows them
  * @param awaitsPolicy whether the node has just started, and its map may be outdated
@@ -19,6 +20,7 @@ public record RedisNodeInfo(
     int node,
     int port,
     int level,
+    boolean balancesLeaders,
     boolean awaitsLevel,
     boolean crossPartitionTransactions,
     boolean awaitsPolicy,
@@ -37,7 +39,7 @@ public record RedisNodeInfo(
   /** A placeholder at this level, for a port without a node. */
   public static RedisNodeInfo atLevel(int level) {
     return new RedisNodeInfo(
-        0, 0, level, false, false, false, false, true, false, false, false, 0, 0, 0, 0, 0,
+        0, 0, level, false, false, false, false, false, true, false, false, false, 0, 0, 0, 0, 0,
         List.of());
   }
 }

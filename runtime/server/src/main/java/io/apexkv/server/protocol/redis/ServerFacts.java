@@ -58,6 +58,7 @@ final class ServerFacts {
                 fact("apexkv_exposed", node.isExposed() ? "yes" : "no"),
                 fact("apexkv_peer_tls", node.requiresPeerTls() ? "required" : "no"),
                 fact("apexkv_partitions", port.placement.partitions()),
+                fact("apexkv_leader_balancing", node.balancesLeaders() ? "yes" : "no"),
                 fact(
                     "apexkv_cross_partition_transactions",
                     node.crossPartitionTransactions() ? "yes" : "no"),

@@ -39,6 +39,7 @@ class CrossPartitionCodecTest {
         0,
         3,
         false,
+        false,
         isEnabled,
         awaitsPolicy,
         false,
