@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 
@@ -15,6 +16,7 @@ public final class ApexClientBuilder {
 
   private ClientSettings settings;
   private @Nullable ClientTls tls;
+  private AddressTranslator translator = Optional::of;
   private Supplier<byte[]> login = () -> new byte[0];
 
   ApexClientBuilder(String seeds) {
@@ -115,8 +117,14 @@ public final class ApexClientBuilder {
     return this;
   }
 
+  /** Translates addresses, as behind NAT. TLS still verifies the untranslated host name. */
+  public ApexClientBuilder addressTranslator(AddressTranslator newTranslator) {
+    translator = Objects.requireNonNull(newTranslator);
+    return this;
+  }
+
   /** Starts a client. It connects when it has something to ask. */
   public ApexClient build() {
-    return new SocketClient(settings, tls, login);
+    return new SocketClient(settings, tls, login, translator);
   }
 }

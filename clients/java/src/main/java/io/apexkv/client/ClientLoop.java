@@ -68,7 +68,11 @@ final class ClientLoop implements SocketTransport.Events {
   /**
    * @param login what each connection begins with; may be empty
    */
-  ClientLoop(ClientSettings settings, @Nullable ClientTls tls, Supplier<byte[]> login) {
+  ClientLoop(
+      ClientSettings settings,
+      @Nullable ClientTls tls,
+      Supplier<byte[]> login,
+      AddressTranslator translator) {
     this.login = login;
     this.settings = settings;
     try {
@@ -76,7 +80,7 @@ final class ClientLoop implements SocketTransport.Events {
     } catch (IOException e) {
       throw new UncheckedIOException("no selector can be opened", e);
     }
-    transport = new SocketTransport(selector, this, InetAddress::getAllByName, tls);
+    transport = new SocketTransport(selector, this, translator, InetAddress::getAllByName, tls);
     core = new ClientCore(settings, transport);
     watches = new WatchCore(settings, core);
     thread = new Thread(this::run, "apexkv-client");

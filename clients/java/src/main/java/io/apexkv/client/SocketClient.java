@@ -22,10 +22,14 @@ final class SocketClient extends AbstractApexClient {
   private final ClientLoop loop;
   private final LongPollLimiter turns;
 
-  SocketClient(ClientSettings settings, @Nullable ClientTls tls, Supplier<byte[]> login) {
+  SocketClient(
+      ClientSettings settings,
+      @Nullable ClientTls tls,
+      Supplier<byte[]> login,
+      AddressTranslator translator) {
     this(
         settings,
-        new ClientLoop(settings, tls, login),
+        new ClientLoop(settings, tls, login, translator),
         new LongPollLimiter(pollMillis(settings)),
         ReadFrom.LEADER);
     loop.start();

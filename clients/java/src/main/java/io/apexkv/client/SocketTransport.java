@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLEngine;
@@ -43,6 +44,7 @@ final class SocketTransport implements Transport {
 
   private final Selector selector;
   private final Events events;
+  private final AddressTranslator translator;
   private final Lookup lookup;
   private final @Nullable ClientTls tls;
   private final LongMap<SocketConnection> connections = new LongMap<>();
@@ -50,12 +52,14 @@ final class SocketTransport implements Transport {
   /** A connection that is being made: to the addresses of a host in turn, since any may be dead. */
   private static final class Dial {
     final Address address;
+    final String tlsHost;
     InetAddress[] hosts = {};
     int first;
     int tried;
 
-    Dial(Address address) {
+    Dial(Address address, String tlsHost) {
       this.address = address;
+      this.tlsHost = tlsHost;
     }
   }
 
@@ -72,9 +76,15 @@ final class SocketTransport implements Transport {
 
   private final List<SocketConnection> flushing = new ArrayList<>();
 
-  SocketTransport(Selector selector, Events events, Lookup lookup, @Nullable ClientTls tls) {
+  SocketTransport(
+      Selector selector,
+      Events events,
+      AddressTranslator translator,
+      Lookup lookup,
+      @Nullable ClientTls tls) {
     this.selector = selector;
     this.events = events;
+    this.translator = translator;
     this.lookup = lookup;
     this.tls = tls;
   }
@@ -82,8 +92,31 @@ final class SocketTransport implements Transport {
   /** Looking a name up may take seconds, so a thread of its own does it. */
   @Override
   public void connect(long connection, String address) {
-    Address parsed = Address.parse(address);
-    dials.put(connection, new Dial(parsed));
+    Address named = Address.parse(address);
+    Optional<Address> target;
+    try {
+      target = translator.translate(address).map(Address::parse);
+    } catch (RuntimeException failed) {
+      reject(connection, named, "the address translator failed: " + failed);
+      return;
+    }
+    target.ifPresentOrElse(
+        at -> dial(connection, at, named.host()),
+        () -> reject(connection, named, "no route to this node"));
+  }
+
+  private void reject(long connection, Address address, String reason) {
+    dials.put(connection, new Dial(address, address.host()));
+    events.later(
+        () -> {
+          if (dials.remove(connection) != null) {
+            events.disconnected(connection, reason);
+          }
+        });
+  }
+
+  private void dial(long connection, Address parsed, String tlsHost) {
+    dials.put(connection, new Dial(parsed, tlsHost));
     InetAddress[] literal = literal(parsed.host());
     if (literal.length > 0) {
       events.later(() -> resolved(connection, literal));
@@ -146,7 +179,7 @@ final class SocketTransport implements Transport {
       dial.tried++;
       try {
         InetSocketAddress address = new InetSocketAddress(host, dial.address.port());
-        SSLEngine engine = tls == null ? null : tls.engine(dial.address.host(), address.getPort());
+        SSLEngine engine = tls == null ? null : tls.engine(dial.tlsHost, address.getPort());
         connections.put(number, new SocketConnection(number, address, engine, selector));
         return;
       } catch (IOException e) {

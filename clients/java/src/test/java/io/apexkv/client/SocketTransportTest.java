@@ -11,6 +11,7 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -37,6 +38,7 @@ class SocketTransportTest implements SocketTransport.Events {
     return new SocketTransport(
         selector,
         this,
+        Optional::of,
         name -> {
           assertEquals("some-name", name);
           if (hosts.length == 0) {
@@ -91,6 +93,7 @@ class SocketTransportTest implements SocketTransport.Events {
         new SocketTransport(
             selector,
             this,
+            Optional::of,
             name -> {
               if (lookUps.incrementAndGet() > 1) {
                 throw new UnknownHostException(name);

@@ -89,6 +89,11 @@ public final class ClusterClient implements AutoCloseable {
 
   /** Also fails over to these members from now on. */
   public void useMembers(ClusterDescription description) {
+    if (description.members().size() == 1) {
+      // The only node's advertised address may lead to the original of a copy.
+      addresses = Stream.concat(seeds.stream(), Stream.of(address)).distinct().toList();
+      return;
+    }
     Stream<String> members =
         description.members().stream()
             .map(ClusterDescription.Member::address)

@@ -1,5 +1,6 @@
 package io.apexkv.admin;
 
+import io.apexkv.client.AddressTranslator;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.ApexClientBuilder;
 import io.apexkv.client.ClientTls;
@@ -10,10 +11,12 @@ import io.apexkv.server.tls.PeerTlsIdentity;
 import io.apexkv.server.tls.ServerTls;
 import io.apexkv.server.tls.TlsContexts;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
@@ -36,16 +39,19 @@ public final class NodeDialer {
   private final String user;
 
   private final Supplier<String> secret;
+  private final AddressTranslator translator;
 
   private NodeDialer(@Nullable Supplier<SSLContext> context, @Nullable String serverName) {
-    this(context, serverName, "", () -> "");
+    this(context, serverName, "", () -> "", Optional::of);
   }
 
   private NodeDialer(
       @Nullable Supplier<SSLContext> context,
       @Nullable String serverName,
       String user,
-      Supplier<String> secret) {
+      Supplier<String> secret,
+      AddressTranslator translator) {
+    this.translator = translator;
     this.user = user;
     this.secret = secret;
     this.context = context;
@@ -90,7 +96,12 @@ public final class NodeDialer {
 
   /** Like {@link #as(String, String)}, with the current secret for each new connection. */
   public NodeDialer as(String newUser, Supplier<String> newSecret) {
-    return new NodeDialer(context, serverName, newUser, newSecret);
+    return new NodeDialer(context, serverName, newUser, newSecret, translator);
+  }
+
+  /** Returns a copy whose sockets and clients connect to translated addresses. */
+  public NodeDialer through(AddressTranslator newTranslator) {
+    return new NodeDialer(context, serverName, user, secret, newTranslator);
   }
 
   /** The binary protocol's login frame, which gets no response. Empty without credentials. */
@@ -120,6 +131,7 @@ public final class NodeDialer {
     ClientTls tls = tls();
     ApexClientBuilder builder =
         tls == null ? ApexClient.builder(seeds) : ApexClient.builder(seeds).tls(tls);
+    builder.addressTranslator(translator);
     return secret.get().isEmpty() ? builder : builder.login(user, secret);
   }
 
@@ -131,12 +143,16 @@ public final class NodeDialer {
 
   /** Opens a socket for any protocol. The timeout applies to connecting and to each read. */
   public Socket socket(String address, Duration timeout) throws IOException {
-    Address parsed = Address.parse(address);
+    Address parsed =
+        Address.parse(
+            translator
+                .translate(address)
+                .orElseThrow(() -> new ConnectException("no route to this node")));
     Socket plain = new Socket();
     try {
       plain.connect(new InetSocketAddress(parsed.host(), parsed.port()), (int) timeout.toMillis());
       plain.setSoTimeout((int) timeout.toMillis());
-      return context == null ? plain : secure(context.get(), plain, parsed);
+      return context == null ? plain : secure(context.get(), plain, Address.parse(address));
     } catch (IOException failed) {
       plain.close();
       throw failed;

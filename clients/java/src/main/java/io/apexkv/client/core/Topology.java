@@ -91,7 +91,7 @@ final class Topology {
 
   /** Takes over what a node described; leaders only where none is known. */
   void learn(ClusterDescription description, NodeLink from) {
-    tellsAddresses = from.address.equals(description.addressOf(description.node()));
+    tellsAddresses = from.trusted && from.address.equals(description.addressOf(description.node()));
     List<NodeLink> named = new ArrayList<>();
     for (ClusterDescription.Member member : description.members()) {
       NodeLink link = toldOf(member.address());
@@ -180,7 +180,10 @@ final class Topology {
    * its members if it knows of a new server.
    */
   void greeted(NodeLink link, ClusterDescription description) {
-    link.trusted |= link.address.equals(description.addressOf(description.node()));
+    // A second address of the only node gains nothing, and may lead to the original of a copy.
+    link.trusted |=
+        description.members().size() > 1
+            && link.address.equals(description.addressOf(description.node()));
     if (!isKnown()) {
       return;
     }
