@@ -133,7 +133,15 @@ public final class ApexNode implements AutoCloseable {
    */
   public void leave() {
     NodeDialer dialer = NodeDialer.of(settings.tls());
-    MapClient cluster = new MapClient(dialer, List.of(settings.localAddress()), MAP_TIMEOUT);
+    leave(new MapClient(dialer, List.of(settings.localAddress()), MAP_TIMEOUT));
+  }
+
+  void leave(MapClient cluster) {
+    if (isLeaving && released.isDone() && isRemoval(released.join())) {
+      close(); // an unconfirmed removal has taken effect
+      return;
+    }
+    NodeDialer dialer = NodeDialer.of(settings.tls());
     try {
       AdminClient local = new AdminClient(dialer, settings.localAddress(), MAP_TIMEOUT);
       Deadline deadline = Deadline.after(RECONNECT_TIMEOUT);
@@ -162,8 +170,7 @@ public final class ApexNode implements AutoCloseable {
         throw new ApexNodeException("can't leave: " + refusal);
       }
       requestLeave(cluster, report.map(), others.size());
-      if (!(released.get() instanceof Ending.Halted halted
-          && halted.reason() == HaltReason.REMOVED)) {
+      if (!isRemoval(released.get())) {
         throw new ApexNodeException("the node has stopped before it had left. Start it again.");
       }
       close();
@@ -173,6 +180,10 @@ public final class ApexNode implements AutoCloseable {
       Thread.currentThread().interrupt();
       throw new ApexNodeException("the wait for the removal was interrupted", interrupted);
     }
+  }
+
+  private static boolean isRemoval(Ending ending) {
+    return ending instanceof Ending.Halted halted && halted.reason() == HaltReason.REMOVED;
   }
 
   private void requestLeave(MapClient cluster, ClusterMap map, int remainingMembers) {
@@ -225,8 +236,7 @@ public final class ApexNode implements AutoCloseable {
     released.complete(ending);
     switch (ending) {
       case Ending.Stopped _ -> terminated.complete(null);
-      case Ending.Halted halted when isLeaving && halted.reason() == HaltReason.REMOVED ->
-          terminated.complete(null);
+      case Ending.Halted halted when isLeaving && isRemoval(halted) -> terminated.complete(null);
       case Ending.Halted halted ->
           terminated.completeExceptionally(new ApexNodeException(halted.message()));
       case Ending.Broken(Throwable cause) ->

@@ -4,8 +4,10 @@ import io.apexkv.admin.NodeDialer;
 import io.apexkv.admin.bootstrap.Bootstrap;
 import io.apexkv.admin.bootstrap.MemberConfig;
 import io.apexkv.admin.bootstrap.NodeLauncher;
+import io.apexkv.admin.bootstrap.SettingNames;
 import io.apexkv.admin.bootstrap.StartupMapChange;
 import io.apexkv.admin.tls.ClusterKeyFile;
+import io.apexkv.client.AddressTranslator;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.ApexClientBuilder;
 import io.apexkv.client.ApexException;
@@ -35,10 +37,13 @@ import java.nio.channels.ServerSocketChannel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,6 +65,18 @@ final class NodeStartup implements NodeLauncher.EntryPoint {
   private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration SINGLE_ELECTION_TIMEOUT = Duration.ofMillis(150);
 
+  private static final SettingNames NAMES =
+      new SettingNames(
+          Map.of(
+              "--port",
+              "address",
+              "--bind",
+              "bind",
+              "--peers",
+              "members",
+              "--memory",
+              "memoryBytes"));
+
   private final ApexNodeBuilder options;
   private Deadline deadline;
   private String address = "";
@@ -75,7 +92,7 @@ final class NodeStartup implements NodeLauncher.EntryPoint {
       address = options.address == null ? loopbackAddress() : options.address;
       return launch();
     } catch (StartRefused | UserMistake refused) {
-      throw new ApexNodeException(String.valueOf(refused.getMessage()), refused);
+      throw new ApexNodeException(NAMES.rewrite(String.valueOf(refused.getMessage())), refused);
     } catch (IOException failed) {
       throw new ApexNodeException("can't start in '" + options.directory + "': " + failed, failed);
     } catch (InterruptedException interrupted) {
@@ -87,8 +104,8 @@ final class NodeStartup implements NodeLauncher.EntryPoint {
   private ApexNode launch() throws StartRefused, IOException, InterruptedException {
     boolean isNew = Bootstrap.isNeeded(options.directory);
     if (isNew) {
-      var first = new NodeLauncher.FirstStart(1, "", options.members.isEmpty());
-      NodeLauncher.bootstrap(this, first, this::waitForMembers);
+      var first = new NodeLauncher.FirstStart(1, "", options.members.isEmpty(), null);
+      NodeLauncher.bootstrap(this, first, reason -> waitForMembers(NAMES.rewrite(reason)));
     }
     NodeLauncher launcher = NodeLauncher.prepare(options.directory, this);
     NodeSettings settings = launcher.settings();
@@ -181,6 +198,14 @@ final class NodeStartup implements NodeLauncher.EntryPoint {
     NodeSettings settings = launcher.settings();
     ApexClientBuilder client =
         NodeDialer.of(settings.tls()).client(String.join(",", seeds())).timeout(CLIENT_TIMEOUT);
+    AtomicReference<AddressTranslator> routes = new AtomicReference<>(_ -> Optional.empty());
+    // The listed members stay reachable, for failover after this node has halted.
+    List<String> others = seeds().stream().filter(seed -> !seed.equals(address)).toList();
+    client.addressTranslator(
+        at ->
+            others.contains(at)
+                ? Optional.of(at)
+                : Objects.requireNonNull(routes.get()).translate(at));
     options.clientSettings.accept(client);
     int applicationFiles = Math.clamp(Node.mostFiles() / 2, 0, Integer.MAX_VALUE);
     ApexClient built = client.build();
@@ -191,6 +216,7 @@ final class NodeStartup implements NodeLauncher.EntryPoint {
       built.close();
       throw failed;
     }
+    routes.set(launcher.routes(server));
     List<Thread> background = new ArrayList<>();
 
     if (options.certificates != null) {
@@ -231,21 +257,19 @@ final class NodeStartup implements NodeLauncher.EntryPoint {
     }
   }
 
-  /** The timeout starts again whenever the node gets closer to what was committed at its start. */
+  /** The timeout starts again whenever the node makes progress in catching up. */
   private void awaitReady(ApexNode node) throws InterruptedException {
-    long progress = 0;
-    long committed = 0;
+    CatchUpProgress progress = new CatchUpProgress();
     for (var reason = node.notReadyReason(); reason.isPresent(); reason = node.notReadyReason()) {
       if (node.terminated().isCompletedExceptionally()) {
         throw (ApexNodeException) node.terminated().exceptionNow();
       }
       ClusterDescription own = node.readiness.own().orElse(null);
       if (own != null) {
-        committed = committed == 0 ? committedAtLeader(node, own) : committed;
+
         long applied =
             own.groups().stream().mapToLong(ClusterDescription.GroupStatus::applied).sum();
-        if (applied < committed && applied + own.snapshotBytes() != progress) {
-          progress = applied + own.snapshotBytes();
+        if (progress.poll(applied, own.snapshotBytes(), () -> committedAtLeader(node, own))) {
           deadline = Deadline.after(options.startTimeout);
         }
       }

@@ -1,16 +1,33 @@
 package io.apexkv.embedded;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.admin.AdminClient;
+import io.apexkv.admin.MapClient;
+import io.apexkv.client.ApexClient;
 import io.apexkv.server.disk.ChecksummedTextFile;
 import io.apexkv.server.node.MetadataFiles;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("full")
@@ -34,21 +51,93 @@ class CopiedDirectoryTest {
     }
   }
 
+  private static void copy(Path source, Path target) throws IOException {
+    Files.createDirectory(target);
+    try (Stream<Path> files = Files.list(source)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, target.resolve(source.relativize(file)));
+      }
+    }
+  }
+
+  @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "it needs a second loopback address")
+  void aCopyThatKeepsItsAddressNeverReachesTheOriginal() throws Exception {
+    ApexNode stopped = ApexNode.start(directory.resolve("data"));
+    stopped.client().put("k", "original");
+    stopped.close();
+    copy(directory.resolve("data"), directory.resolve("copy"));
+    String address = stopped.address();
+    try (ApexNode copy =
+            ApexNode.builder(directory.resolve("copy"))
+                .address(address)
+                .members(address)
+                .bind("127.0.0.2")
+                .start();
+        ApexNode original =
+            ApexNode.builder(directory.resolve("data")).address(address).members(address).start();
+        ApexClient remote = ApexClient.connect(address.replace("127.0.0.1", "127.0.0.2"))) {
+      for (ApexClient client : List.of(copy.client(), remote)) {
+        client.describe(address); // connects, as the client's search for the leader does
+        client.put("k", "copy");
+        assertEquals(Optional.of("original"), original.client().get("k"));
+      }
+    }
+  }
+
+  @Test
+  @Tag("long")
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "it needs a second loopback address")
+  void threeCopiesThatKeepTheirAddressesStopWhenTheOriginalsReturn() throws Exception {
+    List<String> addresses = new ArrayList<>();
+    while (addresses.size() < 3) {
+      try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        String address = "127.0.0.1:" + free.getLocalPort();
+        if (!addresses.contains(address)) {
+          addresses.add(address);
+        }
+      }
+    }
+    BiFunction<String, String, ApexNodeBuilder> member =
+        (name, at) ->
+            ApexNode.builder(directory.resolve(name + at))
+                .address(at)
+                .members(String.join(",", addresses));
+    List<ApexNode> first = AdminClient.fanOut(addresses, at -> member.apply("data", at).start());
+    first.getFirst().client().put("k", "v");
+    first.forEach(ApexNode::close);
+    try (var threads = Executors.newCachedThreadPool()) {
+      List<Future<ApexNode>> copies = new ArrayList<>();
+      for (String at : addresses) {
+        copy(directory.resolve("data" + at), directory.resolve("copy" + at));
+        copies.add(threads.submit(member.apply("copy", at).bind("127.0.0.2")::start));
+        new MapClient(List.of(at.replace("127.0.0.1", "127.0.0.2")), Duration.ofMinutes(1))
+            .describe();
+      }
+      List<Future<ApexNode>> originals = new ArrayList<>();
+      for (String at : addresses) {
+        originals.add(threads.submit(member.apply("data", at)::start));
+        String error = assertThrows(ExecutionException.class, copies.removeFirst()::get).toString();
+        assertTrue(error.contains("is running at " + at), error);
+      }
+      for (Future<ApexNode> original : originals) {
+        assertEquals(Optional.of("v"), original.get().client().get("k"));
+      }
+      originals.forEach(original -> original.resultNow().close());
+    }
+  }
+
   @Test
   void aCopyStartsOnlyAfterItsOriginalHasStopped() throws Exception {
     Path data = directory.resolve("data");
-    Path copy = Files.createDirectory(directory.resolve("copy"));
+    Path copy = directory.resolve("copy");
     try (ApexNode node = ApexNode.start(data)) {
       node.client().put("k", "v");
       while (ChecksummedTextFile.read(data.resolve(MetadataFiles.ADDRESS)).isEmpty()) {
         Thread.sleep(10);
       }
     }
-    try (Stream<Path> files = Files.list(data)) {
-      for (Path file : files.toList()) {
-        Files.copy(file, copy.resolve(data.relativize(file)));
-      }
-    }
+    copy(data, copy);
     try (ApexNode original = ApexNode.start(data)) {
       ApexNodeTest.assertRefused("is running at " + original.address(), ApexNode.builder(copy));
     }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.MapClient;
@@ -34,6 +35,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -205,6 +207,37 @@ class EmbeddedClusterTest {
       assertEquals(Optional.of("kept"), third.get().client().get("k"));
       assertEquals(addresses.get(1), admin(0).call(node -> node.describe()).addressOf(2));
     }
+  }
+
+  @Test
+  @Tag("long")
+  void aLeaveThatTimedOutMayTakeEffectAndCanBeRepeated() throws Exception {
+    List<ApexNode> nodes = AdminClient.fanOut(List.of(0, 1, 2), i -> start(plainMember(i, "data")));
+    ApexNode leaving = nodes.getLast();
+    leaving.client().put("k", "kept");
+    MapClient admin = new MapClient(addresses.subList(0, 1), Duration.ofMinutes(1));
+    AtomicInteger connections = new AtomicInteger();
+    // Only the first request gets through, which lowers the replication factor.
+    NodeDialer failing =
+        NodeDialer.PLAIN.through(
+            at -> Optional.of(at).filter(_ -> connections.incrementAndGet() == 1));
+    String error;
+    do {
+      connections.set(0);
+      error =
+          assertThrows(
+                  ApexNodeException.class,
+                  () ->
+                      leaving.leave(new MapClient(failing, addresses.subList(0, 1), Duration.ZERO)))
+              .toString();
+    } while (connections.get() < 2);
+    assertTrue(error.contains("may still take effect"), error);
+    admin.await("see the lower factor", map -> map.policy().copies() == 2);
+
+    admin.change(new MapChange.Leave(3)); // the request arrives late
+    leaving.terminated().get();
+    leaving.leave();
+    assertEquals(Optional.of("kept"), nodes.getFirst().client().get("k"));
   }
 
   private AdminClient admin(int index) {

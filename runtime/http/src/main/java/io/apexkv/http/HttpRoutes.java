@@ -44,7 +44,9 @@ final class HttpRoutes {
     int mostWatches = Math.ceilDiv(connections, 4);
 
     guard = new BrowserGuard(settings, node.settings());
-    client = new OnFirstUse<>(() -> node.dialer().client(node.localAddress()).build());
+    client =
+        new OnFirstUse<>(
+            () -> node.dialer().through(node.routes()).client(node.localAddress()).build());
     keys = new KeyEndpoint(client, node.localAddress());
     lists = new ListEndpoint(client, node.localAddress());
     watches = new WatchEndpoint(client, mostWatches);

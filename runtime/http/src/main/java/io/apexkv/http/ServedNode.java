@@ -2,6 +2,7 @@ package io.apexkv.http;
 
 import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.NodeDialer;
+import io.apexkv.client.AddressTranslator;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.Member;
 import io.apexkv.server.access.AuthState;
@@ -11,6 +12,7 @@ import io.apexkv.server.tls.CertificateExpiry;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import tools.jackson.databind.node.ObjectNode;
@@ -19,13 +21,25 @@ import tools.jackson.databind.node.ObjectNode;
  * The node that an HTTP port belongs to.
  *
  * @param messages gives the newest messages of its log, the oldest of them first
+ * @param routes pins the client for keys to this node and its peers
  */
 public record ServedNode(
     NodeSettings settings,
     ClusterId cluster,
     NodeMeters meters,
     AuthState logins,
-    Supplier<List<Said>> messages) {
+    Supplier<List<Said>> messages,
+    AddressTranslator routes) {
+
+  /** A node whose clients connect to the advertised addresses. */
+  public ServedNode(
+      NodeSettings settings,
+      ClusterId cluster,
+      NodeMeters meters,
+      AuthState logins,
+      Supplier<List<Said>> messages) {
+    this(settings, cluster, meters, logins, messages, Optional::of);
+  }
 
   /** One message of the log. */
   public record Said(long epochMillis, String level, String text) {}

@@ -1,12 +1,11 @@
 package io.apexkv.admin.bootstrap;
 
-import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.NodeConnection;
 import io.apexkv.admin.NodeDialer;
 import io.apexkv.client.core.Address;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ToldIdentity;
-import io.apexkv.console.shell.Deadline;
+import io.apexkv.kernel.ClusterIdentity;
 import io.apexkv.kernel.HandshakeClaim;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.base.Nullable;
@@ -19,20 +18,19 @@ import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.server.disk.ChecksummedTextFile;
-import io.apexkv.server.net.PeerLocations;
 import io.apexkv.server.node.MetadataFiles;
 import io.apexkv.server.node.Node;
 import io.apexkv.server.node.NodeSettings;
+import io.apexkv.server.node.SuperblockPaths;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,8 +42,8 @@ import org.slf4j.LoggerFactory;
  * the file {@code address} stores the address that was last reconciled with the map, and only a
  * change from that address counts as a move. The file holds no address during a move.
  *
- * <p>If the seeds have its new address, a moving node contacts only the seeds. So a copy never
- * enters a cluster that its configuration does not name.
+ * <p>If the seeds have its new address, and no peer's first address, a moving node contacts only
+ * the seeds. So a copy never enters a cluster that its configuration does not name.
  */
 public final class AddressAnnouncer {
 
@@ -53,9 +51,6 @@ public final class AddressAnnouncer {
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration INITIAL_BACKOFF = Duration.ofMillis(50);
   private static final Duration MAX_BACKOFF = Duration.ofSeconds(2);
-
-  /** How long a node that has moved waits for peers that move at the same time. */
-  private static final Duration PEER_MOVE_TIMEOUT = Duration.ofSeconds(5);
 
   /** Who answers as this server at the map's address. */
   private enum Occupant {
@@ -81,6 +76,13 @@ public final class AddressAnnouncer {
 
   private final String formerAddress;
   private final List<String> seeds;
+
+  /** Whether this node contacts only the seeds until it has moved. */
+  private final boolean isConfined;
+
+  /** The cluster's identity in the directory at startup; null if it is unreadable. */
+  private final @Nullable ClusterIdentity storedIdentity;
+
   private volatile boolean isMoving;
 
   /** Where another process runs this server; null if none was found. */
@@ -115,6 +117,11 @@ public final class AddressAnnouncer {
         lacksAddress && !local.equals(listed(settings)) && !formerAddress.isEmpty();
     advertised = isInferred ? local : keepsAddress ? formerAddress : listed(settings);
     seeds = config.seeds().contains(advertised) ? config.seeds() : List.of();
+    isConfined = !seeds.isEmpty() && !resolved.mayFollowMap();
+    storedIdentity =
+        SuperblockPaths.peek(settings.dataDirectory())
+            .map(stored -> stored.descent().identity())
+            .orElse(null);
     isMoving = hasMap && !advertised.equals(formerAddress);
   }
 
@@ -123,7 +130,7 @@ public final class AddressAnnouncer {
     this(
         settings,
         MemberConfig.ofIds(settings.node(), settings.members()),
-        new MemberConfig.Resolved(settings.node(), settings.members(), "", mayInferAddress),
+        new MemberConfig.Resolved(settings.node(), settings.members(), "", mayInferAddress, false),
         false);
   }
 
@@ -159,98 +166,85 @@ public final class AddressAnnouncer {
 
   /**
    * If the address has changed, retries in the background until the map is correct, or the returned
-   * thread is interrupted. Stops the node if it is a copy of a running server.
+   * threads are interrupted. Stops the node if it is a copy of a running server.
    */
-  Thread start(Node node) {
+  List<Thread> start(Node node) {
     if (ChecksummedTextFile.isDamaged(file)) {
       LOG.warn("'{}' is damaged, and is written again when the cluster has this address", file);
     }
-    node.locations().restrictTo(isMoving ? seeds : List.of());
-    return Thread.ofPlatform().daemon().name("address").start(() -> announceWithRetries(node));
+    node.locations().restrictTo(isMoving && isConfined ? seeds : List.of());
+    PeerLocator locator = new PeerLocator(dialer, local, peers());
+    return List.of(
+        retry("address", () -> announce(node)),
+        retry("peer-locator", () -> seeds.size() < 2 || locator.locate(node.locations(), isMoving)),
+        retry("copy-check", () -> checkForOriginal(node)));
   }
 
-  private void announceWithRetries(Node node) {
-    long pauseNanos = INITIAL_BACKOFF.toNanos();
-    boolean isAnnounced = advertised.equals(savedAddress);
-    boolean hasPeers = seeds.isEmpty() || peers().isEmpty();
-    while (!(isAnnounced && hasPeers) && !Thread.currentThread().isInterrupted()) {
-      hasPeers = hasPeers || locatePeers(node.locations());
-      if (!isAnnounced && tryAnnounce()) {
-        isAnnounced = true;
-        isMoving = false;
-        node.locations().restrictTo(List.of());
-      } else if (original != null) {
-        node.stop();
-        return;
-      }
-      LockSupport.parkNanos(pauseNanos);
-      pauseNanos = Math.min(pauseNanos * 5 / 4, MAX_BACKOFF.toNanos());
+  /** Repeats an attempt on a new thread until it returns true. */
+  private static Thread retry(String name, BooleanSupplier attempt) {
+    return Thread.ofPlatform()
+        .daemon()
+        .name(name)
+        .start(
+            () -> {
+              long pauseNanos = INITIAL_BACKOFF.toNanos();
+              while (!Thread.currentThread().isInterrupted() && !attempt.getAsBoolean()) {
+                LockSupport.parkNanos(pauseNanos);
+                pauseNanos = Math.min(pauseNanos * 5 / 4, MAX_BACKOFF.toNanos());
+              }
+            });
+  }
+
+  private boolean announce(Node node) {
+    if (advertised.equals(savedAddress) || tryAnnounce()) {
+      isMoving = false;
+      node.locations().restrictTo(List.of());
+      return true;
     }
+    if (original != null) {
+      node.stop();
+    }
+    return original != null;
   }
 
   /**
-   * Asks the seeds for their ids, because without a quorum no server can announce a new address.
-   * Returns true once this node is announced, knows a leader, and lacks no address.
+   * Stops a copy that has kept its advertised address, if its original returns there before any
+   * peer has accepted the copy. Returns true once that can't happen.
    */
-  private boolean locatePeers(PeerLocations locations) {
-    try (NodeConnection node = dialer.connection(local, RESPONSE_TIMEOUT)) {
-      ClusterDescription self = node.describe();
-      if (!isMoving && !awaitsMap(self) && knowsLeaderAndPeers(self, node.map())) {
-        locations.forgetFound();
-        return true;
+  private boolean checkForOriginal(Node node) {
+    if (local.equals(advertised) || node.routes().hasAcceptedPeer()) {
+      return true;
+    }
+    try (NodeConnection own = dialer.connection(local, RESPONSE_TIMEOUT)) {
+      ClusterDescription self = own.describe();
+      if (self.incarnation() == ClusterDescription.NOT_KNOWN_YET) {
+        return false;
       }
-      HandshakeClaim claim = awaitsMap(self) ? null : node.claim();
-      Map<Integer, String> found = new HashMap<>();
-      for (String seed : peers()) {
-        new AdminClient(dialer, seed, RESPONSE_TIMEOUT)
-            .tryCall(other -> peerIdOf(self, claim, other))
-            .ifPresent(server -> found.put(server, seed));
+      ClusterMap map = own.map().map();
+      if (map.servers().size() == 1) {
+        return true; // without peers, a copy changes only itself
       }
-      locations.forgetFound();
-      found.forEach(locations::found);
-      return false;
+      Occupant occupant = occupantOf(advertised, self, map, own);
+      if (occupant == Occupant.A_COPY && !node.routes().hasAcceptedPeer()) {
+        original = advertised;
+        node.stop();
+      }
+      return occupant != Occupant.NOBODY;
     } catch (IOException recovering) {
       return false;
     }
   }
 
-  private boolean knowsLeaderAndPeers(ClusterDescription self, MapReport report) {
-    return report.mapLeader() != 0
-        && self.members().stream()
-            .allMatch(
-                one -> seeds.contains(one.address()) || report.connected().contains(one.node()));
-  }
-
-  /**
-   * The id of a seed; 0 if it is in another cluster. If either side awaits its map, only the peer
-   * handshake can compare the claims.
-   */
-  private static int peerIdOf(
-      ClusterDescription self, @Nullable HandshakeClaim claim, NodeConnection seed)
-      throws IOException {
-    ClusterDescription other = seed.describe();
-    boolean isPeer =
-        (claim == null || awaitsMap(other))
-            ? hasSameId(self, other)
-            : wouldConnect(self, claim, seed);
-    return isPeer ? other.node() : 0;
-  }
-
-  /**
-   * Whether a joined server has read its log, but has no committed map that includes it. It refuses
-   * GET_MAP and GET_CLAIM until the leader reaches it.
-   */
-  private static boolean awaitsMap(ClusterDescription node) {
-    return node.state() == ClusterDescription.State.RECOVERING && node.bootCounter() > 0;
-  }
-
   /** Makes one attempt. Returns true once the address is reconciled with the map. */
   public boolean tryAnnounce() {
     try (NodeConnection node = dialer.connection(local, RESPONSE_TIMEOUT)) {
-      HandshakeClaim claim =
-          node.claim(); // it fails until the node has recovered, and knows its boot
       ClusterDescription self = node.describe();
-      ClusterMap map = levelTwoMap(self, claim, node.map());
+      if (self.bootCounter() == 0) {
+        return false; // it still reads its log
+      }
+      HandshakeClaim claim = PeerLocator.awaitsMap(self) ? null : node.claim();
+      ClusterMap map =
+          claim == null ? mapOfPeers(self, null, peers()) : levelTwoMap(self, claim, node.map());
       ServerRow row = map.server(settings.node());
       if (row == null) {
         return false;
@@ -266,29 +260,15 @@ public final class AddressAnnouncer {
           original = row.address();
           return false;
         }
-        if (occupant == Occupant.NOBODY || (savedAddress != null && !isInferred)) {
-          if (!move(self, claim, map)) {
-            return false;
-          }
-          awaitPeerMoves(node);
+        boolean moves = occupant == Occupant.NOBODY || (savedAddress != null && !isInferred);
+        if (moves && !move(self, claim, map)) {
+          return false;
         }
       }
       write(advertised);
       return true;
     } catch (IOException notYet) {
       return false;
-    }
-  }
-
-  private void awaitPeerMoves(NodeConnection node) throws IOException {
-    Deadline deadline = Deadline.after(PEER_MOVE_TIMEOUT);
-    boolean isWaiting = !seeds.isEmpty();
-    while (isWaiting) {
-      isWaiting =
-          node.describe().members().stream()
-                  .map(ClusterDescription.Member::address)
-                  .anyMatch(address -> !address.equals(advertised) && !seeds.contains(address))
-              && deadline.pause(INITIAL_BACKOFF);
     }
   }
 
@@ -301,31 +281,38 @@ public final class AddressAnnouncer {
       boolean isCurrent = self.incarnation() != ClusterDescription.NOT_KNOWN_YET;
       return isCurrent ? report.map() : ClusterMap.UNKNOWN;
     }
-    for (Member other : settings.members()) {
-      if (other.node() != settings.node()
-          && other.hasAddress()
-          && !report.connected().contains(other.node())) {
-        try (NodeConnection node = dialer.connection(other.address(), RESPONSE_TIMEOUT)) {
-          ClusterMap map = node.map().map();
-          if (map.incarnation() != 0 && wouldConnect(self, claim, node)) {
-            return map;
-          }
-        } catch (IOException ignored) {
-          // The next server may answer.
+    return mapOfPeers(
+        self,
+        claim,
+        settings.members().stream()
+            .filter(other -> other.node() != settings.node() && other.hasAddress())
+            .filter(other -> !report.connected().contains(other.node()))
+            .map(Member::address)
+            .toList());
+  }
+
+  private ClusterMap mapOfPeers(
+      ClusterDescription self, @Nullable HandshakeClaim claim, List<String> addresses) {
+    for (String address : addresses) {
+      try (NodeConnection node = dialer.connection(address, RESPONSE_TIMEOUT)) {
+        ClusterMap map = node.map().map();
+        if (map.incarnation() != 0 && isPeer(self, claim, node)) {
+          return map;
         }
+      } catch (IOException ignored) {
+        // The next server may answer.
       }
     }
     return ClusterMap.UNKNOWN;
   }
 
-  /** Whether a node is in this server's cluster, and not in another cluster or a clone. */
-  private static boolean wouldConnect(
-      ClusterDescription self, HandshakeClaim claim, NodeConnection node) throws IOException {
-    return hasSameId(self, node.describe()) && claim.rejectionReason(node.claim()).isEmpty();
-  }
-
-  private static boolean hasSameId(ClusterDescription one, ClusterDescription other) {
-    return one.clusterHigh() == other.clusterHigh() && one.clusterLow() == other.clusterLow();
+  /** A server that awaits its first map reports no claim, but has the identity from its join. */
+  private boolean isPeer(
+      ClusterDescription self, @Nullable HandshakeClaim claim, NodeConnection node)
+      throws IOException {
+    return claim == null
+        ? node.claim().identity().equals(storedIdentity)
+        : PeerLocator.wouldConnect(self, claim, node);
   }
 
   /** Whether the other servers would connect to themselves at the advertised address. */
@@ -378,10 +365,10 @@ public final class AddressAnnouncer {
   }
 
   /** Asks each server of this cluster that it can reach, until one has committed the change. */
-  private boolean move(ClusterDescription self, HandshakeClaim claim, ClusterMap map) {
+  private boolean move(ClusterDescription self, @Nullable HandshakeClaim claim, ClusterMap map) {
     write("");
     Set<String> addresses = new LinkedHashSet<>(Set.of(local));
-    if (seeds.isEmpty()) {
+    if (!isConfined) {
       self.members().forEach(member -> addresses.add(member.address()));
     }
     addresses.addAll(peers());
@@ -390,7 +377,7 @@ public final class AddressAnnouncer {
     for (String address : addresses) {
       try (NodeConnection node = dialer.connection(address, RESPONSE_TIMEOUT)) {
         if (node.map().map().identity().lineage() == map.identity().lineage()
-            && wouldConnect(self, claim, node)) {
+            && isPeer(self, claim, node)) {
           NodeConnection.AnswerFrame answer =
               node.ask(ClientCommand.CHANGE_MAP, MapCodec.encode(change));
           if (answer.code() == ClientAnswer.OK) {
@@ -408,7 +395,9 @@ public final class AddressAnnouncer {
             + advertised
             + " yet: "
             + error
-            + (seeds.isEmpty() ? "" : ". It contacts only the listed members " + seeds));
+            + (isConfined
+                ? ". It contacts only the listed members " + seeds + "; list the current addresses"
+                : ""));
     return false;
   }
 

@@ -5,6 +5,7 @@ import io.apexkv.admin.MapClient;
 import io.apexkv.admin.NodeDialer;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.Member;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.store.superblock.Superblock;
@@ -37,6 +38,7 @@ public final class Bootstrap {
   private final boolean skipsListening;
   private final String zone;
   private final boolean isPositional;
+  private final NodeLauncher.@Nullable Admission admission;
 
   /**
    * @param settings of a founder
@@ -48,6 +50,7 @@ public final class Bootstrap {
     dialer = NodeDialer.of(settings.tls());
     groups = first.groups();
     zone = first.zone();
+    admission = first.admission();
     skipsListening = first.isStandalone();
     List<Member> all = settings.members();
     others = all.stream().filter(member -> member.node() != settings.node()).toList();
@@ -72,8 +75,12 @@ public final class Bootstrap {
    */
   void run(Consumer<String> onWait) throws StartRefused, IOException, InterruptedException {
     Node.rehearse(settings, new ClusterId(0, 1), groups);
+    List<String> peers = others.stream().map(Member::address).toList();
     if (JoinFiles.isInterrupted(settings.dataDirectory())) {
-      join(others.stream().map(Member::address).toList());
+      join(peers);
+    } else if (admission != null) {
+      admission.await(peers, address);
+      join(peers);
     } else if (others.isEmpty() && settings.node() != 1) {
       throw new StartRefused(
           "--id is "

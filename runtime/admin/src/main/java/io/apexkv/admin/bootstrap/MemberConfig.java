@@ -41,8 +41,14 @@ public record MemberConfig(
    *
    * @param formerAddress this node's address before the configuration was applied
    * @param mayInferAddress whether the configuration leaves a new address to the bind address
+   * @param mayFollowMap whether a moving node may contact servers that the seeds do not name
    */
-  record Resolved(int node, List<Member> members, String formerAddress, boolean mayInferAddress) {}
+  record Resolved(
+      int node,
+      List<Member> members,
+      String formerAddress,
+      boolean mayInferAddress,
+      boolean mayFollowMap) {}
 
   /** A configuration that names servers by their ids. */
   public static MemberConfig ofIds(int node, List<Member> peers) {
@@ -78,6 +84,10 @@ public record MemberConfig(
       List<Member> joinedWith, List<Superblock.Voter> voters, int owner, boolean hasMap)
       throws StartRefused {
     if (joinedWith.isEmpty()) {
+      if (source == Source.FIRST_START && hasMap && listsMovedFounders(voters)) {
+        return new Resolved(
+            node, ofAddresses(address, seeds).peers, peers.get(node - 1).address(), false, false);
+      }
       return isPositional() && !voters.isEmpty()
           ? readdress(owner, listedFounders(voters, owner, hasMap), hasMap, false)
           : readdress(node, peers, hasMap, false);
@@ -88,6 +98,27 @@ public record MemberConfig(
         members.contains(self) && (address.isEmpty() || address.equals(self.address()));
     return readdress(
         isPositional() ? self.node() : node, members, hasMap, isAsJoined && !isPositional());
+  }
+
+  /** Whether the seeds give each founder of an unchanged cluster a new address, in their order. */
+  private boolean listsMovedFounders(List<Superblock.Voter> voters) {
+    return seeds.size() == peers.size()
+        && seeds.indexOf(address) + 1 == node
+        && peers.stream().noneMatch(peer -> seeds.contains(peer.address()))
+        && voters.stream().noneMatch(one -> one.cameLater() || one.isGone());
+  }
+
+  /**
+   * Whether the seeds still have a peer's address from this node's first start. Such a list may be
+   * stale, but it names the existing cluster, and not a copy.
+   */
+  private boolean namesFormerPeer(List<Member> stored, String former) {
+    return source == Source.FIRST_START
+        && !address.equals(former)
+        && stored.stream()
+            .map(Member::address)
+            .anyMatch(
+                peer -> seeds.contains(peer) && !peer.equals(address) && !peer.equals(former));
   }
 
   private List<Member> withPeers(List<Member> joinedWith) throws StartRefused {
@@ -140,6 +171,6 @@ public record MemberConfig(
                   : one);
       members.replaceAll(one -> one.node() == self ? new Member(self, address) : one);
     }
-    return new Resolved(self, members, former, mayInfer);
+    return new Resolved(self, members, former, mayInfer, namesFormerPeer(stored, former));
   }
 }

@@ -4,11 +4,13 @@ import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.ClusterAffiliation;
 import io.apexkv.admin.NodeConnection;
 import io.apexkv.admin.NodeDialer;
+import io.apexkv.client.AddressTranslator;
 import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.server.loop.Ending;
+import io.apexkv.server.net.ClientRoutes;
 import io.apexkv.server.node.JoinFiles;
 import io.apexkv.server.node.Node;
 import io.apexkv.server.node.NodeSettings;
@@ -41,8 +43,16 @@ public final class NodeLauncher {
    * @param groups of the cluster, if it is new
    * @param zone in which the node joins a running cluster; empty keeps its predecessor's zone
    * @param isStandalone whether no server of an older cluster can know this node's address
+   * @param admission null if the node may also found a cluster
    */
-  public record FirstStart(int groups, String zone, boolean isStandalone) {}
+  public record FirstStart(
+      int groups, String zone, boolean isStandalone, @Nullable Admission admission) {}
+
+  /** The precondition of a node that may only join. */
+  public interface Admission {
+    /** Returns once the cluster of these peers expects a new server at the address. */
+    void await(List<String> peers, String address) throws IOException;
+  }
 
   private final NodeSettings settings;
 
@@ -113,17 +123,20 @@ public final class NodeLauncher {
     return settings;
   }
 
-  /**
-   * Whether the cluster map still has this node's former address. A client that connected now would
-   * keep that address, where the original of a copy may return.
-   */
+  /** Whether the cluster map still has this node's former address. */
   public boolean isMoving() {
     return announcer.isMoving();
   }
 
+  /** Pins a client in this process to the opened node and its peers. */
+  public AddressTranslator routes(Node node) {
+    ClientRoutes routes = node.routes();
+    return address -> routes.translate(address, settings.localAddress());
+  }
+
   /** Runs the opened node on this thread until it is stopped or halts. */
   public Ending run(Node node) {
-    Thread announcing = announcer.start(node);
+    List<Thread> background = announcer.start(node);
     try {
       Ending ending = node.run();
       String original = announcer.original();
@@ -133,7 +146,7 @@ public final class NodeLauncher {
               HaltReason.WRONG_IDENTITY,
               String.valueOf(CopyCheck.refusal(settings, original).getMessage()));
     } finally {
-      announcing.interrupt();
+      background.forEach(Thread::interrupt);
     }
   }
 }

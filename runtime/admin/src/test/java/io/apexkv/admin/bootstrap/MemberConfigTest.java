@@ -1,6 +1,7 @@
 package io.apexkv.admin.bootstrap;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -58,6 +59,16 @@ class MemberConfigTest {
     MemberConfig.Resolved moved = listing("z:1", "z:1,a:1").resolve(THREE, FOUNDERS, 3, true);
     assertEquals("3 of [a:1:1, :2, z:1:3]", text(moved));
     assertEquals("c:1", moved.formerAddress());
+  }
+
+  @Test
+  void aCopyOfAllFoundersKnowsNoAddressOfTheOriginal() throws StartRefused {
+    MemberConfig.Resolved copy =
+        MemberConfig.ofIds(2, THREE)
+            .withAddresses("y:1", List.of("x:1", "y:1", "z:1"))
+            .resolve(List.of(), FOUNDERS, 2, true);
+    assertEquals("2 of [x:1:1, y:1:2, z:1:3]", text(copy));
+    assertFalse(copy.mayFollowMap());
   }
 
   @Test

@@ -1,7 +1,5 @@
 package io.apexkv.cli.asetcd;
 
-import io.apexkv.admin.NodeConnector;
-import io.apexkv.admin.NodeDialer;
 import io.apexkv.cli.node.EndpointLauncher;
 import io.apexkv.cli.node.NodeCommand;
 import io.apexkv.console.command.ApexCommand;
@@ -66,12 +64,15 @@ public final class AsEtcdCommand extends ApexCommand {
     NodeCommand.shortenDnsCache();
     NodeEndpoint.Settings endpoint = config.endpoint();
     ServerTls peerTls = config.peerTls();
-    NodeDialer dialer = NodeDialer.of(peerTls);
-    NodeConnector.configure(_ -> dialer);
-    node.addAll(new MemberDataDirectory(config).prepare());
+    MemberDataDirectory directory = new MemberDataDirectory(config);
+    node.addAll(directory.prepare());
     return NodeCommand.runAsEtcd(
         node,
         new NodeCommand.EtcdMember(
-            peerTls, new EndpointLauncher(endpoint), config.givenAddress(), config.seeds()));
+            peerTls,
+            new EndpointLauncher(endpoint),
+            config.givenAddress(),
+            config.seeds(),
+            directory.admission()));
   }
 }

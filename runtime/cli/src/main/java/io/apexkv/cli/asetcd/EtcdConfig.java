@@ -15,6 +15,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -79,7 +80,7 @@ record EtcdConfig(EtcdFlags flags) {
     return given.size() == 1 ? given.getFirst() : "";
   }
 
-  /** The peer addresses that the flags name at this start. */
+  /** The peer addresses that the flags name at this start, sorted by member name. */
   List<String> seeds() {
     return validAddresses("initial-cluster");
   }
@@ -87,6 +88,7 @@ record EtcdConfig(EtcdFlags flags) {
   private List<String> validAddresses(String flag) {
     try {
       return Stream.of(flags.get(flag, "").split(",", -1))
+          .sorted(Comparator.comparing(entry -> entry.split("=", 2)[0].strip()))
           .map(entry -> EtcdUrl.parse(flag, entry.substring(entry.indexOf('=') + 1)).address())
           .toList();
     } catch (UserMistake invalid) { // only the first start requires these flags

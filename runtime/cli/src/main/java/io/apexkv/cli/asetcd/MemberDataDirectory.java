@@ -1,8 +1,10 @@
 package io.apexkv.cli.asetcd;
 
 import io.apexkv.admin.bootstrap.Bootstrap;
+import io.apexkv.admin.bootstrap.NodeLauncher;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.etcd.member.MemberJoin;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.server.disk.ChecksummedTextFile;
 import io.apexkv.server.disk.FileNames;
@@ -25,20 +27,23 @@ record MemberDataDirectory(EtcdConfig config) {
   /** Prepares an empty directory, and returns the node's arguments for this directory. */
   List<String> prepare() throws IOException {
     requireNoOtherData();
-    Path data = config.directory().resolve("apexkv");
+    Path data = data();
     Path founders = config.directory().resolve("initial-cluster");
     List<String> arguments = new ArrayList<>(List.of("--data-dir=" + data));
     if (Bootstrap.isNeeded(data)) {
       List<String> cluster = config.initialCluster();
-      if (config.joins()) {
-        join(data, cluster);
-      } else {
-        createPrivately();
-        ChecksummedTextFile.write(founders, founderArguments(cluster));
-        arguments.add("--bootstrap=true");
+      arguments.add("--bootstrap=true");
+      if (config.joins() && cluster.size() == 1) {
+        throw new UserMistake(
+            "--initial-cluster-state is existing, but --initial-cluster has no other member.",
+            "Give the list that 'etcdctl member add' printed.");
       }
-    }
-    if (!JoinFiles.isComplete(data)) {
+      createPrivately();
+      if (!config.joins()) {
+        ChecksummedTextFile.write(founders, founderArguments(cluster));
+      }
+      founderArguments(cluster).lines().forEach(arguments::add);
+    } else if (!JoinFiles.isComplete(data)) {
       // If the file is lost, the node checks the flags against its superblock.
       ChecksummedTextFile.read(founders)
           .orElseGet(() -> founderArguments(config.initialCluster()))
@@ -62,16 +67,13 @@ record MemberDataDirectory(EtcdConfig config) {
     }
   }
 
-  private void join(Path data, List<String> cluster) throws IOException {
-    String own = config.advertisedPeer().address();
-    List<String> others = cluster.stream().filter(address -> !address.equals(own)).toList();
-    if (others.isEmpty()) {
-      throw new UserMistake(
-          "--initial-cluster-state is existing, but --initial-cluster has no other member.",
-          "Give the list that 'etcdctl member add' printed.");
-    }
-    createPrivately();
-    MemberJoin.run(data, others, own);
+  /** Null unless an empty directory must join a running cluster. */
+  NodeLauncher.@Nullable Admission admission() throws IOException {
+    return Bootstrap.isNeeded(data()) && config.joins() ? MemberJoin::awaitAdmission : null;
+  }
+
+  private Path data() {
+    return config.directory().resolve("apexkv");
   }
 
   private void createPrivately() throws IOException {

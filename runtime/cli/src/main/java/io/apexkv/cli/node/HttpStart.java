@@ -2,6 +2,7 @@ package io.apexkv.cli.node;
 
 import io.apexkv.cli.config.HttpOptions;
 import io.apexkv.cli.log.Logs;
+import io.apexkv.client.AddressTranslator;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.http.HttpFront;
 import io.apexkv.http.HttpPort;
@@ -47,7 +48,7 @@ final class HttpStart {
   }
 
   /** Empty if the node runs without HTTP. */
-  Optional<HttpFront> open(Node node) {
+  Optional<HttpFront> open(Node node, AddressTranslator routes) {
     if (obstacle.isPresent()) {
       return without(obstacle.get());
     }
@@ -55,7 +56,8 @@ final class HttpStart {
       HttpFront front =
           HttpFront.open(
               http,
-              new ServedNode(settings, node.cluster(), node.meters(), node.logins(), Logs::recent));
+              new ServedNode(
+                  settings, node.cluster(), node.meters(), node.logins(), Logs::recent, routes));
       LOG.atInfo()
           .addKeyValue("port", front.port())
           .addKeyValue("admin", http.admin())

@@ -5,6 +5,7 @@ import io.apexkv.admin.NodeDialer;
 import io.apexkv.admin.bootstrap.Bootstrap;
 import io.apexkv.admin.bootstrap.MemberConfig;
 import io.apexkv.admin.bootstrap.NodeLauncher;
+import io.apexkv.admin.bootstrap.SettingNames;
 import io.apexkv.cli.config.DowntimeOption;
 import io.apexkv.cli.config.MachineMemory;
 import io.apexkv.cli.config.NodeConfig;
@@ -40,6 +41,7 @@ import java.security.Security;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -194,9 +196,28 @@ public final class NodeCommand extends ApexCommand {
    *
    * @param address the advertised peer address; empty if none was given
    * @param seeds the addresses of the initial cluster
+   * @param admission null unless an empty directory must join
    */
   public record EtcdMember(
-      ServerTls peerTls, EndpointLauncher endpoint, String address, List<String> seeds) {}
+      ServerTls peerTls,
+      EndpointLauncher endpoint,
+      String address,
+      List<String> seeds,
+      NodeLauncher.@Nullable Admission admission) {}
+
+  private static final SettingNames ETCD_NAMES =
+      new SettingNames(
+          Map.of(
+              "--port",
+              "--listen-peer-urls",
+              "--bind",
+              "--listen-peer-urls",
+              "--peers",
+              "--initial-cluster",
+              "--groups",
+              "APEX_NODE_GROUPS",
+              "--memory",
+              "APEX_NODE_MEMORY"));
 
   private @Nullable EtcdMember asEtcd;
 
@@ -217,10 +238,15 @@ public final class NodeCommand extends ApexCommand {
       return printConfig ? print(config) : run(config);
     } catch (StartRefused refused) {
       int code = refused.isTemporary() ? NO_PORT : ExitCodes.WRONG_USE;
-      throw config.withSources(new UserMistake(code, refused.problem(), refused.remedy()));
+      throw config.withSources(
+          new UserMistake(code, inOwnSettings(refused.problem()), inOwnSettings(refused.remedy())));
     } catch (UserMistake mistake) {
       throw config.withSources(mistake);
     }
+  }
+
+  private String inOwnSettings(String message) {
+    return asEtcd == null ? message : ETCD_NAMES.rewrite(message);
   }
 
   private int print(NodeConfig config) {
@@ -245,15 +271,20 @@ public final class NodeCommand extends ApexCommand {
     NodeDialer dialer = NodeDialer.of(tls);
     NodeConnector.configure(_ -> dialer);
     Translation entry = new Translation(config, keys, tls);
-    if (bootstrap.isOn() && cluster == null && Bootstrap.isNeeded(directory())) {
-      var first = new NodeLauncher.FirstStart(bootstrap.groups(), mapOptions.zone(), false);
+    NodeLauncher.Admission admission = asEtcd == null ? null : asEtcd.admission;
+    if (bootstrap.isOn()
+        && (cluster == null || admission != null)
+        && Bootstrap.isNeeded(directory())) {
+      var first =
+          new NodeLauncher.FirstStart(bootstrap.groups(), mapOptions.zone(), false, admission);
       NodeSettings founder = entry.settings(node, founders(config));
       startLogs();
       if (asEtcd != null) {
         asEtcd.endpoint.listen();
       }
       try (Closeable _ = new HttpStart(options.http(), founder).openForBootstrap()) {
-        NodeLauncher.bootstrap(entry, first, reason -> Bootstrap.logWait(node, reason));
+        NodeLauncher.bootstrap(
+            entry, first, reason -> Bootstrap.logWait(node, inOwnSettings(reason)));
       }
     }
     NodeLauncher launcher = NodeLauncher.prepare(directory(), entry);
@@ -277,7 +308,9 @@ public final class NodeCommand extends ApexCommand {
           "--skip-downtime: keys keep the time to live that they had when the cluster stopped");
     }
     running.setAsideWith(() -> LegacyRefound.setAside(settings.localAddress()));
-    Optional<HttpFront> front = http.open(running);
+    NodeDialer pinned = dialer.through(launcher.routes(running));
+    NodeConnector.configure(_ -> pinned);
+    Optional<HttpFront> front = http.open(running, launcher.routes(running));
     endpoint.ifPresent(each -> each.start(launcher, running));
     Shutdown shutdown =
         Shutdown.install(
@@ -414,6 +447,10 @@ public final class NodeCommand extends ApexCommand {
 
   /** Takes from the join what the user did not give. */
   private MemberConfig adopt(Member self, NodeConfig config) {
+    if (asEtcd != null) { // positions in --initial-cluster are not the ids of a running cluster
+      node = self.node();
+      return MemberConfig.ofIds(node, List.of());
+    }
     Address address = Address.parse(self.address());
     List<Member> given = new ArrayList<>(peers);
     if (config.has("--id") && isRenumbered(self, config)) {

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apexkv.admin.NodeConnection;
 import io.apexkv.admin.NodeDialer;
 import io.apexkv.admin.bootstrap.AddressAnnouncer;
+import io.apexkv.admin.bootstrap.Joining;
+import io.apexkv.admin.bootstrap.Labels;
 import io.apexkv.cli.status.ClusterView;
 import io.apexkv.cli.status.Reachable;
 import io.apexkv.client.ApexClient;
@@ -102,6 +104,25 @@ class AddressesTest {
     await(new AddressAnnouncer(start(3, itsView, "3"), false)::tryAnnounce);
     await(() -> report(moved).map().incarnation() != 0);
     await(() -> third(first).address().equals(moved));
+  }
+
+  /** The node has no connection to the leader, as if a newer leader dialled its old address. */
+  @Test
+  void aServerWithoutAMapAnnouncesItsMove() throws Exception {
+    List<Member> places = RunningNode.members(3);
+    Member founder = places.getFirst();
+    Member moved = new Member(2, places.getLast().address());
+    Path data = directory.resolve("2");
+    start(1, List.of(founder), "1");
+    await(() -> report(founder.address()).map().incarnation() != 0);
+    Joining.run(data, List.of(founder.address()), places.get(1).address(), Labels.DEFAULT);
+
+    start(2, List.of(Member.withoutAddress(1), moved), "2");
+    await(
+        new AddressAnnouncer(RunningNode.settings(2, List.of(founder, moved), data), false)
+            ::tryAnnounce);
+
+    assertEquals(moved.address(), report(founder.address()).map().servers().getLast().address());
   }
 
   private NodeSettings start(int node, List<Member> members, String name) throws Exception {

@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.admin.AdminClient;
 import io.apexkv.cli.DirectoryCopies;
 import io.apexkv.server.node.Opened;
 import io.apexkv.server.node.RunningNode;
+import io.apexkv.server.node.SuperblockPaths;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -14,6 +16,7 @@ import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -38,6 +41,9 @@ class EtcdMemberStartTest {
     final String peer = "http://" + RunningNode.members(1).getFirst().address();
     final String client = "http://" + RunningNode.members(1).getFirst().address();
 
+    String advertised = peer;
+    String state = "new";
+
     EtcdProcess(String name) throws IOException {
       data = directory.resolve(name);
     }
@@ -54,9 +60,10 @@ class EtcdMemberStartTest {
                   "--listen-client-urls=" + client,
                   "--advertise-client-urls=" + client,
                   "--listen-peer-urls=" + peer,
-                  "--initial-advertise-peer-urls=" + peer,
+                  "--initial-advertise-peer-urls=" + advertised,
+                  "--initial-cluster-state=" + state,
                   Stream.of(cluster)
-                      .map(one -> one.data.getFileName() + "=" + one.peer)
+                      .map(one -> one.data.getFileName() + "=" + one.advertised)
                       .collect(Collectors.joining(",", "--initial-cluster=", ""))));
       opened.add(node);
       return node;
@@ -90,6 +97,61 @@ class EtcdMemberStartTest {
     live.await("/readyz", "", "200 ");
     copy.await("/v3/kv/deleterange", KEY, "200 ");
     assertTrue(HttpText.of(live.client + "/v3/kv/range", KEY).contains("kvs"));
+  }
+
+  @Test
+  void aCopyThatKeepsItsAdvertisedUrlChangesOnlyItself() throws Exception {
+    EtcdProcess live = new EtcdProcess("live");
+    EtcdProcess copy = new EtcdProcess("copy");
+    try (SpawnedNode _ = live.start(live)) {
+      live.await("/v3/kv/put", KEY, "200 ");
+    }
+    DirectoryCopies.copy(live.data, copy.data);
+    copy.advertised = live.peer;
+    copy.start(copy);
+    copy.await("/readyz", "", "200 ");
+    live.start(live);
+    live.await("/readyz", "", "200 ");
+    for (int second = 0; second < 7; second++) { // clients probe the leader's address every 5 s
+      copy.await("/v3/kv/deleterange", KEY, "200 ");
+      assertTrue(HttpText.of(live.client + "/v3/kv/range", KEY).contains("kvs"));
+      Thread.sleep(1000);
+    }
+  }
+
+  @Test
+  void aJoiningMemberAnswersProbesWhileItsClusterIsDown() throws Exception {
+    EtcdProcess joiner = new EtcdProcess("joiner");
+    joiner.state = "existing";
+    joiner.start(joiner, new EtcdProcess("down"));
+    joiner.await("/livez", "", "200 ok");
+    assertTrue(HttpText.of(joiner.client + "/readyz", "").startsWith("503 "));
+  }
+
+  @Test
+  void aMemberMovesAlthoughItsListHasOnlyTheFirstAddressOfItsPeer() throws Exception {
+    EtcdProcess a = new EtcdProcess("a");
+    EtcdProcess b = new EtcdProcess("b");
+    EtcdProcess movedA = new EtcdProcess("a");
+    EtcdProcess movedB = new EtcdProcess("b");
+    try (SpawnedNode _ = a.start(a, b);
+        SpawnedNode _ = b.start(a, b)) {
+      a.await("/v3/kv/put", KEY, "200 ");
+      b.await("/readyz", "", "200 ");
+    }
+    movedB.start(a, movedB);
+    try (SpawnedNode _ = a.start(a, movedB)) {
+      a.await("/v3/cluster/member/list", "{}", movedB.peer);
+      long version =
+          AdminClient.of(URI.create(a.peer).getAuthority(), Duration.ofMinutes(1))
+              .call(node -> node.map().version());
+      Deployment.await(
+          () ->
+              SuperblockPaths.peek(a.data.resolve("apexkv")).orElseThrow().mapCommitIndex()
+                  >= version);
+    }
+    movedA.start(movedA, b);
+    movedA.await("/v3/kv/range", KEY, "kvs");
   }
 
   @Test

@@ -2,14 +2,10 @@ package io.apexkv.etcd.member;
 
 import io.apexkv.admin.MapClient;
 import io.apexkv.admin.NodeConnector;
-import io.apexkv.admin.bootstrap.Joining;
-import io.apexkv.admin.bootstrap.Labels;
 import io.apexkv.client.ApexClient;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.kernel.map.ServerRow;
-import io.apexkv.server.node.JoinFiles;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionException;
@@ -20,23 +16,20 @@ public final class MemberJoin {
 
   private MemberJoin() {}
 
-  /** Adds its server to the cluster map, and formats its directory. It can be repeated. */
-  public static void run(Path directory, List<String> peers, String address) throws IOException {
-    if (!JoinFiles.isInterrupted(directory)) {
-      MapClient maps = new MapClient(peers, TIMEOUT);
-      long lineage =
-          maps.await("read the cluster map", map -> map.identity().lineage() != 0)
-              .identity()
-              .lineage();
-      requireAdded(peers, lineage, address);
-      maps.await(
-          "see the removal of the previous member at " + address,
-          map ->
-              map.servers().stream()
-                  .noneMatch(
-                      row -> row.address().equals(address) && row.state() != ServerRow.State.LOST));
-    }
-    Joining.run(directory, peers, address, Labels.DEFAULT);
+  /** Checks that the member was added, and waits until its predecessor is removed. */
+  public static void awaitAdmission(List<String> peers, String address) throws IOException {
+    MapClient maps = new MapClient(peers, TIMEOUT);
+    long lineage =
+        maps.await("read the cluster map", map -> map.identity().lineage() != 0)
+            .identity()
+            .lineage();
+    requireAdded(peers, lineage, address);
+    maps.await(
+        "see the removal of the previous member at " + address,
+        map ->
+            map.servers().stream()
+                .noneMatch(
+                    row -> row.address().equals(address) && row.state() != ServerRow.State.LOST));
   }
 
   private static void requireAdded(List<String> peers, long lineage, String address)

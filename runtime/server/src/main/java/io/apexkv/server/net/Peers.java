@@ -275,6 +275,7 @@ final class Peers {
     Peer other = dialled != null ? dialled : accept(role.greeting().peer(), kernel, nowNanos);
     other.link = role;
     other.failures = 0;
+    transport.routes().peerAccepted(other.node);
     long itsBootId = role.greeting().bootId();
     LOG.atInfo()
         .addKeyValue("peer", other.node)

@@ -52,6 +52,7 @@ public final class ServerTransport implements AutoCloseable {
   private final Clients clients;
   private final Peers peers;
   private final PeerLocations locations = new PeerLocations();
+  private final ClientRoutes routes;
   private final List<Member> configured;
   private final Consumer<SelectionKey> onReady = this::onReady;
   private final @Nullable ByteBuffer[] scratch = new @Nullable ByteBuffer[GATHERED];
@@ -105,6 +106,7 @@ public final class ServerTransport implements AutoCloseable {
       long nowNanos)
       throws IOException {
     this.listener = listener;
+    this.routes = new ClientRoutes(node, members);
     this.bounds = bounds;
     this.nowNanos = nowNanos;
     this.sweepNanos = bounds.sweepNanos();
@@ -268,12 +270,17 @@ public final class ServerTransport implements AutoCloseable {
     peers.gone(server);
   }
 
+  public ClientRoutes routes() {
+    return routes;
+  }
+
   public PeerLocations locations() {
     return locations;
   }
 
   /** The kernel has a new map: servers may have moved. */
   public void mapChanged(ClusterMap map) {
+    routes.mapChanged(map);
     for (ServerRow server : map.servers()) {
       if (server.hasMoved() || configured.contains(Member.withoutAddress(server.id()))) {
         peers.moved(server.id(), server.address());

@@ -30,6 +30,7 @@ import io.apexkv.server.loop.EventLoop;
 import io.apexkv.server.loop.RuntimeHost;
 import io.apexkv.server.meter.MeteredInputs;
 import io.apexkv.server.meter.NodeMeters;
+import io.apexkv.server.net.ClientRoutes;
 import io.apexkv.server.net.NetBounds;
 import io.apexkv.server.net.PeerLocations;
 import io.apexkv.server.net.ServerTransport;
@@ -72,6 +73,7 @@ public final class Node {
   private final AuthState logins;
   private final RefoundGate refoundGate;
   private final PeerLocations locations;
+  private final ClientRoutes routes;
   private final AsyncDisk disk;
   private final EventLoop loop;
   private final @Nullable RecordingFile recordingFile;
@@ -86,7 +88,7 @@ public final class Node {
       NodeMeters meters,
       AuthState logins,
       RefoundGate refoundGate,
-      PeerLocations locations,
+      ServerTransport transport,
       AsyncDisk disk,
       EventLoop loop,
       @Nullable RecordingFile recordingFile,
@@ -99,7 +101,8 @@ public final class Node {
     this.meters = meters;
     this.logins = logins;
     this.refoundGate = refoundGate;
-    this.locations = locations;
+    this.locations = transport.locations();
+    this.routes = transport.routes();
     this.disk = disk;
     this.loop = loop;
     this.recordingFile = recordingFile;
@@ -268,7 +271,7 @@ public final class Node {
         meters,
         logins,
         protocols.refoundGate(),
-        transport.locations(),
+        transport,
         disk,
         loop,
         file,
@@ -482,6 +485,11 @@ public final class Node {
   /** Who may come in; for any thread. */
   public AuthState logins() {
     return logins;
+  }
+
+  /** Where the clients in this process connect; for any thread. */
+  public ClientRoutes routes() {
+    return routes;
   }
 
   /** Where this node dials its peers; for any thread. */
