@@ -99,7 +99,7 @@ class ReleasedDataTest {
 
   @ParameterizedTest
   @MethodSource("archives")
-  void everythingIsThere(String archive) throws IOException {
+  void everythingIsThere(String archive) throws IOException, InterruptedException {
     List<ExpectedKey> expected = ReleasedArchive.unpack(archive, directory);
     isLevelTwo = !archive.matches("(cadcf2c8|255c56e3)/.*");
     if (Files.exists(directory.resolve("member"))) {
@@ -143,7 +143,7 @@ class ReleasedDataTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"255c56e3/backup", "7ab97695/backup-3"})
-  void everythingIsThereInSixteenGroups(String archive) throws IOException {
+  void everythingIsThereInSixteenGroups(String archive) throws IOException, InterruptedException {
     restoreCommand = "restore --groups 16";
     everythingIsThere(archive);
     LocalCluster cluster = LocalCluster.read(new ClusterFiles(local()));

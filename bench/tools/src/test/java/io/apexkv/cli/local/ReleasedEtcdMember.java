@@ -4,12 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.apexkv.cli.ApexRun;
-import io.apexkv.cli.Main;
+import io.apexkv.cli.node.SpawnedNode;
 import io.apexkv.cli.process.NodeStarter;
-import io.apexkv.console.shell.Subprocess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,9 +15,8 @@ import java.util.List;
 /** Runs {@code apex as-etcd} on the directory {@code member} of an unpacked archive. */
 final class ReleasedEtcdMember implements AutoCloseable {
 
-  private final Path log;
   private final String clientUrl;
-  private final Process process;
+  private final SpawnedNode member;
 
   ReleasedEtcdMember(Path archive) throws IOException {
     Process lookup = new ProcessBuilder("sh", "-c", "command -v etcdctl").start();
@@ -27,23 +24,19 @@ final class ReleasedEtcdMember implements AutoCloseable {
     List<Integer> ports = Ports.someFree(2).ports();
     String peerUrl = "http://127.0.0.1:" + ports.getFirst();
     clientUrl = "http://127.0.0.1:" + ports.getLast();
-    log = archive.resolve("member.log");
-    List<String> command = new ArrayList<>(List.of(Subprocess.JAVA));
-    command.addAll(List.of(System.getProperty(NodeStarter.NODE_OPTIONS).split(" ")));
-    command.addAll(NodeStarter.classOptions());
-    command.addAll(
-        List.of(
-            Main.class.getName(),
-            "as-etcd",
-            "--data-dir=" + archive.resolve("member"),
-            "--listen-client-urls=" + clientUrl,
-            "--advertise-client-urls=" + clientUrl,
-            "--listen-peer-urls=" + peerUrl,
-            "--initial-advertise-peer-urls=" + peerUrl,
-            "--initial-cluster=default=" + peerUrl));
-    ProcessBuilder builder = new ProcessBuilder(command);
-    builder.environment().put("APEX_NODE_SEGMENT_BYTES", "2187264");
-    process = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
+    member =
+        SpawnedNode.startWithVariables(
+            List.of("APEX_NODE_SEGMENT_BYTES=2187264"),
+            archive,
+            NodeStarter.classOptions(),
+            List.of(
+                "as-etcd",
+                "--data-dir=" + archive.resolve("member"),
+                "--listen-client-urls=" + clientUrl,
+                "--advertise-client-urls=" + clientUrl,
+                "--listen-peer-urls=" + peerUrl,
+                "--initial-advertise-peer-urls=" + peerUrl,
+                "--initial-cluster=default=" + peerUrl));
   }
 
   /**
@@ -56,14 +49,15 @@ final class ReleasedEtcdMember implements AutoCloseable {
     try {
       Process etcdctl = new ProcessBuilder(command).redirectErrorStream(true).start();
       String output = new String(etcdctl.getInputStream().readAllBytes(), UTF_8);
-      return new ApexRun(etcdctl.onExit().join().exitValue(), output, Files.readString(log));
+      return new ApexRun(
+          etcdctl.onExit().join().exitValue(), output, member.output() + member.errors());
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);
     }
   }
 
   @Override
-  public void close() {
-    process.destroyForcibly().onExit().join();
+  public void close() throws InterruptedException {
+    member.close();
   }
 }

@@ -3,8 +3,10 @@ package io.apexkv.cli.node;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.cli.ApexRun;
+import io.apexkv.cli.process.NodeStarter;
 import io.apexkv.client.ApexClient;
 import io.apexkv.console.shell.Deadline;
+import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.node.RunningNode;
 import io.apexkv.server.node.SuperblockPaths;
@@ -13,8 +15,11 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.Executors;
@@ -22,6 +27,15 @@ import java.util.stream.Stream;
 
 /** A cluster of real nodes under one entry point, operated as the manual describes. */
 abstract class Deployment implements AutoCloseable {
+
+  /** Half of etcd's default, because membership changes wait for multiples of it. */
+  static final int ELECTION_TIMEOUT_MILLIS = 500;
+
+  /** The folder of a released build, for processes before their upgrade; empty for this build. */
+  private static final String RELEASE = System.getProperty("apex.upgradeFrom", "");
+
+  /** What an entry point's errors must name: two of its settings, and a command. */
+  record Vocabulary(String listenAddress, String memberList, String lostDirectoryRemedy) {}
 
   /** A data directory, and the addresses at which it is started. */
   static final class Instance {
@@ -36,6 +50,11 @@ abstract class Deployment implements AutoCloseable {
   }
 
   final Path root;
+  final Vocabulary vocabulary;
+
+  /** Whether instances start as before an upgrade, held one level back. */
+  boolean isOld;
+
   final List<Instance> members = new ArrayList<>();
 
   /** Also those that have left. */
@@ -43,12 +62,24 @@ abstract class Deployment implements AutoCloseable {
 
   private final List<Instance> all = new ArrayList<>();
 
-  Deployment(Path root) {
+  Deployment(Path root, Vocabulary vocabulary) {
+    this.vocabulary = vocabulary;
     this.root = root;
   }
 
   /** Starts an instance, and waits until it is ready. Throws with the node's words if it exits. */
   abstract void start(Instance instance) throws Exception;
+
+  /** Starts a member whose directory was emptied, but not declared lost. It must throw. */
+  void startEmptied(Instance instance) throws Exception {
+    start(instance);
+  }
+
+  final int heldLevel() {
+    return Compatibility.PROGRAM_LEVEL - (isOld ? 1 : 0);
+  }
+
+  abstract boolean isReady(Instance instance) throws InterruptedException;
 
   /** Prepares the first start of an instance that is not among the members yet. */
   abstract void admit(Instance instance) throws Exception;
@@ -90,9 +121,12 @@ abstract class Deployment implements AutoCloseable {
     }
   }
 
-  Optional<String> get(Instance through, String key) throws Exception {
+  /** The values of those keys that exist. */
+  Map<String, String> read(Instance through, Set<String> keys) throws Exception {
     try (ApexClient client = connect(through)) {
-      return client.get(key);
+      Map<String, String> values = new TreeMap<>();
+      keys.forEach(key -> client.get(key).ifPresent(value -> values.put(key, value)));
+      return values;
     }
   }
 
@@ -112,6 +146,12 @@ abstract class Deployment implements AutoCloseable {
     founders.clear();
     Stream.generate(this::newInstance).limit(size).forEach(members::add);
     founders.addAll(members);
+  }
+
+  /** Configures other instances in place of the members, position by position. */
+  final void substitute(List<Instance> others) {
+    founders.replaceAll(one -> members.contains(one) ? others.get(members.indexOf(one)) : one);
+    Collections.copy(members, others);
   }
 
   final void startAll(List<Instance> instances) throws Exception {
@@ -135,15 +175,24 @@ abstract class Deployment implements AutoCloseable {
     }
   }
 
-  final void spawn(Instance instance, List<String> arguments, String probe) throws Exception {
-    SpawnedNode node = SpawnedNode.start(root, System.getProperty("java.class.path"), arguments);
+  final void spawn(Instance instance, List<String> arguments) throws Exception {
+    List<String> classes =
+        isOld && !RELEASE.isEmpty()
+            ? List.of("-cp", RELEASE + "/target/app/*")
+            : NodeStarter.classOptions();
+    List<String> variables =
+        new ArrayList<>(List.of("APEX_NODE_MEMORY=256m", "APEX_NODE_SEGMENT_BYTES=4m"));
+    if (isOld) {
+      variables.add("APEX_NODE_HOLD_LEVEL=" + heldLevel());
+    }
+    SpawnedNode node = SpawnedNode.startWithVariables(variables, root, classes, arguments);
     instance.running = node;
     await(
         () -> {
           if (!node.isAlive()) {
             throw new IOException(node.errors());
           }
-          return HttpText.of("http://" + instance.http + probe, "").startsWith("200 ");
+          return isReady(instance);
         });
   }
 

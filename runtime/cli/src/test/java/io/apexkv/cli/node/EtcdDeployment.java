@@ -8,7 +8,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Base64;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -17,7 +18,8 @@ import java.util.stream.Collectors;
 final class EtcdDeployment extends Deployment {
 
   EtcdDeployment(Path root) {
-    super(root);
+    super(
+        root, new Vocabulary("--listen-peer-urls", "--initial-cluster has", "etcdctl member add"));
   }
 
   @Override
@@ -26,6 +28,7 @@ final class EtcdDeployment extends Deployment {
         instance,
         List.of(
             "as-etcd",
+            "--election-timeout=" + ELECTION_TIMEOUT_MILLIS,
             "--name=" + instance.directory.getFileName(),
             "--data-dir=" + instance.directory,
             "--listen-client-urls=http://" + instance.http,
@@ -35,8 +38,12 @@ final class EtcdDeployment extends Deployment {
             "--initial-cluster-state=" + (founders.contains(instance) ? "new" : "existing"),
             members.stream()
                 .map(one -> one.directory.getFileName() + "=http://" + one.address)
-                .collect(Collectors.joining(",", "--initial-cluster=", ""))),
-        "/readyz");
+                .collect(Collectors.joining(",", "--initial-cluster=", ""))));
+  }
+
+  @Override
+  boolean isReady(Instance instance) throws InterruptedException {
+    return HttpText.of("http://" + instance.http + "/readyz", "").startsWith("200 ");
   }
 
   @Override
@@ -93,15 +100,15 @@ final class EtcdDeployment extends Deployment {
   }
 
   @Override
-  Optional<String> get(Instance through, String key) throws Exception {
-    String response = call(through, "kv/range", request(key));
-    if (!response.contains("\"kvs\"")) {
-      return Optional.empty();
-    }
-    Matcher value = Pattern.compile("\"value\":\"([^\"]+)").matcher(response);
-    assertTrue(value.find(), response);
-    return Optional.of(
-        new String(Base64.getDecoder().decode(value.group(1)), StandardCharsets.UTF_8));
+  Map<String, String> read(Instance through, Set<String> keys) throws Exception {
+    return Pattern.compile("\"key\":\"([^\"]+)[^}]*\"value\":\"([^\"]+)")
+        .matcher(call(through, "kv/range", "{'key':'AA==','range_end':'AA=='}"))
+        .results()
+        .collect(Collectors.toMap(pair -> decode(pair.group(1)), pair -> decode(pair.group(2))));
+  }
+
+  private static String decode(String base64) {
+    return new String(Base64.getDecoder().decode(base64), StandardCharsets.UTF_8);
   }
 
   private static String request(String key) {

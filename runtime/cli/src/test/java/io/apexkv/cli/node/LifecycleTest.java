@@ -4,28 +4,40 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.admin.MapClient;
 import io.apexkv.cli.DirectoryCopies;
 import io.apexkv.cli.node.Deployment.Instance;
+import io.apexkv.client.core.Address;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Seeded sequences of routine operations on real nodes. After each step, every member is ready and
- * serves all earlier writes. {@code -Dlifecycle.seed=N} draws other sequences.
+ * serves all earlier writes. {@code -Dlifecycle.seed=N} draws other sequences. {@code
+ * -Dlifecycle.entryPoints=node,as-etcd} selects entry points, and {@code
+ * -Dlifecycle.steps=GROW,UPGRADE} replaces the random order.
  */
 @Tag("full")
 @Timeout(1800)
@@ -41,7 +53,15 @@ class LifecycleTest {
     SHRINK,
     RESTART,
     LOSE_QUORUM,
-    COPY
+    UPGRADE,
+    /** Copies all directories. The copy runs on other addresses, and the original returns. */
+    FORK,
+    /** An invalid start with an empty directory, and then a replacement. */
+    LOSE_DIRECTORY,
+    // Invalid steps:
+    COPY,
+    TAKEN_PORT,
+    LISTED_TWICE
   }
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -49,8 +69,12 @@ class LifecycleTest {
 
   private final SplittableRandom random = new SplittableRandom(SEED);
 
-  /** The last write of each key; empty for a deletion. */
-  private final Map<String, Optional<String>> expected = new TreeMap<>();
+  private final Map<String, String> expected = new TreeMap<>();
+  private final Set<String> writtenKeys = new TreeSet<>();
+
+  static String[] entryPoints() {
+    return System.getProperty("lifecycle.entryPoints", "embedded,node,as-etcd").split(",", -1);
+  }
 
   @Test
   void aShortSequence() throws Exception {
@@ -59,8 +83,13 @@ class LifecycleTest {
 
   @ParameterizedTest
   @Tag("long")
-  @ValueSource(strings = {"embedded", "node", "as-etcd"})
+  @MethodSource("entryPoints")
   void everyStepInARandomOrder(String entryPoint) throws Exception {
+    String chosen = System.getProperty("lifecycle.steps");
+    if (chosen != null) {
+      run(entryPoint, 3, Stream.of(chosen.split(",", -1)).map(Step::valueOf).toList());
+      return;
+    }
     List<Step> steps = new ArrayList<>(List.of(Step.values()));
     do {
       Collections.shuffle(steps, random);
@@ -76,7 +105,7 @@ class LifecycleTest {
 
   @ParameterizedTest
   @Tag("long")
-  @ValueSource(strings = {"embedded", "node", "as-etcd"})
+  @MethodSource("entryPoints")
   void everyOrderedPairOfTheMembershipChanges(String entryPoint) throws Exception {
     List<Step> changes = Arrays.asList(Step.GROW, Step.REPLACE, Step.MOVE_ALL, Step.RESTORE);
     Collections.shuffle(changes, random);
@@ -91,26 +120,32 @@ class LifecycleTest {
           case "as-etcd" -> new EtcdDeployment(directory);
           default -> new EmbeddedDeployment(directory);
         }) {
+      cluster.isOld = steps.contains(Step.UPGRADE);
       cluster.renew(founders);
       cluster.startAll(cluster.members);
       write(cluster, 0);
       for (int count = 1; count <= steps.size(); count++) {
         try {
+          long startNanos = System.nanoTime();
           take(steps.get(count - 1), cluster);
+          assertData(cluster); // before the next writes hide a loss
           write(cluster, count);
-          for (Instance member : cluster.members) {
-            for (var entry : expected.entrySet()) {
-              assertEquals(
-                  entry.getValue(),
-                  cluster.get(member, entry.getKey()),
-                  entry.getKey() + " at " + member.directory);
-            }
-          }
+          assertData(cluster);
+          System.out.printf(
+              "%s %s: %.1f s%n",
+              entryPoint, steps.get(count - 1), (System.nanoTime() - startNanos) / 1e9);
         } catch (Exception | AssertionError failed) {
           throw new AssertionError(
               "seed " + SEED + ", " + steps.subList(0, count) + ", files in " + directory, failed);
         }
       }
+    }
+  }
+
+  private void assertData(Deployment cluster) throws Exception {
+    for (Instance member : cluster.members) {
+      Deployment.await(() -> cluster.isReady(member));
+      assertEquals(expected, cluster.read(member, writtenKeys), "at " + member.directory);
     }
   }
 
@@ -122,11 +157,12 @@ class LifecycleTest {
             "kept" + step, "deleted" + step, "overwritten" + step, "overwritten" + (step - 1))) {
       String value = key + " of step " + step;
       cluster.put(through, key, value);
-      expected.put(key, Optional.of(value));
+      expected.put(key, value);
+      writtenKeys.add(key);
     }
     String deleted = "deleted" + (step - 1);
     cluster.delete(through, deleted);
-    expected.put(deleted, Optional.empty());
+    expected.remove(deleted);
   }
 
   private Instance anyOf(Deployment cluster) {
@@ -143,11 +179,21 @@ class LifecycleTest {
           add(cluster, members.size(), cluster.newInstance());
         } while (members.size() < 3);
       }
-      case REPLACE -> {
-        Deployment.stop(List.of(members.remove(position)));
-        cluster.declareLost(chosen);
+      case REPLACE, LOSE_DIRECTORY -> {
+        Deployment.stop(List.of(chosen));
         Instance successor = cluster.newInstance();
         successor.address = chosen.address;
+        if (step == Step.LOSE_DIRECTORY) {
+          members.set(position, successor);
+          assertRefused(
+              successor,
+              cluster.vocabulary.lostDirectoryRemedy(),
+              () -> cluster.startEmptied(successor),
+              "lock",
+              "founding");
+        }
+        members.remove(position);
+        cluster.declareLost(chosen);
         add(cluster, position, successor);
       }
       case SHRINK -> {
@@ -162,16 +208,90 @@ class LifecycleTest {
               cluster, members.stream().filter(one -> one != chosen).toList(), /* moves= */ false);
       case RESTORE -> cluster.restore();
       case COPY -> {
-        Instance copy = cluster.newInstance();
-        DirectoryCopies.copy(chosen.directory, copy.directory);
-        var before = DirectoryCopies.times(copy.directory);
-        members.set(position, copy);
-        String refusal = assertThrows(Exception.class, () -> cluster.start(copy)).toString();
-        members.set(position, chosen);
-        assertTrue(refusal.contains("is running at " + chosen.address), refusal);
-        assertEquals(before, DirectoryCopies.times(copy.directory));
+        List<Instance> originals = List.copyOf(members);
+        List<Instance> copies = copiesOf(cluster);
+        cluster.substitute(copies);
+        for (int i = 0; i < copies.size(); i++) {
+          Instance copy = copies.get(i);
+          assertRefused(
+              copy, "is running at " + originals.get(i).address, () -> cluster.start(copy));
+        }
+        cluster.substitute(originals);
+      }
+      case FORK -> fork(cluster);
+      case UPGRADE -> upgrade(cluster);
+      case TAKEN_PORT -> {
+        Deployment.stop(List.of(chosen));
+        try (var _ =
+            new ServerSocket(
+                Address.parse(chosen.address).port(), 1, InetAddress.getLoopbackAddress())) {
+          assertRefused(
+              chosen, cluster.vocabulary.listenAddress(), () -> cluster.start(chosen), "lock");
+        }
+        cluster.start(chosen);
+      }
+      case LISTED_TWICE -> {
+        Instance added = cluster.newInstance();
+        members.addAll(List.of(added, added));
+        assertRefused(added, cluster.vocabulary.memberList(), () -> cluster.start(added));
+        members.removeIf(added::equals);
       }
     }
+  }
+
+  /**
+   * @param mayChange files without data: the lock has a process id, and a waiting node saves its
+   *     state
+   */
+  private static void assertRefused(
+      Instance instance, String cause, Executable start, String... mayChange) throws IOException {
+    var before = DirectoryCopies.times(Files.createDirectories(instance.directory));
+    String error = assertThrows(Exception.class, start).toString().replaceAll("\\s+", " ");
+    assertTrue(error.contains(cause), error);
+    var after = DirectoryCopies.times(instance.directory);
+    for (Path file : after.keySet()) {
+      if (List.of(mayChange).contains(file.getFileName().toString())) {
+        before.put(file, after.get(file));
+        before.put(file.getParent(), after.get(file.getParent()));
+      }
+    }
+    assertEquals(before, after);
+  }
+
+  private static void upgrade(Deployment cluster) throws Exception {
+    MapClient maps =
+        new MapClient(List.of(cluster.members.getFirst().address), Duration.ofMinutes(3));
+    maps.await("see the old level", map -> map.level() == cluster.heldLevel());
+    cluster.isOld = false;
+    for (Instance member : cluster.members) {
+      restart(cluster, List.of(member), /* moves= */ false);
+    }
+    maps.await("see the new level", map -> map.level() == cluster.heldLevel());
+  }
+
+  private static List<Instance> copiesOf(Deployment cluster) throws IOException {
+    List<Instance> copies = new ArrayList<>();
+    for (Instance member : cluster.members) {
+      copies.add(cluster.newInstance());
+      DirectoryCopies.copy(member.directory, copies.getLast().directory);
+    }
+    return copies;
+  }
+
+  private void fork(Deployment cluster) throws Exception {
+    List<Instance> originals = List.copyOf(cluster.members);
+    Deployment.stop(originals);
+    List<Instance> copies = copiesOf(cluster);
+    cluster.substitute(copies);
+    cluster.startAll(copies);
+    assertData(cluster);
+    cluster.substitute(originals);
+    cluster.startAll(originals);
+    for (Instance copy : copies) {
+      cluster.put(copy, "kept0", "written to the copy");
+    }
+    assertEquals("written to the copy", cluster.read(copies.getFirst(), writtenKeys).get("kept0"));
+    Deployment.stop(copies);
   }
 
   private static void add(Deployment cluster, int position, Instance instance) throws Exception {

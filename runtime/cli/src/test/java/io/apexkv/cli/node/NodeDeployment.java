@@ -1,11 +1,12 @@
 package io.apexkv.cli.node;
 
+import io.apexkv.admin.bootstrap.Bootstrap;
 import io.apexkv.cli.ApexRun;
 import io.apexkv.client.core.Address;
 import io.apexkv.server.node.JoinFiles;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -14,13 +15,14 @@ import java.util.TreeMap;
 final class NodeDeployment extends Deployment {
 
   NodeDeployment(Path root) {
-    super(root);
+    super(root, new Vocabulary("--port", "--peers has", "apex server replace"));
   }
 
   @Override
   void start(Instance instance) throws Exception {
     boolean hasJoined = JoinFiles.isComplete(instance.directory);
-    long id = Files.exists(instance.directory) ? idOf(instance) : founders.indexOf(instance) + 1;
+    long id =
+        Bootstrap.isNeeded(instance.directory) ? members.indexOf(instance) + 1 : idOf(instance);
     Map<Long, String> peers = new TreeMap<>();
     if (hasJoined) {
       members.stream()
@@ -35,15 +37,32 @@ final class NodeDeployment extends Deployment {
             List.of(
                 "node",
                 "--bootstrap",
-                "--memory=256m",
-                "--segment-bytes=8m",
-                "--election-timeout=1000",
+                "--election-timeout=" + ELECTION_TIMEOUT_MILLIS,
                 "--id=" + id,
                 "--data-dir=" + instance.directory,
                 "--port=" + Address.parse(instance.address).port(),
                 "--http=" + Address.parse(instance.http).port()));
     peers.forEach((peer, address) -> arguments.add("--peers=" + address + ":" + peer));
-    spawn(instance, arguments, "/health/ready");
+    if (Collections.frequency(members, instance) > 1) {
+      arguments.add(arguments.getLast());
+    }
+    spawn(instance, arguments);
+  }
+
+  @Override
+  void startEmptied(Instance instance) throws Exception {
+    spawn(
+        instance,
+        List.of(
+            "node",
+            "--id=1",
+            "--data-dir=" + instance.directory,
+            "--port=" + Address.parse(instance.address).port()));
+  }
+
+  @Override
+  boolean isReady(Instance instance) throws InterruptedException {
+    return HttpText.of("http://" + instance.http + "/health/ready", "").startsWith("200 ");
   }
 
   @Override

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** {@code apex node} in a process of its own, that can be killed. */
-final class SpawnedNode implements AutoCloseable {
+public final class SpawnedNode implements AutoCloseable {
 
   private final Process process;
   private final Path out;
@@ -25,6 +25,15 @@ final class SpawnedNode implements AutoCloseable {
 
   static SpawnedNode start(Path logs, List<String> arguments) throws IOException {
     return start(logs, List.of(), NodeStarter.classOptions(), arguments);
+  }
+
+  /** Starts with variables, each "NAME=value". */
+  public static SpawnedNode startWithVariables(
+      List<String> variables, Path logs, List<String> classOptions, List<String> arguments)
+      throws IOException {
+    List<String> env = new ArrayList<>(variables);
+    env.addFirst("env");
+    return start(logs, env, classOptions, arguments);
   }
 
   /** The same with another class path. */
@@ -42,8 +51,8 @@ final class SpawnedNode implements AutoCloseable {
   /** The same with options for its Java. */
   static SpawnedNode startWithJava(String options, Path logs, List<String> arguments)
       throws IOException {
-    List<String> env = List.of("env", "JDK_JAVA_OPTIONS=" + options);
-    return start(logs, env, NodeStarter.classOptions(), arguments);
+    return startWithVariables(
+        List.of("JDK_JAVA_OPTIONS=" + options), logs, NodeStarter.classOptions(), arguments);
   }
 
   private static SpawnedNode start(
@@ -95,11 +104,11 @@ final class SpawnedNode implements AutoCloseable {
     return process.exitValue();
   }
 
-  String output() throws IOException {
+  public String output() throws IOException {
     return Files.readString(out);
   }
 
-  String errors() throws IOException {
+  public String errors() throws IOException {
     return Files.readString(err);
   }
 
