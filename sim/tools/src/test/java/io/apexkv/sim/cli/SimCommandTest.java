@@ -30,7 +30,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
-/** Seeds 1 and 2 are cheap. Seed 5 has clients of all features, and costs ten times as much. */
 @Tag("full")
 @Tag("long")
 class SimCommandTest {
@@ -55,6 +54,20 @@ class SimCommandTest {
     String text = out.toString();
     assertTrue(text.startsWith("seed: 2\n"), text);
     assertTrue(text.contains("trace hash: ") && text.contains("verdict: passed"), text);
+  }
+
+  @Test
+  void aFocusSelectsTheProfileAndAVariantOverridesIt() {
+    assertEquals(0, run("--seed", "2", "--focus", "log", "--variant", "groups=1"), out::toString);
+    assertTrue(out.toString().contains("profile: log\n"), out::toString);
+    assertTrue(out.toString().contains(" 1 groups\n"), out::toString);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "raft", "log,groups=2"})
+  void anUnknownFocusListsTheProfiles(String name) {
+    assertEquals(64, run("--seed", "2", "--focus", name));
+    assertTrue(err.toString().contains("expected one of backups, cross-partition"), err::toString);
   }
 
   @Test
