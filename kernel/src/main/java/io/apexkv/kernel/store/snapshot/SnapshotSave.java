@@ -151,7 +151,7 @@ final class SnapshotSave implements ItemSink, SessionSweep.Output {
     } else if (hasMore()) {
       int stepBytes = Math.min(maxBytes, sweepBytes());
       isSwept = state.engine().sweep(stepBytes);
-      if (!isSwept && stepBytes == knobs.get(Knob.SNAPSHOT_SAVE_BYTES)) {
+      if (!isSwept && stepBytes == Math.min(maxBytes, knobs.get(Knob.SNAPSHOT_SAVE_BYTES))) {
         knobs.reached(Knob.SNAPSHOT_SAVE_BYTES);
       }
     }
