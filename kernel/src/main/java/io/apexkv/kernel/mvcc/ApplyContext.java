@@ -139,8 +139,16 @@ final class ApplyContext implements ItemSource {
 
   /** Like {@link #pinForWrite}, without a lookup, for a key that has never existed. */
   boolean pinNew(MvccKey key) {
+    if (isSalvaging()) {
+      return pinForWrite(key);
+    }
     engine.pinAs(key.buffer(), 0, key.length(), null);
     return workBytes < budgetBytes && backpressure.mayChange();
+  }
+
+  /** Whether a salvage has given up items, and has not restored the invariants yet. */
+  boolean isSalvaging() {
+    return engine.hasGivenUp();
   }
 
   /** Pins the item of a cursor without a lookup. It must not have changed since the scan. */
@@ -152,6 +160,9 @@ final class ApplyContext implements ItemSource {
 
   /** Like {@link #pinForWrite}, without a lookup, for an item that has no value if it exists. */
   boolean pinEmpty(MvccKey key, boolean exists) {
+    if (isSalvaging()) {
+      return pinForWrite(key);
+    }
     beginItem(key);
     Items.setValueLength(item, 0, 0);
     found.set(item, 0);

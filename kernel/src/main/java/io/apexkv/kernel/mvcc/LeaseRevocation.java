@@ -37,7 +37,7 @@ final class LeaseRevocation {
     isRemoved = isRemoved || lease.remove(context);
     for (; isRemoved && context.hasItem(); context.cursor.advance()) {
       MvccKey.keyOfMember(context.cursor.item(), key);
-      if (!heads.pin(key) || !writer.delete(key)) {
+      if (!heads.pin(key) || !writer.deleteMember(key, lease.id)) {
         context.cursor.lookAhead(member -> heads.readAhead(MvccKey.keyOfMember(member, key)));
         return false;
       }

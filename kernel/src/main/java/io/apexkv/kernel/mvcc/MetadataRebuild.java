@@ -47,8 +47,12 @@ public final class MetadataRebuild {
     }
   }
 
-  /** Stores the missing metadata. {@link KeyspaceSalvage} corrects its counts later. */
-  public void finish() {
+  /**
+   * Stores the missing metadata. {@link KeyspaceSalvage} corrects its counts later.
+   *
+   * @param mayBeOutdated whether readable metadata may be older than the items
+   */
+  public void finish(boolean mayBeOutdated) {
     for (long id : revisions.keysAscending()) {
       if (!metadata.load((int) id)) {
         byte[] name = RevisionKeys.salvagedName((int) id).getBytes(StandardCharsets.US_ASCII);
@@ -57,9 +61,11 @@ public final class MetadataRebuild {
             new ByteRange().set(ByteBuffer.wrap(name), 0, name.length),
             partBytes,
             GRACE_MILLIS);
-        metadata.revision = revisions.get(id);
-        metadata.save(context); // a resident item needs no pin
+      } else if (!mayBeOutdated) {
+        continue;
       }
+      metadata.revision = Math.max(metadata.revision, revisions.get(id));
+      metadata.save(context); // a resident item needs no pin
     }
   }
 }

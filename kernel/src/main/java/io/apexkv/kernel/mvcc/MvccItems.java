@@ -21,6 +21,11 @@ public final class MvccItems {
     return area == 0 || (area == MvccKey.HEADS && VersionHeader.isLive(item));
   }
 
+  /** The version of the entry that wrote a plain key or a head; 0 for other items. */
+  public static long versionOf(ValueRef item) {
+    return area(item) == MvccKey.HEADS ? VersionWriter.entryOf(item) : item.changed();
+  }
+
   /** Whether an item is part of an MVCC lease, or the head of one of its keys. */
   public static boolean belongsToLease(ValueRef item) {
     return switch (area(item)) {

@@ -111,6 +111,14 @@ final class VersionWriter {
     return find(key) && (old.isLive() ? change(key, noValue) : endStep());
   }
 
+  /** Like {@link #delete}, for a member of a lease. A salvaged membership may be outdated. */
+  boolean deleteMember(ByteRange key, long lease) {
+    if (!context.isSalvaging()) {
+      return delete(key);
+    }
+    return find(key) && (old.lease == lease ? delete(key) : endStep());
+  }
+
   /** A step that imports a row with its original revisions, unless its key exists. */
   boolean load(RevisionRow row) {
     next.id.set(row.number(0), (int) metadata.keys);

@@ -180,7 +180,9 @@ public final class Salvages implements Salvage.Arbiter, LostStateRecovery.Observ
         replayIndex(group, header) == header.index()
             && snapshots.files().hasSalvageMetadata(group.number())
             && snapshots.files().latestPayloadBytes(group.number()) == header.payloadBytes();
-    return GroupReport.SALVAGEABLE | (isComplete ? 0 : GroupReport.INCOMPLETE);
+    return GroupReport.SALVAGEABLE
+        | GroupReport.ENDS_STALE_LOCKS
+        | (isComplete ? 0 : GroupReport.INCOMPLETE);
   }
 
   private static long replayIndex(GroupService group, SnapshotHeader header) {
@@ -199,7 +201,6 @@ public final class Salvages implements Salvage.Arbiter, LostStateRecovery.Observ
     GroupView view = group.raft().view();
     Salvage all = new Salvage(view.replica(), List.of(KeySpan.ALL));
     long index = view.firstHole() != 0 ? view.firstHole() : view.lastIndex() + 1;
-    boolean losesLogTail = view.firstHole() != 0 || view.isInDoubt(); // refounding clears both
     group.raft().recovery().logTime(header.logTimeMillis());
     String refusal =
         group
@@ -215,7 +216,7 @@ public final class Salvages implements Salvage.Arbiter, LostStateRecovery.Observ
     if (refusal == null) {
       group.raft().stateLoss().endBySalvage(replayIndex(group, header), index);
       SnapshotRecovery recovery =
-          new SnapshotRecovery(group.state(), index, losesLogTail, keepsOlderValues, maxValueBytes);
+          new SnapshotRecovery(group.state(), index, keepsOlderValues, maxValueBytes);
       recoveries.put(group.number(), recovery);
       snapshots.salvage(group.number(), replayIndex(group, header), index, recovery);
       track(group, index, all).hasGivenUp = true;
@@ -350,7 +351,9 @@ public final class Salvages implements Salvage.Arbiter, LostStateRecovery.Observ
       entry.service.raft().stateLoss().setSalvageIndex(entry.index);
       entry.service.dismissClients(nowNanos);
     }
-    entry.salvage.spans().forEach(span -> entry.service.state().engine().giveUp(span, entry.index));
+    for (KeySpan span : entry.salvage.spans()) {
+      entry.service.state().engine().giveUp(span, entry.index, SnapshotRecovery::isLockOrLease);
+    }
   }
 
   private static boolean isOver(Pending entry) {

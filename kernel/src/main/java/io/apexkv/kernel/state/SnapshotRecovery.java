@@ -14,9 +14,6 @@ public final class SnapshotRecovery implements SalvagePolicy {
   /** The index of the SALVAGE entry that completes the recovery. */
   final long entryIndex;
 
-  /** Whether the log may lack acknowledged entries at its end. */
-  final boolean losesLogTail;
-
   final int maxValueBytes;
 
   private final EntryMachine machine;
@@ -26,20 +23,15 @@ public final class SnapshotRecovery implements SalvagePolicy {
   private long unreadItems;
 
   public SnapshotRecovery(
-      EntryMachine machine,
-      long entryIndex,
-      boolean losesLogTail,
-      boolean keepsOlderValues,
-      int maxValueBytes) {
+      EntryMachine machine, long entryIndex, boolean keepsOlderValues, int maxValueBytes) {
     this.machine = machine;
     this.entryIndex = entryIndex;
-    this.losesLogTail = losesLogTail;
     this.keepsOlderValues = keepsOlderValues;
     this.maxValueBytes = maxValueBytes;
   }
 
   /** etcd's locks are leased keys, which an unlock deletes while their lease continues. */
-  static boolean isLockOrLease(ValueRef item) {
+  public static boolean isLockOrLease(ValueRef item) {
     return item.isRenewable() || MvccItems.belongsToLease(item);
   }
 
@@ -51,6 +43,11 @@ public final class SnapshotRecovery implements SalvagePolicy {
   @Override
   public boolean hides(ValueRef item) {
     return !keepsOlderValues || isLockOrLease(item);
+  }
+
+  @Override
+  public long versionOf(ValueRef item) {
+    return MvccItems.versionOf(item);
   }
 
   @Override

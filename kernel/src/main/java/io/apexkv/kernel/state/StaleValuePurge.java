@@ -2,6 +2,7 @@ package io.apexkv.kernel.state;
 
 import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.mvcc.MetadataRebuild;
+import io.apexkv.kernel.mvcc.MvccItems;
 import io.apexkv.kernel.store.Cursor.State;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
@@ -16,9 +17,12 @@ import java.util.BitSet;
 /**
  * Deletes the possibly outdated items of a salvaged snapshot, in two scans.
  *
- * <p>The scan before the replay deletes the older values that the {@link SnapshotRecovery} hides,
- * so no entry builds on them. The scan after the replay deletes the locks and leases whose end the
- * replay may have missed. They must stay until then, because they guard replayed writes.
+ * <p>The scan before the replay deletes older values if the operator asks for that, so no entry
+ * builds on them. The scan after the replay deletes each lock and leased key whose end may be in
+ * the unreadable data. They must stay until then, because they guard replayed writes.
+ *
+ * <p>The result depends only on the files, so a salvage that is repeated after a crash removes the
+ * same keys.
  */
 final class StaleValuePurge {
 
@@ -39,9 +43,7 @@ final class StaleValuePurge {
   private final RangeCursor cursor;
   private final BitSet namedLeases = new BitSet();
 
-  /** The highest lease id before the replay. A replayed GRANT gives a higher id. */
-  private long lastLease = Items.NO_LEASE;
-
+  private boolean hasLockOrLease;
   private Phase phase = Phase.BEFORE_REPLAY;
   private long ticket = Engine.READY;
 
@@ -68,9 +70,9 @@ final class StaleValuePurge {
       return false;
     }
     if (recovery.keepsOlderValues()) { // else a dropped keyspace must not return
-      keyspaces.finish();
+      keyspaces.finish(loss.losesLaterWrites());
     }
-    phase = losesLaterWrites() || lastLease != Items.NO_LEASE ? Phase.REPLAY : Phase.DONE;
+    phase = loss.losesLaterWrites() || hasLockOrLease ? Phase.REPLAY : Phase.DONE;
     return true;
   }
 
@@ -105,35 +107,42 @@ final class StaleValuePurge {
   }
 
   private boolean isStale(ValueRef item) {
-    return recovery.hides(item)
+    return !recovery.keepsOlderValues()
         && loss.mayBeShadowed().test(item)
         && engine.mayWait(engine.hash(item), item.buffer(), item.keyOffset(), item.keyLength());
   }
 
-  private boolean losesLaterWrites() {
-    return loss.losesLaterWrites() || recovery.losesLogTail;
-  }
-
   private boolean mayHaveEnded(ValueRef item) {
-    return losesLaterWrites() ? SnapshotRecovery.isLockOrLease(item) : isOfNamelessLease(item);
+    return SnapshotRecovery.isLockOrLease(item)
+        && (loss.losesLaterWrites() || mayBeOutdated(item) || lacksLeaseName(item));
   }
 
-  /** A replayed REVOKE does not find the keys of a lease that has lost its name key. */
-  private boolean isOfNamelessLease(ValueRef item) {
+  /** Only clients' keys are tested: the SALVAGE entry matches the other items to them. */
+  private boolean mayBeOutdated(ValueRef item) {
+    boolean isLock = item.isRenewable() && item.lease() == Items.NO_LEASE;
+    // A write to a lock keeps its earlier tickets.
+    long version = isLock ? item.created() : MvccItems.versionOf(item);
+    return MvccItems.isClientKey(item)
+        && version <= loss.replayVersion()
+        && loss.mayBeShadowed().test(item);
+  }
+
+  /** A lease ends with its name key, without which a replayed REVOKE does not find its keys. */
+  private boolean lacksLeaseName(ValueRef item) {
     long lease = item.lease();
     return lease != Items.NO_LEASE
-        && lease <= lastLease
+        && lease <= loss.replayVersion()
         && !namedLeases.get((int) lease & LEASE_MASK);
   }
 
   private void keep(ValueRef item) {
     keyspaces.add(item);
+    hasLockOrLease |= SnapshotRecovery.isLockOrLease(item);
     long lease = item.lease();
-    if (lease != Items.NO_LEASE) {
-      lastLease = Math.max(lastLease, lease);
-      if (lease == item.changed() || lease == item.created()) { // the GRANT has written this key
-        namedLeases.set((int) lease & LEASE_MASK);
-      }
+    boolean isName =
+        lease != Items.NO_LEASE && (lease == item.changed() || lease == item.created());
+    if (isName && !mayBeOutdated(item)) {
+      namedLeases.set((int) lease & LEASE_MASK);
     }
   }
 

@@ -11,14 +11,22 @@ public interface SalvagePolicy {
    * @param mayBeShadowed matches each SSTable item that a lost item may have replaced or deleted
    * @param losesLaterWrites whether the replay may miss writes, because entries or sessions are
    *     lost
+   * @param replayVersion the log replays the writes after this version
    */
-  record Loss(long unreadItems, Predicate<ValueRef> mayBeShadowed, boolean losesLaterWrites) {}
+  record Loss(
+      long unreadItems,
+      Predicate<ValueRef> mayBeShadowed,
+      boolean losesLaterWrites,
+      long replayVersion) {}
 
   /** Whether a key whose newest write is lost may fall back to an older value. */
   boolean keepsOlderValues();
 
   /** Whether an item must be deleted if a newer write of its key may be lost. */
   boolean hides(ValueRef item);
+
+  /** The version of the entry that wrote an item; 0 if it is unknown. */
+  long versionOf(ValueRef item);
 
   /** Reports the deletion of a readable item. */
   void removed(ValueRef item);

@@ -55,6 +55,12 @@ public record GroupReport(
    */
   public static final int INCOMPLETE = 256;
 
+  /**
+   * With {@link #SALVAGEABLE}: {@link #KEEP_OLDER_VALUES} revives no lock or lease. Version 0.2.0
+   * lacks this.
+   */
+  public static final int ENDS_STALE_LOCKS = 512;
+
   /** In place of a server in REFOUND: a {@link #SALVAGEABLE} replica must salvage its snapshot. */
   public static final long SALVAGE_SNAPSHOT = 1L << 33;
 

@@ -328,7 +328,29 @@ final class SalvageTest {
     awaitAll(salvage());
     assertEquals("NOT_FOUND", client().read("bad"));
     assertEquals("before the table", client().read("a"));
-    assertEquals(servers == 1 ? "NOT_FOUND" : "in an older run", client().read("bad1"));
+    assertEquals("in an older run", client().read("bad1"));
+    for (int i = 0; i < KEYS; i++) {
+      assertEquals("v".repeat(4000), client().read("old0" + i));
+    }
+  }
+
+  @Test
+  void aMissingTableRevivesNoLeasedKey() {
+    start(1);
+    MiniHistory history = new MiniHistory(cluster, 0);
+    long lease = history.ok(MiniHistory.clause(RevisionClause.GRANT, 0, 600_000)).number();
+    history.write(MiniHistory.put("lock", "held", lease), MiniHistory.put("pod", "intact", 0));
+    for (int i = 0; i < 8; i++) {
+      cool("old" + i);
+    }
+    history.write(MiniHistory.delete("lock", "locl"), MiniHistory.put("lost", marked(), 0));
+    cool();
+    loseTable(leader());
+    scrub();
+
+    awaitAll(salvage());
+    history.connect(leader());
+    assertEquals(List.of("pod"), history.all(0).stream().map(MiniHistory.Row::key).toList());
   }
 
   /**

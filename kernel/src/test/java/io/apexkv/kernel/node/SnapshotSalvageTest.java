@@ -13,6 +13,10 @@ import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.MemoryEngine;
 import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.store.io.Sectors;
+import io.apexkv.kernel.store.lsm.sstable.SsTable;
+import io.apexkv.kernel.store.lsm.sstable.TableParser;
+import io.apexkv.kernel.store.lsm.version.Manifest;
 import io.apexkv.kernel.store.snapshot.SnapshotFiles;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
@@ -30,6 +34,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -324,6 +329,177 @@ final class SnapshotSalvageTest {
     assertEquals(model.get("key1"), operator.client(1).read("key1"));
   }
 
+  /** Long keys that expire get an indirect secondary index. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1_000})
+  void aDestroyedManifestCostsNoWriteInTables(int keyPadding) {
+    start(3, true);
+    while (cluster.elect(1).node != 1) {
+      cluster.restart(leader());
+    }
+    MiniHistory history = new MiniHistory(cluster, 0);
+    cluster.kill(cluster.server(3));
+    for (int round = 0; round < 3; round++) {
+      for (int i = 0; i < 100; i++) {
+        history.write(MiniHistory.put("pod" + i, round + "v".repeat(600), 0));
+        String expiring = "ttl" + i + "-".repeat(keyPadding);
+        MiniClient.assertBegins("THEN", run("PUT %1$s v; EXPIRE %1$s #600000".formatted(expiring)));
+      }
+      fill("key", KEYS);
+    }
+    run("DEL key7; PUT counter 0");
+    model.put("key7", "NOT_FOUND");
+    flush();
+    fill("filler", 20);
+    assertParsesAllTables(cluster.server(1), keyPadding > 0);
+    fill("filler", 1);
+    List<Map<FileId, byte[]>> intact = copyOfDisks();
+    corrupt(1, _ -> BLOCK);
+    corrupt(2, _ -> BLOCK);
+    run("INCR counter #1");
+    model.put("counter", "1");
+    flushWithoutSnapshot(intact); // the increment must not count twice
+    salvageMode |= GroupReport.KEEP_OLDER_VALUES;
+    refound(GroupReport.SALVAGEABLE, new MapChange.Stateless(1, 2));
+    lostKeys().forEach(key -> MiniClient.assertBegins("filler", key));
+    history.connect(leader());
+    assertEquals(100, history.all(0).stream().filter(row -> row.value().startsWith("2")).count());
+  }
+
+  private List<Map<FileId, byte[]>> copyOfDisks() {
+    return Arrays.stream(cluster.servers).map(MiniServer::copyOfFiles).toList();
+  }
+
+  /** Leaves the disks as they are, plus the tables of a flush. The servers must restart next. */
+  private void flushWithoutSnapshot(List<Map<FileId, byte[]>> intact) {
+    cluster.run(50);
+    List<Map<FileId, byte[]>> before = copyOfDisks();
+    for (MiniServer server : cluster.servers) {
+      intact.get(server.node - 1).forEach(server.files::putIfAbsent);
+    }
+    flush();
+    for (MiniServer server : cluster.servers) {
+      server.files.keySet().removeIf(file -> file.kind() != FileId.Kind.TABLE);
+      server.files.putAll(before.get(server.node - 1));
+    }
+  }
+
+  private void assertParsesAllTables(MiniServer server, boolean hasIndirectIndex) {
+    LostStateTest.save(cluster, server, 1);
+    byte[] snapshot =
+        Objects.requireNonNull(server.files.get(server.kernel.snapshots().files().newestFile(1)));
+    Manifest manifest =
+        new Manifest(1, Objects.requireNonNull(server.kernel.snapshots().newest(1)).sessionBytes());
+    for (int at = BLOCK; !manifest.isComplete(); at += Sectors.SECTOR_BYTES) {
+      manifest.add(ByteBuffer.wrap(snapshot), at, Sectors.PAYLOAD_BYTES);
+    }
+    List<SsTable> tables = manifest.runs().tables();
+    assertEquals(hasIndirectIndex, tables.stream().anyMatch(SsTable::hasIndirectIndex));
+    for (SsTable table : tables) {
+      TableParser parser = new TableParser(ValueRef::changed);
+      ByteBuffer file = ByteBuffer.wrap(Objects.requireNonNull(server.files.get(table.file())));
+      for (int at = BLOCK; !parser.isComplete(); at += Sectors.SECTOR_BYTES) {
+        parser.add(file, at, Sectors.PAYLOAD_BYTES);
+      }
+      assertEquals(layoutOf(table), layoutOf(parser.table(table.file(), table.sequence())));
+    }
+  }
+
+  private static List<Integer> layoutOf(SsTable table) {
+    return List.of(
+        table.itemsEnd(),
+        table.secondaryIndex().end(),
+        table.topOffset(),
+        table.payloadBytes(),
+        table.crc(),
+        table.maxValueBytes());
+  }
+
+  @Test
+  void anOutdatedSnapshotKeepsTheTablesThatWereFlushedLater() {
+    start(1, true);
+    MiniServer server = cluster.server(1);
+    MiniHistory history = new MiniHistory(cluster, 0);
+    fill("early", KEYS);
+    LostStateTest.save(cluster, server, 1);
+    Map<FileId, byte[]> outdated = server.copyOfFiles();
+    history.write(MiniHistory.put("pod", "flushed", 0));
+    fill("key", 4 * KEYS);
+    flush();
+    for (int i = 0; i < 70; i++) {
+      fill("hot", 1);
+    }
+    LostStateTest.save(cluster, server, 1);
+    cluster.restartAll();
+    history.connect(leader());
+    history.write(MiniHistory.put("replayed", "logged", 0));
+    for (FileId file : List.of(SnapshotFiles.file(1, 0), SnapshotFiles.file(1, 1))) {
+      server.files.compute(file, (_, _) -> outdated.get(file));
+    }
+    refoundKeepingOlderValues();
+    assertEquals(
+        List.of(), lostKeys().stream().filter(key -> key.matches("(early|key).*")).toList());
+    history.connect(leader());
+    assertEquals(
+        List.of("flushed", "logged"), history.all(0).stream().map(MiniHistory.Row::value).toList());
+  }
+
+  /** Without the key filter, each lock in a table may have ended. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aSuspectLockGuardsReplayedWritesAndLaterLocksStay(boolean crashes) {
+    start(1, true);
+    long held = lock("held");
+    endFlushedLockAndLease();
+    corrupt(1, file -> file.lastIndexOf("ended-lock"));
+    MiniServer server = cluster.server(1);
+    byte[] snapshot = server.files.get(server.kernel.snapshots().files().newestFile(1));
+    Arrays.fill(Objects.requireNonNull(snapshot), 512, BLOCK, (byte) 0);
+    run("FENCE held #" + held + "; PUT fenced 1");
+    lock("later");
+    grant("live-lease", "live-member");
+    if (crashes) {
+      salvageMode |= GroupReport.KEEP_OLDER_VALUES;
+      beginSalvage();
+    }
+    refoundKeepingOlderValues();
+    assertNothingRevived();
+    assertEquals("THEN 1 up absent", run("GET fenced; GET live-member; GET held"));
+    MiniClient.assertBegins("lock", operator.client(1).read("later"));
+  }
+
+  @Test
+  void aReplayedRevocationSparesAKeyThatHasLeftTheLease() {
+    start(1, true);
+    MiniHistory history = new MiniHistory(cluster, 0);
+    long lease = history.ok(MiniHistory.clause(RevisionClause.GRANT, 0, 600_000)).number();
+    List<String> keys = List.of("a", "b", "c", "d");
+    keys.forEach(key -> history.write(MiniHistory.put(key, "leased", lease)));
+    flush();
+    for (long newLease : new long[] {lease, 0, 0}) { // spreads a key's items over the blocks
+      keys.forEach(key -> history.write(MiniHistory.put(key, "detached", newLease)));
+      fill("spacer" + writes++, 22);
+    }
+    keys.forEach(key -> history.write(MiniHistory.put(key, "permanent", 0)));
+    corrupt(1, SnapshotSalvageTest::blockOfOnlyMemberships);
+    history.ok(MiniHistory.clause(RevisionClause.REVOKE, lease, 0));
+    refoundKeepingOlderValues();
+    history.connect(leader());
+    assertEquals(keys, history.all(0).stream().map(MiniHistory.Row::key).toList());
+  }
+
+  private static int blockOfOnlyMemberships(String file) {
+    for (int at = 2 * BLOCK; at + 2 * BLOCK <= file.length(); at += BLOCK) {
+      String withNeighbors = // an item may cross the end of a block, or a sector's stamp
+          file.substring(at - 512, at + BLOCK + 512).replaceAll("(?s)(.{496}).{16}", "$1");
+      if (file.substring(at, at + BLOCK).contains(prefix(4))
+          && Stream.of("permanent", prefix(1), prefix(16)).noneMatch(withNeighbors::contains)) {
+        return at;
+      }
+    }
+    throw new AssertionError("each membership shares its block with a key or the lease");
+  }
+
   @Test
   void aLeaseWithoutItsNameEndsBecauseTheReplayCannotRevokeIt() {
     start(1, false);
@@ -398,22 +574,24 @@ final class SnapshotSalvageTest {
     assertEquals("THEN 1", run("GET long"));
   }
 
+  /** A lost release looks like a live holder, whose mutual exclusion must last until the TTL. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void aCorruptLogRevivesNoLockOrLease(boolean isHole) {
+  void locksAndLeasesRollBackWithACorruptLog(boolean isHole) {
     start(1, true);
-    long token = lock("ended-lock");
+    long held = lock("held");
     fill("key", KEYS);
     corrupt(1, file -> file.length() / 2);
-    grant("ended-lease", "ended-member");
+    grant("live-lease", "live-member");
+    long token = lock("ended-lock");
     run("PUT lost <lost>");
     run("UNLOCK ended-lock #" + token);
-    run("REVOKE ended-lease");
     fill("later", 2);
     RefoundAfterDamageTest.damageLog(cluster.server(1), isHole);
-    SalvageCounts counts = refoundKeepingOlderValues();
-    assertNothingRevived();
-    assertEquals(3, counts.removedKeys());
+    assertEquals(0, refoundKeepingOlderValues().removedKeys());
+    assertEquals("THEN #0 up", run("RENEW_LOCK held #" + held + "; GET live-member"));
+    run("FENCE ended-lock #" + token + "; PUT fenced 1");
+    assertEquals("THEN absent", run("GET fenced"));
   }
 
   @Test
@@ -539,11 +717,16 @@ final class SnapshotSalvageTest {
     start(1, true);
     fill("key", KEYS);
     corrupt(1, file -> file.length() / 2);
+    beginSalvage();
+    refound(GroupReport.SALVAGEABLE);
+    assertLosesOneBlock();
+  }
+
+  /** Returns when the entries are durable, and before the result is saved. */
+  private void beginSalvage() {
     refound(GroupReport.SALVAGEABLE);
     GroupView view = cluster.server(1).kernel.view(1);
     cluster.await(() -> view.durableIndex() == view.lastIndex() && !view.isLoading(), "the load");
-    refound(GroupReport.SALVAGEABLE);
-    assertLosesOneBlock();
   }
 
   @ParameterizedTest

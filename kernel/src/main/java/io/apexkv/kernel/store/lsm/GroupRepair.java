@@ -9,6 +9,7 @@ import io.apexkv.kernel.store.DamagedRange;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.SalvagePolicy;
+import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.store.lsm.sstable.SsTable;
 import io.apexkv.kernel.store.lsm.version.ApplyPosition;
 import io.apexkv.kernel.store.lsm.version.LsmVersion;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * The repairs of one group's corrupt tables, and the log entry that waits for them. It also reads
@@ -41,6 +43,7 @@ public final class GroupRepair {
   private @Nullable GapDrop drop;
   private long givenUpIndex;
   private @Nullable SalvagePolicy policy;
+  private Predicate<ValueRef> mustNotReturn = _ -> true;
   private List<Integer> peers = List.of();
   private boolean hasCorruptTables;
   private boolean isStuck;
@@ -92,7 +95,7 @@ public final class GroupRepair {
     }
     for (GapPatch patch : openPatches()) {
       if (hasGivenUp() && !patch.awaitsAnyOf(peers)) {
-        givenUp.forEach(span -> patch.giveUp(span, policy));
+        givenUp.forEach(span -> patch.giveUp(span, policy, mustNotReturn));
       }
       progress += patch.advance() ? 1 : 0;
     }
@@ -321,16 +324,17 @@ public final class GroupRepair {
   }
 
   void giveUpAll(long index, SalvagePolicy newPolicy) {
-    giveUp(KeySpan.ALL, index);
+    giveUp(KeySpan.ALL, index, newPolicy::hides);
     policy = newPolicy;
   }
 
   /** See {@link io.apexkv.kernel.store.Engine#giveUp}. */
-  void giveUp(KeySpan span, long index) {
+  void giveUp(KeySpan span, long index, Predicate<ValueRef> mustNotReturn) {
     if (!hasGivenUp()) {
       givenUp.clear();
       policy = null;
     }
+    this.mustNotReturn = mustNotReturn;
     givenUpIndex = Math.max(givenUpIndex, index);
     if (!givenUp.contains(span)) {
       givenUp.add(span);

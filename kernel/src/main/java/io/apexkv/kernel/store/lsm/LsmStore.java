@@ -33,6 +33,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /**
  * The LSM trees of all groups of a node, with the block cache and the flush and compaction
@@ -339,13 +340,29 @@ public final class LsmStore implements SnapshotListener {
   }
 
   @Override
+  public void fallsBack(long group) {
+    files.of(group).keepForSalvage();
+  }
+
+  @Override
   public void tolerateMissingTables(long group) {
     files.of(group).tolerateMissing();
   }
 
   @Override
-  public ByteBuffer rebuildManifest(SnapshotHeader header, List<ByteBuffer> rows) {
-    return Manifest.rebuild(header, rows);
+  public void rebuildManifest(
+      SnapshotHeader header,
+      List<ByteBuffer> rows,
+      @Nullable UnlistedTables unlisted,
+      Consumer<ByteBuffer> then) {
+    LsmVersion listed = Manifest.listedIn(header.group(), rows);
+    Consumer<LsmVersion> encode = version -> then.accept(Manifest.rebuild(header, rows, version));
+    if (unlisted == null) {
+      encode.accept(listed);
+    } else {
+      new ManifestRecovery(disk, sectors, listed, unlisted, encode)
+          .start(header.group(), disk.space().files(FileId.Kind.TABLE));
+    }
   }
 
   @Override
@@ -360,7 +377,7 @@ public final class LsmStore implements SnapshotListener {
 
   @Override
   public void discarded(long group) {
-    files.of(group).setSaved(LsmVersion.none());
+    files.of(group).discard();
   }
 
   @Override

@@ -1,8 +1,12 @@
 package io.apexkv.kernel.store.snapshot;
 
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.Slabs;
+import io.apexkv.kernel.store.ValueRef;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 
 /** Receives the life cycle of snapshots, so that the LSM tree knows which manifest is durable. */
 public interface SnapshotListener {
@@ -15,14 +19,34 @@ public interface SnapshotListener {
   /** The group has its state: that of its newest snapshot, or an empty one. */
   default void loaded(long group) {}
 
+  /** The newest snapshot has failed to load, and the older snapshot or the log is tried next. */
+  default void fallsBack(long group) {}
+
   /**
    * The group's next load accepts missing or corrupt tables, which are then repaired by key range.
    */
   default void tolerateMissingTables(long group) {}
 
-  /** Encodes a complete manifest from the readable rows of a corrupt snapshot. */
-  default ByteBuffer rebuildManifest(SnapshotHeader header, List<ByteBuffer> rows) {
-    return ByteBuffer.allocate(0);
+  /**
+   * How a salvage recovers the tables that its manifest does not list.
+   *
+   * @param maxVersion the log replays all later writes
+   * @param versionOf the version of the entry that wrote an item; 0 if it is unknown
+   */
+  record UnlistedTables(
+      long maxVersion, ToLongFunction<ValueRef> versionOf, ByteBuffer readBuffer) {}
+
+  /**
+   * Encodes a complete manifest from the readable rows of a corrupt snapshot.
+   *
+   * @param unlisted null to keep only the tables that the rows list
+   */
+  default void rebuildManifest(
+      SnapshotHeader header,
+      List<ByteBuffer> rows,
+      @Nullable UnlistedTables unlisted,
+      Consumer<ByteBuffer> then) {
+    then.accept(ByteBuffer.allocate(0));
   }
 
   /** Whether the disk has tables that the last manifest that failed to load does not name. */

@@ -158,6 +158,17 @@ public final class SnapshotReader {
     seeksItem = true;
   }
 
+  /** Lends the read buffer. The reader counts as reading until {@link #returnBuffer}. */
+  ByteBuffer lendBuffer() {
+    Check.that(!isReading, "the read buffer is idle");
+    isReading = true;
+    return raw;
+  }
+
+  void returnBuffer() {
+    isReading = false;
+  }
+
   /** Whether more will come without a call. */
   public boolean isReading() {
     return isReading;

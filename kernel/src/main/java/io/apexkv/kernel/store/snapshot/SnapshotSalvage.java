@@ -1,11 +1,13 @@
 package io.apexkv.kernel.store.snapshot;
 
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.session.PendingTtlReset;
 import io.apexkv.kernel.session.SavedSession;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.ManifestHeader;
 import io.apexkv.kernel.store.SalvagePolicy;
+import io.apexkv.kernel.store.snapshot.SnapshotListener.UnlistedTables;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +36,14 @@ final class SnapshotSalvage {
   private long skipBytes;
 
   private long loadedSessionBytes;
+
+  /** Whether the first item was readable. It shows whether the snapshot has a manifest. */
+  private boolean hasFirstItem;
+
+  /** Whether the next item waits for the manifest, which may need the reader's buffer. */
+  private boolean awaitsManifest;
+
+  private @Nullable ByteBuffer manifest;
   private boolean hasManifest;
   private boolean hasLostItems;
 
@@ -54,6 +64,9 @@ final class SnapshotSalvage {
 
   /** Whether {@link #next} can run without a further read. */
   boolean hasNext() {
+    if (awaitsManifest) {
+      return !reader.isReading();
+    }
     return reader.length() >= wantedBytes()
         || reader.isDamaged()
         || (reader.isAtEnd() && reader.length() > 0);
@@ -61,6 +74,10 @@ final class SnapshotSalvage {
 
   /** Loads or skips the bytes at the reader's front. Returns how many the caller must take. */
   int next() {
+    if (awaitsManifest) {
+      loadManifest();
+      return 0;
+    }
     int length = reader.length();
     if (skipBytes > 0 && length > 0) {
       int bytes = (int) Math.min(skipBytes, length);
@@ -112,6 +129,11 @@ final class SnapshotSalvage {
     ByteBuffer buffer = reader.buffer();
     int at = reader.offset();
     int bytes = Items.bytes(buffer, at);
+    hasFirstItem |= sessionBytesLeft() == 0;
+    if (!hasManifest && !Items.isRow(buffer, at)) {
+      awaitsManifest = true;
+      return 0;
+    }
     unread.markRead(buffer, at);
     if (Items.isRow(buffer, at)) {
       // The newest run comes first, so a lost row's table may shadow the tables of later rows.
@@ -120,21 +142,41 @@ final class SnapshotSalvage {
       }
       return bytes;
     }
-    loadManifest();
     state.engine().load(buffer, at, bytes);
     return bytes;
   }
 
   private void loadManifest() {
-    if (!hasManifest) {
-      hasManifest = true;
-      tables.tolerateMissingTables(header.group());
-      ByteBuffer rows = tables.rebuildManifest(header, manifestRows);
-      for (int row = 0; row < rows.capacity(); row += Items.bytes(rows, row)) {
-        state.engine().load(rows, row, Items.bytes(rows, row));
-      }
-      state.engine().giveUpAll(order.entryIndex, order.policy);
+    if (manifest == null) {
+      UnlistedTables unlisted =
+          new UnlistedTables(replayVersion(), order.policy::versionOf, reader.lendBuffer());
+      tables.rebuildManifest(
+          header,
+          manifestRows,
+          lacksTables() ? unlisted : null,
+          rows -> {
+            manifest = rows;
+            reader.returnBuffer();
+          });
+      return;
     }
+    awaitsManifest = false;
+    hasManifest = true;
+    tables.tolerateMissingTables(header.group());
+    for (int row = 0; row < manifest.capacity(); row += Items.bytes(manifest, row)) {
+      state.engine().load(manifest, row, Items.bytes(manifest, row));
+    }
+    state.engine().giveUpAll(order.entryIndex, order.policy);
+  }
+
+  /** The log replays the writes after this version. */
+  private long replayVersion() {
+    return order.appliedIndex + header.versionOffset();
+  }
+
+  /** Whether entries are lost between the snapshot and the log. */
+  private boolean isOutdated() {
+    return order.appliedIndex > header.index();
   }
 
   /** Completes the load; false if bytes are left. */
@@ -142,28 +184,34 @@ final class SnapshotSalvage {
     if (!reader.isAtEnd() || reader.length() > 0) {
       return false;
     }
-    loadManifest();
+    if (!hasManifest) {
+      awaitsManifest = true;
+      return false;
+    }
     state.sessions().setPendingTtlReset(PendingTtlReset.NONE); // the log may lack its next steps
     return true;
   }
 
   void reportLoss() {
-    boolean losesLaterWrites =
-        order.appliedIndex > header.index() || loadedSessionBytes < header.sessionBytes();
+    boolean losesLaterWrites = isOutdated() || loadedSessionBytes < header.sessionBytes();
     order.policy.loaded(
-        new SalvagePolicy.Loss(unread.count(), unread.matcher(lacksTables()), losesLaterWrites));
+        new SalvagePolicy.Loss(
+            unread.count(), unread.matcher(lacksTables()), losesLaterWrites, replayVersion()));
   }
 
-  /** Whether the row of a table may be lost, although older tables are kept. */
+  /** Whether the rows may not list all tables, although older values are kept. */
   private boolean lacksTables() {
-    if (!order.policy.keepsOlderValues() || manifestRows.isEmpty()) {
-      return false;
+    return order.policy.keepsOlderValues() && (isOutdated() || lacksRows());
+  }
+
+  private boolean lacksRows() {
+    if (!hasFirstItem || manifestRows.isEmpty()) {
+      return !hasFirstItem && header.items() > 0;
     }
     long readBytes = 0;
     for (ByteBuffer row : manifestRows) {
       readBytes += row.capacity();
     }
-    ByteBuffer first = manifestRows.getFirst();
-    return !ManifestHeader.is(first, 0) || readBytes < ManifestHeader.manifestBytes(first, 0);
+    return readBytes < ManifestHeader.manifestBytes(manifestRows.getFirst(), 0);
   }
 }

@@ -489,6 +489,7 @@ public final class Snapshots implements SnapshotScheduler {
       }
       return;
     }
+    tables.fallsBack(group);
     SnapshotHeader older = files.newest(group);
     wal.uncovered(group, older == null ? 0 : older.index());
     demand.forget(group);

@@ -81,29 +81,32 @@ public final class Manifest {
     }
   }
 
-  /**
-   * Encodes a manifest of the tables that some rows name, with estimated totals. All index entries
-   * count as live again, because the items that made them stale may be lost.
-   */
-  public static ByteBuffer rebuild(SnapshotHeader header, List<ByteBuffer> readable) {
+  /** The tables that the readable rows of a corrupt snapshot list. */
+  public static LsmVersion listedIn(long group, List<ByteBuffer> readable) {
     TreeMap<Long, List<SsTable>> byRun = new TreeMap<>();
-    long keys = header.items();
-    long bytes = header.itemBytes();
     for (ByteBuffer row : readable) {
       int valueBytes = Items.valueLength(row, 0);
-      if (row.capacity() == ManifestHeader.BYTES && ManifestHeader.is(row, 0)) {
-        keys = ManifestHeader.keys(row, 0);
-        bytes = ManifestHeader.bytes(row, 0);
-      } else if (Items.created(row, 0) != 0
+      if (Items.created(row, 0) != 0
           && (valueBytes == VALUE_BYTES || valueBytes == VALUE_BYTES + LIST_BYTES)) {
         byRun
             .computeIfAbsent(Items.changed(row, 0), _ -> new ArrayList<>())
-            .add(decode(header.group(), row, 0));
+            .add(decode(group, row, 0));
       }
     }
     List<SortedRun> runs = new ArrayList<>();
     byRun.values().forEach(tables -> runs.add(SortedRun.of(runs.size(), tables)));
-    LsmVersion version = new LsmVersion(runs);
+    return new LsmVersion(runs);
+  }
+
+  /**
+   * Encodes a manifest for a corrupt snapshot, with estimated totals. All index entries count as
+   * live again, because the items that made them stale may be lost.
+   */
+  public static ByteBuffer rebuild(
+      SnapshotHeader header, List<ByteBuffer> readable, LsmVersion version) {
+    boolean hasTotals = !readable.isEmpty() && ManifestHeader.is(readable.getFirst(), 0);
+    long keys = hasTotals ? ManifestHeader.keys(readable.getFirst(), 0) : header.items();
+    long bytes = hasTotals ? ManifestHeader.bytes(readable.getFirst(), 0) : header.itemBytes();
     ByteBuffer rows = ByteBuffer.allocate(version.manifestBytes());
     encode(
         rows,

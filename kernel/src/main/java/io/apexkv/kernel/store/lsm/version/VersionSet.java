@@ -25,6 +25,9 @@ public final class VersionSet {
   /** The files found at startup. They are kept until the manifest is loaded. */
   private final TreeSet<FileId> found = new TreeSet<>();
 
+  /** The possible tables of a corrupt snapshot. A salvage needs them if no other snapshot loads. */
+  private final TreeSet<FileId> salvageable = new TreeSet<>();
+
   private final TreeSet<FileId> written = new TreeSet<>();
   private final TreeSet<FileId> damaged = new TreeSet<>();
 
@@ -163,9 +166,23 @@ public final class VersionSet {
     setSaved(saving);
   }
 
+  /** Keeps the tables of a snapshot that has failed to load, although the older one omits them. */
+  public void keepForSalvage() {
+    salvageable.addAll(found);
+    addFiles(saved, salvageable);
+  }
+
+  /** The replica and its snapshots are gone. */
+  public void discard() {
+    salvageable.clear();
+    setSaved(LsmVersion.none());
+  }
+
   /** Loading has ended. If there was no manifest, the group has no tables. */
   public void loaded() {
     toleratesMissing = false;
+    mayHaveObsoleteFiles |= !salvageable.isEmpty();
+    salvageable.clear();
     if (!isSavedKnown) {
       setSaved(none);
     }
@@ -345,6 +362,7 @@ public final class VersionSet {
     }
     TreeSet<FileId> needed = new TreeSet<>(found);
     needed.addAll(written);
+    needed.addAll(salvageable);
     for (LsmVersion version : List.of(current, saved, saving, incoming)) {
       addFiles(version, needed);
     }

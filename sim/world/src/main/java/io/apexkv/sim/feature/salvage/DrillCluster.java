@@ -36,6 +36,9 @@ import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /** A small cluster with one partition, and the faults and operator's commands of a drill. */
@@ -45,7 +48,13 @@ final class DrillCluster {
 
   private static final long TIMEOUT_NANOS = 1_000 * ELECTION_NANOS;
 
+  /** The header of a row without a key, in which a table stores an index. */
+  private static final Pattern INDEX_ROW = Pattern.compile("(?s)\\x80\\x00.{4}\\x00{16}");
+
   final World world;
+
+  /** The payloads of the tables that have lost a Bloom filter. */
+  final StringBuilder unfiltered = new StringBuilder();
 
   /** The ranges that the operator has tried to give up. */
   final List<KeySpan> givenUp = new ArrayList<>();
@@ -99,20 +108,54 @@ final class DrillCluster {
 
   /** In each table of the running nodes, flips a bit in the first sector whose text matches. */
   void corrupt(Predicate<String> matches) {
-    ByteBuffer sector = ByteBuffer.allocate(Sectors.SECTOR_BYTES);
+    corruptAt(
+        payload -> {
+          for (int at = 0; at < payload.length(); at += Sectors.PAYLOAD_BYTES) {
+            if (matches.test(payload.substring(at, at + Sectors.PAYLOAD_BYTES))) {
+              return at;
+            }
+          }
+          return -1;
+        });
+  }
+
+  /** Corrupts the index and Bloom filter that follow a text in a table. */
+  void corruptFilterOf(String text) {
+    corruptAt(
+        payload -> {
+          Matcher index = INDEX_ROW.matcher(payload);
+          return payload.contains(text) && index.find(payload.indexOf(text)) ? index.end() : -1;
+        });
+  }
+
+  private void corruptAt(ToIntFunction<String> payloadOffset) {
     for (SimNode node : running()) {
       for (FileId file : new TreeSet<>(subject(node).neededTables())) {
-        for (long at = 0; at < node.disk().sizeBytes(file); at += sector.capacity()) {
-          node.disk().read(file, at, sector, 0, sector.capacity());
-          if (matches.test(new String(sector.array(), 0, Sectors.PAYLOAD_BYTES, ISO_8859_1))) {
-            node.disk()
-                .damage()
-                .inject(CorruptionKind.FLIPPED, new SectorRange(file, at, sector.capacity()), prng);
-            break;
-          }
+        String payload = payloadOf(node, file);
+        long sector = Math.floorDiv(payloadOffset.applyAsInt(payload), Sectors.PAYLOAD_BYTES);
+        if (sector >= 0) {
+          SectorRange range =
+              new SectorRange(file, sector * Sectors.SECTOR_BYTES, Sectors.SECTOR_BYTES);
+          node.disk().damage().inject(CorruptionKind.FLIPPED, range, prng);
+        }
+        if (INDEX_ROW
+            .matcher(payload)
+            .results()
+            .anyMatch(row -> row.end() / Sectors.PAYLOAD_BYTES == sector)) {
+          unfiltered.append(payload);
         }
       }
     }
+  }
+
+  private static String payloadOf(SimNode node, FileId file) {
+    ByteBuffer sector = ByteBuffer.allocate(Sectors.SECTOR_BYTES);
+    StringBuilder payload = new StringBuilder();
+    for (long at = 0; at < node.disk().sizeBytes(file); at += sector.capacity()) {
+      node.disk().read(file, at, sector, 0, sector.capacity());
+      payload.append(new String(sector.array(), 0, Sectors.PAYLOAD_BYTES, ISO_8859_1));
+    }
+    return payload.toString();
   }
 
   void scrub() {

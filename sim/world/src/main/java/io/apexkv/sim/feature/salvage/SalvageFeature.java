@@ -15,9 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Runs a {@link SalvageDrill} after a run, and sometimes a {@link SnapshotDrill}. A drill has its
- * own cluster, because a salvage deletes acknowledged keys and lets replicas diverge, which the
- * run's checks must never excuse.
+ * Runs a {@link SalvageDrill} and a {@link SnapshotDrill} after a run. A drill has its own cluster,
+ * because a salvage deletes acknowledged keys and lets replicas diverge, which the run's checks
+ * must never excuse.
  */
 public final class SalvageFeature implements Feature {
 
@@ -55,7 +55,6 @@ public final class SalvageFeature implements Feature {
       context.world().mark(GIVEN_UP);
     }
     if (context.isOn(NAME)
-        && prng.chance(1, 2)
         && new SnapshotDrill(context.plan(), context.world().factory(), prng).run()) {
       context.world().mark(GIVEN_UP);
     }

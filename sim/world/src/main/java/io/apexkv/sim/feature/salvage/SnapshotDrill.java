@@ -7,6 +7,7 @@ import static io.apexkv.sim.feature.salvage.DrillKeyspace.ABSENT;
 
 import io.apexkv.client.core.Transaction;
 import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.Prng;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.store.snapshot.SnapshotFiles;
@@ -25,29 +26,37 @@ import io.apexkv.sim.world.Violation;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Erases a block and the parity of all snapshots of a partition, and refounds it. Only the keys of
  * that block may be lost. They get older values from the tables only if the operator allows it. No
- * ended lock may return, and the encoded items inside the values must not become keys.
+ * ended lock may return, and the encoded items inside the values must not become keys. The block
+ * may hold the manifest. Otherwise the log ends with writes that leases in the tables guard.
  */
 final class SnapshotDrill {
+  private static final List<FileId> FILES =
+      List.of(SnapshotFiles.file(1, 0), SnapshotFiles.file(1, 1));
   private static final int KEYS = 60;
   private static final int MAX_MANIFEST_BYTES = 2_048;
 
   /** Each value has over 1,000 bytes. */
   private static final int MAX_KEYS_IN_BLOCK = 5;
 
+  private static final int GUARDED_KEYS = 2 * MAX_KEYS_IN_BLOCK;
+
   private static final String FORGED_ITEM =
       "\0\6\0\0\0\1" + "\0\0\0\0\0\0\0\1".repeat(2) + "forgedv";
 
   private final Prng prng;
   private final boolean keepsOlderValues;
+  private final boolean losesManifest;
   private final DrillCluster cluster;
   private final DrillKeyspace keyspace;
   private final Map<String, String> model = new TreeMap<>();
@@ -60,6 +69,7 @@ final class SnapshotDrill {
     cluster = new DrillCluster(parent, factory, prng, /* losesSnapshots= */ true);
     keyspace = new DrillKeyspace(cluster, DrillKeyspace.Kind.PLAIN);
     keepsOlderValues = prng.chance(1, 2);
+    losesManifest = keepsOlderValues && prng.chance(1, 3);
     model.put("forged", ABSENT);
   }
 
@@ -87,16 +97,57 @@ final class SnapshotDrill {
     for (int i = 0; i < KEYS; i++) {
       write("lock" + i, ABSENT);
     }
+    do {
+      turnLogOver();
+    } while (!hasBlockOfOnlyKeys());
+  }
+
+  /** Right after a flush, the survivor's snapshot may end with its manifest. */
+  private boolean hasBlockOfOnlyKeys() {
+    SnapshotHeader newest =
+        FILES.stream()
+            .flatMap(file -> Stream.ofNullable(header(cluster.world.node(1), file)))
+            .max(Comparator.comparingLong(SnapshotHeader::index))
+            .orElseThrow();
+    return SnapshotWriter.fileBytes(newest.payloadBytes()) > keysOffset(newest);
+  }
+
+  private static long keysOffset(SnapshotHeader header) {
+    return SnapshotWriter.fileBytes(header.sessionBytes() + MAX_MANIFEST_BYTES);
+  }
+
+  private static @Nullable SnapshotHeader header(SimNode node, FileId file) {
+    return node.disk().sizeBytes(file) <= 0
+        ? null
+        : SnapshotHeader.decode(ByteBuffer.wrap(node.disk().page(file, 0)), 0);
+  }
+
+  private void turnLogOver() {
     for (int i = 0; i < 2 * KEYS; i++) {
       write("hot", i + "v".repeat(8_000)); // the log drops its first entries
     }
     cluster.startAll();
     cluster.pause(10 * ELECTION_NANOS);
+    if (!losesManifest) { // that block also has the client's session
+      writeGuarded();
+    }
+  }
+
+  private void writeGuarded() {
+    String value = "v".repeat(1_000);
+    for (int i = 0; i < GUARDED_KEYS; i++) {
+      keyspace.transact(new Transaction().inLease("guard" + i, 0).put("guarded" + i, value));
+      model.put("guarded" + i, value);
+    }
+    cluster.pause(2 * ELECTION_NANOS);
   }
 
   /** Locks reach the tables only if they and the leased keys fill the memtable. */
   private void flushLocks() {
     Duration timeToLive = Duration.ofHours(1);
+    for (int i = 0; i < GUARDED_KEYS; i++) {
+      keyspace.transact(new Transaction().grant("guard" + i, timeToLive));
+    }
     keyspace.transact(new Transaction().grant("ballast", timeToLive));
     for (int i = 0; i < KEYS; i++) {
       keyspace.transact(
@@ -125,20 +176,14 @@ final class SnapshotDrill {
   }
 
   private void corrupt(SimNode node) {
-    for (FileId file : List.of(SnapshotFiles.file(1, 0), SnapshotFiles.file(1, 1))) {
+    for (FileId file : FILES) {
       long size = node.disk().sizeBytes(file);
-      SnapshotHeader header =
-          size <= 0 ? null : SnapshotHeader.decode(ByteBuffer.wrap(node.disk().page(file, 0)), 0);
+      SnapshotHeader header = header(node, file);
       if (header != null) {
-
         long end = SnapshotWriter.fileBytes(header.payloadBytes());
-        long start =
-            Math.min(
-                end - BLOCK_BYTES,
-                SnapshotWriter.fileBytes(header.sessionBytes() + MAX_MANIFEST_BYTES));
-        erase(
-            node,
-            new SectorRange(file, (start + prng.below(end - start)) & -BLOCK_BYTES, BLOCK_BYTES));
+        long start = Math.min(end - BLOCK_BYTES, keysOffset(header));
+        long block = losesManifest ? BLOCK_BYTES : (start + prng.below(end - start)) & -BLOCK_BYTES;
+        erase(node, new SectorRange(file, block, BLOCK_BYTES));
         erase(node, new SectorRange(file, end, size - end));
         if (keepsOlderValues && prng.chance(1, 2)) {
           erase(node, new SectorRange(file, SECTOR_BYTES, SECTOR_BYTES)); // the key filter

@@ -23,6 +23,7 @@ final class SalvageDrillTest {
     assertTrue(hasLostKeys);
   }
 
+  /** With this seed, the failed load of the older snapshot deleted a table of the newer one. */
   @Test
   void aSnapshotDrillLosesTheKeysOfOneBlock() {
     assertTrue(new SnapshotDrill(Features.plan(1), KernelSubject.FACTORY, new Prng(1)).run());
