@@ -42,7 +42,6 @@ public final class NodeEndpoint {
       int maxTxnOps,
       boolean ownsCluster) {}
 
-  private static final String KEYSPACE = "etcd";
   private static final Logger LOG = LoggerFactory.getLogger(NodeEndpoint.class);
 
   /** Half of a separate endpoint's limit, because the node needs the heap too. */
@@ -86,7 +85,7 @@ public final class NodeEndpoint {
   }
 
   /** Starts in the background. */
-  public void start(NodeLauncher launcher, Node node) {
+  public void start(NodeLauncher launcher, Node node, String keyspace) {
     isLive = node.meters()::isLive;
     Thread.ofPlatform()
         .daemon()
@@ -98,7 +97,7 @@ public final class NodeEndpoint {
                 while (launcher.isMoving()) {
                   Thread.sleep(ClusterLink.POLL_INTERVAL);
                 }
-                serve(launcher.settings(), node.meters().disk());
+                serve(launcher.settings(), node.meters().disk(), keyspace);
               } catch (UserMistake mistake) {
                 failure = mistake;
               } catch (InterruptedException | RuntimeException bug) {
@@ -115,7 +114,8 @@ public final class NodeEndpoint {
             });
   }
 
-  private void serve(NodeSettings node, DiskTimes disk) throws InterruptedException {
+  private void serve(NodeSettings node, DiskTimes disk, String keyspace)
+      throws InterruptedException {
     var own =
         new LocalMember.Settings(
             node.node(),
@@ -126,12 +126,12 @@ public final class NodeEndpoint {
             settings.name,
             settings.clientUrls,
             settings.ownsCluster);
-    try (ClusterLink link = ClusterLink.await(List.of(own.address()), KEYSPACE);
+    try (ClusterLink link = ClusterLink.await(List.of(own.address()), keyspace);
         LocalMember member = LocalMember.start(link, own, this::removed);
         EtcdEndpoint endpoint = Objects.requireNonNull(listening)) {
       endpoint.serve(link, member);
       isServing = true;
-      LOG.info("serves the keyspace '{}' to etcd's clients at {}", KEYSPACE, endpoint.url());
+      LOG.info("serves the keyspace '{}' to etcd's clients at {}", keyspace, endpoint.url());
 
       stopping.await();
     }

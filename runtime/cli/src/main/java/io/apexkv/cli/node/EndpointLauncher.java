@@ -21,8 +21,8 @@ public final class EndpointLauncher {
     endpoint.listen();
   }
 
-  void start(NodeLauncher launcher, Node node) {
-    endpoint.start(launcher, node);
+  void start(NodeLauncher launcher, Node node, String keyspace) {
+    endpoint.start(launcher, node, keyspace);
   }
 
   boolean isServing() {

@@ -235,6 +235,7 @@ public final class NodeCommand extends ApexCommand {
     NodeConfig config = NodeConfig.complete(spec.commandLine(), System.getenv());
     try {
       mapOptions.requireValid();
+      etcd.requireValid();
       return printConfig ? print(config) : run(config);
     } catch (StartRefused refused) {
       int code = refused.isTemporary() ? NO_PORT : ExitCodes.WRONG_USE;
@@ -311,7 +312,7 @@ public final class NodeCommand extends ApexCommand {
     NodeDialer pinned = dialer.through(launcher.routes(running));
     NodeConnector.configure(_ -> pinned);
     Optional<HttpFront> front = http.open(running, launcher.routes(running));
-    endpoint.ifPresent(each -> each.start(launcher, running));
+    endpoint.ifPresent(each -> each.start(launcher, running, etcd.keyspace()));
     Shutdown shutdown =
         Shutdown.install(
             () -> {

@@ -30,7 +30,25 @@ final class NodeEtcdOptions {
               + " TLS files. Default: none.")
   private @Nullable Integer port;
 
+  @Option(
+      names = "--etcd-keyspace",
+      paramLabel = "NAME",
+      description = "Serves this history keyspace in place of 'etcd'. Default: etcd.")
+  private String keyspace = "etcd";
+
   @Mixin private AutoCompactionOptions compaction = new AutoCompactionOptions();
+
+  void requireValid() {
+    if (!keyspace.matches("[\\w-]{1,32}")) {
+      throw new UserMistake(
+          "--etcd-keyspace is '" + keyspace + "', expected 1 to 32 letters, digits, '-' and '_'.",
+          "Choose another name.");
+    }
+  }
+
+  String keyspace() {
+    return keyspace;
+  }
 
   /** Null without an endpoint. */
   @Nullable

@@ -142,6 +142,9 @@ public final class RefoundCommand extends RecoveryCommand {
                       + (hidesOlderValues ? " --hide-older-values" : "")
                       + " --accept-loss"));
     }
+    if (!keepsOlderValues && !hidesOlderValues) {
+      refuseOldSalvagers(stuck, map);
+    }
     setFilesAside(census, server -> stuck.stream().anyMatch(said -> losesFiles(said, server)));
     census.voices().forEach(voice -> AdminClient.of(voice.address(), ANSWER_TIME).allowRefound());
     Census now =
@@ -174,6 +177,9 @@ public final class RefoundCommand extends RecoveryCommand {
             : "Every group has a leader again. The cluster has fewer copies than before. "
                 + howToAddServer());
     result.addAll(salvaged.sentences());
+    if (stuck.getLast().group() != ClusterMap.GROUP) {
+      result.addAll(tornTransactionWarning(map));
+    }
     List<Long> emptied =
         stuck.stream()
             .filter(said -> said.group() != ClusterMap.GROUP && said.bestSurvivor(map).isEmpty())
@@ -221,6 +227,29 @@ public final class RefoundCommand extends RecoveryCommand {
     }
   }
 
+  /** Version 0.2.0 can only revive locks or delete intact keys, so the operator must choose. */
+  static void refuseOldSalvagers(List<Testimony> stuck, ClusterMap map) {
+    Optional<String> problem = oldSalvagers(stuck, map);
+    if (problem.isPresent()) {
+      throw new UserMistake(
+          "nothing was changed, because " + problem.get(),
+          "Restart the servers with this version. Or accept that with --keep-older-values, or give"
+              + " --hide-older-values, which may delete intact keys.");
+    }
+  }
+
+  private static Optional<String> oldSalvagers(List<Testimony> stuck, ClusterMap map) {
+    Predicate<Testimony> isOld =
+        said ->
+            said.salvager(map)
+                .filter(id -> !said.of(id).has(GroupReport.ENDS_STALE_LOCKS))
+                .isPresent();
+    return partitions(stuck, isOld)
+        .map(
+            names ->
+                "a server of version 0.2.0 may revive ended locks and leases in " + names + ".");
+  }
+
   /** Whether --lost has the servers that do not answer, and besides them only gone ones. */
   private boolean isNamed(ClusterMap map) {
     return named.stream().filter(id -> !map.isGone(id)).sorted().distinct().toList().equals(lost);
@@ -255,6 +284,10 @@ public final class RefoundCommand extends RecoveryCommand {
               + ". Each continues with the best log of its survivors. Acknowledged writes that no"
               + " survivor has are lost: usually the last ones, or all since a survivor fell"
               + " behind.");
+      sentences.add(
+          "Locks and leases roll back with these writes, also Redis locks (SET NX PX). A lock"
+              + " whose release is lost stays until its TTL ends. A lock whose acquisition is lost"
+              + " is free, so stop the holders that use no fencing tokens.");
       sentences.addAll(tornTransactionWarning(map));
     }
     List<Integer> damaged =
@@ -287,9 +320,10 @@ public final class RefoundCommand extends RecoveryCommand {
                   + " --hide-older-values prevents that, but may delete intact keys."
                   + " A history keyspace that has lost its record returns as salvaged-ID.");
       sentences.add(
-          "Locks and leased keys are removed if they may have ended, even if their holder still"
-              + " runs. A server of version 0.2.0 may revive ended locks and leases instead, so"
-              + " upgrade it first.");
+          "Locks and leased keys are removed if their end may be in the snapshot's corrupt part,"
+              + " even if their holder still runs. A Redis lock is an ordinary key, and may return"
+              + " until it expires.");
+      oldSalvagers(stuck, map).ifPresent(problem -> sentences.add("Upgrade first: " + problem));
     }
     if (!damaged.isEmpty() || !stateless.isEmpty()) {
       sentences.add(setAsideNotice());
@@ -343,7 +377,7 @@ public final class RefoundCommand extends RecoveryCommand {
                         + names
                         + " keeps the readable keys of one snapshot and its tables, and replays the"
                         + " log. Keys in corrupt blocks are lost, and replayed writes may get other"
-                        + " results. If such a block has the record of a table, history keyspace or"
+                        + " results. If such a block has the record of a history keyspace or"
                         + " lease, all its keys are affected. If it has sessions, any write after"
                         + " the snapshot may be lost."));
     partitions(stuck, said -> isIncomplete(said, map))

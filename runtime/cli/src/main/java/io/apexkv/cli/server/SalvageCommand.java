@@ -120,6 +120,10 @@ public final class SalvageCommand extends RecoveryCommand {
     }
     List<String> result = list("Given up: ", ranges);
     result.add("Keys that were readable are unchanged. The others are absent, and can be written.");
+    if (!losses.isEmpty()) {
+      result.add("Where a table or its Bloom filter was lost, older values may have returned.");
+      result.addAll(tornTransactionWarning(census.map()));
+    }
     say(facts(ranges, true), result);
   }
 
@@ -176,6 +180,11 @@ public final class SalvageCommand extends RecoveryCommand {
               + " Every key of these hash slots whose value may be outdated is then deleted.");
     }
     if (ranges.stream().anyMatch(range -> Config.isPartition(range.group()))) {
+      sentences.add(
+          "If a partition has lost a whole table or its Bloom filter, the lost keys are unknown."
+              + " Readable keys are then kept, so older values and deleted keys may return in that"
+              + " range, except locks and leased keys. A server of version 0.2.0 deletes ALL older"
+              + " keys of the range instead, so upgrade it first.");
       sentences.addAll(tornTransactionWarning(map));
     }
     sentences.add(setAsideNotice());

@@ -82,8 +82,8 @@ final class SalvageResults {
           "History keyspaces that have lost their names: "
               + String.join(", ", renamedKeyspaces())
               + ". Check each before use: it may be an unfinished import or a dropped keyspace."
-              + " After a restart, an etcd endpoint waits for its old keyspace name, and logs what"
-              + " to do.");
+              + " To serve one to etcd's clients with its users, give its name to 'apex etcd"
+              + " --keyspace' or 'apex node --etcd-keyspace'.");
     }
     if (!catalog.isKnown()) {
       sentences.add(catalog.unavailableMessage());

@@ -9,6 +9,10 @@ import io.apexkv.cli.status.HistoryCatalog;
 import io.apexkv.client.ApexClient;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
@@ -129,8 +133,10 @@ class RefoundEndToEndTest extends LocalClusterFixture {
             Ports.someFree(1).toString())
         .ended(0);
     apex("keyspace create etcd --kind history").ended(0);
-    String salvaged =
-        "salvaged-" + HistoryCatalog.ask(cluster("apex").addresses(), null).require("etcd").id();
+    int id = HistoryCatalog.ask(cluster("apex").addresses(), null).require("etcd").id();
+    String salvaged = "salvaged-" + id;
+    apex("role grant etcd" + id + "-auth-enabled monitor")
+        .ended(0); // as 'etcdctl auth enable' does
     apex("cli --keyspace etcd PUT pod running").ended(0);
     try (ApexClient client = connect("apex")) {
       client.put("flushed", "intact");
@@ -143,14 +149,14 @@ class RefoundEndToEndTest extends LocalClusterFixture {
         Files.newDirectoryStream(files().data(1), "snapshot-*00010[01]")) {
       for (Path snapshot : snapshots) {
         byte[] bytes = Files.readAllBytes(snapshot);
-        Arrays.fill(bytes, 512, 4096, (byte) 0); // the key filter
+        Arrays.fill(bytes, 512, 8192, (byte) 0); // the key filter and the manifest
         Arrays.fill(bytes, 16 << 10, bytes.length, (byte) 0);
         Files.write(snapshot, bytes);
       }
     }
     apex("up", "--timeout", "1");
     awaitSays("older values and deleted keys may return", "refound");
-    apex("refound").said("salvaged-ID").said("holder still runs").said("0.2.0 may revive");
+    apex("refound").said("salvaged-ID").said("holder still runs").said("Redis lock");
     apex("refound", "--hide-older-values")
         .said("ALL keys in its tables")
         .said("--hide-older-values --accept-loss");
@@ -162,34 +168,70 @@ class RefoundEndToEndTest extends LocalClusterFixture {
         .said("lost their names: " + salvaged)
         .said("unfinished import or a dropped keyspace");
     apex("cli", "GET", "flushed").said("intact");
-    assertEndpointWaitsForACopyOf(salvaged);
+    assertEndpointStaysClosed(id, salvaged);
   }
 
-  private void assertEndpointWaitsForACopyOf(String salvaged) throws Exception {
-    Process endpoint =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                "io.apexkv.cli.Main",
-                "etcd",
-                "--port=0",
-                "--servers=" + cluster("apex").addresses().getFirst())
-            .redirectErrorStream(true)
-            .start();
+  private void assertEndpointStaysClosed(int id, String salvaged) throws Exception {
+    String address = cluster("apex").addresses().getFirst();
+    Process endpoint = launch("etcd", "--port=0", "--servers=" + address);
     try (BufferedReader log = endpoint.inputReader()) {
       String first =
           log.lines().filter(line -> line.contains("keyspace 'etcd'")).findFirst().orElseThrow();
       assertTrue(first.contains("renamed it to " + salvaged), first);
-      String file = directory.resolve("copy.db").toString();
-      apex("export --etcd-snapshot --keyspace " + salvaged, file).ended(0);
-      apex("import --keyspace etcd", file).ended(0);
-      assertTrue(log.lines().anyMatch(line -> line.contains("serves the keyspace")));
-      apex("cli --keyspace etcd GET pod").said("running");
     } finally {
       endpoint.destroyForcibly().waitFor();
     }
+    apex("down").ended(0);
+    String port = Ports.someFree(1).toString();
+    Process node =
+        launch(
+            "node",
+            "--id=1",
+            "--cluster-key=" + files().root().resolve("cluster-key"),
+            "--port=" + address.replaceFirst(".*:", ""),
+            "--peers=" + address + ":1",
+            "--data-dir=" + files().data(1),
+            "--memory=128m",
+            "--segment-bytes=4m",
+            "--log-budget=16m",
+            "--etcd-port=" + port,
+            "--etcd-keyspace=" + salvaged);
+    try (BufferedReader log = node.inputReader()) {
+      List<String> start =
+          log.lines().takeWhile(line -> !line.contains("serves the keyspace")).toList();
+      assertFalse(node.waitFor(100, TimeUnit.MILLISECONDS), start::toString);
+      String refusal = getPod(port);
+      assertTrue(refusal.contains("user name is empty"), refusal);
+      apex("role remove etcd" + id + "-auth-enabled").ended(0);
+      while (!getPod(port).contains("cnVubmluZw==")) { // "running"
+        Thread.sleep(100);
+      }
+    } finally {
+      node.destroyForcibly().waitFor();
+    }
+  }
+
+  private static String getPod(String port) throws IOException, InterruptedException {
+    HttpRequest range =
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/v3/kv/range"))
+            .version(HttpClient.Version.HTTP_1_1)
+            .POST(HttpRequest.BodyPublishers.ofString("{\"key\":\"cG9k\"}"))
+            .build();
+    try (HttpClient client = HttpClient.newHttpClient()) {
+      return client.send(range, HttpResponse.BodyHandlers.ofString()).body();
+    }
+  }
+
+  private static Process launch(String... arguments) throws IOException {
+    ProcessBuilder builder =
+        new ProcessBuilder(
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "-XX:TieredStopAtLevel=1",
+            "-cp",
+            System.getProperty("java.class.path"),
+            "io.apexkv.cli.Main");
+    builder.command().addAll(List.of(arguments));
+    return builder.redirectErrorStream(true).start();
   }
 
   private List<Path> tables() throws IOException {

@@ -2,8 +2,10 @@ package io.apexkv.cli.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.console.command.UserMistake;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.wire.GroupReport;
@@ -154,6 +156,15 @@ final class GroupStoryTest {
     ClusterMap on = off.with(off.policy().withCrossPartitionTransactions());
     assertEquals(List.of(), RecoveryCommand.tornTransactionWarning(off));
     assertTrue(RecoveryCommand.tornTransactionWarning(on).getFirst().contains("TEAR"));
+  }
+
+  @Test
+  void aServerThatMayReviveLocksDoesNotSalvageByDefault() {
+    int old = GroupReport.STATE_LOST | GroupReport.SALVAGEABLE;
+    List<Testimony> stuck = List.of(new Testimony(1, Map.of(1, report(1, 0, 0, old))));
+    assertThrows(UserMistake.class, () -> RefoundCommand.refuseOldSalvagers(stuck, MAP));
+    GroupReport upgraded = report(1, 0, 0, old | GroupReport.ENDS_STALE_LOCKS);
+    RefoundCommand.refuseOldSalvagers(List.of(new Testimony(1, Map.of(1, upgraded))), MAP);
   }
 
   private static String dryRun(int troubles) {

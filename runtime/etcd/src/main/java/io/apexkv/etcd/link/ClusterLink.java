@@ -219,10 +219,10 @@ public final class ClusterLink implements AutoCloseable {
     if (!salvaged.isEmpty()) {
       throw new IOException(
           ("the keyspace '%1$s' is missing, and refound may have renamed it to %2$s. Serve it with"
-                  + " 'apex etcd --keyspace NAME'. Or copy it back, which DISABLES etcd's"
-                  + " authentication: 'apex export --etcd-snapshot --keyspace NAME FILE', then"
-                  + " 'apex import FILE --keyspace %1$s'. To start empty: 'apex keyspace create"
-                  + " %1$s --kind history'")
+                  + " 'apex etcd --keyspace NAME', or in a node or as-etcd with"
+                  + " APEX_NODE_ETCD_KEYSPACE=NAME. That keeps etcd's users and authentication,"
+                  + " which an export would lose. To start empty: 'apex keyspace create %1$s --kind"
+                  + " history'")
               .formatted(name, salvaged));
     }
   }
