@@ -114,7 +114,7 @@ public final class LocalMember implements AutoCloseable {
     }
   }
 
-  /** A new voter stays "unstarted", with its ports closed, until writes count on its disk. */
+  /** A new voter stays "unstarted", and serves no calls, until writes count on its disk. */
   private void requireVoteAtFirstStart() throws IOException {
     MemberTable table = mergeWithLeadersMap(read().join());
     boolean isNewVoter =
@@ -122,7 +122,7 @@ public final class LocalMember implements AutoCloseable {
             .ofServer(settings.server)
             .filter(own -> own.name().isEmpty() && own.state() == ClusterMember.State.VOTER)
             .isPresent();
-    if (settings.ownsCluster && isNewVoter && !table.votes(settings.server)) {
+    if (settings.ownsCluster && isNewVoter && table.canAllVote() && !table.votes(settings.server)) {
       throw new IOException("this member is catching up, and has no vote yet");
     }
   }

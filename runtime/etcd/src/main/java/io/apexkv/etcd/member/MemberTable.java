@@ -174,6 +174,11 @@ public record MemberTable(ClusterMap map, Set<Integer> live, List<ClusterMember>
     return replica != null && replica.votes();
   }
 
+  /** Whether every member can get a vote. Below level 3, the number of voters is always odd. */
+  boolean canAllVote() {
+    return map.allows(FeatureGate.MIN_VOTERS) || joined().size() % 2 == 1;
+  }
+
   /** Whether the cluster may lose its quorum if this removed member is shut down now. */
   boolean stillNeeds(long id) {
     return rows.stream()
