@@ -7,14 +7,26 @@ import java.util.function.Function;
 /** The engines of one kernel, each behind a {@link DigestingEngine}. */
 public final class DigestingEngines implements EngineFactory {
 
+  /** The hashes of the large items in snapshots. All boots of a cluster's nodes share them. */
+  public static final class SnapshotHashes {
+    private final LongMap<long[]> byDigest = new LongMap<>();
+  }
+
   private final EngineFactory factory;
+  private final SnapshotHashes snapshots;
 
   /** By group. */
   private final LongMap<DigestingEngine> engines = new LongMap<>();
 
   /** Stands before the engines of this factory. */
   public DigestingEngines(EngineFactory factory) {
+    this(factory, new SnapshotHashes());
+  }
+
+  /** For a kernel that loads the snapshots of earlier boots or of peers. */
+  public DigestingEngines(EngineFactory factory, SnapshotHashes snapshots) {
     this.factory = factory;
+    this.snapshots = snapshots;
   }
 
   @Override
@@ -33,7 +45,7 @@ public final class DigestingEngines implements EngineFactory {
   }
 
   private Engine digesting(long group, Engine contents) {
-    DigestingEngine engine = new DigestingEngine(contents);
+    DigestingEngine engine = new DigestingEngine(contents, snapshots.byDigest);
     engines.put(group, engine);
     return engine;
   }

@@ -45,7 +45,7 @@ final class BystanderTest {
   private int connections;
 
   BystanderTest() {
-    server.keepsDigests = false;
+
     server.config =
         server.config.with(new MemtableFlushPolicy(MemtableFlushPolicy.Mode.ALWAYS, 256 << 10));
     cluster.setKnobs(Knobs.DEFAULT.with(Knob.EXPIRY_BATCH_KEYS, KEYS / 2));

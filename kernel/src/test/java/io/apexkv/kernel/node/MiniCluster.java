@@ -14,6 +14,7 @@ import io.apexkv.kernel.kit.Configs;
 import io.apexkv.kernel.kit.HeapMemory;
 import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.raft.Role;
+import io.apexkv.kernel.store.DigestingEngines;
 import io.apexkv.kernel.store.EngineFactory;
 import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.kernel.wire.PeerFrame;
@@ -31,6 +32,7 @@ import java.util.function.BooleanSupplier;
  * is the simulator's business.
  */
 final class MiniCluster {
+  final DigestingEngines.SnapshotHashes snapshotHashes = new DigestingEngines.SnapshotHashes();
 
   static final long MILLI = 1_000_000;
   private static final int CREDIT = 1 << 22;

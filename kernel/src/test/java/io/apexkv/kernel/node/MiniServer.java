@@ -47,9 +47,6 @@ final class MiniServer extends BareHost {
   /** The bytes of all table reads so far. */
   long tableReadBytes;
 
-  /** Of the next boot. A {@link #digest} makes each write read the whole old value. */
-  boolean keepsDigests = true;
-
   /** So many more tables find room. */
   int tableSyncsUntilFull = Integer.MAX_VALUE;
 
@@ -118,9 +115,8 @@ final class MiniServer extends BareHost {
     heldReads.clear();
     answers.clear();
     memory.reclaim();
-    engines = new DigestingEngines(factory);
-    kernel =
-        new Kernel(config.with(compatibility), seed, this, keepsDigests ? engines : factory, level);
+    engines = new DigestingEngines(factory, cluster.snapshotHashes);
+    kernel = new Kernel(config.with(compatibility), seed, this, engines, level);
     kernel.booted(cluster.now, wallMillis());
     kernel.flush(cluster.now);
   }

@@ -1,6 +1,7 @@
 package io.apexkv.kernel.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.MemtableFlushPolicy;
@@ -14,10 +15,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/**
- * Entries that read only the metadata of large items have the same effects as in memory. The
- * simulator cannot check this, because its digests make every write read the whole old value.
- */
+/** Entries that read only the metadata of large items have the same effects as in memory. */
 final class TruncatedItemsTest {
   private static final int ROUNDS = 120;
   private static final int[] VALUE_BYTES = {1, 132, 133, 17_000, 17_000};
@@ -61,7 +59,7 @@ final class TruncatedItemsTest {
     private final Random random = new Random(1);
 
     Run(MemtableFlushPolicy policy) {
-      server.keepsDigests = false;
+
       server.config = server.config.with(policy);
       cluster.raiseLevel(ClusterLevel.THREE);
       client = MiniClient.ordered(cluster, cluster.elect(1), 1);
@@ -82,6 +80,7 @@ final class TruncatedItemsTest {
       }
       Engine engine = server.kernel.services().get(1).state().engine();
       results.add(engine.size() + " keys, " + engine.bytes() + " bytes");
+      assertFalse(engine.needsOldValues(), "a server without watches reads no old value");
       return results;
     }
 

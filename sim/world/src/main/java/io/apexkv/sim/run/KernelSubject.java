@@ -13,6 +13,7 @@ import io.apexkv.kernel.node.Kernel;
 import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.raft.Role;
 import io.apexkv.kernel.store.DigestingEngines;
+import io.apexkv.kernel.store.DigestingEngines.SnapshotHashes;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.ResidentKeys;
@@ -42,10 +43,15 @@ import java.util.function.Consumer;
 public final class KernelSubject implements Subject {
 
   /** Makes kernels. */
-  public static final SubjectFactory FACTORY = new Factory();
+  public static final SubjectFactory FACTORY = new Factory(null);
 
   /** Serializable, so that a guided search can pass it to another class loader. */
-  private record Factory() implements SubjectFactory, Serializable {
+  private record Factory(@Nullable SnapshotHashes shared) implements SubjectFactory, Serializable {
+    @Override
+    public SubjectFactory forWorld() {
+      return new Factory(new SnapshotHashes());
+    }
+
     @Override
     public byte[] format(Config config) {
       Superblock first =
@@ -62,7 +68,9 @@ public final class KernelSubject implements Subject {
 
     @Override
     public Subject boot(Config config, long seed, Host host, Lateness lateness) {
-      DigestingEngines engines = new DigestingEngines(new LateEngines(lateness));
+      DigestingEngines engines =
+          new DigestingEngines(
+              new LateEngines(lateness), shared == null ? new SnapshotHashes() : shared);
       ObservedEngines observed = new ObservedEngines(engines);
       return new KernelSubject(new Kernel(config, seed, host, observed), engines, observed);
     }

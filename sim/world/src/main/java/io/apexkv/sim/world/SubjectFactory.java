@@ -16,4 +16,9 @@ public interface SubjectFactory {
    * @param lateness what its engines ask whether to answer late
    */
   Subject boot(Config config, long seed, Host host, Lateness lateness);
+
+  /** The factory for one world, whose kernels may share the state of observers. */
+  default SubjectFactory forWorld() {
+    return this;
+  }
 }

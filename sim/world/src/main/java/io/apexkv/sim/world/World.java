@@ -82,7 +82,7 @@ public final class World {
   private World(Plan plan, SubjectFactory factory, boolean schedules) {
     this.plan = plan;
     this.stalls = new LeaderStalls(plan);
-    this.factory = factory;
+    this.factory = factory.forWorld();
     this.luck = new Luck(plan.seed());
     Cluster cluster = plan.cluster();
     this.memoryPool = new SimMemory.Pool(cluster.chunkBytes());
