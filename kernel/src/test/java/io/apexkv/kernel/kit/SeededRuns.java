@@ -3,24 +3,38 @@ package io.apexkv.kernel.kit;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.kernel.base.Mix;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** Runs a random test from many seeds, and counts marks, which show that its rare cases came up. */
+/**
+ * Runs a random test from many seeds, and counts marks, which show that its rare cases came up.
+ *
+ * <p>With {@code -Dfuzz.seconds=N}, the test is a fuzzer instead: it runs fresh seeds for N seconds
+ * of CPU time, and at least one. {@code -Dfuzz.seed} sets the first seed.
+ */
 public final class SeededRuns {
 
   private static final int LEAST_HITS = 10;
+  private static final long FUZZ_SECONDS = Long.getLong("fuzz.seconds", -1);
 
   private final Map<String, Integer> marks = new TreeMap<>();
+  private boolean hasProductionSizes;
 
   /** Nothing has run yet. */
   public SeededRuns() {}
 
   /** Runs a test once for each seed from 1 on. A failure names its seed. */
   public void run(int seeds, Consumer<Random> test) {
+    if (FUZZ_SECONDS >= 0) {
+      fuzz(test);
+      return;
+    }
     for (int seed = 1; seed <= seeds; seed++) {
       try {
         test.accept(new Random(seed));
@@ -30,6 +44,33 @@ public final class SeededRuns {
     }
   }
 
+  private void fuzz(Consumer<Random> test) {
+    ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+    long endNanos = threads.getCurrentThreadCpuTime() + FUZZ_SECONDS * 1_000_000_000L;
+    long first = Long.getLong("fuzz.seed", new Random().nextLong(1L << 40));
+    String name = test.getClass().getNestHost().getSimpleName();
+    System.out.println(name + " starts with -Dfuzz.seed=" + first);
+    long seed = first;
+    do {
+      hasProductionSizes = seed % 8 == 0;
+      try {
+        test.accept(new Random(Mix.mix64(seed)));
+      } catch (Throwable failure) {
+        throw new AssertionError(
+            "replay with -Dtest=" + name + " -Dfuzz.seconds=0 -Dfuzz.seed=" + seed, failure);
+      }
+      seed++;
+    } while (threads.getCurrentThreadCpuTime() < endNanos);
+    System.out.println(name + " passed " + (seed - first) + " seeds");
+  }
+
+  /**
+   * Chooses a size for the current seed. A fuzzer uses the production size in one seed of eight.
+   */
+  public int size(int small, int production) {
+    return hasProductionSizes ? production : small;
+  }
+
   /** A rare case came up. */
   public void mark(String what) {
     marks.merge(what, 1, Integer::sum);
@@ -37,6 +78,9 @@ public final class SeededRuns {
 
   /** Fails unless exactly these marks were hit, in alphabetical order, and each often enough. */
   public void assertMarks(String... expected) {
+    if (FUZZ_SECONDS >= 0) {
+      return; // the number of seeds depends on the machine
+    }
     assertEquals(List.of(expected), List.copyOf(marks.keySet()));
     marks.forEach((mark, hits) -> assertTrue(hits >= LEAST_HITS, mark + ": " + hits));
   }

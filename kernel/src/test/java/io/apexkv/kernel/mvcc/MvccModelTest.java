@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.kit.SeededRuns;
 import io.apexkv.kernel.mvcc.MvccModel.Event;
 import io.apexkv.kernel.node.MiniHistory;
 import io.apexkv.kernel.node.MiniHistory.Reply;
@@ -94,7 +95,23 @@ final class MvccModelTest {
         .ofMaxSize(80);
   }
 
-  /** To search further, remove the seed and raise the tries. */
+  @Example
+  void fuzz() {
+    SeededRuns runs = new SeededRuns();
+    runs.run(
+        1,
+        random -> {
+          Driver driver = new Driver(Setup.draw(runs, random));
+          int scale = runs.size(1, 10);
+          for (Action each : actions().generator(1000).next(random).value()) {
+            driver.run(
+                new Action(
+                    each.kind(), scale * each.first(), scale * each.count(), each.valueBytes()));
+          }
+          driver.finish();
+        });
+  }
+
   @Property(tries = 100, seed = "1")
   @StatisticsReport(onFailureOnly = true)
   void behavesLikeAListOfChanges(

@@ -24,7 +24,7 @@ final class SessionSweepTest {
   }
 
   /** Everything that a sweep writes, with so much room for each step. */
-  private static byte[] saved(SessionTable table, int stepBytes) {
+  static byte[] saved(SessionTable table, int stepBytes) {
     ByteArrayOutputStream all = new ByteArrayOutputStream();
     SessionSweep sweep = new SessionSweep(table);
     int[] room = new int[1];
@@ -50,7 +50,7 @@ final class SessionSweepTest {
     return all.toByteArray();
   }
 
-  private static void load(byte[] saved, SessionTable into) {
+  static void load(byte[] saved, SessionTable into) {
     ByteBuffer buffer = ByteBuffer.wrap(saved);
     for (int at = 0; at < saved.length; at += (int) SavedSession.bytes(buffer, at)) {
       into.load(buffer, at);

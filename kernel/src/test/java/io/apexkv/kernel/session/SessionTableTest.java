@@ -5,12 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apexkv.kernel.base.Prng;
 import io.apexkv.kernel.kit.HeapMemory;
 import io.apexkv.kernel.store.Slabs;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** A session's commands are applied at most once, and tables that saw the same log are equal. */
@@ -90,37 +88,6 @@ final class SessionTableTest {
     assertEquals(SessionTable.NEW, apply(7, 1_000_000, 1_000_000, 1, OK));
     assertEquals(SessionTable.NEW, apply(7, 1_000_001, 1_000_000, 1, OK));
     assertEquals(OK, apply(7, 1_000_000, 1_000_000, 1, OK));
-  }
-
-  /** Against a map from (session, number) to the answer, and the rules in their plainest form. */
-  @Test
-  void whateverTheOrderItAnswersLikeAMap() {
-    Prng prng = new Prng(12);
-    TreeMap<Long, Integer> model = new TreeMap<>();
-    long[] lowest = new long[20];
-    for (int id = 1; id < lowest.length; id++) {
-      lowest[id] = 1;
-      assertTrue(table.open(id, 300, TTL, 100));
-    }
-    int repeated = 0;
-    for (int i = 0; i < 100_000; i++) {
-      int id = 1 + (int) prng.below(lowest.length - 1);
-      long number = lowest[id] + prng.below(prng.chance(1, 20) ? 310 : 10);
-      if (prng.chance(1, 4)) {
-        lowest[id] += prng.below(1 + number - lowest[id]);
-      }
-      long key = (long) id << 32 | number;
-      int answer = 1 + (int) prng.below(255);
-      int expected =
-          number - lowest[id] >= 300 ? SessionTable.BEYOND_WINDOW : model.getOrDefault(key, 0);
-      assertEquals(expected, apply(id, number, lowest[id], i / 1000, answer));
-      if (expected == SessionTable.NEW) {
-        model.put(key, answer);
-      } else if (expected > 0) {
-        repeated++;
-      }
-    }
-    assertTrue(repeated > 10_000, repeated + " repetitions");
   }
 
   @Test

@@ -17,6 +17,7 @@ import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.kit.Configs;
 import io.apexkv.kernel.kit.HeapMemory;
+import io.apexkv.kernel.kit.SeededRuns;
 import io.apexkv.kernel.store.DiskTier;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.KeySchema;
@@ -78,6 +79,16 @@ public final class LsmFixture implements SnapshotScheduler, TableSpaceBudget {
               Arbitraries.of(false, true),
               Arbitraries.of(1, 3, 20))
           .as(Setup::new);
+    }
+
+    /** The setup of a fuzzer's seed. With production sizes, it has a server's chunks and knobs. */
+    public static Setup draw(SeededRuns runs, Random random) {
+      Setup small = any().generator(1000).next(random).value();
+      int chunkBytes = runs.size(small.chunkBytes, 4 << 20);
+      return chunkBytes == small.chunkBytes
+          ? small
+          : new Setup(
+              small.seed, chunkBytes, (64L << 10) << random.nextInt(8), false, small.readSteps);
     }
   }
 

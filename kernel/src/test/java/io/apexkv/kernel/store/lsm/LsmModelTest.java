@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.kit.SeededRuns;
 import io.apexkv.kernel.store.Cursor;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.ExpiryCursor;
@@ -91,7 +92,23 @@ final class LsmModelTest {
         .ofMaxSize(80);
   }
 
-  /** To search further, remove the seed and raise the tries. */
+  @Example
+  void fuzz() {
+    SeededRuns runs = new SeededRuns();
+    runs.run(
+        1,
+        random -> {
+          Driver driver = new Driver(Setup.draw(runs, random));
+          int scale = runs.size(1, 20);
+          for (Action each : actions().generator(1000).next(random).value()) {
+            driver.run(
+                new Action(
+                    each.kind(), scale * each.first(), scale * each.count(), each.valueBytes()));
+          }
+          driver.finish();
+        });
+  }
+
   @Property(tries = 60, seed = "1")
   @StatisticsReport(onFailureOnly = true)
   void behavesLikeASortedMap(

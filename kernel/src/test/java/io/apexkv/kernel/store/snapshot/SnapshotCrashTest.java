@@ -83,7 +83,7 @@ final class SnapshotCrashTest {
       for (int snapshots = random.nextInt(6); snapshots > 0; snapshots--) {
         node.write(1 + random.nextInt(GROUPS), Integer.MAX_VALUE, random);
       }
-      if (!node.write(1 + random.nextInt(GROUPS), random.nextInt(25), random)) {
+      if (!node.write(1 + random.nextInt(GROUPS), random.nextInt(runs.size(25, 100)), random)) {
         runs.mark(node.writer.canWrite() ? "crash before all slices" : "crash after all slices");
       }
       disk.crash(random);
@@ -106,9 +106,9 @@ final class SnapshotCrashTest {
   }
 
   /** Of any length from nothing to more than the writer's memory. */
-  private static byte[] payload(long index) {
+  private byte[] payload(long index) {
     Random random = new Random(index);
-    int most = 1 << random.nextInt(18);
+    int most = 1 << random.nextInt(runs.size(18, 26));
     byte[] payload = new byte[random.nextInt(most)];
     random.nextBytes(payload);
     return payload;
@@ -119,9 +119,8 @@ final class SnapshotCrashTest {
     final ModelDisk disk;
     final Disk queue = new Disk();
     final Sectors sectors = Sectors.ofLog(Configs.CLUSTER, 1);
-    final ByteBuffer[] chunks = {
-      ByteBuffer.allocate(CHUNK_BYTES), ByteBuffer.allocate(CHUNK_BYTES)
-    };
+    final int chunkBytes = runs.size(CHUNK_BYTES, 4 << 20);
+    final ByteBuffer[] chunks = {ByteBuffer.allocate(chunkBytes), ByteBuffer.allocate(chunkBytes)};
     final SnapshotFiles files =
         new SnapshotFiles(
             queue, sectors, chunks[0], new TraceQueue(), RepairTracker.detached(), Node::halted);
@@ -170,7 +169,9 @@ final class SnapshotCrashTest {
       int at = 0;
       int left = steps;
       while (at < payload.length || writer.canWrite()) {
-        int piece = Math.min(payload.length - at, Math.min(writer.roomBytes(), 3_000));
+        int piece =
+            Math.min(
+                payload.length - at, Math.min(writer.roomBytes(), runs.size(3_000, 128 << 10)));
         if (piece > 0) {
           writer.add(ByteBuffer.wrap(payload), at, piece);
           at += piece;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.Config;
+import io.apexkv.kernel.kit.HeapMemory;
 import io.apexkv.kernel.kit.SeededRuns;
 import java.util.List;
 import java.util.Random;
@@ -40,15 +41,19 @@ class WalCrashTest {
   }
 
   private void lives(Random random) {
+    int segmentBytes = runs.size(SEGMENT_BYTES, 4 << 20);
     Config config =
         WalNode.trimming(
-            1 + random.nextInt(4), SEGMENT_BYTES, random.nextInt(4) * SEGMENT_BYTES + 1);
+                1 + random.nextInt(runs.size(4, 64)),
+                segmentBytes,
+                (long) random.nextInt(4) * segmentBytes + 1)
+            .with(new HeapMemory(runs.size(HeapMemory.CHUNK_BYTES, 4 << 20), 10_000));
     ModelSnapshots snapshots = new ModelSnapshots(config.groups());
     ModelDisk disk = WalNode.formatted(config);
     ModelLog durable = new ModelLog(config.groups());
     ModelLog staged = durable;
     long lastBoot = 0;
-    for (int life = 0; life < LIVES; life++) {
+    for (int life = 0; life < runs.size(LIVES, 4); life++) {
       ModelLog onDisk = scan(disk, config);
       WalNode node = new WalNode(disk, config, snapshots);
       node.recover();
@@ -128,7 +133,10 @@ class WalCrashTest {
 
   private void live(WalNode node, ModelSnapshots snapshots, Random random) {
     int steps = random.nextInt(120);
-    int largest = 1 + random.nextInt(random.nextBoolean() ? 200 : 3000);
+    int largest =
+        1
+            + random.nextInt(
+                random.nextBoolean() ? 200 : runs.size(3000, (256 << 10) / node.config.groups()));
     for (int step = 0; step < steps; step++) {
       if (node.wal.idle() && random.nextInt(3) > 0) {
         stage(node, snapshots, random, largest);

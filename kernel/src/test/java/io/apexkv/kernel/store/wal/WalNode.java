@@ -107,7 +107,12 @@ public final class WalNode implements WalListener {
   /** A node whose log forgets what snapshots cover, but for so many bytes. */
   static Config trimming(int groups, int segmentBytes, long keptBytes) {
     Config all = config(CLUSTER, 1, groups, segmentBytes, List.of(1, 2, 3));
-    Limits limits = all.limits().but().logBudgetBytes(1 << 24).keptLogBytes(keptBytes).build();
+    Limits limits =
+        all.limits()
+            .but()
+            .logBudgetBytes(Math.max(1 << 24, 64L * segmentBytes))
+            .keptLogBytes(keptBytes)
+            .build();
     return new Config(
         CLUSTER,
         1,
