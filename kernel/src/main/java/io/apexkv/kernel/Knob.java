@@ -22,6 +22,8 @@ public enum Knob {
   EXPIRY_BATCH_KEYS(1024, Scope.CLUSTER),
   /** Expired items that one tick with a horizon deletes. */
   EXPIRY_BATCH_BYTES(8 << 20, Scope.CLUSTER),
+  /** If so many outages interrupt a reset of TTLs, the last one completes it in one entry. */
+  TTL_RESET_OUTAGES(64, Scope.CLUSTER),
   /** Keys that one CHECK entry hashes. */
   DIGEST_PAGE_KEYS(1024, Scope.CLUSTER),
   /** Keys and values that one CHECK entry hashes. */
@@ -33,6 +35,8 @@ public enum Knob {
   READ_BURST_BYTES(2 << 20),
   /** Read responses that a connection gets in one round-robin turn. */
   READ_TURN_BYTES(64 << 10),
+  /** Uncommitted entries that a read examines. Behind more, it waits for all of them. */
+  READ_CHECKED_ENTRIES(64),
   /** Keys and values in a page of a scan, unless the page has only one key. */
   SCAN_PAGE_BYTES(64 << 10),
   /** Lookups in flight for all read-only transactions, and as many for all prefetches. */

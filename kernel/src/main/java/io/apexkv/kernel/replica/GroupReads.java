@@ -59,7 +59,7 @@ public final class GroupReads implements Applier.Reads {
     raft = applier.raft();
     engine = applier.machine().engine();
     turns = new FairReadScheduler(applier, writes, reads, readAnswers, admission, locks);
-    dependencies = new ReadDependencies(raft, writes, reads, readAnswers.scans);
+    dependencies = new ReadDependencies(raft, writes, reads, readAnswers.scans, readAnswers.knobs);
     ahead = new Ahead(engine);
   }
 

@@ -1,5 +1,7 @@
 package io.apexkv.kernel.replica;
 
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.clients.PendingReads;
@@ -21,9 +23,7 @@ import java.nio.ByteBuffer;
  */
 final class ReadDependencies {
 
-  /** Bounds the cost of a read. Behind more uncommitted entries, it waits for all of them. */
-  private static final int MAX_CHECKED_ENTRIES = 64;
-
+  private final Knobs knobs;
   private final Group raft;
   private final PendingWrites writes;
   private final PendingReads reads;
@@ -33,7 +33,8 @@ final class ReadDependencies {
   /** A read waits for this index unchecked, so later reads of the same key must not skip it. */
   private long uncheckedIndex;
 
-  ReadDependencies(Group raft, PendingWrites writes, PendingReads reads, Scans scans) {
+  ReadDependencies(Group raft, PendingWrites writes, PendingReads reads, Scans scans, Knobs knobs) {
+    this.knobs = knobs;
     this.raft = raft;
     this.writes = writes;
     this.reads = reads;
@@ -48,7 +49,7 @@ final class ReadDependencies {
     if (index <= commitIndex || !mayOvertake(read)) {
       return index;
     }
-    if (index - commitIndex > MAX_CHECKED_ENTRIES) {
+    if (!knobs.allows(Knob.READ_CHECKED_ENTRIES, index - commitIndex - 1)) {
       uncheckedIndex = Math.max(uncheckedIndex, index);
     }
     if (index <= uncheckedIndex) {

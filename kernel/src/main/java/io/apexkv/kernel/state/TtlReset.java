@@ -28,9 +28,6 @@ public final class TtlReset {
   /** An outage of this length is worth a warning: it may be the error of clocks. */
   private static final long LONG_MILLIS = 600_000;
 
-  /** If so many outages interrupt a reset, the last one completes it in one entry. */
-  private static final int MAX_PENDING_OUTAGES = 64;
-
   /** A step takes this fraction of a tick's batch, because it rewrites its keys. */
   private static final int BATCH_DIVISOR = 4;
 
@@ -103,7 +100,7 @@ public final class TtlReset {
     Step(long version, boolean isStep) {
       this.version = version;
       minDoneMillis =
-          isStep && reset.outages().size() < MAX_PENDING_OUTAGES
+          isStep && knobs.allows(Knob.TTL_RESET_OUTAGES, reset.outages().size())
               ? nowMillis + EntryCodec.RESET_AHEAD_MILLIS
               : Items.NEVER;
     }

@@ -44,6 +44,7 @@ public record KnobMark(Knob knob) implements Mark {
   public int withinSeeds() {
     return switch (knob) {
       case BACKUP_BYTES,
+          TTL_RESET_OUTAGES,
           MVCC_EXPIRED_KEYS,
           LEARNER_REPLAY_BYTES,
           MVCC_COUNT_CACHE_BYTES,
@@ -80,6 +81,7 @@ public record KnobMark(Knob knob) implements Mark {
           APPLY_READ_BYTES,
           READ_BURST_BYTES,
           READ_TURN_BYTES,
+          READ_CHECKED_ENTRIES,
           SNAPSHOT_SAVE_BYTES,
           SNAPSHOT_LOAD_BYTES ->
           Needs.NOTHING;
@@ -117,6 +119,8 @@ public record KnobMark(Knob knob) implements Mark {
           Needs.RANGE_REPAIRS;
       case INDEX_INLINE_BYTES ->
           Needs.TABLES.and(Needs.TRANSACTIONS).and(Needs.gate(FeatureGate.TABLE_EXTENSIONS));
+      case TTL_RESET_OUTAGES ->
+          Needs.clients(ExtraWorkload.LOCKS).and(Needs.gate(FeatureGate.BOUNDED_EXPIRY));
       case EXPIRY_BATCH_BYTES -> Needs.TRANSACTIONS.and(Needs.gate(FeatureGate.BOUNDED_EXPIRY));
       case TXN_PREFETCH_BYTES -> Needs.TABLES.and(Needs.clients(ExtraWorkload.HIDDEN_KEYS));
       case EXPIRY_CHECK_KEYS, MULTI_GET_LOOKUPS, READ_TXN_BYTES, LEASE_BATCH_KEYS ->

@@ -2,11 +2,13 @@ package io.apexkv.sim.feature.tables;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.MemtableFlushPolicy;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.Prng;
 import io.apexkv.kernel.wire.FeatureGate;
+import io.apexkv.sim.client.Values;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
 import io.apexkv.sim.feature.RunContext;
@@ -33,6 +35,7 @@ public final class LsmFeature implements Feature, WorldObserver {
   static final String NAME = "tables";
 
   private static final int SECTION = 91;
+  private static final int LARGE_VALUES_SECTION = 610;
   private static final long STEP_NANOS = 50_000_000;
 
   /**
@@ -67,17 +70,16 @@ public final class LsmFeature implements Feature, WorldObserver {
     this.context = context;
     world = context.world();
     world.observe(this);
-    boolean hasSmallDisks =
-        context.plan().faults().stream()
-            .anyMatch(fault -> fault.kind() == FaultKind.DISK_FULL && fault.magnitude() > 0);
+
     if (context.plan().cluster().spilling().mode() == MemtableFlushPolicy.Mode.ALWAYS
-        && !hasSmallDisks) {
+        && !hasSmallDisks(context.plan())) {
       context.add(new LargeDatasetClient(context, Planner.section(context.plan(), SECTION + 1)));
     }
   }
 
   /** A small memory flushes by itself. A large one gets a memtable that the usual clients fill. */
-  private static Plan draw(Plan plan) {
+  private static Plan draw(Plan drawn) {
+    Plan plan = withLargeValues(drawn);
     Prng prng = Planner.section(plan, SECTION);
     MemtableFlushPolicy ofSmall =
         prng.chance(1, 4) ? MemtableFlushPolicy.MEMORY_ONLY : MemtableFlushPolicy.ALWAYS;
@@ -90,6 +92,30 @@ public final class LsmFeature implements Feature, WorldObserver {
         new MemtableFlushPolicy(MemtableFlushPolicy.Mode.ALWAYS, memtableBytes);
     Cluster cluster = plan.cluster();
     return plan.with(cluster.with(cluster.hasFewChunks() ? ofSmall : ofLarge), plan.workload());
+  }
+
+  /** An item of about 16 KiB has its own block, and is often read without its value. */
+  private static Plan withLargeValues(Plan plan) {
+    Cluster cluster = plan.cluster();
+    if (cluster.hasFewChunks()
+        || hasSmallDisks(plan)
+        || !Planner.section(plan, LARGE_VALUES_SECTION).chance(1, 5)) {
+      return plan;
+    }
+    Limits limits =
+        cluster
+            .limits()
+            .but()
+            .maxValueBytes(Values.MOST_BYTES)
+            .appendBytes(Math.min(cluster.limits().appendBytes(), Values.MOST_BYTES))
+            .pendingBytes(Math.max(cluster.limits().pendingBytes(), 8 * Values.MOST_BYTES))
+            .build();
+    return plan.with(cluster.with(limits), plan.workload());
+  }
+
+  private static boolean hasSmallDisks(Plan plan) {
+    return plan.faults().stream()
+        .anyMatch(fault -> fault.kind() == FaultKind.DISK_FULL && fault.magnitude() > 0);
   }
 
   private static boolean flushesUnderPressure(Plan plan) {
