@@ -35,6 +35,7 @@ public enum Checker {
   HOT_KEYS("hot-keys", true, Set.of(), Set.of()),
   TIME_TO_LIVE("time-to-live", true, Set.of(), Set.of()),
   SCAN_PAGES("scan-pages", true, Set.of(), Set.of()),
+  REPORTS("reports", true, Set.of(), Set.of()),
   WATCHES("watches", true, Set.of(), Set.of()),
   EXACTLY_ONCE("exactly-once", true, Set.of(), Set.of()),
   CONFIGURATIONS("configurations", false, Set.of(), Set.of()),

@@ -65,10 +65,20 @@ public final class RawFrames {
   }
 
   /** A request with the flags and the sequence of another one. */
-  static byte[] inPlaceOf(ByteBuffer other, int command, byte[] payload) {
+  public static byte[] inPlaceOf(ByteBuffer other, int command, byte[] payload) {
     int flags = ClientFrame.flags(other, 0);
     int sequence = ClientFrame.sequence(other, 0);
     return frame(command, flags, sequence, payload);
+  }
+
+  /** The payload of a SCAN without prefix and limit. */
+  public static byte[] scan(long group, int options, byte[] from, byte[] to) {
+    ByteBuffer payload =
+        ByteBuffer.allocate(Long.BYTES + 1 + 4 * Integer.BYTES + from.length + to.length);
+    string(payload.putLong(group).put((byte) options).putInt(0), NOTHING);
+    string(payload, from);
+    string(payload, to);
+    return payload.array();
   }
 
   /** The payload of a TXN. */

@@ -5,6 +5,7 @@ import io.apexkv.client.core.Completion;
 import io.apexkv.client.core.Outcome;
 import io.apexkv.kernel.base.Prng;
 import io.apexkv.kernel.wire.ErrorWord;
+import io.apexkv.sim.plan.ExtraWorkload;
 import io.apexkv.sim.world.Violation;
 import io.apexkv.sim.world.World;
 
@@ -74,6 +75,10 @@ public abstract class SimClient {
 
   /** Begins to delete all that it keeps in a small memory. */
   public void deleteAll() {}
+
+  protected final boolean sendsUncommonRequests() {
+    return world.plan().workload().has(ExtraWorkload.UNCOMMON_REQUESTS);
+  }
 
   protected final boolean isStopped() {
     return isStopped;

@@ -30,7 +30,12 @@ public enum ExtraWorkload {
   /** An operator salvages lost keys, at level 3. A separate {@link SwarmOption} enables this. */
   SALVAGE,
   /** Transactions span partitions, at level 3. A separate {@link SwarmOption} enables this. */
-  CROSS_PARTITION;
+  CROSS_PARTITION,
+  /**
+   * The other workloads also send their uncommon requests. Every seed has this. A scenario without
+   * it keeps the requests with which it was found.
+   */
+  UNCOMMON_REQUESTS;
 
   /** The default for a scenario that names no workloads. */
   public static final List<ExtraWorkload> USUAL = List.of(LOCKS, SCANS, WATCHES, HIDDEN_KEYS);
@@ -49,7 +54,9 @@ public enum ExtraWorkload {
         drawn.add(activity);
       }
     }
-    return swarm.overrides().clients().orElse(drawn);
+    List<ExtraWorkload> all = new ArrayList<>(swarm.overrides().clients().orElse(drawn));
+    all.add(UNCOMMON_REQUESTS);
+    return all;
   }
 
   boolean needsTransactions() {

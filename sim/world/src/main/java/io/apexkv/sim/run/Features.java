@@ -19,6 +19,7 @@ import io.apexkv.sim.feature.placement.ZoneLossFeature;
 import io.apexkv.sim.feature.plain.PlainFeature;
 import io.apexkv.sim.feature.raft.RaftFeature;
 import io.apexkv.sim.feature.restores.RestoreFeature;
+import io.apexkv.sim.feature.retries.RetryFeature;
 import io.apexkv.sim.feature.revisions.MvccFeature;
 import io.apexkv.sim.feature.salvage.SalvageFeature;
 import io.apexkv.sim.feature.scans.ScanFeature;
@@ -74,7 +75,8 @@ public final class Features {
           ZoneLossFeature.KIND,
           ValidationFeature.KIND,
           LeakFeature.KIND,
-          DecoderFeature.KIND);
+          DecoderFeature.KIND,
+          RetryFeature.KIND);
 
   /** The names of all checks that can be turned off, sorted. A campaign adds one of its own. */
   public static final List<String> CHECKS =

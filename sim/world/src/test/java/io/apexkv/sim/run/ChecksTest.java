@@ -1,6 +1,7 @@
 package io.apexkv.sim.run;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.apexkv.sim.plan.FaultKind;
 import java.io.IOException;
@@ -46,9 +47,22 @@ class ChecksTest {
         namesInTable("Faults", 2));
   }
 
-  /** What stands in backticks in a column of a section's table, sorted. Columns count from 1. */
+  @Test
+  void eachPromiseNamesChecksThatExist() throws IOException {
+    List<String> named = namesInTable("evidence.md", "Promises and their checks", 3);
+    assertFalse(named.isEmpty());
+    assertEquals(
+        List.of(), named.stream().filter(name -> !Features.CHECKS.contains(name)).toList());
+  }
+
   private static List<String> namesInTable(String section, int column) throws IOException {
-    return Files.readAllLines(Path.of("..", "..", "docs", "internals", "simulation.md")).stream()
+    return namesInTable("simulation.md", section, column);
+  }
+
+  /** What stands in backticks in a column of a section's table, sorted. Columns count from 1. */
+  private static List<String> namesInTable(String page, String section, int column)
+      throws IOException {
+    return Files.readAllLines(Path.of("..", "..", "docs", "internals", page)).stream()
         .dropWhile(line -> !line.equals("## " + section))
         .dropWhile(line -> !line.startsWith("|"))
         .takeWhile(line -> line.startsWith("|"))

@@ -107,6 +107,8 @@ final class StampedClient extends SimClient {
     String name = "c" + client + "." + ++values;
     boolean isLong = prng.chance(1, 50) && !world.plan().cluster().hasFewChunks();
     int most = isLong ? world.plan().cluster().limits().maxValueBytes() : USUAL_VALUE_BYTES;
-    return name + " ".repeat(Math.max(0, 1 + (int) prng.below(most) - name.length()));
+    int bytes =
+        isLong && sendsUncommonRequests() && prng.chance(1, 2) ? most : 1 + (int) prng.below(most);
+    return name + " ".repeat(Math.max(0, bytes - name.length()));
   }
 }

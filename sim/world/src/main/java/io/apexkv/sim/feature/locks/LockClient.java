@@ -18,6 +18,7 @@ import io.apexkv.sim.oracle.SessionsInUse;
 import io.apexkv.sim.world.World;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * A careless user of one lock and of leases, on keys that only such clients use. It writes with its
@@ -133,13 +134,25 @@ final class LockClient extends SimClient {
           }
           think(this::useLease);
         };
-    if (choice >= 17) {
+    if (choice > 0 && sendsUncommonRequests() && prng.chance(1, 6)) {
+      ClientRequest request = detach(oneOf(prng.chance(1, 5) ? LEASES : LEASED).getBytes(UTF_8));
+      invoke(request, Objects.requireNonNull(request.meaning()), then);
+    } else if (choice >= 17) {
       String key = oneOf(LEASED);
       ReadFrom from = choice == 17 ? ReadFrom.ANY_REPLICA : ReadFrom.LEADER;
       invoke(ClientRequest.getItem(key.getBytes(UTF_8), from), new Transaction().get(key), then);
     } else {
       invoke(onLease(choice), then);
     }
+  }
+
+  /** A write that takes a key out of its lease. */
+  private ClientRequest detach(byte[] key) {
+    return switch ((int) prng.below(3)) {
+      case 0 -> ClientRequest.put(key, newValue().getBytes(UTF_8));
+      case 1 -> ClientRequest.delete(key);
+      default -> ClientRequest.transact(new Transaction().persist(key));
+    };
   }
 
   private Transaction onLease(int choice) {

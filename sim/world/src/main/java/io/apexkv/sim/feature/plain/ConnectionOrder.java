@@ -5,6 +5,8 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.client.SimRequest;
 import io.apexkv.sim.oracle.Oracle;
 import java.util.ArrayDeque;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * The order of answers on one connection.
@@ -28,6 +30,13 @@ final class ConnectionOrder extends Oracle {
   /** What is known of a key. */
   private static final class Line {
     final ArrayDeque<Sent> waiting = new ArrayDeque<>();
+
+    /** The reads that later answers may overtake. */
+    final TreeSet<Integer> slowReads = new TreeSet<>();
+
+    /** By overtaken read: the value at its turn. */
+    final TreeMap<Integer, Long> overtaken = new TreeMap<>();
+
     long value = SimRequest.ABSENT;
     boolean unsure;
   }
@@ -118,23 +127,36 @@ final class ConnectionOrder extends Oracle {
     line.waiting.addLast(new Sent(operation, request));
   }
 
+  /** Later answers may overtake this read. It must still return the value at its turn. */
+  void allowOvertaking(int key, int operation) {
+    Line line = lines.get(key);
+    if (line != null) {
+      line.slowReads.add(operation);
+    }
+  }
+
   /** A GET was answered. */
   void read(int key, int operation, long value) {
-    Line line = definite(key, operation);
-    if (line != null && value != line.value) {
+    Line line = lines.get(key);
+    Long expected = line == null ? null : line.overtaken.remove(operation);
+    if (expected == null) {
+      line = definite(key, operation);
+      expected = line == null ? value : line.value;
+    }
+    if (value != expected && !writesWereLost) {
       throw violation(
           "a GET of private key "
               + key
               + " found "
               + value
               + ", its connection has put "
-              + line.value);
+              + expected);
     }
   }
 
   /** A PUT, a DEL that found something, or a CAS that swapped was answered. */
   void ok(int key, int operation) {
-    Sent sent = first(key);
+    Sent sent = first(key, operation);
     Line line = definite(key, operation);
     if (line == null || sent == null) {
       return;
@@ -167,7 +189,7 @@ final class ConnectionOrder extends Oracle {
 
   /** A CAS was answered that did not find what it expected. */
   void casFailed(int key, int operation) {
-    Sent sent = first(key);
+    Sent sent = first(key, operation);
     Line line = definite(key, operation);
     if (line != null && sent != null && sent.request.expected() == line.value) {
       throw violation(sent.request + " failed, though its connection left what it expects");
@@ -191,8 +213,16 @@ final class ConnectionOrder extends Oracle {
     }
   }
 
-  private @Nullable Sent first(int key) {
+  /** The first waiting request that the answer to an operation may not overtake. */
+  private @Nullable Sent first(int key, int operation) {
     Line line = lines.get(key);
+    while (line != null
+        && !line.unsure
+        && !line.waiting.isEmpty()
+        && line.waiting.getFirst().operation != operation
+        && line.slowReads.contains(line.waiting.getFirst().operation)) {
+      line.overtaken.put(line.waiting.removeFirst().operation, line.value);
+    }
     return line == null ? null : line.waiting.peekFirst();
   }
 
@@ -203,7 +233,8 @@ final class ConnectionOrder extends Oracle {
       return null;
     }
     checked++;
-    Sent first = line.waiting.pollFirst();
+    Sent first = first(key, operation);
+    line.waiting.pollFirst();
     if (first == null || first.operation != operation) {
       throw violation("answers for private key " + key + " came in another order than requests");
     }

@@ -41,6 +41,9 @@ final class RawClient extends SimClient implements ClientPort {
 
   private static final int PRIVATE_KEY_USES = 24;
 
+  /** Requests that may follow a request for a private key at once, in slots beyond the window. */
+  private static final int MAX_BURST = 3;
+
   /**
    * A request under way.
    *
@@ -56,6 +59,7 @@ final class RawClient extends SimClient implements ClientPort {
   private final PrivateKeys privateKeys;
   private final int client;
   private final boolean readsAtReplicas;
+  private final boolean usesAllForms;
   private final RequestGenerator requests;
   private final int window;
   private final List<Pending> pending = new ArrayList<>();
@@ -79,10 +83,13 @@ final class RawClient extends SimClient implements ClientPort {
     this.order = order;
     this.privateKeys = privateKeys;
     this.client = client;
+    usesAllForms =
+        sendsUncommonRequests()
+            && world.luck().below(2, Purpose.WORKLOAD, 100 + client, 0, 12) == 0;
     this.readsAtReplicas = world.plan().readsAtReplicas();
     this.requests = new RequestGenerator(world.plan(), world.luck(), client);
     this.window = world.plan().workload().window();
-    this.idle = new boolean[window];
+    this.idle = new boolean[window + MAX_BURST];
     this.node = 1 + client % world.size();
   }
 
@@ -162,16 +169,32 @@ final class RawClient extends SimClient implements ClientPort {
     }
     SimRequest request =
         usesPrivateKey() ? requests.nextOn(privateKey()) : requests.next(world.nowNanos());
+    send(to, slot, request);
+    if (usesAllForms
+        && request.key() == privateKey
+        && pending.stream().allMatch(each -> each.slot < window)) {
+      for (int extra = (int) below(MAX_BURST + 1, 13); extra > 0; extra--) {
+        send(to, window + extra - 1, requests.nextOn(privateKey));
+      }
+    }
+  }
+
+  private void send(ClientConnection to, int slot, SimRequest request) {
     int sequence = nextSequence++;
     int operation = journal.invoke(client << 8 | slot, request);
     boolean ordered = isOrdered(request.key());
     long term = leaderTerm(request.key());
     pending.add(new Pending(sequence, slot, request, operation, ordered, term));
+    RequestForm form = formOf(request);
     order.sent(request, operation);
+    if (!ordered && request.kind() == SimRequest.Kind.GET && form.mayBeOvertaken()) {
+      order.allowOvertaking(request.key(), operation);
+    }
     if (ordered) {
       order.queued(client, sequence);
     }
-    world.clients().request(to, RawFrames.request(request, sequence, ordered, readFlag(request)));
+    byte[] plain = RawFrames.request(request, sequence, ordered, readFlag(request));
+    world.clients().request(to, form.request(request, plain, placement));
     long patienceNanos = ordered ? LONG_PATIENCE_NANOS : PATIENCE_NANOS;
     world.after(patienceNanos, () -> loseIfUnanswered(to, sequence));
   }
@@ -196,6 +219,14 @@ final class RawClient extends SimClient implements ClientPort {
             && request.key() < world.plan().workload().keys()
             && below(2, 10) == 0;
     return atReplica ? ClientFrame.FLAG_REPLICA : 0;
+  }
+
+  private RequestForm formOf(SimRequest request) {
+    if (!usesAllForms || readFlag(request) != 0) {
+      return RequestForm.PLAIN;
+    }
+    List<RequestForm> forms = RequestForm.of(request);
+    return forms.get((int) below(forms.size(), 11));
   }
 
   private boolean usesPrivateKey() {
@@ -245,8 +276,11 @@ final class RawClient extends SimClient implements ClientPort {
     if (answered.ordered) {
       order.answered(client, answered.sequence);
     }
-    long pause = answered(answered, answer) ? 0 : 5 * MILLI + below(20 * MILLI, 6);
-    think(answered.slot, pause);
+    long pause =
+        answered(answered, RequestForm.plainAnswer(answer)) ? 0 : 5 * MILLI + below(20 * MILLI, 6);
+    if (answered.slot < window) {
+      think(answered.slot, pause);
+    }
     moveIfDrained();
   }
 

@@ -69,7 +69,7 @@ final class ScanClient extends SimClient {
     this.journal = journal;
     prng = new Prng(world.luck().draw(Purpose.SCANS, 0, 0, 0));
     keys = new ScanKeys(prng, world.plan().cluster().hasFewChunks() ? FEW_KEYS : MANY_KEYS);
-    baits = new TransactionGenerator(prng, 0, world.plan().cluster().limits().maxValueBytes());
+    baits = new TransactionGenerator(prng, 0, world.plan());
     placement = Placement.dealt(world.plan().cluster().groups());
     // In two places of the network, so that the reader can be cut off with an old leader.
     writer = CoreDriver.withoutSessions(world, 0);
@@ -217,23 +217,32 @@ final class ScanClient extends SimClient {
   private void scanFamily(int family) {
     List<String> names = TransactionGenerator.family(family);
     Transaction reads = new Transaction();
-    names.forEach(reads::get);
+    boolean isKeysOnly = sendsUncommonRequests() && prng.chance(1, 3);
+    if (isKeysOnly) {
+      reads.ifPresent(names.get(1));
+    } else {
+      names.forEach(reads::get);
+    }
     int number = journal.invoked(reads);
     String prefix = "t{" + family + "}";
+    Scan scan =
+        sendsUncommonRequests() && prng.chance(1, 2)
+            ? Scan.prefix(prefix).backwards()
+            : Scan.prefix(prefix);
     submit(
         reader,
-        ClientRequest.scan(groupOf(prefix), Scan.prefix(prefix)),
+        ClientRequest.scan(groupOf(prefix), isKeysOnly ? scan.keysOnly() : scan),
         outcome -> {
           journal.ended(
               number,
               outcome instanceof Page page && page.isLast()
-                  ? results(names, page)
+                  ? results(names, page, isKeysOnly)
                   : new Outcome.Failed("CLOSED: no whole page came"));
           think(this::scanFamily);
         });
   }
 
-  private static TransactionResult results(List<String> names, Page page) {
+  private static TransactionResult results(List<String> names, Page page, boolean isKeysOnly) {
     List<OperationResult> results = new ArrayList<>();
     for (String name : names) {
       results.add(
@@ -245,7 +254,9 @@ final class ScanClient extends SimClient {
               .findFirst()
               .orElse(new OperationResult(false, 0, 0, 0, null)));
     }
-    return new TransactionResult(true, results);
+    return isKeysOnly
+        ? new TransactionResult(results.get(1).found(), List.of())
+        : new TransactionResult(true, results);
   }
 
   private long groupOf(String prefix) {

@@ -138,7 +138,9 @@ final class LargeDatasetClient extends SimClient {
 
   /** The value of a write: between half the maximum size and the maximum size. */
   private byte[] value(int write) {
-    byte[] value = new byte[maxValueBytes - write * 31 % (maxValueBytes / 2)];
+    int spreadBytes =
+        Math.ceilDiv(maxValueBytes / 2, sendsUncommonRequests() && write % 2 == 0 ? 32 : 1);
+    byte[] value = new byte[maxValueBytes - write * 31 % spreadBytes];
     Arrays.fill(value, (byte) write);
     ByteBuffer.wrap(value).putInt(write);
     return value;

@@ -53,7 +53,7 @@ final class HiddenKeyClient extends SimClient {
     int number = world.plan().workload().transactionClients();
     int maxValueBytes = world.plan().cluster().limits().maxValueBytes();
     prng = new Prng(world.luck().draw(Purpose.TRANSACTIONS, number, 0, 0));
-    generator = new TransactionGenerator(prng, number, maxValueBytes);
+    generator = new TransactionGenerator(prng, number, world.plan());
     core = CoreDriver.withoutSessions(world, 0);
     placement = Placement.dealt(world.plan().cluster().groups());
     partBytes = Math.min(MAX_PART_BYTES, maxValueBytes);
@@ -88,6 +88,12 @@ final class HiddenKeyClient extends SimClient {
           generator.saw(transaction, outcome);
           if (outcome instanceof TransactionResult) {
             world.mark(TransactionFeature.LONG_TRANSACTION);
+            if (sendsUncommonRequests() && !isStopped() && prng.chance(1, 3)) {
+              // A repetition changes nothing, so the journal does not get it.
+              core.sendInstead(ClientCommand.LONG_TXN, request.array());
+              transact(transaction, _ -> start());
+              return;
+            }
           }
           start();
         };

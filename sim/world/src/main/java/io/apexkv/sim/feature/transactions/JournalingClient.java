@@ -1,8 +1,10 @@
 package io.apexkv.sim.feature.transactions;
 
 import io.apexkv.client.core.Completion;
+import io.apexkv.client.core.OperationResult;
 import io.apexkv.client.core.Outcome;
 import io.apexkv.client.core.ReadFrom;
+import io.apexkv.client.core.TransactionResult;
 import io.apexkv.kernel.base.Prng;
 import io.apexkv.sim.client.CoreDriver;
 import io.apexkv.sim.client.SimClient;
@@ -28,8 +30,7 @@ public abstract class JournalingClient extends SimClient {
     super(world);
     this.journal = journal;
     prng = new Prng(world.luck().draw(purpose, number, 0, 0));
-    generator =
-        new TransactionGenerator(prng, number, world.plan().cluster().limits().maxValueBytes());
+    generator = new TransactionGenerator(prng, number, world.plan());
   }
 
   /** The driver for the next request. */
@@ -51,14 +52,22 @@ public abstract class JournalingClient extends SimClient {
   }
 
   protected void invoke(Drawn drawn, Completion then) {
-    int submission = journal.invoked(drawn.meaning());
+    int submission = journal.invoked(drawn.clauses());
     submit(
         core(),
         drawn.request(),
         outcome -> {
-          journal.ended(submission, outcome);
+          journal.ended(submission, drawn.readsLength() ? asLength(outcome) : outcome);
           generator.saw(drawn.meaning(), outcome);
           then.completed(outcome);
         });
+  }
+
+  /** A node may answer a length read with the whole item. */
+  private static Outcome asLength(Outcome outcome) {
+    return outcome instanceof Outcome.Item item
+        ? new TransactionResult(
+            true, List.of(new OperationResult(true, item.version(), 0, item.value().length, null)))
+        : outcome;
   }
 }

@@ -12,8 +12,11 @@ import io.apexkv.kernel.base.Prng;
 import io.apexkv.kernel.wire.ClauseKind;
 import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.sim.client.TransactionJournal;
+import io.apexkv.sim.plan.ExtraWorkload;
+import io.apexkv.sim.plan.Plan;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /**
@@ -26,11 +29,36 @@ public final class TransactionGenerator {
   public static final int FAMILIES = 4;
   private static final int BAIT_MILLIS = 4;
 
+  /** A longer value gets nearly the maximum length, so that SSTables store it as a large item. */
+  private static final int LARGE_PADDING_BYTES = 2048;
+
   /** Just after the key of a bait must be gone. */
   public static final long BITE_NANOS = (BAIT_MILLIS + 1) * 1_200_000L;
 
-  /** A request, and the transaction that it is or that it is a short form of. */
-  public record Drawn(ClientRequest request, Transaction meaning) {
+  /**
+   * A request, and the transaction that it is or that it is a short form of.
+   *
+   * @param readsLength whether the request reads a length, and its meaning only stands in for that
+   */
+  public record Drawn(ClientRequest request, Transaction meaning, boolean readsLength) {
+    public Drawn(ClientRequest request, Transaction meaning) {
+      this(request, meaning, false);
+    }
+
+    static Drawn of(ClientRequest request) {
+      return new Drawn(request, Objects.requireNonNull(request.meaning()));
+    }
+
+    /** The request's clauses for the journal. */
+    List<Transaction.Clause> clauses() {
+      byte[] key = meaning.clauses().getFirst().key();
+      return readsLength
+          ? List.of(
+              new Transaction.Clause(
+                  Clauses.THEN, ClauseKind.TTL, key, ClauseKind.LENGTH, new byte[0]))
+          : meaning.clauses();
+    }
+
     public static Drawn of(Transaction transaction) {
       return new Drawn(ClientRequest.transact(transaction), transaction);
     }
@@ -39,16 +67,18 @@ public final class TransactionGenerator {
   private final Prng prng;
   private final int client;
   private final int maxValueBytes;
+  private final boolean sendsUncommon;
   private final TreeMap<String, byte[]> values = new TreeMap<>();
   private final TreeMap<String, Long> versions = new TreeMap<>();
   private int written;
   private List<String> keys = family(0);
   private boolean expires;
 
-  public TransactionGenerator(Prng prng, int client, int maxValueBytes) {
+  public TransactionGenerator(Prng prng, int client, Plan plan) {
     this.prng = prng;
     this.client = client;
-    this.maxValueBytes = maxValueBytes;
+    maxValueBytes = plan.cluster().limits().maxValueBytes();
+    sendsUncommon = plan.workload().has(ExtraWorkload.UNCOMMON_REQUESTS);
   }
 
   /** The keys of a family; the counter is the last. */
@@ -107,6 +137,9 @@ public final class TransactionGenerator {
   private Drawn plain(String name, int kind) {
     byte[] key = name.getBytes(UTF_8);
     byte[] value = newValue();
+    if (sendsUncommon && prng.chance(1, 2)) {
+      return uncommon(name, key, value);
+    }
     byte[] expected = values.getOrDefault(name, value);
     return switch (kind) {
       case 0 -> new Drawn(ClientRequest.put(key, value), new Transaction().put(key, value));
@@ -118,6 +151,25 @@ public final class TransactionGenerator {
       case 3, 4 -> read(name, ReadFrom.ANY_REPLICA);
       default -> read(name, ReadFrom.LEADER);
     };
+  }
+
+  private Drawn uncommon(String name, byte[] key, byte[] value) {
+    return switch (below(6)) {
+      case 0 -> Drawn.of(ClientRequest.compareAndSet(key, null, value));
+      case 1 -> Drawn.of(ClientRequest.compareAndSet(key, versions.getOrDefault(name, 1L), value));
+      case 2 -> Drawn.of(ClientRequest.get(key, anyReplicaOrLeader()));
+      case 3 ->
+          new Drawn(
+              ClientRequest.getLength(key, anyReplicaOrLeader()),
+              new Transaction().timeToLive(key),
+              true);
+      case 4 -> Drawn.of(new Transaction().ifPresent(key).get(key));
+      default -> Drawn.of(new Transaction().append(key, value));
+    };
+  }
+
+  private ReadFrom anyReplicaOrLeader() {
+    return prng.chance(1, 2) ? ReadFrom.ANY_REPLICA : ReadFrom.LEADER;
   }
 
   private void compare(Transaction transaction) {
@@ -158,6 +210,9 @@ public final class TransactionGenerator {
   /** No two are equal. Some are so long that they outgrow what a leader expects. */
   public byte[] newValue() {
     int padding = prng.chance(1, 8) ? below(maxValueBytes / 3) : 0;
+    if (sendsUncommon && padding > LARGE_PADDING_BYTES) {
+      padding = maxValueBytes - 32 - below(256);
+    }
     return ("c" + client + "-" + ++written + ".".repeat(padding)).getBytes(UTF_8);
   }
 

@@ -40,6 +40,15 @@ record AclModel(int number, List<UserPermissions> users) {
       boolean everywhere,
       @Nullable Permission extra) {
 
+    /** The permissions outside the default keyspace. */
+    UserPermissions inOtherKeyspace() {
+      return everywhere ? this : new UserPermissions(secret, null, null, false, extra);
+    }
+
+    boolean mayWriteAny() {
+      return isAdmin() || writes != null;
+    }
+
     boolean isAdmin() {
       return extra == Permission.ADMIN;
     }

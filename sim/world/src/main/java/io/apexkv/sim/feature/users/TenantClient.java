@@ -38,6 +38,7 @@ final class TenantClient extends SimClient implements ClientPort {
   private final int user;
   private final Prng prng;
   private final TenantRequests generator;
+  private final UncommonTenantRequests uncommon;
 
   private AuthorizationChecker.Login login = new AuthorizationChecker.Login(0, 0, 0);
   private @Nullable ClientConnection connection;
@@ -59,6 +60,7 @@ final class TenantClient extends SimClient implements ClientPort {
     this.user = user;
     prng = new Prng(world.luck().draw(Purpose.USERS, user, 0, 0));
     generator = new TenantRequests(prng, checker, groupOfKeys(context.plan()));
+    uncommon = new UncommonTenantRequests(prng, checker, groupOfKeys(context.plan()));
     sessionsLeft = sessions();
   }
 
@@ -148,6 +150,9 @@ final class TenantClient extends SimClient implements ClientPort {
       sessionsLeft--;
       return generator.openSession();
     }
+    if (sendsUncommonRequests() && prng.chance(1, 2)) {
+      return foreign != 0 && prng.chance(1, 32) ? uncommon.closeForeign(foreign) : uncommon.next();
+    }
     return foreign != 0 && prng.chance(1, 8)
         ? generator.inSession(foreign, Category.FOREIGN_SESSION)
         : generator.next();
@@ -184,6 +189,8 @@ final class TenantClient extends SimClient implements ClientPort {
     if (ErrorCause.NOT_ALLOWED.matches(error)) {
       checker.refused(login, minVersion, request.description(), request.isAllowed());
     } else if (error.isEmpty()
+        || (request.category() == Category.UNKNOWN_SESSION
+            && ErrorWord.SESSION_EXPIRED.matches(error))
         || ErrorWord.MALFORMED.matches(error)
         || ErrorWord.REFUSED.matches(error)) {
       checker.served(login, minVersion, request.description(), request.isAllowed());
@@ -208,14 +215,16 @@ final class TenantClient extends SimClient implements ClientPort {
             && answer.get(PAYLOAD + 1) == ResultCodes.DONE;
     reachedLease |=
         request.category() == Category.FOREIGN_HISTORY_LEASE
-            && code == ClientAnswer.RESULTS
+            && (code == ClientAnswer.RESULTS || code == ClientAnswer.ROWS)
             && answer.get(PAYLOAD) == RevisionAnswer.OK;
     if (reachedLease || request.category() == Category.FOREIGN_SESSION) {
       checker.served(
           login,
           minVersion,
           request.description() + " of another user",
-          AclModel.UserPermissions::isAdmin);
+          code == ClientAnswer.ROWS
+              ? AclModel.UserPermissions::mayBackUp
+              : AclModel.UserPermissions::isAdmin);
     } else if (request.category() == Category.OWN_SESSION) {
       checker.sessions[user] = newSession;
       newSession = 0;

@@ -55,6 +55,8 @@ final class TenantRequests {
     FOREIGN_LEASE,
     FOREIGN_HISTORY_LEASE,
     FOREIGN_SESSION,
+    /** SESSION_EXPIRED shows that the operation was authorized. */
+    UNKNOWN_SESSION,
     OWN_SESSION
   }
 
@@ -143,7 +145,7 @@ final class TenantRequests {
         user -> user.mayRead(""));
   }
 
-  private TenantRequest write() {
+  TenantRequest write() {
     String key = anyKey(prng);
     int command =
         oneOf(List.of(ClientCommand.PUT, ClientCommand.PUT, ClientCommand.DEL, ClientCommand.CAS));
@@ -270,18 +272,18 @@ final class TenantRequests {
         category);
   }
 
-  private static ByteBuffer payload() {
-    return ByteBuffer.allocate(128);
+  static ByteBuffer payload() {
+    return ByteBuffer.allocate(512);
   }
 
-  private static ByteBuffer strings(ByteBuffer payload, String... strings) {
+  static ByteBuffer strings(ByteBuffer payload, String... strings) {
     for (String string : strings) {
       RawFrames.string(payload, string.getBytes(StandardCharsets.US_ASCII));
     }
     return payload;
   }
 
-  private static byte[] bytes(ByteBuffer payload) {
+  static byte[] bytes(ByteBuffer payload) {
     byte[] bytes = new byte[payload.position()];
     payload.get(0, bytes);
     return bytes;

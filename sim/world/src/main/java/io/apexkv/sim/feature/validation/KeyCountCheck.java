@@ -1,0 +1,95 @@
+package io.apexkv.sim.feature.validation;
+
+import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.RevisionKeys;
+import io.apexkv.kernel.wire.ScanRange;
+import io.apexkv.sim.client.RawFrames;
+import io.apexkv.sim.client.SimClient;
+import io.apexkv.sim.marks.Needs;
+import io.apexkv.sim.world.AdministratorLink;
+import io.apexkv.sim.world.Violation;
+import io.apexkv.sim.world.World;
+import java.nio.ByteBuffer;
+
+/**
+ * Part of the check {@code reports}: in a quiet group, COUNT_KEYS equals the number of keys that a
+ * scan returns. The count is maintained incrementally, so an error from any earlier time shows.
+ */
+final class KeyCountCheck extends SimClient {
+  static final String NAME = "reports";
+
+  private static final int PAYLOAD = ClientFrame.HEADER_BYTES;
+  private static final long UNKNOWN = -1;
+
+  /** The count includes expired keys until they are removed, so only a lasting difference fails. */
+  private static final int ATTEMPTS = 5;
+
+  private static final long PAUSE_NANOS = 500_000_000;
+
+  private final AdministratorLink link;
+  private int requests;
+
+  KeyCountCheck(World world) {
+    super(world);
+    link = new AdministratorLink(world);
+  }
+
+  /** Beside MVCC items, a node maintains its count only after a client has asked for it. */
+  @Override
+  public void start() {
+    if (sendsUncommonRequests() && Needs.HISTORY.test(world.plan())) {
+      ByteBuffer group = ByteBuffer.allocate(Long.BYTES).putLong(0, RevisionKeys.GROUP);
+      later(
+          PAUSE_NANOS / 4,
+          () ->
+              link.askOnce(
+                  1 + requests++ % world.size(), ClientCommand.COUNT_KEYS, group, _ -> start()));
+    }
+  }
+
+  void check(BlockingClient client, long group) {
+    for (int attempt = 1; ; attempt++) {
+      long counted = count(client, group);
+      long scanned = scan(client, group);
+      if (counted == scanned || counted == UNKNOWN || scanned == UNKNOWN) {
+        return;
+      }
+      if (attempt >= ATTEMPTS && counted == count(client, group)) {
+        throw new Violation(
+            NAME, "group " + group + " counts " + counted + " keys, but a scan finds " + scanned);
+      }
+      world.runUntil(world.nowNanos() + PAUSE_NANOS);
+    }
+  }
+
+  private static long count(BlockingClient client, long group) {
+    ByteBuffer answer;
+    do {
+      answer = client.call(ClientCommand.COUNT_KEYS, Probe.encode(group)).orElse(null);
+    } while (answer != null && ClientFrame.command(answer, 0) == ClientAnswer.NOT_FOUND);
+    return answer != null && ClientFrame.command(answer, 0) == ClientAnswer.INDEX
+        ? answer.getLong(PAYLOAD)
+        : UNKNOWN;
+  }
+
+  private static long scan(BlockingClient client, long group) {
+    long keys = 0;
+    byte[] rest = {};
+    do {
+      ByteBuffer page =
+          client.call(ClientCommand.SCAN, RawFrames.scan(group, 0, rest, new byte[0])).orElse(null);
+      if (page == null || ClientFrame.command(page, 0) != ClientAnswer.PAGE) {
+        return UNKNOWN;
+      }
+      int count = page.position(PAYLOAD + ScanRange.PAGE_HEAD_BYTES - Integer.BYTES).getInt();
+      keys += count;
+      for (int i = 0; i <= count; i++) { // the keys, and then the rest
+        rest = new byte[page.getInt()];
+        page.get(rest);
+      }
+    } while (rest.length > 0);
+    return keys;
+  }
+}
