@@ -210,6 +210,9 @@ public final class SimCommand implements Callable<Integer> {
           PlanOptions.FOCUS + " '" + Printable.of(focus) + "'",
           "one of " + String.join(", ", ProfileNames.ALL));
     }
+    if (!focus.isEmpty() && variant.contains(Variants.FOCUS)) {
+      throw WrongUse.found(line, "a focus in both --focus and --variant", "only one of them");
+    }
     try {
       if (WrongUse.isGiven(line, PlanOptions.VARIANT)) {
         Variants.parse(0, variant);

@@ -91,7 +91,7 @@ final class FaultWaves {
     boolean hasStalls = drawn.stream().anyMatch(fault -> fault.kind() == FaultKind.SLOW_DISK);
     long atNanos = MARGIN_NANOS + prng.below(3 * electionNanos);
     while (!openers.isEmpty() && atNanos < safetyNanos - MARGIN_NANOS) {
-      boolean isAimed = !steps.isEmpty() && !followUps.isEmpty() && prng.chance(3, 4);
+      boolean isAimed = !steps.isEmpty() && !isMultiStep(openers.getFirst()) && prng.chance(3, 4);
       atNanos = isAimed ? interruptStep(atNanos, hasStalls) : wave(atNanos) + gapNanos();
     }
     if (!steps.isEmpty()) {
@@ -184,7 +184,7 @@ final class FaultWaves {
 
   /** Schedules one short disruption at a step, and returns when the next wave may begin. */
   private long interruptStep(long atNanos, boolean hasStalls) {
-    Fault disruption = take(followUps);
+    Fault disruption = take(openers);
     boolean canAim =
         switch (disruption.kind()) {
           case POWER_LOSS, RING, SWIZZLE, OLD_DISK, STRANGER -> false;

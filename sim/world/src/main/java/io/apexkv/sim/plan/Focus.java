@@ -36,6 +36,7 @@ final class Focus {
   private BiFunction<Limits, Prng, Limits> limits = (drawn, _) -> drawn;
   private int minGroups = 1;
   private int maxGroups = 2;
+  private int oneNodePercent;
   private int fiveNodesPercent = 5;
   private int plainRate = 150;
 
@@ -53,6 +54,10 @@ final class Focus {
 
   Focus often(SwarmOption... wanted) {
     return set(options, wanted, 70);
+  }
+
+  Focus inHalf(SwarmOption... wanted) {
+    return set(options, wanted, 50);
   }
 
   Focus sometimes(SwarmOption... wanted) {
@@ -101,6 +106,11 @@ final class Focus {
     return this;
   }
 
+  Focus oneNodePercent(int percent) {
+    oneNodePercent = percent;
+    return this;
+  }
+
   Focus fiveNodesPercent(int percent) {
     fiveNodesPercent = percent;
     return this;
@@ -118,8 +128,11 @@ final class Focus {
   }
 
   /** The protocol steps that trigger faults. */
-  List<FaultTrigger> triggers() {
-    return steps;
+  List<FaultTrigger> triggers(boolean hasTables) {
+    return steps.stream()
+        .filter(
+            step -> hasTables || (step != FaultTrigger.FLUSHING && step != FaultTrigger.COMPACTED))
+        .toList();
   }
 
   Cluster adapt(Cluster cluster, Prng prng) {
@@ -129,7 +142,9 @@ final class Focus {
   SwarmConfig draw(long seed, Profile profile) {
     Prng prng = Planner.section(new Luck(seed), SECTION);
     SortedMap<PlanParameter, Integer> values = new TreeMap<>();
-    values.put(PlanParameter.NODES, prng.chance(fiveNodesPercent, 100) ? 5 : 3);
+    long size = prng.below(100);
+    values.put(
+        PlanParameter.NODES, size < fiveNodesPercent ? 5 : size < 100 - oneNodePercent ? 3 : 1);
     values.put(PlanParameter.GROUPS, minGroups + (int) prng.below(maxGroups - minGroups + 1));
     // Faults are spaced in election timeouts, so a short timeout fits more of them.
     values.put(PlanParameter.ELECTION_MS, 50 + (int) prng.below(40));

@@ -173,7 +173,7 @@ public final class Planner {
     }
     faults =
         new FaultWaves(section(schedule, 8), cluster, intensity)
-            .aimAt(profile.focus().triggers())
+            .aimAt(profile.focus().triggers(hasTables))
             .arrange(faults, safetyNanos);
     if (cluster.isUnsafe()) {
       faults.addAll(stallsBeforeCrashes(faults));

@@ -9,6 +9,7 @@ import static io.apexkv.sim.plan.ExtraWorkload.SCANS;
 import static io.apexkv.sim.plan.FaultKind.CLIENT_PARTITION;
 import static io.apexkv.sim.plan.FaultKind.CLOCK_DRIFT;
 import static io.apexkv.sim.plan.FaultKind.CLOCK_STEP;
+import static io.apexkv.sim.plan.FaultKind.CRASH;
 import static io.apexkv.sim.plan.FaultKind.CRASH_ELECTING;
 import static io.apexkv.sim.plan.FaultKind.CRASH_RECOVERING;
 import static io.apexkv.sim.plan.FaultKind.CRASH_WRITING;
@@ -69,11 +70,14 @@ import static io.apexkv.sim.plan.FaultTrigger.TXN_PREPARE;
 import static io.apexkv.sim.plan.FaultTrigger.USER_REQUEST;
 import static io.apexkv.sim.plan.FaultTrigger.VOTING;
 import static io.apexkv.sim.plan.FaultTrigger.WATCH_REQUEST;
+import static io.apexkv.sim.plan.SwarmOption.CHOSEN_KEYS;
 import static io.apexkv.sim.plan.SwarmOption.COST;
 import static io.apexkv.sim.plan.SwarmOption.DAMAGE;
 import static io.apexkv.sim.plan.SwarmOption.FULL_MEMORY;
 import static io.apexkv.sim.plan.SwarmOption.GOSSIP;
 import static io.apexkv.sim.plan.SwarmOption.KEYSPACES;
+import static io.apexkv.sim.plan.SwarmOption.LEVEL_2;
+import static io.apexkv.sim.plan.SwarmOption.LEVEL_3;
 import static io.apexkv.sim.plan.SwarmOption.LOST_MAJORITY;
 import static io.apexkv.sim.plan.SwarmOption.READ_LEASES;
 import static io.apexkv.sim.plan.SwarmOption.SALVAGE;
@@ -84,6 +88,8 @@ import static io.apexkv.sim.plan.SwarmOption.UNSAFE;
 import static io.apexkv.sim.plan.SwarmOption.UPGRADE;
 import static io.apexkv.sim.plan.SwarmOption.UPGRADE_TO_3;
 
+import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.base.Prng;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -115,18 +121,20 @@ public enum Profile {
   QUORUM(
       new Focus()
           .always(KEYSPACES)
-          .sometimes(SwarmOption.MEMBERSHIP, GOSSIP, DAMAGE)
+          .sometimes(GOSSIP, DAMAGE)
           .groups(1, 1)
-          .fiveNodesPercent(40)
+          .fiveNodesPercent(70)
           .alwaysFault(DROP)
           .faults(DELAY, REORDER, DUPLICATE, CLOCK_STEP, ONE_WAY_PARTITION, POWER_LOSS)
           .steps(COORDINATING, ANTI_ENTROPY, PURGING, CATCHING_UP)),
   ELECTIONS(
       new Focus()
+          .often(LEVEL_2)
           .sometimes(UNSAFE, GOSSIP)
           .plainRate(800)
           .fiveNodesPercent(50)
-          .faults(DEPOSE, CRASH_ELECTING, ONE_WAY_PARTITION, SWIZZLE, RING, TRANSFER)
+          .alwaysFault(DEPOSE, CRASH_ELECTING)
+          .faults(ONE_WAY_PARTITION, SWIZZLE, RING, TRANSFER)
           .faults(DROP, DUPLICATE, REORDER, DELAY, OLD_DISK, STRANGER)
           .steps(CAMPAIGNING, VOTING, ELECTED, REPLICATING, TRUNCATING)),
   CROSS_PARTITION(
@@ -139,15 +147,17 @@ public enum Profile {
   REPAIR(
       new Focus()
           .always(DAMAGE)
-          .sometimes(SALVAGE, KEYSPACES)
+          .sometimes(SALVAGE)
+          .inHalf(KEYSPACES)
           .anyData()
           .faults(DELAY, DROP, CRASH_RECOVERING, POWER_LOSS)
           .steps(REPAIRING, PATCHING, SCRUBBING, FETCHING)),
   USERS(
       new Focus()
-          .sometimes(SwarmOption.HISTORY, KEYSPACES)
+          .inHalf(SwarmOption.HISTORY, KEYSPACES)
           .clients(ExtraWorkload.USERS, INSPECTIONS)
-          .faults(ONE_WAY_PARTITION, SLOW_LINK, DELAY, HOARD_SESSIONS)
+          .limits(Profile::withFewSessionsInHalf)
+          .faults(ONE_WAY_PARTITION, SLOW_LINK, DELAY)
           .steps(USER_REQUEST, FORWARDING, RECOVERED)),
   TRANSACTIONS(
       new Focus()
@@ -157,14 +167,14 @@ public enum Profile {
           .steps(REPLICATING, COMMITTING, ELECTED, SNAPSHOTTING)),
   SNAPSHOTS(
       new Focus()
-          .sometimes(SMALL_LOG)
+          .sometimes(SMALL_LOG, CHOSEN_KEYS)
           .anyData()
           .limits((limits, _) -> limits.but().keptLogBytes(Planner.MANY_SNAPSHOTS_BYTES).build())
           .faults(CRASH_WRITING, POWER_LOSS, DISK_ERROR, DROP, DUPLICATE, REORDER, DEPOSE)
           .steps(SNAPSHOTTING, OFFERED, FETCHING, INSTALLED)),
   READS(
       new Focus()
-          .often(READ_LEASES)
+          .often(READ_LEASES, LEVEL_3)
           .sometimes(SwarmOption.HISTORY, SwarmOption.TRANSACTIONS)
           .someClients(REPLICA_READS, SCANS)
           .plainRate(800)
@@ -173,12 +183,13 @@ public enum Profile {
   MEMBERSHIP(
       new Focus()
           .always(SwarmOption.MEMBERSHIP)
-          .sometimes(LOST_MAJORITY, KEYSPACES)
+          .sometimes(LOST_MAJORITY)
           .faults(DEPOSE, ONE_WAY_PARTITION, DROP, DELAY, POWER_LOSS, STOP)
           .steps(RECONFIGURING, DROPPING, SUSPECTING, HANDING_OVER, FETCHING)),
   LOG(
       new Focus()
-          .sometimes(SMALL_LOG, UNSAFE)
+          .sometimes(UNSAFE)
+          .oneNodePercent(20)
           .plainRate(800)
           .groups(2, 3)
           .alwaysFault(SLOW_DISK, PARTITION)
@@ -210,32 +221,54 @@ public enum Profile {
   BACKUPS(
       new Focus()
           .anyData()
+          .oneNodePercent(20)
           .alwaysFault(RESTORE)
           .faults(TRANSFER, LATE_ENGINE, DOWNTIME)
           .steps(BACKUP_REQUEST, SNAPSHOTTING, COMPACTED)),
   DISK_SPACE(
       new Focus()
           .always(SMALL_DISKS)
+          .oneNodePercent(20)
           .sometimes(SMALL_LOG, KEYSPACES)
           .anyData()
           .faults(DISK_FULL, CRASH_WRITING, POWER_LOSS)
           .steps(FULL, SNAPSHOTTING, FLUSHING, FETCHING)),
+  FULL_LOG(
+      new Focus()
+          .always(SMALL_LOG, KEYSPACES)
+          .inHalf(LEVEL_2)
+          .sometimes(DAMAGE)
+          .plainRate(800)
+          .groups(2, 3)
+          .alwaysFault(DISK_FULL, CRASH)
+          .faults(POWER_LOSS, DEPOSE)
+          .steps(FULL, SNAPSHOTTING, SYNCING)),
+  QUORUM_MOVES(
+      new Focus()
+          .always(KEYSPACES, SwarmOption.MEMBERSHIP)
+          .groups(1, 1)
+          .faults(DROP, DELAY, REORDER, ONE_WAY_PARTITION, CLOCK_STEP)
+          .steps(RECONFIGURING, ANTI_ENTROPY, COORDINATING, PURGING)),
   UPGRADES(
       new Focus()
           .always(UPGRADE_TO_3)
+          .often(LEVEL_3)
           .sometimes(UPGRADE, KEYSPACES)
           .anyData()
           .faults(POWER_LOSS, CRASH_WRITING, STOP, DEPOSE)
           .steps(RECONFIGURING, RECOVERED, SNAPSHOTTING));
 
-  /** A mixed plan costs more, so this gives mixed plans about a third of the CPU time. */
-  private static final int MIXED_EVERY = 6;
+  /**
+   * A mixed plan costs more, so this gives mixed plans about a third of the CPU time. Some clients
+   * choose by the seed modulo 2 or 3, so this is a multiple of neither.
+   */
+  private static final int MIXED_EVERY = 7;
 
   /** The largest subsystems have two turns. */
   private static final List<Profile> ROTATION =
       Stream.concat(
               Stream.of(values()).filter(profile -> profile != MIXED),
-              Stream.of(HISTORY, TABLES, REPAIR, QUORUM, ELECTIONS))
+              Stream.of(HISTORY, TABLES, REPAIR, ELECTIONS, CROSS_PARTITION))
           .toList();
 
   private final Focus focus;
@@ -253,6 +286,11 @@ public enum Profile {
   /** The planner's input for a seed with this profile. */
   public SwarmConfig config(long seed) {
     return this == MIXED ? SwarmConfig.drawn(seed) : focus.draw(seed, this);
+  }
+
+  /** A user's quota is a share of the session limit. */
+  private static Limits withFewSessionsInHalf(Limits limits, Prng prng) {
+    return prng.chance(1, 2) ? limits.but().sessions(4 + (int) prng.below(4)).build() : limits;
   }
 
   Focus focus() {

@@ -5,6 +5,7 @@ import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.wire.PeerFrame;
 import io.apexkv.sim.event.Purpose;
 import io.apexkv.sim.plan.Fault;
+import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.FaultTrigger;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -86,15 +87,16 @@ final class TriggeredFaults {
 
   /**
    * Faults pile up while they wait for a rare step, so each occurrence fires only the oldest, and
-   * those that were planned for the same time.
+   * those that were planned for the same time. A disk stall does not use up a step.
    */
   private void fireFirst(FaultTrigger step, SimNode node, SimNode peer, long group) {
     Fault oldest = null;
     for (int i = 0; i < armed.size(); i++) {
       Fault fault = armed.get(i).fault;
       if (fault.cue() == step && (oldest == null || oldest.atNanos() == fault.atNanos())) {
-        oldest = oldest == null ? fault : oldest;
-        fire(armed.remove(i--).fault, draw(2, oldest, 3) == 0 ? node : peer, group);
+        oldest = oldest == null && fault.kind() != FaultKind.SLOW_DISK ? fault : oldest;
+        boolean hitsPeer = world.luck().below(2, Purpose.CUE, fault.atNanos(), 0, 3) == 0;
+        fire(armed.remove(i--).fault, hitsPeer ? peer : node, group);
       }
     }
   }
@@ -147,6 +149,9 @@ final class TriggeredFaults {
   }
 
   void flushed(SimNode node) {
+    if (awaitsStep() && node.disk().isWriting(FileId.Kind.TABLE)) {
+      fireFirst(FaultTrigger.FLUSHING, node, node, 0);
+    }
     for (int i = 0; i < armed.size(); i++) {
       ArmedFault one = armed.get(i);
       int group = busyGroup(one, node);
@@ -166,7 +171,6 @@ final class TriggeredFaults {
       case SYNCING -> node.disk().writesInFlight() > 0 ? 0 : NO_GROUP;
       case SNAPSHOTTING -> node.disk().isWriting(FileId.Kind.SNAPSHOT) ? 0 : NO_GROUP;
       case PARKING -> node.disk().isWriting(FileId.Kind.PARKED) ? 0 : NO_GROUP;
-      case FLUSHING -> node.disk().isWriting(FileId.Kind.TABLE) ? 0 : NO_GROUP;
       case REPLICATING, COMMITTING -> ledGroup(one, node, subject);
       default -> NO_GROUP;
     };
