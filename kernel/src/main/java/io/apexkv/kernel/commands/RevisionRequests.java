@@ -6,6 +6,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.clients.Answers;
 import io.apexkv.kernel.clients.Request;
 import io.apexkv.kernel.mvcc.MvccStore;
+import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.raft.log.Proposal;
 import io.apexkv.kernel.replica.GroupService;
 import io.apexkv.kernel.replica.LostKeys;
@@ -150,7 +151,7 @@ public final class RevisionRequests implements CommandHandler {
                 LogEntry.session(head, 0),
                 LogEntry.number(head, 0),
                 LogEntry.lowestUnanswered(head, 0));
-    group.writes().add(request, proposal, growth().andSession(sessionBytes));
+    group.writes().add(request, proposal, growth(group).andSession(sessionBytes));
   }
 
   private @Nullable String levelProblem(ByteBuffer frame, int payload) {
@@ -189,7 +190,7 @@ public final class RevisionRequests implements CommandHandler {
    * Deletions use space but count as zero, because only they can free a full store. Growth is
    * capped at the regular value limit, because leaders may never accept more at once.
    */
-  private MemoryDemand growth() {
+  private MemoryDemand growth(GroupService group) {
     RevisionClause clause = parsed.clause();
     long bytes =
         switch (clause.kind()) {
@@ -198,9 +199,24 @@ public final class RevisionRequests implements CommandHandler {
               VERSION_BYTES + 2L * clause.body().length();
           default -> 0;
         };
-    return bytes == 0
+    return bytes == 0 || (bytes <= 2 * VERSION_BYTES && unblocksCompaction(group))
         ? growth.none()
         : growth.item(MemoryDemand.Kind.VALUE, 0, (int) Math.min(bytes, maxValueBytes));
+  }
+
+  /**
+   * A memory that is full of an emptied keyspace's tombstones takes one small value. Nothing else
+   * could create the revision that the next compaction needs.
+   */
+  private boolean unblocksCompaction(GroupService group) {
+    GroupView view = group.raft().view();
+    MvccStore store = group.state().revisions();
+    return parsed.clause().kind() == RevisionClause.TRANSACT
+        && view.appliedIndex() == view.lastIndex()
+        && !view.isLoading()
+        && group.gate().isRefusing()
+        && store != null
+        && store.needsRevisionToShrink(parsed.keyspace());
   }
 
   private long bytesOfPuts(ByteRange steps) {

@@ -104,6 +104,17 @@ public final class MvccStore {
     return bytes;
   }
 
+  /**
+   * Whether a keyspace has no key, and keeps versions that no compaction can free before its next
+   * revision. A compaction keeps the tombstones of its own revision for watches.
+   */
+  public boolean needsRevisionToShrink(int keyspace) {
+    return summarized.load(keyspace)
+        && summarized.keys == 0
+        && summarized.versions > 0
+        && summarized.compactRevision == summarized.revision;
+  }
+
   /** Grows whenever a keyspace may have changed. */
   public long entries() {
     return entries;
