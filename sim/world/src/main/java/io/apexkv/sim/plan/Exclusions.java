@@ -1,5 +1,6 @@
 package io.apexkv.sim.plan;
 
+import io.apexkv.sim.event.Luck;
 import java.util.List;
 
 /** The options and faults that a plan never combines, and why. All other combinations occur. */
@@ -48,6 +49,13 @@ public final class Exclusions {
       case STRANGER -> swarm.has(SwarmOption.LEVEL_2) && !swarm.upgrades();
       // The corruption features generate these faults themselves.
       case DAMAGE, ALTER -> false;
+      // With unsafe durability, a crash of all nodes loses writes, which ends the checks of
+      // histories. So half of those plans have it only on request.
+      case POWER_LOSS, DOWNTIME ->
+          !swarm.has(SwarmOption.UNSAFE)
+              || swarm
+                  .overrides()
+                  .enables(kind, Planner.section(new Luck(swarm.seed()), 84).chance(1, 2));
       default -> true;
     };
   }

@@ -6,7 +6,7 @@ import io.apexkv.sim.plan.CorruptionSite;
 import io.apexkv.sim.plan.PlannedDamage;
 
 /**
- * Parses a scenario's disk corruption, {@code HARM SITE [of group N|local]}, as {@link
+ * Parses a scenario's disk corruption, {@code [repairable] HARM SITE [of group N|local]}, as {@link
  * PlannedDamage#toString} writes it.
  */
 final class DamageParser {
@@ -23,6 +23,10 @@ final class DamageParser {
   private DamageParser() {}
 
   static PlannedDamage read(WordReader words) {
+    return words.take("repairable") ? readTarget(words).repairable() : readTarget(words);
+  }
+
+  private static PlannedDamage readTarget(WordReader words) {
     CorruptionKind corruption = HARM.read(words);
     CorruptionSite site = SITE.read(words);
     int entry = site == CorruptionSite.ENTRY ? ENTRY.read(words) : 0;

@@ -21,7 +21,8 @@ import java.util.function.Predicate;
  *
  * <p>It destroys a majority only if it is told to. Otherwise a server dies for good only while each
  * group has three voters or more, and no other dead server is in the map. Until that server is
- * gone, the administrator leaves out changes that would lead to fewer voters.
+ * gone, the administrator leaves out changes that would lead to fewer voters. A node with
+ * repairable corruption counts as dead until it is repaired.
  */
 public final class Administrator {
   private static final long MILLI = 1_000_000L;
@@ -52,6 +53,9 @@ public final class Administrator {
   private List<Integer> lostForGood = List.of();
   private boolean isBusy;
   private String refusal = "";
+
+  /** The most voters that a group has after the change in flight. */
+  private int votersAfterChange = Integer.MAX_VALUE;
 
   Administrator(World world, Agenda agenda) {
     this.world = world;
@@ -105,6 +109,7 @@ public final class Administrator {
 
   private void next(String refusalOfLast) {
     refusal = refusalOfLast;
+    votersAfterChange = Integer.MAX_VALUE;
     Order order = orders.pollFirst();
     isBusy = order != null;
     if (order != null) {
@@ -152,9 +157,10 @@ public final class Administrator {
   }
 
   private void changeIfSafe(MapChange change, int votersThen) {
-    if (votersThen < SAFE_VOTERS && hasDeadServer()) {
+    if (votersThen < SAFE_VOTERS && (hasDeadServer() || world.wounds().needsPeers())) {
       next("a dead server may be needed for a majority then");
     } else {
+      votersAfterChange = votersThen;
       client.change(change, this::next);
     }
   }
@@ -219,7 +225,7 @@ public final class Administrator {
         next("the cluster cannot spare node " + order.node);
         return;
       }
-      if (!canSpareOne()) {
+      if (!canSpareOne() || world.wounds().needsPeers()) {
         agenda.at(world.nowNanos() + LOOK_NANOS, () -> destroy(order, latestNanos));
         return;
       }
@@ -277,12 +283,12 @@ public final class Administrator {
   }
 
   /** After a refounding, the map does not know the voters of a group until that has reported. */
-  private boolean canSpareOne() {
+  boolean canSpareOne() {
     ClusterMap map = world.newestMap();
     boolean can =
         !world.plan().cluster().isUnsafe()
             && !hasDeadServer()
-            && map.policy().copies() >= SAFE_VOTERS
+            && Math.min(map.policy().copies(), votersAfterChange) >= SAFE_VOTERS
             && livingMembersBut(0) >= SAFE_VOTERS;
     for (Assignment group : map.assignments()) {
       List<Row> reported = group.reported().rows();

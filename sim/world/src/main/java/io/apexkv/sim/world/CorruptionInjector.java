@@ -16,9 +16,11 @@ public final class CorruptionInjector {
 
   private final World world;
   private final SiteLocator[] sites;
+  private final RedundancyTracker redundancy;
 
   CorruptionInjector(World world) {
     this.world = world;
+    redundancy = new RedundancyTracker(world);
     sites = new SiteLocator[world.size() + 1];
     for (int id = 1; id <= world.size(); id++) {
       sites[id] =
@@ -50,7 +52,15 @@ public final class CorruptionInjector {
     return sites[node];
   }
 
-  /** Corrupts a node's disk now; false if the disk lacks the site, or is outdated or foreign. */
+  /** Whether repairable corruption may still need the data of other nodes. */
+  boolean needsPeers() {
+    return redundancy.hasLosses();
+  }
+
+  /**
+   * Corrupts a node's disk now. False if the disk lacks the site, or is outdated or foreign, or if
+   * the damage must be repairable and might not be.
+   */
   public boolean inject(SimNode node, PlannedDamage damage) {
     List<SectorRange> ranges = node.isOutdated() ? List.of() : sites[node.id()].of(damage);
     if (ranges.isEmpty()) {
@@ -61,6 +71,9 @@ public final class CorruptionInjector {
     boolean isLate = damage.site() == CorruptionSite.INNER_BATCH && prng.chance(1, 2);
     int among = isLate ? Math.min(LATE_BATCHES, ranges.size()) : ranges.size();
     SectorRange range = ranges.get(ranges.size() - 1 - (int) prng.below(among));
+    if (damage.isRepairable() && !redundancy.admit(node, damage, range.file())) {
+      return false;
+    }
     node.isDamaged = true;
     world
         .observer()

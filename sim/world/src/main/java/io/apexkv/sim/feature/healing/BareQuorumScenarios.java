@@ -47,12 +47,12 @@ final class BareQuorumScenarios {
   }
 
   /** Generates consecutive scenarios. Requires at least three founding servers. */
-  static List<Fault> draw(Plan plan, Prng prng, long beginNanos) {
-    return new BareQuorumScenarios(plan, prng).draw(beginNanos);
+  static List<Fault> draw(Plan plan, Prng prng, long beginNanos, boolean mayStop) {
+    return new BareQuorumScenarios(plan, prng).draw(beginNanos, mayStop);
   }
 
-  private List<Fault> draw(long beginNanos) {
-    boolean endsInStop = prng.chance(1, 3) && plan.cluster().founders() == 3;
+  private List<Fault> draw(long beginNanos, boolean mayStop) {
+    boolean endsInStop = mayStop && plan.cluster().founders() == 3;
     long endNanos = plan.safetyNanos() - (endsInStop ? STOP_TIMEOUTS * timeoutNanos : 0);
     long lastNanos = endNanos - SCENARIO_TIMEOUTS * timeoutNanos;
     for (nowNanos = beginNanos; nowNanos < lastNanos; nowNanos += 2 * timeoutNanos) {

@@ -90,9 +90,13 @@ final class CorruptionPlanner {
   private final List<Fault> faults = new ArrayList<>();
 
   /**
-   * Whether the corruption may be unrepairable. A run that stops is checked only for safety, so few
-   * seeds allow this.
+   * Whether the corruption is injected even if it may stop the cluster. A run that stops is checked
+   * only for safety, so nine plans of ten have only {@linkplain PlannedDamage#repairable
+   * repairable} corruption.
    */
+  private final boolean mayStop;
+
+  /** Whether the corruption also aims at data that has no other copy. */
   private final boolean allowsUnrepairable;
 
   private CorruptionPlanner(Plan plan, Prng targetPrng) {
@@ -100,7 +104,9 @@ final class CorruptionPlanner {
     this.targetPrng = targetPrng;
     prng = Planner.section(plan, 80);
     electionNanos = plan.cluster().timing().electionTimeoutNanos();
-    allowsUnrepairable = targetPrng.chance(1, plan.cluster().isUnsafe() ? 2 : 6);
+    long risk = targetPrng.below(20);
+    mayStop = risk < 2;
+    allowsUnrepairable = risk == 0;
   }
 
   static Plan addTo(Plan plan) {
@@ -113,7 +119,7 @@ final class CorruptionPlanner {
   private Plan draw() {
     Plan base = withScrubs();
     if (targetPrng.chance(1, 2) && canLoseLog() && !Needs.SMALL_LOG.test(plan)) {
-      faults.addAll(BareQuorumScenarios.draw(plan, targetPrng, BEGIN_NANOS));
+      faults.addAll(BareQuorumScenarios.draw(plan, targetPrng, BEGIN_NANOS, allowsUnrepairable));
       base = targetPrng.chance(1, 2) ? withLongLog(base) : base;
     } else {
       episodes(damageParked());
@@ -123,11 +129,18 @@ final class CorruptionPlanner {
     }
     if (Needs.TABLES.and(Needs.gate(FeatureGate.RANGE_REPAIR)).test(plan)
         && canLoseLog()
-        && prng.chance(2, 3)) {
+        && (prng.chance(2, 3) || mayStop)) {
       corruptTablesOfAllNodes();
     }
     faults.removeIf(fault -> fault.atNanos() >= plan.safetyNanos());
-    return base.plus(faults);
+    return base.plus(
+        mayStop ? faults : faults.stream().map(CorruptionPlanner::repairable).toList());
+  }
+
+  private static Fault repairable(Fault fault) {
+    return fault.kind() == FaultKind.DAMAGE
+        ? fault.withMagnitude(PlannedDamage.of(fault.magnitude()).repairable().magnitude())
+        : fault;
   }
 
   /** Compaction soon replaces a table, so it takes several tries until a read meets the damage. */
@@ -192,7 +205,10 @@ final class CorruptionPlanner {
     List<CorruptionSite> allowed = allowedSites();
     sites.add(oneOf(allowed));
     allowed.stream().filter(site -> prng.chance(onOfFour, 4)).forEach(sites::add);
-    Victims victims = oneOf(List.of(Victims.ONE, Victims.ONE, Victims.IN_TURN, Victims.TOGETHER));
+    Victims victims =
+        mayStop
+            ? Victims.TOGETHER
+            : oneOf(List.of(Victims.ONE, Victims.ONE, Victims.IN_TURN, Victims.TOGETHER));
     if (!allowsUnrepairable && !plan.keyspaces().isEmpty()) {
       victims = Victims.ONE; // two servers that refill wait for each other
     }
