@@ -1,5 +1,6 @@
 package io.apexkv.sim.campaign;
 
+import io.apexkv.sim.marks.Exemption;
 import io.apexkv.sim.marks.Mark;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.run.RunResult;
@@ -27,6 +28,8 @@ public final class Totals implements Serializable {
   private static final String SUMS = "sums";
   private static final String FAULTS = "faults";
   private static final String FAULT_SEEDS = "faultSeeds";
+  private static final String EXEMPTIONS = "exemptionSeeds";
+  private static final String SKIPPING = "seedsSkippingCheckClass";
 
   // SummaryFile stores these.
   final SeedSet seeds = new SeedSet();
@@ -65,6 +68,7 @@ public final class Totals implements Serializable {
       one.marks.put(mark.label(), MarkTally.of(mark, mark.isEnabledBy(result.plan()), hits));
     }
     OverlapTotals.count(result, one);
+    one.countExemptions(result);
     if (!result.passed()) {
       one.fail(FailedSeed.of(seed, result));
     }
@@ -82,6 +86,16 @@ public final class Totals implements Serializable {
     one.count("events", events);
     one.count("simulatedNanos", simulatedNanos);
     return one;
+  }
+
+  private void countExemptions(RunResult result) {
+    boolean skipsClass = false;
+    for (Exemption exemption : Exemption.values()) {
+      boolean isUsed = result.marks().containsKey(exemption.label());
+      count(EXEMPTIONS, Map.of(Mark.labelOf(exemption), isUsed ? 1L : 0L));
+      skipsClass |= isUsed && exemption.skipsCheckClass();
+    }
+    count(SKIPPING, skipsClass ? 1 : 0);
   }
 
   /** The finalizer of SplitMix64. Without it, two seeds could swap their hashes unseen. */
@@ -224,6 +238,16 @@ public final class Totals implements Serializable {
   /** The coverage of each rare path, the rarest first. */
   public List<MarkTally> marks() {
     return marks.values().stream().sorted(Comparator.comparingLong(MarkTally::runs)).toList();
+  }
+
+  /** By {@link Exemption}: the seeds that used it. Empty if the campaign's build counted none. */
+  public SortedMap<String, Long> exemptions() {
+    return table(EXEMPTIONS);
+  }
+
+  /** How many seeds {@linkplain Exemption#skipsCheckClass skipped a whole class of checks}. */
+  public long seedsSkippingCheckClass() {
+    return sum(SKIPPING);
   }
 
   /** Which faults overlapped which features. */

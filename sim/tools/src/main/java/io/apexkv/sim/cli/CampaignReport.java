@@ -13,6 +13,7 @@ import io.apexkv.sim.world.TraceHash;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
@@ -73,6 +74,7 @@ final class CampaignReport {
     Reports.counts(out, "faults", totals.injected());
     MarkTable.print(out, totals.marks(), totals.runs());
     OverlapReport.print(out, totals.pairs());
+    printExemptions(out, totals);
     out.println(
         "operations: "
             + totals.acknowledgedWrites()
@@ -95,6 +97,20 @@ final class CampaignReport {
           "Operations and faults are required only from "
               + CoverageThresholds.SEEDS_FOR_SUMS
               + " seeds on.");
+    }
+  }
+
+  private static void printExemptions(PrintWriter out, Totals totals) {
+    if (!totals.exemptions().isEmpty()) {
+      Reports.counts(out, "seeds by exemption", totals.exemptions());
+      long skipping = totals.seedsSkippingCheckClass();
+      out.println(
+          String.format(
+              Locale.ROOT,
+              "seeds that skipped a whole class of checks: %d of %d (%.1f %%)",
+              skipping,
+              totals.runs(),
+              100.0 * skipping / totals.runs()));
     }
   }
 
@@ -177,6 +193,10 @@ final class CampaignReport {
     Reports.counts(json, "faults", totals.injected());
     OverlapReport.json(json, totals.pairs());
     Reports.counts(json, "idleFaults", totals.pairs().idle());
+    if (!totals.exemptions().isEmpty()) {
+      Reports.counts(json, "exemptions", totals.exemptions());
+      json.writeNumberProperty("seedsSkippingCheckClass", totals.seedsSkippingCheckClass());
+    }
     json.writeObjectPropertyStart("marks");
     for (MarkTally tally : totals.marks()) {
       json.writeObjectPropertyStart(tally.label());

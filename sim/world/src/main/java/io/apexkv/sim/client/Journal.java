@@ -45,7 +45,11 @@ public final class Journal {
    * @param all operations that count: not those whose client was told who else leads. It asks a
    *     node for keys of many groups, and few nodes lead all of them
    */
-  public record Service(long ok, long all) {}
+  public record Service(long ok, long all) {
+
+    /** Where nothing is owed. */
+    public static final Service NONE = new Service(0, 0);
+  }
 
   private static final class Tally {
     private long ok;

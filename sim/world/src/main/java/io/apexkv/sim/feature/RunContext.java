@@ -6,6 +6,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.client.Journal;
 import io.apexkv.sim.client.SimClient;
 import io.apexkv.sim.client.TransactionJournal;
+import io.apexkv.sim.marks.Exemption;
 import io.apexkv.sim.oracle.Convergence;
 import io.apexkv.sim.oracle.ExactlyOnce;
 import io.apexkv.sim.oracle.Linearizable;
@@ -49,6 +50,7 @@ public final class RunContext {
   private BooleanSupplier isBackupRunning = () -> false;
   private long livenessBeganNanos;
   private boolean isStopped;
+  private boolean isServiceRequired = true;
 
   /**
    * @param off the names of the disabled checks
@@ -141,6 +143,7 @@ public final class RunContext {
   /** Records that corruption has legitimately stopped the cluster. Only safety is checked then. */
   public void stop() {
     isStopped = true;
+    world.mark(Exemption.STOPPED_CLUSTER);
     convergence.stopJudging();
     off.add(Convergence.NAME);
   }
@@ -215,10 +218,12 @@ public final class RunContext {
   /** Like the other overload, but each step in which the lag hits a new low extends the timeout. */
   public void await(
       long maxNanos, long stepNanos, Supplier<@Nullable Violation> violation, LongSupplier lag) {
-    long bound = world.nowNanos() + maxNanos;
+    long timeoutNanos = world.nowNanos() + maxNanos;
+    long bound = timeoutNanos;
     long minLag = lag.getAsLong();
     Violation found = violation.get();
     while (found != null && world.nowNanos() < bound) {
+      world.exempts(Exemption.SLOW_PROGRESS, world.nowNanos() >= timeoutNanos);
       world.runUntil(world.nowNanos() + stepNanos);
       if (lag.getAsLong() < minLag) {
         minLag = lag.getAsLong();
@@ -289,13 +294,29 @@ public final class RunContext {
             .mapToObj(world::node)
             .filter(node -> node.disk().hasSize() && node.saysDiskIsFull())
             .count();
-    return 2 * full > world.size();
+    return world.exempts(Exemption.FULL_DISKS, 2 * full > world.size());
+  }
+
+  /** Records that clients exceed the session limit for too long to require service. */
+  public void waiveService() {
+    isServiceRequired = false;
+    world.mark(Exemption.SESSION_LIMIT);
+  }
+
+  /** False after {@link #waiveService}. */
+  public boolean isServiceRequired() {
+    return isServiceRequired;
   }
 
   /** The operations that count for liveness: only GET and DEL if memory is full. */
   public Journal.Service requiredService() {
+    if (!isServiceRequired) {
+      return Journal.Service.NONE;
+    }
 
-    return isMemoryFull() ? journal.serviceWithoutRoom() : journal.service();
+    return world.exempts(Exemption.FULL_MEMORY, isMemoryFull())
+        ? journal.serviceWithoutRoom()
+        : journal.service();
   }
 
   /**

@@ -10,6 +10,7 @@ import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.disk.DurableImage;
 import io.apexkv.sim.disk.SectorRange;
+import io.apexkv.sim.marks.Exemption;
 import io.apexkv.sim.plan.CorruptionKind;
 import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.plan.PlannedDamage;
@@ -23,6 +24,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -60,6 +62,7 @@ public final class Oracles implements WorldObserver {
   private final Replica[] replicas;
   private final DurabilityMode mode;
   private boolean mayHaveLostWrites;
+  private boolean mayHaveKeptImports;
   private final List<Runnable> lossListeners = new ArrayList<>();
 
   /** What is known of one replica of a living process. */
@@ -108,7 +111,8 @@ public final class Oracles implements WorldObserver {
     lives = new ReplicaLives(images.length, groups);
     mapVersions = new long[images.length + 1];
     snapshots =
-        new SnapshotImage(World.CLUSTER, groups, images, digests, durability, configurations);
+        new SnapshotImage(
+            World.CLUSTER, groups, images, digests, durability, configurations, world::mark);
     replicas = new Replica[images.length * (groups + 1)];
     for (int i = 0; i < replicas.length; i++) {
       replicas[i] = new Replica();
@@ -138,12 +142,17 @@ public final class Oracles implements WorldObserver {
     return mayHaveLostWrites;
   }
 
+  /** Whether a node was refounded at a level that keeps unfinished imports. */
+  public boolean mayHaveKeptImports() {
+    return mayHaveKeptImports;
+  }
+
   /** The state of this node may differ by this item, and by nothing else; null: no longer. */
   public void expect(int node, @Nullable AlteredItem altered) {
     digests.expect(node, altered);
   }
 
-  /** Lets one more listener hear of each such loss. */
+  /** Lets one more listener hear of each such loss, before {@link #mayHaveLostWrites} shows it. */
   public void onLoss(Runnable listener) {
     lossListeners.add(listener);
   }
@@ -359,9 +368,10 @@ public final class Oracles implements WorldObserver {
   }
 
   private void writesWereLost() {
+    lossListeners.forEach(Runnable::run);
     mayHaveLostWrites = true;
     sessions.writesWereLost();
-    lossListeners.forEach(Runnable::run);
+    world.mark(Exemption.LOST_WRITES);
   }
 
   /** Brings what is known of a log up to date: what changed is at its end. */
@@ -469,11 +479,8 @@ public final class Oracles implements WorldObserver {
     if (file.kind() == FileId.Kind.SNAPSHOT && file.id() >>> 8 == Config.LOCAL_GROUP) {
       return;
     }
-    if (file.kind() == FileId.Kind.SNAPSHOT
-        && snapshots.isOn
-        && !node.wasDamaged()
-        && !world.plan().changesCluster()) { // either can remove a log during a snapshot
-      snapshots.followsLog(node.id(), file);
+    if (file.kind() == FileId.Kind.SNAPSHOT && snapshots.isOn) {
+      snapshots.followsLog(node.id(), file, node.wasDamaged() || world.plan().changesCluster());
     }
     durability.becameDurable(node.id(), file, offset);
     if (file.kind() == FileId.Kind.SUPERBLOCK && durability.hasForgotten(node.id())) {
@@ -513,10 +520,12 @@ public final class Oracles implements WorldObserver {
   @Override
   public void traced(SimNode node, Trace event, long group, long first, long second) {
     if (event == Trace.SNAPSHOT_DAMAGED && group != Config.LOCAL_GROUP) {
-      snapshots.wasRejected(node.id(), (int) group, node.disk().files());
+      snapshots.wasRejected(node.id(), new FileId(FileId.Kind.SNAPSHOT, first));
     }
     if (event == Trace.REFOUNDED) {
       replica(node.id(), (int) group).isRefounded = true;
+      mayHaveKeptImports |=
+          !Objects.requireNonNull(node.subject()).map().allows(FeatureGate.REFOUND_DROPS_IMPORTS);
       replica(node.id(), (int) group).refoundedTerm = first;
       // The survivors may use again the terms that only lost servers have led.
       List<Long> terms = oneLeader.forget((int) group, first, world.administrator()::isLost);
@@ -531,6 +540,7 @@ public final class Oracles implements WorldObserver {
 
   @Override
   public void damaged(SimNode node, PlannedDamage damage, SectorRange spot) {
+    world.mark(Exemption.CORRUPTED_DISK);
     if (damage.corruption() == CorruptionKind.MISSING
         || damage.corruption() == CorruptionKind.TRUNCATED) {
       snapshots.wasShortened(node.id(), spot.file());

@@ -9,12 +9,14 @@ import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.sim.disk.DiskSectors;
 import io.apexkv.sim.disk.DurableImage;
 import io.apexkv.sim.disk.LsmImage;
+import io.apexkv.sim.marks.Exemption;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
 /**
@@ -48,6 +50,7 @@ final class SnapshotImage extends Oracle {
   private final StateDigests digests;
   private final Durability logs;
   private final ConfigurationChain configurations;
+  private final Consumer<Exemption> exemptions;
   private final int groups;
   private final CRC32C crc = new CRC32C();
 
@@ -65,15 +68,20 @@ final class SnapshotImage extends Oracle {
 
   private final List<Map.Entry<Integer, FileId>> shortened = new ArrayList<>();
 
+  /** By node and snapshot file: the tables that its last verified snapshot names. */
+  private final Map<Integer, Map<FileId, List<FileId>>> namedTables = new TreeMap<>();
+
   SnapshotImage(
       ClusterId cluster,
       int groups,
       DurableImage[] images,
       StateDigests digests,
       Durability logs,
-      ConfigurationChain configurations) {
+      ConfigurationChain configurations,
+      Consumer<Exemption> exemptions) {
     super("snapshot-image");
     this.logs = logs;
+    this.exemptions = exemptions;
     this.configurations = configurations;
     this.images = images.clone();
     this.digests = digests;
@@ -108,14 +116,16 @@ final class SnapshotImage extends Oracle {
    * A node has rejected a snapshot with damage, and may delete its tables. If the log is corrupt at
    * a later boot, the node loads that snapshot after all, and repairs the missing tables.
    */
-  void wasRejected(int node, int group, Collection<FileId> files) {
-    for (FileId file : files) {
-      if (areDamaged[place(node, group)]
-          && file.kind() == FileId.Kind.TABLE
-          && file.id() >>> 37 == group) {
-        wasShortened(node, file);
-      }
+  void wasRejected(int node, FileId snapshot) {
+    if (areDamaged[place(node, (int) (snapshot.id() >>> 8))]) {
+      namedTables(node)
+          .getOrDefault(snapshot, List.of())
+          .forEach(table -> wasShortened(node, table));
     }
+  }
+
+  private Map<FileId, List<FileId>> namedTables(int node) {
+    return namedTables.computeIfAbsent(node, _ -> new TreeMap<>());
   }
 
   /** A refounding gives up the entries from an index on. Lost servers keep their snapshots. */
@@ -126,12 +136,15 @@ final class SnapshotImage extends Oracle {
   }
 
   /** A header has become durable. Unless it is marked as fetched, the log must reach its index. */
-  void followsLog(int node, FileId file) {
+  void followsLog(int node, FileId file, boolean mayLackLog) {
     DiskSectors disk = sectors[node - 1];
     if (disk.readSnapshotHeader(images[node - 1], file) && disk.payload().getShort(6) == 0) {
       int group = (int) disk.payload().getLong(8);
       long index = disk.payload().getLong(16);
-      if (logs.of(node, group).last() < index) {
+      boolean isAhead = logs.of(node, group).last() < index;
+      if (isAhead && mayLackLog) {
+        exemptions.accept(Exemption.SNAPSHOT_AHEAD_OF_LOG);
+      } else if (isAhead) {
         throw violation(
             "node "
                 + node
@@ -246,8 +259,11 @@ final class SnapshotImage extends Oracle {
     ByteBuffer items = payload.slice(sessionBytes, itemBytes);
     if (LsmImage.hasManifest(items)) {
       LsmImage image = new LsmImage(group, items);
+      namedTables(node)
+          .put(file, image.tables().stream().map(LsmImage.ManifestEntry::file).toList());
       FileId bad = image.addAll(disk, images[node - 1]);
       if (bad != null && shortened.contains(Map.entry(node, bad))) {
+        exemptions.accept(Exemption.MISSING_TABLE);
         return;
       }
       if (bad != null) {

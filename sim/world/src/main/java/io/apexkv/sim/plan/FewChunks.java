@@ -17,8 +17,8 @@ final class FewChunks {
   private static final int APPEND_BYTES = 16 << 10;
   private static final int MOST_VALUE_CHUNKS = 6;
 
-  /** The keys that no check deletes keep a slab of each size class, however few they are. */
-  private static final int HISTORY_CHUNKS = 5;
+  /** An empty history keeps a slab of up to eight size classes, and a simulated chunk has four. */
+  private static final int HISTORY_CHUNKS = 2;
 
   private FewChunks() {}
 

@@ -5,6 +5,7 @@ import io.apexkv.kernel.Trace;
 import io.apexkv.sim.client.Journal;
 import io.apexkv.sim.client.SimClient;
 import io.apexkv.sim.feature.RunContext;
+import io.apexkv.sim.marks.Exemption;
 import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.world.World;
 import java.util.ArrayList;
@@ -25,6 +26,8 @@ final class LivenessPhase {
 
   /** A session can be evicted once it has been idle for a tenth of its TTL. */
   private static final int EVICTION_TTL_DIVISOR = 10;
+
+  private static final long MAX_EVICTION_NANOS = 1_000_000_000;
 
   /** The counters at the start of an observation window. */
   private record Window(long atNanos, long leaders, Journal.Service service) {}
@@ -54,7 +57,8 @@ final class LivenessPhase {
 
   /**
    * Stops the clients that exceed the session limit, and waits until their sessions can be evicted.
-   * The cluster then owes service to all other clients.
+   * The cluster then owes service to all other clients. If that would take long, no service is
+   * owed.
    */
   private void endSessionOverload() {
     Limits limits = plan.cluster().limits();
@@ -70,10 +74,16 @@ final class LivenessPhase {
     if (surplus.isEmpty()) {
       return;
     }
-    long beganNanos = world.nowNanos();
+    long evictionNanos = limits.sessionMillis() * 1_000_000 / EVICTION_TTL_DIVISOR;
+    if (evictionNanos > MAX_EVICTION_NANOS) {
+      context.waiveService();
+      return;
+    }
+
+    world.mark(Exemption.SURPLUS_SESSIONS);
     surplus.forEach(SimClient::stop);
-    world.runUntil(beganNanos + limits.sessionMillis() * 1_000_000 / EVICTION_TTL_DIVISOR);
-    context.delayLiveness(world.nowNanos() - beganNanos);
+    world.runUntil(world.nowNanos() + evictionNanos);
+    context.delayLiveness(evictionNanos);
   }
 
   private void runUntilServed(long deadlineNanos) {

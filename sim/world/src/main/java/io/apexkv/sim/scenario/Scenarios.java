@@ -1,6 +1,7 @@
 package io.apexkv.sim.scenario;
 
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.sim.marks.Exemption;
 import io.apexkv.sim.oracle.Linearizable;
 import io.apexkv.sim.run.Run;
 import io.apexkv.sim.run.RunResult;
@@ -54,7 +55,9 @@ public final class Scenarios {
   private static String summary(RunResult result) {
     StringBuilder text = new StringBuilder();
     result.injected().forEach((kind, count) -> text.append("fault ").append(kind).append('\n'));
-    result.marks().forEach((name, count) -> text.append("mark ").append(name).append('\n'));
+    result.marks().keySet().stream()
+        .filter(name -> !Exemption.isLabel(name))
+        .forEach(name -> text.append("mark ").append(name).append('\n'));
     RunResult.Failure failure = result.failure();
     if (failure == null) {
       text.append(result.undecided() ? "unknown\n" : "passed\n");

@@ -14,6 +14,7 @@ import io.apexkv.sim.event.Event;
 import io.apexkv.sim.event.EventQueue;
 import io.apexkv.sim.event.Luck;
 import io.apexkv.sim.event.Purpose;
+import io.apexkv.sim.marks.Exemption;
 import io.apexkv.sim.marks.KnobMark;
 import io.apexkv.sim.marks.Mark;
 import io.apexkv.sim.marks.RarePath;
@@ -305,6 +306,14 @@ public final class World {
     } else {
       marks.merge(mark.label(), 1L, Long::sum);
     }
+  }
+
+  /** Counts an exemption if its condition holds, and returns that condition. */
+  public boolean exempts(Exemption exemption, boolean condition) {
+    if (condition) {
+      mark(exemption);
+    }
+    return condition;
   }
 
   PeerNetwork peers() {

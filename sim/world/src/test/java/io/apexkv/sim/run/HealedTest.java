@@ -12,6 +12,7 @@ import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.store.superblock.Superblock;
+import io.apexkv.sim.marks.Exemption;
 import io.apexkv.sim.plan.CorruptionKind;
 import io.apexkv.sim.plan.CorruptionSite;
 import io.apexkv.sim.plan.Plan;
@@ -23,6 +24,7 @@ import io.apexkv.sim.world.World;
 import io.apexkv.sim.world.WorldObserver;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -66,6 +68,7 @@ class HealedTest {
     RunResult result = run(2, ALL, KernelSubject.FACTORY).run();
     assertNull(result.failure());
     assertTrue(result.marks().containsKey("stopped by damage"));
+    assertTrue(result.marks().containsKey(Exemption.STOPPED_CLUSTER.label()));
     assertFails(run(2, ALL, Sabotage.reporting(NOT_STUCK)), "no node says");
   }
 
@@ -79,6 +82,26 @@ class HealedTest {
   void aReplicaInDoubtKeepsItsDamagedSnapshot() {
     Plan plan = SavedPlans.read("last-snapshot-in-doubt");
     assertNull(new Run(plan, KernelSubject.FACTORY, Set.of()).run().failure());
+  }
+
+  @Test
+  void repairableDamageSparesAMajority() {
+    Run run = run(2, ALL.replace("flipped", "repairable flipped"), KernelSubject.FACTORY);
+    RunResult result = run.run();
+    assertNull(result.failure());
+    assertTrue(result.livenessOk() > 0);
+    assertEquals(1, IntStream.of(1, 2, 3).filter(id -> run.world().node(id).wasDamaged()).count());
+  }
+
+  @Test
+  void aPlanWithRepairableDamageMayNotStop() {
+    Run run = run(2, ALL.replace("flipped", "repairable flipped"), KernelSubject.FACTORY);
+    World world = run.world();
+    PlannedDamage unplanned = new PlannedDamage(CorruptionKind.FLIPPED, CorruptionSite.LAST_BATCH);
+    world.after(
+        805_000_000,
+        () -> List.of(2, 3).forEach(id -> world.wounds().inject(world.node(id), unplanned)));
+    assertFails(run, "does not repair");
   }
 
   @Test

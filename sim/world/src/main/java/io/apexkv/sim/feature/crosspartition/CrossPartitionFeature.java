@@ -9,6 +9,7 @@ import io.apexkv.sim.client.TransactionJournal;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
 import io.apexkv.sim.feature.RunContext;
+import io.apexkv.sim.marks.Exemption;
 import io.apexkv.sim.marks.Mark;
 import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.plan.ExtraWorkload;
@@ -164,7 +165,7 @@ public final class CrossPartitionFeature implements Feature, WorldObserver {
         }
       }
     }
-    if (world.traced(Trace.REFOUNDED) == 0) {
+    if (!world.exempts(Exemption.TORN_TRANSACTIONS, world.traced(Trace.REFOUNDED) > 0)) {
       context.checkTransactions(journal);
     }
   }

@@ -5,6 +5,7 @@ import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.client.SimClient;
 import io.apexkv.sim.feature.RunContext;
+import io.apexkv.sim.marks.Exemption;
 import io.apexkv.sim.oracle.Oracle;
 import io.apexkv.sim.world.Violation;
 import java.util.ArrayList;
@@ -33,7 +34,12 @@ final class HotKeys extends Oracle {
   HotKeys(RunContext context, Bank bank) {
     super(NAME);
     this.context = context;
-    boolean isFull = context.plan().cluster().hasFewChunks() || context.isSomeDiskFull();
+    boolean isFull =
+        context
+            .world()
+            .exempts(
+                Exemption.READ_ONLY_HOT_KEYS,
+                context.plan().cluster().hasFewChunks() || context.isSomeDiskFull());
     for (int i = 0; i < CLIENTS; i++) {
       Transaction each = isFull ? bank.audit(i) : bank.transfer(i % 2, 1 - i % 2, 1L + i);
       clients.add(new HotKeyClient(context.world(), context.endpoint(i), each, this::checkLead));

@@ -13,6 +13,7 @@ import io.apexkv.sim.client.SimClient;
 import io.apexkv.sim.feature.downtimes.TtlOracle.Guarantee;
 import io.apexkv.sim.feature.downtimes.TtlOracle.Moment;
 import io.apexkv.sim.feature.downtimes.TtlOracle.Sample;
+import io.apexkv.sim.marks.Exemption;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.world.ReferenceClock;
 import io.apexkv.sim.world.SimNode;
@@ -170,9 +171,11 @@ final class TtlClient extends SimClient {
     ReferenceClock calendar = world.calendar();
     boolean allKnowTheLevel = areAllPrepared && !hasSwappedDisks();
     int percent = !allKnowTheLevel ? LOW_LEVEL_PERCENT : calendar.drifts() ? DRIFT_PERCENT : 0;
+    boolean countsDowntime = allKnowTheLevel && !mayMissDowntime && !calendar.wasSetBack();
+    world.exempts(Exemption.MISSED_DOWNTIME, !countsDowntime && calendar.downNanos() > 0);
     return new Guarantee(
         percent,
-        !calendar.mayTrustWrongClocks(),
-        allKnowTheLevel && !mayMissDowntime && !calendar.wasSetBack());
+        !world.exempts(Exemption.WRONG_CLOCKS, calendar.mayTrustWrongClocks()),
+        countsDowntime);
   }
 }

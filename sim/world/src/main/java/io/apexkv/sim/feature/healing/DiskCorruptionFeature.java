@@ -11,9 +11,11 @@ import io.apexkv.sim.disk.SectorRange;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
 import io.apexkv.sim.feature.RunContext;
+import io.apexkv.sim.marks.Exemption;
 import io.apexkv.sim.marks.Mark;
 import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.plan.FaultKind;
+import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.plan.PlannedDamage;
 import io.apexkv.sim.plan.SwarmOption;
 import io.apexkv.sim.world.SimNode;
@@ -24,6 +26,7 @@ import io.apexkv.sim.world.WorldObserver;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -41,6 +44,15 @@ public final class DiskCorruptionFeature implements Feature, WorldObserver {
 
   /** A reason to stop must persist for this many election timeouts. */
   private static final int STOP_TIMEOUTS = 15;
+
+  /** Plans with corruption that may be unrepairable. All others must recover. */
+  private static final Predicate<Plan> MAY_STOP =
+      plan ->
+          plan.faults().stream()
+              .anyMatch(
+                  fault ->
+                      fault.kind() == FaultKind.DAMAGE
+                          && !PlannedDamage.of(fault.magnitude()).isRepairable());
 
   public static final FeatureKind KIND =
       new FeatureKind(
@@ -66,7 +78,7 @@ public final class DiskCorruptionFeature implements Feature, WorldObserver {
               .and(plan -> !plan.keyspaces().isEmpty()));
 
   static final Mark STOPPED_BY_DAMAGE =
-      KIND.mark("stopped by damage", "the rules allowed no repair, and a node said so");
+      KIND.mark("stopped by damage", "the rules allowed no repair, and a node said so", MAY_STOP);
 
   private final RunContext context;
   private final World world;
@@ -199,9 +211,11 @@ public final class DiskCorruptionFeature implements Feature, WorldObserver {
     long bound = world.nowNanos() + timeouts * timeoutNanos;
     Violation found = firstViolation(this::unrepaired);
     while ((found != null || damaged().stream().anyMatch(DiskCorruptionFeature::isReplaying))
-        && (world.nowNanos() < bound || !stopReason.isEmpty() || isOnlyScrubbing(timeouts))) {
+        && (world.nowNanos() < bound
+            || !stopReason.isEmpty()
+            || world.exempts(Exemption.SLOW_PROGRESS, isOnlyScrubbing(timeouts)))) {
       world.runUntil(world.nowNanos() + STEP_NANOS);
-      if (hasStopped()) {
+      if (MAY_STOP.test(context.plan()) && hasStopped()) {
         failOn(oracle.unreported(rules.servers(), stopReason));
         world.mark(STOPPED_BY_DAMAGE);
         context.stop();

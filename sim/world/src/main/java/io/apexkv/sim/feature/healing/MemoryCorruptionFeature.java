@@ -10,6 +10,7 @@ import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
 import io.apexkv.sim.feature.RunContext;
+import io.apexkv.sim.marks.Exemption;
 import io.apexkv.sim.marks.Mark;
 import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.plan.Fault;
@@ -121,7 +122,8 @@ public final class MemoryCorruptionFeature implements Feature, WorldObserver {
     if (!world.newestMap().allows(FeatureGate.CONSISTENCY_CHECKS)) {
       return; // replicas compare digests only from level 2
     }
-    if (context.plan().core() != context.plan().cluster().everyNode()) {
+    if (world.exempts(
+        Exemption.NO_ALTERATION, context.plan().core() != context.plan().cluster().everyNode())) {
       return; // the others might lack a majority
     }
     for (Fault fault : context.plan().faults()) {
@@ -138,7 +140,7 @@ public final class MemoryCorruptionFeature implements Feature, WorldObserver {
       world.runUntil(world.nowNanos() + STEP_NANOS);
     }
     List<SimNode> voters = quiescentVoters(group);
-    if (voters.size() < 3) {
+    if (world.exempts(Exemption.NO_ALTERATION, voters.size() < 3)) {
       return;
     }
     SimNode node =

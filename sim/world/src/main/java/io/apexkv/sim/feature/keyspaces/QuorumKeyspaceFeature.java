@@ -17,6 +17,7 @@ import io.apexkv.sim.feature.FeatureKind;
 import io.apexkv.sim.feature.RunContext;
 import io.apexkv.sim.feature.keyspaces.StampedCall.Verb;
 import io.apexkv.sim.feature.keyspaces.StampedCall.Wish;
+import io.apexkv.sim.marks.Exemption;
 import io.apexkv.sim.marks.Mark;
 import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.plan.FaultKind;
@@ -309,6 +310,9 @@ public final class QuorumKeyspaceFeature implements Feature, WorldObserver {
         keyspaces.forEach(keyspace -> oracle.check(keyspace.history()));
       }
     }
+    world.exempts(
+        Exemption.LOST_QUORUM_WRITE,
+        keyspaces.stream().anyMatch(keyspace -> keyspace.history().hasExcusedLoss()));
   }
 
   @Override

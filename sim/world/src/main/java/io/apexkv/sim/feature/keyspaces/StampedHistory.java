@@ -46,6 +46,7 @@ final class StampedHistory {
   private final List<StampedCall> scanned = new ArrayList<>();
 
   private long moments;
+  private boolean hasExcusedLoss;
 
   /** Nothing has happened. */
   StampedHistory(KeyspaceSettings settings) {
@@ -194,7 +195,14 @@ final class StampedHistory {
   boolean misses(WriteStamp found, StampedCall call) {
     boolean isMissed =
         found.isAbsent() ? !mayHide(found.time(), call) : found.isOlderThan(call.stamp);
-    return isMissed && !mayBeLost(call);
+    boolean isExcused = isMissed && mayBeLost(call);
+    hasExcusedLoss |= isExcused;
+    return isMissed && !isExcused;
+  }
+
+  /** Whether lost disks have excused a missing write. */
+  boolean hasExcusedLoss() {
+    return hasExcusedLoss;
   }
 
   private boolean mayHide(long forgotten, StampedCall call) {

@@ -5,6 +5,7 @@ import io.apexkv.kernel.node.Kernel;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
 import io.apexkv.sim.feature.RunContext;
+import io.apexkv.sim.marks.Exemption;
 import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.world.SimNode;
 import io.apexkv.sim.world.Subject;
@@ -44,18 +45,21 @@ public final class LeakFeature implements Feature {
     }
     for (SimNode node : context.coreNodes()) {
       Set<String> released = new TreeSet<>();
-      context.await(TIMEOUT_NANOS, STEP_NANOS, () -> leak(node, released));
+      long endNanos = context.world().nowNanos() + TIMEOUT_NANOS;
+      context.await(TIMEOUT_NANOS, STEP_NANOS, () -> leak(node, released, endNanos));
     }
   }
 
   /** Background work holds resources too, so each only has to be zero at some time. */
-  private @Nullable Violation leak(SimNode node, Set<String> released) {
+  private @Nullable Violation leak(SimNode node, Set<String> released, long endNanos) {
     Subject subject = node.subject();
     if (subject == null
         || !(subject.inputs() instanceof Kernel kernel)
-        || mayBeBlocked(node, subject)) {
+        || (context.world().nowNanos() >= endNanos
+            && context.world().exempts(Exemption.BLOCKED_NODE, mayBeBlocked(node, subject)))) {
       return null;
     }
+
     Map<String, Long> held = new TreeMap<>();
     kernel.forEachHeldResource(held::put);
     if (!node.wasDamaged()) {

@@ -1,9 +1,11 @@
 package io.apexkv.sim.feature.membership;
 
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
 import io.apexkv.sim.feature.RunContext;
+import io.apexkv.sim.marks.Exemption;
 import io.apexkv.sim.marks.Mark;
 import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.oracle.Oracles;
@@ -147,6 +149,11 @@ public final class MembershipFeature implements Feature {
   private void awaitPlacement() {
     if (context.plan().changesCluster()) {
       context.await(PLACEMENT_NANOS, STEP_NANOS, this::misplacement, this::lag);
+      context
+          .world()
+          .exempts(
+              Exemption.TOO_FEW_SERVERS,
+              !context.world().newestMap().servers().stream().allMatch(ServerRow::isMember));
     }
   }
 

@@ -6,6 +6,7 @@ import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.swim.Gossip;
 import io.apexkv.kernel.swim.Opinion;
 import io.apexkv.sim.feature.RunContext;
+import io.apexkv.sim.marks.Exemption;
 import io.apexkv.sim.world.SimNode;
 import io.apexkv.sim.world.Subject;
 import io.apexkv.sim.world.Violation;
@@ -42,7 +43,9 @@ final class RightOpinions {
 
   /** Lets the world run until both checks hold, then silences a server, and does so again. */
   void judge() {
-    if (!timing.isOn() || world.plan().core() != world.plan().cluster().everyNode()) {
+    if (!timing.isOn()
+        || world.exempts(
+            Exemption.UNHEALED_GOSSIP, world.plan().core() != world.plan().cluster().everyNode())) {
       return; // there is no gossip, or the network never heals
     }
     await();

@@ -1,6 +1,7 @@
 package io.apexkv.sim.feature.parking;
 
 import io.apexkv.kernel.wire.FeatureGate;
+import io.apexkv.sim.marks.Exemption;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.world.SimNode;
@@ -33,13 +34,17 @@ final class WalTruncationCheck implements WorldObserver {
 
   private final World world;
 
-  /** By node: the latest time at which its WAL was below budget, shrank, or is exempt. */
+  /** By node: the latest time at which its WAL was below budget, or shrank. */
+  private final long[] movedNanos;
+
+  /** By node: the end of its last exempting fault or replay. */
   private final long[] exemptUntilNanos;
 
   private final long[] logBytes;
 
   WalTruncationCheck(World world) {
     this.world = world;
+    movedNanos = new long[world.size() + 1];
     exemptUntilNanos = new long[world.size() + 1];
     logBytes = new long[world.size() + 1];
   }
@@ -78,10 +83,12 @@ final class WalTruncationCheck implements WorldObserver {
         || bytes < logBytes[id]
         || logBytes[id] < world.plan().cluster().limits().logBudgetBytes()
         || !subject.map().allows(FeatureGate.LOG_PARKING)) {
-      exempt(id, world.nowNanos());
+      movedNanos[id] = world.nowNanos();
     }
     logBytes[id] = bytes;
-    if (world.nowNanos() - exemptUntilNanos[id] > MAX_NANOS) {
+    if (world.nowNanos() - movedNanos[id] > MAX_NANOS
+        && !world.exempts(
+            Exemption.STALLED_LOG, world.nowNanos() - exemptUntilNanos[id] <= MAX_NANOS)) {
       throw new Violation(
           NAME,
           "the log of node "

@@ -6,6 +6,7 @@ import io.apexkv.sim.client.Journal;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
 import io.apexkv.sim.feature.RunContext;
+import io.apexkv.sim.marks.Exemption;
 import io.apexkv.sim.marks.Mark;
 import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.oracle.SessionsInUse;
@@ -25,6 +26,9 @@ public final class PlainFeature implements Feature {
 
   /** The clients of most plans exceed a session limit below this one. */
   private static final int FEW_SESSIONS = 8;
+
+  /** With this many, the clients may exceed the usual limit too. */
+  private static final int MANY_HOARDERS = 4;
 
   private static final long FEW_SESSIONS_TTL_MILLIS = 5_000;
 
@@ -70,6 +74,8 @@ public final class PlainFeature implements Feature {
     ConnectionOrder order =
         new ConnectionOrder(context.isOn("connection-order") ? workload.keys() : Integer.MAX_VALUE);
     context.oracles().onLoss(order::writesWereLost);
+    context.oracles().onLoss(context::checkJournal); // no client has seen the first loss yet
+
     for (int client = 0; client < workload.clients(); client++) {
       context.add(
           client < workload.sessionClients()
@@ -88,7 +94,10 @@ public final class PlainFeature implements Feature {
   /** With few sessions, the liveness phase must first wait until abandoned ones can be evicted. */
   private static Plan withEvictableSessions(Plan plan) {
     Limits limits = plan.cluster().limits();
-    if (limits.sessions() >= FEW_SESSIONS || limits.sessionMillis() <= FEW_SESSIONS_TTL_MILLIS) {
+    long hoarders =
+        plan.faults().stream().filter(fault -> fault.kind() == FaultKind.HOARD_SESSIONS).count();
+    if ((limits.sessions() >= FEW_SESSIONS && hoarders < MANY_HOARDERS)
+        || limits.sessionMillis() <= FEW_SESSIONS_TTL_MILLIS) {
       return plan;
     }
     Limits shorter = limits.but().sessionMillis(FEW_SESSIONS_TTL_MILLIS).build();
@@ -104,8 +113,8 @@ public final class PlainFeature implements Feature {
   public void settle() {
     Cluster cluster = context.plan().cluster();
     if (context.isMemoryFull()) {
-      context.convergence().deletable(lastClient.unserved());
-      if (cluster.groups() == 1) {
+      context.convergence().deletable(unserved());
+      if (!context.world().exempts(Exemption.FULL_MEMORY_OF_SEVERAL_GROUPS, cluster.groups() > 1)) {
         write();
       }
     } else if (context.world().traced(Trace.DISK_FULL) > 0 && !cluster.hasFewChunks()) {
@@ -117,7 +126,11 @@ public final class PlainFeature implements Feature {
   private void write() {
     lastClient.writeLongest();
     context.drain(WRITE_NANOS);
-    context.convergence().writable(lastClient.unserved());
+    context.convergence().writable(unserved());
+  }
+
+  private int unserved() {
+    return context.isServiceRequired() ? lastClient.unserved() : 0;
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
 import io.apexkv.sim.feature.RunContext;
+import io.apexkv.sim.marks.Exemption;
 import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.marks.RarePath;
 import io.apexkv.sim.oracle.ClusterLevelOracle;
@@ -88,6 +89,7 @@ public final class RaftFeature implements Feature {
       if (left >= before) {
         return;
       }
+      world.mark(Exemption.LONG_REPLAY);
       context.delayLiveness(REPLAY_STEP_NANOS);
     }
   }
@@ -128,6 +130,7 @@ public final class RaftFeature implements Feature {
           && subject != null
           && subject.bootId() != 0
           && subject.replica(group).leads()) {
+        context.world().mark(Exemption.IDLE_STUCK_DISK);
         return true;
       }
     }

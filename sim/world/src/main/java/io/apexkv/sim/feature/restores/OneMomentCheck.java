@@ -1,7 +1,7 @@
 package io.apexkv.sim.feature.restores;
 
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
-import io.apexkv.sim.marks.Needs;
+import io.apexkv.sim.marks.Exemption;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.world.ReplicaView;
 import io.apexkv.sim.world.SimNode;
@@ -92,8 +92,10 @@ final class OneMomentCheck implements WorldObserver {
 
   private void verifyItems(SnapshotHeader header) {
     Long digest = timeline(header).itemDigests.get(header.index());
-    boolean mayDiffer = Needs.any(FaultKind.ALTER).test(world.plan());
-    if (digest != null && !mayDiffer && SnapshotHeader.digest(digest, 0) != header.digest()) {
+
+    if (digest != null
+        && SnapshotHeader.digest(digest, 0) != header.digest()
+        && !world.exempts(Exemption.ALTERED_BACKUP, world.faults().injected(FaultKind.ALTER) > 0)) {
       throw new Violation(
           NAME, "the backup's items differ from a replica's at " + name(header, header.index()));
     }

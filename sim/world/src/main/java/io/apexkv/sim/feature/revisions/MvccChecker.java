@@ -3,10 +3,8 @@ package io.apexkv.sim.feature.revisions;
 import io.apexkv.client.history.HistoryFailure;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.wire.ErrorWord;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.feature.RunContext;
-import io.apexkv.sim.marks.Needs;
-import io.apexkv.sim.plan.FaultKind;
+import io.apexkv.sim.marks.Exemption;
 import io.apexkv.sim.world.Violation;
 import java.util.ArrayList;
 import java.util.List;
@@ -152,10 +150,9 @@ final class MvccChecker {
     return compactRevision == 0
         && isImported
         && context.oracles().mayHaveLostWrites()
-        && Needs.gate(FeatureGate.REFOUND_DROPS_IMPORTS)
-            .negate()
-            .or(Needs.any(FaultKind.UPGRADE))
-            .test(context.plan());
+        && context
+            .world()
+            .exempts(Exemption.UNFINISHED_IMPORT, context.oracles().mayHaveKeptImports());
   }
 
   /** A client has learned that this revision exists. */
@@ -218,7 +215,7 @@ final class MvccChecker {
   void defer(long revision, Runnable check) {
     defer(
         () -> {
-          if (model.has(revision)) {
+          if (!context.world().exempts(Exemption.UNKNOWN_REVISION, !model.has(revision))) {
             check.run();
           }
         });

@@ -8,6 +8,9 @@ import io.apexkv.client.history.KeyInterval;
 import io.apexkv.client.history.RangeQuery;
 import io.apexkv.client.history.RangeResult;
 import io.apexkv.sim.feature.RunContext;
+import io.apexkv.sim.marks.Exemption;
+import io.apexkv.sim.oracle.Convergence;
+import io.apexkv.sim.world.Violation;
 import io.apexkv.sim.world.World;
 import java.util.List;
 import java.util.TreeMap;
@@ -15,6 +18,8 @@ import java.util.TreeMap;
 /** Checks the MVCC keyspaces of a cluster that was restored from the run's backup. */
 final class MvccRestoreCheck {
   private static final byte[] KEY = ModelVersion.bytes("restored");
+  private static final long BACKUP_NANOS = 30_000_000_000L;
+  private static final long STEP_NANOS = 20_000_000;
 
   private final RunContext context;
   private final List<MvccChecker> checkers;
@@ -34,9 +39,17 @@ final class MvccRestoreCheck {
     backupNanos = context.world().nowNanos();
   }
 
-  /** The keyspaces are emptied next. A backup that still runs may have only later writes. */
+  /** The keyspaces are emptied next, so the backup must end first, unless it needs that space. */
   void modelEnds() {
-    outlastsModel = context.isBackupRunning();
+    context.await(
+        BACKUP_NANOS,
+        STEP_NANOS,
+        () ->
+            context.isBackupRunning() && !context.isSomeDiskFull()
+                ? new Violation(Convergence.NAME, "the healed cluster gives no backup")
+                : null);
+    outlastsModel =
+        context.world().exempts(Exemption.BACKUP_OF_FULL_STORE, context.isBackupRunning());
   }
 
   void verify(World restored) {

@@ -16,6 +16,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.RevisionKeys;
 import io.apexkv.sim.feature.ForeignFiles;
 import io.apexkv.sim.feature.RunContext;
+import io.apexkv.sim.marks.Exemption;
 import io.apexkv.sim.oracle.Convergence;
 import io.apexkv.sim.plan.Cluster;
 import io.apexkv.sim.world.Subject;
@@ -46,8 +47,10 @@ final class SpaceReclamationCheck {
         client.<Long>retry("to drop a keyspace", calls::drop);
       } else {
         List<KeyVersion> kept = empty(calls);
-        // The changes kept for watches can fill a disk that is smaller than the majority's.
-        if (hasSmallDisks()) {
+        // The changes kept for watches can fill a memory, or a disk that is smaller than the
+        // majority's.
+        if (hasSmallDisks() || context.isMemoryFull()) {
+          context.world().mark(Exemption.SECOND_COMPACTION);
           tryPut(calls, new HistoryStep.Put(new byte[1], new byte[1]));
           kept = empty(calls);
         }

@@ -4,6 +4,7 @@ import io.apexkv.kernel.Knob;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
 import io.apexkv.sim.feature.RunContext;
+import io.apexkv.sim.marks.Exemption;
 import io.apexkv.sim.marks.Mark;
 import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.plan.ExtraWorkload;
@@ -36,7 +37,13 @@ public final class ScanFeature implements Feature {
   private final ScanPages pages;
 
   private ScanFeature(RunContext context) {
-    pages = new ScanPages(RANGE_BUDGETS.stream().anyMatch(context.plan().cluster()::lowers));
+    pages =
+        new ScanPages(
+            context
+                .world()
+                .exempts(
+                    Exemption.SHORT_PAGES,
+                    RANGE_BUDGETS.stream().anyMatch(context.plan().cluster()::lowers)));
     this.context = context;
     context.add(new ScanClient(context.world(), pages, context.transactions()));
   }

@@ -1,17 +1,16 @@
 package io.apexkv.sim.feature.tables;
 
 import io.apexkv.kernel.Config;
-import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.MemtableFlushPolicy;
 import io.apexkv.kernel.Trace;
-import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.Prng;
 import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.client.Values;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
 import io.apexkv.sim.feature.RunContext;
+import io.apexkv.sim.marks.Exemption;
 import io.apexkv.sim.marks.Mark;
 import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.plan.ChosenKeys;
@@ -21,11 +20,9 @@ import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.plan.Planner;
 import io.apexkv.sim.plan.SwarmOption;
 import io.apexkv.sim.world.SimNode;
-import io.apexkv.sim.world.Subject;
 import io.apexkv.sim.world.Violation;
 import io.apexkv.sim.world.World;
 import io.apexkv.sim.world.WorldObserver;
-import java.util.TreeSet;
 
 /**
  * Tests the LSM tree: all other features must work on keys in SSTables. A {@link
@@ -36,13 +33,6 @@ public final class LsmFeature implements Feature, WorldObserver {
 
   private static final int SECTION = 91;
   private static final int LARGE_VALUES_SECTION = 610;
-  private static final long STEP_NANOS = 50_000_000;
-
-  /**
-   * In election timeouts, from the last completed snapshot transfer. Each transfer pins its
-   * SSTables for 32, and a full follower may fetch late.
-   */
-  private static final int CLEANUP_TIMEOUTS = 80;
 
   public static final FeatureKind KIND =
       new FeatureKind(Needs.TABLES, LsmFeature::new, NAME)
@@ -65,12 +55,14 @@ public final class LsmFeature implements Feature, WorldObserver {
 
   private final RunContext context;
   private final World world;
+  private final TableLeakCheck leaks;
 
   private LsmFeature(RunContext context) {
     this.context = context;
     world = context.world();
     world.observe(this);
-
+    leaks = new TableLeakCheck(context);
+    world.observe(leaks);
     if (context.plan().cluster().spilling().mode() == MemtableFlushPolicy.Mode.ALWAYS
         && !hasSmallDisks(context.plan())) {
       context.add(new LargeDatasetClient(context, Planner.section(context.plan(), SECTION + 1)));
@@ -138,7 +130,7 @@ public final class LsmFeature implements Feature, WorldObserver {
       if (event == Trace.SPILLED && flushesUnderPressure(context.plan())) {
         world.mark(FLUSHED_UNDER_PRESSURE);
       }
-    } else if (event == Trace.SNAPSHOT_FETCHED && !tablesOnDisk(node).isEmpty()) {
+    } else if (event == Trace.SNAPSHOT_FETCHED && !TableLeakCheck.tablesOnDisk(node).isEmpty()) {
       world.mark(FETCHED);
     }
   }
@@ -147,27 +139,12 @@ public final class LsmFeature implements Feature, WorldObserver {
   public void settle() {
     int overflowChunks = world.mostOverflowChunks();
     if (context.isOn(NAME)
-        && canAlwaysFlush()
-        && overflowChunks > context.plan().cluster().memoryChunks() / 2) {
+        && overflowChunks > context.plan().cluster().memoryChunks() / 2
+        && !world.exempts(Exemption.UNFLUSHABLE_MEMORY, !canAlwaysFlush())) {
       throw new Violation(
           NAME, "a node that can spill held " + overflowChunks + " chunks beyond its memory");
     }
-    long timeoutNanos = context.plan().cluster().timing().electionTimeoutNanos();
-    long jobs = -1;
-    while (jobs != completedJobs()) {
-      jobs = completedJobs();
-      awaitCleanup(CLEANUP_TIMEOUTS * timeoutNanos, jobs);
-    }
-  }
-
-  /** Returns early if another job completes. */
-  private void awaitCleanup(long maxNanos, long jobs) {
-    context.await(maxNanos, STEP_NANOS, () -> completedJobs() == jobs ? leakedTables() : null);
-  }
-
-  /** Transfers and compactions have unnamed tables. An endless series hits the event limit. */
-  private long completedJobs() {
-    return world.traced(Trace.SNAPSHOT_FETCHED) + world.traced(Trace.MERGED);
+    leaks.run();
   }
 
   /** Below level 2 or on a full disk, a node can't flush, and must exceed its memory limit. */
@@ -178,26 +155,5 @@ public final class LsmFeature implements Feature, WorldObserver {
                 fault.kind() == FaultKind.DISK_FULL
                     || (fault.kind() == FaultKind.UPGRADE
                         && !FeatureGate.SSTABLES.isOpenAt(fault.magnitude())));
-  }
-
-  private @Nullable Violation leakedTables() {
-    for (int id = 1; id <= world.size(); id++) {
-      Subject subject = world.node(id).subject();
-      boolean isInCore = (context.plan().core() & 1 << (id - 1)) != 0;
-      if (isInCore && subject != null && subject.bootId() != 0 && !world.newestMap().isGone(id)) {
-        TreeSet<FileId> leaked = tablesOnDisk(world.node(id));
-        subject.neededTables().forEach(leaked::remove);
-        if (!leaked.isEmpty()) {
-          return new Violation(NAME, "node " + id + " keeps tables that nothing names: " + leaked);
-        }
-      }
-    }
-    return null;
-  }
-
-  private static TreeSet<FileId> tablesOnDisk(SimNode node) {
-    TreeSet<FileId> files = new TreeSet<>(node.disk().files());
-    files.removeIf(file -> file.kind() != FileId.Kind.TABLE);
-    return files;
   }
 }

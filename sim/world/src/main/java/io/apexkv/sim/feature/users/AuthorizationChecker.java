@@ -1,6 +1,7 @@
 package io.apexkv.sim.feature.users;
 
 import io.apexkv.sim.feature.RunContext;
+import io.apexkv.sim.marks.Exemption;
 import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.world.Violation;
@@ -67,7 +68,11 @@ final class AuthorizationChecker {
 
   /** Raises a node's minimum version, unless the plan may roll its disk back to an older table. */
   void confirmed(int node, int number) {
-    if (number > minVersions[node] && !Needs.any(FaultKind.OLD_DISK).test(context.plan())) {
+    if (number > minVersions[node]
+        && !context
+            .world()
+            .exempts(
+                Exemption.ROLLED_BACK_USERS, Needs.any(FaultKind.OLD_DISK).test(context.plan()))) {
       minVersions = minVersions.clone();
       minVersions[node] = number;
       context.world().mark(UserFeature.CONFIRMED);

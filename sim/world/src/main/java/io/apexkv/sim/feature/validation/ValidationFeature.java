@@ -15,6 +15,7 @@ import io.apexkv.sim.event.Purpose;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
 import io.apexkv.sim.feature.RunContext;
+import io.apexkv.sim.marks.Exemption;
 import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.plan.ExtraWorkload;
 import io.apexkv.sim.world.SimNode;
@@ -73,7 +74,9 @@ public final class ValidationFeature implements Feature {
   @Override
   public void settle() {
     List<SimNode> nodes = context.coreNodes();
-    if (nodes.isEmpty() || context.isSomeDiskFull() || context.isMemoryFull()) {
+    if (nodes.isEmpty()
+        || context.world().exempts(Exemption.PROBES_ON_FULL_DISK, context.isSomeDiskFull())
+        || context.isMemoryFull()) {
       return;
     }
     SimNode node = nodes.get((int) prng.below(nodes.size()));

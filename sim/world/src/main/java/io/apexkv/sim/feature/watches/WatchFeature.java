@@ -4,6 +4,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
 import io.apexkv.sim.feature.RunContext;
+import io.apexkv.sim.marks.Exemption;
 import io.apexkv.sim.marks.Mark;
 import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.oracle.SessionsInUse;
@@ -69,9 +70,11 @@ public final class WatchFeature implements Feature {
   @Override
   public void settle() {
     long[] versions = oracle.lastVersions();
-    long bound = world.nowNanos() + CATCH_UP_NANOS;
+    long timeoutNanos = world.nowNanos() + CATCH_UP_NANOS;
+    long bound = timeoutNanos;
     String lack = lack(versions);
     while (lack != null && world.nowNanos() < bound) {
+      world.exempts(Exemption.SLOW_PROGRESS, world.nowNanos() >= timeoutNanos);
       long before = eventsOfLaggingClients(versions);
       world.runUntil(world.nowNanos() + STEP_NANOS);
       bound += eventsOfLaggingClients(versions) > before ? STEP_NANOS : 0;

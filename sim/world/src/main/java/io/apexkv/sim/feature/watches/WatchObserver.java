@@ -6,6 +6,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.WatchFrames;
+import io.apexkv.sim.marks.Exemption;
 import io.apexkv.sim.plan.Cluster;
 import io.apexkv.sim.world.SimNode;
 import io.apexkv.sim.world.Subject;
@@ -85,6 +86,7 @@ final class WatchObserver implements WorldObserver {
     boolean isFurther = (ClientFrame.flags(frame, offset) & ClientFrame.FLAG_FURTHER) != 0;
     world.mark(isFurther ? WatchFeature.WATCH_FELL_BEHIND : WatchFeature.WATCH_REFUSED);
     if (judges) {
+      world.exempts(Exemption.NO_WATCH_HISTORY, world.plan().cluster().hasFewChunks());
       history.gone(group, frame.getLong(payload + WatchFrames.COMPLETE));
     }
   }
