@@ -180,10 +180,10 @@ final class Topology {
    * its members if it knows of a new server.
    */
   void greeted(NodeLink link, ClusterDescription description) {
-    // A second address of the only node gains nothing, and may lead to the original of a copy.
-    link.trusted |=
-        description.members().size() > 1
-            && link.address.equals(description.addressOf(description.node()));
+    if (!link.trusted && members.size() == 1) {
+      return; // a second address of the only node gains nothing, and may lead to a copy's original
+    }
+    link.trusted |= link.address.equals(description.addressOf(description.node()));
     if (!isKnown()) {
       return;
     }

@@ -91,6 +91,18 @@ class ThroughTest {
     assertEquals(ClientFrame.FLAG_REDIRECT, world.next(ClientCommand.PUT, N2).flags());
   }
 
+  @Test
+  void aCopyOfASingleNodeIsNotLeftForItsOriginalThatHasGrown() {
+    world.put("k");
+    SentFrame seed = world.next(ClientCommand.DESCRIBE, SEED);
+    world.deliver(seed, AnswerFrames.description(seed.sequence(), 1, 16, 1, 1, List.of(N1)));
+    answerFrom(1, forwarded(ClientCommand.PUT));
+    SentFrame probe = world.next(ClientCommand.DESCRIBE, N1);
+    world.deliver(probe, AnswerFrames.description(probe.sequence(), 1, 16, 1, 1, TOLD));
+    world.put("l");
+    forwarded(ClientCommand.PUT);
+  }
+
   /** Whoever forwards a port of a far machine may have a cluster of his own on the same ports. */
   @Test
   void aNodeOfAnotherClusterIsNeverWrittenTo() {

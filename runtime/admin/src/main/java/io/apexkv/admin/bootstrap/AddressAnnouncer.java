@@ -5,15 +5,18 @@ import io.apexkv.admin.NodeDialer;
 import io.apexkv.client.core.Address;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ToldIdentity;
-import io.apexkv.kernel.ClusterIdentity;
+import io.apexkv.kernel.BootId;
 import io.apexkv.kernel.HandshakeClaim;
 import io.apexkv.kernel.Member;
+import io.apexkv.kernel.RecentBoots;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.map.MapCodec;
 import io.apexkv.kernel.map.MapReport;
 import io.apexkv.kernel.map.ServerRow;
+import io.apexkv.kernel.store.superblock.DirectoryLineage;
+import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.FeatureGate;
@@ -42,8 +45,9 @@ import org.slf4j.LoggerFactory;
  * the file {@code address} stores the address that was last reconciled with the map, and only a
  * change from that address counts as a move. The file holds no address during a move.
  *
- * <p>If the seeds have its new address, and no peer's first address, a moving node contacts only
- * the seeds. So a copy never enters a cluster that its configuration does not name.
+ * <p>If the seeds have its new address, a moving node contacts only the seeds, unless they are
+ * otherwise those of its first start. So a copy never enters a cluster that its configuration does
+ * not name.
  */
 public final class AddressAnnouncer {
 
@@ -80,9 +84,6 @@ public final class AddressAnnouncer {
   /** Whether this node contacts only the seeds until it has moved. */
   private final boolean isConfined;
 
-  /** The cluster's identity in the directory at startup; null if it is unreadable. */
-  private final @Nullable ClusterIdentity storedIdentity;
-
   private volatile boolean isMoving;
 
   /** Where another process runs this server; null if none was found. */
@@ -118,10 +119,6 @@ public final class AddressAnnouncer {
     advertised = isInferred ? local : keepsAddress ? formerAddress : listed(settings);
     seeds = config.seeds().contains(advertised) ? config.seeds() : List.of();
     isConfined = !seeds.isEmpty() && !resolved.mayFollowMap();
-    storedIdentity =
-        SuperblockPaths.peek(settings.dataDirectory())
-            .map(stored -> stored.descent().identity())
-            .orElse(null);
     isMoving = hasMap && !advertised.equals(formerAddress);
   }
 
@@ -242,9 +239,10 @@ public final class AddressAnnouncer {
       if (self.bootCounter() == 0) {
         return false; // it still reads its log
       }
-      HandshakeClaim claim = PeerLocator.awaitsMap(self) ? null : node.claim();
+      boolean awaitsMap = PeerLocator.awaitsMap(self);
+      HandshakeClaim claim = awaitsMap ? storedClaim(self) : node.claim();
       ClusterMap map =
-          claim == null ? mapOfPeers(self, null, peers()) : levelTwoMap(self, claim, node.map());
+          awaitsMap ? mapOfPeers(self, claim, peers()) : levelTwoMap(self, claim, node.map());
       ServerRow row = map.server(settings.node());
       if (row == null) {
         return false;
@@ -292,11 +290,11 @@ public final class AddressAnnouncer {
   }
 
   private ClusterMap mapOfPeers(
-      ClusterDescription self, @Nullable HandshakeClaim claim, List<String> addresses) {
+      ClusterDescription self, HandshakeClaim claim, List<String> addresses) {
     for (String address : addresses) {
       try (NodeConnection node = dialer.connection(address, RESPONSE_TIMEOUT)) {
         ClusterMap map = node.map().map();
-        if (map.incarnation() != 0 && isPeer(self, claim, node)) {
+        if (map.incarnation() != 0 && PeerLocator.wouldConnect(self, claim, node)) {
           return map;
         }
       } catch (IOException ignored) {
@@ -306,13 +304,21 @@ public final class AddressAnnouncer {
     return ClusterMap.UNKNOWN;
   }
 
-  /** A server that awaits its first map reports no claim, but has the identity from its join. */
-  private boolean isPeer(
-      ClusterDescription self, @Nullable HandshakeClaim claim, NodeConnection node)
-      throws IOException {
-    return claim == null
-        ? node.claim().identity().equals(storedIdentity)
-        : PeerLocator.wouldConnect(self, claim, node);
+  /** A server that awaits its first map reports no claim, but has stored its identity and boots. */
+  private HandshakeClaim storedClaim(ClusterDescription self) {
+    DirectoryLineage stored =
+        SuperblockPaths.peek(settings.dataDirectory())
+            .map(Superblock::descent)
+            .orElse(DirectoryLineage.NONE);
+    long bootId =
+        stored.boots().boots().stream()
+            .map(RecentBoots.Boot::bootId)
+            .filter(id -> BootId.counter(id) == self.bootCounter())
+            .findAny()
+            .orElse(BootId.withoutBits(self.bootCounter()));
+    long sinceBoot = self.bootCounter() + 1; // the directory bits may be unknown
+    return new HandshakeClaim(
+        self.node(), bootId, sinceBoot, stored.identity(), 0, List.of(), false, stored.boots());
   }
 
   /** Whether the other servers would connect to themselves at the advertised address. */
@@ -365,7 +371,7 @@ public final class AddressAnnouncer {
   }
 
   /** Asks each server of this cluster that it can reach, until one has committed the change. */
-  private boolean move(ClusterDescription self, @Nullable HandshakeClaim claim, ClusterMap map) {
+  private boolean move(ClusterDescription self, HandshakeClaim claim, ClusterMap map) {
     write("");
     Set<String> addresses = new LinkedHashSet<>(Set.of(local));
     if (!isConfined) {
@@ -377,7 +383,16 @@ public final class AddressAnnouncer {
     for (String address : addresses) {
       try (NodeConnection node = dialer.connection(address, RESPONSE_TIMEOUT)) {
         if (node.map().map().identity().lineage() == map.identity().lineage()
-            && isPeer(self, claim, node)) {
+            && PeerLocator.wouldConnect(self, claim, node)) {
+          if (node.claim().knowsMoreOf(claim)) {
+            warn(
+                "this data directory can't move to "
+                    + advertised
+                    + ": it is an older copy, and "
+                    + address
+                    + " has heard a newer one. Start the newer directory, or replace this server");
+            return false;
+          }
           NodeConnection.AnswerFrame answer =
               node.ask(ClientCommand.CHANGE_MAP, MapCodec.encode(change));
           if (answer.code() == ClientAnswer.OK) {

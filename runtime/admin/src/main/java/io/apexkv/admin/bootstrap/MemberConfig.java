@@ -89,15 +89,19 @@ public record MemberConfig(
             node, ofAddresses(address, seeds).peers, peers.get(node - 1).address(), false, false);
       }
       return isPositional() && !voters.isEmpty()
-          ? readdress(owner, listedFounders(voters, owner, hasMap), hasMap, false)
-          : readdress(node, peers, hasMap, false);
+          ? readdress(owner, listedFounders(voters, owner, hasMap), voters, hasMap, false)
+          : readdress(node, peers, voters, hasMap, false);
     }
     Member self = joinedWith.getLast();
     List<Member> members = isPositional() ? joinedWith : withPeers(joinedWith);
     boolean isAsJoined =
         members.contains(self) && (address.isEmpty() || address.equals(self.address()));
     return readdress(
-        isPositional() ? self.node() : node, members, hasMap, isAsJoined && !isPositional());
+        isPositional() ? self.node() : node,
+        members,
+        voters,
+        hasMap,
+        isAsJoined && !isPositional());
   }
 
   /** Whether the seeds give each founder of an unchanged cluster a new address, in their order. */
@@ -109,16 +113,21 @@ public record MemberConfig(
   }
 
   /**
-   * Whether the seeds still have a peer's address from this node's first start. Such a list may be
-   * stale, but it names the existing cluster, and not a copy.
+   * Whether all other seeds are peers' addresses from this node's first start, and one of those
+   * peers is still a member. Such a list may be stale, but it names the existing cluster, and not a
+   * copy.
    */
-  private boolean namesFormerPeer(List<Member> stored, String former) {
+  private boolean listsFirstPeers(int self, List<Member> stored, List<Superblock.Voter> voters) {
+    List<String> others = seeds.stream().filter(seed -> !seed.equals(address)).toList();
+    List<Member> listed =
+        stored.stream()
+            .filter(one -> one.node() != self && others.contains(one.address()))
+            .toList();
+    List<Integer> gone =
+        voters.stream().filter(Superblock.Voter::isGone).map(one -> (int) one.node()).toList();
     return source == Source.FIRST_START
-        && !address.equals(former)
-        && stored.stream()
-            .map(Member::address)
-            .anyMatch(
-                peer -> seeds.contains(peer) && !peer.equals(address) && !peer.equals(former));
+        && listed.stream().map(Member::address).toList().containsAll(others)
+        && listed.stream().anyMatch(one -> !gone.contains(one.node()));
   }
 
   private List<Member> withPeers(List<Member> joinedWith) throws StartRefused {
@@ -159,7 +168,12 @@ public record MemberConfig(
   }
 
   /** After a move, stored addresses that are no longer listed may lead to a copy's originals. */
-  private Resolved readdress(int self, List<Member> stored, boolean hasMap, boolean mayInfer) {
+  private Resolved readdress(
+      int self,
+      List<Member> stored,
+      List<Superblock.Voter> voters,
+      boolean hasMap,
+      boolean mayInfer) {
     String former =
         stored.stream().filter(one -> one.node() == self).map(Member::address).findAny().orElse("");
     List<Member> members = new ArrayList<>(stored);
@@ -171,6 +185,11 @@ public record MemberConfig(
                   : one);
       members.replaceAll(one -> one.node() == self ? new Member(self, address) : one);
     }
-    return new Resolved(self, members, former, mayInfer, namesFormerPeer(stored, former));
+    return new Resolved(
+        self,
+        members,
+        former,
+        mayInfer,
+        !address.equals(former) && listsFirstPeers(self, stored, voters));
   }
 }

@@ -72,6 +72,24 @@ class MemberConfigTest {
   }
 
   @Test
+  void aCopyThatReusesAFormerAddressStaysConfined() throws StartRefused {
+    assertTrue(mayFollowMap("x:1", "b:1", "c:1"));
+    assertFalse(mayFollowMap("x:1", "y:1", "c:1"));
+    assertFalse(mayFollowMap("x:1", "y:1", "b:1"));
+    assertFalse(mayFollowMap("x:1", "c:1"));
+  }
+
+  /** Resolves founder 1 at the first seed, after founder 3 was removed. */
+  private static boolean mayFollowMap(String... seeds) throws StartRefused {
+    List<Superblock.Voter> voters = new ArrayList<>(FOUNDERS);
+    voters.set(2, new Superblock.Voter(3, 0, 0, false, true));
+    return MemberConfig.ofIds(1, THREE)
+        .withAddresses(seeds[0], List.of(seeds))
+        .resolve(List.of(), voters, 1, true)
+        .mayFollowMap();
+  }
+
+  @Test
   void peersReaddressOnlyTheServersOfTheJoin() throws StartRefused {
     MemberConfig.Resolved resolved =
         MemberConfig.ofIds(3, List.of(new Member(1, "x:1"))).resolve(THREE, FOUNDERS, 3, true);

@@ -448,7 +448,8 @@ public final class NodeCommand extends ApexCommand {
 
   /** Takes from the join what the user did not give. */
   private MemberConfig adopt(Member self, NodeConfig config) {
-    if (asEtcd != null) { // positions in --initial-cluster are not the ids of a running cluster
+    if (asEtcd != null && bootstrap.isOn()) {
+      // This start has joined. Positions in --initial-cluster are not the ids of a running cluster.
       node = self.node();
       return MemberConfig.ofIds(node, List.of());
     }

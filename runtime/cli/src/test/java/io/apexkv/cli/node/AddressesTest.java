@@ -5,11 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.NodeConnection;
 import io.apexkv.admin.NodeDialer;
 import io.apexkv.admin.bootstrap.AddressAnnouncer;
 import io.apexkv.admin.bootstrap.Joining;
 import io.apexkv.admin.bootstrap.Labels;
+import io.apexkv.cli.DirectoryCopies;
 import io.apexkv.cli.status.ClusterView;
 import io.apexkv.cli.status.Reachable;
 import io.apexkv.client.ApexClient;
@@ -30,6 +32,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -123,6 +126,41 @@ class AddressesTest {
             ::tryAnnounce);
 
     assertEquals(moved.address(), report(founder.address()).map().servers().getLast().address());
+  }
+
+  @Test
+  void anOlderCopyDoesNotAnnounceAMove() throws Exception {
+    List<Member> places = RunningNode.members(5);
+    List<Member> founders = places.subList(0, 3);
+    List<Member> all = places.subList(0, 4);
+    String first = founders.getFirst().address();
+    String own = all.getLast().address();
+    Path data = directory.resolve("4");
+    Path copy = directory.resolve("copy");
+    for (int node = 1; node <= 3; node++) {
+      start(node, founders, "" + node);
+    }
+    await(() -> report(first).map().incarnation() != 0);
+    Joining.run(data, List.of(first), own, Labels.DEFAULT);
+    DirectoryCopies.copy(data, copy);
+    start(4, all, "4");
+    await(() -> report(own).connected().containsAll(List.of(1, 2, 3)));
+    opened.closeNewest();
+
+    // The copy dials no peer, so that no handshake halts it.
+    Member moved = new Member(4, places.getLast().address());
+    List<Member> itsView = new ArrayList<>(founders);
+    itsView.add(moved);
+    start(
+        4,
+        itsView.stream()
+            .map(one -> one.equals(moved) ? one : Member.withoutAddress(one.node()))
+            .toList(),
+        "copy");
+    AdminClient client = AdminClient.of(moved.address(), Duration.ofMinutes(1));
+    await(() -> client.call(NodeConnection::describe).bootCounter() > 0);
+    assertFalse(new AddressAnnouncer(RunningNode.settings(4, itsView, copy), false).tryAnnounce());
+    assertEquals(own, report(first).map().servers().getLast().address());
   }
 
   private NodeSettings start(int node, List<Member> members, String name) throws Exception {

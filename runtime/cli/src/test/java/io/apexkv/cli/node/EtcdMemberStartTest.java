@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.admin.AdminClient;
+import io.apexkv.admin.MapClient;
 import io.apexkv.cli.DirectoryCopies;
 import io.apexkv.server.node.Opened;
 import io.apexkv.server.node.RunningNode;
@@ -43,6 +44,7 @@ class EtcdMemberStartTest {
 
     String advertised = peer;
     String state = "new";
+    List<String> variables = List.of();
 
     EtcdProcess(String name) throws IOException {
       data = directory.resolve(name);
@@ -50,9 +52,10 @@ class EtcdMemberStartTest {
 
     SpawnedNode start(EtcdProcess... cluster) throws IOException {
       SpawnedNode node =
-          SpawnedNode.start(
+          SpawnedNode.startWithVariables(
+              variables,
               directory,
-              System.getProperty("java.class.path"),
+              List.of("-cp", System.getProperty("java.class.path")),
               List.of(
                   "as-etcd",
                   "--name=" + data.getFileName(),
@@ -126,6 +129,24 @@ class EtcdMemberStartTest {
     joiner.start(joiner, new EtcdProcess("down"));
     joiner.await("/livez", "", "200 ok");
     assertTrue(HttpText.of(joiner.client + "/readyz", "").startsWith("503 "));
+  }
+
+  @Test
+  void aJoinedMemberTakesPeerAddressesFromTheNodeVariable() throws Exception {
+    EtcdProcess founder = new EtcdProcess("founder");
+    EtcdProcess joiner = new EtcdProcess("joiner");
+    founder.start(founder);
+    founder.await("/v3/cluster/member/add", "{\"peerURLs\":[\"" + joiner.peer + "\"]}", "200 ");
+    joiner.state = "existing";
+    try (SpawnedNode _ = joiner.start(joiner, founder)) {
+      joiner.await("/v3/kv/put", KEY, "200 ");
+    }
+    String alias = "localhost:" + URI.create(founder.peer).getPort();
+    joiner.variables = List.of("APEX_NODE_PEERS=" + alias + ":1");
+    joiner.start(joiner, founder);
+    var client =
+        new MapClient(List.of(URI.create(joiner.peer).getAuthority()), Duration.ofMinutes(1));
+    assertEquals(alias, client.describe().addressOf(1));
   }
 
   @Test

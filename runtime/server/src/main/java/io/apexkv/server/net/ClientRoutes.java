@@ -4,29 +4,32 @@ import io.apexkv.kernel.Member;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.ServerRow;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Pins the clients in a node's process to that node and its peers. Clients can't distinguish a
  * copied server from its original, which may answer at any former address. So each known address of
- * a server leads to its current address, and only after the server has passed a peer handshake.
- * Thread-safe.
+ * a server leads to its current address, but only while that peer is connected, and the node itself
+ * may dial the address. Thread-safe.
  */
 public final class ClientRoutes {
   private final int self;
+  private final PeerLocations locations;
   private final Map<Integer, String> configured = new HashMap<>();
   private final Map<Integer, String> current = new HashMap<>();
 
   /** The last server that had each address. */
   private final Map<String, Integer> owners = new HashMap<>();
 
-  private final Set<Integer> accepted = new HashSet<>();
+  /** The address at which each connected peer was dialled; empty if it has dialled this node. */
+  private final Map<Integer, String> connected = new HashMap<>();
 
-  ClientRoutes(int self, List<Member> members) {
+  private boolean hasAcceptedPeer;
+
+  ClientRoutes(int self, List<Member> members, PeerLocations locations) {
+    this.locations = locations;
     this.self = self;
     members.stream()
         .filter(Member::hasAddress)
@@ -56,13 +59,18 @@ public final class ClientRoutes {
     owners.put(address, server);
   }
 
-  synchronized void peerAccepted(int server) {
-    accepted.add(server);
+  synchronized void peerUp(int server, String dialled) {
+    hasAcceptedPeer = true;
+    connected.put(server, dialled);
+  }
+
+  synchronized void peerDown(int server) {
+    connected.remove(server);
   }
 
   /** Whether any peer has passed the handshake since the node started. */
   public synchronized boolean hasAcceptedPeer() {
-    return !accepted.isEmpty();
+    return hasAcceptedPeer;
   }
 
   /**
@@ -75,8 +83,14 @@ public final class ClientRoutes {
     if (server == null || address.equals(local)) {
       return Optional.of(address);
     }
-    return server == self
-        ? Optional.of(local)
-        : Optional.ofNullable(current.get(server)).filter(_ -> accepted.contains(server));
+    if (server == self) {
+      return Optional.of(local);
+    }
+    String dialled = connected.get(server);
+    return dialled == null
+        ? Optional.empty()
+        : Optional.ofNullable(current.get(server))
+            .map(mapped -> dialled.isEmpty() ? mapped : dialled)
+            .filter(locations::allows);
   }
 }

@@ -12,6 +12,9 @@ final class Peer {
   /** The connection under way or up, or null. */
   @Nullable PeerLink link;
 
+  /** Where {@link #link} leads; empty if the peer has dialled. */
+  String dialledAddress = "";
+
   /** Attempts to connect that failed since the last success. */
   int failures;
 

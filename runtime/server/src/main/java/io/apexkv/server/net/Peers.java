@@ -275,7 +275,7 @@ final class Peers {
     Peer other = dialled != null ? dialled : accept(role.greeting().peer(), kernel, nowNanos);
     other.link = role;
     other.failures = 0;
-    transport.routes().peerAccepted(other.node);
+    transport.routes().peerUp(other.node, other.dialledAddress);
     long itsBootId = role.greeting().bootId();
     LOG.atInfo()
         .addKeyValue("peer", other.node)
@@ -385,6 +385,7 @@ final class Peers {
       return;
     }
     peer.link = null;
+    transport.routes().peerDown(peer.node);
     peer.lacksTls = role.link().hasTls() && role.link().session() == null;
     if (role.isUp()) {
       kernel.peerDown(nowNanos, peer.node);
@@ -445,6 +446,7 @@ final class Peers {
     }
     PeerLink role = new PeerLink(this, link, bounds, peer, greeting(kernel), nowNanos);
     peer.link = role;
+    peer.dialledAddress = address.toString();
     link.become(role);
   }
 

@@ -106,7 +106,7 @@ public final class ServerTransport implements AutoCloseable {
       long nowNanos)
       throws IOException {
     this.listener = listener;
-    this.routes = new ClientRoutes(node, members);
+    this.routes = new ClientRoutes(node, members, locations);
     this.bounds = bounds;
     this.nowNanos = nowNanos;
     this.sweepNanos = bounds.sweepNanos();
