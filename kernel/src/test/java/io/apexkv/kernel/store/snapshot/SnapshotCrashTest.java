@@ -74,7 +74,7 @@ final class SnapshotCrashTest {
       durable[group] = 0;
       begun[group] = 0;
     }
-    for (int life = 1; life <= LIVES; life++) {
+    for (int life = 1; life <= runs.size(LIVES, 4); life++) {
       Node node = new Node(disk, life);
       node.boot();
       for (int group = 1; group <= GROUPS; group++) {
@@ -108,7 +108,7 @@ final class SnapshotCrashTest {
   /** Of any length from nothing to more than the writer's memory. */
   private byte[] payload(long index) {
     Random random = new Random(index);
-    int most = 1 << random.nextInt(runs.size(18, 26));
+    int most = 1 << (runs.size(0, 20) + random.nextInt(runs.size(18, 6)));
     byte[] payload = new byte[random.nextInt(most)];
     random.nextBytes(payload);
     return payload;
