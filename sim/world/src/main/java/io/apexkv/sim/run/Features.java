@@ -27,6 +27,7 @@ import io.apexkv.sim.feature.tables.LsmFeature;
 import io.apexkv.sim.feature.transactions.TransactionFeature;
 import io.apexkv.sim.feature.users.UserFeature;
 import io.apexkv.sim.feature.validation.DecoderFeature;
+import io.apexkv.sim.feature.validation.KeyCountFeature;
 import io.apexkv.sim.feature.validation.ValidationFeature;
 import io.apexkv.sim.feature.watches.WatchFeature;
 import io.apexkv.sim.marks.KnobMark;
@@ -58,6 +59,7 @@ public final class Features {
           ScanFeature.KIND,
           DowntimeFeature.KIND,
           QuorumKeyspaceFeature.KIND,
+          KeyCountFeature.KIND,
           MvccFeature.KIND,
           LsmFeature.KIND,
           InspectionFeature.KIND,

@@ -36,7 +36,7 @@ public final class ValidationFeature implements Feature {
   private static final int ATTEMPTS = 3;
 
   /** Longer than a node may take to answer, also without a leader. */
-  private static final long TIMEOUT_NANOS = 5_000_000_000L;
+  static final long TIMEOUT_NANOS = 5_000_000_000L;
 
   private static final Predicate<ByteBuffer> IS_TRANSIENT =
       Probe.error(
@@ -51,48 +51,31 @@ public final class ValidationFeature implements Feature {
                   .and(answer -> ErrorCause.DATA_LOST.matches(RawFrames.text(answer))));
 
   public static final FeatureKind KIND =
-      new FeatureKind(
-          Needs.clients(ExtraWorkload.INSPECTIONS),
-          ValidationFeature::new,
-          NAME,
-          KeyCountCheck.NAME);
+      new FeatureKind(Needs.clients(ExtraWorkload.INSPECTIONS), ValidationFeature::new, NAME);
 
   private final RunContext context;
   private final Prng prng;
   private final RequestFuzzer fuzzer;
-  private final KeyCountCheck keyCount;
 
   private ValidationFeature(RunContext context) {
     this.context = context;
     prng = new Prng(context.world().luck().draw(Purpose.INSPECTIONS, 3, 0, 0));
     fuzzer = new RequestFuzzer(prng);
     context.world().observe(fuzzer);
-    keyCount = context.add(new KeyCountCheck(context.world()));
   }
 
   /** A full disk or memory can block requests indefinitely, so such runs send no probes. */
   @Override
   public void settle() {
     List<SimNode> nodes = context.coreNodes();
-    if (nodes.isEmpty()
+    if (!context.isOn(NAME)
+        || nodes.isEmpty()
         || context.world().exempts(Exemption.PROBES_ON_FULL_DISK, context.isSomeDiskFull())
         || context.isMemoryFull()) {
       return;
     }
     SimNode node = nodes.get((int) prng.below(nodes.size()));
     BlockingClient client = new BlockingClient(context.world(), node.id(), TIMEOUT_NANOS);
-    if (context.isOn(KeyCountCheck.NAME)) {
-      for (int group = 1; group <= context.plan().cluster().groups(); group++) {
-        keyCount.check(client, group);
-      }
-    }
-    if (context.isOn(NAME)) {
-      probe(node, client);
-    }
-    client.close();
-  }
-
-  private void probe(SimNode node, BlockingClient client) {
     List<Probe> probes = new ArrayList<>(fuzzer.probes());
     probes.addAll(DataProbes.of(context.plan().cluster()));
     ClusterMap map = Objects.requireNonNull(node.subject()).map();
@@ -109,6 +92,7 @@ public final class ValidationFeature implements Feature {
         break;
       }
     }
+    client.close();
   }
 
   /** Returns false if the node has stopped serving. */

@@ -6,19 +6,31 @@ import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.RevisionKeys;
 import io.apexkv.kernel.wire.ScanRange;
 import io.apexkv.sim.client.RawFrames;
-import io.apexkv.sim.client.SimClient;
+import io.apexkv.sim.feature.Feature;
+import io.apexkv.sim.feature.FeatureKind;
+import io.apexkv.sim.feature.RunContext;
+import io.apexkv.sim.marks.Exemption;
 import io.apexkv.sim.marks.Needs;
+import io.apexkv.sim.plan.ExtraWorkload;
 import io.apexkv.sim.world.AdministratorLink;
+import io.apexkv.sim.world.SimNode;
 import io.apexkv.sim.world.Violation;
 import io.apexkv.sim.world.World;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /**
  * Part of the check {@code reports}: in a quiet group, COUNT_KEYS equals the number of keys that a
  * scan returns. The count is maintained incrementally, so an error from any earlier time shows.
  */
-final class KeyCountCheck extends SimClient {
-  static final String NAME = "reports";
+public final class KeyCountFeature implements Feature {
+  private static final String NAME = "reports";
+
+  public static final FeatureKind KIND =
+      new FeatureKind(
+          Needs.clients(ExtraWorkload.UNCOMMON_REQUESTS).and(Needs.HISTORY.or(Needs.TRANSACTIONS)),
+          KeyCountFeature::new,
+          NAME);
 
   private static final int PAYLOAD = ClientFrame.HEADER_BYTES;
   private static final long UNKNOWN = -1;
@@ -28,28 +40,53 @@ final class KeyCountCheck extends SimClient {
 
   private static final long PAUSE_NANOS = 500_000_000;
 
-  private final AdministratorLink link;
-  private int requests;
+  private final RunContext context;
+  private final World world;
+  private boolean isQuiet;
 
-  KeyCountCheck(World world) {
-    super(world);
-    link = new AdministratorLink(world);
+  private KeyCountFeature(RunContext context) {
+    this.context = context;
+    world = context.world();
   }
 
   /** Beside MVCC items, a node maintains its count only after a client has asked for it. */
   @Override
-  public void start() {
-    if (sendsUncommonRequests() && Needs.HISTORY.test(world.plan())) {
-      ByteBuffer group = ByteBuffer.allocate(Long.BYTES).putLong(0, RevisionKeys.GROUP);
-      later(
-          PAUSE_NANOS / 4,
-          () ->
-              link.askOnce(
-                  1 + requests++ % world.size(), ClientCommand.COUNT_KEYS, group, _ -> start()));
+  public void prepare() {
+    if (Needs.HISTORY.test(context.plan())) {
+      poll(new AdministratorLink(world), 1);
     }
   }
 
-  void check(BlockingClient client, long group) {
+  private void poll(AdministratorLink link, int node) {
+    if (!isQuiet) {
+      ByteBuffer group = ByteBuffer.allocate(Long.BYTES).putLong(0, RevisionKeys.GROUP);
+      link.askOnce(
+          node,
+          ClientCommand.COUNT_KEYS,
+          group,
+          _ -> world.after(PAUSE_NANOS / 4, () -> poll(link, 1 + node % world.size())));
+    }
+  }
+
+  /** Runs before the history keyspaces are dropped. A full disk may keep expired keys. */
+  @Override
+  public void steady() {
+    isQuiet = true;
+    List<SimNode> nodes = context.coreNodes();
+    if (!context.isOn(NAME)
+        || nodes.isEmpty()
+        || world.exempts(Exemption.PROBES_ON_FULL_DISK, context.isSomeDiskFull())) {
+      return;
+    }
+    BlockingClient client =
+        new BlockingClient(world, nodes.getFirst().id(), ValidationFeature.TIMEOUT_NANOS);
+    for (int group = 1; group <= context.plan().cluster().groups(); group++) {
+      check(client, group);
+    }
+    client.close();
+  }
+
+  private void check(BlockingClient client, long group) {
     for (int attempt = 1; ; attempt++) {
       long counted = count(client, group);
       long scanned = scan(client, group);
