@@ -42,7 +42,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.MDC;
@@ -454,22 +456,37 @@ public final class NodeCommand extends ApexCommand {
       return MemberConfig.ofIds(node, List.of());
     }
     Address address = Address.parse(self.address());
-    List<Member> given = new ArrayList<>(peers);
     if (config.has("--id") && isRenumbered(self, config)) {
-      given.remove(new Member(node, self.address())); // that id may be another server's
-      node = self.node();
+      return renumber(self, config);
     }
     node = config.has("--id") ? node : self.node();
     port = config.has("--port") ? port : address.port();
     bind = config.has("--bind") ? bind : address.host();
-    return MemberConfig.ofIds(node, given);
+    return MemberConfig.ofIds(node, peers);
   }
 
-  /** Whether --bootstrap has joined at the address of --id, and the cluster chose another id. */
+  /**
+   * Whether --bootstrap has joined, and the cluster chose another id than --id. If --peers has the
+   * chosen id too, --id may name another server.
+   */
   private boolean isRenumbered(Member joined, NodeConfig config) {
     return bootstrap.isOn()
         && node != joined.node()
-        && founders(config).contains(new Member(node, joined.address()));
+        && (peers.stream().noneMatch(peer -> peer.node() == joined.node())
+            || founders(config).contains(new Member(node, joined.address())));
+  }
+
+  /** --id only selects this node's address. Peers may be renumbered too, so they are also seeds. */
+  private MemberConfig renumber(Member joined, NodeConfig config) {
+    Map<Integer, String> listed = new TreeMap<>();
+    founders(config).forEach(member -> listed.put(member.node(), member.address()));
+    listed.putIfAbsent(joined.node(), listed.remove(node));
+    List<Member> others = peers.stream().filter(peer -> peer.node() != node).toList();
+    node = joined.node();
+    String address = Objects.requireNonNull(listed.get(node));
+    bind = config.has("--bind") ? bind : Address.parse(address).host();
+    return new MemberConfig(
+        node, others, MemberConfig.Source.OPTIONS, address, List.copyOf(listed.values()));
   }
 
   /** All founders, this one included, ascending by id. */

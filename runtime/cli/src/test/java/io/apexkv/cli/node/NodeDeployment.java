@@ -21,16 +21,20 @@ final class NodeDeployment extends Deployment {
   @Override
   void start(Instance instance) throws Exception {
     boolean hasJoined = JoinFiles.isComplete(instance.directory);
-    long id =
-        Bootstrap.isNeeded(instance.directory) ? members.indexOf(instance) + 1 : idOf(instance);
+    boolean isEmpty = Bootstrap.isNeeded(instance.directory);
+    long id = isEmpty ? members.indexOf(instance) + 1 : idOf(instance);
+    boolean hasFoundersOptions = founders.contains(instance) || !hasJoined;
     Map<Long, String> peers = new TreeMap<>();
-    if (hasJoined) {
-      members.stream()
-          .filter(one -> idOf(one) < id)
-          .forEach(one -> peers.put(idOf(one), one.address));
-    } else {
+    if (hasFoundersOptions) {
       founders.forEach(one -> peers.put(peers.size() + 1L, one.address));
     }
+    for (Instance other : members) {
+      if (!peers.containsValue(other.address)
+          && (hasJoined ? idOf(other) < id : isEmpty && JoinFiles.isComplete(other.directory))) {
+        peers.put(idOf(other), other.address);
+      }
+    }
+    id = founders.contains(instance) ? founders.indexOf(instance) + 1 : id;
     peers.put(id, instance.address);
     List<String> arguments =
         new ArrayList<>(
@@ -67,6 +71,11 @@ final class NodeDeployment extends Deployment {
 
   @Override
   void admit(Instance instance) {
+    // A founder's successor keeps its options, and joins by itself. A release can't move it then.
+    founders.replaceAll(one -> !isOld && one.address.equals(instance.address) ? instance : one);
+    if (founders.contains(instance)) {
+      return;
+    }
     ApexRun.apex(
             "format",
             "--join=" + members.getFirst().address,
