@@ -42,6 +42,7 @@ import java.util.concurrent.ExecutionException;
  * JVM.
  */
 public final class ApexNode implements AutoCloseable {
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
   private static final Duration MAP_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration RECONNECT_TIMEOUT = Duration.ofSeconds(5);
 
@@ -127,9 +128,9 @@ public final class ApexNode implements AutoCloseable {
    * closes it. The replication factor falls if it would exceed the number of members. Remove one
    * member at a time, and delete its directory afterwards.
    *
-   * @throws ApexNodeException if this is the last member, another member is down, or the thread is
-   *     interrupted. After an interrupt, the removal continues. After a timeout, it may still take
-   *     effect, and the replication factor stays lowered: call this method again.
+   * @throws ApexNodeException if this is the last member, another member is or goes down, or the
+   *     thread is interrupted. After an interrupt, the removal continues. After a timeout, it may
+   *     still take effect, and the replication factor stays lowered: call this method again.
    */
   public void leave() {
     NodeDialer dialer = NodeDialer.of(settings.tls());
@@ -144,23 +145,7 @@ public final class ApexNode implements AutoCloseable {
     NodeDialer dialer = NodeDialer.of(settings.tls());
     try {
       AdminClient local = new AdminClient(dialer, settings.localAddress(), MAP_TIMEOUT);
-      Deadline deadline = Deadline.after(RECONNECT_TIMEOUT);
-      MapReport report;
-      List<Integer> others;
-      do {
-        report = local.call(NodeConnection::map);
-        others =
-            report.map().servers().stream()
-                .filter(ServerRow::isMember)
-                .map(ServerRow::id)
-                .filter(id -> id != settings.node())
-                .toList();
-      } while (!report.connected().containsAll(others) && deadline.pause(Duration.ofMillis(100)));
-      if (!report.connected().containsAll(others)) {
-        throw new ApexNodeException(
-            "can't leave: of the members %s, only %s are connected. Start or replace the others."
-                .formatted(others, report.connected()));
-      }
+      MapReport report = awaitOtherMembers(local);
       MapChange leave = new MapChange.Leave(settings.node());
       // A dry run, so that a refusal does not leave the replication factor lowered.
       String refusal =
@@ -169,8 +154,8 @@ public final class ApexNode implements AutoCloseable {
       if (!refusal.isEmpty()) {
         throw new ApexNodeException("can't leave: " + refusal);
       }
-      requestLeave(cluster, report.map(), others.size());
-      if (!isRemoval(released.get())) {
+      requestLeave(cluster, report.map(), otherMembers(report).size());
+      if (!isRemoval(awaitEnding(local))) {
         throw new ApexNodeException("the node has stopped before it had left. Start it again.");
       }
       close();
@@ -182,13 +167,51 @@ public final class ApexNode implements AutoCloseable {
     }
   }
 
+  private List<Integer> otherMembers(MapReport report) {
+    return report.map().servers().stream()
+        .filter(ServerRow::isMember)
+        .map(ServerRow::id)
+        .filter(id -> id != settings.node())
+        .toList();
+  }
+
+  /** Returns the map once all other members are connected; throws if one stays down. */
+  private MapReport awaitOtherMembers(AdminClient local) throws IOException {
+    Deadline deadline = Deadline.after(RECONNECT_TIMEOUT);
+    MapReport report;
+    do {
+      report = local.call(NodeConnection::map);
+      if (report.connected().containsAll(otherMembers(report))) {
+        return report;
+      }
+    } while (deadline.pause(POLL_INTERVAL));
+    throw new ApexNodeException(
+        "can't leave: of the members %s, only %s are connected. Start or replace the others.%s"
+            .formatted(
+                otherMembers(report),
+                report.connected(),
+                isLeaving ? " Then the removal continues." : ""));
+  }
+
+  /** Moving the data may take any time, but stalls while another member is down. */
+  private Ending awaitEnding(AdminClient local) throws InterruptedException, ExecutionException {
+    while (!released.isDone()) {
+      try {
+        awaitOtherMembers(local);
+      } catch (IOException ignored) {
+        // A removed node closes its port before it releases its directory.
+      }
+      Thread.sleep(POLL_INTERVAL);
+    }
+    return released.get();
+  }
+
   private static boolean isRemoval(Ending ending) {
     return ending instanceof Ending.Halted halted && halted.reason() == HaltReason.REMOVED;
   }
 
   private void requestLeave(MapClient cluster, ClusterMap map, int remainingMembers) {
-    boolean lowersCopies = remainingMembers < map.policy().copies();
-    if (lowersCopies) {
+    if (remainingMembers < map.policy().copies()) {
       cluster.setCopies(map, remainingMembers);
     }
     isLeaving = true;
@@ -200,11 +223,13 @@ public final class ApexNode implements AutoCloseable {
             "the removal is unconfirmed, and may still take effect: " + failed.getMessage(),
             failed);
       }
-      isLeaving = false; // refused: the map has changed since the dry run
-      if (lowersCopies) {
-        cluster.setCopies(map, map.policy().copies());
-      }
-      throw failed;
+      // Raising the replication factor again would block the other member's removal.
+      isLeaving = false;
+      throw new ApexNodeException(
+          "can't leave: the cluster has just changed, probably because another member is leaving."
+              + " The replication factor may stay lowered. Keep this node running, and call leave()"
+              + " again.",
+          failed);
     }
   }
 

@@ -240,6 +240,24 @@ class EmbeddedClusterTest {
     assertEquals(Optional.of("kept"), nodes.getFirst().client().get("k"));
   }
 
+  @Test
+  @Tag("long")
+  void leaveThrowsIfAnotherMemberStopsMeanwhile() throws Exception {
+    List<ApexNode> nodes = AdminClient.fanOut(List.of(0, 1, 2), i -> start(plainMember(i, "data")));
+    new MapClient(addresses, Duration.ofMinutes(1))
+        .await("leave level 0", map -> map.incarnation() != 0);
+    NodeDialer stopping =
+        NodeDialer.PLAIN.through(
+            at -> {
+              nodes.get(1).close();
+              return Optional.of(at);
+            });
+    MapClient cluster = new MapClient(stopping, addresses.subList(0, 1), Duration.ofMinutes(1));
+    String error =
+        assertThrows(ApexNodeException.class, () -> nodes.getLast().leave(cluster)).toString();
+    assertTrue(error.contains("Then the removal continues"), error);
+  }
+
   private AdminClient admin(int index) {
     return AdminClient.of(addresses.get(index), Duration.ofMinutes(1));
   }
