@@ -81,6 +81,7 @@ final class NodeStartup implements NodeLauncher.EntryPoint {
   private Deadline deadline;
   private String address = "";
   private String loggedReason = "";
+  private String earlierReason = "";
 
   NodeStartup(ApexNodeBuilder options) {
     this.options = options;
@@ -226,11 +227,13 @@ final class NodeStartup implements NodeLauncher.EntryPoint {
   }
 
   private void waitForMembers(String reason) {
-    failIfLate(reason);
     if (!reason.equals(loggedReason)) {
+      earlierReason = loggedReason;
       loggedReason = reason;
       LOG.warn("the node waits with an empty directory: {}", reason);
     }
+    // Members time out together, so the last reason may only be that a peer has given up.
+    failIfLate(earlierReason.isEmpty() ? reason : reason + " Before that: " + earlierReason);
   }
 
   /** A new cluster also has to leave level 0, which it shows by getting an incarnation. */

@@ -25,9 +25,12 @@ import java.util.List;
  * </pre>
  *
  * <p>If the ids are only positions in a list, the two rows that compare ids do not apply. The node
- * waits instead until the map has a leader.
+ * waits instead until the map has a leader, and each member is listed or running.
  */
 sealed interface BootstrapStep {
+
+  /** A restored minority has no quorum, so it can neither admit nor replace a server. */
+  String AFTER_RESTORE = " If you are restoring a backup, restore every member from the same file.";
 
   /** Saves the id, tells it, and asks again. */
   record Agree(ClusterId cluster) implements BootstrapStep {}
@@ -120,16 +123,18 @@ sealed interface BootstrapStep {
       return new Wait(
           "a cluster exists at "
               + through
-              + ", but that server is still starting, or has another address in its --peers.");
+              + ", but that server is still starting, or has another address in its --peers."
+              + AFTER_RESTORE);
     }
     for (ServerRow row : newest.map().servers()) {
       if (row.address().equals(address) && row.state() != ServerRow.State.LOST) {
         return new Wait(
             ("the cluster already has server %1$d, which must not return without its data."
-                    + " If you have its directory, start the node with that. If it is lost, run"
-                    + " 'apex server replace %1$d --servers %2$s'; then this node joins under a"
-                    + " new id.")
-                .formatted(row.id(), through));
+                        + " If you have its directory, start the node with that. If it is lost, run"
+                        + " 'apex server replace %1$d --servers %2$s'; then this node joins under a"
+                        + " new id.")
+                    .formatted(row.id(), through)
+                + (newest.mapLeader() == 0 ? AFTER_RESTORE : ""));
       }
     }
     if (!isPositional) {
@@ -138,10 +143,31 @@ sealed interface BootstrapStep {
     if (servers.stream().map(PeerState.Serving::cluster).distinct().count() > 1) {
       return new Wait("the members run different clusters. List only the members of one cluster.");
     }
-    return newest.mapLeader() != 0
-        ? new Join(through)
-        : new Wait(
-            "the cluster at " + through + " has no quorum. Start a majority of its members.");
+    if (newest.mapLeader() == 0) {
+      return new Wait(
+          "the cluster at " + through + " has no quorum. Start a majority of its members.");
+    }
+    // A member that was only dropped from the list keeps its vote, so this node would get none.
+    for (ServerRow row : newest.map().servers()) {
+      if (row.isMember() && !isListedOrConnected(row, others)) {
+        return new Wait(
+            ("server %1$d at %2$s is still a member, but is neither listed nor running. Start it."
+                 + " If it is lost, run 'apex server replace %1$d --servers %3$s'; then this node"
+                 + " joins.")
+                .formatted(row.id(), row.address(), through));
+      }
+    }
+    return new Join(through);
+  }
+
+  private static boolean isListedOrConnected(ServerRow row, List<PeerState> others) {
+    return others.stream()
+        .anyMatch(
+            other ->
+                other.peer().address().equals(row.address())
+                    || (other instanceof PeerState.Serving(_, _, MapReport map)
+                        && map != null
+                        && (map.mapLeader() == row.id() || map.connected().contains(row.id()))));
   }
 
   private static BootstrapStep joinIfIdsAgree(

@@ -127,6 +127,8 @@ class BootstrapStepTest {
   void aNodeJoinsOnlyWhenTheNewestMapHasNobodyInItsPlace() {
     PeerState old = serving(ALL.get(1), OTHER, 0, FIRST_MAP);
     assertWaits("'apex server replace 1 --servers b:1'", old, empty(3, 1));
+    assertWaits(
+        "restore every member", new PeerState.Serving(ALL.get(1), OTHER, null), empty(3, 1));
 
     ClusterMap lost = FIRST_MAP.with(FIRST_MAP.servers().getFirst().with(ServerRow.State.LOST));
     assertEquals(new BootstrapStep.Join("c:1"), next(old, serving(ALL.get(2), OTHER, 5, lost)));
@@ -172,6 +174,25 @@ class BootstrapStepTest {
     assertEquals(
         new BootstrapStep.Join("a:1"),
         second.apply(new PeerState.Serving(ALL.getFirst(), OTHER, led)));
+  }
+
+  @Test
+  void aSuccessorOnANewAddressWaitsUntilItsPredecessorIsReplaced() {
+    assertWaits("'apex server replace 1 --servers b:1'", stepAtANewAddress(FIRST_MAP, 3));
+    assertEquals(new BootstrapStep.Join("b:1"), stepAtANewAddress(FIRST_MAP, 1));
+    ClusterMap lost = FIRST_MAP.with(FIRST_MAP.servers().getFirst().with(ServerRow.State.LOST));
+    assertEquals(new BootstrapStep.Join("b:1"), stepAtANewAddress(lost, 3));
+  }
+
+  /** The list has d:1 instead of a:1. Server 2 leads, and is connected to one other server. */
+  private static BootstrapStep stepAtANewAddress(ClusterMap map, int connected) {
+    MapReport report = new MapReport(1, 2, List.of(connected), map, List.of(), 0);
+    return BootstrapStep.next(
+        Founder.fresh(1, ALL, 1),
+        "d:1",
+        true,
+        List.of(
+            new PeerState.Serving(ALL.get(1), OTHER, report), new PeerState.Absent(ALL.get(2))));
   }
 
   @Test

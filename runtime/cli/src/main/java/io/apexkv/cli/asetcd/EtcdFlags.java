@@ -147,7 +147,10 @@ final class EtcdFlags {
     if (isRefused(name) && !REFUSED.contains(name + "=" + value)) {
       throw new UserMistake(
           "--" + name + " is '" + value + "', which ApexKV does not support.",
-          "Leave it out if you can do without it. " + SEE);
+          (name.equals("force-new-cluster")
+                  ? "After a loss of quorum, start without it, and run 'apex refound'. "
+                  : "Leave it out if you can do without it. ")
+              + SEE);
     }
     if (!SUPPORTED.contains(name) && !isRefused(name)) {
       ignored.add("--" + name);

@@ -124,7 +124,8 @@ abstract class MapCommand extends ClusterCommand {
         ? "To add one: " + pasted("up --add")
         : "To add one, use 'apex format --join "
             + servers.given().getFirst()
-            + "'. A node that waits with --bootstrap joins by itself.";
+            + "', or 'etcdctl member add' for as-etcd. An empty embedded node, or a node that waits"
+            + " with --bootstrap, joins by itself.";
   }
 
   /** Writes a table, for people only. */

@@ -7,6 +7,7 @@ import io.apexkv.console.shell.Durations;
 import io.apexkv.console.text.Amounts;
 import io.apexkv.console.text.Facts;
 import io.apexkv.kernel.map.ServerRow;
+import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -54,10 +55,16 @@ abstract class RemovalCommand extends MapCommand {
           "server " + server + " stays, because somebody cancelled its leave.",
           "Do not stop it.");
     } else if (new Outlook(census).needsSuccessor(server)) {
-      say(
-          census,
-          "Server " + server + is(row) + " Its replicas move when a server joins.",
-          howToAddServer());
+      List<String> advice = new ArrayList<>();
+      advice.add("Server " + server + is(row) + " Its replicas move when a server joins.");
+      advice.add(howToAddServer());
+      long members = census.map().servers().stream().filter(ServerRow::isMember).count();
+      if (members < census.map().policy().copies()) {
+        advice.add(
+            "Until then it counts for the quorum. To shrink the cluster instead: "
+                + pasted("server policy --copies " + members));
+      }
+      say(census, advice.toArray(String[]::new));
     } else {
       say(census, "Server " + server + is(row) + " To watch its replicas move: " + pasted("ring"));
     }

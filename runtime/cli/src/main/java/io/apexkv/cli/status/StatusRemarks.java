@@ -347,7 +347,7 @@ public record StatusRemarks(ClusterView view, boolean local, String toPaste, Scr
       case RECOVERING -> "is reading its log, or waits for the map; then it takes part";
       case LOST ->
           "was declared lost; it disappears when other nodes have its replicas. If there are too"
-              + " few, add one: "
+              + " few, lower 'server policy --copies', or add one: "
               + (local
                   ? ShellLine.apex() + " up --add" + toPaste
                   : ShellLine.apex() + " format --join");

@@ -33,6 +33,7 @@ class AsEtcdCommandTest {
         "--peer-auto-tls | does not support",
         "--client-crl-file crl.pem | does not support",
         "--force-new-cluster | does not support",
+        "--force-new-cluster | refound",
         "--client-cert-auth | use http",
         "--client-cert-auth=yes | true or false",
         "--client-cert-auth false | not a known flag",

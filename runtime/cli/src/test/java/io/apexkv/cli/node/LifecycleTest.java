@@ -81,6 +81,25 @@ class LifecycleTest {
     run("embedded", 1, List.of(Step.GROW, Step.COPY, Step.MOVE_ALL));
   }
 
+  @Test
+  @Tag("long")
+  void theAdviceOfReplaceCompletesAScaleDownWithoutLeave() throws Exception {
+    try (Deployment cluster = new EmbeddedDeployment(directory)) {
+      cluster.renew(5);
+      cluster.startAll(cluster.members);
+      write(cluster, 0);
+      Deployment.stop(List.of(cluster.members.removeLast(), cluster.members.removeLast()));
+      cluster.declareLost(cluster.founders.get(3));
+      cluster.declareLost(cluster.founders.get(4));
+      cluster.apex("server", "replace", "5").ended(0).said("--copies 3");
+      cluster.apex("server", "policy", "--copies", "3").ended(0);
+      new MapClient(List.of(cluster.members.getFirst().address), Duration.ofMinutes(1))
+          .await("shrink", map -> map.servers().size() == 3);
+      Deployment.stop(List.of(cluster.members.removeLast()));
+      write(cluster, 1);
+    }
+  }
+
   @ParameterizedTest
   @Tag("long")
   @MethodSource("entryPoints")
