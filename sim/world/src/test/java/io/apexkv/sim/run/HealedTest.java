@@ -15,7 +15,6 @@ import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.sim.marks.Exemption;
 import io.apexkv.sim.plan.CorruptionKind;
 import io.apexkv.sim.plan.CorruptionSite;
-import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.plan.PlannedDamage;
 import io.apexkv.sim.scenario.ScenarioReader;
 import io.apexkv.sim.world.SimNode;
@@ -75,13 +74,12 @@ class HealedTest {
   @ParameterizedTest
   @ValueSource(strings = {"lost-log-file-on-a-full-disk", "first-batch-damaged"})
   void whatOnceHaltedANodeHeals(String name) {
-    assertNull(new Run(SavedPlans.read(name), KernelSubject.FACTORY, Set.of()).run().failure());
+    SavedPlans.assertPasses(name);
   }
 
   @Test
   void aReplicaInDoubtKeepsItsDamagedSnapshot() {
-    Plan plan = SavedPlans.read("last-snapshot-in-doubt");
-    assertNull(new Run(plan, KernelSubject.FACTORY, Set.of()).run().failure());
+    SavedPlans.assertPasses("last-snapshot-in-doubt");
   }
 
   @Test

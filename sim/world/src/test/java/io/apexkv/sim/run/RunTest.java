@@ -78,8 +78,7 @@ class RunTest {
    */
   @Test
   void clientsThatAreSentToTheLeaderAreServed() {
-    RunResult result = run(SavedPlans.read("sent-to-the-leader"));
-    assertNull(result.failure());
+    RunResult result = SavedPlans.assertPasses("sent-to-the-leader");
     assertTrue(result.livenessOk() > 100 && 2 * result.livenessOk() > result.livenessOperations());
   }
 
@@ -89,7 +88,7 @@ class RunTest {
   @ParameterizedTest
   @ValueSource(strings = {"only-voter-1", "only-voter-2", "only-voter-3", "learners-behind"})
   void aServerThatVotesAloneRaisesNoFalseAlarm(String name) {
-    assertNull(run(SavedPlans.read(name)).failure());
+    SavedPlans.assertPasses(name);
   }
 
   @Tag("full")
@@ -111,7 +110,7 @@ class RunTest {
         "refused-watch-keeps-its-feed"
       })
   void tablesKeepEveryPromise(String name) {
-    assertNull(run(SavedPlans.read(name)).failure());
+    SavedPlans.assertPasses(name);
   }
 
   @Tag("full")
@@ -119,7 +118,7 @@ class RunTest {
   @ParameterizedTest
   @ValueSource(strings = {"clocks-are-set-in-a-downtime", "clocks-of-spares-are-set"})
   void clocksThatAreSetOnStoppedNodesRaiseNoFalseAlarm(String name) {
-    assertNull(run(SavedPlans.read(name)).failure());
+    SavedPlans.assertPasses(name);
   }
 
   @Tag("full")
@@ -133,7 +132,7 @@ class RunTest {
         "stuck-disk-and-full-memory"
       })
   void aUselessNodeHoldsUpNobody(String name) {
-    assertNull(run(SavedPlans.read(name)).failure());
+    SavedPlans.assertPasses(name);
   }
 
   @Tag("full")
@@ -152,14 +151,14 @@ class RunTest {
         "refounding-without-a-sync"
       })
   void aRefoundingRaisesNoFalseAlarm(String name) {
-    assertNull(run(SavedPlans.read(name)).failure());
+    SavedPlans.assertPasses(name);
   }
 
   @Tag("full")
   @Tag("long")
   @Test
   void aKeyspaceThatHasLostAllServersRefusesScans() {
-    assertNull(run(SavedPlans.read("scan-without-copies")).failure());
+    SavedPlans.assertPasses("scan-without-copies");
   }
 
   @Tag("full")
@@ -168,6 +167,9 @@ class RunTest {
   @ValueSource(
       strings = {
         "parked-hole",
+        "two-long-scrubs",
+        "progress-beside-a-lost-key",
+        "tombstones-behind-a-missed-value",
         "full-disk-beside-a-hanging-one",
         "parked-in-the-room-of-snapshots",
         "no-room-for-a-repair",
@@ -212,14 +214,14 @@ class RunTest {
         "lost-snapshots-on-a-full-disk"
       })
   void damageAndFullDisksHeal(String name) {
-    assertNull(run(SavedPlans.read(name)).failure());
+    SavedPlans.assertPasses(name);
   }
 
   @Tag("full")
   @Tag("long")
   @Test
   void aNewSessionBeyondAShareReplacesOnlyItsOwn() {
-    assertNull(run(SavedPlans.read("new-session-replaces-only-its-own")).failure());
+    SavedPlans.assertPasses("new-session-replaces-only-its-own");
   }
 
   @Tag("full")
@@ -227,7 +229,7 @@ class RunTest {
   @ParameterizedTest
   @ValueSource(strings = {"stall-after-a-refounding", "stall-after-uneven-memory"})
   void aReplicaPassesAnEntryAtWhichItsDataDoesNotFit(String name) {
-    assertNull(run(SavedPlans.read(name)).failure());
+    SavedPlans.assertPasses(name);
   }
 
   @Tag("full")
@@ -240,35 +242,35 @@ class RunTest {
         "server-leaves-while-it-is-asked"
       })
   void theClusterServesAfterItsFoundersAreGone(String name) {
-    assertNull(run(SavedPlans.read(name)).failure());
+    SavedPlans.assertPasses(name);
   }
 
   @Tag("full")
   @Tag("long")
   @Test
   void theReplayOfALongLogIsNoLackOfService() {
-    assertNull(run(SavedPlans.read("slow-restart-with-full-memory")).failure());
+    SavedPlans.assertPasses("slow-restart-with-full-memory");
   }
 
   @Tag("full")
   @Tag("long")
   @Test
   void aNodeThatLoadsTellsThatItsMemoryIsShort() {
-    assertNull(run(SavedPlans.read("loading-node-is-short")).failure());
+    SavedPlans.assertPasses("loading-node-is-short");
   }
 
   @Tag("full")
   @Tag("long")
   @Test
   void aLaggingVoterAndAWrongClockEndNoKeyEarly() {
-    assertNull(run(SavedPlans.read("outdated-reading")).failure());
+    SavedPlans.assertPasses("outdated-reading");
   }
 
   @Tag("full")
   @Tag("long")
   @Test
   void aJoinerLeavesTheReserveOfAFullNodeFree() {
-    assertNull(run(SavedPlans.read("full-single-node-gets-a-joiner")).failure());
+    SavedPlans.assertPasses("full-single-node-gets-a-joiner");
   }
 
   @Tag("full")
@@ -276,35 +278,35 @@ class RunTest {
   @ParameterizedTest
   @ValueSource(strings = {"all-sessions-and-full-memory", "few-sessions-and-full-memory"})
   void aFullMemoryHasRoomForANewSession(String name) {
-    assertNull(run(SavedPlans.read(name)).failure());
+    SavedPlans.assertPasses(name);
   }
 
   @Tag("full")
   @Tag("long")
   @Test
   void aServerThatIsGoneIsStillDialled() {
-    assertNull(run(SavedPlans.read("gone-server-runs-again")).failure());
+    SavedPlans.assertPasses("gone-server-runs-again");
   }
 
   @Tag("full")
   @Tag("long")
   @Test
   void aFullLogForgetsNothingWhileItsNodeBoots() {
-    assertNull(run(SavedPlans.read("boot-with-a-full-log")).failure());
+    SavedPlans.assertPasses("boot-with-a-full-log");
   }
 
   @Tag("full")
   @Tag("long")
   @Test
   void aNodeWithFullMemorySurvivesTheRiseOfTheLevel() {
-    assertNull(run(SavedPlans.read("upgrade-with-full-memory")).failure());
+    SavedPlans.assertPasses("upgrade-with-full-memory");
   }
 
   @Tag("full")
   @Tag("long")
   @Test
   void aJoinerHasAsMuchMemoryForValuesAsTheFounders() {
-    assertNull(run(SavedPlans.read("joiner-with-full-memory")).failure());
+    SavedPlans.assertPasses("joiner-with-full-memory");
   }
 
   @Test

@@ -1,17 +1,13 @@
 package io.apexkv.sim.feature.keyspaces;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.run.Features;
-import io.apexkv.sim.run.KernelSubject;
 import io.apexkv.sim.run.PathSearch;
-import io.apexkv.sim.run.Run;
 import io.apexkv.sim.run.SavedPlans;
 import io.apexkv.sim.scenario.ScenarioReader;
 import io.apexkv.sim.scenario.ScenarioWriter;
-import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -39,16 +35,14 @@ class KeyspaceRunTest {
   /** It was taken for dead, left group 0, and came back before it was gone. */
   @Test
   void aServerThatLeavesAndGetsNoMoreMapsIsNotWaitedFor() {
-    Plan plan = SavedPlans.read("leaver-without-maps");
-    assertNull(new Run(plan, KernelSubject.FACTORY, Set.of()).run().failure());
+    SavedPlans.assertPasses("leaver-without-maps");
   }
 
   @Tag("full")
   @Tag("long")
   @Test
   void aDeadServerThatLeavesStaysWhileItMayHaveTheOnlyHint() {
-    Plan plan = SavedPlans.read("dead-leaver-has-hints");
-    assertNull(new Run(plan, KernelSubject.FACTORY, Set.of()).run().failure());
+    SavedPlans.assertPasses("dead-leaver-has-hints");
   }
 
   @Test
