@@ -39,6 +39,8 @@ final class Focus {
   private int oneNodePercent;
   private int fiveNodesPercent = 5;
   private int plainRate = 150;
+  private int floodsOfEight = 1;
+  private int singleEntriesOfEight = 1;
 
   Focus() {
     always(SwarmOption.LEVEL_2, SwarmOption.LEVEL_3);
@@ -120,6 +122,26 @@ final class Focus {
   Focus plainRate(int rate) {
     plainRate = rate;
     return this;
+  }
+
+  /** In most plans, the plain clients have deep pipelines and long values. */
+  Focus floods() {
+    floodsOfEight = 6;
+    return this;
+  }
+
+  /** In half of the plans, each append carries one entry. */
+  Focus singleEntries() {
+    singleEntriesOfEight = 4;
+    return this;
+  }
+
+  int floodsOfEight() {
+    return floodsOfEight;
+  }
+
+  int singleEntriesOfEight() {
+    return singleEntriesOfEight;
   }
 
   private <E> Focus set(SortedMap<E, Integer> percents, E[] keys, int percent) {

@@ -69,6 +69,7 @@ public final class Planner {
     Luck load = recipe.luckOf(PlanParameter.WORKLOAD);
     Luck schedule = recipe.luckOf(PlanParameter.SCHEDULE);
     PlanOverrides overrides = recipe.overrides();
+    Profile profile = overrides.profile();
     Cluster cluster = cluster(section(limits, 1), recipe);
     Prng phases = section(luck, 4);
     // A second with tables costs about twice the CPU time, so those runs are shorter and lighter.
@@ -92,7 +93,7 @@ public final class Planner {
       cluster = cluster.with(ChangePlanner.GOSSIP);
     }
     Workload workload =
-        workload(section(load, 2), section(load, 7), cluster)
+        workload(section(load, 2), section(load, 7), cluster, profile.focus())
             .withActivities(ExtraWorkload.of(recipe, section(luck, 19)));
     if (recipe.has(SwarmOption.FULL_MEMORY)) {
       Prng chunks = section(limits, 9);
@@ -112,12 +113,11 @@ public final class Planner {
           workload.atMost(hasTables ? USUAL_OPERATIONS_A_SECOND / 2 : USUAL_OPERATIONS_A_SECOND);
     }
     Prng messages = section(limits, 15);
-    if (messages.chance(1, 8)) {
+    if (messages.chance(profile.focus().singleEntriesOfEight(), 8)) {
       // One entry a message, and mostly one message at a time: who falls, falls in between.
       cluster = withAppends(cluster, 1, 1 << messages.below(10));
     }
     cluster = withSnapshots(cluster, section(limits, 16));
-    Profile profile = overrides.profile();
     if (profile != Profile.MIXED) {
       cluster = profile.focus().adapt(cluster, section(limits, 1201));
       workload = workload.withPace(2 + (int) section(load, 1202).below(MAX_PACE - 1));
@@ -333,11 +333,11 @@ public final class Planner {
         .build();
   }
 
-  private static Workload workload(Prng prng, Prng readers, Cluster cluster) {
+  private static Workload workload(Prng prng, Prng readers, Cluster cluster, Focus focus) {
     // One seed in eight has clients of one sort alone; one in eight floods: many at once, and long.
     boolean noPlain = prng.chance(1, 16);
     boolean onlyPlain = !noPlain && prng.chance(1, 16);
-    boolean floods = prng.chance(1, 8);
+    boolean floods = prng.chance(focus.floodsOfEight(), 8);
     int withSession = onlyPlain ? 0 : 2 + (int) prng.below(4);
     int plain = noPlain ? 0 : 1 + (int) prng.below(3);
     int window = floods ? 16 : 1 + (int) prng.below(prng.chance(1, 2) ? 1 : 8);

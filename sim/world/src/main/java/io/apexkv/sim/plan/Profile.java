@@ -133,6 +133,7 @@ public enum Profile {
           .sometimes(UNSAFE, GOSSIP)
           .plainRate(800)
           .fiveNodesPercent(50)
+          .singleEntries()
           .alwaysFault(DEPOSE, CRASH_ELECTING)
           .faults(ONE_WAY_PARTITION, SWIZZLE, RING, TRANSFER)
           .faults(DROP, DUPLICATE, REORDER, DELAY, OLD_DISK, STRANGER)
@@ -163,7 +164,8 @@ public enum Profile {
       new Focus()
           .always(SwarmOption.TRANSACTIONS)
           .clients(HIDDEN_KEYS, REDIS_CLAUSES, LOCKS)
-          .faults(CLOCK_STEP, CLOCK_DRIFT, DOWNTIME, LATE_ENGINE, DEPOSE, TRANSFER)
+          .alwaysFault(DOWNTIME, POWER_LOSS)
+          .faults(CLOCK_STEP, CLOCK_DRIFT, LATE_ENGINE, DEPOSE, TRANSFER)
           .steps(REPLICATING, COMMITTING, ELECTED, SNAPSHOTTING)),
   SNAPSHOTS(
       new Focus()
@@ -207,6 +209,7 @@ public enum Profile {
           .often(SwarmOption.TRANSACTIONS)
           .clients(INSPECTIONS)
           .plainRate(600)
+          .floods()
           .limits((limits, prng) -> limits.but().sessionMillis(300 + prng.below(500)).build())
           .faults(HOARD_SESSIONS, CLIENT_PARTITION, DEPOSE, DELAY, CLOCK_STEP)
           .steps(SESSION_CHANGE, COMMITTING, SNAPSHOTTING)),

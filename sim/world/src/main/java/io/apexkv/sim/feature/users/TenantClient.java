@@ -36,6 +36,7 @@ final class TenantClient extends SimClient implements ClientPort {
   private final RunContext context;
   private final AuthorizationChecker checker;
   private final int user;
+  private final int instance;
   private final Prng prng;
   private final TenantRequests generator;
   private final UncommonTenantRequests uncommon;
@@ -53,12 +54,16 @@ final class TenantClient extends SimClient implements ClientPort {
   private int minVersion;
   private long sentNanos;
 
-  TenantClient(RunContext context, AuthorizationChecker checker, int user) {
+  /**
+   * @param instance from 0, among the clients of this user; only the first opens sessions
+   */
+  TenantClient(RunContext context, AuthorizationChecker checker, int user, int instance) {
     super(context.world());
     this.context = context;
     this.checker = checker;
     this.user = user;
-    prng = new Prng(world.luck().draw(Purpose.USERS, user, 0, 0));
+    this.instance = instance;
+    prng = new Prng(world.luck().draw(Purpose.USERS, user, 0, instance));
     generator = new TenantRequests(prng, checker, groupOfKeys(context.plan()));
     uncommon = new UncommonTenantRequests(prng, checker, groupOfKeys(context.plan()));
     sessionsLeft = sessions();
@@ -71,7 +76,9 @@ final class TenantClient extends SimClient implements ClientPort {
 
   @Override
   public int sessions() {
-    return SessionQuotaClient.HAS_FEW_SESSIONS.test(world.plan()) ? 0 : MAX_SESSIONS;
+    return instance > 0 || SessionQuotaClient.HAS_FEW_SESSIONS.test(world.plan())
+        ? 0
+        : MAX_SESSIONS;
   }
 
   @Override

@@ -44,7 +44,10 @@ public final class UserFeature implements Feature {
     AuthorizationChecker checker = new AuthorizationChecker(context);
     context.add(new UserAdmin(context.world(), checker));
     for (int user = 0; user < AclModel.USERS; user++) {
-      context.add(new TenantClient(context, checker, user));
+      // A node shares state between the connections of one user.
+      for (int instance = 0; instance < (context.plan().workload().isDense() ? 3 : 1); instance++) {
+        context.add(new TenantClient(context, checker, user, instance));
+      }
     }
     if (SessionQuotaClient.HAS_FEW_SESSIONS.test(context.plan())) {
       context.add(new SessionQuotaClient(context));
