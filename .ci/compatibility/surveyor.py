@@ -11,7 +11,7 @@ from pathlib import Path
 from commands import PATIENCE_SECONDS, Commands
 
 # Their keys are data, not fields: the faults, rare paths and pairs of feature and fault that a seed has met.
-TABLES = (".faults", ".marks", ".meetings", ".idleFaults")
+TABLES = (".faults", ".marks", ".meetings", ".idleFaults", ".exemptions")
 WATCHED = "/v1/kv/{a}1"
 OPTION = re.compile(r"^ {2,6}(--?\w[\w-]*(?:, --?\w[\w-]*)*)", re.MULTILINE)
 SAMPLE = re.compile(r"^(\w+)(?:\{(.*)\})? ", re.MULTILINE)
@@ -40,7 +40,7 @@ class Surface:
         elif isinstance(value, list):
             for inner in value:
                 self.add_json(path + "[]", inner)
-        if value is None or value == []:
+        if value is None or value == [] or (value == {} and path.endswith(TABLES)):
             self.empty.add(path)
 
     def add_text(self, source: str, text: str) -> bool:

@@ -28,6 +28,7 @@ public enum Exemption implements Mark {
       225,
       "Most disks are full. Values may fail, and repairs may wait until the keys are deleted."),
   PROBES_ON_FULL_DISK(47, "A disk is still full in the end, so `validation` sends no probes."),
+  UNCOUNTED_KEYS(0, "A node has refused the final key count or scan, so they are not compared."),
   SECOND_COMPACTION(
       305,
       "On small disks or after a full memory, a history keyspace is emptied and compacted twice."),

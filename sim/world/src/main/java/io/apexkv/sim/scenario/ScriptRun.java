@@ -233,7 +233,9 @@ final class ScriptRun {
 
   private void damage(int node, PlannedDamage damage) {
     if (!world.wounds().inject(world.node(node), damage)) {
-      disappoint("node " + node + " has no such " + damage.site().label() + " to damage");
+      String orWithheld = damage.isRepairable() ? ", or the cluster could not repair it" : "";
+      disappoint(
+          "node " + node + " has no such " + damage.site().label() + " to damage" + orWithheld);
     }
   }
 

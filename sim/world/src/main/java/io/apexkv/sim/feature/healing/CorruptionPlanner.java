@@ -92,7 +92,7 @@ final class CorruptionPlanner {
   /**
    * Whether the corruption is injected even if it may stop the cluster. A run that stops is checked
    * only for safety, so nine plans of ten have only {@linkplain PlannedDamage#repairable
-   * repairable} corruption.
+   * repairable} corruption, apart from {@link #corruptTablesOfAllNodes}.
    */
   private final boolean mayStop;
 
@@ -127,14 +127,17 @@ final class CorruptionPlanner {
     if (Needs.TABLES.test(plan) && canLoseLog()) {
       corruptTables();
     }
+    if (!mayStop) {
+      faults.replaceAll(CorruptionPlanner::repairable);
+    }
+    // Range repair exists for corruption on every node, so none of this is withheld.
     if (Needs.TABLES.and(Needs.gate(FeatureGate.RANGE_REPAIR)).test(plan)
         && canLoseLog()
-        && (prng.chance(2, 3) || mayStop)) {
+        && (prng.chance(1, 2) || mayStop)) {
       corruptTablesOfAllNodes();
     }
     faults.removeIf(fault -> fault.atNanos() >= plan.safetyNanos());
-    return base.plus(
-        mayStop ? faults : faults.stream().map(CorruptionPlanner::repairable).toList());
+    return base.plus(faults);
   }
 
   private static Fault repairable(Fault fault) {

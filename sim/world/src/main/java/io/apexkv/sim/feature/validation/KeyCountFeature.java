@@ -90,7 +90,8 @@ public final class KeyCountFeature implements Feature {
     for (int attempt = 1; ; attempt++) {
       long counted = count(client, group);
       long scanned = scan(client, group);
-      if (counted == scanned || counted == UNKNOWN || scanned == UNKNOWN) {
+      if (world.exempts(Exemption.UNCOUNTED_KEYS, counted == UNKNOWN || scanned == UNKNOWN)
+          || counted == scanned) {
         return;
       }
       if (attempt >= ATTEMPTS && counted == count(client, group)) {

@@ -26,7 +26,7 @@ class RevisionRunTest {
       assertTrue(MvccFeature.KIND.isIn(with) && !MvccFeature.KIND.isIn(without));
       assertEquals(without.cluster().withLargeMemory(), with.cluster().withLargeMemory());
       int moreChunks = with.cluster().memoryChunks() - without.cluster().memoryChunks();
-      assertTrue(moreChunks >= 0 && moreChunks <= 5, moreChunks + " more chunks");
+      assertTrue(moreChunks >= 0 && moreChunks <= 2, moreChunks + " more chunks");
       assertEquals(
           without,
           with.with(
