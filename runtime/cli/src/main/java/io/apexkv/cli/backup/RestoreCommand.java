@@ -277,6 +277,9 @@ public final class RestoreCommand extends ApexCommand {
     lines.addAll(
         UnsavedSettings.lines(
             UnsavedSettings.ALL, data == null ? dir.toPaste() : " --servers ADDRESS"));
+    lines.add(
+        "Placement and voters are those of a new cluster: replicas are spread by host, and"
+            + " as-etcd derives the voters from its members.");
     lines.addAll(List.of(lastLines));
     if (data != null && leastNodes(backup) > 1) {
       lines.add("Its keyspaces need at least " + leastNodes(backup) + " nodes in --peers.");

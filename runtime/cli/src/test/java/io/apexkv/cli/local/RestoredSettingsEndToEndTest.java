@@ -29,6 +29,7 @@ class RestoredSettingsEndToEndTest extends LocalClusterFixture {
 
     ApexRun restore =
         on("new", "restore", file("saved"), "--ports", Ports.someFree(1).toString()).ended(0);
+    restore.said("Placement and voters");
     on("new", "up --memory 128m").ended(0);
     assertEquals(List.of(), backUp("new", "defaults"));
     for (String command : commands) {
